@@ -99,18 +99,21 @@ subdir('scenarios')
 subdir('features')
 subdir('traces')
 subdir('scenarios/run')
+subdir('scenarios/search')
 subdir('tools')
 
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank = executable('wavetank', tools_files, include_directories: root,
-  dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, outside_dep, sim_dep, jansson],
+  dependencies: [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
+    outside_dep, sim_dep, jansson],
   install: true)
 
 # Installed, it finds its features by the way from its own folder (tools/load_features.c), and the
 # scenarios that show them beside those; so this is no matter of --datadir.
 install_subdir('features', install_dir: 'share/wavetank', exclude_directories: 'test',
   exclude_files: ['meson.build', 'feature.h', 'registry.h'] + feature_sources)
-install_subdir('scenarios', install_dir: 'share/wavetank', exclude_directories: ['lang', 'run'],
+install_subdir('scenarios', install_dir: 'share/wavetank',
+  exclude_directories: ['lang', 'run', 'search'],
   exclude_files: 'meson.build')
 
 # What a Raft of one's own needs to be built: the interface, and starting points for some languages.

@@ -101,3 +101,5 @@ if check.found()
         '-Draft_heartbeat=tiny_heartbeat']),
     protocol: 'tap', env: tap, suite: 'engines')
 endif
+
+subdir('compat')

@@ -16,12 +16,6 @@ tools_files = files(
   'cmd_replay.c',
   'cmd_run.c',
   'cmd_version.c',
-  'io/files.c',
-  'io/pack.c',
-  'io/plantuml.c',
-  'io/png.c',
-  'io/print.c',
-  'io/terminal.c',
   'load.c',
   'load_features.c',
   'main.c',
@@ -34,13 +28,10 @@ tools_files = files(
   'replay/compare.c',
   'replay/debugger.c',
   'replay/debugger_view.c',
-  'run/golden.c',
-  'run/jobs.c',
-  'run/one.c',
-  'run/outputs.c',
-  'run/repeat.c',
-  'run/results.c',
   'usage.c',
   'web/page.c',
 )
+subdir('io')
+subdir('run')
+subdir('search')
 subdir('web')

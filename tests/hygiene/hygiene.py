@@ -10,6 +10,7 @@ import sys
 ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 TOP = {
     ".ci", ".clang-format", ".clang-tidy", ".editorconfig", ".gitignore", ".gitattributes",
+    ".ruff.toml",
     "LICENSE", "README.md", "bench", "docs", "features", "meson.build",
     "raft", "scenarios", "sim", "tests", "tools", "traces",
 }
@@ -33,7 +34,7 @@ def tracked():
 
 
 def is_corpus(path):
-    return "/corpus" in path or path.startswith("tests/golden/")
+    return "/corpus" in path or path.startswith(("tests/golden/", "tests/compat/frozen/", "tests/inputs/"))
 
 
 @functools.cache

@@ -41,7 +41,8 @@ BELOW = {
     "scenarios": ["sim", "sim/base"],
     "traces": ["sim", "sim/base"],
     "scenarios/run": ["scenarios", "sim", "sim/base", "traces"],
-    "tools": ["features", "scenarios/run", "scenarios", "sim", "sim/base", "traces"],
+    "scenarios/search": ["scenarios/run", "scenarios", "sim", "sim/base", "traces"],
+    "tools": ["features", "scenarios/search", "scenarios/run", "scenarios", "sim", "sim/base", "traces"],
 }
 STANDARD = {
     "assert.h", "ctype.h", "errno.h", "inttypes.h", "limits.h", "stdalign.h", "stdarg.h",

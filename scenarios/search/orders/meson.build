@@ -1,0 +1,2 @@
+# The search through every message order.
+orders_dep = declare_dependency()

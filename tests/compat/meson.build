@@ -1,0 +1,1 @@
+# What was written against a released state still works.

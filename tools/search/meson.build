@@ -1,0 +1,1 @@
+# The parts of `wavetank fuzz` and `wavetank shrink`.
