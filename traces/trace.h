@@ -13,7 +13,7 @@
 #include "sim/event/event.h"
 
 #define TRACE_FORMAT          "wavetank-trace/1"
-#define TRACE_PROGRAM_VERSION "0.1.0"
+#define TRACE_PROGRAM_VERSION "0.2.0"
 
 /* ---- writing ------------------------------------------------------------------- */
 

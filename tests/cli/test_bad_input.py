@@ -567,8 +567,8 @@ def a_trace_that_was_changed_is_refused_or_found(t):
                      [lines[0].replace("wavetank-trace/1", "wavetank-trace/2")] + lines[1:])
     t.wavetank("replay", future).expect(2, err=["wavetank-trace/2", "wavetank-trace/1"])
     old = changed("old.trace.jsonl",
-                  [lines[0].replace('"program":"0.1.0"', '"program":"0.0.9"')] + lines[1:])
-    t.wavetank("replay", old).expect(0, err="written by version 0.0.9, this is 0.1.0",
+                  [lines[0].replace('"program":"0.2.0"', '"program":"0.0.9"')] + lines[1:])
+    t.wavetank("replay", old).expect(0, err="written by version 0.0.9, this is 0.2.0",
                                      out="the same again")
 
 
