@@ -1,8 +1,8 @@
 /* cmd_new.c - `wavetank new`: a commented scenario to start from, or a Raft of your own. */
+#include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include <ctype.h>
-#include <errno.h>
 #include <string.h>
 
 enum { ENGINE };
@@ -93,7 +93,7 @@ static int write_scenario(const char *name)
     } else if (!files_write(path.at, text.at, text.len, &error)) {
         code = cmd_system_failed(error.text);
     } else {
-        printf("wrote %s\nrun it: %s run %s\n", path.at, program_invocation_name, path.at);
+        printf("wrote %s\nrun it: %s run %s\n", path.at, os_program_name(), path.at);
     }
     sim_text_free(&path);
     sim_text_free(&text);
@@ -130,8 +130,8 @@ static void print_next(const char *path, const char *readme)
     static const char typed[] = "    ", own[] = "    wavetank ";
     sim_text program = {0};
     files_error error;
-    if (!strchr(program_invocation_name, '/') ||
-        !files_absolute(program_invocation_name, &program, &error))
+    if (!strchr(os_program_name(), '/') ||
+        !files_absolute(os_program_name(), &program, &error))
         sim_text_put(&program, "wavetank");
     printf("wrote %s\nnext:\n    cd %s\n", path, path);
     for (const char *line = readme; line; line = strchr(line, '\n')) {

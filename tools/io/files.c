@@ -3,7 +3,6 @@
 #include "sim/base/memory.h"
 #include <dirent.h>
 #include <errno.h>
-#include <fts.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -208,27 +207,57 @@ void files_list_free(files_list *list)
     *list = (files_list){0};
 }
 
+/* The folders that a walk is inside of.  A link to one of them would never end. */
+typedef struct ancestor {
+    struct stat status;
+    const struct ancestor *parent;
+} ancestor;
+
+static bool is_cycle(const ancestor *folder)
+{
+    for (const ancestor *above = folder->parent; above; above = above->parent)
+        if (above->status.st_dev == folder->status.st_dev &&
+            above->status.st_ino == folder->status.st_ino)
+            return true;
+    return false;
+}
+
+static bool walk(const char *path, const char *suffix, const ancestor *parent, files_list *out,
+                 files_error *error)
+{
+    ancestor here = {.parent = parent};
+    const bool exists = stat(path, &here.status) == 0 || lstat(path, &here.status) == 0;
+    if (!exists && !parent)
+        return fail_to_read(error, path);
+    if (!exists || !S_ISDIR(here.status.st_mode)) {
+        if (!parent || files_ends_in(path, suffix))
+            files_list_add(out, path); /* also a broken link, which its reader reports */
+        return true;
+    }
+    if (is_cycle(&here))
+        return true;
+    struct dirent **entries;
+    const int count = scandir(path, &entries, NULL, NULL);
+    if (count < 0)
+        return fail_to_read(error, path);
+    bool good = true;
+    sim_text child = {0};
+    for (int i = 0; i < count; i++) {
+        sim_text_clear(&child);
+        files_join(&child, path, entries[i]->d_name);
+        if (good && entries[i]->d_name[0] != '.')
+            good = walk(child.at, suffix, &here, out, error);
+        free(entries[i]);
+    }
+    free(entries);
+    sim_text_free(&child);
+    return good;
+}
+
 bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error)
 {
-    char start[] = "", *paths[] = {*path ? (char *)path : start, NULL};
     const size_t before = out->n;
-    FTS *walk = fts_open(paths, FTS_LOGICAL | FTS_NOCHDIR, NULL);
-    FTSENT *e = NULL;
-    bool good = walk ? true : fail(error, "read", path);
-    while (good && (e = fts_read(walk)) != NULL) {
-        const bool named = e->fts_level == FTS_ROOTLEVEL;
-        if (e->fts_info == FTS_DNR || (named && e->fts_info == FTS_NS)) {
-            errno = e->fts_errno;
-            good = fail_to_read(error, e->fts_path);
-        } else if (!named && e->fts_name[0] == '.') {
-            fts_set(walk, e, FTS_SKIP);
-        } else if (e->fts_info != FTS_D && e->fts_info != FTS_DP && e->fts_info != FTS_DC &&
-                   (named || files_ends_in(e->fts_path, suffix))) {
-            files_list_add(out, e->fts_path); /* a link to nowhere, too: who reads it tells */
-        }
-    }
-    if (walk)
-        fts_close(walk);
+    const bool good = walk(path, suffix, NULL, out, error);
     if (out->n > before)
         qsort(out->at + before, out->n - before, sizeof *out->at, by_bytes);
     return good;

@@ -1,5 +1,6 @@
 /* pack.c - see pack.h. */
 #include "tools/io/pack.h"
+#include "sim/os/os.h"
 #include "tools/cmd.h"
 #include <errno.h>
 #include <sys/mman.h>
@@ -57,8 +58,7 @@ static bool write_base64(const char *bytes, size_t len, trace_sink sink)
 
 bool pack_base64(const char *bytes, size_t len, trace_sink sink)
 {
-    const int from = memfd_create("plain", MFD_CLOEXEC),
-              to = memfd_create("packed", MFD_CLOEXEC);
+    const int from = os_scratch_file(), to = os_scratch_file();
     const void *packed = MAP_FAILED;
     size_t packed_len = 0;
     if (from >= 0 && to >= 0 && cmd_write(from, bytes, len) && lseek(from, 0, SEEK_SET) == 0 &&

@@ -2,6 +2,7 @@
  *
  * Titles, notes and names come from files of others.  Standard output and standard error let
  * no control character of theirs through, so that nobody who prints has to think of it. */
+#include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/io/terminal.h"
 #include <errno.h>
@@ -81,11 +82,6 @@ void cmd_shell_word(const char *path, sim_text *out)
 
 /* ---- the streams ------------------------------------------------------------------ */
 
-typedef struct stream {
-    int fd;
-    sim_text text; /* what came and did not leave */
-} stream;
-
 /* Whether a colour or a character begins with these bytes, and does not end with them. */
 static bool is_cut(const char *s, size_t len)
 {
@@ -124,36 +120,26 @@ bool cmd_write(int fd, const char *bytes, size_t len)
 
 int cmd_stdout_errno;
 
-static ssize_t stream_write(void *self, const char *bytes, size_t len)
+static bool stream_write(int fd, const char *bytes, size_t len)
 {
-    stream *s = self;
+    static sim_text unwritten[STDERR_FILENO + 1];
+    sim_text *text = &unwritten[fd];
     sim_text clean = {0};
-    sim_text_add(&s->text, bytes, len);
-    const size_t n = whole(&s->text);
-    cmd_clean(s->text.at, n, is_coloured(s->fd), &clean);
-    memmove(s->text.at, s->text.at + n, s->text.len - n);
-    s->text.len -= n;
-    const bool good = cmd_write(s->fd, clean.at, clean.len);
+    sim_text_add(text, bytes, len);
+    const size_t n = whole(text);
+    cmd_clean(text->at, n, is_coloured(fd), &clean);
+    memmove(text->at, text->at + n, text->len - n);
+    text->len -= n;
+    const bool good = cmd_write(fd, clean.at, clean.len);
     const int reason = errno;
-    if (!good && s->fd == STDOUT_FILENO)
+    if (!good && fd == STDOUT_FILENO)
         cmd_stdout_errno = reason;
     sim_text_free(&clean);
     errno = reason;
-    return good ? (ssize_t)len : 0;
-}
-
-static FILE *cleaned(FILE *before, stream *s, int buffering)
-{
-    FILE *f = fopencookie(s, "w", (cookie_io_functions_t){.write = stream_write});
-    if (!f)
-        return before;
-    setvbuf(f, NULL, buffering, BUFSIZ);
-    return f;
+    return good;
 }
 
 void cmd_clean_streams(void)
 {
-    static stream out = {.fd = STDOUT_FILENO}, err = {.fd = STDERR_FILENO};
-    stdout = cleaned(stdout, &out, isatty(STDOUT_FILENO) ? _IOLBF : _IOFBF);
-    stderr = cleaned(stderr, &err, _IOLBF);
+    os_filter_output(stream_write);
 }

@@ -9,20 +9,20 @@
  * worker outlives it. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
+#include "sim/os/os.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { JOBS_MAX = 64, TEXTS = 5, NOTHING = UINT32_MAX };
+enum { JOBS_MAX = 64, TEXTS = 5, INTERRUPT_POLL_MS = 100 };
+#define NOTHING UINT32_MAX
 
 /* Shared by all processes of a run. */
 typedef struct shared {
@@ -88,8 +88,7 @@ static void add_output(int file, run_result *r)
 static void end_with(pid_t parent)
 {
     cmd_interrupt_once();
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (getppid() != parent) /* it died before it could be asked for */
+    if (!os_end_with_parent(parent))
         exit(CMD_SYSTEM);
     sigset_t interrupts; /* its parent may have been waiting for something else */
     sigemptyset(&interrupts);
@@ -148,7 +147,7 @@ static bool start_worker(const run_settings *s, const load_list *list, shared *a
     int ends[2];
     if (pipe(ends) != 0)
         return false;
-    const int printed = s->foreign ? memfd_create("printed", MFD_CLOEXEC) : -1;
+    const int printed = s->foreign ? os_scratch_file() : -1;
     fflush(NULL);
     atomic_store(&all->at[me], NOTHING);
     const pid_t parent = getpid(), pid = fork();
@@ -279,7 +278,7 @@ static void collect(const run_settings *s, worker *workers, unsigned n, shared *
 {
     size_t reported = 0;
     bool passed_on = false;
-    /* An interrupt is let in while it waits and nowhere else: none is missed just before. */
+    /* Interrupts are let in only around poll().  Its timeout covers one that comes first. */
     sigset_t interrupts, before;
     sigemptyset(&interrupts);
     sigaddset(&interrupts, SIGINT);
@@ -293,7 +292,10 @@ static void collect(const run_settings *s, worker *workers, unsigned n, shared *
             interrupt_all(workers, n);
             passed_on = true;
         }
-        if (ppoll(fds, n, NULL, &before) < 0)
+        sigprocmask(SIG_SETMASK, &before, NULL);
+        const int ready = poll(fds, n, INTERRUPT_POLL_MS);
+        sigprocmask(SIG_BLOCK, &interrupts, NULL);
+        if (ready <= 0)
             continue;
         for (unsigned i = 0; i < n; i++) {
             if (workers[i].from < 0 || !fds[i].revents)
@@ -317,9 +319,8 @@ static void collect(const run_settings *s, worker *workers, unsigned n, shared *
 static bool run_forked(const run_settings *s, const load_list *list, unsigned jobs,
                        run_result *results, run_done_fn *done, void *self)
 {
-    shared *all =
-        mmap(NULL, sizeof *all, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (all == MAP_FAILED)
+    shared *all = os_shared_memory(sizeof *all);
+    if (!all)
         return false;
     worker workers[JOBS_MAX];
     unsigned n = 0;
@@ -356,7 +357,5 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
 
 unsigned run_cores(void)
 {
-    cpu_set_t set;
-    int n = sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : 1;
-    return n > 0 ? (unsigned)n : 1;
+    return os_cores();
 }

@@ -4,6 +4,7 @@
 #include "sim/base/text.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/os/os.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,7 +15,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -69,7 +69,7 @@ static void become(char *const *argv, int in, int out, int errors)
                          fcntl(errors, F_DUPFD, 3)};
     for (int i = STDIN_FILENO; i <= STDERR_FILENO; i++) /* which this process may not have */
         dup2(files[i], i);
-    close_range(STDERR_FILENO + 1, ~0U, 0);
+    os_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
     sigset_t none;
     sigemptyset(&none);
@@ -86,7 +86,7 @@ static void guard(pid_t group, int life)
     if (setpgid(0, group) != 0 && getpgrp() != group)
         _exit(0);
     dup2(life, STDIN_FILENO);
-    close_range(STDIN_FILENO + 1, ~0U, 0);
+    os_close_from(STDIN_FILENO + 1);
     char none;
     while (read(STDIN_FILENO, &none, 1) < 0 && errno == EINTR)
         ;
@@ -99,10 +99,9 @@ outside_child *outside_child_start(char *const *argv)
     outside_child *c = sim_alloc(sizeof *c);
     *c = (outside_child){.to = -1, .from = -1, .errors = -1, .life = -1};
     int in[2] = {-1, -1}, out[2] = {-1, -1}, life[2] = {-1, -1};
-    c->errors = memfd_create("standard error", MFD_CLOEXEC);
-    if (c->errors < 0 || fcntl(c->errors, F_SETFL, O_APPEND) != 0 ||
-        pipe2(in, O_CLOEXEC) != 0 || pipe2(out, O_CLOEXEC) != 0 ||
-        pipe2(life, O_CLOEXEC) != 0) {
+    c->errors = os_scratch_file();
+    if (c->errors < 0 || fcntl(c->errors, F_SETFL, O_APPEND) != 0 || !os_pipe(in) ||
+        !os_pipe(out) || !os_pipe(life)) {
         outside_child_blame(c, "cannot be started: %s", strerror(errno));
     } else if ((c->pid = fork()) == 0) {
         setpgid(0, 0);

@@ -4,15 +4,16 @@
  * call the same, and nothing of it is seen by anybody else. */
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/os/os.h"
 #include <dlfcn.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #ifdef OUTSIDE_SANITIZED /* they must see every call of the heap, and refuse to hide any */
-enum { LOAD = RTLD_NOW | RTLD_LOCAL };
+enum { OWN_SYMBOLS_FIRST = false };
 #else
-enum { LOAD = RTLD_NOW | RTLD_LOCAL | RTLD_DEEPBIND };
+enum { OWN_SYMBOLS_FIRST = true };
 #endif
 
 enum { TYPES_MAX = 256, VALUES_BYTES_MAX = 512 };
@@ -87,7 +88,7 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
 {
     char here[4096]; /* else the system's folders are searched for it */
     snprintf(here, sizeof here, "%s%s", strchr(path, '/') ? "" : "./", path);
-    void *library = dlopen(here, LOAD);
+    void *library = os_load_library(here, OWN_SYMBOLS_FIRST);
     if (!library)
         return outside_fail(error, "a plug-in is built with: cc -shared -fPIC", "%s",
                             dlerror());

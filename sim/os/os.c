@@ -1,0 +1,221 @@
+/* os.c - the only file with code for particular operating systems (see os.h). */
+#include "sim/os/os.h"
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#if defined(__linux__) && !defined(OS_POSIX_ONLY)
+#define USE_LINUX_CALLS
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#endif
+#ifdef __APPLE__
+#include <crt_externs.h>
+#include <mach-o/dyld.h>
+#endif
+
+enum {
+    PARENT_POLL_MS = 100,
+    DESCRIPTORS_MAX = 1 << 16, /* a container's limit can be a billion */
+};
+
+/* ---- processes --------------------------------------------------------------------------- */
+
+unsigned os_cores(void)
+{
+#ifdef USE_LINUX_CALLS
+    cpu_set_t allowed;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) == 0)
+        return (unsigned)CPU_COUNT(&allowed);
+#endif
+    const long online = sysconf(_SC_NPROCESSORS_ONLN);
+    return online > 0 ? (unsigned)online : 1;
+}
+
+const char *os_program_name(void)
+{
+#if defined(__linux__)
+    return program_invocation_name;
+#elif defined(__APPLE__)
+    return (*_NSGetArgv())[0];
+#else
+    return getprogname();
+#endif
+}
+
+const char *os_program_path(void)
+{
+    static char path[PATH_MAX];
+#ifdef __APPLE__
+    char started[PATH_MAX];
+    uint32_t capacity = sizeof started;
+    if (_NSGetExecutablePath(started, &capacity) == 0 && realpath(started, path))
+        return path;
+#elif defined(USE_LINUX_CALLS)
+    const ssize_t len = readlink("/proc/self/exe", path, sizeof path - 1);
+    if (len > 0) {
+        path[len] = '\0';
+        return path;
+    }
+#endif
+    return realpath(os_program_name(), path) ? path : "";
+}
+
+#ifdef USE_LINUX_CALLS
+bool os_end_with_parent(pid_t parent)
+{
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    return getppid() == parent;
+}
+#else
+static void *watch_parent(void *parent)
+{
+    while (getppid() == *(const pid_t *)parent)
+        poll(NULL, 0, PARENT_POLL_MS);
+    kill(getpid(), SIGTERM);
+    return NULL;
+}
+
+bool os_end_with_parent(pid_t parent)
+{
+    static pid_t watched;
+    watched = parent;
+    if (getppid() != parent)
+        return false;
+    /* The watcher blocks all signals, so that handlers still run in the calling thread. */
+    sigset_t all, before;
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    pthread_t watcher;
+    if (pthread_create(&watcher, NULL, watch_parent, &watched) == 0)
+        pthread_detach(watcher);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return true;
+}
+#endif
+
+void *os_shared_memory(size_t bytes)
+{
+    void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    return memory == MAP_FAILED ? NULL : memory;
+}
+
+void *os_load_library(const char *path, bool own_symbols_first)
+{
+#ifdef RTLD_DEEPBIND
+    const int precedence = RTLD_DEEPBIND;
+#else
+    const int precedence = 0;
+#endif
+    return dlopen(path, RTLD_NOW | RTLD_LOCAL | (own_symbols_first ? precedence : 0));
+}
+
+/* ---- descriptors ------------------------------------------------------------------------- */
+
+int os_scratch_file(void)
+{
+#ifdef USE_LINUX_CALLS /* works on a full or read-only disk */
+    const int in_memory = memfd_create("wavetank", MFD_CLOEXEC);
+    if (in_memory >= 0)
+        return in_memory;
+#endif
+    FILE *file = tmpfile();
+    if (!file)
+        return -1;
+    const int fd = fcntl(fileno(file), F_DUPFD_CLOEXEC, 0);
+    fclose(file);
+    return fd;
+}
+
+bool os_pipe(int ends[2])
+{
+    if (pipe(ends) != 0)
+        return false;
+    fcntl(ends[0], F_SETFD, FD_CLOEXEC);
+    fcntl(ends[1], F_SETFD, FD_CLOEXEC);
+    return true;
+}
+
+void os_close_from(int first)
+{
+#if defined(USE_LINUX_CALLS) && defined(SYS_close_range)
+    if (syscall(SYS_close_range, first, ~0U, 0) == 0)
+        return;
+#endif
+    const long limit = sysconf(_SC_OPEN_MAX);
+    const int end = limit > 0 && limit < DESCRIPTORS_MAX ? (int)limit : DESCRIPTORS_MAX;
+    for (int fd = first; fd < end; fd++)
+        close(fd);
+}
+
+/* ---- standard output and standard error -------------------------------------------------- */
+
+static os_output_filter *output_filter;
+
+#ifdef __linux__
+static ssize_t write_filtered(void *fd, const char *bytes, size_t len)
+{
+#ifdef __GLIBC__
+    const ssize_t failed = 0;
+#else
+    const ssize_t failed = -1;
+#endif
+    return len == 0 || output_filter(*(int *)fd, bytes, len) ? (ssize_t)len : failed;
+}
+
+static FILE *open_filtered(int *fd)
+{
+    return fopencookie(fd, "w", (cookie_io_functions_t){.write = write_filtered});
+}
+#else
+static int write_filtered(void *fd, const char *bytes, int len)
+{
+    return output_filter(*(int *)fd, bytes, (size_t)len) ? len : -1;
+}
+
+static FILE *open_filtered(int *fd)
+{
+    return funopen(fd, NULL, write_filtered, NULL, NULL);
+}
+#endif
+
+static void replace_stream(FILE **stream, int *fd, int buffering)
+{
+    FILE *filtered = open_filtered(fd);
+    if (!filtered)
+        return;
+    setvbuf(filtered, NULL, buffering, BUFSIZ);
+    *stream = filtered;
+}
+
+void os_filter_output(os_output_filter *filter)
+{
+    static int out = STDOUT_FILENO, err = STDERR_FILENO;
+    output_filter = filter;
+#ifdef OS_CONSTANT_STREAMS /* plug-ins keep the original stream, and may crash before a flush */
+    setvbuf(stdout, NULL, _IONBF, 0);
+#endif
+    replace_stream(&stdout, &out, isatty(out) ? _IOLBF : _IOFBF);
+    replace_stream(&stderr, &err, _IOLBF);
+}
+
+#ifdef OS_CONSTANT_STREAMS
+#undef stdout
+#undef stderr
+FILE **os_stream(int fd)
+{
+    static FILE *streams[STDERR_FILENO + 1];
+    if (!streams[fd])
+        streams[fd] = fd == STDOUT_FILENO ? stdout : stderr;
+    return &streams[fd];
+}
+#endif

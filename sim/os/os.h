@@ -1,0 +1,62 @@
+/* os.h - the operating-system services that POSIX lacks, or that Linux does better.
+ *
+ * All other code uses POSIX only.  Compile os.c with -DOS_POSIX_ONLY to test the portable
+ * implementations on Linux.  The simulator itself never calls this module. */
+#ifndef SIM_OS_OS_H
+#define SIM_OS_OS_H
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <sys/types.h>
+
+/* Returns the number of processors that this process may use, at least 1. */
+unsigned os_cores(void);
+
+/* Returns the name by which the program was started, with the path that was typed. */
+const char *os_program_name(void);
+
+/* Returns the absolute path of the executable without symbolic links, or "" if unknown. */
+const char *os_program_path(void);
+
+/* Call this in a child after fork(): the child gets SIGTERM when `parent` ends.  Returns false
+ * if the parent has already ended. */
+bool os_end_with_parent(pid_t parent);
+
+/* Returns zeroed memory that children share after fork(), or NULL.  munmap() releases it. */
+void *os_shared_memory(size_t bytes);
+
+/* Opens an empty file without a name, closed on exec.  Returns -1 and sets errno on failure. */
+int os_scratch_file(void);
+
+/* Like pipe(), with both ends closed on exec.  Returns false and sets errno on failure. */
+bool os_pipe(int ends[2]);
+
+/* Closes the descriptor `first` and all higher ones. */
+void os_close_from(int first);
+
+/* Like dlopen().  With `own_symbols_first`, the library's own definitions take precedence over
+ * the program's.  musl does not support that, and macOS always does it. */
+void *os_load_library(const char *path, bool own_symbols_first);
+
+/* Receives the bytes printed for descriptor `fd`.  Returns false if they cannot be written. */
+typedef bool os_output_filter(int fd, const char *bytes, size_t len);
+
+/* Sends all later output of stdout and stderr to `filter` instead of their descriptors. */
+void os_filter_output(os_output_filter *filter);
+
+/* In musl, stdout and stderr are constants.  Files that include this header print through
+ * replaceable streams instead. */
+#if defined(__linux__) && !defined(__GLIBC__)
+#define OS_CONSTANT_STREAMS
+FILE **os_stream(int fd);
+#undef stdout
+#undef stderr
+#define stdout                (*os_stream(1))
+#define stderr                (*os_stream(2))
+#define printf(...)           fprintf(stdout, __VA_ARGS__)
+#define vprintf(format, args) vfprintf(stdout, format, args)
+#define puts(line)            fprintf(stdout, "%s\n", line)
+#define putchar(byte)         fputc(byte, stdout)
+#endif
+
+#endif
