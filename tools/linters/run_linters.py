@@ -1,0 +1,142 @@
+"""Runs the linters of each language on the new files. tools/lint installs them and calls this."""
+
+import argparse
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from new_files import new_files
+
+LANGUAGES = {
+    ".c": "c", ".h": "c", ".cc": "c++", ".cpp": "c++", ".hpp": "c++", ".py": "python",
+    ".sh": "shell", ".bash": "shell", ".js": "javascript", ".mjs": "javascript",
+    ".cjs": "javascript", ".go": "go", ".rs": "rust", ".java": "java",
+    ".yml": "yaml", ".yaml": "yaml",
+}
+# Toolchains that the project does not install. Without one, its checks are reported as skipped.
+OPTIONAL = {"go", "gofmt", "cargo"}
+# Meson defines these paths for some tests.
+C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-Wextra",
+           "-Wno-missing-field-initializers"]
+
+
+@dataclass
+class Check:
+    """One command. A tool that reads a whole package also reports on old files, so the check
+    of such a tool fails when its output matches `fails_on`, whatever its exit code is."""
+
+    command: list[str]
+    folder: Path = Path()
+    fails_on: str = ""
+
+
+def language_of(path: str) -> str:
+    if language := LANGUAGES.get(Path(path).suffix.lower()):
+        return language
+    with open(path, "rb") as file:
+        interpreter = re.match(rb"#!.*\b(python|bash|sh\b)", file.readline(200))
+    if not interpreter:
+        return ""
+    return "python" if interpreter[1] == b"python" else "shell"
+
+
+def is_source(path: str) -> bool:
+    """Tests and the configuration of tools need no type annotations."""
+    return not re.search(r"(^|/)(tests?/|test_)|\.config\.", path)
+
+
+def rust_checks(path: str) -> Iterator[Check]:
+    crate = next((p for p in Path(path).parents if (p / "Cargo.toml").exists()), Path())
+    target = str(Path("build-lint/cargo").resolve())
+    named = re.escape(str(Path(path).relative_to(crate))) + "|^error"
+    yield Check(["cargo", "fmt", "--check"], crate, named)
+    yield Check(["cargo", "clippy", "-q", "--all-targets", "--target-dir", target], crate, named)
+
+
+def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
+    language = language_of(path)
+    if language in ("c", "c++"):
+        header = ["-Wno-unused-function", "-Wno-unused-const-variable"] * path.endswith(".h")
+        yield Check(["clang-format", "--dry-run", "--Werror", path])
+        yield Check([*tidy, path, "--", "-x", language, f"-std={language}17", *C_FLAGS, *header])
+    elif language == "python":
+        yield Check(["ruff", "check", "--quiet", "--no-cache", path])
+        if is_source(path):
+            yield Check(["mypy", "--strict", "--follow-imports=silent",
+                         f"--cache-dir=build-lint/mypy/{path}", path])
+    elif language == "shell":
+        yield Check(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR:tools", path])
+    elif language == "javascript":
+        yield Check(["eslint", "--max-warnings=0", "-c", "tools/linters/eslint.config.cjs", path])
+        if is_source(path):
+            yield Check(["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
+                         "--target", "es2022", "--module", "nodenext",
+                         "--typeRoots", "build-lint/node_modules/@types", path],
+                        fails_on=f"^({re.escape(path)}|error)")
+    elif language == "go":
+        yield Check(["gofmt", "-d", path], fails_on=".")
+        yield Check(["go", "vet", "."], Path(path).parent,
+                    rf"\b{re.escape(Path(path).name)}:|^go: (?!downloading)")
+    elif language == "rust":
+        yield from rust_checks(path)
+    elif language == "java":
+        yield Check(["checkstyle", "-c", "/google_checks.xml", path],
+                    fails_on=r"^\[(WARN|ERROR)\]|Exception")
+    elif language == "yaml":
+        yield Check(["yamllint", "--strict", "-d",
+                     "{extends: relaxed, rules: {line-length: {max: 100}}}", path])
+
+
+def run(check: Check) -> tuple[str, str]:
+    """Returns "passed", "failed" or "skipped", and the text to print."""
+    tool = check.command[0]
+    if not shutil.which(tool):
+        return "skipped" if tool in OPTIONAL else "failed", f"lint: {tool} is not installed\n"
+    done = subprocess.run(check.command, cwd=check.folder, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
+    failed = re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode
+    return ("failed", f"== {tool}\n{done.stdout}") if failed else ("passed", "")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="lint")
+    parser.add_argument("--analyze", action="store_true")
+    parser.add_argument("--list", action="store_true")
+    parser.add_argument("paths", nargs="*", type=Path, default=[Path()])
+    args = parser.parse_args()
+    for path in args.paths:
+        if not path.exists():
+            parser.error(f"there is no {path}; paths begin at the top of the tree")
+    try:
+        new = [path for path in new_files() if language_of(path)]
+    except subprocess.CalledProcessError as error:
+        print(f"lint: only a git clone shows which files are new\n{error.stderr}", file=sys.stderr)
+        return 4
+    files = [f for f in new if any(Path(f).resolve().is_relative_to(p.resolve())
+                                   for p in args.paths)]
+    if args.list:
+        print(*files, sep="\n")
+        return 0
+
+    headers = "|".join(re.escape(path) for path in new if path.endswith((".h", ".hpp")))
+    tidy = ["clang-tidy", "--quiet", "--warnings-as-errors=*",
+            f"--header-filter=(^|/)({headers})$" if headers else "--header-filter=^$"]
+    if not args.analyze:
+        tidy.append("--checks=-clang-analyzer-*")
+    counts = {"passed": 0, "failed": 0, "skipped": 0}
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        for verdict, text in pool.map(run, [c for f in files for c in checks_of(f, tidy)]):
+            counts[verdict] += 1
+            print(text, end="", flush=True)
+    print(f"Checks of {len(files)} new files:", ", ".join(f"{n} {v}" for v, n in counts.items()))
+    return 1 if counts["failed"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
