@@ -13,6 +13,7 @@ sim_files = files(
   'app/words.c',
   'base/arena.c',
   'base/hash.c',
+  'base/input.c',
   'base/memory.c',
   'base/pool.c',
   'base/random.c',
