@@ -13,6 +13,7 @@
 #ifndef TOOLS_CMD_H
 #define TOOLS_CMD_H
 #include "sim/base/text.h"
+#include "sim/os/os.h" /* replaces stdout and stderr on musl */
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>

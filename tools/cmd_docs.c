@@ -376,7 +376,7 @@ static void hash_program(docs *d)
     files_error error;
     sim_text bytes = {0};
     d->program = hash_text(0, d->pages.playground ? d->pages.playground : "");
-    if (files_read("/proc/self/exe", 1 << 30, &bytes, &error))
+    if (files_read(os_program_path(), 1 << 30, &bytes, &error))
         d->program = sim_hash_bytes(d->program, bytes.at, bytes.len);
     else
         d->program = hash_text(d->program, TRACE_PROGRAM_VERSION);

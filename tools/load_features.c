@@ -1,9 +1,9 @@
 /* load_features.c - finds and reads the folder of features (see load.h). */
 #include "sim/base/memory.h"
+#include "sim/os/os.h"
 #include "tools/load.h"
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { FEATURE_BYTES_MAX = 1 << 20 };
 
@@ -45,10 +45,7 @@ bool load_beside_program(const char *built, const char *installed, const char *s
 {
     const char *const places[] = {built, installed};
     char program[4096];
-    ssize_t n = readlink("/proc/self/exe", program, sizeof program - 1);
-    if (n <= 0)
-        return false;
-    program[n] = '\0';
+    snprintf(program, sizeof program, "%s", os_program_path());
     for (int up = 0; up < 2; up++) {
         char *slash = strrchr(program, '/');
         if (!slash)

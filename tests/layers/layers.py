@@ -26,7 +26,8 @@ BELOW = {
     "sim/event/event.": ["sim", "sim/base"],
     "sim/app": ["sim", "sim/base"],
     "sim/engines": ["raft", "sim", "sim/base"],
-    "sim/engines/outside": DATA + ["sim/sim."],
+    "sim/os": [],
+    "sim/engines/outside": DATA + ["sim/sim.", "sim/os"],
     "sim/devices": ["sim", "sim/base"],
     "sim/sim.": DATA,
     "sim/checker": DATA + ["sim/sim."],
@@ -55,7 +56,7 @@ FORBIDDEN_BELOW_TOOLS = {
 }
 JSON_FLOORS = {"traces", "tools", "sim/engines/outside"}
 # What starts programs or loads them, too.
-SYSTEM_FLOORS = {"tools", "sim/engines/outside"}
+SYSTEM_FLOORS = {"tools", "sim/os", "sim/engines/outside"}
 
 
 def floor_of(path):

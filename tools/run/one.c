@@ -100,7 +100,7 @@ static void add_command(const char *what, const char *command, const char *path,
                         const char *after, sim_text *out)
 {
     sim_text_format(out, "  %-13s ", what);
-    cmd_shell_word(program_invocation_name, out);
+    cmd_shell_word(os_program_name(), out);
     sim_text_format(out, " %s ", command);
     cmd_shell_word(path, out);
     sim_text_format(out, "%s\n", after);

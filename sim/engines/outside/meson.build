@@ -5,6 +5,6 @@ outside_lib = static_library('outside', 'answer.c', 'child.c',
   'json.c', 'lines.c', 'messages.c',
   'plugin.c', 'process.c',
   c_args: '-DWAVETANK_VERSION="@0@"'.format(meson.project_version()), include_directories: root,
-  dependencies: dependency('dl'), link_with: sim_lib)
+  dependencies: os_dep, link_with: sim_lib)
 outside_dep = declare_dependency(link_with: outside_lib, include_directories: root,
-  dependencies: dependency('dl'))
+  dependencies: os_dep)
