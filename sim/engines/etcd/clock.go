@@ -3,6 +3,7 @@ package main
 import (
 	"reflect"
 	"time"
+	"unsafe"
 
 	"engine/wavetank"
 
@@ -13,6 +14,7 @@ import (
 // knows how long it has not heard a leader; what runs out is decided by the simulator's timers.
 //
 // Whether a call began the library's election timeout anew is not guessed: its own counter says so.
+// Idle time is added to that counter directly, because Tick would fire the library's own timers.
 // A call takes a tick at least, else that could not be seen where time stands still.
 const (
 	ticksPerElection = 1000
@@ -35,7 +37,7 @@ func newClock(n *wavetank.Node, rn *raft.RawNode) clock {
 	counter := func(name string) reflect.Value {
 		if inner.Kind() == reflect.Pointer {
 			if field := inner.Elem().FieldByName(name); field.CanInt() {
-				return field
+				return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
 			}
 		}
 		panic("this version of " + module + " has no counter raft." + name +
@@ -60,9 +62,10 @@ func (s *server) Pass(now time.Duration) {
 // idle lets time pass in which nothing runs out. A leader looks for its quorum at the end of an
 // election timeout, and never gets beyond that without.
 func (s *server) idle(ticks int64) {
-	for ; ticks > 0 && !(s.leads && s.elapsed.Int()+1 >= ticksPerElection); ticks-- {
-		s.raft.TickQuiesced()
+	if s.leads {
+		ticks = min(ticks, ticksPerElection-1-s.elapsed.Int())
 	}
+	s.elapsed.SetInt(s.elapsed.Int() + max(ticks, 0))
 }
 
 func (s *server) Timer(t wavetank.Timer) error {
@@ -86,9 +89,7 @@ func (s *server) runOut() {
 	if s.leads {
 		limit = ticksPerElection // then it looks whether it still has a quorum
 	}
-	for s.elapsed.Int()+1 < limit {
-		s.raft.TickQuiesced()
-	}
+	s.idle(limit - 1 - s.elapsed.Int())
 	s.armed = false
 }
 
