@@ -95,6 +95,7 @@ static void read_greeting(outside_child *c, const outside_json *a, outside_progr
     e->name = name_of(c, a);
     e->version = strdup(outside_text(c, a, "version", NULL));
     out->for_each = one_of(c, a, "processes", processes) == 1;
+    out->resets = outside_yes(c, a, "reset");
     e->members_count = (sim_members_count)one_of(c, a, "members_count", counts);
     e->always_guards_leader = outside_yes(c, a, "always_guards_leader");
     e->always_checks_quorum = outside_yes(c, a, "always_checks_quorum");

@@ -26,6 +26,7 @@ typedef struct outside_program {
     sim_engine engine; /* first: what the cluster knows of it */
     char **argv;
     bool for_each; /* node a child of its own: a crash is a kill */
+    bool resets;   /* it understands the call "reset" */
     struct outside_program *before;
 } outside_program;
 

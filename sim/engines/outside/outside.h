@@ -19,6 +19,13 @@ const sim_engine *outside_process(const char *command, sim_error *error);
 enum { OUTSIDE_TIMEOUT_S = 10 };
 bool outside_set(const char *log, int seconds, sim_error *error);
 
+/* While on, a program that offers the call "reset" serves one run after another.  Turning it
+ * off ends the waiting program.  Turn it on after fork(), not before.  It is off by default,
+ * because only a fresh process shows whether a run is repeatable. */
+void outside_reuse(bool on);
+/* Whether the engine is a program, whose calls are far slower than a plug-in's. */
+bool outside_is_process(const sim_engine *engine);
+
 /* NULL, or why no value of a message can be called so: the trace writes them among the values
  * that every event has. */
 const char *outside_name_wrong(const char *name);

@@ -170,8 +170,41 @@ static void process_installed(void *self, sim_us now, sim_entry_id last, const u
 
 /* ---- life -------------------------------------------------------------------------------- */
 
+/* The process of the previous run, which waits for the next one. */
+static struct {
+    bool wanted;
+    const outside_program *program;
+    outside_child *child;
+} idle;
+
+void outside_reuse(bool on)
+{
+    if (idle.child)
+        outside_child_end(idle.child);
+    idle.child = NULL;
+    idle.wanted = on;
+}
+
+static void release_child(const outside_program *p, outside_child *c)
+{
+    static const char reset[] = "{\"call\":\"reset\"}\n";
+    size_t len;
+    if (idle.wanted && !idle.child && p->resets &&
+        outside_child_ask(c, reset, sizeof reset - 1, &len)) {
+        idle.program = p;
+        idle.child = c;
+    } else {
+        outside_child_end(c);
+    }
+}
+
 static outside_child *start_child(const outside_program *p)
 {
+    if (idle.child && idle.program == p) {
+        outside_child *reused = idle.child;
+        idle.child = NULL;
+        return reused;
+    }
     outside_child *c = outside_child_start(p->argv);
     outside_greet(c, NULL); /* who does not answer is to blame at the next call */
     return c;
@@ -195,7 +228,7 @@ static void process_free_shared(void *shared)
 {
     outside_cluster *c = shared;
     if (c->child)
-        outside_child_end(c->child);
+        release_child(c->program, c->child);
     sim_text_free(&c->line);
 }
 
@@ -341,6 +374,11 @@ const sim_engine outside_process_functions = {
     .membership_of = process_membership_of,
     .message_claim = outside_claim,
 };
+
+bool outside_is_process(const sim_engine *engine)
+{
+    return engine->create == process_create;
+}
 
 /* ---- from the command line --------------------------------------------------------------- */
 

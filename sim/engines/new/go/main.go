@@ -12,6 +12,7 @@ import (
 func main() {
 	wavetank.Run(wavetank.About{
 		Name: "my_raft", Version: "0.1",
+		Reset: true, // remove this if your Raft keeps state in global variables
 		// What readers of traces and pictures see of a message.
 		Messages: []wavetank.MessageType{
 			{Name: "RequestVote", Values: "last entry"},

@@ -16,6 +16,7 @@ final class Main implements Server {
                 .message("RequestVoteReply", "granted yesno")
                 .message("AppendEntries", "prev entry", "commit number", "entries entries")
                 .message("AppendEntriesReply", "ok yesno", "match number")
+                .reset() // remove this if your Raft keeps state in static fields
                 .can("campaign");
         Wavetank.run(args, about, Main::new);
     }

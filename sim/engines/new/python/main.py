@@ -80,4 +80,5 @@ def values_of(message):
 
 
 if __name__ == "__main__":
-    wavetank.run(wavetank.About("my_raft", "0.1", MESSAGES), Server)
+    # Remove `reset` if your Raft keeps state in global variables.
+    wavetank.run(wavetank.About("my_raft", "0.1", MESSAGES, reset=True), Server)

@@ -125,6 +125,7 @@ class About:
     no_op: a leader begins its term with an entry of its own; if not, Wavetank proposes one.
     always_guards_leader: a node that hears a leader never votes for another (thesis 4.2.3).
     always_checks_quorum: a leader that hears no majority steps down (thesis 6.2).
+    reset: all state is in the servers, so one process can serve many runs of a search.
     can: "learners", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
     "inflight_bytes_max", "log_max", "catch_up_rounds".  What your Server has functions for is known
@@ -141,6 +142,7 @@ class About:
     always_checks_quorum: bool = False
     deterministic: bool = True
     can: Tuple[str, ...] = ()
+    reset: bool = False
 
 
 # ---- what you write ------------------------------------------------------------------
@@ -388,6 +390,8 @@ def run(about: About, server: Callable[[Node], Server]) -> None:
         try:
             if what == "hello":
                 answer.fields = _greet(about, server)
+            elif what == "reset":
+                servers.clear()
             elif what == "stop":
                 servers.pop(node, None)
             else:

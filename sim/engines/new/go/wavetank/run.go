@@ -128,6 +128,9 @@ func (r *runner[S]) answer(line []byte) []byte {
 		s.node.Answer = a
 		s.S = r.start(&s.node)
 		r.servers[c.Node] = s
+	case "reset":
+		clear(r.servers)
+		return a.end(nil)
 	case "stop":
 		delete(r.servers, c.Node)
 		return a.end(nil)
@@ -257,6 +260,7 @@ func (r *runner[S]) greeting() []byte {
 		"deterministic": !about.Unrepeatable, "can": r.can(), "members_count": count,
 		"always_guards_leader": about.AlwaysGuardsLeader, "no_op": !about.NoNoop,
 		"always_checks_quorum": about.AlwaysChecksQuorum,
+		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),
 	})
 	if err != nil {

@@ -78,6 +78,8 @@ type About struct {
 	AlwaysChecksQuorum bool
 	// Its leaders append no entry of their own at the start of their term.
 	NoNoop bool
+	// All state is in the servers, so one process can serve many runs of a search.
+	Reset bool
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

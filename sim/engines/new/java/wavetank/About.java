@@ -68,6 +68,12 @@ public final class About {
         return this;
     }
 
+    /** All state is in the servers, so one process can serve many runs of a search. */
+    public About reset() {
+        fields.put("reset", true);
+        return this;
+    }
+
     /** A leader that hears no majority steps down (thesis 6.2), and that cannot be switched off. */
     public About alwaysChecksQuorum() {
         fields.put("always_checks_quorum", true);

@@ -86,6 +86,7 @@ public final class Wavetank {
                     return about.greeting();
                 }
                 case "stop" -> servers.remove(node);
+                case "reset" -> servers.clear();
                 case "start" -> {
                     servers.put(node, start.apply(call.node()));
                     servers.get(node).answer(answer);

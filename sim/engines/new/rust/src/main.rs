@@ -135,6 +135,7 @@ fn main() {
         version: "0.1",
         messages: MESSAGES,
         can: &["campaign"],
+        reset: true, // remove this if your Raft keeps state in global variables
         ..About::default()
     });
 }

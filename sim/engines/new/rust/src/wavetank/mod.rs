@@ -167,6 +167,8 @@ pub struct About {
     pub always_checks_quorum: bool,
     /// The same calls give the same answers.  Wavetank holds it to that.
     pub deterministic: bool,
+    /// All state is in the servers, so one process can serve many runs of a search.
+    pub reset: bool,
 }
 
 impl Default for About {
@@ -181,6 +183,7 @@ impl Default for About {
             always_guards_leader: false,
             always_checks_quorum: false,
             deterministic: true,
+            reset: false,
         }
     }
 }

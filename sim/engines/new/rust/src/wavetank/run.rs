@@ -63,6 +63,10 @@ fn answer<S: Server>(about: &About, servers: &mut HashMap<String, S>, call: &Jso
     if what == "hello" {
         return greet(about);
     }
+    if what == "reset" {
+        servers.clear();
+        return object([]);
+    }
     if what == "stop" {
         servers.remove(&node);
         return object([]);
@@ -131,6 +135,7 @@ fn greet(about: &About) -> Json {
         ("always_guards_leader", about.always_guards_leader.into()),
         ("always_checks_quorum", about.always_checks_quorum.into()),
         ("deterministic", about.deterministic.into()),
+        ("reset", about.reset.into()),
         ("messages", object(about.messages.iter().map(|&(name, of)| (name, values(of))))),
     ])
 }
