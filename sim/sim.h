@@ -106,7 +106,9 @@ void sim_free(sim *t);
  * was then, as often as one likes, and the same calls lead to the same events: so many runs can
  * have one beginning.  What was returned by calls since then is no more; what observers and a
  * chooser keep is theirs.  NULL, with the reason, when the engine has memory of its own: such a
- * cluster comes to the same place by running again from the start. */
+ * cluster comes to the same place by running again from the start.
+ *
+ * The checkpoints of a cluster can be restored and freed in any order. */
 typedef struct sim_pool_copy sim_checkpoint;
 sim_checkpoint *sim_checkpoint_new(const sim *t, sim_error *error);
 void sim_checkpoint_restore(sim *t, const sim_checkpoint *c); /* of this very cluster */

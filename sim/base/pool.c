@@ -41,7 +41,8 @@ enum {
 
 typedef struct chunk {
     struct chunk *older, *newer;
-    size_t used, size; /* used <= size, of bytes */
+    struct chunk *next_spare;
+    size_t used, size; /* used <= size, of bytes; used is 0 only in a spare chunk */
     alignas(max_align_t) unsigned char bytes[];
 } chunk;
 
@@ -67,6 +68,9 @@ typedef struct heap {
     sim_pool outermost;
     chunk *newest, *open; /* open: blocks are carved from it */
     bool is_copied;       /* somebody may want the chunks back where they are */
+    /* Chunks that a restore took out of use.  Another copy may need them at the same address,
+     * so they are reused, and only freed with the pool. */
+    chunk *spare;
     free_block *free[CLASSES];
 } heap;
 
@@ -100,9 +104,21 @@ static void join_chunk(heap *h, chunk *c)
         c->older->newer = c;
 }
 
+static chunk *spare_or_new_chunk(heap *h, size_t size)
+{
+    for (chunk **link = h ? &h->spare : NULL; link && *link; link = &(*link)->next_spare) {
+        chunk *c = *link;
+        if (c->size == size) {
+            *link = c->next_spare;
+            return c;
+        }
+    }
+    return sim_realloc(NULL, sizeof(chunk) + size);
+}
+
 static chunk *add_chunk(heap *h, size_t size)
 {
-    chunk *c = sim_realloc(NULL, sizeof *c + size);
+    chunk *c = spare_or_new_chunk(h, size);
     *c = (chunk){.older = h ? h->newest : NULL, .size = size};
     FORBID(c->bytes, size);
     if (h)
@@ -233,6 +249,10 @@ void sim_pool_free(sim_pool *p)
         }
         give(h, p, sizeof *p);
         return;
+    }
+    for (chunk *c = h->spare, *next; c; c = next) {
+        next = c->next_spare;
+        free(c);
     }
     for (chunk *c = h->newest, *older; c; c = older) {
         older = c->older;
@@ -389,16 +409,29 @@ sim_pool_copy *sim_pool_save(const sim_pool *p)
 void sim_pool_restore(sim_pool *p, const sim_pool_copy *copy)
 {
     heap *h = p->heap;
-    while (h->newest != copy->newest) {
-        chunk *later = h->newest;
-        h->newest = later->older;
-        free(later);
+    /* Every chunk becomes a spare one.  Those that the copy fills then leave that list. */
+    chunk *spare = h->spare;
+    for (chunk *c = h->newest; c; c = c->older) {
+        c->used = 0;
+        c->next_spare = spare;
+        spare = c;
     }
     const unsigned char *from = copy->chunks;
     for (chunk *c = copy->newest; c; c = c->older) {
-        const size_t bytes = sizeof *c + ((const chunk *)from)->used;
-        ALLOW(c->bytes, c->used);
-        memcpy(c, from, bytes);
-        from += bytes;
+        const size_t used = ((const chunk *)from)->used;
+        chunk *next_spare = c->next_spare;
+        ALLOW(c->bytes, used);
+        memcpy(c, from, sizeof *c + used);
+        c->next_spare = next_spare;
+        from += sizeof *c + used;
+    }
+    h->spare = NULL;
+    for (chunk *c = spare, *next; c; c = next) {
+        next = c->next_spare;
+        if (c->used)
+            continue;
+        FORBID(c->bytes, c->size);
+        c->next_spare = h->spare;
+        h->spare = c;
     }
 }

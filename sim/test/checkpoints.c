@@ -68,6 +68,49 @@ START_TEST(many_runs_have_one_beginning)
 }
 END_TEST
 
+/* Each checkpoint branches from a random earlier one.  Some branches need far more memory. */
+START_TEST(checkpoints_form_a_tree)
+{
+    enum { BRANCHES = 12, JUMPS = 40 };
+    sim_random random = sim_random_stream((uint64_t)_i, 0, 0);
+    sim_checkpoint *saved[BRANCHES];
+    uint64_t settled_digest[BRANCHES];
+    sim *t = cluster(3);
+    DO(sim_elect(t, A, e));
+    for (uint64_t i = 0; i < BRANCHES; i++) {
+        if (i)
+            sim_checkpoint_restore(t, saved[sim_random_between(&random, 0, i - 1)]);
+        for (uint64_t n = sim_random_between(&random, 1, i % 3 ? 2000 : 5); n; n--)
+            propose(t, A, "add 1", NULL);
+        saved[i] = sim_checkpoint_new(t, NULL);
+        DO(settle(t, e));
+        settled_digest[i] = sim_digest(t);
+    }
+    for (int i = 0; i < JUMPS; i++) {
+        const uint64_t to = sim_random_between(&random, 0, BRANCHES - 1);
+        sim_checkpoint_restore(t, saved[to]);
+        DO(settle(t, e));
+        ck_assert_uint_eq(sim_digest(t), settled_digest[to]);
+    }
+    for (int i = 0; i < BRANCHES; i++)
+        sim_checkpoint_free(saved[i]);
+    sim_free(t);
+}
+END_TEST
+
+START_TEST(memory_taken_after_a_checkpoint_is_reused)
+{
+    enum { BYTES = 1 << 20 };
+    sim_pool *pool = sim_pool_new(NULL);
+    sim_pool_copy *empty = sim_pool_save(pool);
+    const void *first = sim_pool_alloc(pool, BYTES);
+    sim_pool_restore(pool, empty);
+    ck_assert_ptr_eq(sim_pool_alloc(pool, BYTES), first);
+    free(empty);
+    sim_pool_free(pool);
+}
+END_TEST
+
 /* Also out of a violation, after which nothing moves. */
 START_TEST(a_violation_is_taken_back)
 {
@@ -128,6 +171,8 @@ int main(void)
     TCase *tc = tcase_create("checkpoints");
     tcase_add_loop_test(tc, the_same_follows_each_time, 0, 30);
     tcase_add_test(tc, many_runs_have_one_beginning);
+    tcase_add_loop_test(tc, checkpoints_form_a_tree, 0, 2);
+    tcase_add_test(tc, memory_taken_after_a_checkpoint_is_reused);
     tcase_add_test(tc, a_violation_is_taken_back);
     tcase_add_test(tc, an_engine_with_memory_of_its_own_is_not_copied);
     suite_add_tcase(suite, tc);
