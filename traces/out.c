@@ -190,14 +190,23 @@ void trace_out_json_texts(trace_out *o, const char *const *texts, uint32_t n)
     trace_out_char(o, ']');
 }
 
-void trace_out_json_u64(trace_out *o, uint64_t v)
+static inline void put_number(trace_out *o, uint64_t v, bool quoted)
 {
-    bool quoted = v > INT64_MAX;
     if (quoted)
         trace_out_char(o, '"');
     trace_out_u64(o, v);
     if (quoted)
         trace_out_char(o, '"');
+}
+
+void trace_out_json_u64(trace_out *o, uint64_t v)
+{
+    put_number(o, v, v > INT64_MAX);
+}
+
+void trace_out_json_seed(trace_out *o, uint64_t seed)
+{
+    put_number(o, seed, seed > UINT64_C(1) << 53);
 }
 
 /* The text of an entry stands in quotes as a scenario would write it (\" \\ \n), and that
@@ -236,15 +245,15 @@ void trace_out_csv(trace_out *o, const char *s, size_t len)
     bool quoted = len && (s[0] == ' ' || s[len - 1] == ' ');
     for (size_t i = 0; i < len && !quoted; i++)
         quoted = s[i] == ',' || s[i] == '"' || s[i] == '\n' || s[i] == '\r';
-    if (!quoted) {
-        trace_out_bytes(o, s, len);
-        return;
-    }
-    trace_out_char(o, '"');
+    size_t first = 0;
+    while (first < len && (unsigned char)s[first] <= ' ')
+        first++;
+    trace_out_put(o, quoted ? "\"" : "");
+    trace_out_put(o, first < len && strchr("=+-@", s[first]) ? "'" : "");
     for (size_t i = 0; i < len; i++) {
         if (s[i] == '"')
             trace_out_char(o, '"');
         trace_out_char(o, s[i]);
     }
-    trace_out_char(o, '"');
+    trace_out_put(o, quoted ? "\"" : "");
 }

@@ -45,10 +45,13 @@ void trace_out_json_texts(trace_out *o, const char *const *texts, uint32_t n); /
 bool trace_out_json_is_plain(const char *s, size_t len);
 /* A number: as a string above INT64_MAX, since many JSON readers know no more. */
 void trace_out_json_u64(trace_out *o, uint64_t v);
+/* The same above 2^53, where jq and JavaScript begin to round. */
+void trace_out_json_seed(trace_out *o, uint64_t seed);
 /* An entry as it stands in a trace: 2@1 command "add 1", with the quotes of JSON. */
 void trace_out_json_entry(trace_out *o, uint64_t index, const sim_entry *e);
 
-/* A field of CSV (RFC 4180): in quotes only when it must be. */
+/* A field of CSV (RFC 4180): in quotes only when it must be. A text that a spreadsheet would
+ * take for a formula gets a leading apostrophe. */
 void trace_out_csv(trace_out *o, const char *s, size_t len);
 
 static inline void trace_out_char(trace_out *o, char c)

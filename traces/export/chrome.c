@@ -29,7 +29,8 @@ static void begin(exporter *x, const char *phase, uint32_t tid, uint64_t ts, con
     trace_out_put(o, "{\"ph\":\"");
     trace_out_put(o, phase);
     trace_out_put(o, "\",\"pid\":1,\"tid\":");
-    trace_out_u64(o, tid);
+    trace_out_u64(o,
+                  tid ? tid : x->t->header.nodes_n + 1); /* Perfetto reads tid 0 as the pid */
     trace_out_put(o, ",\"ts\":");
     trace_out_u64(o, ts);
     trace_out_put(o, ",\"name\":");

@@ -135,7 +135,7 @@ static bool is_reachable(const trace_node *nodes, uint32_t n, uint32_t i)
 
 static void add_word(sim_text *out, const char *s)
 {
-    sim_text_char(out, ',');
+    sim_text_put(out, *s && strchr("=+-@", *s) ? ",'" : ","); /* as trace_out_csv() */
     sim_text_put(out, s); /* roles and names of nodes need no quotes */
 }
 

@@ -125,7 +125,9 @@ bool trace_export_metadata(const trace *t, trace_sink sink)
     put_text(o, "  ", "engine", h->engine);
     put_text(o, "  ", "app", h->app);
     put_texts(o, "  ", "nodes", h->nodes, h->nodes_n);
-    put_number(o, "  ", "seed", h->seed);
+    put_line(o, "  ", "seed");
+    trace_out_json_seed(o, h->seed);
+    trace_out_put(o, ",\n");
     if (h->bugs_n)
         put_texts(o, "  ", "bugs", h->bugs, h->bugs_n);
     put_union(o, "uses", spans, n);

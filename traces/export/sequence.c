@@ -51,7 +51,7 @@ static const dialect plantuml = {
     .quote = "\"",
     .cross = ">x",
     .failed = " #FDECEA",
-    .marks = "<~\\%$&/",
+    .marks = "<>~\\%$&/",
     .put_mark = put_plantuml_mark,
 };
 static const dialect mermaid = {
@@ -62,7 +62,7 @@ static const dialect mermaid = {
     .quote = "",
     .cross = "x",
     .failed = "",
-    .marks = "<#;&\\",
+    .marks = "<:#;&\\",
     .put_mark = put_mermaid_mark,
 };
 
@@ -89,10 +89,18 @@ static size_t unsafe_bytes(const char *s)
     return 0;
 }
 
-/* Whether c could change how the text looks: one of the dialect's marks, punctuation at the
- * start of a line (a list, a table, a ruler), or such that stands twice (bold, a link). */
-static bool is_mark(const diagram *d, char before, char c, size_t on_line)
+/* Whether a character could change how the text looks: one of the dialect's marks, punctuation
+ * at the start of a line (a list, a table, a ruler), or such that stands twice (bold, a link).
+ */
+static bool is_mark(const diagram *d, char before, const char *at, size_t on_line)
 {
+    const char c = *at;
+    /* A colon before a blank is harmless in Mermaid, except in "wrap:" and "nowrap:". */
+    if (c == ':' && at[1] == ' ' && (before | ' ') != 'p' && on_line > 1 &&
+        on_line < LINE_COLUMNS)
+        return false;
+    if (c == '>' && before == '-') /* an arrow is harmless, and frequent */
+        return false;
     return strchr(d->is->marks, c) || (on_line == 1 && ispunct((unsigned char)c)) ||
            (c == before && strchr("_*-[]{}^=%$\"", c));
 }
@@ -117,7 +125,7 @@ static void put_text(diagram *d, const char *s)
         } else if (unsafe) {
             sim_text_char(&d->out, ' ');
             s += unsafe - 1;
-        } else if (is_mark(d, before, *s, on_line)) {
+        } else if (is_mark(d, before, s, on_line)) {
             d->is->put_mark(&d->out, (unsigned char)*s);
         } else {
             sim_text_char(&d->out, *s);

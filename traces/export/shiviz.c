@@ -26,7 +26,10 @@ static const char *host_name(const trace *t, uint32_t host)
 {
     static const char *const others[OTHERS] = {[SCRIPT] = "script", [NETWORK] = "network"};
     const uint32_t nodes = t->header.nodes_n;
-    return host < nodes ? t->header.nodes[host] : others[host - nodes];
+    static const char *const spare[OTHERS] = {"|script|", "|network|"}; /* no node has a bar */
+    if (host < nodes)
+        return t->header.nodes[host];
+    return (trace_node_of(t, others[host - nodes]) < 0 ? others : spare)[host - nodes];
 }
 
 static void put_event(trace_out *o, const trace *t, const trace_event *e, const uint64_t *clock,
