@@ -409,7 +409,7 @@ static const size_t places[] = {
 static void apply_state(trace_model *m, uint32_t node, const trace_event *e)
 {
     trace_node *n = &m->nodes[node];
-    for (uint32_t i = 0; sim_state_values[i].name && e->state_n; i++) {
+    for (uint32_t i = 0; i < sizeof places / sizeof *places && e->state_n; i++) {
         const trace_value *v = trace_state_of(e, sim_state_values[i].name);
         char *at = (char *)n + places[i];
         const char *end;

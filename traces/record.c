@@ -76,7 +76,7 @@ static bool to_u64(const json_t *v, uint64_t *out)
         return json_integer_value(v) >= 0;
     }
     return json_is_string(v) && trace_parse_u64(json_string_value(v), out, &end) &&
-           *end == '\0' && *out > INT64_MAX;
+           *end == '\0' && *out > UINT64_C(1) << 53;
 }
 
 static bool is_node(const trace_parser *p, const char *s)
@@ -163,6 +163,8 @@ static bool fits(const trace_parser *p, const sim_event_value *r, const json_t *
         return s && trace_parse_hash(s, &number);
     case SIM_TYPE_HASHES:
         return is_list_of_texts(v) && is_hashes(v);
+    case SIM_TYPE_EVENTS:
+        return false;
     case SIM_TYPE_ENTRIES:
         return is_list_of_texts(v) && is_entries(v);
     }
@@ -494,7 +496,10 @@ static bool one_value(trace_parser *p, const sim_event_value *r, const char *key
     }
     if (!fits(p, r, v))
         return refuse_value(p, r, v);
-    return keep_value(p, r->name, v, r->type == SIM_TYPE_NUMBER, out);
+    const bool kept = keep_value(p, r->name, v, r->type == SIM_TYPE_NUMBER, out);
+    if (r->usual)
+        out->text = sim_value_current_word(r, out->text);
+    return kept;
 }
 
 static bool all_required(trace_parser *p, const trace_event *e)

@@ -31,6 +31,8 @@ const char *trace_type_words(sim_value_type type)
         return "16 hexadecimal digits";
     case SIM_TYPE_HASHES:
         return "a list of 16 hexadecimal digits each";
+    case SIM_TYPE_EVENTS:
+        return "a list of the numbers of earlier events";
     case SIM_TYPE_ENTRIES:
         return "a list of entries without a gap, such as \"3@2 command \\\"add 1\\\"\"";
     }

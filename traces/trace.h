@@ -71,6 +71,7 @@ sim_observer trace_writer_observer(trace_writer *w);
 bool trace_writer_finish(trace_writer *w, const char *result, const char *why, uint64_t digest);
 /* Flushes what is there, without a footer: the run was cut short. */
 bool trace_writer_flush(trace_writer *w);
+bool trace_writer_failed(const trace_writer *w); /* the sink has failed */
 void trace_writer_free(trace_writer *w);
 
 /* ---- reading ------------------------------------------------------------------- */
@@ -174,7 +175,10 @@ void trace_recorder_free(trace_recorder *r); /* with its trace; NULL is fine */
 typedef struct trace_node {
     const char *name, *role, *vote, *leader, *config; /* names; "" for nobody */
     uint64_t term, commit, applied, durable;
-    sim_entry_id last, snapshot; /* 0@0: none */
+    /* clang-format off */
+    union { sim_entry_id last; struct { uint64_t last_index, last_term; }; }; /* 0@0: none */
+    union { sim_entry_id snapshot; struct { uint64_t snapshot_index, snapshot_term; }; };
+    /* clang-format on */
     bool crashed, paused; /* crashed: no leader, nothing applied, the rest is on the disk */
     sim_set cut_to;       /* links from this node that are cut, by position in header.nodes */
     uint32_t changed;     /* SIM_STATE_ bits that the last step changed */
@@ -185,7 +189,9 @@ typedef struct trace_in_flight {
     const trace_event *send;
     bool held; /* it cannot move: its link is held, or it is delayed */
     bool link_held;
-    uint64_t due_us; /* the end of its delay; 0: it was not delayed */
+    union {
+        uint64_t due_us, until_us; /* the end of its delay; 0: it was not delayed */
+    };
 } trace_in_flight;
 
 typedef struct trace_model trace_model;
@@ -262,5 +268,20 @@ typedef struct trace_role_colour {
     const char *role, *fill, *ansi;
 } trace_role_colour;
 extern const trace_role_colour trace_role_colours[]; /* ends with a NULL role */
+
+/* ---- aliases for older programs ------------------------------------------------------ */
+
+#define trace_flying     trace_in_flight
+#define trace_puml_files trace_files
+typedef struct trace_puml_options { /* ignored */
+    bool heartbeats;
+    uint32_t messages_max;
+} trace_puml_options;
+static inline bool trace_export_puml(const trace *t, const trace_puml_options *options,
+                                     trace_files files)
+{
+    (void)options;
+    return trace_export_plantuml(t, files);
+}
 
 #endif

@@ -105,7 +105,14 @@ static void put_value(trace_writer *w, const sim_field *f)
         trace_out_put(w->out, f->number ? "\"yes\"" : "\"no\"");
         break;
     case SIM_FIELD_TEXT:
-        trace_out_json(w->out, f->text, f->len);
+        for (uint32_t i = 0; i < f->n; i++) { /* SIM_TYPE_EVENTS */
+            trace_out_char(w->out, i ? ',' : '[');
+            trace_out_u64(w->out, f->hashes[i]);
+        }
+        if (f->n)
+            trace_out_char(w->out, ']');
+        else
+            trace_out_json(w->out, f->text, f->len);
         break;
     case SIM_FIELD_TEXTS:
         trace_out_json_texts(w->out, f->texts, f->n);
@@ -259,7 +266,8 @@ static void put_header(trace_out *o, const trace_header *h)
         put_named(o, "members_count", sim_members_count_names[h->members_count]);
     if (h->unrepeatable)
         put_named(o, "deterministic", "no");
-    put_part(o, ",\"seed\":", h->seed);
+    put_key(o, false, "seed");
+    trace_out_json_seed(o, h->seed);
     put_key(o, false, "options");
     put_options(o, h);
     if (h->bugs_n) { /* seldom: a header without planted bugs does not speak of them */
@@ -321,6 +329,11 @@ bool trace_writer_finish(trace_writer *w, const char *result, const char *why, u
 bool trace_writer_flush(trace_writer *w)
 {
     return trace_out_flush(w->out);
+}
+
+bool trace_writer_failed(const trace_writer *w)
+{
+    return w->out->failed;
 }
 
 void trace_writer_free(trace_writer *w)

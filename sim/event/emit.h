@@ -151,9 +151,10 @@ SIM_NOINLINE uint64_t sim_state_value(const sim_state *s);
 
 SIM_INLINE void sim_fold_event(sim *t, const sim_event *n)
 {
-    const uint64_t head = (uint64_t)n->state.changed << 16 | (uint64_t)n->node << 8 | n->kind;
+    const uint32_t changed = n->state.changed & SIM_STATE_RAFT;
+    const uint64_t head = (uint64_t)changed << 16 | (uint64_t)n->node << 8 | n->kind;
     uint64_t value = sim_pair(n->at, sim_pair(n->cause, sim_kind_value(t, n)));
-    if (n->state.changed & ~sim_implied(n->kind)) {
+    if (changed & ~sim_implied(n->kind)) {
         const sim_state whole = n->state; /* so that the event need not be in memory */
         value = sim_pair(value, sim_state_value(&whole));
     }
@@ -179,6 +180,12 @@ static inline void sim_event_begin(sim_event *n, sim_event_kind kind, sim_id nod
     n->node = node;
     n->cause = cause;
     n->state.changed = 0;
+    if (kind == SIM_EVENT_SEND) /* these values are optional for the caller */
+        n->as.message.why = NULL;
+    else if (kind == SIM_EVENT_ROLE)
+        n->as.role.causes_n = 0;
+    else if (kind == SIM_EVENT_COMMIT)
+        n->as.range.causes_n = 0;
 }
 
 /* Shows an event to the observers. */

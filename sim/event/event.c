@@ -34,125 +34,200 @@ static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
 #undef SIM_NAME
 static const char *const timers[] = {"election", "heartbeat", NULL};
 static const char *const section_roles[] = {"section", "prepare", NULL};
+static const char *const disk_ops[] = {
+    "submitted", "durable", "lost",     "failed", "torn", "notified", "discarded", "corrupt",
+    "damaged",   "held",    "released", "ok",     "fail", "full",     "slow",      NULL};
+static const char *const snapshot_ops[] = {"taken",     "chunk",    "arrived",
+                                           "installed", "restored", NULL};
+static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_app", NULL};
 
-/* A value, and where it stands: in a sim_event, or in the sim_message or sim_state of one. */
+/* clang-format off */
+/* A value and its member in a sim_event, sim_message or sim_state; then its meaning and options. */
 #define SIZE(owner, member) sizeof(((owner *)0)->member)
-#define ROW(called, form, owner, member, ...)                                                  \
-    {                                                                                          \
-        .name = called, .type = SIM_TYPE_##form, .at = offsetof(owner, member),                \
-        .bytes = SIZE(owner, member), __VA_ARGS__                                              \
-    }
+#define ROW(called, form, owner, member, ...) \
+    {.name = called, .type = SIM_TYPE_##form, .at = offsetof(owner, member), \
+     .bytes = SIZE(owner, member), .meaning = __VA_ARGS__}
 #define VALUE(name, type, member, ...) ROW(name, type, sim_event, as.member, __VA_ARGS__)
-/* It is left out when this says nothing. */
-#define IF(member)                                                                             \
-    .when = offsetof(sim_event, as.member),                                                    \
+/* The value is omitted when this member is zero. */
+#define IF(member) .when = offsetof(sim_event, as.member), \
     .when_bytes = SIZE(sim_event, as.member) > 8 ? 8 : SIZE(sim_event, as.member)
-#define MAY(name, type, member, ...) VALUE(name, type, member, IF(member), __VA_ARGS__)
-/* So many there are, or so long it is. */
-#define COUNT(member)              .beside = offsetof(sim_event, as.member)
-#define WORD(name, member, choice) VALUE(name, WORD, member, .words = choice)
+#define MAY(name, type, member, ...) VALUE(name, type, member, __VA_ARGS__, IF(member))
+/* The member that holds this value's length. */
+#define COUNT(member) .beside = offsetof(sim_event, as.member)
+#define IMPLIED  .flags = SIM_VALUE_IMPLIED
+#define EXPLAINS .flags = SIM_VALUE_EXPLAINS
+#define EXTRA    .flags = SIM_VALUE_EXTRA
+#define KIND(kind, member, meaning, ...) \
+    [SIM_EVENT_##kind] = {SIZE(sim_event, as.member), meaning, {__VA_ARGS__}}
+#define MESSAGE(...) \
+    VALUE("id", NUMBER, message.id, "a number that no other message has"), \
+    ROW("from", NODE, sim_message, from, "the sender", .in_message = true, IMPLIED), \
+    ROW("to", NODE, sim_message, to, "the receiver", .in_message = true, __VA_ARGS__), \
+    ROW("type", MESSAGE, sim_message_type, name, "RequestVote, AppendEntries, ...", \
+        .in_message = true, __VA_ARGS__)
+#define HOW MAY("how", TEXT, lifecycle.how, "torn, wiped, disk full, ...")
+#define LINKS VALUE("links", TEXT, links.text, "n1 n2 | n3, n1 -> n2, n1 <-> n2, or all")
 
-#define OF_MESSAGE(name, type, member) ROW(name, type, sim_message, member, .in_message = true)
-#define MESSAGE                                                                                \
-    VALUE("id", NUMBER, message.id), OF_MESSAGE("from", NODE, from),                           \
-        OF_MESSAGE("to", NODE, to),                                                            \
-        ROW("type", MESSAGE, sim_message_type, name, .in_message = true)
-
-static const sim_event_value values[SIM_EVENT_COUNT][12] = {
-    [SIM_EVENT_SECTION] = {VALUE("title", TEXT, section.title),
-                           WORD("role", section.prepare, section_roles),
-                           VALUE("uses", TEXTS, section.uses, COUNT(section.uses_n)),
-                           VALUE("tests", TEXTS, section.tests, COUNT(section.tests_n))},
-    [SIM_EVENT_NOTE] = {VALUE("text", TEXT, text.text)},
-    [SIM_EVENT_COMMAND] = {VALUE("text", TEXT, text.text)},
-    [SIM_EVENT_TIMER] = {WORD("timer", timer.timer, timers),
-                         MAY("ignored", TEXT, timer.ignored)},
-    [SIM_EVENT_SEND] = {MESSAGE, OF_MESSAGE("term", NUMBER, term),
-                        /* here stand the message's own values */
-                        MAY("forged", YESNO, message.forged)},
-    [SIM_EVENT_DELIVER] = {MESSAGE, MAY("ignored", TEXT, message.ignored)},
-    [SIM_EVENT_DROP] = {MESSAGE, WORD("reason", message.drop, drops)},
-    [SIM_EVENT_DUPLICATE] = {MESSAGE, VALUE("copy", NUMBER, message.copy)},
-    [SIM_EVENT_HOLD] = {MESSAGE, MAY("due", NUMBER, message.due),
-                        MAY("released", YESNO, message.released)},
-    [SIM_EVENT_ROLE] = {WORD("from", role.from, roles), WORD("to", role.to, roles),
-                        VALUE("why", TEXT, role.why)},
-    [SIM_EVENT_TERM] = {VALUE("from", NUMBER, term.from), VALUE("to", NUMBER, term.to)},
-    [SIM_EVENT_VOTE] = {VALUE("candidate", NODE, vote.candidate),
-                        VALUE("term", NUMBER, vote.term)},
-    [SIM_EVENT_APPEND] = {VALUE("index", NUMBER, append.index),
-                          VALUE("entries", ENTRIES, append.entries)},
-    [SIM_EVENT_TRUNCATE] = {VALUE("index", NUMBER, truncate.index),
-                            VALUE("count", NUMBER, truncate.n)},
-    [SIM_EVENT_COMMIT] = {VALUE("from", NUMBER, range.from), VALUE("to", NUMBER, range.to)},
-    [SIM_EVENT_APPLY] = {VALUE("from", NUMBER, apply.from), VALUE("to", NUMBER, apply.to),
-                         MAY("hashes", HASHES, apply.hashes),
-                         MAY("session", NUMBER, apply.session),
-                         VALUE("serial", NUMBER, apply.serial, IF(apply.session)),
-                         VALUE("took", YESNO, apply.took, IF(apply.session)),
-                         MAY("wrong", TEXT, apply.wrong)},
-    [SIM_EVENT_SNAPSHOT] = {VALUE("op", TEXT, snapshot.op), MAY("point", POINT, snapshot.last),
-                            MAY("bytes", NUMBER, snapshot.bytes),
-                            MAY("offset", NUMBER, snapshot.offset),
-                            MAY("hash", HASH, snapshot.hash),
-                            MAY("wrong", TEXT, snapshot.wrong)},
-    [SIM_EVENT_CONFIG] = {VALUE("members", MEMBERS, config.text),
-                          MAY("index", NUMBER, config.index), MAY("why", TEXT, config.why)},
-    [SIM_EVENT_DISK] = {VALUE("op", TEXT, disk.op), VALUE("write", NUMBER, disk.write),
-                        VALUE("term", NUMBER, disk.term, IF(disk.hard_state)),
-                        VALUE("vote", NODE, disk.vote, IF(disk.hard_state)),
-                        MAY("snapshot", POINT, disk.snapshot),
-                        MAY("truncate", NUMBER, disk.truncate),
-                        VALUE("first", NUMBER, disk.index, IF(disk.n)),
-                        MAY("count", NUMBER, disk.n), MAY("up_to", POINT, disk.up_to),
-                        MAY("what", TEXT, disk.what)},
-    [SIM_EVENT_CRASH] = {MAY("how", TEXT, lifecycle.how)},
-    [SIM_EVENT_RESTART] = {MAY("how", TEXT, lifecycle.how)},
-    [SIM_EVENT_PAUSE] = {MAY("how", TEXT, lifecycle.how)},
-    [SIM_EVENT_RESUME] = {MAY("how", TEXT, lifecycle.how)},
-    [SIM_EVENT_PARTITION] = {VALUE("links", TEXT, links.text)},
-    [SIM_EVENT_HEAL] = {VALUE("links", TEXT, links.text)},
-    [SIM_EVENT_REQUEST] = {VALUE("id", NUMBER, request.id), VALUE("name", TEXT, request.name),
-                           ROW("to", NODE, sim_event, node),
-                           VALUE("command", TEXT, request.command, COUNT(request.command_len)),
-                           MAY("linearizable", YESNO, request.linearizable)},
-    [SIM_EVENT_RESPONSE] = {VALUE("id", NUMBER, request.id), VALUE("name", TEXT, request.name),
-                            WORD("status", request.status, statuses),
-                            MAY("answer", TEXT, request.answer, COUNT(request.answer_len)),
-                            MAY("leader", NODE, request.leader),
-                            MAY("at", POINT, request.point),
-                            MAY("session", NUMBER, request.session)},
-    [SIM_EVENT_EXPECT] = {VALUE("condition", TEXT, expect.condition),
-                          VALUE("actual", TEXT, expect.actual),
-                          VALUE("passed", YESNO, expect.passed)},
-    [SIM_EVENT_VIOLATION] = {VALUE("invariant", TEXT, violation.invariant),
-                             VALUE("cite", TEXT, violation.cite),
-                             VALUE("one", TEXT, violation.one),
-                             VALUE("other", TEXT, violation.other),
-                             MAY("one_seq", NUMBER, violation.one_seq),
-                             MAY("other_seq", NUMBER, violation.other_seq)},
+const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
+    KIND(SECTION, section, "A section of the scenario begins.",
+        VALUE("title", TEXT, section.title, "as in the scenario"),
+        VALUE("role", WORD, section.prepare, "prepare only sets the stage",
+              .words = section_roles, IMPLIED),
+        VALUE("uses", TEXTS, section.uses, "features used", COUNT(section.uses_n), IMPLIED),
+        VALUE("tests", TEXTS, section.tests, "features tested", COUNT(section.tests_n), IMPLIED)),
+    KIND(NOTE, text, "A remark.",
+        VALUE("text", TEXT, text.text, "the remark", EXPLAINS)),
+    KIND(COMMAND, text, "The scenario runs a command, which is the cause of its effects.",
+        VALUE("text", TEXT, text.text, "the command as a scenario would write it"),
+        MAY("op", TEXT, text.op, "an effect that has no event", .usual = command_ops, EXTRA),
+        MAY("links", TEXT, text.links, "the links that are held or released", EXTRA),
+        MAY("nodes", MEMBERS, text.nodes, "the nodes whose application fails or recovers", EXTRA)),
+    KIND(TIMER, timer, "A timer of the node fires.",
+        VALUE("timer", WORD, timer.timer, "which timer", .words = timers),
+        MAY("ignored", TEXT, timer.ignored, "why it had no effect", EXPLAINS)),
+    KIND(SEND, message, "A message leaves. The fields of its type follow `term`.",
+        MESSAGE(),
+        ROW("term", NUMBER, sim_message, term, "the message's term", .in_message = true, IMPLIED),
+        MAY("forged", YESNO, message.forged, "the scenario injected it"),
+        MAY("why", TEXT, message.why, "the reason of a refused vote or append",
+            .flags = SIM_VALUE_EXPLAINS | SIM_VALUE_EXTRA)),
+    KIND(DELIVER, message, "A message arrives and the node handles it.",
+        MESSAGE(IMPLIED),
+        MAY("ignored", TEXT, message.ignored, "why it had no effect", EXPLAINS)),
+    KIND(DROP, message, "A message is lost.",
+        MESSAGE(IMPLIED),
+        VALUE("reason", WORD, message.drop, "why it is lost", .words = drops)),
+    KIND(DUPLICATE, message, "A second copy of a message is in flight.",
+        MESSAGE(IMPLIED),
+        VALUE("copy", NUMBER, message.copy, "the id of the copy")),
+    KIND(HOLD, message, "A message is delayed, held or released.",
+        MESSAGE(IMPLIED),
+        MAY("due", NUMBER, message.due, "the end of its delay; absent: its link is held"),
+        MAY("released", YESNO, message.released, "its link is no longer held")),
+    KIND(ROLE, role, "The node changes its role.",
+        VALUE("from", WORD, role.from, "the previous role", .words = roles, IMPLIED),
+        VALUE("to", WORD, role.to, "the new role", .words = roles),
+        VALUE("why", TEXT, role.why, "the reason", .flags = SIM_VALUE_EXPLAINS | SIM_VALUE_IMPLIED),
+        VALUE("causes", EVENTS, role.causes, "the event of each vote that elected this leader",
+              COUNT(role.causes_n), IF(role.causes_n), EXTRA)),
+    KIND(TERM, term, "The node enters a term.",
+        VALUE("from", NUMBER, term.from, "the previous term", IMPLIED),
+        VALUE("to", NUMBER, term.to, "the new term")),
+    KIND(VOTE, vote, "The node votes.",
+        VALUE("candidate", NODE, vote.candidate, "the node that gets the vote"),
+        VALUE("term", NUMBER, vote.term, "the term of the vote", IMPLIED)),
+    KIND(APPEND, append, "The node adds entries to its log.",
+        VALUE("index", NUMBER, append.index, "the index of the first entry", IMPLIED),
+        VALUE("entries", ENTRIES, append.entries, "the entries", COUNT(append.n))),
+    KIND(TRUNCATE, truncate, "The node removes the end of its log.",
+        VALUE("index", NUMBER, truncate.index, "the first entry removed"),
+        VALUE("count", NUMBER, truncate.n, "the number of entries removed", IMPLIED)),
+    KIND(COMMIT, range, "The node's commit index advances.",
+        VALUE("from", NUMBER, range.from, "the first newly committed entry", IMPLIED),
+        VALUE("to", NUMBER, range.to, "the new commit index"),
+        VALUE("causes", EVENTS, range.causes, "the event of each acknowledgment of the quorum",
+              COUNT(range.causes_n), IF(range.causes_n), EXTRA)),
+    KIND(APPLY, apply, "The node's application applies committed entries.",
+        VALUE("from", NUMBER, apply.from, "the first entry", IMPLIED),
+        VALUE("to", NUMBER, apply.to, "the last entry"),
+        MAY("hashes", HASHES, apply.hashes, "the application's state after each entry"),
+        MAY("session", NUMBER, apply.session, "the client session of the last entry"),
+        VALUE("serial", NUMBER, apply.serial, "that request's number", IF(apply.session)),
+        VALUE("took", YESNO, apply.took, "that request took effect here", IF(apply.session)),
+        MAY("wrong", TEXT, apply.wrong, "a fault that the application reports", EXPLAINS)),
+    KIND(SNAPSHOT, snapshot, "The node takes, receives, installs or restores a snapshot.",
+        VALUE("op", TEXT, snapshot.op, "what happens", .usual = snapshot_ops),
+        MAY("point", POINT, snapshot.last, "the last entry that it covers"),
+        MAY("bytes", NUMBER, snapshot.bytes, "the size of the snapshot or chunk"),
+        MAY("offset", NUMBER, snapshot.offset, "the position of the chunk"),
+        MAY("hash", HASH, snapshot.hash, "the application's state afterwards"),
+        MAY("wrong", TEXT, snapshot.wrong, "a fault that the application reports", EXPLAINS)),
+    KIND(CONFIG, config, "The node starts to use another membership.",
+        VALUE("members", MEMBERS, config.text, "the new membership"),
+        MAY("index", NUMBER, config.index, "its entry; absent: from a snapshot or the start"),
+        MAY("why", TEXT, config.why, "the reason", EXPLAINS)),
+    KIND(DISK, disk, "A write makes progress, or the node's disk changes.",
+        VALUE("op", TEXT, disk.op, "what happens", .usual = disk_ops),
+        VALUE("write", NUMBER, disk.write, "the write's number on this disk; 0: no write"),
+        VALUE("term", NUMBER, disk.term, "the term written", IF(disk.hard_state)),
+        VALUE("vote", NODE, disk.vote, "the vote written", IF(disk.hard_state)),
+        MAY("snapshot", POINT, disk.snapshot, "the last entry of the snapshot written"),
+        MAY("truncate", NUMBER, disk.truncate, "the first entry removed"),
+        VALUE("first", NUMBER, disk.index, "the first entry written", IF(disk.n)),
+        MAY("count", NUMBER, disk.n, "the number of entries written"),
+        MAY("up_to", POINT, disk.up_to, "notified: the last durable entry"),
+        MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released")),
+    KIND(CRASH, lifecycle, "The node stops and loses what is not durable.", HOW),
+    KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.", HOW),
+    KIND(PAUSE, lifecycle, "The node is frozen.", HOW),
+    KIND(RESUME, lifecycle, "The node continues.", HOW),
+    KIND(PARTITION, links, "Links are cut.", LINKS),
+    KIND(HEAL, links, "Links work again.", LINKS),
+    KIND(REQUEST, request, "A client sends a request. A retry has the same `id`.",
+        VALUE("id", NUMBER, request.id, "the request's number"),
+        VALUE("name", TEXT, request.name, "its name in the scenario, or empty", IMPLIED),
+        ROW("to", NODE, sim_event, node, "the node that is asked", IMPLIED),
+        VALUE("command", TEXT, request.command, "for the application",
+              COUNT(request.command_len), IMPLIED),
+        MAY("linearizable", YESNO, request.linearizable, "a read that must see all commits")),
+    KIND(RESPONSE, request, "A client gets the result of one attempt.",
+        VALUE("id", NUMBER, request.id, "the request's number"),
+        VALUE("name", TEXT, request.name, "its name in the scenario, or empty", IMPLIED),
+        VALUE("status", WORD, request.status, "the result", .words = statuses),
+        MAY("answer", TEXT, request.answer, "the application's answer, or why there is none",
+            COUNT(request.answer_len)),
+        MAY("leader", NODE, request.leader, "the node to ask instead"),
+        MAY("at", POINT, request.point, "the request's entry"),
+        MAY("session", NUMBER, request.session, "the client's session")),
+    KIND(EXPECT, expect, "The scenario checks an expectation.",
+        VALUE("condition", TEXT, expect.condition, "as in the scenario"),
+        VALUE("actual", TEXT, expect.actual, "what was found", EXPLAINS),
+        VALUE("passed", YESNO, expect.passed, "the condition holds")),
+    KIND(VIOLATION, violation, "An invariant is violated: two facts contradict each other.",
+        VALUE("invariant", TEXT, violation.invariant, "its name"),
+        VALUE("cite", TEXT, violation.cite, "its source", EXPLAINS),
+        VALUE("one", TEXT, violation.one, "the first fact", EXPLAINS),
+        VALUE("other", TEXT, violation.other, "the second fact", EXPLAINS),
+        MAY("one_seq", NUMBER, violation.one_seq, "the event of the first fact", EXPLAINS),
+        MAY("other_seq", NUMBER, violation.other_seq, "the event of the second fact", EXPLAINS)),
 };
+
+/* In the order of the SIM_STATE_ bits. */
+#define STATE(name, type, member, ...) ROW(name, type, sim_state, member, __VA_ARGS__)
+const sim_event_value sim_state_values[] = {
+    STATE("role", WORD, role, "its role", .words = roles),
+    STATE("term", NUMBER, term, "its current term"),
+    STATE("vote", NODE, vote, "its vote in that term"),
+    STATE("leader", NODE, leader, "the leader that it knows"),
+    STATE("commit", NUMBER, commit, "its commit index"),
+    STATE("applied", NUMBER, applied, "the last index applied"),
+    STATE("last", POINT, last, "the last entry of its log"),
+    STATE("durable", NUMBER, durable, "the last index on disk"),
+    STATE("config", MEMBERS, config_text, "the membership that it uses"),
+    STATE("snapshot", POINT, snapshot, "the last entry that its snapshot covers"),
+    STATE("transferring", NODE, transferring, "the node to which it hands over leadership", EXTRA),
+    STATE("catching_up", NODE, catching_up, "the node for which a membership change waits", EXTRA),
+    STATE("round", NUMBER, round, "the current round of that catch-up", EXTRA),
+    STATE("rounds", NUMBER, rounds, "the number of rounds allowed", EXTRA),
+    {0},
+};
+/* clang-format on */
 
 const sim_event_value *sim_event_values(sim_event_kind kind)
 {
     assert((uint32_t)kind < SIM_EVENT_COUNT);
-    return values[kind];
+    return sim_event_table[kind].values;
 }
 
-/* In the order of the SIM_STATE_ bits. */
-const sim_event_value sim_state_values[] = {
-    ROW("role", WORD, sim_state, role, .words = roles),
-    ROW("term", NUMBER, sim_state, term),
-    ROW("vote", NODE, sim_state, vote),
-    ROW("leader", NODE, sim_state, leader),
-    ROW("commit", NUMBER, sim_state, commit),
-    ROW("applied", NUMBER, sim_state, applied),
-    ROW("last", POINT, sim_state, last),
-    ROW("durable", NUMBER, sim_state, durable),
-    ROW("config", MEMBERS, sim_state, config_text),
-    ROW("snapshot", POINT, sim_state, snapshot),
-    {0},
-};
+const char *sim_value_current_word(const sim_event_value *v, const char *word)
+{
+    static const char *const renamed[][2] = {
+        {"told", "notified"}, {"muted", "held"}, {"unmuted", "released"}};
+    for (size_t i = 0; v->usual == disk_ops && i < sizeof renamed / sizeof *renamed; i++)
+        if (strcmp(word, renamed[i][0]) == 0)
+            return renamed[i][1];
+    return word;
+}
 
 const sim_event_value *sim_value_named(const sim_event_value *among, const char *name)
 {
@@ -163,6 +238,24 @@ const sim_event_value *sim_value_named(const sim_event_value *among, const char 
 
 /* ---- describing an event by them ------------------------------------------------- */
 
+enum { NUMBERS_BYTES = SIM_NODES_MAX * 21 };
+
+/* Writes "12 15", at most one number for each node, and returns the length. */
+static size_t print_numbers(const uint64_t *numbers, uint32_t n, char out[NUMBERS_BYTES])
+{
+    char *const end = out + NUMBERS_BYTES, *at = end;
+    for (n = n < SIM_NODES_MAX ? n : SIM_NODES_MAX; n--;) {
+        uint64_t rest = numbers[n];
+        do
+            *--at = (char)('0' + rest % 10);
+        while (rest /= 10);
+        if (n)
+            *--at = ' ';
+    }
+    memmove(out, at, (size_t)(end - at));
+    return (size_t)(end - at);
+}
+
 /* owner: the event, its message or its state. */
 SIM_INLINE void emit_value(const void *owner, const sim_event_value *v, sim_field_fn *fn,
                            void *to)
@@ -171,11 +264,11 @@ SIM_INLINE void emit_value(const void *owner, const sim_event_value *v, sim_fiel
     const char *const *text = (const char *const *)at;
     const uint32_t *count = (const uint32_t *)((const char *)owner + v->beside);
     const sim_event *n = owner;
-    char digits[16];
+    char digits[NUMBERS_BYTES];
     sim_field f = {.name = v->name};
     switch (v->type) {
     case SIM_TYPE_NUMBER:
-        f.number = *(const uint64_t *)at;
+        f.number = sim_value_load(at, v->bytes);
         break;
     case SIM_TYPE_NODE:
         f.kind = SIM_FIELD_NODE;
@@ -211,12 +304,19 @@ SIM_INLINE void emit_value(const void *owner, const sim_event_value *v, sim_fiel
             digits[i] = "0123456789abcdef"[*(const uint64_t *)at >> (60 - 4 * i) & 15];
         f.kind = SIM_FIELD_TEXT;
         f.text = digits;
-        f.len = sizeof digits;
+        f.len = 16;
         break;
     case SIM_TYPE_HASHES:
         f.kind = SIM_FIELD_HASHES;
         f.hashes = n->as.apply.hashes;
         f.n = (uint32_t)(n->as.apply.to - n->as.apply.from + 1);
+        break;
+    case SIM_TYPE_EVENTS: /* sim_field_kind is closed: observers switch over it */
+        f.kind = SIM_FIELD_TEXT;
+        f.text = digits;
+        f.hashes = *(const uint64_t *const *)at;
+        f.n = *count;
+        f.len = print_numbers(f.hashes, f.n, digits);
         break;
     case SIM_TYPE_ENTRIES:
         f.kind = SIM_FIELD_ENTRIES;
@@ -228,21 +328,17 @@ SIM_INLINE void emit_value(const void *owner, const sim_event_value *v, sim_fiel
     fn(to, &f);
 }
 
-static inline bool is_there(const sim_event *n, const sim_event_value *v)
+void sim_value_describe(const void *owner, const sim_event_value *v, sim_field_fn *fn, void *to)
 {
-    static const char nothing[8];
-    const char *when = (const char *)n + v->when;
-    return !v->when_bytes || (v->when_bytes == 1   ? *when != 0
-                              : v->when_bytes == 4 ? memcmp(when, nothing, 4) != 0
-                                                   : memcmp(when, nothing, 8) != 0);
+    emit_value(owner, v, fn, to);
 }
 
 void sim_event_describe(const sim_engine *engine, const sim_event *n, sim_field_fn *fn,
                         void *to)
 {
-    for (const sim_event_value *v = values[n->kind]; v->name; v++) {
+    for (const sim_event_value *v = sim_event_table[n->kind].values; v->name; v++) {
         if (SIM_LIKELY(!v->in_message)) {
-            if (is_there(n, v))
+            if (sim_value_is_present(n, v))
                 emit_value(n, v, fn, to);
             continue;
         }

@@ -11,6 +11,8 @@
 #include "sim/message.h"
 #include "sim/types.h"
 
+#include <string.h>
+
 #define SIM_EVENTS(X)                                                                          \
     X(SECTION, "section")                                                                      \
     X(NOTE, "note")                                                                            \
@@ -80,6 +82,11 @@ enum {
     SIM_STATE_DURABLE = 1 << 7,
     SIM_STATE_CONFIG = 1 << 8,
     SIM_STATE_SNAPSHOT = 1 << 9,
+    SIM_STATE_RAFT = (1 << 10) - 1, /* all of the above; the digest covers only these */
+    SIM_STATE_TRANSFERRING = 1 << 10,
+    SIM_STATE_CATCHING_UP = 1 << 11,
+    SIM_STATE_ROUND = 1 << 12,
+    SIM_STATE_ROUNDS = 1 << 13,
 };
 typedef struct sim_state {
     uint32_t changed; /* SIM_STATE_ bits; only these values are meaningful */
@@ -89,7 +96,135 @@ typedef struct sim_state {
     sim_entry_id last, snapshot;
     sim_membership config;
     const char *config_text; /* "n1 n2 n4", "n1 n2 n3 | n1 n2 n4", "n1 n2 learners n3" */
+    sim_id transferring;     /* the server to which this leader hands over; 0: none */
+    sim_id catching_up;      /* the server for which a membership change waits; 0: none */
+    uint16_t round, rounds;  /* of that server's catch-up: round 3 of 10 */
 } sim_state;
+
+/* The values of each kind. A new one needs a member here and a row in event.c. */
+typedef union sim_event_data {
+    struct {
+        const char *title;
+        bool prepare;
+        const char *const *uses, *const *tests;
+        uint32_t uses_n, tests_n;
+    } section;
+    struct { /* NOTE, COMMAND */
+        const char *text;
+        /* A COMMAND whose effect has no event of its own; NULL for all others. */
+        const char *op;    /* "hold", "release", "fail_app", "mend_app" */
+        const char *links; /* hold, release: "n1 -> n2", as in PARTITION */
+        const char *nodes; /* fail_app, mend_app: "n1 n2" */
+    } text;
+    struct {
+        sim_timer timer;
+        const char *ignored; /* why nothing came of it, or NULL */
+    } timer;
+    struct {         /* SEND, DELIVER, DROP, DUPLICATE, HOLD */
+        uint64_t id; /* 1, 2, 3, … in the order of sending */
+        const sim_message *message;
+        const char *ignored; /* DELIVER: why nothing came of it, or NULL */
+        sim_drop drop;       /* DROP */
+        uint64_t copy;       /* DUPLICATE: the id of the new message */
+        bool forged;         /* SEND: by inject */
+        sim_claim claim;     /* SEND: what the sender promises */
+        sim_us due;          /* HOLD: delayed until then; 0: until released */
+        bool released;       /* HOLD: its link is held no more; it moves, or at due */
+        const char *why;     /* SEND of a refusal: its reason, or NULL */
+    } message;
+    struct {
+        sim_role from, to;
+        const char *why;
+        const uint64_t *causes; /* of a new leader: the seq of each vote of its quorum */
+        uint32_t causes_n;
+    } role;
+    struct {
+        uint64_t from, to;
+    } term;
+    struct {
+        sim_id candidate;
+        uint64_t term;
+    } vote;
+    struct { /* APPEND: n entries from index on */
+        uint64_t index;
+        const sim_entry *entries;
+        uint32_t n;
+        const char *const *texts; /* only in a trace: each entry as `command "add 1"` */
+    } append;
+    struct { /* TRUNCATE: from index on; n entries went */
+        uint64_t index, n;
+    } truncate;
+    struct { /* COMMIT; to below from: it fell */
+        uint64_t from, to;
+        const uint64_t *causes; /* on a leader: the seq of each acknowledgment of the quorum */
+        uint32_t causes_n;
+    } range;
+    struct { /* APPLY */
+        uint64_t from, to;
+        const uint64_t *hashes;   /* of the state after each of them; NULL: not known */
+        uint64_t session, serial; /* of a client's request (thesis 6.3); session 0: none */
+        bool took;                /* that request took effect here */
+        const char *wrong;        /* what the application says of its own state, or NULL */
+    } apply;
+    struct { /* DISK.  A write: "submitted", then "durable", "lost", "failed" or "torn"; and
+              * "notified" when the node learns later than that that it is durable (up_to:
+              * as far as its log was then). At a restart: "discarded" (the tail of a torn
+              * write) or "corrupt", cut off from truncate on.  The script's doing, write 0:
+              * "damaged" (entry index), "held", "released" (what "persisted": not the disk,
+              * but what the node learns of it), "ok", "fail", "full", "slow". */
+        const char *op;
+        const char *what; /* a static word more, or NULL */
+        uint64_t write;   /* its number on this disk: 1, 2, 3, … */
+        uint64_t term;
+        sim_id vote;
+        bool hard_state;
+        sim_entry_id snapshot;       /* stands for the log up to there; 0@0: none */
+        uint64_t truncate, index, n; /* entries index.. index+n-1; truncate 0: none */
+        sim_entry_id up_to;          /* "notified"; else 0@0 */
+    } disk;
+    struct {             /* CRASH, RESTART, PAUSE, RESUME */
+        const char *how; /* "torn", "wiped", …, or NULL */
+    } lifecycle;
+    struct {               /* PARTITION, HEAL: the links that changed */
+        const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */
+        const sim_set *to; /* only in a trace: [id - 1] holds the links from that node */
+    } links;
+    struct {              /* REQUEST, RESPONSE */
+        uint64_t id;      /* 1, 2, 3, … */
+        const char *name; /* the script's, or NULL */
+        const char *command;
+        uint32_t command_len;
+        sim_status status;
+        const char *answer; /* RESPONSE ok: the app's; failed: why */
+        uint32_t answer_len;
+        sim_id leader; /* redirect */
+        sim_entry_id point;
+        uint64_t session;  /* RESPONSE: of the client, as in apply; 0: it has none */
+        bool linearizable; /* REQUEST: to read all that is committed by now (thesis 6.4) */
+    } request;
+    struct {
+        const char *condition, *actual;
+        bool passed;
+    } expect;
+    struct { /* SNAPSHOT: op "taken", "chunk", "arrived", "installed"; "restored" by a
+              * node that starts */
+        const char *op;
+        sim_entry_id last;
+        uint64_t bytes, offset;
+        uint64_t hash;     /* installed, restored: of the application's state, as in apply */
+        const char *wrong; /* the same; arrived: why the application cannot read it */
+    } snapshot;
+    struct { /* CONFIG */
+        sim_membership now;
+        const char *text; /* the same, as in sim_state */
+        uint64_t index;   /* of its entry; 0: from a snapshot or the start */
+        const char *why;
+    } config;
+    struct {
+        const char *invariant, *cite, *one, *other;
+        uint64_t one_seq, other_seq; /* the events that caused each; 0: so from the start */
+    } violation;
+} sim_event_data;
 
 typedef struct sim_event {
     uint64_t seq, cause;
@@ -99,118 +234,7 @@ typedef struct sim_event {
     uint32_t section; /* 1, 2, …; 0 before the first */
     uint32_t line;    /* of the scenario; 0 when driven from C without lines */
     sim_state state;
-    union {
-        struct {
-            const char *title;
-            bool prepare;
-            const char *const *uses, *const *tests;
-            uint32_t uses_n, tests_n;
-        } section;
-        struct { /* NOTE, COMMAND */
-            const char *text;
-        } text;
-        struct {
-            sim_timer timer;
-            const char *ignored; /* why nothing came of it, or NULL */
-        } timer;
-        struct {         /* SEND, DELIVER, DROP, DUPLICATE, HOLD */
-            uint64_t id; /* 1, 2, 3, … in the order of sending */
-            const sim_message *message;
-            const char *ignored; /* DELIVER: why nothing came of it, or NULL */
-            sim_drop drop;       /* DROP */
-            uint64_t copy;       /* DUPLICATE: the id of the new message */
-            bool forged;         /* SEND: by inject */
-            sim_claim claim;     /* SEND: what the sender promises */
-            sim_us due;          /* HOLD: delayed until then; 0: until released */
-            bool released;       /* HOLD: its link is held no more; it moves, or at due */
-        } message;
-        struct {
-            sim_role from, to;
-            const char *why;
-        } role;
-        struct {
-            uint64_t from, to;
-        } term;
-        struct {
-            sim_id candidate;
-            uint64_t term;
-        } vote;
-        struct { /* APPEND: n entries from index on */
-            uint64_t index;
-            const sim_entry *entries;
-            uint32_t n;
-        } append;
-        struct { /* TRUNCATE: from index on; n entries went */
-            uint64_t index, n;
-        } truncate;
-        struct { /* COMMIT; to below from: it fell */
-            uint64_t from, to;
-        } range;
-        struct { /* APPLY */
-            uint64_t from, to;
-            const uint64_t *hashes;   /* of the state after each of them; NULL: not known */
-            uint64_t session, serial; /* of a client's request (thesis 6.3); session 0: none */
-            bool took;                /* that request took effect here */
-            const char *wrong;        /* what the application says of its own state, or NULL */
-        } apply;
-        struct { /* DISK.  A write: "submitted", then "durable", "lost", "failed" or "torn"; and
-                  * "notified" when the node learns later than that that it is durable (up_to:
-                  * as far as its log was then). At a restart: "discarded" (the tail of a torn
-                  * write) or "corrupt", cut off from truncate on.  The script's doing, write 0:
-                  * "damaged" (entry index), "held", "released" (what "persisted": not the disk,
-                  * but what the node learns of it), "ok", "fail", "full", "slow". */
-            const char *op;
-            const char *what; /* a static word more, or NULL */
-            uint64_t write;   /* its number on this disk: 1, 2, 3, … */
-            uint64_t term;
-            sim_id vote;
-            bool hard_state;
-            sim_entry_id snapshot;       /* stands for the log up to there; 0@0: none */
-            uint64_t truncate, index, n; /* entries index.. index+n-1; truncate 0: none */
-            sim_entry_id up_to;          /* "notified"; else 0@0 */
-        } disk;
-        struct {             /* CRASH, RESTART, PAUSE, RESUME */
-            const char *how; /* "torn", "wiped", …, or NULL */
-        } lifecycle;
-        struct {              /* PARTITION, HEAL: the links that changed */
-            const char *text; /* "n1 n2 | n3", "n1 -> n2", "all" */
-        } links;
-        struct {              /* REQUEST, RESPONSE */
-            uint64_t id;      /* 1, 2, 3, … */
-            const char *name; /* the script's, or NULL */
-            const char *command;
-            uint32_t command_len;
-            sim_status status;
-            const char *answer; /* RESPONSE ok: the app's; failed: why */
-            uint32_t answer_len;
-            sim_id leader; /* redirect */
-            sim_entry_id point;
-            uint64_t session;  /* RESPONSE: of the client, as in apply; 0: it has none */
-            bool linearizable; /* REQUEST: to read all that is committed by now (thesis 6.4) */
-        } request;
-        struct {
-            const char *condition, *actual;
-            bool passed;
-        } expect;
-        struct { /* SNAPSHOT: op "taken", "chunk", "arrived", "installed"; "restored" by a
-                  * node that starts */
-            const char *op;
-            sim_entry_id last;
-            uint64_t bytes, offset;
-            uint64_t hash; /* installed, restored: of the application's state, as in apply */
-            const char *wrong; /* the same; arrived: why the application cannot read it */
-        } snapshot;
-        struct { /* CONFIG */
-            sim_membership now;
-            const char *text; /* the same, as in sim_state */
-            uint64_t index;   /* of its entry; 0: from a snapshot or the start */
-            const char *why;
-        } config;
-        struct {
-            const char *invariant, *cite, *one, *other;
-            uint64_t one_seq, other_seq; /* the events that caused each; 0: so from the start */
-        } violation;
-    } as;
+    sim_event_data as;
 } sim_event;
 
 typedef struct sim_observer {
@@ -250,7 +274,15 @@ typedef enum sim_value_type {
     SIM_TYPE_HASH,    /* 16 hexadecimal digits */
     SIM_TYPE_HASHES,  /* a list of those */
     SIM_TYPE_ENTRIES, /* a list of "3@2 command \"add 1\"", indexes without a gap */
+    SIM_TYPE_EVENTS,  /* numbers of earlier events; described as the text "12 15", with the
+                       * numbers  in the field's hashes and n */
 } sim_value_type;
+
+enum {                             /* flags of a value */
+       SIM_VALUE_IMPLIED = 1 << 0, /* a recording may omit it: it follows from earlier events */
+       SIM_VALUE_EXPLAINS = 1 << 1, /* wording for people, which another version may change */
+       SIM_VALUE_EXTRA = 1 << 2,    /* in neither the digest nor the CSV tables */
+};
 
 typedef struct sim_event_value {
     const char *name;
@@ -260,7 +292,48 @@ typedef struct sim_event_value {
     uint16_t when, when_bytes; /* it is left out when all of these are 0; none: it never is */
     bool in_message;           /* the event's message has it */
     const char *const *words;  /* of a WORD, ends with NULL */
+    const char *const *usual;  /* of a TEXT: all that the simulator writes there, or NULL */
+    uint8_t flags;
+    const char *meaning; /* for the schemas and the reference */
 } sim_event_value;
+
+typedef struct sim_event_info {
+    size_t bytes; /* of the member of sim_event_data that this kind uses */
+    const char *meaning;
+    sim_event_value values[12];
+} sim_event_info;
+
+/* The one description of each kind. Readers, writers, schemas and the reference follow it. */
+extern const sim_event_info sim_event_table[SIM_EVENT_COUNT];
+
+/* Reads an integer, enum or bool of 1, 2, 4 or 8 bytes. */
+static inline uint64_t sim_value_load(const void *at, size_t bytes)
+{
+    union {
+        uint16_t u16;
+        uint32_t u32;
+        uint64_t u64;
+    } value;
+    if (bytes == 8)
+        return memcpy(&value, at, 8), value.u64;
+    if (bytes == 4)
+        return memcpy(&value, at, 4), value.u32;
+    if (bytes == 2)
+        return memcpy(&value, at, 2), value.u16;
+    return *(const uint8_t *)at;
+}
+
+/* False for an optional value that the event omits. */
+static inline bool sim_value_is_present(const sim_event *n, const sim_event_value *v)
+{
+    return !v->when_bytes || sim_value_load((const char *)n + v->when, v->when_bytes);
+}
+
+/* Calls fn for one value. owner: the event, message or state that the row describes. */
+void sim_value_describe(const void *owner, const sim_event_value *v, sim_field_fn *fn,
+                        void *to);
+/* The current spelling of a word that this value had in an earlier release; else the word. */
+const char *sim_value_current_word(const sim_event_value *v, const char *word);
 
 /* The values of a kind, in order; a NULL name behind the last.  A SEND has its message's own
  * values besides. */
