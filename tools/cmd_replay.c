@@ -113,13 +113,12 @@ static bool header_is_older(const subject *s, const subject *again)
     return s->trace->header.bugs_n == 0 && again->trace->header.bugs_n > 0;
 }
 
-static int compare(const subject *s, const subject *again, bool other_version)
+static int compare(const subject *s, const subject *again)
 {
     compare_side a = {"the trace", s->trace, s->bytes.at, s->bytes.len};
     compare_side b = {"this run", again->trace, again->bytes.at, again->bytes.len};
     sim_text out = {0};
-    bool same = compare_traces(&a, &b, other_version || header_is_older(s, again),
-                               cmd_colour(stdout), &out);
+    bool same = compare_traces(&a, &b, header_is_older(s, again), cmd_colour(stdout), &out);
     if (same)
         say_same(s, again->trace);
     else
@@ -134,9 +133,9 @@ static int run_again(const subject *s)
     if (header->source_n == 0)
         return cmd_mistake("--at and --step work without it",
                            "%s holds no scenario, so it cannot be run again", s->path);
-    bool other_version = strcmp(header->program, TRACE_PROGRAM_VERSION) != 0;
-    if (other_version)
-        cmd_message("%s was written by version %s, this is %s: a difference may come from that",
+    if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
+        cmd_message("%s was written by version %s, this is %s: the digest and explanatory "
+                    "wording are not compared",
                     s->path, header->program, TRACE_PROGRAM_VERSION);
     if (header->unrepeatable)
         cmd_message(
@@ -157,7 +156,7 @@ static int run_again(const subject *s)
     int code = load_from_header(&l, header) ? run_in_memory(&l, &name, &over, &again)
                                             : load_print_mistakes(&l);
     if (code == CMD_OK)
-        code = compare(s, &again, other_version);
+        code = compare(s, &again);
     trace_free(again.trace);
     sim_text_free(&again.bytes);
     load_free(&l);

@@ -1,188 +1,185 @@
-/* compare.c - the first difference of two traces, explained (see compare.h). */
+/* compare.c - finds and explains the first difference of two traces (see compare.h). */
 #include "tools/replay/compare.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { CONTEXT = 3, SNIPPET = 60 };
+enum { CONTEXT_EVENTS = 3, SNIPPET_BYTES = 60 };
 
-/* ---- lines -------------------------------------------------------------------------- */
-
-typedef struct line {
-    const char *at; /* NULL: there is none */
-    size_t len;
-    bool whole; /* its newline is there */
-} line;
-
-static line next_line(const char **at, const char *end)
-{
-    if (*at == end)
-        return (line){0};
-    const char *newline = memchr(*at, '\n', (size_t)(end - *at));
-    line l = {*at, (size_t)((newline ? newline : end) - *at), newline != NULL};
-    *at = newline ? newline + 1 : end;
-    return l;
-}
-
-static bool same(line a, line b)
-{
-    return a.at && b.at && a.len == b.len && memcmp(a.at, b.at, a.len) == 0;
-}
+typedef struct comparison {
+    bool across_versions;
+    sim_text rows; /* one line for each field that differs */
+} comparison;
 
 /* ---- fields ------------------------------------------------------------------------- */
 
-static void add_value(const trace_value *v, sim_text *out)
+static void add_snippet(const char *text, size_t from, sim_text *out)
 {
-    if (!v)
-        sim_text_put(out, "(none)");
-    else if (v->kind == TRACE_NUMBER)
-        sim_text_u64(out, v->number);
-    else if (v->kind == TRACE_TEXT)
-        sim_text_format(out, "\"%s\"", v->text);
-    else
-        for (uint32_t i = 0; i < v->n; i++)
-            sim_text_format(out, "%s\"%s\"", i > 0 ? " " : "", v->texts[i]);
+    size_t at = from;
+    sim_text_put(out, from ? "\"…" : "\"");
+    for (; text[at] && (at - from < SNIPPET_BYTES || (text[at] & 0xC0) == 0x80); at++)
+        sim_text_add(out, text[at] == '\n' ? "\\n" : text + at, text[at] == '\n' ? 2 : 1);
+    sim_text_put(out, text[at] ? "…\"" : "\"");
 }
 
-static void add_row(const char *name, const char *a, const char *b, sim_text *out)
+/* Of long texts, shows the part where they begin to differ. */
+static void compare_texts(comparison *c, const char *name, const char *a, const char *b)
 {
-    if (strcmp(a, b) != 0)
-        sim_text_format(out, "    %-12s %s, %s\n", name, a, b);
+    size_t at = 0;
+    while (a[at] && a[at] == b[at])
+        at++;
+    if (a[at] == b[at])
+        return;
+    at = at > SNIPPET_BYTES / 2 ? at - SNIPPET_BYTES / 3 : 0;
+    while (at && (a[at] & 0xC0) == 0x80)
+        at--;
+    sim_text_format(&c->rows, "    %-12s ", name);
+    add_snippet(a, at, &c->rows);
+    sim_text_put(&c->rows, ", ");
+    add_snippet(b, at, &c->rows);
+    sim_text_char(&c->rows, '\n');
 }
 
-static void row_of_values(const char *prefix, const char *name, const trace_value *a,
-                          const trace_value *b, sim_text *out)
+static void compare_numbers(comparison *c, const char *name, uint64_t a, uint64_t b)
 {
-    sim_text label = {0}, left = {0}, right = {0};
-    sim_text_format(&label, "%s%s", prefix, name);
-    add_value(a, &left);
-    add_value(b, &right);
-    sim_text_put(&left, "");
-    sim_text_put(&right, "");
-    add_row(label.at, left.at, right.at, out);
-    sim_text_free(&label);
-    sim_text_free(&left);
-    sim_text_free(&right);
+    if (a != b)
+        sim_text_format(&c->rows, "    %-12s %" PRIu64 ", %" PRIu64 "\n", name, a, b);
 }
 
-static void row_of_numbers(const char *name, uint64_t a, uint64_t b, sim_text *out)
+static void compare_lists(comparison *c, const char *name, const char *const *a, uint32_t a_n,
+                          const char *const *b, uint32_t b_n)
 {
-    char left[24], right[24];
-    snprintf(left, sizeof left, "%" PRIu64, a);
-    snprintf(right, sizeof right, "%" PRIu64, b);
-    add_row(name, left, right, out);
+    const size_t before = c->rows.len;
+    for (uint32_t i = 0; (i < a_n || i < b_n) && c->rows.len == before; i++)
+        compare_texts(c, name, i < a_n ? a[i] : "", i < b_n ? b[i] : "");
 }
 
-typedef const trace_value *find_fn(const trace_event *e, const char *name);
-
-static void rows_of(const char *prefix, const trace_event *a, const trace_event *b,
-                    const trace_value *of_a, uint32_t a_n, const trace_value *of_b,
-                    uint32_t b_n, find_fn *find, sim_text *out)
+/* Only the stored fields count, so a field that a later version adds is no difference. */
+static void compare_fields(comparison *c, const sim_event_value *table,
+                           const trace_value *stored, uint32_t stored_n,
+                           const trace_value *fresh, uint32_t fresh_n)
 {
-    for (uint32_t i = 0; i < a_n; i++)
-        row_of_values(prefix, of_a[i].name, &of_a[i], find(b, of_a[i].name), out);
-    for (uint32_t i = 0; i < b_n; i++)
-        if (!find(a, of_b[i].name))
-            row_of_values(prefix, of_b[i].name, NULL, &of_b[i], out);
+    for (uint32_t i = 0; i < stored_n; i++) {
+        const trace_value *a = &stored[i], *b = NULL;
+        const sim_event_value *row = sim_value_named(table, a->name);
+        char name[64];
+        if (c->across_versions && row && row->flags & SIM_VALUE_EXPLAINS)
+            continue;
+        for (uint32_t k = 0; k < fresh_n && !b; k++)
+            b = strcmp(fresh[k].name, a->name) == 0 ? &fresh[k] : NULL;
+        snprintf(name, sizeof name, "%s%s", table == sim_state_values ? "state." : "", a->name);
+        if (!b || a->kind != b->kind)
+            sim_text_format(&c->rows, "    %-12s present, %s\n", name,
+                            b ? "of another type" : "absent");
+        else if (a->kind == TRACE_NUMBER)
+            compare_numbers(c, name, a->number, b->number);
+        else if (a->kind == TRACE_TEXT)
+            compare_texts(c, name, a->text, b->text);
+        else
+            compare_lists(c, name, a->texts, a->n, b->texts, b->n);
+    }
 }
 
-static void add_fields(const trace_event *a, const trace_event *b, sim_text *out)
+/* ---- lines -------------------------------------------------------------------------- */
+
+static void compare_events(comparison *c, const trace_event *a, const trace_event *b)
 {
-    row_of_numbers("at_us", a->at_us, b->at_us, out);
-    row_of_numbers("section", a->section, b->section, out);
-    row_of_numbers("line", a->line, b->line, out);
-    row_of_numbers("cause", a->cause, b->cause, out);
-    add_row("kind", sim_event_kind_name(a->kind), sim_event_kind_name(b->kind), out);
-    add_row("node", *a->node ? a->node : "(none)", *b->node ? b->node : "(none)", out);
+    compare_numbers(c, "at_us", a->at_us, b->at_us);
+    compare_numbers(c, "section", a->section, b->section);
+    compare_numbers(c, "line", a->line, b->line);
+    compare_numbers(c, "cause", a->cause, b->cause);
+    compare_texts(c, "kind", sim_event_kind_name(a->kind), sim_event_kind_name(b->kind));
+    compare_texts(c, "node", a->node, b->node);
     if (a->kind == b->kind)
-        rows_of("", a, b, a->values, a->values_n, b->values, b->values_n, trace_value_of, out);
-    rows_of("state.", a, b, a->state, a->state_n, b->state, b->state_n, trace_state_of, out);
+        compare_fields(c, sim_event_values(a->kind), a->values, a->values_n, b->values,
+                       b->values_n);
+    compare_fields(c, sim_state_values, a->state, a->state_n, b->state, b->state_n);
+}
+
+static void compare_headers(comparison *c, const trace_header *a, const trace_header *b)
+{
+    compare_texts(c, "scenario", a->scenario, b->scenario);
+    compare_texts(c, "engine", a->engine, b->engine);
+    compare_texts(c, "app", a->app, b->app);
+    compare_lists(c, "nodes", a->nodes, a->nodes_n, b->nodes, b->nodes_n);
+    compare_numbers(c, "seed", a->seed, b->seed);
+    if (a->members)
+        compare_texts(c, "members", a->members, b->members ? b->members : "");
+    if (a->bugs_n || !c->across_versions)
+        compare_lists(c, "bugs", a->bugs, a->bugs_n, b->bugs, b->bugs_n);
+    for (uint32_t i = 0; i < a->options_n; i++)
+        for (uint32_t k = 0; k < b->options_n; k++)
+            if (strcmp(a->options[i].name, b->options[k].name) == 0)
+                compare_texts(c, a->options[i].name, a->options[i].value, b->options[k].value);
+    if (c->across_versions)
+        return;
+    compare_texts(c, "title", a->title, b->title);
+    compare_texts(c, "about", a->about, b->about);
+    compare_lists(c, "cites", a->cites, a->cites_n, b->cites, b->cites_n);
+    for (uint32_t i = 0; i < a->source_n; i++)
+        compare_texts(c, "source", a->source[i].text, i < b->source_n ? b->source[i].text : "");
+}
+
+static void compare_footers(comparison *c, const trace_footer *a, const trace_footer *b)
+{
+    compare_texts(c, "result", a->result, b->result);
+    if (c->across_versions)
+        return;
+    compare_texts(c, "why", a->why, b->why);
+    if (a->digest != b->digest)
+        sim_text_format(&c->rows, "    %-12s %016" PRIx64 ", %016" PRIx64 "\n", "digest",
+                        a->digest, b->digest);
 }
 
 /* ---- the explanation ------------------------------------------------------------------ */
 
-static void add_event(const trace *t, const trace_event *e, const char *before, bool colour,
+static void add_event(const char *label, const trace *t, uint64_t at, bool colour,
                       sim_text *out)
 {
-    sim_text_format(out, "  %s", before);
-    trace_event_line(t, e, colour, out);
-    sim_text_char(out, '\n');
-}
-
-/* Where two lines that are no events part. */
-static void add_snippets(const compare_side *a, line la, const compare_side *b, line lb,
-                         sim_text *out)
-{
-    size_t at = 0;
-    while (la.at && lb.at && at < la.len && at < lb.len && la.at[at] == lb.at[at])
-        at++;
-    size_t from = at > SNIPPET / 3 ? at - SNIPPET / 3 : 0;
-    const compare_side *sides[] = {a, b};
-    line lines[] = {la, lb};
-    for (int i = 0; i < 2; i++) {
-        if (!lines[i].at) {
-            sim_text_format(out, "  %-10s ends here\n", sides[i]->name);
-            continue;
-        }
-        size_t left = lines[i].len - from;
-        sim_text_format(out, "  %-10s %s", sides[i]->name, from > 0 ? "…" : "");
-        sim_text_add(out, lines[i].at + from, left < SNIPPET ? left : SNIPPET);
-        sim_text_put(out, left < SNIPPET ? "\n" : "…\n");
-    }
-    sim_text_format(out, "  they agree up to column %zu\n", at + 1);
-}
-
-static const trace_event *event_of(const trace *t, uint64_t line_number)
-{
-    return line_number >= 2 && line_number - 2 < t->events_n ? &t->events[line_number - 2]
-                                                             : NULL;
-}
-
-static void explain(const compare_side *a, line la, const compare_side *b, line lb,
-                    uint64_t line_number, bool colour, sim_text *out)
-{
-    const trace_event *ea = event_of(a->trace, line_number);
-    const trace_event *eb = event_of(b->trace, line_number);
-    if (ea || eb)
-        sim_text_format(
-            out, "%s and %s differ from event %" PRIu64 " on (line %" PRIu64 " of the file)\n",
-            a->name, b->name, line_number - 1, line_number);
+    sim_text_format(out, "  %-11s ", label);
+    if (at < t->events_n)
+        trace_event_line(t, &t->events[at], colour, out);
     else
-        sim_text_format(out, "%s and %s differ in the %s (line %" PRIu64 " of the file)\n",
-                        a->name, b->name, line_number == 1 ? "header" : "footer", line_number);
-    uint64_t first = line_number > CONTEXT + 1 ? line_number - CONTEXT : 2;
-    for (uint64_t i = first; i < line_number; i++)
-        if (event_of(a->trace, i))
-            add_event(a->trace, event_of(a->trace, i), "both        ", colour, out);
-    if (!ea || !eb) {
-        add_snippets(a, la, b, lb, out);
-        return;
-    }
-    sim_text label = {0};
-    sim_text_format(&label, "%-11s ", a->name);
-    add_event(a->trace, ea, label.at, colour, out);
-    sim_text_clear(&label);
-    sim_text_format(&label, "%-11s ", b->name);
-    add_event(b->trace, eb, label.at, colour, out);
-    sim_text_free(&label);
-    sim_text_format(out, "  what differs (%s, %s):\n", a->name, b->name);
-    add_fields(ea, eb, out);
+        sim_text_put(out, "ends here");
+    sim_text_char(out, '\n');
 }
 
 bool compare_traces(const compare_side *a, const compare_side *b, bool skip_header, bool colour,
                     sim_text *out)
 {
-    const char *at_a = a->bytes, *at_b = b->bytes;
-    const char *end_a = a->bytes + a->len, *end_b = b->bytes + b->len;
-    for (uint64_t number = 1;; number++) {
-        line la = next_line(&at_a, end_a), lb = next_line(&at_b, end_b);
-        if (!la.at && !lb.at)
-            return true;
-        if (!a->trace->complete && (!la.at || !la.whole))
-            return true; /* cut short: what is there agrees */
-        if (same(la, lb) || (number == 1 && skip_header))
-            continue;
-        explain(a, la, b, lb, number, colour, out);
-        return false;
+    const trace *stored = a->trace, *fresh = b->trace;
+    comparison c = {.across_versions =
+                        strcmp(stored->header.program, fresh->header.program) != 0};
+    uint64_t at = 0;
+    for (; at < stored->events_n && at < fresh->events_n; at++) {
+        compare_events(&c, &stored->events[at], &fresh->events[at]);
+        if (c.rows.len)
+            break;
     }
+    const bool events_differ =
+        at < stored->events_n || (stored->complete && at < fresh->events_n);
+    if (events_differ) {
+        sim_text_format(
+            out, "%s and %s differ from event %" PRIu64 " on (line %" PRIu64 " of the file)\n",
+            a->name, b->name, at + 1,
+            at < stored->events_n ? stored->events[at].file_line : at + 2);
+        for (uint64_t i = at > CONTEXT_EVENTS ? at - CONTEXT_EVENTS : 0; i < at; i++)
+            add_event("both", stored, i, colour, out);
+        add_event(a->name, stored, at, colour, out);
+        add_event(b->name, fresh, at, colour, out);
+    } else {
+        if (!skip_header)
+            compare_headers(&c, &stored->header, &fresh->header);
+        const bool in_header = c.rows.len > 0;
+        if (!in_header && stored->complete)
+            compare_footers(&c, &stored->footer, &fresh->footer);
+        if (c.rows.len)
+            sim_text_format(out, "%s and %s differ in the %s\n", a->name, b->name,
+                            in_header ? "header" : "footer");
+    }
+    if (c.rows.len)
+        sim_text_format(out, "  what differs (%s, %s):\n%s", a->name, b->name, c.rows.at);
+    const bool same = !events_differ && !c.rows.len;
+    sim_text_free(&c.rows);
+    return same;
 }

@@ -10,9 +10,9 @@ typedef struct compare_side {
     size_t len;
 } compare_side;
 
-/* Compares line by line, as bytes.  True: the same, as far as the first one goes when it
- * was cut short.  skip_header: the first lines are known to differ.  Else the first
- * difference is explained in out. */
+/* Compares the fields that the first trace has, as far as it goes if it was cut short. Between
+ * versions, the digest and explanatory wording do not count. False: out explains the first
+ * difference. */
 bool compare_traces(const compare_side *a, const compare_side *b, bool skip_header, bool colour,
                     sim_text *out);
 

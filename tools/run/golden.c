@@ -5,35 +5,35 @@
 
 enum { GOLDEN_BYTES_MAX = 1 << 30 };
 
-/* From which event on they differ, and in what; or in what their headers do. */
-static void add_difference(const sim_text *golden, const sim_text *now, bool colour,
-                           sim_text *out)
+/* False: out explains the difference. */
+static bool agree(const sim_text *golden, const sim_text *now, bool colour, sim_text *out)
 {
     trace_error error;
     trace *a = trace_read(golden->at, golden->len, &error);
-    if (!a) {
-        sim_text_format(out, "  it is no whole trace: %s\n", error.text);
-        return;
-    }
-    trace *b = trace_read(now->at, now->len, &error);
-    const compare_side was = {"golden", a, golden->at, golden->len},
-                       is = {"this run", b, now->at, now->len};
-    if (compare_traces(&was, &is, true, colour, out))
-        compare_traces(&was, &is, false, colour, out);
+    trace *b = a ? trace_read(now->at, now->len, &error) : NULL;
+    const compare_side was = {.name = "golden", .trace = a},
+                       is = {.name = "this run", .trace = b};
+    if (!b || !a->complete)
+        sim_text_format(out, "  it is no whole trace: %s\n",
+                        b ? "it has no footer" : error.text);
+    const bool same = b && a->complete && compare_traces(&was, &is, false, colour, out);
     trace_free(a);
     trace_free(b);
+    return same;
 }
 
 bool golden_check(const run_settings *s, const load_name *name, const sim_text *bytes,
                   sim_text *out, files_error *error)
 {
-    sim_text path = {0}, golden = {0};
+    sim_text path = {0}, golden = {0}, difference = {0};
     files_join(&path, s->golden, name->short_name.at);
     sim_text_put(&path, ".trace.jsonl");
     const bool exists = files_exists(path.at);
     bool good = !exists || files_read(path.at, GOLDEN_BYTES_MAX, &golden, error);
-    const bool same = good && exists && golden.len == bytes->len &&
-                      memcmp(golden.at, bytes->at, bytes->len) == 0;
+    bool same = good && exists && golden.len == bytes->len &&
+                memcmp(golden.at, bytes->at, bytes->len) == 0;
+    if (good && exists && !same) /* --bless also renews a trace that only lacks newer fields */
+        same = agree(&golden, bytes, s->colour, &difference) && !s->bless;
     if (good && !same && s->bless)
         good = files_write(path.at, bytes->at, bytes->len, error);
     if (good && !same) {
@@ -41,7 +41,7 @@ bool golden_check(const run_settings *s, const load_name *name, const sim_text *
         if (exists) {
             sim_text_format(out, "%s: %s the golden trace %s\n", name->path.at,
                             s->bless ? "rewrote" : "differs from", path.at);
-            add_difference(&golden, bytes, s->colour, out);
+            sim_text_put(out, difference.len ? difference.at : "");
         } else {
             sim_text_format(out, "%s: %s golden trace %s%s\n", name->path.at,
                             s->bless ? "new" : "there is no", path.at,
@@ -50,5 +50,6 @@ bool golden_check(const run_settings *s, const load_name *name, const sim_text *
     }
     sim_text_free(&path);
     sim_text_free(&golden);
+    sim_text_free(&difference);
     return good;
 }

@@ -17,15 +17,16 @@ static bool pictures(const trace *t, trace_files files)
 }
 
 const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata},
-                     outputs_svg = {"svg", ".svg", .sections = pictures};
+                     outputs_svg = {"svg", ".svg", .sections = pictures},
+                     outputs_plantuml = {"plantuml", ".puml",
+                                         .sections = trace_export_plantuml};
 static const outputs_export png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
                             html = {"html", ".html", .whole = page_of_trace},
                             csv = {"csv", ".csv", .whole = trace_export_csv},
                             digest_csv = {"digest_csv", ".csv",
                                           .whole = trace_export_digest_csv},
-                            plantuml = {"plantuml", ".puml", .sections = trace_export_plantuml},
                             plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw,
-                                            .from = &plantuml},
+                                            .from = &outputs_plantuml},
                             mermaid = {"mermaid", ".mmd", .sections = trace_export_mermaid},
                             shiviz = {"shiviz", ".log", .whole = trace_export_shiviz},
                             chrome = {"chrome", ".json", .whole = trace_export_chrome};
@@ -37,7 +38,8 @@ const cmd_option outputs_options[] = {
     {"csv", 0, NULL, "write a table of every event", .makes = &csv},
     {"digest-csv", 0, NULL, "write a shorter table: of messages only sends and deliveries",
      .makes = &digest_csv},
-    {"plantuml", 0, NULL, "write a PlantUML diagram of each section", .makes = &plantuml},
+    {"plantuml", 0, NULL, "write a PlantUML diagram of each section",
+     .makes = &outputs_plantuml},
     {"plantuml-svg", 0, NULL, "write them, and let PlantUML draw each as SVG",
      .makes = &plantuml_svg},
     {"mermaid", 0, NULL, "write a Mermaid diagram of each section", .makes = &mermaid},

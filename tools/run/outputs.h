@@ -27,7 +27,7 @@ typedef struct outputs_export {
 } outputs_export;
 
 extern const cmd_option outputs_options[]; /* one for each export; ends with {0} */
-extern const outputs_export outputs_metadata, outputs_svg;
+extern const outputs_export outputs_metadata, outputs_svg, outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };
 typedef struct outputs { /* what the command line asks for, and the files that came of it */
