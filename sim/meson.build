@@ -18,6 +18,7 @@ sim_files = files(
   'base/pool.c',
   'base/random.c',
   'base/text.c',
+  'checker/acknowledgments.c',
   'checker/checker.c',
   'checker/clients.c',
   'checker/commit.c',

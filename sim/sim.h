@@ -346,6 +346,12 @@ typedef struct sim_violation_info {
     uint64_t one_seq, other_seq; /* the events that caused each; 0: it was so from the start */
 } sim_violation_info;
 const sim_violation_info *sim_violation(const sim *t);
+/* For a run that is meant to show the damage of a bug.  A false acknowledgment, or an older
+ * term's entry that is committed by counting, no longer stops the cluster.  If it violates the
+ * named invariant, it is deferred.  The name must live as long as the cluster. */
+void sim_violation_await(sim *t, const char *invariant);
+/* Makes the deferred finding the cluster's violation.  False: there is none. */
+bool sim_violation_raise_deferred(sim *t);
 /* NULL, or what the engine said when it broke, which stops the cluster as a violation does: a
  * line that says how, and perhaps others that help to find out why. */
 const char *sim_failure(const sim *t);

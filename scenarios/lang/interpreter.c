@@ -31,6 +31,8 @@ static bool fail(lang_run *r, scenario_result result, const char *hint, const ch
 
 void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed)
 {
+    if (!passed && sim_violation_raise_deferred(r->t))
+        return; /* that violation came first, and decides the result */
     sim_expect(r->t, r->step->trace_line, condition, actual, passed);
     r->out->expects++;
 }
@@ -54,6 +56,16 @@ static const lang_step *violation_to_come(const lang_run *r)
         if (step->args->ends)
             return step;
     return NULL;
+}
+
+/* The early checks must not end a scenario that goes on to show the damage. */
+static void await_violation(const lang_run *r)
+{
+    const lang_step *step = violation_to_come(r);
+    const lang_condition *c = step ? step->args->condition : NULL;
+    for (uint32_t i = 0; c && i < c->n; i++)
+        if (!c->atoms[i].negated && c->atoms[i].predicates[0].invariant)
+            sim_violation_await(r->t, c->atoms[i].predicates[0].invariant);
 }
 
 /* The scenario plants a bug and says what it breaks: that is how it passes. */
@@ -95,9 +107,11 @@ static bool engine_failed(lang_run *r, const char *text)
  * an error: they are reported as what they are. */
 static bool goes_on(lang_run *r, bool done)
 {
+    if (!done && !(r->stop && *r->stop))
+        sim_violation_raise_deferred(r->t);
     const sim_violation_info *v = sim_violation(r->t);
     const sim_error *error = &r->error;
-    if (r->refusal)
+    if (r->refusal && !v)
         return fail(r, SCENARIO_FAILED, NULL, r->refusal);
     if (sim_failure(r->t))
         return engine_failed(r, sim_failure(r->t));
@@ -208,6 +222,7 @@ static lang_run *new_run(const scenario *s, sim *t, const volatile bool *stop,
     if (s->counters_n)
         sim_observe(t, (sim_observer){lang_count, r});
     sim_stop_on(t, stop);
+    await_violation(r);
     return r;
 }
 

@@ -64,6 +64,7 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
     over.observers_n = l.n;
     sim *cluster = scenario_cluster(s, &over, mistakes);
     if (cluster) {
+        sim_violation_await(cluster, o->awaited);
         scenario_run(s, cluster, o->stop, &out->outcome);
         finish(&l, sim_digest(cluster), out);
         sim_free(cluster);

@@ -23,6 +23,7 @@ typedef struct run_options {
     trace_sink write;            /* the trace as JSON Lines, as the run goes; zero: nowhere */
     trace_detail record;         /* how much of it is kept in memory; zero: its sections */
     const volatile bool *stop;   /* ends the run when it becomes true; or NULL */
+    const char *awaited;         /* an invariant for sim_violation_await(), or NULL */
 } run_options;                   /* zero-initialised: the scenario as it stands */
 
 typedef struct run {

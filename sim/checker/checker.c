@@ -14,6 +14,7 @@ sim_check *sim_check_new(sim_pool *pool, uint32_t nodes, const char *const *name
     c->pool = own;
     c->nodes = nodes;
     c->names = names;
+    c->awaited = "";
     c->first = c->members = *first;
     c->history_begin = c->history_end = 1;
     c->at = sim_pool_alloc(own, (nodes + 1) * sizeof *c->at);

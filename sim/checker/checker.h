@@ -41,6 +41,18 @@ void sim_check_without(sim_check *c, sim_event_kind kind);
 /* Nothing is forgotten: what a checker that forgets is measured by. */
 void sim_check_keep_all(sim_check *c);
 
+/* Two checks are early: they report a false acknowledgment, and an older term's entry that is
+ * committed by counting, before these do damage.  invariant says what becomes of their
+ * findings:
+ *   NULL    They are violations at once.
+ *   ""      The first is deferred, and judging goes on.  A new checker starts like this.
+ *   a name  The first of this invariant is deferred, and takes the place of a later violation
+ *           of another invariant.  The name must live as long as the checker. */
+void sim_check_await(sim_check *c, const char *invariant);
+/* Makes the deferred finding the violation; its other_seq is the event that showed it.  Returns
+ * the node of that event, or 0 if nothing is deferred or there is a violation already. */
+sim_id sim_check_raise_deferred(sim_check *c);
+
 /* ---- events; false: an invariant is violated ----------------------------------------- */
 
 /* Each of these judges one kind of event.  The frequent ones take values, so that a caller who
@@ -52,6 +64,11 @@ bool sim_check_apply(sim_check *c, uint64_t seq, sim_id node, uint64_t from, uin
                      const uint64_t *hashes);
 bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
                      sim_claim claim);
+/* A message that the script forged.  The claim of a heartbeat is the empty range after its
+ * `prev`: first is last + 1. */
+SIM_COLD void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim);
+/* Completes such a claim from the message's fields; a sim_field_fn. */
+void sim_check_forged_field(void *claim, const sim_field *field);
 bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write);
 bool sim_check_durable(sim_check *c, sim_id node, uint64_t write, bool log, uint64_t last);
 bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t request, bool ok,
@@ -74,9 +91,12 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
 {
     switch (n->kind) {
     case SIM_EVENT_SEND:
-        return n->as.message.forged ||
-               sim_check_claim(c, n->seq, n->node, n->as.message.message->to,
-                               n->as.message.message->term, n->as.message.claim);
+        if (!n->as.message.forged)
+            return sim_check_claim(c, n->seq, n->node, n->as.message.message->to,
+                                   n->as.message.message->term, n->as.message.claim);
+        sim_check_forged(c, n->as.message.message->to, n->as.message.message->term,
+                         n->as.message.claim);
+        return true;
     case SIM_EVENT_COMMIT:
         return sim_check_commit(c, n->seq, n->node, n->as.range.to);
     case SIM_EVENT_DISK:

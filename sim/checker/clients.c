@@ -12,8 +12,9 @@ static bool differs(sim_check *c, const sim_event *event, const check_index *at)
     static const char *const did[] = {"did not apply", "applied"};
     check_say_one(c, check_seq_of(at->applied),
                   "%s %s request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64,
-                  check_name(c, check_node_of(at->applied)), did[at->effect == EFFECT_TAKEN],
-                  event->as.apply.serial, event->as.apply.session, event->as.apply.to);
+                  at->applied ? check_name(c, check_node_of(at->applied)) : "another node",
+                  did[at->effect == EFFECT_TAKEN], event->as.apply.serial,
+                  event->as.apply.session, event->as.apply.to);
     check_say_other(c, event->seq, "%s %s it there", check_name(c, event->node),
                     did[event->as.apply.took]);
     return check_violated(c, EXACTLY_ONCE);
@@ -27,9 +28,11 @@ static bool applied_again(sim_check *c, const sim_event *event, const check_fact
                   check_name(c, check_node_of(before->source)), before->a, before->number,
                   before->b);
     check_say_other(c, event->seq,
-                    "%s applied request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64,
+                    "%s applied request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64
+                    "%s",
                     check_name(c, event->node), event->as.apply.serial, event->as.apply.session,
-                    event->as.apply.to);
+                    event->as.apply.to,
+                    event->as.apply.serial < before->a ? ", after that newer request" : "");
     return check_violated(c, EXACTLY_ONCE);
 }
 

@@ -126,6 +126,43 @@ static bool held_by_previous_members(sim_check *c, const check_node *n, uint64_t
     return holds;
 }
 
+static bool own_term_is_on_quorum(const sim_check *c, const check_node *leader)
+{
+    const check_run *own = &leader->runs[leader->runs_n - 1];
+    sim_set holders = 0;
+    for (sim_id id = 1; own->term == leader->term && id <= c->nodes; id++)
+        if (c->at[id].synced >= own->first &&
+            check_term_at(&c->at[id], own->first) == own->term)
+            holders |= sim_one(id);
+    return check_is_quorum(c, holders);
+}
+
+/* Thesis 3.6.2: a later leader can overwrite an entry of an older term although a majority
+ * stores it.  The entry is safe once every voter stores it, or a majority stores an entry of
+ * the leader's own term.  The second case is that of a leader that raises its commit index one
+ * entry at a time. */
+SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t index,
+                                         uint64_t seq)
+{
+    const check_node *n = &c->at[node];
+    const uint64_t term = check_term_at(n, index);
+    const sim_set lacking = check_voters_lacking(c, index);
+    if (n->role != SIM_LEADER || n->role_term != n->term || !term || !lacking ||
+        own_term_is_on_quorum(c, n))
+        return true;
+    check_say_one(c, n->role_seq,
+                  "a later leader can still overwrite %" PRIu64 "@%" PRIu64
+                  ": %s does not store it, and no majority stores an entry of term %" PRIu64
+                  ", which %s leads",
+                  index, term, check_name(c, sim_next(lacking, 0)), n->term,
+                  check_name(c, node));
+    check_say_other(c, seq,
+                    "%s committed %" PRIu64 "@%" PRIu64
+                    " by counting replicas, which thesis 3.6.2 forbids for an older term",
+                    check_name(c, node), index, term);
+    return check_violated_early(c, node, LEADER_COMPLETENESS);
+}
+
 bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
 {
     check_node *n = &c->at[node];
@@ -149,5 +186,6 @@ bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
     if (!check_quorum_holds(c, to, &holders) && !held_by_previous_members(c, n, to, seq) &&
         !too_few_disks(c, node, to, holders, seq))
         return false;
-    return leaders_have(c, node, to, seq);
+    return leaders_have(c, node, to, seq) && (SIM_LIKELY(check_term_at(n, to) >= n->term) ||
+                                              older_entry_is_safe(c, node, to, seq));
 }

@@ -54,6 +54,16 @@ bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders)
     return false;
 }
 
+sim_set check_voters_lacking(const sim_check *c, uint64_t index)
+{
+    sim_set lacking = 0;
+    for (sim_id id = 0;
+         (id = sim_next(c->members.voters | c->members.outgoing, id)) && id <= c->nodes;)
+        if (!holds(c, &c->at[id], index))
+            lacking |= sim_one(id);
+    return lacking;
+}
+
 void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t seq,
                        sim_id gave_up)
 {

@@ -131,6 +131,13 @@ bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_
         n->reported_last_to = to;
         n->reported_last_seq = seq;
     }
+    if (claim.kind == SIM_CLAIM_HOLDS) {
+        /* Only this leader writes entries of its term, so such an entry is in its log. */
+        const check_run *newest = &n->runs[n->runs_n - 1];
+        return SIM_LIKELY(newest->term == term && newest->first <= claim.last &&
+                          claim.last <= n->last) ||
+               check_acknowledgment(c, seq, node, to, term, claim.last);
+    }
     if (claim.kind != SIM_CLAIM_VOTE || term < n->reported_vote_term)
         return true;
     if (term == n->reported_vote_term && n->reported_vote)

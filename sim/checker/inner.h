@@ -4,6 +4,7 @@
  *   history.c      what is known of each index, and how it is forgotten
  *   node_log.c     the log of each node
  *   disk.c         what is on disks, and whose make a majority
+ *   acknowledgments.c  whether a follower has the entries that it acknowledges
  *   elections.c    terms, votes and leaders
  *   log.c          what nodes write to their logs and take back
  *   commit.c       what is committed
@@ -96,7 +97,8 @@ typedef struct check_config { /* an entry that says who is a member */
     uint64_t index, term, seq;
     sim_membership members;
     bool committed;
-    bool forgotten; /* of a node: it was, so what the node says is taken for true */
+    bool changes_voters; /* compared with the configuration before it in the log */
+    bool forgotten;      /* of a node: it was, so what the node says is taken for true */
 } check_config;
 
 typedef struct check_node {
@@ -137,6 +139,8 @@ typedef struct check_node {
     sim_id reported_vote, reported_last_to;
     uint64_t reported_last, reported_last_seq;
     uint64_t truncate_term; /* in which it truncated its log last */
+    /* Up to this term, forged messages may have misled it about the log up to this index. */
+    uint64_t forged_term, forged_up_to;
 } check_node;
 
 struct sim_check {
@@ -168,12 +172,19 @@ struct sim_check {
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
     sim_check_finding finding;
+    const char *awaited;         /* see sim_check_await(); NULL: none */
+    sim_check_finding *deferred; /* the first early finding of that invariant, or NULL */
+    sim_id deferred_node;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
 
 /* Remembers the violation; both facts were said before.  True when it is left out. */
 SIM_COLD bool check_violated(sim_check *c, check_invariant invariant);
+/* The same for a broken rule that has done no damage yet.  Also true when it is deferred. */
+SIM_COLD bool check_violated_early(sim_check *c, sim_id node, check_invariant invariant);
+/* Keeps the finding for sim_check_raise_deferred().  Returns true. */
+SIM_COLD bool check_defer(sim_check *c, sim_id node, check_invariant invariant);
 /* Write one of the two facts and the event of it; seq 0: not known. */
 SIM_COLD void check_say_one(sim_check *c, uint64_t seq, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -273,6 +284,8 @@ static inline bool check_is_void(const sim_check *c, check_source source, uint64
 
 /* Whether enough disks hold the committed entry at index; holders: those that do. */
 bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders);
+/* The voters whose disks do not hold the committed entry at index. */
+sim_set check_voters_lacking(const sim_check *c, uint64_t index);
 bool check_is_quorum(const sim_check *c, sim_set set);
 /* Says which disks hold an entry and how many it takes. */
 SIM_COLD void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t seq,
@@ -285,6 +298,8 @@ void check_disk_damaged(check_node *n);
 /* ---- the others: a function for each event ------------------------------------------------
  */
 
+SIM_NOINLINE bool check_acknowledgment(sim_check *c, uint64_t seq, sim_id node, sim_id to,
+                                       uint64_t term, uint64_t index);
 bool check_term(sim_check *c, const sim_event *n);
 bool check_vote(sim_check *c, uint64_t seq, sim_id node, sim_id candidate);
 bool check_role(sim_check *c, const sim_event *n);
@@ -293,6 +308,9 @@ bool check_log_end(sim_check *c, const sim_event *n);
 void check_crash(sim_check *c, sim_id node);
 bool check_restart(sim_check *c, const sim_event *n);
 bool check_snapshot(sim_check *c, const sim_event *n);
+/* Reports a snapshot up to p.  did: the words between the node's name and p. */
+bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, const char *did,
+                             uint64_t seq);
 bool check_session(sim_check *c, const sim_event *n);
 bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wrong);
 void check_request(sim_check *c, const sim_event *n);

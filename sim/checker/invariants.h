@@ -12,15 +12,16 @@
     X(ELECTION_SAFETY, "Election Safety", "Raft thesis 3.2, 3.4", "term role", \
       "a term has at most one leader, elected once, a node votes for at most one candidate in " \
       "it, and majorities overlap: every node uses the newest configuration in its log, " \
-      "and a leader changes that one committed step at a time (4.1, 4.3)") \
+      "and a leader changes the voters one committed step at a time (4.1, 4.3)") \
     X(LEADER_APPEND_ONLY, "Leader Append-Only", "Raft thesis 3.2, 3.5", "term role append", \
       "a leader never overwrites or deletes entries of its log, it only appends") \
     X(LOG_MATCHING, "Log Matching", "Raft thesis 3.2, 3.5", "append", \
-      "two logs that have an entry of the same index and term are the same up to it, and a " \
-      "log is what its node wrote") \
+      "two logs that have an entry of the same index and term are the same up to it, a " \
+      "log is what its node wrote, and a follower acknowledges only its leader's entries") \
     X(LEADER_COMPLETENESS, "Leader Completeness", "Raft thesis 3.2, 3.6.3", \
       "term role append commit", \
-      "an entry that was committed in a term is in the log of every leader of a higher term") \
+      "an entry that was committed in a term is in the log of every leader of a higher term, " \
+      "so a leader commits no entry of an older term by counting replicas (3.6.2)") \
     X(STATE_MACHINE_SAFETY, "State Machine Safety", "Raft thesis 3.2, 3.6.3", "append commit", \
       "no two nodes commit or apply different entries at an index, nor take a snapshot of them") \
     X(COMMITTED_STAYS, "Committed stays", "Raft thesis 3.6, 3.8", "append commit", \

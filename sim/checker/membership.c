@@ -52,19 +52,44 @@ void check_config_find(const sim_check *c, check_node *n)
     set(c, n, &(check_config){.members = c->first, .forgotten = c->configs_forgotten});
 }
 
-/* With two changes open, two majorities need not overlap, and each could elect a leader of the
- * same term (thesis 4.1): so this speaks of Election Safety. */
+/* The newest uncommitted entry of the node's log below index that changes the voters. */
+static const check_config *pending_voter_change(const sim_check *c, const check_node *n,
+                                                uint64_t index)
+{
+    for (size_t i = c->configs_n; i-- && c->configs[i].index > n->base;) {
+        const check_config *it = &c->configs[i];
+        if (it->index >= index || check_term_at(n, it->index) != it->term)
+            continue;
+        if (it->index <= c->committed && check_agrees(c, n, it->index))
+            break;
+        if (it->changes_voters)
+            return it;
+    }
+    return NULL;
+}
+
+/* With two changes of the voters open, two majorities need not overlap, and each could elect a
+ * leader of the same term (thesis 4.1): so this speaks of Election Safety.  A change of
+ * learners alone changes no majority. */
 static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
 {
     const check_node *n = &c->at[node];
-    const check_config *before = &n->config;
-    if (n->role != SIM_LEADER || now->term != n->term || before->index <= n->base ||
-        (before->index <= c->committed && check_agrees(c, n, before->index)))
+    if (n->role != SIM_LEADER || now->term != n->term || !now->changes_voters)
         return true; /* or it was written for another leader */
-    check_say_one(c, before->seq,
-                  "%s has a change of the configuration at index %" PRIu64 ", and %" PRIu64
-                  " is the highest index that was committed",
-                  check_name(c, node), before->index, c->committed);
+    const check_config *before = pending_voter_change(c, n, now->index);
+    if (!before)
+        return true;
+    const uint64_t seq = before->index == n->config.index ? n->config.seq : before->seq;
+    if (before->index > c->committed)
+        check_say_one(c, seq,
+                      "%s has a change of the configuration at index %" PRIu64 ", and %" PRIu64
+                      " is the highest index that was committed",
+                      check_name(c, node), before->index, c->committed);
+    else
+        check_say_one(c, seq,
+                      "%s has a change of the configuration, %" PRIu64 "@%" PRIu64
+                      ", which is not committed",
+                      check_name(c, node), before->index, before->term);
     check_say_other(c, now->seq,
                     "%s, leading term %" PRIu64 ", began another at index %" PRIu64,
                     check_name(c, node), n->term, now->index);
@@ -76,9 +101,14 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
 {
     check_node *n = &c->at[node];
     check_config now = {.index = index, .term = e->term, .seq = seq};
-    if (!sim_membership_parse((const char *)e->data, e->bytes, c->names, &now.members) &&
-        !c->members_from_events)
+    const bool is_readable =
+        sim_membership_parse((const char *)e->data, e->bytes, c->names, &now.members);
+    if (!is_readable && !c->members_from_events)
         return true; /* it says nothing that could be counted by */
+    const sim_membership *before =
+        n->config.forgotten ? &n->active_members : &n->config.members;
+    now.changes_voters = !is_readable || now.members.voters != before->voters ||
+                         now.members.outgoing != before->outgoing;
     if (!is_one_change(c, node, &now))
         return false;
     check_config *known = find(c, index, e->term);
@@ -112,6 +142,25 @@ void check_config_forget(sim_check *c)
     memmove(c->configs, c->configs + gone, c->configs_n * sizeof *c->configs);
 }
 
+/* Writes the membership for a fact.  A long list would be cut off, perhaps before the
+ * difference, so it is reduced to the first server in which the two memberships differ. */
+static void put_for_contrast(const sim_check *c, const sim_membership *m,
+                             const sim_membership *other, sim_text *out)
+{
+    enum { LIST_BYTES_MAX = 120 };
+    sim_membership_put(m, c->names, out);
+    if (out->len <= LIST_BYTES_MAX)
+        return;
+    const sim_id id = sim_next((m->voters ^ other->voters) | (m->outgoing ^ other->outgoing) |
+                                   (m->learners ^ other->learners),
+                               0);
+    sim_text_clear(out);
+    sim_text_format(out, "a membership in which %s is %s voter%s%s", check_name(c, id),
+                    sim_has(m->voters, id) ? "a" : "no",
+                    sim_has(m->outgoing, id) ? ", an outgoing voter" : "",
+                    sim_has(m->learners, id) ? ", a learner" : "");
+}
+
 bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
 {
     check_node *n = &c->at[node];
@@ -125,8 +174,8 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
         log->learners == says->learners)
         return true;
     sim_text text[2] = {{0}, {0}};
-    sim_membership_put(log, c->names, &text[0]);
-    sim_membership_put(says, c->names, &text[1]);
+    put_for_contrast(c, log, says, &text[0]);
+    put_for_contrast(c, says, log, &text[1]);
     if (n->config.index)
         check_say_one(c, n->config.seq,
                       "the newest configuration in the log of %s, at index %" PRIu64 ", is %s",

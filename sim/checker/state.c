@@ -76,7 +76,8 @@ bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wron
     const check_node *n = &c->at[node];
     if (!wrong)
         return true;
-    check_say_one(c, check_seq_of(n->applied_source), "%s has applied up to index %" PRIu64,
+    check_say_one(c, check_seq_of(n->applied_source),
+                  "%s has applied up to index %" PRIu64 ", which must leave a valid state",
                   check_name(c, node), n->applied);
     check_say_other(c, seq, "%s", wrong);
     return check_violated(c, APPLICATION);
@@ -84,12 +85,28 @@ bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wron
 
 /* ---- snapshots -------------------------------------------------------------------------- */
 
-/* A snapshot of what nobody committed, or of another entry than was committed there. */
-static bool stands_for_other(sim_check *c, sim_id node, sim_entry_id p, const char *did,
+/* States what the node's log has at the index, as the first fact. */
+static void say_log_at(sim_check *c, sim_id node, uint64_t index)
+{
+    const check_node *n = &c->at[node];
+    if (n->last < index)
+        check_say_one(c, n->log_seq, "the log of %s ended at index %" PRIu64,
+                      check_name(c, node), n->last);
+    else
+        check_say_one(c, n->log_seq, "the log of %s has %" PRIu64 "@%" PRIu64,
+                      check_name(c, node), index, check_term_at(n, index));
+}
+
+/* A snapshot of an entry that is not committed, or that the node's own log lacks. */
+bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, const char *did,
                              uint64_t seq)
 {
     const check_index *at = check_index_at(c, c->committed);
-    if (p.index <= c->committed)
+    if (check_is_committed(c, p))
+        say_log_at(c, node, p.index);
+    else if (!p.index)
+        check_say_one(c, 0, "a snapshot stands for at least one entry");
+    else if (p.index <= c->committed)
         check_say_committed(c, p.index);
     else
         check_say_one(c, at ? check_seq_of(at->committed) : 0,
@@ -104,7 +121,7 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     check_node *n = &c->at[node];
     if (!check_is_committed(c, p) || !check_agrees(c, n, p.index))
-        return stands_for_other(c, node, p, "took a snapshot of its own up to", seq);
+        return check_snapshot_is_wrong(c, node, p, "took a snapshot of its own up to", seq);
     if (p.index != n->applied) {
         check_say_one(c, check_seq_of(n->applied_source), "%s has applied up to index %" PRIu64,
                       check_name(c, node), n->applied);
@@ -134,13 +151,7 @@ static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 /* It keeps entries that stood behind another entry than the snapshot's last. */
 static bool keeps_others(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
-    const check_node *n = &c->at[node];
-    if (n->last < p.index)
-        check_say_one(c, n->log_seq, "the log of %s ended at index %" PRIu64,
-                      check_name(c, node), n->last);
-    else
-        check_say_one(c, n->log_seq, "the log of %s has %" PRIu64 "@%" PRIu64,
-                      check_name(c, node), p.index, check_term_at(n, p.index));
+    say_log_at(c, node, p.index);
     check_say_other(c, seq, "%s kept its entries behind a snapshot up to %" PRIu64 "@%" PRIu64,
                     check_name(c, node), p.index, p.term);
     return check_violated(c, LOG_MATCHING);
@@ -152,7 +163,7 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     check_node *n = &c->at[node];
     const bool keeps_log = last.index > p.index;
     if (!check_is_committed(c, p))
-        return stands_for_other(c, node, p, "installed a snapshot up to", seq);
+        return check_snapshot_is_wrong(c, node, p, "installed a snapshot up to", seq);
     if (p.index < n->commit)
         return rolls_back(c, node, p, seq);
     if (keeps_log && !check_agrees(c, n, p.index))

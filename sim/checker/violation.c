@@ -11,6 +11,11 @@
 const sim_invariant_info sim_invariants[] = {INVARIANTS(SIM_NAME){NULL, NULL, NULL, NULL}};
 #undef SIM_NAME
 
+static bool awaits_one(const sim_check *c)
+{
+    return c->awaited && *c->awaited;
+}
+
 bool check_violated(sim_check *c, check_invariant invariant)
 {
     assert(!c->violated && invariant < INVARIANT_COUNT);
@@ -19,7 +24,42 @@ bool check_violated(sim_check *c, check_invariant invariant)
     c->violated = true;
     c->finding.invariant = sim_invariants[invariant].name;
     c->finding.cite = sim_invariants[invariant].cite;
+    if (awaits_one(c) && c->deferred && c->deferred->invariant != c->finding.invariant)
+        c->finding = *c->deferred;
     return false;
+}
+
+bool check_defer(sim_check *c, sim_id node, check_invariant invariant)
+{
+    const sim_invariant_info *info = &sim_invariants[invariant];
+    if (c->deferred || c->left_out >> invariant & 1 ||
+        (awaits_one(c) && strcmp(c->awaited, info->name) != 0))
+        return true;
+    c->deferred = sim_pool_take(c->pool, sizeof *c->deferred);
+    *c->deferred = c->finding;
+    c->deferred->invariant = info->name;
+    c->deferred->cite = info->cite;
+    c->deferred_node = node;
+    return true;
+}
+
+bool check_violated_early(sim_check *c, sim_id node, check_invariant invariant)
+{
+    return c->awaited ? check_defer(c, node, invariant) : check_violated(c, invariant);
+}
+
+void sim_check_await(sim_check *c, const char *invariant)
+{
+    c->awaited = invariant;
+}
+
+sim_id sim_check_raise_deferred(sim_check *c)
+{
+    if (c->violated || !c->deferred)
+        return 0;
+    c->finding = *c->deferred;
+    c->violated = true;
+    return c->deferred_node;
 }
 
 static void say(char *to, size_t bytes, uint64_t seq, const char *format, va_list args)

@@ -236,6 +236,8 @@ void sim_cut(sim *t, sim_id from, sim_id to, bool both)
 static bool fail_link(const sim *t, sim_id from, sim_id to, bool both, const char *what,
                       sim_error *error)
 {
+    if (!error)
+        return false;
     sim_text text = {0};
     put_arrow(t, from, to, both, &text);
     sim_fail(error, "%s is %s", text.at, what);

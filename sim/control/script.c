@@ -44,3 +44,16 @@ bool sim_expect(sim *t, uint32_t line, const char *condition, const char *actual
     sim_emit(t, &n);
     return passed;
 }
+
+void sim_violation_await(sim *t, const char *invariant)
+{
+    sim_check_await(t->check, invariant);
+}
+
+bool sim_violation_raise_deferred(sim *t)
+{
+    const sim_id node = t->violation.invariant ? 0 : sim_check_raise_deferred(t->check);
+    if (node)
+        sim_violated(t, node, sim_check_violation(t->check)->other_seq);
+    return node != 0;
+}

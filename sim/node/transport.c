@@ -78,6 +78,14 @@ bool sim_message_due(sim *t, const sim_scheduled *e)
     return true;
 }
 
+/* The claim of a forged heartbeat is the empty range after its `prev` (see sim_check_forged).
+ */
+SIM_COLD static sim_claim forged_claim(const sim *t, const sim_message *m, sim_claim claim)
+{
+    sim_message_describe(t->engine, m, sim_check_forged_field, &claim);
+    return claim;
+}
+
 void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
 {
     sim_us latency = sim_choose(t, SIM_CHOOSE_LATENCY, m->from, t->options.latency.low,
@@ -93,6 +101,8 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     n.as.message.forged = forged;
     n.as.message.claim = t->engine->message_claim ? t->engine->message_claim(m)
                                                   : (sim_claim){.kind = SIM_CLAIM_FUTURE};
+    if (forged)
+        n.as.message.claim = forged_claim(t, m, n.as.message.claim);
     f->event_seq = sim_emit(t, &n);
     if (sim_network_is_cut(&t->network, m->from, m->to))
         sim_lose(t, slot, SIM_DROP_CUT, f->event_seq);

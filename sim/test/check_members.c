@@ -289,6 +289,33 @@ START_TEST(two_changes_at_once)
 }
 END_TEST
 
+static void put_members(world *w, const char *text)
+{
+    sim_membership m;
+    sim_entry entry = entry_of(1, text);
+    entry.kind = SIM_ENTRY_CONFIG;
+    ck_assert(sim_membership_parse(text, strlen(text), world_names, &m));
+    write_this(w, 1, entry);
+    w->at[1].view.voters = m.voters;
+    w->at[1].view.learners = m.learners;
+    show(w, 1);
+}
+
+START_TEST(only_pending_changes_of_voters_count)
+{
+    world w = led(5, N123, N12);
+    put_members(&w, "n1 n2 n3 learners n4");
+    put_members(&w, "n1 n2 n3 n4");
+    put_members(&w, "n1 n2 n3 n4 learners n5");
+    ck_assert(well(&w));
+    put_members(&w, "n1 n2 n3 n4 n5");
+    ck_assert(violates(&w, "Election Safety"));
+    ck_assert(says(w.found.one, "n1 has a change of the configuration at index 3"));
+    ck_assert(says(w.found.other, "began another at index 5"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(one_change_after_the_other)
 {
     world w = changed();
@@ -356,6 +383,7 @@ static Suite *suite(void)
     t = tcase_create("one change at a time");
     suite_add_tcase(s, t);
     tcase_add_test(t, two_changes_at_once);
+    tcase_add_test(t, only_pending_changes_of_voters_count);
     tcase_add_test(t, one_change_after_the_other);
     tcase_add_test(t, followers_are_not_asked);
     tcase_add_test(t, change_left_by_another_leader);

@@ -201,6 +201,10 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
                         " events: memory does not hold so many\n"
                         "          = jq, grep and tail read a trace of any length\n",
                         options.name, events);
+        if (out->code == CMD_OK) {
+            set_result(out, RUN_MISTAKES, CMD_USAGE);
+            sim_text_put(&out->why, "too many events for the tables and diagrams asked for");
+        }
         return false;
     }
     scenario_diagnostics mistakes = {0};
