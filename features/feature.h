@@ -12,6 +12,10 @@
 #include "sim/base/arena.h"
 #include "sim/base/text.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct feature {
     const char *name;             /* "leader_election.all_yes_votes.with_pre_vote" */
     const char *primary, *branch; /* "leader_election", "all_yes_votes.with_pre_vote" */
@@ -64,4 +68,7 @@ typedef struct feature_audit {
 } feature_audit;
 feature_audit feature_check(const feature_registry *r, bool colour, sim_text *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

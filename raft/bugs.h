@@ -12,6 +12,7 @@
 #define RAFT_BUGS_H
 #include "raft/raft.h"
 
+#include <assert.h>
 #include <string.h>
 
 #ifndef RAFT_PLANTED_BUGS
@@ -177,7 +178,7 @@ typedef enum raft_bug { RAFT_BUGS(RAFT_NAME) RAFT_BUG_COUNT } raft_bug;
 #undef RAFT_NAME
 
 enum { RAFT_BUGS_IN_WORD = 64 };
-_Static_assert(RAFT_BUG_COUNT <= sizeof(raft_bugs) * 8, "raft_bugs needs another word");
+static_assert(RAFT_BUG_COUNT <= sizeof(raft_bugs) * 8, "raft_bugs needs another word");
 
 static inline void raft_plant(raft_bugs *bugs, raft_bug bug)
 {

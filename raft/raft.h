@@ -36,6 +36,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef uint64_t raft_term;  /* 0 before the first election (thesis 3.3) */
 typedef uint64_t raft_index; /* the first entry is 1; 0 means "none" */
 typedef uint8_t raft_id;     /* 1..RAFT_SERVERS_MAX; 0 means "nobody" */
@@ -464,4 +468,7 @@ typedef struct raft_role_row {
 raft_handler_row raft_explain_handler(raft_role role, raft_msg_kind msg);
 raft_role_row raft_explain_role(raft_role role);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

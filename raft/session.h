@@ -27,6 +27,10 @@
 #define RAFT_SESSION_H
 #include "raft/raft.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct raft_session {
     uint64_t client;          /* the index of the entry that registered it */
     uint64_t serial;          /* of its latest request; 0: none yet */
@@ -85,4 +89,7 @@ void raft_sessions_encode(const raft_sessions *s, uint8_t *out);
 /* Replaces all; limits stay.  False: not such bytes, and the table is empty. */
 bool raft_sessions_decode(raft_sessions *s, const uint8_t *bytes, uint64_t n);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

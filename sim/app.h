@@ -8,6 +8,10 @@
 #include "sim/base/text.h"
 #include "sim/types.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* What an application understands, for help and for the reference page. */
 typedef struct sim_app_command {
     const char *usage;  /* "add N" */
@@ -42,4 +46,7 @@ typedef struct sim_app {
 const sim_app *sim_app_find(const char *name); /* NULL when there is none */
 extern const char *const sim_app_names[];      /* NULL-terminated */
 
+#ifdef __cplusplus
+}
+#endif
 #endif

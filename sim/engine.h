@@ -18,6 +18,10 @@
 #include "sim/base/pool.h"
 #include "sim/types.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* The head of every message; the engine's own fields follow behind it in memory. */
 typedef struct sim_message {
     uint8_t type; /* below sim_engine.type_count */
@@ -346,4 +350,10 @@ static inline bool sim_engine_membership(const sim_engine *engine, const sim_ent
  * none of that name. */
 const char *sim_engine_bug(const sim_engine *e, const char *name);
 
+#ifdef __cplusplus
+/* A plug-in defines these two.  Without the declarations, C++ would not export them. */
+extern const sim_engine wavetank_engine;
+extern const uint32_t wavetank_engine_version;
+}
+#endif
 #endif

@@ -4,6 +4,10 @@
 #define SIM_MESSAGE_H
 #include "sim/engine.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* Of type, term and every value. */
 uint64_t sim_message_hash(const sim_engine *e, const sim_message *m);
 /* Its own values, in the order of the table. */
@@ -32,4 +36,7 @@ sim_message *sim_message_forge(const sim_engine *e, sim_pool *pool, sim_arena *a
                                const sim_forged_field *fields, uint32_t n, char *error,
                                size_t error_bytes);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

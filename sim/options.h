@@ -7,6 +7,10 @@
 #include "sim/engine.h"
 #include "sim/types.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim_range {
     sim_us low, high;
 } sim_range;
@@ -112,4 +116,7 @@ bool sim_parse_point(const char *s, size_t len, sim_entry_id *out); /* 3@2 */
 const char *sim_parse_log(const char *s, size_t len, sim_arena *a, uint64_t first_wanted,
                           sim_entry_id **points, uint64_t *n, sim_text *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -35,6 +35,10 @@
 #include "sim/options.h"
 #include "sim/types.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim sim;
 
 /* ---- decisions ---------------------------------------------------------------- */
@@ -363,4 +367,7 @@ typedef struct sim_invariant_info {
 } sim_invariant_info;
 extern const sim_invariant_info sim_invariants[];
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -7,6 +7,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef uint8_t sim_id;   /* a node: 1..SIM_NODES_MAX; 0 means "nobody" or "the script" */
 typedef uint64_t sim_set; /* bit (id - 1) is the node with that id */
 typedef uint64_t sim_us;  /* microseconds of virtual time */
@@ -128,4 +132,7 @@ const char *sim_entry_kind_name(sim_entry_kind kind);
 const char *sim_timer_name(sim_timer timer);
 uint64_t sim_entry_checksum(uint8_t kind, const void *data, uint32_t bytes);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -12,6 +12,10 @@
 #include "sim/engine.h"
 #include "sim/event/event.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 #define TRACE_FORMAT          "wavetank-trace/1"
 #define TRACE_PROGRAM_VERSION "0.2.0"
 
@@ -284,4 +288,7 @@ static inline bool trace_export_puml(const trace *t, const trace_puml_options *o
     return trace_export_plantuml(t, files);
 }
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -17,6 +17,10 @@
 #define SCENARIOS_LANG_SCENARIO_H
 #include "sim/sim.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum {
     SCENARIO_LINE_MAX = 1 << 16,  /* bytes in a line */
     SCENARIO_TEXT_MAX = 16 << 20, /* bytes in a file */
@@ -177,4 +181,7 @@ void scenario_reference(sim_text *out);
 typedef void scenario_name_fn(void *self, const char *kind, const char *name);
 void scenario_names(scenario_name_fn *fn, void *self);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -16,6 +16,10 @@
 #include "scenarios/lang/scenario.h"
 #include "traces/trace.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct run_options {
     scenario_overrides over;     /* seed and bugs; its observers listen besides the run's own */
     const char *name;            /* what the trace calls the scenario; NULL: as it was parsed */
@@ -28,8 +32,8 @@ typedef struct run_options {
 
 typedef struct run {
     scenario_outcome outcome;
-    trace *trace; /* header and footer, and the events that were asked for */
-    bool written; /* every byte reached the sink */
+    struct trace *trace; /* header and footer, and the events that were asked for */
+    bool written;        /* every byte reached the sink */
 } run;
 
 /* Runs it once; the same scenario can run again.  False when it contradicts itself: mistakes
@@ -52,4 +56,7 @@ void run_report(const run *r, bool colour, sim_text *out);
  * engine or the options. */
 void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace_header *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

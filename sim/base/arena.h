@@ -10,6 +10,10 @@
 #define SIM_BASE_ARENA_H
 #include "sim/base/pool.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim_arena {
     struct sim_arena_block *head;
     sim_pool *pool; /* that its blocks come from and go with; NULL: the owner frees it */
@@ -23,4 +27,7 @@ char *sim_arena_text(sim_arena *a, const char *s, size_t len);
 void sim_arena_clear(sim_arena *a);
 void sim_arena_free(sim_arena *a);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

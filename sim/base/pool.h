@@ -17,6 +17,10 @@
 #define SIM_BASE_POOL_H
 #include <stddef.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim_pool sim_pool;
 
 /* outer: the pool that it goes with at the latest; NULL: none. */
@@ -40,4 +44,7 @@ sim_pool_copy *sim_pool_save(const sim_pool *p);
 /* p is the one that was saved, and all its blocks are again where and as they were then. */
 void sim_pool_restore(sim_pool *p, const sim_pool_copy *copy);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -16,6 +16,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim_text {
     char *at;
     size_t len, capacity;
@@ -65,4 +69,7 @@ size_t sim_text_next(const char *s, size_t len, bool *printable);
  * enough to be worth suggesting (more than a third of its letters differ). */
 const char *sim_text_nearest(const char *word, const char *const *names, size_t n);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

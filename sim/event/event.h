@@ -12,6 +12,9 @@
 #include "sim/types.h"
 
 #include <string.h>
+#ifdef __cplusplus
+extern "C" {
+#endif
 
 #define SIM_EVENTS(X)                                                                          \
     X(SECTION, "section")                                                                      \
@@ -342,4 +345,7 @@ extern const sim_event_value sim_state_values[];
 /* By name; NULL when there is none. */
 const sim_event_value *sim_value_named(const sim_event_value *among, const char *name);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -3,4 +3,4 @@ WAVETANK = /usr/local/include/wavetank
 CFLAGS = -g -O2 -Wall -Wextra
 
 my_raft.so: my_raft.c raft.c raft.h
-	$(CC) $(CFLAGS) -std=c17 -I$(WAVETANK) -shared -fPIC -o $@ my_raft.c raft.c
+	$(CC) $(CFLAGS) -std=c17 -I"$(WAVETANK)" -shared -fPIC -o $@ my_raft.c raft.c
