@@ -32,6 +32,7 @@
 #include "sim/engine.h"
 #include "sim/event/event.h"
 #include "sim/message.h"
+#include "sim/note.h"
 #include "sim/options.h"
 #include "sim/types.h"
 

@@ -120,6 +120,7 @@ typedef struct scenario_overrides {
 /* A cluster as the scenario describes it.  NULL with a diagnostic when that is impossible. */
 sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
                       scenario_diagnostics *diags);
+#define scenario_tank scenario_cluster /* alias, see docs/compatibility.md */
 
 typedef enum scenario_result {
     SCENARIO_PASSED,

@@ -221,16 +221,22 @@ static bool take_names(sim *t, const sim_config *c, sim_error *error)
 
 static bool take_bugs(sim *t, const sim_config *c, sim_error *error)
 {
+    /* `.bugs = sim_engine_bug(...)` passes one of the engine's own names instead of a list. */
+    const char *const single[] = {(const char *)c->bugs, NULL};
+    const char *const *bugs = c->bugs;
+    for (const char *const *name = t->engine->bug_names; bugs && name && *name; name++)
+        if (*name == single[0])
+            bugs = single;
     uint32_t n = 0;
-    while (c->bugs && c->bugs[n])
+    while (bugs && bugs[n])
         n++;
     if (n)
         t->bugs = sim_pool_alloc(t->pool, (n + 1) * sizeof *t->bugs);
     for (uint32_t i = 0; i < n; i++) {
-        t->bugs[i] = sim_engine_bug(t->engine, c->bugs[i]);
+        t->bugs[i] = sim_engine_bug(t->engine, bugs[i]);
         if (!t->bugs[i])
             return sim_fail(error, "the engine '%s' has no bug '%.64s' that could be planted",
-                            t->engine->name, c->bugs[i]);
+                            t->engine->name, bugs[i]);
     }
     return true;
 }

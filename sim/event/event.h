@@ -187,7 +187,7 @@ typedef union sim_event_data {
     } disk;
     struct {             /* CRASH, RESTART, PAUSE, RESUME */
         const char *how; /* "torn", "wiped", …, or NULL */
-    } lifecycle;
+    } lifecycle, life; /* life: alias */
     struct {               /* PARTITION, HEAL: the links that changed */
         const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */
         const sim_set *to; /* only in a trace: [id - 1] holds the links from that node */
@@ -240,8 +240,13 @@ typedef struct sim_event {
     sim_event_data as;
 } sim_event;
 
+/* Keeps the initializer {function, self} free of warnings in spite of the union. */
+#pragma GCC diagnostic ignored "-Wmissing-braces"
 typedef struct sim_observer {
-    void (*event)(void *self, const sim_event *n);
+    union {
+        void (*event)(void *self, const sim_event *n);
+        void (*note)(void *self, const sim_event *n); /* alias */
+    };
     void *self;
 } sim_observer;
 
