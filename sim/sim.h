@@ -326,6 +326,7 @@ void sim_app_show(const sim *t, sim_id node, sim_text *out);
 uint64_t sim_app_hash(const sim *t, sim_id node);
 /* How often the node changed its role since it was created. */
 uint64_t sim_role_changes(const sim *t, sim_id node);
+bool sim_app_is_failing(const sim *t, sim_id node); /* after sim_app_fail(), until mended */
 bool sim_disk_is_held(const sim *t, sim_id node);
 bool sim_persisted_is_held(const sim *t, sim_id node);
 sim_disk_mode sim_disk_mode_of(const sim *t, sim_id node);

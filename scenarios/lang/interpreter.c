@@ -191,6 +191,19 @@ static bool on_each(lang_run *r, const lang_args *a)
     return true;
 }
 
+/* Under `tolerant`, turns the failure of an impossible command into a note. */
+static bool skip_step(lang_run *r)
+{
+    const lang_step *step = r->step;
+    const bool expects = step->args->condition && strcmp(step->what->name, "settle") != 0;
+    if (!r->s->tolerant || expects || r->error.no_progress || sim_violation(r->t))
+        return false;
+    const char *why = r->refusal ? r->refusal : r->error.text;
+    sim_remark(r->t, step->trace_line, lang_format(&r->out->arena, SCENARIO_SKIPPED "%s", why));
+    r->refusal = NULL;
+    return true;
+}
+
 static bool carry_out(lang_run *r, const lang_step *step)
 {
     const lang_args *a = step->args;
@@ -205,7 +218,8 @@ static bool carry_out(lang_run *r, const lang_step *step)
         return fail(r, SCENARIO_FAILED, NULL, "virtual time is at its end");
     if (!ops->own_event)
         sim_command(r->t, step->trace_line, step->text);
-    return goes_on(r, lang_find(r, a) && (a->each ? on_each(r, a) : ops->run(r, a)));
+    const bool done = lang_find(r, a) && (a->each ? on_each(r, a) : ops->run(r, a));
+    return goes_on(r, done || skip_step(r));
 }
 
 static lang_run *new_run(const scenario *s, sim *t, const volatile bool *stop,

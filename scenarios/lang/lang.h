@@ -223,6 +223,8 @@ struct scenario {
     size_t counters_n, counters_capacity;
     const char **bugs; /* planted; a NULL after the last */
     size_t bugs_n, bugs_capacity;
+    sim_text setup; /* the set-up commands, one per line, with variables replaced */
+    bool tolerant;  /* impossible commands are skipped */
     sim_config config;
     sim_id elected; /* preset elected; 0: none */
     lang_place elected_at;
@@ -251,6 +253,7 @@ typedef struct lang_ops {
     lang_node_fn *each; /* instead of run: is done to each of the nodes */
     uint8_t from;       /* 1 << sim_lifecycle, or'ed: `all` are the nodes that are so */
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
+    bool definable;     /* a `define` may take its name: required of every new command */
     sim_need needs;     /* of the engine; parse may say more */
     /* Conditions on a node: said after NODES. */
     bool (*node_parse)(lang_parser *p, lang_predicate *out);

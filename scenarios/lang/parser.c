@@ -109,4 +109,6 @@ void lang_parse_line(lang_parser *p)
         return;
     if (!p->dry && p->command->ops->phase == LANG_ACT)
         add_step(p, &args);
+    if (p->command->ops->phase == LANG_SETUP)
+        sim_text_format(&p->s->setup, "%s\n", lang_join(p->arena, tokens, p->n));
 }

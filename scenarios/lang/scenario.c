@@ -100,6 +100,7 @@ void scenario_free(scenario *s)
     free(s->bugs);
     free(s->names_slots);
     free(s->counters);
+    sim_text_free(&s->setup);
     sim_arena_free(&s->arena);
     free(s);
 }
@@ -135,4 +136,11 @@ const scenario_file *scenario_files(const scenario *s, uint32_t *n)
 const sim_config *scenario_config(const scenario *s)
 {
     return &s->config;
+}
+
+void scenario_flatten(const scenario *s, sim_text *out)
+{
+    sim_text_add(out, s->setup.at, s->setup.len);
+    for (size_t i = 0; i < s->steps_n; i++)
+        sim_text_format(out, "%s\n", s->steps[i].text);
 }

@@ -105,6 +105,11 @@ const char *const *scenario_cites(const scenario *s, uint32_t *n);
 const scenario_section *scenario_sections(const scenario *s, uint32_t *n);
 const scenario_file *scenario_files(const scenario *s, uint32_t *n);
 const sim_config *scenario_config(const scenario *s); /* as the file sets it up */
+/* Appends the set-up and then the commands, one per line.  Blocks and includes are expanded.
+ * Title, sections and comments are left out. */
+void scenario_flatten(const scenario *s, sim_text *out);
+/* The start of the note that a `tolerant` scenario emits for a skipped command. */
+#define SCENARIO_SKIPPED "skipped: "
 
 /* ---- running ----------------------------------------------------------------------- */
 

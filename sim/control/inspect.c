@@ -136,6 +136,11 @@ const sim_violation_info *sim_violation(const sim *t)
     return t->violation.invariant ? &t->violation : NULL;
 }
 
+bool sim_app_is_failing(const sim *t, sim_id node)
+{
+    return sim_node_at(t, node)->app_fails;
+}
+
 bool sim_disk_is_held(const sim *t, sim_id node)
 {
     assert(sim_is_node(t, node));

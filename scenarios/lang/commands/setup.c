@@ -219,6 +219,13 @@ static bool parse_seed(lang_parser *p, lang_args *out)
            lang_parse_done(p) && lang_once(p, &p->seed_at);
 }
 
+static bool parse_tolerant(lang_parser *p, lang_args *out)
+{
+    (void)out;
+    p->s->tolerant = true;
+    return lang_parse_done(p);
+}
+
 /* ---- the table --------------------------------------------------------------------- */
 
 const scenario_command_info lang_setup_commands[] = {
@@ -311,5 +318,17 @@ const scenario_command_info lang_setup_commands[] = {
                 "seed 7\n"
                 "await leader within 5s\n",
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_seed}},
+    {.name = "tolerant",
+     .forms = "tolerant",
+     .summary = "Skips impossible commands instead of failing.",
+     .text = "A fixed engine may no longer send a message that the scenario delivers. "
+             "`wavetank fuzz` writes this line so that a finding passes after the fix. The "
+             "trace has a note for each skipped command. Invariants, `expect`, `await` and "
+             "`never` still fail the run.",
+     .example = "cluster 3\n"
+                "tolerant\n"
+                "deliver n1 -> n2\n"
+                "expect event note 1 times\n",
+     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_tolerant, .definable = true}},
     {0},
 };

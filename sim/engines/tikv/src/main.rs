@@ -326,6 +326,7 @@ fn main() {
         version: "0.7.0",
         messages: messages::TYPES,
         members_count: "applied",
+        reset: true,
         can: &[
             "campaign",
             "transfer",
