@@ -118,7 +118,8 @@ install_subdir('scenarios', install_dir: 'share/wavetank',
   exclude_files: 'meson.build')
 
 # What a Raft of one's own needs to be built: the interface, and starting points for some languages.
-install_headers('sim/engine.h', 'sim/outbox.h', 'sim/types.h', 'sim/base/arena.h',
+install_headers('sim/engine.h', 'sim/engine_layout.h',
+  'sim/outbox.h', 'sim/types.h', 'sim/base/arena.h',
   'sim/base/hints.h', 'sim/base/pool.h', subdir: 'wavetank', preserve_path: true)
 import('pkgconfig').generate(name: 'wavetank', subdirs: 'wavetank',
   description: 'Interface for a Raft of your own in the simulator')

@@ -16,6 +16,7 @@
 #define SIM_ENGINE_H
 #include "sim/base/arena.h"
 #include "sim/base/pool.h"
+#include "sim/engine_layout.h"
 #include "sim/types.h"
 
 #ifdef __cplusplus
@@ -104,6 +105,7 @@ typedef enum sim_change {
     SIM_CHANGE_REMOVE,
     SIM_CHANGE_RECONFIGURE, /* wanted: its voters, learners, manual_leave (thesis 4.3) */
     SIM_CHANGE_LEAVE,       /* joint consensus, by hand */
+    SIM_CHANGE_DEMOTE,      /* a voter becomes a learner; only with SIM_CAN_DEMOTE */
 } sim_change;
 
 typedef enum sim_action_kind {
@@ -211,6 +213,14 @@ typedef enum sim_lack {
     SIM_LACKS_LIMITS = 0x7f00, /* none of them */
 } sim_lack;
 
+/* Parts of the interface that are used only if the engine declares them. */
+typedef enum sim_ability {
+    SIM_CAN_DEMOTE = 1 << 0, /* change() takes SIM_CHANGE_DEMOTE */
+    /* Every SIM_DO_ARM sets after_writes.  True means that a vote is being written: the election
+     * timer does not expire until all writes so far are durable, and counts from then. */
+    SIM_CAN_ARM_AFTER_WRITES = 1 << 1,
+} sim_ability;
+
 typedef struct sim_engine {
     const char *name;
     const char *version;           /* of the library; NULL: it is a part of this program */
@@ -288,15 +298,11 @@ typedef struct sim_engine {
 
     /* The engine's rules as text, a line a call, for `wavetank explain`; may be NULL. */
     void (*explain)(void (*line)(void *to, const char *text), void *to);
-} sim_engine;
 
-/* What a plug-in was built with; another number: build it again.  It changes with the size of
- * all that a plug-in sees, and by hand where a meaning changes: the first number. */
-#define SIM_ENGINE_VERSION                                                                     \
-    ((uint32_t)((((1 * 997u + sizeof(sim_engine)) * 997u + sizeof(sim_engine_config)) * 997u + \
-                 sizeof(sim_action)) *                                                         \
-                    997u +                                                                     \
-                sizeof(sim_view)))
+    /* ---- Additions go to the end.  They are zero for a plug-in that lacks them. ---- */
+
+    uint64_t can; /* sim_ability, or'ed */
+} sim_engine;
 
 extern const sim_engine sim_engine_native;
 
@@ -332,7 +338,8 @@ const sim_engine *sim_engine_used(void);
     X(LOG_MAX, "refuse commands when its log is long")                                         \
     X(CATCH_UP_ROUNDS, "limit the rounds in which a new voter catches up")                     \
     X(NO_GUARD, "vote while it hears a leader")                                                \
-    X(NO_CHECK_QUORUM, "lead without hearing a majority")
+    X(NO_CHECK_QUORUM, "lead without hearing a majority")                                      \
+    X(DEMOTE, "make a voter a learner")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

@@ -20,7 +20,7 @@ enum { STACK_BYTES = 1 << 16 };
 
 typedef struct watched {
     sim_engine engine; /* what the cluster sees */
-    const sim_engine *real;
+    sim_engine real;
     struct watched *next;
 } watched;
 
@@ -260,7 +260,7 @@ static int servers;
 static void *watched_create(const sim_engine_config *config)
 {
     server *s = sim_alloc(sizeof *s);
-    s->real = ((const watched *)(const void *)config->engine)->real;
+    s->real = &((const watched *)(const void *)config->engine)->real;
     s->name = config->names[config->id];
     while (config->names[s->nodes + 1])
         s->nodes++;
@@ -286,7 +286,7 @@ static void watched_free(void *self)
 const sim_engine *outside_guard(const sim_engine *real)
 {
     watched *w = sim_alloc(sizeof *w);
-    w->real = real;
+    w->real = *real;
     w->next = all;
     all = w;
     w->engine = *real;

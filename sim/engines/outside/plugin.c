@@ -84,6 +84,21 @@ static const sim_engine *check_types(const char *path, const sim_engine *e, sim_
     return e;
 }
 
+/* The length of a plug-in's sim_engine in bytes; 0 if its structs have another layout. */
+static size_t engine_bytes(uint32_t version)
+{
+    /* Plug-ins of version 0.1 export a number made of four sizes, and end before `can`. */
+    const size_t first_bytes = offsetof(sim_engine, explain) + sizeof(void *);
+    const size_t sizes[] = {first_bytes, sizeof(sim_engine_config), sizeof(sim_action),
+                            sizeof(sim_view)};
+    uint32_t first_version = 1;
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++)
+        first_version = first_version * 997 + (uint32_t)sizes[i];
+    if (version == first_version)
+        return first_bytes;
+    return version >> 8 == SIM_ENGINE_VERSION >> 8 ? (version & 0xFF) * sizeof(void *) : 0;
+}
+
 const sim_engine *outside_plugin(const char *path, sim_error *error)
 {
     char here[4096]; /* else the system's folders are searched for it */
@@ -100,9 +115,12 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
                             "wavetank_engine_version = SIM_ENGINE_VERSION;",
                             "%s is no plug-in: it exports no %s", path,
                             e ? "wavetank_engine_version" : "wavetank_engine");
-    if (*version != SIM_ENGINE_VERSION)
+    const size_t bytes = engine_bytes(*version);
+    if (bytes == 0)
         return outside_fail(error, "build it again with the header of this wavetank",
                             "%s was built for another version of the interface", path);
+    sim_engine whole = {0};
+    e = memcpy(&whole, e, bytes < sizeof whole ? bytes : sizeof whole);
     const char *lacks = missing(e);
     if (lacks)
         return outside_fail(error, "sim/engine.h says which parts are required",
