@@ -142,6 +142,17 @@ static raft_refusal drop(const raft_configuration *c, raft_id who, raft_configur
     return RAFT_REFUSAL_COUNT;
 }
 
+/* Practice: learners.  For quorums this is the removal of one voter.
+ * Scenario: membership/voter_is_demoted. */
+static raft_refusal demote(const raft_configuration *c, raft_id who, raft_configuration *out)
+{
+    if (raft_set_has(c->learners, who))
+        return RAFT_REFUSED_ALREADY_MEMBER;
+    const raft_refusal why = drop(c, who, out);
+    out->learners |= c->voters & ~out->voters;
+    return why;
+}
+
 /* Thesis 4.3: old and new voters decide together until it is left.  Learners alone need no
  * such care.  Scenario: membership/joint_replaces_three. */
 static raft_refusal reconfigure(const raft_configuration *c, const raft_configuration *wanted,
@@ -183,6 +194,8 @@ raft_refusal raft_configuration_change(const raft_configuration *c, raft_change 
         return add(c, false, who, out);
     case RAFT_CHANGE_PROMOTE:
         return promote(c, who, out);
+    case RAFT_CHANGE_DEMOTE:
+        return demote(c, who, out);
     case RAFT_CHANGE_REMOVE:
         return drop(c, who, out);
     case RAFT_CHANGE_RECONFIGURE:

@@ -217,7 +217,8 @@ typedef struct raft_msg {
     X(PROMOTE, "promote")                                                                      \
     X(REMOVE, "remove")                                                                        \
     X(RECONFIGURE, "reconfigure")                                                              \
-    X(LEAVE, "leave")
+    X(LEAVE, "leave")                                                                          \
+    X(DEMOTE, "demote")
 #define RAFT_NAME(name, text) RAFT_CHANGE_##name,
 typedef enum raft_change { RAFT_CHANGES(RAFT_NAME) RAFT_CHANGE_COUNT } raft_change;
 #undef RAFT_NAME
@@ -267,7 +268,7 @@ typedef struct raft_event {
         struct {
             uint64_t ticket; /* comes back in ACCEPT or REFUSE */
             raft_change what;
-            raft_id who;               /* ADD_VOTER, ADD_LEARNER, PROMOTE, REMOVE */
+            raft_id who;               /* ADD_VOTER, ADD_LEARNER, PROMOTE, DEMOTE, REMOVE */
             raft_configuration wanted; /* RECONFIGURE: voters, learners, manual_leave */
         } change;
         struct {

@@ -431,7 +431,10 @@ static bool try_learner(trial *a)
     return lead(a) && propose(a, 1, "add 5") &&
            change(a, SIM_CHANGE_ADD_LEARNER, 4, NULL, "adding n4 as a learner") &&
            has_members(a, three, sim_one(4)) && shows(a, 4, "5") &&
-           change(a, SIM_CHANGE_PROMOTE, 4, NULL, "promoting n4") && has_members(a, four, 0);
+           change(a, SIM_CHANGE_PROMOTE, 4, NULL, "promoting n4") && has_members(a, four, 0) &&
+           (sim_engine_cannot(a->engine, SIM_NEEDS_DEMOTE) ||
+            (change(a, SIM_CHANGE_DEMOTE, 4, NULL, "demoting n4") &&
+             has_members(a, three, sim_one(4))));
 }
 
 static bool try_joint(trial *a)

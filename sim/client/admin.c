@@ -20,6 +20,8 @@ sim_need sim_change_needs(sim_change what)
     case SIM_CHANGE_ADD_LEARNER:
     case SIM_CHANGE_PROMOTE:
         return SIM_NEEDS_LEARNERS;
+    case SIM_CHANGE_DEMOTE:
+        return SIM_NEEDS_DEMOTE;
     case SIM_CHANGE_RECONFIGURE:
     case SIM_CHANGE_LEAVE:
         return SIM_NEEDS_JOINT;
@@ -43,7 +45,8 @@ uint64_t sim_change_members(sim *t, sim_id node, sim_change what, sim_id who,
     static const char *const verbs[] = {
         [SIM_CHANGE_ADD_VOTER] = "add",           [SIM_CHANGE_ADD_LEARNER] = "add",
         [SIM_CHANGE_PROMOTE] = "promote",         [SIM_CHANGE_REMOVE] = "remove",
-        [SIM_CHANGE_RECONFIGURE] = "reconfigure", [SIM_CHANGE_LEAVE] = "leave"};
+        [SIM_CHANGE_RECONFIGURE] = "reconfigure", [SIM_CHANGE_LEAVE] = "leave",
+        [SIM_CHANGE_DEMOTE] = "demote"};
     if (!sim_can(t, sim_change_needs(what), error))
         return 0;
     sim_request_args args = {.what = what, .who = who};

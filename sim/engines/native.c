@@ -569,4 +569,5 @@ const sim_engine sim_engine_native = {
     .bug_texts = bug_texts,
     .bug_catchers = bug_catchers,
     .explain = native_explain,
+    .can = SIM_CAN_DEMOTE,
 };

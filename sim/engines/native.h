@@ -27,6 +27,7 @@ static_assert((int)SIM_TIMER_ELECTION == RAFT_TIMER_ELECTION &&
 static_assert((int)SIM_CHANGE_ADD_VOTER == RAFT_CHANGE_ADD_VOTER &&
                   (int)SIM_CHANGE_ADD_LEARNER == RAFT_CHANGE_ADD_LEARNER &&
                   (int)SIM_CHANGE_PROMOTE == RAFT_CHANGE_PROMOTE &&
+                  (int)SIM_CHANGE_DEMOTE == RAFT_CHANGE_DEMOTE &&
                   (int)SIM_CHANGE_REMOVE == RAFT_CHANGE_REMOVE &&
                   (int)SIM_CHANGE_RECONFIGURE == RAFT_CHANGE_RECONFIGURE &&
                   (int)SIM_CHANGE_LEAVE == RAFT_CHANGE_LEAVE,

@@ -49,6 +49,11 @@ static bool parse_promote(lang_parser *p, lang_args *out)
     return lang_parse_node(p, &out->nodes) && parse_change(p, out, SIM_CHANGE_PROMOTE);
 }
 
+static bool parse_demote(lang_parser *p, lang_args *out)
+{
+    return lang_parse_node(p, &out->nodes) && parse_change(p, out, SIM_CHANGE_DEMOTE);
+}
+
 static bool parse_remove(lang_parser *p, lang_args *out)
 {
     return lang_parse_node(p, &out->nodes) && parse_change(p, out, SIM_CHANGE_REMOVE);
@@ -209,6 +214,18 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n3 n4 learners nobody\n",
      .ops = &(const lang_ops){.parse = parse_promote, .run = run_change}},
+    {.name = "demote",
+     .forms = "demote NODE [at NODE] [as NAME]",
+     .summary = "Makes a voter a learner.",
+     .text = "The node still receives the log, but no longer counts toward a quorum. A leader "
+             "that demotes itself steps down when that is committed. Demoting the last voter "
+             "is refused with last_voter.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "demote n3 as it\n"
+                "settle\n"
+                "expect it ok and n1 config n1 n2 learners n3\n",
+     .ops = &(const lang_ops){.parse = parse_demote, .run = run_change, .definable = true}},
     {.name = "remove",
      .forms = "remove NODE [at NODE] [as NAME]",
      .summary = "Takes a voter or a learner out of the cluster.",

@@ -420,6 +420,12 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
         end(s);
         return;
     }
+    if (what == SIM_CHANGE_DEMOTE && s->raft.state == RAFT_LEADER &&
+        s->out.view.voters == sim_one(who)) { /* the library leaves this check to its caller */
+        sim_outbox_refuse(&s->out, ticket, "last_voter", 0);
+        end(s);
+        return;
+    }
     struct raft_change *request = new_change(s);
     s->change = (change){.ticket = ticket, .who = who, .role = RAFT_VOTER};
     switch (what) {
@@ -433,6 +439,11 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
         break;
     case SIM_CHANGE_PROMOTE:
         change_begun(s, request, raft_assign(&s->raft, request, who, RAFT_VOTER, change_done));
+        break;
+    case SIM_CHANGE_DEMOTE:
+        s->change.role = RAFT_STANDBY;
+        change_begun(s, request,
+                     raft_assign(&s->raft, request, who, RAFT_STANDBY, change_done));
         break;
     case SIM_CHANGE_REMOVE:
         s->change.role = -1;
@@ -493,5 +504,6 @@ const sim_engine wavetank_engine = {
     .app_failed = craft_app_failed,
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
+    .can = SIM_CAN_DEMOTE,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

@@ -35,7 +35,7 @@ func version() string {
 func main() {
 	wavetank.Run(wavetank.About{
 		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true,
-		Can: []string{"learners", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
+		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
 			"batch_bytes_max", "pipeline_max", "inflight_bytes_max"},
 		Messages: messageTypes,
 	}, start)

@@ -118,7 +118,7 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 			return wavetank.NotCaughtUp
 		}
 		change = one(pb.ConfChangeAddNode)
-	case "remove":
+	case "remove", "demote":
 		if !now.votes(who) && !now.learns(who) {
 			return wavetank.UnknownNode
 		}
@@ -126,6 +126,12 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 			return wavetank.LastVoter
 		}
 		change = one(pb.ConfChangeRemoveNode)
+		if c.What == "demote" {
+			if now.learns(who) {
+				return wavetank.AlreadyMember
+			}
+			change = one(pb.ConfChangeAddLearnerNode)
+		}
 	case "reconfigure":
 		to := s.reconfigure(now.state, &c.Members, context)
 		if len(to.Changes) == 0 {

@@ -19,6 +19,7 @@ static const struct {
     {"snapshot", offsetof(sim_engine, snapshot), 0},
     {"lease_read", 0, SIM_LACKS_LEASE_READ},
     {"learners", 0, SIM_LACKS_LEARNERS},
+    {"demote", 0, 0},
     {"joint", 0, SIM_LACKS_JOINT},
     {"pre_vote", 0, SIM_LACKS_PRE_VOTE},
     {"check_quorum", 0, SIM_LACKS_CHECK_QUORUM},
@@ -52,6 +53,8 @@ static void read_abilities(outside_child *c, const outside_json *can, sim_engine
         else
             out->lacks |= abilities[i].lacks;
     }
+    if (has(can, "demote"))
+        out->can |= SIM_CAN_DEMOTE;
     if (known == can->n)
         return;
     sim_text all = {0};

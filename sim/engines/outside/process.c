@@ -119,7 +119,8 @@ static void process_change(void *self, sim_us now, uint64_t ticket, sim_change w
     static const char *const names[] = {
         [SIM_CHANGE_ADD_VOTER] = "add_voter",     [SIM_CHANGE_ADD_LEARNER] = "add_learner",
         [SIM_CHANGE_PROMOTE] = "promote",         [SIM_CHANGE_REMOVE] = "remove",
-        [SIM_CHANGE_RECONFIGURE] = "reconfigure", [SIM_CHANGE_LEAVE] = "leave"};
+        [SIM_CHANGE_RECONFIGURE] = "reconfigure", [SIM_CHANGE_LEAVE] = "leave",
+        [SIM_CHANGE_DEMOTE] = "demote"};
     outside_node *n = self;
     sim_text *to = begin(n, now, "change", ticket);
     outside_put_number(to, ",\"ticket\":", ticket);

@@ -126,7 +126,7 @@ class About:
     always_guards_leader: a node that hears a leader never votes for another (thesis 4.2.3).
     always_checks_quorum: a leader that hears no majority steps down (thesis 6.2).
     reset: all state is in the servers, so one process can serve many runs of a search.
-    can: "learners", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
+    can: "learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
     "inflight_bytes_max", "log_max", "catch_up_rounds".  What your Server has functions for is known
     without that.
@@ -159,7 +159,7 @@ class Server(abc.ABC):
         transfer(to)                        hand leadership over; to "": whoever is furthest
         read(ticket, lease)                 Answer.ready() says when it may be answered
         change(ticket, change, who, members)
-                                            add_voter, add_learner, promote, remove: who;
+                                            add_voter, add_learner, promote, demote, remove: who;
                                             reconfigure: members; leave (joint consensus)
         snapshot(last, data, members)       the application was saved; the log up to there may go
     """

@@ -334,6 +334,7 @@ fn main() {
             "lease_read",
             "change",
             "learners",
+            "demote",
             "joint",
             "snapshot",
             "pre_vote",

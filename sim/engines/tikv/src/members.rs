@@ -68,11 +68,14 @@ impl Server {
         let changes = match what {
             "add_voter" | "add_learner" if votes || learns => return Err("already_member".into()),
             "promote" if votes => return Err("already_member".into()),
-            "promote" | "remove" if !votes && !learns => return Err("unknown_node".into()),
+            "demote" if learns => return Err("already_member".into()),
+            "promote" | "demote" | "remove" if !votes && !learns => {
+                return Err("unknown_node".into())
+            }
             "promote" if !self.has_caught_up(id) => return Err("not_caught_up".into()),
-            "remove" if votes && now.voters.len() == 1 => return Err("last_voter".into()),
+            "demote" | "remove" if now.voters == [id] => return Err("last_voter".into()),
             "add_voter" | "promote" => vec![one(id, AddNode)],
-            "add_learner" => vec![one(id, AddLearnerNode)],
+            "add_learner" | "demote" => vec![one(id, AddLearnerNode)],
             "remove" => vec![one(id, RemoveNode)],
             "leave" if is_joint => vec![],
             "leave" => return Err("already_member".into()),

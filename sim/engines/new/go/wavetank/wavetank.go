@@ -66,7 +66,7 @@ type About struct {
 	// When a change of members counts: "appended" (the default, as in Ongaro's thesis),
 	// "durable" or "applied".
 	MembersCount string
-	// What its functions do not show: "learners", "joint", "pre_vote", "check_quorum",
+	// What its functions do not show: "learners", "demote", "joint", "pre_vote", "check_quorum",
 	// "lease_read", "forged"; "disruption_guard", and the limits that it keeps: "batch_max",
 	// "batch_bytes_max", "pipeline_max", "inflight_bytes_max", "log_max", "catch_up_rounds".
 	Can []string
@@ -169,7 +169,7 @@ type Members struct {
 	ManualLeave bool `json:"manual_leave,omitempty"`
 }
 
-// Change is what an operator asks for: "add_voter", "add_learner", "promote" and "remove" have a
+// Change is what an operator asks for: "add_voter", "add_learner", "promote", "demote" and "remove" have a
 // Who, "reconfigure" has Members, "leave" ends a joint consensus.
 type Change struct {
 	What, Who string

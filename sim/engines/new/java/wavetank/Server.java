@@ -49,7 +49,7 @@ public interface Server {
     /**
      * Changes the members; {@link Answer#done} says when that has come to its end.
      *
-     * @param change add_voter, add_learner, promote, remove: who; reconfigure: members; leave
+     * @param change add_voter, add_learner, promote, demote, remove: who; reconfigure: members; leave
      */
     default void change(long ticket, String change, String who, Members members) {
         throw new UnsupportedOperationException("change");

@@ -232,7 +232,7 @@ pub trait Server {
     fn read(&mut self, _ticket: u64, _lease: bool) -> Done {
         cannot()
     }
-    /// add_voter, add_learner, promote, remove: `who`; reconfigure: `members`; leave.
+    /// add_voter, add_learner, promote, demote, remove: `who`; reconfigure: `members`; leave.
     fn change(&mut self, _ticket: u64, _change: &str, _who: &str, _members: Members) -> Done {
         cannot()
     }
