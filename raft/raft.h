@@ -333,6 +333,11 @@ typedef struct raft_effect {
         struct {
             raft_timer timer;
             raft_us min, max; /* min <= max */
+            /* Election timer: this server's vote is being written.  The timer should not expire
+             * until all writes so far are durable, even if it is armed again meanwhile, and the
+             * delay counts from then.  Ignoring this is safe, but servers whose writes take about
+             * an election timeout then never elect a leader. */
+            bool after_writes;
         } arm;
         raft_timer disarm;
         raft_index commit;

@@ -169,6 +169,7 @@ void raft_set_hard_state(raft *r, raft_term term, raft_id vote)
         return;
     r->term = term;
     r->vote = vote;
+    r->voted = vote != 0;
     if (r->hard_at == RAFT_NO_EFFECT) {
         raft_emit(r, RAFT_FX_HARD_STATE);
         r->hard_at = r->fx.n - 1;

@@ -126,6 +126,7 @@ struct raft {
     raft_effects fx;
     uint32_t hard_at;    /* where this step's HARD_STATE is while nothing depends on it */
     bool grew;           /* the log has grown in this step: entries may not move again */
+    bool voted;          /* this step writes a vote, which the election timer waits for */
     raft_term boot_term; /* what the disk had at the start */
     raft_term led;       /* the latest term in which it led, since boot */
     uint8_t armed;       /* bit per timer: the caller has it armed */

@@ -505,6 +505,9 @@ static void emit_timer(raft *r, raft_timer timer)
     e->as.arm.timer = timer;
     e->as.arm.min = election ? c->election_min : c->heartbeat;
     e->as.arm.max = election ? c->election_max : c->heartbeat;
+    /* Thesis 3.8: a vote leaves only when it is durable, so the wait for its result begins then.
+     * Scenario: elections/slow_disks_elect_a_leader. */
+    e->as.arm.after_writes = r->voted && r->role != RAFT_LEADER;
 }
 
 static void emit_timers(raft *r)
@@ -532,7 +535,7 @@ const raft_effects *raft_step(raft *r, const raft_event *event)
     assert(r->started || event->kind == RAFT_EV_START);
     r->fx.n = 0;
     r->hard_at = RAFT_NO_EFFECT;
-    r->grew = false;
+    r->grew = r->voted = false;
     r->arm = r->disarm = 0;
     set_clock(r, event->now);
 

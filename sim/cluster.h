@@ -105,6 +105,10 @@ typedef struct sim_node {
     sim_view view;    /* after its last step; crashed: what the disk would give back */
     uint64_t applied; /* <= view.commit */
     sim_node_timer timers[SIM_TIMER_COUNT];
+    struct {
+        uint64_t write;        /* that the election timer waits for; 0: none */
+        int64_t since, timeout; /* on the node's clock */
+    } pending_vote;
     sim_clock clock;
     sim_disk disk;
     sim_waiting_ring outbox;

@@ -327,6 +327,7 @@ static inline void translate(native *n, const raft_effect *e, sim_action *a)
         a->timer = (uint8_t)e->as.arm.timer;
         a->min = e->as.arm.min;
         a->max = e->as.arm.max;
+        a->after_writes = e->as.arm.after_writes;
         break;
     case RAFT_FX_DISARM:
         a->kind = SIM_DO_DISARM;
@@ -569,5 +570,5 @@ const sim_engine sim_engine_native = {
     .bug_texts = bug_texts,
     .bug_catchers = bug_catchers,
     .explain = native_explain,
-    .can = SIM_CAN_DEMOTE,
+    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
 };

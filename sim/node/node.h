@@ -22,6 +22,9 @@ static inline sim_us sim_clock_now(const sim *t, const sim_node *n)
     return local > 0 ? (sim_us)local : 0;
 }
 void sim_arm(sim *t, sim_node *n, sim_timer timer, sim_us min, sim_us max, uint64_t cause);
+/* Suspends the election timer, which was just armed, until all writes so far are durable. */
+void sim_timer_await_vote(sim *t, sim_node *n);
+void sim_timer_vote_sent(sim *t, sim_node *n);
 /* Its time has come; false: it was armed anew, or not at all. */
 bool sim_timer_due(sim *t, const sim_scheduled *e);
 void sim_timers_schedule(sim *t, sim_node *n);

@@ -78,6 +78,8 @@ const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
 void sim_storage_release_messages(sim *t, sim_node *n, uint64_t cause)
 {
     sim_waiting_ring *r = &n->outbox;
+    if (n->pending_vote.write && n->pending_vote.write <= n->disk.done)
+        sim_timer_vote_sent(t, n);
     while (r->first != r->last) {
         const sim_waiting w = r->at[r->first & (r->capacity - 1)];
         if (w.write > n->disk.done)

@@ -57,6 +57,31 @@ void sim_arm(sim *t, sim_node *n, sim_timer timer, sim_us min, sim_us max, uint6
     queue_timer(t, n, timer);
 }
 
+void sim_timer_await_vote(sim *t, sim_node *n)
+{
+    if (!sim_disk_busy(&n->disk))
+        return;
+    n->pending_vote.write = sim_disk_last_number(&n->disk);
+    n->pending_vote.since = sim_clock_local(t, &n->clock);
+    n->pending_vote.timeout = n->timers[SIM_TIMER_ELECTION].local - n->pending_vote.since;
+}
+
+/* A write within a heartbeat interval is small against the timeout, so the deadline stays.  A
+ * restart reuses the chosen timeout, so that it does not shift later random choices. */
+void sim_timer_vote_sent(sim *t, sim_node *n)
+{
+    sim_node_timer *a = &n->timers[SIM_TIMER_ELECTION];
+    const int64_t now = sim_clock_local(t, &n->clock);
+    n->pending_vote.write = 0;
+    if (now - n->pending_vote.since <= (int64_t)t->options.heartbeat && now < a->local)
+        return;
+    if (a->local < now + n->pending_vote.timeout)
+        a->local = now + n->pending_vote.timeout;
+    a->deadline = virtual_of(&n->clock, a->local);
+    a->seq = ++t->sequence;
+    queue_timer(t, n, SIM_TIMER_ELECTION);
+}
+
 bool sim_timer_due(sim *t, const sim_scheduled *e)
 {
     sim_node *n = sim_node_at(t, (sim_id)(e->who / SIM_TIMER_COUNT));
@@ -73,7 +98,7 @@ bool sim_timer_due(sim *t, const sim_scheduled *e)
     }
     if (t->now < e->at)
         t->now = e->at;
-    return true;
+    return timer != SIM_TIMER_ELECTION || !n->pending_vote.write;
 }
 
 void sim_timers_schedule(sim *t, sim_node *n)
@@ -86,6 +111,7 @@ void sim_timers_clear(sim_node *n)
 {
     for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
         n->timers[timer].armed = false;
+    n->pending_vote.write = 0;
 }
 
 void sim_clock_change(sim *t, sim_node *n, int64_t skew, int64_t ppm)

@@ -227,9 +227,13 @@ static void step(server *s, raft_event event)
     const bool wrote = s->disk.dirty;
     if (wrote)
         journal_sync(&s->disk);
-    for (uint32_t i = 0; i < todo->n; i++)
-        if (todo->at[i].kind == RAFT_FX_SEND && todo->at[i].as.send.after_writes)
-            send_message(s, &todo->at[i].as.send.msg);
+    for (uint32_t i = 0; i < todo->n; i++) {
+        const raft_effect *e = &todo->at[i];
+        if (e->kind == RAFT_FX_SEND && e->as.send.after_writes)
+            send_message(s, &e->as.send.msg);
+        if (e->kind == RAFT_FX_ARM && e->as.arm.after_writes)
+            carry_out(s, e); /* the timeout counts from when the vote leaves */
+    }
     raft_view v;
     raft_look(s->core, &v);
     if (wrote && v.last.index)
