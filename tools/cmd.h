@@ -78,6 +78,9 @@ typedef struct cmd {
     const char *examples;                /* lines "command<TAB>what it does"; NULL: none */
     const cmd_option *options;           /* a table that ends with {0} */
     int (*action)(const cmd_args *args); /* returns the exit code */
+    /* Old options that are accepted but not shown; NULL: none. Their values follow those of
+     * options in cmd_args.value. */
+    const cmd_option *retired;
 } cmd;
 enum { CMD_SUBCOMMANDS_MAX = 64 };
 

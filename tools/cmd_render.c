@@ -23,6 +23,13 @@ static const cmd_option options[] = {
     {.more = outputs_options},
 };
 
+static const cmd_option retired[] = {
+    {"puml-only", 0, NULL, "the same as --plantuml", .makes = &outputs_plantuml},
+    {"heartbeats", 0, NULL, "has no effect", .makes = NULL},
+    {"messages", 0, "N", "has no effect", .makes = NULL},
+    {0},
+};
+
 typedef struct render {
     const char *out;
     outputs made;
@@ -208,6 +215,19 @@ static bool read_picture(const cmd_args *args, trace_picture_options *o)
     return true;
 }
 
+static void read_retired(const cmd_args *args, outputs *made)
+{
+    const char *const *value = args->value;
+    for (const cmd_option *o = options; o->name; o = cmd_option_next(o))
+        value++;
+    for (const cmd_option *o = retired; o->name; o++, value++) {
+        if (*value && o->makes)
+            outputs_want(made, o->makes);
+        else if (*value)
+            cmd_message("render: --%s has no effect any more", o->name);
+    }
+}
+
 static int action(const cmd_args *args)
 {
     if (args->rest_n == 0)
@@ -220,6 +240,7 @@ static int action(const cmd_args *args)
     if (args->value[JAR])
         setenv("WAVETANK_PLANTUML_JAR", args->value[JAR], 1);
     outputs_read(&r.made, options, args);
+    read_retired(args, &r.made);
     if (!r.made.n)
         outputs_want(&r.made, &outputs_svg);
     cmd_catch_interrupt();
@@ -249,4 +270,5 @@ const cmd cmd_render = {
                 "wavetank render --mermaid out/json\ttexts for a page of a code host\n",
     .options = options,
     .action = action,
+    .retired = retired,
 };

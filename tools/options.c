@@ -157,6 +157,10 @@ static bool parse(const cmd *c, int argc, char **argv, cmd_args *args)
         assert(n < CMD_OPTIONS_MAX);
         options[n++] = *o;
     }
+    for (const cmd_option *o = c->retired; o && o->name; o++) {
+        assert(n < CMD_OPTIONS_MAX);
+        options[n++] = *o;
+    }
     bool literal = false;
     for (int i = 1; i < argc; i++) {
         char *arg = argv[i];
