@@ -14,6 +14,7 @@ sim_files = files(
   'base/arena.c',
   'base/hash.c',
   'base/input.c',
+  'base/json.c',
   'base/memory.c',
   'base/pool.c',
   'base/random.c',

@@ -1,6 +1,6 @@
 /* json.c - the reader for lines of JSON takes what another one takes, and finds the same in it.
  */
-#include "sim/engines/outside/json.h"
+#include "sim/base/json.h"
 #include "sim/base/random.h"
 #include "tests/suite.h"
 

@@ -15,7 +15,7 @@
 #define SIM_ENGINES_OUTSIDE_INNER_H
 #include "sim/engine.h"
 #include "sim/engines/outside/child.h"
-#include "sim/engines/outside/json.h"
+#include "sim/base/json.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/outbox.h"
 

@@ -1,5 +1,5 @@
 /* json.c - a reader for lines of JSON (see json.h). */
-#include "sim/engines/outside/json.h"
+#include "sim/base/json.h"
 #include "sim/base/text.h"
 
 #include <string.h>
