@@ -124,7 +124,7 @@ static size_t digits(const char *s)
     return n;
 }
 
-static bool read_number(reader *r, outside_json *out)
+static bool read_number(reader *r, sim_json *out)
 {
     const bool below = *r->at == '-';
     r->at += below;
@@ -152,17 +152,16 @@ static bool read_number(reader *r, outside_json *out)
         if (!more)
             return false;
     }
-    out->kind = is_whole ? OUTSIDE_JSON_NUMBER : OUTSIDE_JSON_OTHER;
+    out->kind = is_whole ? SIM_JSON_NUMBER : SIM_JSON_OTHER;
     return true;
 }
 
-static bool read_word(reader *r, outside_json *out)
+static bool read_word(reader *r, sim_json *out)
 {
     static const struct {
         const char *word;
-        outside_json_kind kind;
-    } words[] = {
-        {"true", OUTSIDE_JSON_YES}, {"false", OUTSIDE_JSON_NO}, {"null", OUTSIDE_JSON_NULL}};
+        sim_json_kind kind;
+    } words[] = {{"true", SIM_JSON_YES}, {"false", SIM_JSON_NO}, {"null", SIM_JSON_NULL}};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         const size_t n = strlen(words[i].word);
         if (strncmp(r->at, words[i].word, n) != 0)
@@ -176,14 +175,14 @@ static bool read_word(reader *r, outside_json *out)
 
 /* ---- values ------------------------------------------------------------------------------ */
 
-static outside_json *read_value(reader *r, int depth);
+static sim_json *read_value(reader *r, int depth);
 
 /* Behind its bracket; of an object each has a name before it. */
-static bool read_inside(reader *r, outside_json *out, int depth)
+static bool read_inside(reader *r, sim_json *out, int depth)
 {
-    const bool is_object = out->kind == OUTSIDE_JSON_OBJECT;
+    const bool is_object = out->kind == SIM_JSON_OBJECT;
     const char end = is_object ? '}' : ']';
-    const outside_json **last = &out->first;
+    const sim_json **last = &out->first;
     if (take(r, end))
         return true;
     do {
@@ -191,7 +190,7 @@ static bool read_inside(reader *r, outside_json *out, int depth)
         uint32_t name_n;
         if (is_object && (!take(r, '"') || !(name = read_text(r, &name_n)) || !take(r, ':')))
             return false;
-        outside_json *next = read_value(r, depth + 1);
+        sim_json *next = read_value(r, depth + 1);
         if (!next)
             return false;
         next->name = name;
@@ -202,9 +201,9 @@ static bool read_inside(reader *r, outside_json *out, int depth)
     return take(r, end);
 }
 
-static outside_json *read_value(reader *r, int depth)
+static sim_json *read_value(reader *r, int depth)
 {
-    outside_json *out = sim_arena_take(r->arena, sizeof *out);
+    sim_json *out = sim_arena_take(r->arena, sizeof *out);
     out->text = "";
     skip_blanks(r);
     const char c = *r->at;
@@ -213,12 +212,12 @@ static outside_json *read_value(reader *r, int depth)
         return NULL;
     if (c == '"') {
         r->at++;
-        out->kind = OUTSIDE_JSON_TEXT;
+        out->kind = SIM_JSON_TEXT;
         out->text = read_text(r, &out->n);
         good = out->text != NULL;
     } else if (c == '{' || c == '[') {
         r->at++;
-        out->kind = c == '{' ? OUTSIDE_JSON_OBJECT : OUTSIDE_JSON_LIST;
+        out->kind = c == '{' ? SIM_JSON_OBJECT : SIM_JSON_LIST;
         good = read_inside(r, out, depth);
     } else if (c == '-' || (c >= '0' && c <= '9')) {
         good = read_number(r, out);
@@ -228,34 +227,34 @@ static outside_json *read_value(reader *r, int depth)
     return good ? out : NULL;
 }
 
-const outside_json *outside_json_read(char *line, size_t len, sim_arena *arena)
+const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena)
 {
     reader r = {.at = line, .arena = arena};
-    const outside_json *out = read_value(&r, 0);
+    const sim_json *out = read_value(&r, 0);
     skip_blanks(&r);
     return out && r.at == line + len ? out : NULL;
 }
 
-const outside_json *outside_json_get(const outside_json *object, const char *name)
+const sim_json *sim_json_get(const sim_json *object, const char *name)
 {
-    static const outside_json none = {.text = ""};
-    const outside_json *v = object->kind == OUTSIDE_JSON_OBJECT ? object->first : NULL;
+    static const sim_json none = {.text = ""};
+    const sim_json *v = object->kind == SIM_JSON_OBJECT ? object->first : NULL;
     while (v && strcmp(v->name, name) != 0)
         v = v->next;
     return v ? v : &none;
 }
 
-const char *outside_json_kind_name(const outside_json *v)
+const char *sim_json_kind_name(const sim_json *v)
 {
     static const char *const names[] = {
-        [OUTSIDE_JSON_NULL] = "null",
-        [OUTSIDE_JSON_NO] = "false",
-        [OUTSIDE_JSON_YES] = "true",
-        [OUTSIDE_JSON_NUMBER] = "a number",
-        [OUTSIDE_JSON_OTHER] = "a number below 0, too large or with a fraction",
-        [OUTSIDE_JSON_TEXT] = "a string",
-        [OUTSIDE_JSON_LIST] = "a list",
-        [OUTSIDE_JSON_OBJECT] = "an object",
+        [SIM_JSON_NULL] = "null",
+        [SIM_JSON_NO] = "false",
+        [SIM_JSON_YES] = "true",
+        [SIM_JSON_NUMBER] = "a number",
+        [SIM_JSON_OTHER] = "a number below 0, too large or with a fraction",
+        [SIM_JSON_TEXT] = "a string",
+        [SIM_JSON_LIST] = "a list",
+        [SIM_JSON_OBJECT] = "an object",
     };
     return names[v->kind];
 }

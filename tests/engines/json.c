@@ -8,15 +8,15 @@
 #include <stdbool.h>
 #include <string.h>
 
-static bool same(const outside_json *v, const json_t *other);
+static bool same(const sim_json *v, const json_t *other);
 
-static bool same_inside(const outside_json *v, const json_t *other)
+static bool same_inside(const sim_json *v, const json_t *other)
 {
     size_t i = 0;
-    for (const outside_json *next = v->first; next; next = next->next, i++) {
+    for (const sim_json *next = v->first; next; next = next->next, i++) {
         const json_t *there = json_is_object(other) ? json_object_get(other, next->name)
                                                     : json_array_get(other, i);
-        if (json_is_object(other) && outside_json_get(v, next->name) != next)
+        if (json_is_object(other) && sim_json_get(v, next->name) != next)
             continue; /* a name that stands there twice: nobody says which of them counts */
         if (!there || !same(next, there))
             return json_is_object(other) && json_object_size(other) < v->n;
@@ -24,27 +24,27 @@ static bool same_inside(const outside_json *v, const json_t *other)
     return i == v->n;
 }
 
-static bool same(const outside_json *v, const json_t *other)
+static bool same(const sim_json *v, const json_t *other)
 {
     switch (json_typeof(other)) {
     case JSON_OBJECT:
-        return v->kind == OUTSIDE_JSON_OBJECT && same_inside(v, other);
+        return v->kind == SIM_JSON_OBJECT && same_inside(v, other);
     case JSON_ARRAY:
-        return v->kind == OUTSIDE_JSON_LIST && same_inside(v, other);
+        return v->kind == SIM_JSON_LIST && same_inside(v, other);
     case JSON_STRING:
-        return v->kind == OUTSIDE_JSON_TEXT && v->n == json_string_length(other) &&
+        return v->kind == SIM_JSON_TEXT && v->n == json_string_length(other) &&
                memcmp(v->text, json_string_value(other), v->n + 1) == 0;
     case JSON_INTEGER:
-        return json_integer_value(other) < 0 ? v->kind == OUTSIDE_JSON_OTHER
+        return json_integer_value(other) < 0 ? v->kind == SIM_JSON_OTHER
                                              : v->number == (uint64_t)json_integer_value(other);
     case JSON_REAL:
-        return v->kind == OUTSIDE_JSON_OTHER;
+        return v->kind == SIM_JSON_OTHER;
     case JSON_TRUE:
-        return v->kind == OUTSIDE_JSON_YES;
+        return v->kind == SIM_JSON_YES;
     case JSON_FALSE:
-        return v->kind == OUTSIDE_JSON_NO;
+        return v->kind == SIM_JSON_NO;
     case JSON_NULL:
-        return v->kind == OUTSIDE_JSON_NULL;
+        return v->kind == SIM_JSON_NULL;
     }
     return false;
 }
@@ -66,7 +66,7 @@ static void compare(const char *line, size_t len)
     char copy[BYTES + 1];
     sim_arena arena = {0};
     memcpy(copy, line, len + 1);
-    const outside_json *v = outside_json_read(copy, len, &arena);
+    const sim_json *v = sim_json_read(copy, len, &arena);
     json_error_t error;
     json_t *other = json_loadb(line, len, JSON_DECODE_ANY, &error);
     /* It refuses numbers that are too large for it, which are numbers all the same. */
@@ -118,7 +118,7 @@ START_TEST(deep_ones_are_refused)
     memset(line, '[', 200);
     memset(line + 200, ']', 200);
     line[400] = '\0';
-    ck_assert_ptr_null(outside_json_read(line, 400, &arena));
+    ck_assert_ptr_null(sim_json_read(line, 400, &arena));
     sim_arena_free(&arena);
 }
 END_TEST

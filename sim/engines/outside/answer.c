@@ -39,10 +39,10 @@ static void add_hard_state(outside_node *n)
     n->save = n->asked;
 }
 
-static void save(outside_node *n, const outside_json *a)
+static void save(outside_node *n, const sim_json *a)
 {
     n->saved_term = outside_number(n->child, a, "term");
-    n->saved_vote = outside_name(n->child, outside_json_get(a, "vote"), n->cluster->names);
+    n->saved_vote = outside_name(n->child, sim_json_get(a, "vote"), n->cluster->names);
     n->saved_commit = outside_number(n->child, a, "commit");
     add_hard_state(n);
 }
@@ -87,11 +87,11 @@ static void append_entries(outside_node *n, uint64_t index, const sim_entry *e, 
     }
 }
 
-static void append(outside_node *n, const outside_json *a)
+static void append(outside_node *n, const sim_json *a)
 {
     uint64_t index = outside_number(n->child, a, "index");
     uint32_t count;
-    const sim_entry *e = outside_find_entries(n, outside_json_get(a, "entries"), index, &count);
+    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, &count);
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;
@@ -163,7 +163,7 @@ static void drop_log(outside_node *n, sim_entry_id last, const sim_membership *m
     set_last(n, last.index + left);
 }
 
-static void compact(outside_node *n, const outside_json *a)
+static void compact(outside_node *n, const sim_json *a)
 {
     const sim_entry_id last = outside_entry_id(n->child, a, "last");
     if (!last.index || last.index != n->snapshot.index || last.term != n->snapshot.term) {
@@ -182,11 +182,11 @@ static void compact(outside_node *n, const outside_json *a)
     outside_stand_on(n, n->given);
 }
 
-static void install(outside_node *n, const outside_json *a)
+static void install(outside_node *n, const sim_json *a)
 {
     const sim_entry_id last = outside_entry_id(n->child, a, "last");
     const sim_membership members =
-        outside_members(n->child, outside_json_get(a, "members"), n->cluster->names);
+        outside_members(n->child, sim_json_get(a, "members"), n->cluster->names);
     outside_snapshot *s = outside_find_snapshot(n, a);
     if (!s)
         return;
@@ -209,7 +209,7 @@ static void install(outside_node *n, const outside_json *a)
 /* ---- the rest of what it asks for ----------------------------------------------------------
  */
 
-static void send(outside_node *n, const outside_json *a)
+static void send(outside_node *n, const sim_json *a)
 {
     static const char *const waits[] = {"writes", "save", "nothing", NULL};
     const char *after = outside_text(n->child, a, "after", NULL);
@@ -225,7 +225,7 @@ static void send(outside_node *n, const outside_json *a)
     s->after_writes = wait == 0 || (wait == 1 && n->save > n->durable);
 }
 
-static void timer(outside_node *n, const outside_json *a)
+static void timer(outside_node *n, const sim_json *a)
 {
     static const char *const timers[] = {"election", "heartbeat", NULL};
     const char *name = outside_text(n->child, a, "timer", NULL);
@@ -253,21 +253,21 @@ static void timer(outside_node *n, const outside_json *a)
             t->min, t->max);
 }
 
-static void ready(outside_node *n, const outside_json *a)
+static void ready(outside_node *n, const sim_json *a)
 {
     sim_action *r = sim_outbox_add(&n->out, SIM_DO_READ_READY);
     r->ticket = outside_number(n->child, a, "ticket");
     r->index = outside_number(n->child, a, "index");
 }
 
-static void done(outside_node *n, const outside_json *a)
+static void done(outside_node *n, const sim_json *a)
 {
     sim_outbox_add(&n->out, SIM_DO_DONE)->ticket = outside_number(n->child, a, "ticket");
 }
 
 static const struct {
     const char *name;
-    void (*fn)(outside_node *n, const outside_json *a);
+    void (*fn)(outside_node *n, const sim_json *a);
     bool is_confirmed;    /* by `written` */
     const char *needs[2]; /* what nobody could tell from 0 or nothing */
 } acts[] = {
@@ -308,22 +308,22 @@ static uint64_t last_change(const outside_node *n, uint64_t index)
 }
 
 /* What it says; of the log and the members' entry we know ourselves. */
-static void read_state(outside_node *n, const outside_json *a, sim_view *v)
+static void read_state(outside_node *n, const sim_json *a, sim_view *v)
 {
-    const outside_json *members = outside_json_get(a, "members");
-    if (outside_json_get(a, "role")->kind)
+    const sim_json *members = sim_json_get(a, "members");
+    if (sim_json_get(a, "role")->kind)
         v->role = role_of(n, outside_text(n->child, a, "role", NULL));
-    if (outside_json_get(a, "term")->kind)
+    if (sim_json_get(a, "term")->kind)
         v->term = outside_number(n->child, a, "term");
-    if (outside_json_get(a, "vote")->kind)
-        v->vote = outside_name(n->child, outside_json_get(a, "vote"), n->cluster->names);
-    if (outside_json_get(a, "leader")->kind)
-        v->leader = outside_name(n->child, outside_json_get(a, "leader"), n->cluster->names);
-    if (outside_json_get(a, "commit")->kind)
+    if (sim_json_get(a, "vote")->kind)
+        v->vote = outside_name(n->child, sim_json_get(a, "vote"), n->cluster->names);
+    if (sim_json_get(a, "leader")->kind)
+        v->leader = outside_name(n->child, sim_json_get(a, "leader"), n->cluster->names);
+    if (sim_json_get(a, "commit")->kind)
         v->commit = outside_number(n->child, a, "commit");
-    if (outside_json_get(a, "transferring")->kind)
+    if (sim_json_get(a, "transferring")->kind)
         v->transferring_to =
-            outside_name(n->child, outside_json_get(a, "transferring"), n->cluster->names);
+            outside_name(n->child, sim_json_get(a, "transferring"), n->cluster->names);
     if (members->kind) {
         const sim_membership m = outside_members(n->child, members, n->cluster->names);
         v->voters = m.voters;
@@ -352,7 +352,7 @@ static void add_transfer(outside_node *n, bool gave_up)
 
 /* ---- the answer -------------------------------------------------------------------------- */
 
-static void add_refusal(outside_node *n, const outside_json *a)
+static void add_refusal(outside_node *n, const sim_json *a)
 {
     const char *refused = outside_text(n->child, a, "refused", NULL);
     const char *ignored = outside_text(n->child, a, "ignored", NULL);
@@ -383,24 +383,24 @@ static void blame_unknown(outside_child *c, const char *name)
 }
 
 /* Where a name is misspelt, the names that are there tell it. */
-static void blame_missing(outside_child *c, const outside_json *a, const char *missing)
+static void blame_missing(outside_child *c, const sim_json *a, const char *missing)
 {
     sim_text there = {0};
-    for (const outside_json *i = a->first; i; i = i->next)
+    for (const sim_json *i = a->first; i; i = i->next)
         sim_text_format(&there, " '%s'", i->name);
     outside_child_blame(c, "asks to '%s' without '%s': it says only%s",
-                        outside_json_get(a, "do")->text, missing, there.at);
+                        sim_json_get(a, "do")->text, missing, there.at);
     sim_text_free(&there);
 }
 
 /* What it asks for; whether that writes anything. */
-static bool carry_out(outside_node *n, const outside_json *list)
+static bool carry_out(outside_node *n, const sim_json *list)
 {
     bool writes = false;
-    if (list->kind != OUTSIDE_JSON_LIST && list->kind != OUTSIDE_JSON_NULL)
+    if (list->kind != SIM_JSON_LIST && list->kind != SIM_JSON_NULL)
         outside_child_blame(n->child, "answered with a 'do' that is no list: it is %s",
-                            outside_json_kind_name(list));
-    for (const outside_json *next = list->first; next && outside_child_is_well(n->child);
+                            sim_json_kind_name(list));
+    for (const sim_json *next = list->first; next && outside_child_is_well(n->child);
          next = next->next) {
         const char *name = outside_text(n->child, next, "do", NULL);
         size_t act = 0;
@@ -411,7 +411,7 @@ static bool carry_out(outside_node *n, const outside_json *list)
             return false;
         }
         for (size_t i = 0; i < 2 && acts[act].needs[i]; i++)
-            if (!outside_json_get(next, acts[act].needs[i])->kind)
+            if (!sim_json_get(next, acts[act].needs[i])->kind)
                 blame_missing(n->child, next, acts[act].needs[i]);
         acts[act].fn(n, next);
         writes |= acts[act].is_confirmed;
@@ -425,13 +425,13 @@ static bool same_members(const sim_view *a, const sim_view *b)
 }
 
 /* At its start a node says who is a member, and is what it says. */
-static void read_answer(outside_node *n, const outside_json *a)
+static void read_answer(outside_node *n, const sim_json *a)
 {
     const bool starts = strcmp(n->call, "start") == 0;
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;
     read_state(n, a, &now);
-    if (carry_out(n, outside_json_get(a, "do")))
+    if (carry_out(n, sim_json_get(a, "do")))
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
     const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
@@ -469,12 +469,12 @@ static void give_up(outside_node *n, const sim_view *before)
     sim_text_free(&text);
 }
 
-const outside_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena)
+const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena)
 {
     size_t len;
     char *said = outside_child_ask(c, line->at, line->len, &len);
-    const outside_json *answer = said ? outside_json_read(said, len, arena) : NULL;
-    if (answer && answer->kind == OUTSIDE_JSON_OBJECT)
+    const sim_json *answer = said ? sim_json_read(said, len, arena) : NULL;
+    if (answer && answer->kind == SIM_JSON_OBJECT)
         return outside_child_is_silent(c) ? answer : NULL;
     const char *there = outside_child_said(c);
     size_t bad;
@@ -489,15 +489,15 @@ const outside_json *outside_ask_line(outside_child *c, const sim_text *line, sim
 }
 
 /* Whether it is one to what was asked. */
-static void check_answer(outside_node *n, const outside_json *a)
+static void check_answer(outside_node *n, const sim_json *a)
 {
     const char *const *names = n->cluster->names;
     const char *failed = outside_text(n->child, a, "failed", NULL);
     const char *call = outside_text(n->child, a, "call", NULL);
-    const sim_id node = outside_name(n->child, outside_json_get(a, "node"), names);
+    const sim_id node = outside_name(n->child, sim_json_get(a, "node"), names);
     if (*failed)
         outside_child_blame(n->child, "says: %s", failed);
-    if (outside_json_get(a, "protocol")->kind)
+    if (sim_json_get(a, "protocol")->kind)
         outside_child_blame(n->child, "greets, and was asked for '%s'", n->call);
     if ((*call && strcmp(call, n->call) != 0) || (node && node != n->config.id))
         outside_child_blame(n->child, "answers another question: '%s' of %s", call,
@@ -508,7 +508,7 @@ void outside_ask(outside_node *n)
 {
     const sim_view before = n->out.view;
     sim_text_put(&n->cluster->line, "}\n");
-    const outside_json *answer = outside_ask_line(n->child, &n->cluster->line, &n->step);
+    const sim_json *answer = outside_ask_line(n->child, &n->cluster->line, &n->step);
     if (answer) {
         check_answer(n, answer);
         read_answer(n, answer);

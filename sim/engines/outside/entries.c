@@ -126,7 +126,7 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
 
 /* People read who is a member then, if the library knows that, or else what the library has. */
 static outside_entry *new_change(outside_node *n, const char *data, size_t len,
-                                 const outside_json *members)
+                                 const sim_json *members)
 {
     outside_cluster *c = n->cluster;
     sim_text text = {0};
@@ -140,7 +140,7 @@ static outside_entry *new_change(outside_node *n, const char *data, size_t len,
     outside_entry *e = sim_arena_take(c->arena, sizeof *e + text.len + 1);
     set_entry(e, SIM_ENTRY_CONFIG, text.at, text.len);
     sim_text_free(&text);
-    e->has_members = members->kind != OUTSIDE_JSON_NULL;
+    e->has_members = members->kind != SIM_JSON_NULL;
     e->members = m;
     e->data = sim_arena_text(c->arena, data, len);
     e->data_n = len;
@@ -149,7 +149,7 @@ static outside_entry *new_change(outside_node *n, const char *data, size_t len,
 
 /* What its first place was given holds for all logs: a later node may know less, or more. */
 static outside_entry *find_change(outside_node *n, const char *data, size_t len,
-                                  const outside_json *members, sim_entry_id at)
+                                  const sim_json *members, sim_entry_id at)
 {
     outside_entry **first = &n->cluster->changes[at.index % OUTSIDE_BUCKETS];
     for (outside_entry *e = *first; e; e = e->next)
@@ -167,7 +167,7 @@ static outside_entry *find_change(outside_node *n, const char *data, size_t len,
 
 static const char *const kinds[] = {"command", "noop", "config", NULL};
 
-static bool find_entry(outside_node *n, const outside_json *e, uint64_t index, sim_entry *out)
+static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_entry *out)
 {
     size_t len;
     const char *kind = outside_text(n->child, e, "kind", NULL);
@@ -178,7 +178,7 @@ static bool find_entry(outside_node *n, const outside_json *e, uint64_t index, s
     if (k == 0)
         found = find_command(n, data, len, at);
     else if (k == 2)
-        found = find_change(n, data, len, outside_json_get(e, "members"), at);
+        found = find_change(n, data, len, sim_json_get(e, "members"), at);
     else if (k == 1)
         *out = (sim_entry){.kind = SIM_ENTRY_NOOP,
                            .checksum = sim_entry_checksum(SIM_ENTRY_NOOP, NULL, 0)};
@@ -193,14 +193,14 @@ static bool find_entry(outside_node *n, const outside_json *e, uint64_t index, s
     return found || k == 1;
 }
 
-const sim_entry *outside_find_entries(outside_node *n, const outside_json *list, uint64_t index,
+const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
                                       uint32_t *count)
 {
     *count = 0;
     if (!list->first)
         return NULL;
     sim_entry *out = sim_arena_take(&n->step, list->n * sizeof *out);
-    const outside_json *e = list->first;
+    const sim_json *e = list->first;
     for (; e && find_entry(n, e, index + *count, &out[*count]); e = e->next)
         ++*count;
     return out;
@@ -262,7 +262,7 @@ outside_snapshot *outside_put_snapshot(outside_cluster *c, uint64_t index, const
     return s;
 }
 
-outside_snapshot *outside_find_snapshot(outside_node *n, const outside_json *action)
+outside_snapshot *outside_find_snapshot(outside_node *n, const sim_json *action)
 {
     size_t len;
     const char *data = outside_text(n->child, action, "data", &len);

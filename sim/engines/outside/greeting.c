@@ -34,15 +34,15 @@ static const struct {
 };
 enum { ABILITIES = sizeof abilities / sizeof *abilities };
 
-static bool has(const outside_json *can, const char *word)
+static bool has(const sim_json *can, const char *word)
 {
-    const outside_json *i = can->first;
+    const sim_json *i = can->first;
     while (i && strcmp(i->text, word) != 0)
         i = i->next;
     return i != NULL;
 }
 
-static void read_abilities(outside_child *c, const outside_json *can, sim_engine *out)
+static void read_abilities(outside_child *c, const sim_json *can, sim_engine *out)
 {
     size_t known = 0;
     for (size_t i = 0; i < ABILITIES; i++) {
@@ -65,7 +65,7 @@ static void read_abilities(outside_child *c, const outside_json *can, sim_engine
 }
 
 /* Scenarios say `engine NAME`. */
-static const char *name_of(outside_child *c, const outside_json *a)
+static const char *name_of(outside_child *c, const sim_json *a)
 {
     size_t len;
     const char *name = outside_text(c, a, "name", &len);
@@ -75,7 +75,7 @@ static const char *name_of(outside_child *c, const outside_json *a)
     return NULL;
 }
 
-static size_t one_of(outside_child *c, const outside_json *a, const char *key,
+static size_t one_of(outside_child *c, const sim_json *a, const char *key,
                      const char *const *words)
 {
     const char *word = outside_text(c, a, key, NULL);
@@ -85,7 +85,7 @@ static size_t one_of(outside_child *c, const outside_json *a, const char *key,
     return i;
 }
 
-static void read_greeting(outside_child *c, const outside_json *a, outside_program *out)
+static void read_greeting(outside_child *c, const sim_json *a, outside_program *out)
 {
     static const char *const processes[] = {"one", "each", NULL};
     static const char *const counts[] = {[SIM_MEMBERS_FROM_APPEND] = "appended",
@@ -103,11 +103,11 @@ static void read_greeting(outside_child *c, const outside_json *a, outside_progr
     e->always_guards_leader = outside_yes(c, a, "always_guards_leader");
     e->always_checks_quorum = outside_yes(c, a, "always_checks_quorum");
     e->unrepeatable =
-        outside_json_get(a, "deterministic")->kind && !outside_yes(c, a, "deterministic");
-    if (outside_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))
+        sim_json_get(a, "deterministic")->kind && !outside_yes(c, a, "deterministic");
+    if (sim_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))
         e->lacks |= SIM_LACKS_NO_OP;
-    read_abilities(c, outside_json_get(a, "can"), e);
-    outside_read_messages(c, outside_json_get(a, "messages"), e);
+    read_abilities(c, sim_json_get(a, "can"), e);
+    outside_read_messages(c, sim_json_get(a, "messages"), e);
 }
 
 bool outside_greet(outside_child *c, outside_program *out)
@@ -118,13 +118,13 @@ bool outside_greet(outside_child *c, outside_program *out)
     sim_arena arena = {0};
     sim_text line = {0};
     sim_text_add(&line, hello, sizeof hello - 1);
-    const outside_json *a = outside_ask_line(c, &line, &arena);
-    if (a && !outside_json_get(a, "protocol")->kind)
+    const sim_json *a = outside_ask_line(c, &line, &arena);
+    if (a && !sim_json_get(a, "protocol")->kind)
         outside_child_blame(c, "greets without 'protocol', which is %d", OUTSIDE_PROTOCOL);
     else if (a && outside_number(c, a, "protocol") != OUTSIDE_PROTOCOL)
         outside_child_blame(
             c, "speaks version %" PRIu64 " of the protocol, this wavetank speaks %d",
-            outside_json_get(a, "protocol")->number, OUTSIDE_PROTOCOL);
+            sim_json_get(a, "protocol")->number, OUTSIDE_PROTOCOL);
     else if (a && out)
         read_greeting(c, a, out);
     sim_text_free(&line);

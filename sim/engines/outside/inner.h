@@ -13,9 +13,9 @@
  * child, and the reading goes on with nothing in its place: the run ends with this call. */
 #ifndef SIM_ENGINES_OUTSIDE_INNER_H
 #define SIM_ENGINES_OUTSIDE_INNER_H
+#include "sim/base/json.h"
 #include "sim/engine.h"
 #include "sim/engines/outside/child.h"
-#include "sim/base/json.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/outbox.h"
 
@@ -121,13 +121,13 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
                          const char *const *names);
 
 /* what: for the blame, with the child.  An absent one is 0, "", nobody. */
-uint64_t outside_number(outside_child *c, const outside_json *object, const char *key);
-bool outside_yes(outside_child *c, const outside_json *object, const char *key);
-const char *outside_text(outside_child *c, const outside_json *object, const char *key,
+uint64_t outside_number(outside_child *c, const sim_json *object, const char *key);
+bool outside_yes(outside_child *c, const sim_json *object, const char *key);
+const char *outside_text(outside_child *c, const sim_json *object, const char *key,
                          size_t *len);
-sim_entry_id outside_entry_id(outside_child *c, const outside_json *object, const char *key);
-sim_id outside_name(outside_child *c, const outside_json *name, const char *const *names);
-sim_membership outside_members(outside_child *c, const outside_json *members,
+sim_entry_id outside_entry_id(outside_child *c, const sim_json *object, const char *key);
+sim_id outside_name(outside_child *c, const sim_json *name, const char *const *names);
+sim_membership outside_members(outside_child *c, const sim_json *members,
                                const char *const *names);
 /* Lives as long as the cluster; the same ones come again and again. */
 const char *outside_keep(outside_cluster *c, const char *text);
@@ -140,7 +140,7 @@ size_t outside_word(const char *word, const char *const *words);
 const outside_entry *outside_propose(outside_cluster *c, const sim_entry *e, uint64_t ticket,
                                      sim_id asked);
 /* Entries that the library gives, the first at index.  Valid until the next call. */
-const sim_entry *outside_find_entries(outside_node *n, const outside_json *list, uint64_t index,
+const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
                                       uint32_t *count);
 /* The other way round. */
 void outside_put_entries(outside_cluster *c, const sim_entry *entries, uint64_t count);
@@ -154,7 +154,7 @@ void outside_refused(outside_cluster *c);
 /* The same for the application's state: its bytes stay here, and a text stands for them. */
 outside_snapshot *outside_put_snapshot(outside_cluster *c, uint64_t index, const uint8_t *bytes,
                                        uint64_t n);
-outside_snapshot *outside_find_snapshot(outside_node *n, const outside_json *action);
+outside_snapshot *outside_find_snapshot(outside_node *n, const sim_json *action);
 /* The node's log begins behind it; NULL: at its beginning, or the node is gone. */
 void outside_stand_on(outside_node *n, outside_snapshot *s);
 /* As sim_engine.forget: nothing asks for these commands, nor for snapshots of older logs. */
@@ -163,9 +163,9 @@ void outside_forget(void *shared, uint64_t first, uint64_t last);
 /* ---- messages.c ------------------------------------------------------------------------ */
 
 /* The table of the greeting's messages; false: it is to blame. */
-bool outside_read_messages(outside_child *c, const outside_json *messages, sim_engine *out);
+bool outside_read_messages(outside_child *c, const sim_json *messages, sim_engine *out);
 /* What `send` says; NULL: it is to blame. */
-sim_message *outside_message(outside_node *n, const outside_json *action);
+sim_message *outside_message(outside_node *n, const sim_json *action);
 sim_claim outside_claim(const sim_message *m);
 /* Writes what `receive` says of one. */
 void outside_put_message(outside_cluster *c, const sim_message *m);
@@ -183,7 +183,7 @@ void outside_ask(outside_node *n);
 
 /* Its answer to a line; NULL: it is to blame, as with all that comes of it.  Valid until the
  * next call, and as long as the arena. */
-const outside_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena);
+const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena);
 /* Greets it; false: it is to blame.  out: what it says of itself; or NULL. */
 bool outside_greet(outside_child *c, outside_program *out);
 

@@ -76,38 +76,37 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
 
 /* ---- reading ----------------------------------------------------------------------------- */
 
-uint64_t outside_number(outside_child *c, const outside_json *object, const char *key)
+uint64_t outside_number(outside_child *c, const sim_json *object, const char *key)
 {
-    const outside_json *v = outside_json_get(object, key);
-    if (v->kind != OUTSIDE_JSON_NUMBER && v->kind != OUTSIDE_JSON_NULL)
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind != SIM_JSON_NUMBER && v->kind != SIM_JSON_NULL)
         outside_child_blame(c,
                             "answered with a '%s' that is no whole number from 0 on: it is %s",
-                            key, outside_json_kind_name(v));
+                            key, sim_json_kind_name(v));
     return v->number;
 }
 
-bool outside_yes(outside_child *c, const outside_json *object, const char *key)
+bool outside_yes(outside_child *c, const sim_json *object, const char *key)
 {
-    const outside_json *v = outside_json_get(object, key);
-    if (v->kind > OUTSIDE_JSON_YES)
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind > SIM_JSON_YES)
         outside_child_blame(c, "answered with a '%s' that is neither true nor false: it is %s",
-                            key, outside_json_kind_name(v));
-    return v->kind == OUTSIDE_JSON_YES;
+                            key, sim_json_kind_name(v));
+    return v->kind == SIM_JSON_YES;
 }
 
-const char *outside_text(outside_child *c, const outside_json *object, const char *key,
-                         size_t *len)
+const char *outside_text(outside_child *c, const sim_json *object, const char *key, size_t *len)
 {
-    const outside_json *v = outside_json_get(object, key);
-    if (v->kind != OUTSIDE_JSON_TEXT && v->kind != OUTSIDE_JSON_NULL)
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind != SIM_JSON_TEXT && v->kind != SIM_JSON_NULL)
         outside_child_blame(c, "answered with a '%s' that is no string: it is %s", key,
-                            outside_json_kind_name(v));
+                            sim_json_kind_name(v));
     if (len)
-        *len = v->kind == OUTSIDE_JSON_TEXT ? v->n : 0;
+        *len = v->kind == SIM_JSON_TEXT ? v->n : 0;
     return v->text;
 }
 
-sim_entry_id outside_entry_id(outside_child *c, const outside_json *object, const char *key)
+sim_entry_id outside_entry_id(outside_child *c, const sim_json *object, const char *key)
 {
     size_t len;
     sim_entry_id id = {0};
@@ -118,37 +117,37 @@ sim_entry_id outside_entry_id(outside_child *c, const outside_json *object, cons
     return id;
 }
 
-sim_id outside_name(outside_child *c, const outside_json *name, const char *const *names)
+sim_id outside_name(outside_child *c, const sim_json *name, const char *const *names)
 {
-    if (name->kind == OUTSIDE_JSON_NULL || (name->kind == OUTSIDE_JSON_TEXT && !name->n))
+    if (name->kind == SIM_JSON_NULL || (name->kind == SIM_JSON_TEXT && !name->n))
         return 0;
     for (sim_id id = 1; names[id]; id++)
         if (strcmp(names[id], name->text) == 0)
             return id;
-    const bool is_text = name->kind == OUTSIDE_JSON_TEXT;
+    const bool is_text = name->kind == SIM_JSON_TEXT;
     const char *quote = is_text ? "'" : "";
     outside_child_blame(c, "answered with %s%s%s where the name of a node belongs%s%s", quote,
-                        is_text ? name->text : outside_json_kind_name(name), quote,
+                        is_text ? name->text : sim_json_kind_name(name), quote,
                         name->name ? ": in " : "", name->name ? name->name : "");
     return 0;
 }
 
-static sim_set set_of(outside_child *c, const outside_json *members, const char *key,
+static sim_set set_of(outside_child *c, const sim_json *members, const char *key,
                       const char *const *names)
 {
-    const outside_json *list = outside_json_get(members, key);
-    if (list->kind != OUTSIDE_JSON_LIST && list->kind != OUTSIDE_JSON_NULL)
+    const sim_json *list = sim_json_get(members, key);
+    if (list->kind != SIM_JSON_LIST && list->kind != SIM_JSON_NULL)
         outside_child_blame(c, "answered with '%s' that are no list of names", key);
     sim_set set = 0;
-    for (const outside_json *name = list->first; name; name = name->next)
+    for (const sim_json *name = list->first; name; name = name->next)
         set |= sim_one(outside_name(c, name, names));
     return set;
 }
 
-sim_membership outside_members(outside_child *c, const outside_json *members,
+sim_membership outside_members(outside_child *c, const sim_json *members,
                                const char *const *names)
 {
-    if (members->kind != OUTSIDE_JSON_OBJECT)
+    if (members->kind != SIM_JSON_OBJECT)
         outside_child_blame(c, "answered with members that are no object with 'voters'");
     return (sim_membership){.voters = set_of(c, members, "voters", names),
                             .outgoing = set_of(c, members, "outgoing", names),

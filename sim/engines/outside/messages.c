@@ -97,10 +97,10 @@ static bool read_value(outside_child *c, const char *type, const char *name, con
     return false;
 }
 
-static bool read_type(outside_child *c, const outside_json *of, sim_message_type *out)
+static bool read_type(outside_child *c, const sim_json *of, sim_message_type *out)
 {
     const size_t n = of->n;
-    if (of->kind != OUTSIDE_JSON_OBJECT) {
+    if (of->kind != SIM_JSON_OBJECT) {
         outside_child_blame(c, "greets with values of %s that are no object", of->name);
         return false;
     }
@@ -108,7 +108,7 @@ static bool read_type(outside_child *c, const outside_json *of, sim_message_type
     *out = (sim_message_type){
         .name = strdup(of->name), .values = values, .bytes = (sizeof(message) + 7) / 8 * 8};
     size_t i = 0;
-    for (const outside_json *kind = of->first; kind; kind = kind->next)
+    for (const sim_json *kind = of->first; kind; kind = kind->next)
         if (!read_value(c, out->name, kind->name, kind->text, out, values, i++))
             return false;
     values[i] = (sim_message_value){
@@ -116,9 +116,9 @@ static bool read_type(outside_child *c, const outside_json *of, sim_message_type
     return true;
 }
 
-bool outside_read_messages(outside_child *c, const outside_json *messages, sim_engine *out)
+bool outside_read_messages(outside_child *c, const sim_json *messages, sim_engine *out)
 {
-    const bool named = messages->kind == OUTSIDE_JSON_OBJECT;
+    const bool named = messages->kind == SIM_JSON_OBJECT;
     const size_t n = named ? messages->n : 0;
     if (!named || n > TYPES_MAX) {
         outside_child_blame(c, n ? "greets with too many types of messages"
@@ -128,7 +128,7 @@ bool outside_read_messages(outside_child *c, const outside_json *messages, sim_e
     sim_message_type *types = sim_alloc(n * sizeof *types);
     out->types = types;
     out->type_count = 0;
-    for (const outside_json *of = messages->first; of; of = of->next)
+    for (const sim_json *of = messages->first; of; of = of->next)
         if (!read_type(c, of, &types[out->type_count++]))
             return false;
     return true;
@@ -141,7 +141,7 @@ typedef union made {
     char bytes[TYPE_BYTES_MAX];
 } made;
 
-static void set_members(outside_node *n, const outside_json *members, char *at, char *beside)
+static void set_members(outside_node *n, const sim_json *members, char *at, char *beside)
 {
     outside_cluster *c = n->cluster;
     sim_membership m = {0};
@@ -157,7 +157,7 @@ static void set_members(outside_node *n, const outside_json *members, char *at, 
 }
 
 /* Returns the entries, when the value is of them. */
-static const sim_entry *set_value(outside_node *n, const outside_json *a,
+static const sim_entry *set_value(outside_node *n, const sim_json *a,
                                   const sim_message_value *v, made *out)
 {
     char *at = out->bytes + v->offset;
@@ -168,10 +168,10 @@ static const sim_entry *set_value(outside_node *n, const outside_json *a,
     } else if (v->kind == SIM_VALUE_POINT) {
         *(sim_entry_id *)(void *)at = outside_entry_id(n->child, a, v->name);
     } else if (v->kind == SIM_VALUE_MEMBERS) {
-        set_members(n, outside_json_get(a, v->name), at, out->bytes + v->beside);
+        set_members(n, sim_json_get(a, v->name), at, out->bytes + v->beside);
     } else {
         const uint64_t before = ((sim_entry_id *)(void *)(out->bytes + v->beside))->index;
-        return outside_find_entries(n, outside_json_get(a, v->name), before + 1,
+        return outside_find_entries(n, sim_json_get(a, v->name), before + 1,
                                     (uint32_t *)(void *)at);
     }
     return NULL;
@@ -214,7 +214,7 @@ sim_claim outside_claim(const sim_message *m)
     return ((const message *)m)->claim;
 }
 
-sim_message *outside_message(outside_node *n, const outside_json *a)
+sim_message *outside_message(outside_node *n, const sim_json *a)
 {
     const sim_engine *e = &n->cluster->program->engine;
     const char *name = outside_text(n->child, a, "type", NULL);
@@ -229,11 +229,11 @@ sim_message *outside_message(outside_node *n, const outside_json *a)
     made m;
     memset(&m, 0, t->bytes);
     m.m.is_sent = true;
-    m.m.head = (sim_message){
-        .type = (uint8_t)type,
-        .from = n->config.id,
-        .to = outside_name(n->child, outside_json_get(a, "to"), n->cluster->names),
-        .term = outside_number(n->child, a, "term")};
+    m.m.head =
+        (sim_message){.type = (uint8_t)type,
+                      .from = n->config.id,
+                      .to = outside_name(n->child, sim_json_get(a, "to"), n->cluster->names),
+                      .term = outside_number(n->child, a, "term")};
     if (!m.m.head.to)
         outside_child_blame(n->child, "sends a %s to nobody", name);
     const sim_entry *entries = NULL;
