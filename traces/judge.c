@@ -209,6 +209,12 @@ static void read_event(judge *j, const trace_event *e, sim_message *m, sim_event
         n->as.message.message = m;
         n->as.message.forged = is_yes(e, "forged");
         n->as.message.claim = claim_of(j, e);
+        if (n->as.message.forged && trace_value_of(e, "entries")) {
+            const sim_field entries = {.kind = SIM_FIELD_ENTRIES,
+                                       .number = point_of(trace_value_of(e, "prev")).index + 1,
+                                       .n = trace_value_of(e, "entries")->n};
+            sim_check_forged_field(&n->as.message.claim, &entries);
+        }
         break;
     case SIM_EVENT_ROLE:
         n->as.role.to = role_of(trace_text_of(e, "to"));
@@ -309,6 +315,15 @@ static void leave_out(const trace *t, sim_check *c, trace_judgement *out)
 
 /* ---- judging ----------------------------------------------------------------------------- */
 
+/* The invariant of the trace's own `violation` event, or NULL. */
+static const char *stored_violation(const trace *t)
+{
+    for (uint64_t i = 0; i < t->events_n; i++)
+        if (t->events[i].kind == SIM_EVENT_VIOLATION)
+            return trace_text_of(&t->events[i], "invariant");
+    return NULL;
+}
+
 bool trace_judge(const trace *t, trace_judgement *out)
 {
     judge j = {.t = t};
@@ -321,6 +336,9 @@ bool trace_judge(const trace *t, trace_judgement *out)
     sim_pool *pool = sim_pool_new(NULL);
     sim_check *c = sim_check_new(pool, t->header.nodes_n, j.names, &first);
     sim_check_members(c, t->header.members_count);
+    /* A run may have gone on past an early finding, to the violation that it expected. */
+    if (stored_violation(t) || trace_is_recording(t))
+        sim_check_await(c, stored_violation(t));
     if (trace_is_recording(t))
         leave_out(t, c, out);
     for (uint64_t i = 0; i < t->events_n && !out->at; i++) {
@@ -330,20 +348,14 @@ bool trace_judge(const trace *t, trace_judgement *out)
         if (n.node && !sim_check_event(c, &n))
             out->at = &t->events[i];
     }
+    if (sim_check_raise_deferred(c))
+        out->at = &t->events[sim_check_violation(c)->other_seq - 1];
     if (out->at)
         out->found = *sim_check_violation(c);
     sim_pool_free(pool);
     free(j.entries);
     free(j.hashes);
     return !out->at;
-}
-
-static bool has_violation(const trace *t)
-{
-    uint64_t i = 0;
-    while (i < t->events_n && t->events[i].kind != SIM_EVENT_VIOLATION)
-        i++;
-    return i < t->events_n;
 }
 
 static trace_value text_value(trace *t, const char *name, const char *text)
@@ -355,7 +367,7 @@ static trace_value text_value(trace *t, const char *name, const char *text)
 void trace_mark_violation(trace *t)
 {
     trace_judgement j;
-    if (has_violation(t) || trace_judge(t, &j))
+    if (stored_violation(t) || trace_judge(t, &j))
         return;
     const sim_check_finding *f = &j.found;
     const trace_value values[] = {

@@ -75,12 +75,8 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
 
 static bool starts_on_snapshot(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
-    if (!p.index || check_is_committed(c, p))
-        return true;
-    check_say_committed(c, p.index);
-    check_say_other(c, seq, "%s started on a snapshot up to %" PRIu64 "@%" PRIu64,
-                    check_name(c, node), p.index, p.term);
-    return check_violated(c, STATE_MACHINE_SAFETY);
+    return !p.index || check_is_committed(c, p) ||
+           check_snapshot_is_wrong(c, node, p, "started on a snapshot up to", seq);
 }
 
 /* Who lost its disk to an operator may have lost its term with it (wiped). */
