@@ -13,6 +13,15 @@ static const cmd_option options[] = {
     {0},
 };
 
+/* Prints `before`, then `word` quoted for a shell. */
+static void print_word(const char *before, const char *word)
+{
+    sim_text quoted = {0};
+    cmd_shell_word(word, &quoted);
+    printf("%s%s", before, quoted.at);
+    sim_text_free(&quoted);
+}
+
 /* ---- a scenario ----------------------------------------------------------------------- */
 
 static const char template[] =
@@ -93,7 +102,10 @@ static int write_scenario(const char *name)
     } else if (!files_write(path.at, text.at, text.len, &error)) {
         code = cmd_system_failed(error.text);
     } else {
-        printf("wrote %s\nrun it: %s run %s\n", path.at, os_program_name(), path.at);
+        printf("wrote %s\n", path.at);
+        print_word("run it: ", os_program_name());
+        print_word(" run ", path.at);
+        putchar('\n');
     }
     sim_text_free(&path);
     sim_text_free(&text);
@@ -133,14 +145,18 @@ static void print_next(const char *path, const char *readme)
     if (!strchr(os_program_name(), '/') ||
         !files_absolute(os_program_name(), &program, &error))
         sim_text_put(&program, "wavetank");
-    printf("wrote %s\nnext:\n    cd %s\n", path, path);
+    printf("wrote %s\nnext:\n", path);
+    print_word("    cd ", path);
+    putchar('\n');
     for (const char *line = readme; line; line = strchr(line, '\n')) {
         line += *line == '\n';
         const int len = (int)strcspn(line, "\n"), skip = (int)strlen(own);
-        if (strncmp(line, own, strlen(own)) == 0)
-            printf("%s%s %.*s\n", typed, program.at, len - skip, line + skip);
-        else if (strncmp(line, typed, strlen(typed)) == 0)
+        if (strncmp(line, own, strlen(own)) == 0) {
+            print_word(typed, program.at);
+            printf(" %.*s\n", len - skip, line + skip);
+        } else if (strncmp(line, typed, strlen(typed)) == 0) {
             printf("%.*s\n", len, line);
+        }
     }
     sim_text_free(&program);
 }
@@ -212,6 +228,11 @@ static int write_engine(const char *language, const char *path)
     } else if (files_exists(path)) {
         cmd_mistake("give another name, or remove it first",
                     "new: %s exists and is not overwritten", path);
+    } else if (!load_beside_program("sim/engines/new", "share/wavetank/engines/new", NULL,
+                                    &from)) {
+        cmd_mistake("install it with `meson install`, or link to it instead of copying it",
+                    "new: the folder share/wavetank is missing beside %s", os_program_path());
+        code = CMD_SYSTEM;
     } else if (strchr(language, '/') ||
                !load_beside_program(place.at, installed.at, "README.md", &from)) {
         cmd_mistake(
