@@ -109,7 +109,8 @@ def what_is_no_plug_in_is_told(t):
     refuse(build(t, "no_types", "sizeof types / sizeof *types", "0"), "its engine has no 'types'")
     refuse(build(t, "misnamed", '"match"', '"id"'),
            "a value of AppendEntriesReply cannot be called 'id': that name has a meaning of its own")
-    refuse(build(t, "open_end", "roles[s->raft->role]", "(sim_role)nobody_has_this()"),
+    refuse(build(t, "open_end", "roles[s->raft->role]",
+                 "({ sim_role nobody_has_this(void); nobody_has_this(); })"),
            "undefined symbol: nobody_has_this")
 
 

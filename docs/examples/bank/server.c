@@ -28,6 +28,7 @@
 #include <string.h>
 #include <sys/random.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { SERVERS_MAX = 9, REQUESTS_MAX = 256, MS = 1000 };
 
@@ -66,8 +67,8 @@ static raft_us now(void)
 static uint64_t random_number(void)
 {
     uint64_t n;
-    if (getrandom(&n, sizeof n, 0) != (ssize_t)sizeof n)
-        err(1, "getrandom");
+    if (getentropy(&n, sizeof n) != 0)
+        err(1, "getentropy");
     return n;
 }
 
@@ -298,7 +299,7 @@ static void fire_timers(server *s)
 }
 
 /* Until a datagram is there, or a timer has run out. */
-static void wait(const server *s)
+static void wait_for_input(const server *s)
 {
     const raft_us at = now();
     raft_us most = 1000 * MS;
@@ -363,7 +364,7 @@ int main(int argc, char **argv)
     open_socket(&s, argv + 3, servers);
     start(&s, argv[2], servers);
     for (;;) {
-        wait(&s);
+        wait_for_input(&s);
         fire_timers(&s);
         receive(&s);
     }
