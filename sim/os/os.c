@@ -201,7 +201,7 @@ void os_filter_output(os_output_filter *filter)
 {
     static int out = STDOUT_FILENO, err = STDERR_FILENO;
     output_filter = filter;
-#ifdef OS_CONSTANT_STREAMS /* plug-ins keep the original stream, and may crash before a flush */
+#ifdef OS_CONSTANT_STREAMS /* plug-ins keep the original stream, and may never flush it */
     setvbuf(stdout, NULL, _IONBF, 0);
 #endif
     replace_stream(&stdout, &out, isatty(out) ? _IOLBF : _IOFBF);

@@ -1,0 +1,81 @@
+/* check_os.c - built twice: for this system, and with the POSIX implementations only. */
+#include "sim/os/os.h"
+#include "tests/suite.h"
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+START_TEST(a_scratch_file_has_no_name_and_keeps_its_bytes)
+{
+    const int fd = os_scratch_file();
+    char bytes[4] = "";
+    struct stat status;
+    ck_assert_int_eq(write(fd, "abc", 3), 3);
+    ck_assert_int_eq(pread(fd, bytes, 3, 0), 3);
+    ck_assert_str_eq(bytes, "abc");
+    ck_assert(fstat(fd, &status) == 0 && status.st_nlink == 0);
+    ck_assert_int_eq(fcntl(fd, F_GETFD), FD_CLOEXEC);
+}
+END_TEST
+
+START_TEST(only_the_higher_descriptors_are_closed)
+{
+    for (int fd = 99; fd <= 101; fd++)
+        dup2(STDERR_FILENO, fd);
+    os_close_from(100);
+    ck_assert_int_eq(fcntl(99, F_GETFD), 0);
+    ck_assert_int_eq(fcntl(100, F_GETFD), -1);
+    ck_assert_int_eq(fcntl(101, F_GETFD), -1);
+}
+END_TEST
+
+/* Starts a child that reports on the pipe and then waits for a signal.  Does not return. */
+static void be_parent(int report)
+{
+    const pid_t parent = getpid();
+    signal(SIGTERM, SIG_DFL);
+    if (fork() == 0 && write(report, os_end_with_parent(parent) ? "y" : "n", 1) != 1)
+        _exit(1);
+    for (;;)
+        pause();
+}
+
+START_TEST(a_child_ends_when_its_parent_is_killed)
+{
+    int ends[2];
+    char byte = 0;
+    ck_assert(os_pipe(ends));
+    const pid_t parent = fork();
+    if (parent == 0)
+        be_parent(ends[1]);
+    ck_assert_int_gt(parent, 0);
+    close(ends[1]);
+    ck_assert(read(ends[0], &byte, 1) == 1 && byte == 'y');
+    kill(parent, SIGKILL);
+    waitpid(parent, NULL, 0);
+    ck_assert_int_eq(read(ends[0], &byte, 1), 0); /* the child held the last writing end */
+}
+END_TEST
+
+START_TEST(the_program_finds_its_own_file)
+{
+    struct stat found, started;
+    ck_assert(os_program_path()[0] == '/');
+    ck_assert(stat(os_program_path(), &found) == 0 && stat(os_program_name(), &started) == 0 &&
+              found.st_ino == started.st_ino);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("os");
+    TCase *calls = tcase_create("calls");
+    tcase_add_test(calls, a_scratch_file_has_no_name_and_keeps_its_bytes);
+    tcase_add_test(calls, only_the_higher_descriptors_are_closed);
+    tcase_add_test(calls, a_child_ends_when_its_parent_is_killed);
+    tcase_add_test(calls, the_program_finds_its_own_file);
+    suite_add_tcase(suite, calls);
+    return suite_main(suite);
+}
