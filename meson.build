@@ -3,14 +3,23 @@ project('wavetank', 'c',
   license: 'Apache-2.0',
   meson_version: '>=1.0.0',
   default_options: ['c_std=c17', 'warning_level=2', 'buildtype=debugoptimized',
-    'b_staticpic=false', # nothing here goes into a shared library
-    'pkgconfig.relocatable=true'])
+    'b_staticpic=false']) # nothing here goes into a shared library
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_GNU_SOURCE', language: 'c')
 add_project_arguments(cc.get_supported_arguments(
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wswitch-enum',
   '-Wvla', '-Wwrite-strings', '-Wundef', '-Wformat=2', '-fno-common'), language: 'c')
+if cc.get_id() == 'clang' # unlike gcc, it also warns about rows such as {"name", .field = 1}
+  add_project_arguments('-Wno-missing-field-initializers', language: 'c')
+endif
+# The libraries must link into position-independent programs.  Most compilers default to that.
+if cc.get_define('__PIC__') == '' and not get_option('b_staticpic')
+  add_project_arguments('-fPIE', language: 'c')
+endif
+
+# A subproject adds libraries to its parent: no tests, no installed files, no profiling run.
+is_top = not meson.is_subproject()
 
 # tools/fuzz builds every floor with what libFuzzer learns from, and links its main() in tests/.
 fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
@@ -20,6 +29,7 @@ fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
 is_fast = get_option('buildtype') in ['debugoptimized', 'release']
 fast_options = is_fast ? ['optimization=3'] : []
 is_one = (is_fast and cc.get_id() == 'gcc' and not fuzz and not meson.is_cross_build() and
+  is_top and host_machine.system() == 'linux' and
   get_option('b_sanitize') == 'none' and not get_option('b_coverage') and get_option('b_pgo') == 'off')
 fast_args = is_one ? ['-flto=auto', '-ffat-lto-objects'] : []
 # An event's values count only where its kind or a bit says so.  Once all is inlined gcc does not
@@ -28,8 +38,9 @@ fast_args += cc.get_supported_arguments('-Wno-maybe-uninitialized')
 if is_one
   add_project_link_arguments('-fno-lto', language: 'c')
 endif
-if is_one and not get_option('b_pie') # tables of jumps are quicker at fixed addresses
-  add_project_arguments(cc.get_supported_arguments('-fno-pie'), language: 'c')
+# Jump tables at fixed addresses save 2 to 3 % of the instructions in this tree's own programs.
+is_fixed = is_one and not get_option('b_pie')
+if is_fixed
   add_project_link_arguments(cc.get_supported_link_arguments('-no-pie'), language: 'c')
 endif
 
@@ -40,13 +51,13 @@ planted_bugs = '-DRAFT_PLANTED_BUGS=0' not in get_option('c_args')
 
 fs = import('fs')
 root = include_directories('.')
-jansson = dependency('jansson')
+jansson = dependency('jansson', required: is_top)
 python = import('python').find_installation() # that meson runs on
 
 # Tests are found, not listed; a folder asks for its own: run_command(find_tests, PATTERN).
 find_tests = [python, files('tests/found/found.py')]
-check = dependency('check', required: false)
-if not check.found()
+check = dependency(is_top ? 'check' : '', required: false)
+if is_top and not check.found()
   warning('Check is not installed (Debian: check): no unit test is built, and "meson test" fails')
 endif
 
@@ -54,7 +65,9 @@ endif
 # that points up fails to link.
 tap = ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent', 'CK_DEFAULT_TIMEOUT=0']
 # A test that hangs is ended by meson alone, after 30 seconds times this: no machine is so busy.
-add_test_setup('patient', timeout_multiplier: 20, is_default: true)
+if is_top
+  add_test_setup('patient', timeout_multiplier: 20, is_default: true)
+endif
 subdir('raft')
 subdir('sim')
 
@@ -81,17 +94,39 @@ raft_lib = static_library('raft', raft_files, rehearsal, include_directories: ro
 raft_dep = declare_dependency(link_with: raft_lib, include_directories: root)
 sim_files_lib = static_library(is_one ? 'sim_files' : 'sim', sim_files, rehearsal,
   include_directories: root, c_args: fast_args, override_options: fast_options, link_with: raft_lib)
-sim_lib = sim_files_lib
+sim_lib = sim_files_lib # what this tree links
+sim_public_lib = sim_files_lib # libsim.a, for other programs
+sim_objects = [raft_lib.extract_all_objects(recursive: false),
+  sim_files_lib.extract_all_objects(recursive: false)]
+sim_joined = []
 if is_one
   # What an event runs through is as large as the processor's first cache for code: cut into pieces
   # it lies at places that collide there, now more and now less.
-  sim_lib = static_library('sim', custom_target('in one piece', output: 'raft_and_sim.o',
-    input: [raft_lib.extract_all_objects(recursive: false),
-      sim_files_lib.extract_all_objects(recursive: false)],
-    command: [cc.cmd_array(), '-r', '-O3', get_option('b_pie') ? '-fPIE' : '-fno-pie', '-flto',
-      '-flto-partition=one', '-flinker-output=nolto-rel', '@INPUT@', '-o', '@OUTPUT@']))
+  join = [cc.cmd_array(), '-r', '-O3', '-flto', '-flto-partition=one', '-flinker-output=nolto-rel',
+    '@INPUT@', '-o', '@OUTPUT@']
+  sim_joined = custom_target(output: 'raft_and_sim.o', input: sim_objects, command: join + '-fPIE')
+  sim_public_lib = static_library('sim', sim_joined)
+  sim_lib = sim_public_lib
+  if is_fixed
+    sim_lib = static_library('sim_fixed', custom_target(output: 'raft_and_sim_fixed.o',
+      input: sim_objects, command: join + '-fno-pie'))
+  endif
 endif
 sim_dep = declare_dependency(link_with: sim_lib, include_directories: root)
+
+if not is_top
+  no_bugs = '-DRAFT_PLANTED_BUGS=0'
+  wavetank_raft_dep = declare_dependency(include_directories: root, compile_args: no_bugs,
+    link_with: static_library('wavetank-raft', raft_files, include_directories: root,
+      c_args: no_bugs, build_by_default: false))
+  meson.override_dependency('wavetank-raft', wavetank_raft_dep)
+  meson.override_dependency('wavetank-sim', sim_dep)
+  if not jansson.found()
+    message('jansson is missing: only wavetank-raft and wavetank-sim are provided')
+    subdir_done()
+  endif
+endif
+
 subdir('raft/test')
 subdir('sim/test')
 subdir('sim/os')
@@ -103,40 +138,37 @@ subdir('scenarios/run')
 subdir('scenarios/search')
 subdir('tools')
 
+# Version 0.1 also had libsim.a and libraft.a in folders of their own.  Meson's archives are thin
+# and cannot be copied, so these are archived separately.
+released_libraries = []
+if is_top and not meson.is_cross_build()
+  released_libraries += custom_target(output: 'libraries.stamp', capture: true,
+    input: [sim_public_lib, raft_lib], command: [files('tools/install/copy_archives'),
+      '@INPUT0@', 'sim/libsim.a', '@INPUT1@', 'raft/libraft.a'])
+endif
+
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
     outside_dep, sim_dep, jansson],
-  install: true)
+  link_depends: released_libraries, build_by_default: is_top, install: is_top)
 
-# Installed, it finds its features by the way from its own folder (tools/load_features.c), and the
-# scenarios that show them beside those; so this is no matter of --datadir.
-install_subdir('features', install_dir: 'share/wavetank', exclude_directories: 'test',
-  exclude_files: ['meson.build', 'feature.h', 'registry.h'] + feature_sources)
-install_subdir('scenarios', install_dir: 'share/wavetank',
-  exclude_directories: ['lang', 'run', 'search'],
-  exclude_files: 'meson.build')
-
-# What a Raft of one's own needs to be built: the interface, and starting points for some languages.
-install_headers('sim/engine.h', 'sim/engine_layout.h',
-  'sim/outbox.h', 'sim/types.h', 'sim/base/arena.h',
-  'sim/base/hints.h', 'sim/base/pool.h', subdir: 'wavetank', preserve_path: true)
-import('pkgconfig').generate(name: 'wavetank', subdirs: 'wavetank',
-  description: 'Interface for a Raft of your own in the simulator')
-install_subdir('sim/engines/new', install_dir: 'share/wavetank/engines',
-  exclude_directories: ['java/classes', 'python/__pycache__', 'rust/target'])
-
-# So does a page: what it runs scenarios with, if ./tools/page has built it, and the exercises.
-install_subdir('docs/exercises', install_dir: 'share/wavetank',
-  exclude_files: ['README.md', 'solutions.md'])
-meson.add_install_script('sh', '-c',
-  'test ! -f "$1" || install -Dm644 "$1" "$MESON_INSTALL_DESTDIR_PREFIX/share/wavetank/wavetank.wasm"',
-  'sh', meson.current_build_dir() / 'tools/web/wavetank.wasm')
+if not is_top
+  wavetank_dep = declare_dependency(
+    dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, sim_dep])
+  meson.override_dependency('wavetank', wavetank_dep)
+  meson.override_find_program('wavetank', wavetank)
+  subdir_done()
+endif
+subdir('tools/install')
 
 # C-Raft as a plug-in, build/craft.so, where Debian's libraft-dev is installed.
-craft_dep = dependency('raft', version: ['>=0.15', '<0.16'], required: false)
+craft_dep = dependency('raft', required: false)
 craft = []
-if craft_dep.found() and not meson.is_cross_build()
+if craft_dep.found() and not craft_dep.version().startswith('0.15.')
+  message('craft.so is not built: it needs C-Raft 0.15, and this is ' + craft_dep.version())
+  craft_dep = dependency('', required: false)
+elif craft_dep.found() and not meson.is_cross_build()
   craft += shared_module('craft', 'sim/engines/craft/craft.c', 'sim/engines/craft/entries.c',
     'sim/engines/craft/messages.c', 'sim/engines/craft/storage.c', include_directories: root,
     dependencies: craft_dep, name_prefix: '', c_args: '-fPIC', link_args: '-shared')

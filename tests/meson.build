@@ -19,7 +19,8 @@ if not meson.is_cross_build()
   test('product', python, args: [files('product/product.py'), 'cc', 'meson'], protocol: 'tap',
     priority: 10, env: cross_env, suite: 'tree')
   test('installed', python, args: [files('installed/installed.py'), 'meson',
-    meson.project_build_root()], protocol: 'tap', env: cross_env, suite: 'tree')
+    meson.project_build_root()], protocol: 'tap', env: cross_env, suite: 'tree',
+    depends: [wavetank, wavetank_lib])
 endif
 test('builds are compared', python, args: files('scripts/determinism.py'), protocol: 'tap',
   priority: 10, env: cross_env, suite: 'tree')

@@ -1,0 +1,65 @@
+# What `meson install` installs besides the program, its manual page and its completion.
+top = meson.project_source_root()
+
+# The program finds these relative to its own path, so --datadir does not apply.
+data = 'share/wavetank'
+install_subdir(top / 'features', install_dir: data, exclude_directories: 'test',
+  exclude_files: ['meson.build', 'feature.h', 'registry.h'] + feature_sources)
+install_subdir(top / 'scenarios', install_dir: data,
+  exclude_directories: ['lang', 'run', 'search'], exclude_files: 'meson.build')
+install_subdir(top / 'sim/engines/new', install_dir: data / 'engines',
+  exclude_directories: ['java/classes', 'python/__pycache__', 'rust/target'])
+install_subdir(top / 'docs/exercises', install_dir: data,
+  exclude_files: ['README.md', 'solutions.md'])
+# The WebAssembly module exists only if ./tools/page or ./tools/package has built it.
+meson.add_install_script('sh', '-c',
+  'test ! -f "$1" || install -m 644 "$1" "$MESON_INSTALL_DESTDIR_PREFIX/$2"',
+  'sh', meson.project_build_root() / 'tools/web/wavetank.wasm', data)
+
+# The manual, which hints refer to.
+install_data(top / 'README.md', install_dir: 'share/doc/wavetank')
+install_subdir(top / 'docs', install_dir: 'share/doc/wavetank',
+  exclude_directories: '__pycache__', exclude_files: ['meson.build', 'conf.py', 'site.css'])
+
+# One library with the core, the simulator, the scenario language and traces.
+library_objects = is_one ? [] : sim_objects
+foreach part : [scenario_lib, feature_lib, trace_data_lib, trace_lib, run_lib]
+  library_objects += part.extract_all_objects(recursive: false)
+endforeach
+wavetank_lib = static_library('wavetank', sim_joined, objects: library_objects, install: true)
+
+# The public headers, and all that they include.
+foreach header : [
+  'features/feature.h',
+  'raft/bugs.h', 'raft/raft.h', 'raft/session.h',
+  'scenarios/lang/scenario.h', 'scenarios/run/run.h',
+  'sim/app.h', 'sim/engine.h', 'sim/message.h', 'sim/options.h', 'sim/outbox.h', 'sim/sim.h',
+  'sim/types.h', 'sim/engine_layout.h', 'sim/note.h', 'sim/event/event.h',
+  'sim/base/arena.h', 'sim/base/hints.h', 'sim/base/pool.h', 'sim/base/text.h',
+  'tests/suite.h', # for docs/examples/partitioned_leader.c
+  'traces/trace.h',
+]
+  install_headers(top / header, subdir: 'wavetank' / fs.parent(header))
+endforeach
+
+# jansson is in Libs instead of Requires: a plug-in needs only --cflags, and must build without it.
+link_flags = ['-lwavetank', '-L' + jansson.get_variable('libdir'), '-ljansson']
+if get_option('b_sanitize') != 'none'
+  link_flags += '-fsanitize=' + get_option('b_sanitize')
+endif
+if get_option('b_coverage')
+  link_flags += '--coverage'
+endif
+# Meson's libdir can be lib64, which Debian's pkg-config does not search.  All search share/.
+foreach name, folder : {'lib': get_option('libdir'), 'share': 'share'}
+  up = run_command(python, '-c', 'import os, sys; print(os.path.relpath(*sys.argv[1:]))',
+    get_option('prefix'), get_option('prefix') / folder / 'pkgconfig', check: true)
+  pc_file = configure_file(input: 'wavetank.pc.in', output: name + '.pc', configuration: {
+    'up': up.stdout().strip(),
+    'version': meson.project_version(),
+    'includedir': '${prefix}' / get_option('includedir'),
+    'libdir': '${prefix}' / get_option('libdir'),
+    'libs': ' '.join(link_flags),
+  })
+  install_data(pc_file, rename: 'wavetank.pc', install_dir: folder / 'pkgconfig')
+endforeach
