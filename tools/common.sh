@@ -2,17 +2,18 @@
 # Sourced by the scripts of this folder; each can be run from anywhere.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+SCRIPT=$(cd "$(dirname "$0")" && pwd)/$(basename "$0")
 cd "$ROOT"
 export DEBIAN_FRONTEND=noninteractive
 
-BUILD_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev)
-TEST_PACKAGES=(check make perl python3 python3-junitparser python3-myst-parser python3-pandas python3-sphinx)
-PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-14-dev-wasm32)
+BUILD_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev libpcre2-dev zlib1g-dev)
+TEST_PACKAGES=(check g++ make perl python3 python3-junitparser python3-myst-parser python3-pandas python3-sphinx)
+PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
 
 # The comment at the head of a script is its help.
 case " $* " in *' --help '* | *' -h '*)
-    sed -n '2,/^source/s/^# \{0,1\}//p' "tools/$(basename "$0")"
+    sed -n '2,/^source/s/^# \{0,1\}//p' "$SCRIPT"
     exit 0
     ;;
 esac
@@ -23,8 +24,8 @@ die() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 4; }
 # unknown WORD : ends a script that was asked for what it does not know; without a WORD nothing is.
 unknown() {
     [ $# -gt 0 ] || return 0
-    printf "%s: there is no option '%s'\n          = see: tools/%s --help\n" \
-        "$(basename "$0")" "$1" "$(basename "$0")" >&2
+    printf "%s: there is no option '%s'\n          = see: %s --help\n" \
+        "$(basename "$0")" "$1" "${SCRIPT#"$ROOT"/}" >&2
     exit 2
 }
 
@@ -58,19 +59,54 @@ installed() {
         grep -qxE "installed ($arch|all)"
 }
 
+is_debian() { command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; }
+
 # Installs those of the packages that are missing; nothing is done when none is.
 need() {
     local missing=() package
-    command -v dpkg-query >/dev/null || { echo "no Debian: install these: $*"; return 0; }
+    if ! is_debian; then
+        source "$ROOT/tools/install/other_systems.sh"
+        name_missing "$@"
+        return
+    fi
     for package in "$@"; do
         installed "$package" || missing+=("$package")
     done
     [ ${#missing[@]} -gt 0 ] || return 0
     say "Installing ${missing[*]}"
     # One list that its mirror lacks is no reason to stop: the others may have it all.
-    again as_root apt-get update -q || say "Not every list could be fetched; trying all the same"
-    again as_root apt-get install -q -y --no-install-recommends "${missing[@]}" ||
-        die "could not install ${missing[*]}"
+    # Asks for a password, or explains, while the output is still visible.
+    as_root true || die "could not become root to install ${missing[*]}"
+    again quietly as_root apt-get update -q ||
+        say "Not every list could be fetched; trying all the same"
+    again quietly as_root apt-get install -q -y --no-install-recommends \
+        -o DPkg::Lock::Timeout=600 "${missing[@]}" || die "could not install ${missing[*]}"
+    touch -c "$ROOT/meson.build" # existing build folders look for their dependencies again
+}
+
+# quietly COMMAND… : shows the command's output only if it fails.
+quietly() {
+    local output
+    output=$("$@" 2>&1) || { printf '%s\n' "$output" >&2; return 1; }
+}
+
+# compile FOLDER TARGET… : runs ninja with one line of progress.  Warnings and errors are shown.
+compile() {
+    local line percent shown=0 newline=
+    NINJA_STATUS='[%p] ' ninja -C "$@" | {
+        while IFS= read -r line; do
+            case $line in
+            '['???'%] '*)
+                percent=$((${line:1:3} / 10 * 10))
+                [ $percent -eq $shown ] || { printf ' %d%%' $percent; newline=$'\n'; }
+                shown=$percent
+                ;;
+            'ninja: Entering directory'*) ;;
+            *) printf '%s%s\n' "$newline" "$line"; newline= ;;
+            esac
+        done
+        printf '%s' "$newline"
+    }
 }
 
 # configure FOLDER [--cross-file FILE] OPTION… : makes a build folder, or takes the one that

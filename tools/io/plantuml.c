@@ -15,10 +15,26 @@ static const char install_hint[] =
     "on Debian: apt-get install --no-install-recommends plantuml default-jre-headless "
     "fontconfig fonts-dejavu-core";
 
+/* Where the systems' packages put the jar.  Debian's path is returned if none exists. */
+static const char *packaged_jar(void)
+{
+    static const char *const paths[] = {
+        "/usr/share/plantuml/plantuml.jar",
+        "/usr/share/java/plantuml.jar",
+        "/usr/share/java/plantuml/plantuml.jar",
+        "/opt/homebrew/opt/plantuml/libexec/plantuml.jar",
+        "/usr/local/opt/plantuml/libexec/plantuml.jar",
+    };
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
+        if (files_exists(paths[i]))
+            return paths[i];
+    return paths[0];
+}
+
 static const char *find_jar(void)
 {
     const char *named = getenv("WAVETANK_PLANTUML_JAR");
-    const char *jar = named && *named ? named : "/usr/share/plantuml/plantuml.jar";
+    const char *jar = named && *named ? named : packaged_jar();
     if (files_exists(jar) && !files_is_folder(jar))
         return jar;
     cmd_mistake(jar == named ? "name another by --jar FILE or $WAVETANK_PLANTUML_JAR"
