@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# cross_build.sh - configures the tree for another C library.  Debian's binaries of jansson, PCRE2
+# and zlib need glibc, so these are compiled from Debian's source packages.
+source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
+
+download_sources() { # FOLDER
+    need dpkg-dev
+    mkdir -p "$1/apt/partial"
+    echo "deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]" \
+        "$(debian_mirror) bookworm main" >"$1/sources.list"
+    local apt=(apt-get -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=-
+        -o "Dir::State::Lists=$1/apt" -o "Dir::Cache=$1/apt")
+    (cd "$1" && quietly "${apt[@]}" update && quietly "${apt[@]}" source jansson pcre2 zlib)
+}
+
+build_libraries() { # TRIPLET PREFIX
+    local options=(--host="$1" --prefix="$2" --disable-shared) sources=$WORK/sources
+    need make autoconf automake libtool
+    cached sources download_sources
+    cp -a "$CACHE/sources" "$sources"
+    export CC=$WORK/cc AR=$WORK/ar RANLIB="$WORK/ar s" CFLAGS='-O0 -fPIC -w'
+    cd "$sources"/jansson-*/ || exit
+    quietly autoreconf --install
+    quietly ./configure "${options[@]}"
+    quietly make install
+    cd "$sources"/pcre2-*/ || exit
+    quietly ./configure "${options[@]}"
+    quietly make install-libLTLIBRARIES install-nodist_includeHEADERS install-pkgconfigDATA
+    cd "$sources"/zlib-*/ || exit
+    # zlib 1.2 takes TARGET_OS_MAC for Mac OS 9, and hides fdopen unless it is a macro.
+    CFLAGS="$CFLAGS -Dfdopen=fdopen" quietly ./configure --prefix="$2" --static
+    quietly make install
+}
+
+# define_tool NAME COMMAND… : writes $WORK/NAME, which runs the command.
+define_tool() {
+    printf '#!/bin/bash\nexec %s"$@"\n' "$(printf '%q ' "${@:2}")" >"$WORK/$1"
+    chmod +x "$WORK/$1"
+}
+
+# configure_cross TRIPLET SYSTEM OPTION… : sets up $WORK/build with the tools cc and ar.
+configure_cross() {
+    need "${BUILD_PACKAGES[@]}"
+    cached "$1" build_libraries "$1"
+    cat >"$WORK/cross.ini" <<INI
+[binaries]
+c = '$WORK/cc'
+ar = '$WORK/ar'
+pkgconfig = 'pkg-config'
+[properties]
+pkg_config_libdir = '$CACHE/$1/lib/pkgconfig'
+[host_machine]
+system = '$2'
+cpu_family = '${1%%-*}'
+cpu = '${1%%-*}'
+endian = 'little'
+INI
+    configure "$WORK/build" --cross-file "$WORK/cross.ini" --buildtype=plain -Dwerror=true "${@:3}"
+}

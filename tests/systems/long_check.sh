@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# long_check.sh - gives a script of tests/long/ an empty folder, $WORK, and a cache of downloads.
+source "$(dirname "${BASH_SOURCE[0]}")/../../tools/common.sh"
+
+CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
+WORK=$ROOT/build-long/$(basename "$0")
+rm -rf --one-file-system "$WORK"
+mkdir -p "$CACHE" "$WORK"
+
+skip() {
+    echo "skipped: $*"
+    exit 77
+}
+
+# cached NAME COMMAND… : calls COMMAND… $CACHE/NAME to fill that folder.  The result is kept for
+# a week, so that "newest" stays true.
+cached() {
+    local folder=$CACHE/$1
+    shift
+    (
+        flock 9
+        if [ -z "$(find "$folder.complete" -mtime -7 2>/dev/null)" ]; then
+            say "Preparing $folder"
+            rm -rf --one-file-system "$folder" "$folder.complete"
+            "$@" "$folder"
+            touch "$folder.complete"
+        fi
+    ) 9>"$folder.lock"
+}
+
+from_pypi() { # PACKAGE FOLDER
+    need python3-venv
+    python3 -m venv "$2"
+    again "$2/bin/pip" install --quiet "$1"
+}
+
+# The mirror that this machine uses.
+debian_mirror() {
+    # shellcheck disable=SC2016 # apt expands this
+    local query=(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian')
+    [ -n "$("${query[@]}")" ] || quietly as_root apt-get update
+    "${query[@]}" | sed -n 1p
+}
