@@ -1,0 +1,64 @@
+"""Checks that files and commands written for a released state still work.
+
+    released.py [PART_OF_A_TEST_NAME...]
+
+frozen/RELEASE/commands.txt holds one test per paragraph: a title, then shell commands that
+must each exit with 0.  They run in a copy of that folder.  The release itself wrote the traces
+and the .out files.  Never edit a frozen file to make a test pass.
+
+To validate a new frozen file, set ROOT to a checkout of the release and WAVETANK to its program.
+"""
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, check, main, test
+
+BUILD = Path(PROGRAM).parent
+COMPILER = os.environ.get("COMPILER", "cc")
+
+
+def libraries(*paths):
+    """Which of the released libraries exist depends on the release and on the build type."""
+    return " ".join(f"../build/{path}" for path in paths if (BUILD / path).exists())
+
+
+VARIABLES = {
+    "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
+    "ROOT": ROOT,
+    "CC": f"{COMPILER} -std=c17 -Wall -Wextra -Werror -no-pie -I../root",
+    "PLUGIN_CC": f"{COMPILER} -std=c17 -shared -fPIC",
+    "SIM": libraries("libsim.a", "libraft.a", "sim/libsim.a", "raft/libraft.a"),
+    "TRACE": libraries("traces/libtrace.a", "traces/libtrace_data.a") + " -ljansson",
+    "RUN": libraries("scenarios/run/librun.a", "scenarios/libscenario.a", "traces/libtrace_data.a"),
+}
+
+
+def add_test(release, title, *commands):
+    def run(t):
+        # The commands split variables at spaces, so paths go through these links.
+        os.symlink(ROOT, t.path("root"))
+        os.symlink(BUILD, t.path("build"))
+        folder = shutil.copytree(release, t.path("work"))
+        for command in commands:
+            done = subprocess.run(
+                ["bash", "-o", "pipefail", "-c", command],
+                cwd=folder,
+                env=t.environment(**VARIABLES),
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            check(done.returncode == 0, f"$ {command}\n{done.stdout}{done.stderr}")
+
+    run.__name__ = f"{release.name}: {title.removeprefix('# ')}"
+    test(run)
+
+
+for frozen in sorted((Path(__file__).resolve().parent / "frozen").iterdir()):
+    for paragraph in (frozen / "commands.txt").read_text(encoding="utf-8").split("\n\n"):
+        add_test(frozen, *paragraph.splitlines())
+main()
