@@ -59,8 +59,19 @@ class ScenarioLexer(RegexLexer):
     }
 
 
+def include_readme(app, docname, source):
+    """The first page is the README, without the table of pages that the sidebar replaces."""
+    if docname == "index":
+        path = os.path.join(TREE, "README.md")
+        app.env.note_dependency(path)
+        with open(path, encoding="utf-8") as readme:
+            start = readme.read().split("\n## Documentation")[0]
+        source[0] = start.replace("](docs/", "](") + "\n" + source[0]
+
+
 def lead_to_pages(app, docname, source):
-    """Links to files of the tree lead to the pages that the site has of them; folders have none."""
+    """Links to files of the tree lead to the pages that the site has of them; folders and
+    their READMEs have none."""
     up = "../" * docname.count("/")
 
     def page(link):
@@ -68,7 +79,7 @@ def lead_to_pages(app, docname, source):
         if not path.startswith("../"):
             return link[0]
         path = path[3:]
-        if os.path.isdir(os.path.join(TREE, path)):
+        if os.path.isdir(os.path.join(TREE, path)) or path.endswith("/README.md"):
             return link[1]
         if re.match(r"scenarios/.*\.scenario$", path):
             return f"[{link[1]}]({up}{path[:-len('.scenario')]}.rst)"
@@ -90,7 +101,7 @@ def list_all(app, docname, source):
 
 def lead_to_playground(app, docname, source):
     """tools/docs puts the page to play with beside these; on a code host there is none."""
-    if docname in ("index", "page"):
+    if docname in ("index", "reference/pictures"):
         link = '<p><a class="play" href="playground.html">Play with scenarios in the browser</a></p>'
         title, rest = source[0].split("\n", 1)
         source[0] = f"{title}\n\n{link}\n\n{rest.lstrip()}"
@@ -126,6 +137,7 @@ def keep_titles(app, env):
 
 def setup(app):
     app.add_lexer("scenario", ScenarioLexer)
+    app.connect("source-read", include_readme)
     app.connect("source-read", lead_to_pages)
     app.connect("source-read", list_all)
     app.connect("source-read", lead_to_playground)

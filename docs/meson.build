@@ -32,7 +32,7 @@ endif
 
 # What these pages say to type, and what they say will come.
 foreach page : ['README.md', 'docs/tour.md', 'docs/raft.md', 'docs/bugs.md', 'docs/guide.md',
-    'docs/other_tests.md', 'docs/analysis.md', 'docs/page.md', 'docs/reference/pictures.md',
+    'docs/flaky_tests.md', 'docs/analysis.md', 'docs/reference/pictures.md',
     'docs/reference/recordings.md', 'docs/reference/traces.md']
   if planted_bugs or page not in ['README.md', 'docs/bugs.md', 'docs/raft.md']
     test(page, python, args: [files('../tests/tour/follow.py'), wavetank, page], env: cross_env,
@@ -49,12 +49,12 @@ if meson.can_run_host_binaries()
   endforeach
 endif
 
-# What docs/developers.md adds to the language: the files that it names, with that in them, take
+# What docs/extending.md adds to the language: the files that it names, with that in them, take
 # the place of their own in the library.
 if not fuzz
   additions = files('../tests/additions/additions.py')
   added = custom_target('additions', output: ['added_command.c', 'added_condition.c'],
-    input: ['developers.md', '../scenarios/lang/commands/links_and_nodes.c',
+    input: ['extending.md', '../scenarios/lang/commands/links_and_nodes.c',
       '../scenarios/lang/conditions/nodes.c'], depend_files: additions,
     command: [python, additions, 'write', '@INPUT0@', '@INPUT1@', '@OUTPUT0@', '@INPUT2@',
       '@OUTPUT1@'])
@@ -62,5 +62,5 @@ if not fuzz
     objects: wavetank.extract_all_objects(recursive: false), build_by_default: false,
     dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, outside_dep, sim_dep, jansson])
   test('additions to the language', python, args: [additions, 'try', wavetank_added,
-    files('developers.md')], protocol: 'tap', env: cross_env, suite: 'docs')
+    files('extending.md')], protocol: 'tap', env: cross_env, suite: 'docs')
 endif

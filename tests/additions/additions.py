@@ -1,4 +1,4 @@
-"""What docs/developers.md says of adding a command and a condition works as it stands there.
+"""What docs/extending.md says of adding a command and a condition works as it stands there.
 
     additions.py write PAGE FILE COPY [FILE COPY…]   copies files with what the page adds to them
     additions.py try WAVETANK PAGE                   runs the examples of what was added

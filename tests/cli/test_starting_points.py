@@ -47,12 +47,13 @@ section "One after the other is cut off, and crashes"
 
 
 def page(t, language, tool):
-    """Types what the first section of the page tells; gives what is written behind --engine."""
+    """Runs the commands of the template's README; gives what is written behind --engine."""
     if not shutil.which(tool):
         raise Skipped(f"{tool} is not installed")
-    with open(os.path.join(ROOT, f"docs/engines_{language}.md"), encoding="utf-8") as f:
-        section = f.read().split("\n## ")[1]
-    typed = re.findall(r"^    (.*)$", section, re.M)
+    with open(os.path.join(ROOT, f"sim/engines/new/{language}/README.md"), encoding="utf-8") as f:
+        readme = f.read().replace("my_raft", "mine")
+    typed = [f"wavetank new --engine {language} mine", "cd mine",
+             *re.findall(r"^    (.*)$", readme, re.M)]
     script = f"set -e\nwavetank() {{ {shlex.quote(PROGRAM)} \"$@\"; }}\n" + "\n".join(typed)
     done = subprocess.run(["sh", "-c", script], cwd=t.folder, capture_output=True, text=True,
                           env=t.environment(), check=False)

@@ -1,4 +1,4 @@
-"""What docs/developers.md says of adding a subcommand and an export works as it stands.
+"""What docs/extending.md says of adding a subcommand and an export works as it stands.
 
     adds.py NINJA BUILD
 
@@ -39,8 +39,8 @@ def changed(path, block):
 
 
 def steps():
-    page = read("docs/developers.md")
-    page = page[page.index("## Add a subcommand"):page.index("## A planted bug")]
+    page = read("docs/extending.md")
+    page = page[page.index("## Add a subcommand"):page.index("## Add a planted bug")]
     for before, kind, block in re.findall(r"(.*?)```(c|diff)\n(.*?)```", page, re.S):
         path = re.findall(r"`([\w/]+\.[\w.]+)`", before)[-1]
         yield path, block if kind == "c" else changed(path, block)

@@ -71,8 +71,9 @@ def main():
             includes = re.findall(r"^#include .*$", body, re.M)
             body = re.sub(r"^#include .*$", "", body, flags=re.M)
             lines = [f'#include "{h}"' for h in headers] + includes
-            lines += ["#include <assert.h>", "#include <stdio.h>",
-                      "void example(void);", "void example(void)", "{", taken, body, "}", ""]
+            lines += [body] if "int main(" in body else [
+                "#include <assert.h>", "#include <stdio.h>",
+                "void example(void);", "void example(void)", "{", taken, body, "}", ""]
             with open(path, "w", encoding="utf-8") as f:
                 f.write("\n".join(lines))
             done = subprocess.run([*sys.argv[1:], "-std=c17", "-fsyntax-only",
