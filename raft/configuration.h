@@ -17,6 +17,10 @@
 #define RAFT_CONFIGURATION_H
 #include "raft/raft.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct raft_configuration_at {
     raft_index index; /* of the entry; for the lowest one, of what it came with */
     raft_configuration c;
@@ -65,4 +69,7 @@ raft_refusal raft_configuration_change(const raft_configuration *c, raft_change 
                                        raft_id who, const raft_configuration *wanted,
                                        raft_configuration *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

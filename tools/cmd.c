@@ -2,6 +2,7 @@
 #include "tools/cmd.h"
 #include "sim/base/text.h"
 #include "tools/io/files.h"
+#include "tools/load.h"
 #include <errno.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -12,6 +13,19 @@
 
 /* ---- messages --------------------------------------------------------------------- */
 
+/* An installed program names a page of the manual by its full path. */
+static void print_hint(const char *hint)
+{
+    static const char manual[] = "share/doc/wavetank";
+    const char *page = strstr(hint, "docs/");
+    sim_text folder = {0};
+    if (page && strstr(page, ".md") && load_beside_program(manual, manual, NULL, &folder))
+        fprintf(stderr, "          = %.*s%s/%s\n", (int)(page - hint), hint, folder.at, page);
+    else
+        fprintf(stderr, "          = %s\n", hint);
+    sim_text_free(&folder);
+}
+
 static void __attribute__((format(printf, 2, 0)))
 print_mistake(const char *hint, const char *format, va_list args)
 {
@@ -20,7 +34,7 @@ print_mistake(const char *hint, const char *format, va_list args)
     vfprintf(stderr, format, args);
     fputc('\n', stderr);
     if (hint)
-        fprintf(stderr, "          = %s\n", hint);
+        print_hint(hint);
 }
 
 void cmd_message(const char *format, ...)

@@ -100,7 +100,9 @@ def hints(prefix, program, folder):
     with open(program, "rb") as f:
         pages = {page.decode() for page in re.findall(rb"docs/[a-z_/]+\.md", f.read())}
     missing = [p for p in pages if not os.path.exists(f"{prefix}/share/doc/wavetank/{p}")]
-    yield test(13, "the pages that hints name are installed", pages and not missing, missing)
+    _, out = run(program, "new", "--engine", "cobol", "other", cwd=folder)
+    yield test(13, "the pages that hints name are installed, and a hint says where",
+               pages and not missing and f"{prefix}/share/doc/wavetank/docs/" in out, (missing, out))
     printed = run(program, "new", "my case", cwd=folder)[1].split("run it: ")[1]
     if shutil.which("make"):
         printed += run(program, "new", "--engine", "c", "my raft/x", cwd=folder)[1].split("next:")[1]

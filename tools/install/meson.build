@@ -31,7 +31,7 @@ wavetank_lib = static_library('wavetank', sim_joined, objects: library_objects, 
 # The public headers, and all that they include.
 foreach header : [
   'features/feature.h',
-  'raft/bugs.h', 'raft/raft.h', 'raft/session.h',
+  'raft/bugs.h', 'raft/configuration.h', 'raft/membership.h', 'raft/raft.h', 'raft/session.h',
   'scenarios/lang/scenario.h', 'scenarios/run/run.h',
   'sim/app.h', 'sim/engine.h', 'sim/message.h', 'sim/options.h', 'sim/outbox.h', 'sim/sim.h',
   'sim/types.h', 'sim/engine_layout.h', 'sim/note.h', 'sim/event/event.h',
