@@ -462,9 +462,9 @@ const cmd cmd_docs = {
     .text =
         "Runs each scenario and writes rst/NAME.rst: what it shows, its source, and for each "
         "section its features, its picture, and a table of what each node did. Beside these "
-        "pages stand one for each feature, an index with small pictures, a matrix of features "
-        "and scenarios, and a legend. All else that can be made of a trace is written, too, in "
-        "folders by kind.\n\n"
+        "pages stand one for each feature that they name, an index with small pictures, "
+        "a matrix of features and scenarios, and a legend. All else that can be made of a "
+        "trace is written, too, in folders by kind.\n\n"
         "Sphinx builds them as they are, without extensions: sphinx-build -C out/rst site. "
         "Only what changed is made again. --into copies pages and pictures into another "
         "documentation tree, where the file wavetank.map says which go to which folder.",

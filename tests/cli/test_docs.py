@@ -61,6 +61,9 @@ def a_run_becomes_a_page_that_sphinx_builds(t):
     check("network_partition.leader_isolation" in t.read("o/rst/matrix.rst"), "no row")
     check("Tested by" in t.read("o/rst/features/network_partition.leader_isolation.rst"),
           "the feature does not lead to what tests it")
+    features = sorted(os.listdir(t.path("o/rst/features")))
+    check(features == ["index.rst", "leader_election.all_yes_votes.without_pre_vote.rst",
+                       "network_partition.leader_isolation.rst"], features)
     for kind, ending in (("json", ".trace.jsonl"), ("metadata", ".json"), ("csv", ".csv"),
                          ("digest_csv", ".csv"), ("plantuml", "_2.puml"), ("svg", "_2.svg")):
         check(t.exists(f"o/{kind}/partitions/split{ending}"), f"no {kind}")

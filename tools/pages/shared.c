@@ -276,6 +276,23 @@ static void feature_place(const feature *f, sim_text *place)
     sim_text_format(place, "features/%s", f->name);
 }
 
+static bool has_page(const maker *m, const feature *f)
+{
+    return count_runs(m, f->name, "tests") || count_runs(m, f->name, "uses");
+}
+
+/* Writes the text, as a link if the feature has a page. */
+static void put_feature(const maker *m, const feature *f, const char *text, sim_text *out)
+{
+    sim_text place = {0};
+    feature_place(f, &place);
+    if (has_page(m, f))
+        rst_link(out, m->place, place.at, text);
+    else
+        rst_line(out, text);
+    sim_text_free(&place);
+}
+
 static bool write_feature(maker *m, const feature *f)
 {
     sim_text place = {0};
@@ -314,10 +331,9 @@ static bool write_features(maker *m)
 {
     uint32_t n = 0;
     const feature *all = m->p->features ? feature_list(m->p->features, &n) : NULL;
-    sim_text place = {0};
     bool good = true;
     for (uint32_t i = 0; good && i < n; i++)
-        good = write_feature(m, &all[i]);
+        good = !has_page(m, &all[i]) || write_feature(m, &all[i]);
     begin(m, "features/index", "Features");
     sim_text_format(&m->out,
                     "%u feature%s: what a run can show, and which scenarios test it.\n\n", n,
@@ -327,16 +343,14 @@ static bool write_features(maker *m)
             sim_text_char(&m->out, '\n');
             put_primary(m, all[i].primary);
         }
-        feature_place(&all[i], &place);
         sim_text_put(&m->out, "- ");
-        rst_link(&m->out, m->place, place.at, all[i].summary);
+        put_feature(m, &all[i], all[i].summary, &m->out);
         const size_t tests = count_runs(m, all[i].name, "tests");
         if (tests)
             sim_text_format(&m->out, " (%zu)\n", tests);
         else
             sim_text_put(&m->out, " (no scenario tests it yet)\n");
     }
-    sim_text_free(&place);
     return good && finish(m);
 }
 
@@ -355,7 +369,7 @@ static bool write_matrix(maker *m)
 {
     uint32_t n = 0;
     const feature *all = m->p->features ? feature_list(m->p->features, &n) : NULL;
-    sim_text cell = {0}, place = {0};
+    sim_text cell = {0};
     begin(m, "matrix", "Features and scenarios");
     for (uint32_t i = 0; i < n; i++) {
         if (!i || strcmp(all[i].primary, all[i - 1].primary) != 0) {
@@ -365,9 +379,8 @@ static bool write_matrix(maker *m)
                          ".. csv-table::\n   :header: \"feature\",\"tested by\",\"used "
                          "by\"\n   :widths: 30 60 10\n\n");
         }
-        feature_place(&all[i], &place);
         sim_text_clear(&cell);
-        rst_link(&cell, m->place, place.at, all[i].branch);
+        put_feature(m, &all[i], all[i].branch, &cell);
         rst_cell(&m->out, cell.at, true);
         sim_text_clear(&cell);
         put_testing_runs(m, all[i].name, &cell);
@@ -375,7 +388,6 @@ static bool write_matrix(maker *m)
         sim_text_format(&m->out, ",\"%zu\"\n", count_runs(m, all[i].name, "uses"));
     }
     sim_text_free(&cell);
-    sim_text_free(&place);
     return finish(m);
 }
 
