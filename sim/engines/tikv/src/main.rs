@@ -192,11 +192,11 @@ impl wavetank::Server for Server {
                 answer.append(first.index, to_entries(ready.entries()));
                 self.raft.mut_store().append(ready.entries());
             }
+            let mut snapshot_receivers = Vec::new();
             for message in ready.take_messages() {
                 answer.send(to_message(&self.node, &message, After::Nothing));
                 if message.get_msg_type() == MessageType::MsgSnapshot {
-                    // It has left in one piece.
-                    self.raft.report_snapshot(message.to, SnapshotStatus::Finish);
+                    snapshot_receivers.push(message.to);
                 }
             }
             for message in ready.take_persisted_messages() {
@@ -209,6 +209,10 @@ impl wavetank::Server for Server {
             let committed = ready.take_committed_entries();
             last = Some(ready.number());
             self.raft.advance_append_async(ready);
+            // A snapshot leaves in one piece.  raft-rs forbids reporting that while a Ready is open.
+            for receiver in snapshot_receivers {
+                self.raft.report_snapshot(receiver, SnapshotStatus::Finish);
+            }
             for entry in committed {
                 self.applied = entry.index;
                 if entry.entry_type != raft::eraftpb::EntryType::EntryNormal {
