@@ -1,0 +1,58 @@
+"""tools/lint checks new files, also staged ones, and leaves old and frozen files alone."""
+
+import shutil
+import subprocess
+import sys
+
+from harness import ROOT, Skipped, check, main, test
+
+
+def git(t, *args):
+    subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *args],
+                   cwd=t.folder, check=True, capture_output=True)
+
+
+def lint(t, *args):
+    return subprocess.run([sys.executable, ROOT + "/tools/linters/run_linters.py", *args],
+                          cwd=t.folder, check=False, capture_output=True, text=True)
+
+
+def release(t, *tools):
+    for tool in ("git", *tools):
+        if not shutil.which(tool):
+            raise Skipped(f"{tool} is not installed")
+    git(t, "init")
+    t.write("old.h", "#define TWICE(x)   x + x\n")
+    t.write("moves.py", "import os\n")
+    shutil.copy(ROOT + "/.clang-tidy", t.folder)
+    git(t, "add", ".")
+    git(t, "commit", "-m", "Release")
+    git(t, "tag", "c5ea910")
+
+
+@test
+def only_new_files_are_checked(t):
+    release(t)
+    git(t, "mv", "moves.py", "moved.py")
+    git(t, "add", t.write("committed", "#!/bin/sh\n"), t.write("tests/compat/frozen/x.c", "x"))
+    git(t, "commit", "-m", "Move")
+    git(t, "add", t.write("moved.py", "print('rewritten')\n"), t.write("staged.c", "int x;\n"))
+    git(t, "mv", "old.h", "renamed.h")
+    t.write("untracked.go", "package main\n")
+    listed = lint(t, "--list").stdout.split()
+    check(listed == ["committed", "staged.c", "untracked.go"], listed)
+
+
+@test
+def a_warning_fails_unless_an_old_header_causes_it(t):
+    release(t, "clang-tidy", "clang-format", "shellcheck")
+    t.write("good.c", '#include "old.h"\n\nint four(void) { return TWICE(2); }\n')
+    check(lint(t).returncode == 0, lint(t).stdout)
+    for name, text, finding in [("new.h", "#define HALF(x) x / 2\n", "macro-parentheses"),
+                                ("ugly.c", "int   x;\n", "clang-format"),
+                                ("script", "#!/bin/sh\nls $1\n", "SC2086")]:
+        done = lint(t, t.write(name, text))
+        check(done.returncode == 1 and finding in done.stdout, done.stdout)
+
+
+main()
