@@ -230,7 +230,8 @@ static void do_action(step *s, const sim_action *a)
         break;
     case SIM_DO_ARM:
         sim_arm(s->t, s->n, (sim_timer)a->timer, a->min, a->max, s->cause);
-        if (s->t->engine->can & SIM_CAN_ARM_AFTER_WRITES && a->after_writes)
+        if (s->t->engine->can & SIM_CAN_ARM_AFTER_WRITES && a->after_writes &&
+            a->timer == SIM_TIMER_ELECTION)
             sim_timer_await_vote(s->t, s->n);
         break;
     case SIM_DO_DISARM:

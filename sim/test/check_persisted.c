@@ -59,7 +59,7 @@ static bool rough(uint64_t seed, const char *const *bugs, uint64_t *applied)
 
 START_TEST(chance_finds_who_takes_an_index_for_an_entry)
 {
-    enum { SEEDS = 60 };
+    enum { SEEDS = 400 };
     uint64_t caught = 0, applied = 0;
     const char *const bugs[] = {"durable_by_index", NULL};
     for (uint64_t seed = 0; seed < SEEDS && !caught; seed++)

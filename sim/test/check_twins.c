@@ -42,7 +42,8 @@ static const sim_actions *wait_with_all(void *self)
 {
     const sim_actions *todo = sim_engine_native.outbox(self);
     for (uint32_t i = 0; i < todo->n; i++)
-        ((sim_action *)todo->at)[i].after_writes = true;
+        if (todo->at[i].kind == SIM_DO_SEND)
+            ((sim_action *)todo->at)[i].after_writes = true;
     return todo;
 }
 
