@@ -98,6 +98,12 @@ static bool was_made(const docs *d, const char *place, uint64_t key)
 static void add_source(docs *d, const char *place, uint64_t key, const load_name *name,
                        const char *stored)
 {
+    if (pages_is_shared(&d->pages, place)) {
+        cmd_worsen(&d->code, cmd_mistake("rename the file",
+                                         "docs: %s: this name is taken by the shared page '%s'",
+                                         name ? name->path.at : stored, place));
+        return;
+    }
     for (size_t i = 0; i < d->n; i++) {
         if (strcmp(d->sources[i].place, place) != 0)
             continue;

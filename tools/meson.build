@@ -22,6 +22,7 @@ tools_files = files(
   'options.c',
   'outside.c',
   'pages/page.c',
+  'pages/page_map.c',
   'pages/place.c',
   'pages/rst.c',
   'pages/shared.c',

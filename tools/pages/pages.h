@@ -48,6 +48,9 @@ void pages_list_free(pages_list *list);
 typedef bool pages_write(void *self, const char *place, const sim_text *page);
 bool pages_shared(const pages *p, const pages_list *list, pages_write *write, void *self);
 
+/* Whether a shared page has this place, so that the page of a run cannot have it. */
+bool pages_is_shared(const pages *p, const char *place);
+
 /* ---- elsewhere (place.c) ---------------------------------------------------------------- */
 
 /* Copies pages and their pictures into another documentation tree, as the file map says, and

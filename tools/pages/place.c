@@ -1,46 +1,27 @@
 /* place.c - pages in the documentation of another project: a small file there says which go
- * where.
- *
- *     # page            folder, seen from here
- *     elections/?*      raft/elections
- *     legend            raft
+ * where (page_map.h).
  *
  * Links between pages that are both there are kept, others become text, so that Sphinx has
  * nothing to warn about. */
+#include "tools/pages/page_map.h"
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
-#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
 typedef struct placer {
     const char *out, *into;
-    sim_text rules, page;
+    page_map rules;
+    sim_text page;
     const files_list *places;
     size_t written;
     int code;
 } placer;
 
-/* The first rule that fits says where: in its folder, with what the pattern leaves open. */
 static bool find_place(const placer *p, const char *place, sim_text *to)
 {
     sim_text_clear(to);
-    for (const char *s = p->rules.at; *s && files_list_has(p->places, place);
-         s += strcspn(s, "\n"), s += *s == '\n') {
-        char pattern[256], folder[512];
-        if (sscanf(s, " %255s %511s", pattern, folder) != 2 || pattern[0] == '#' ||
-            fnmatch(pattern, place, 0) != 0)
-            continue;
-        const size_t open = strcspn(pattern, "*?[");
-        size_t fixed = 0;
-        for (size_t i = 0; i < open; i++)
-            fixed = pattern[i] == '/' ? i + 1 : fixed;
-        if (strcmp(folder, ".") != 0)
-            sim_text_format(to, "%s/", folder);
-        sim_text_put(to, place + fixed);
-        return true;
-    }
-    return false;
+    return files_list_has(p->places, place) && page_map_find(&p->rules, place, to);
 }
 
 /* Links and pictures are written from a page to the top and down again. */
@@ -92,7 +73,7 @@ static void place_picture(placer *p, const char *to, const char *path, size_t le
 {
     sim_text file = {0}, from = {0}, name = {0}, bytes = {0};
     files_error error;
-    sim_text_add(&file, path, len);
+    rst_path_read(&file, path, len);
     const char *picture = from_top(file.at);
     files_join(&from, p->out, picture);
     const char *slash = strrchr(to, '/');
@@ -105,7 +86,7 @@ static void place_picture(placer *p, const char *to, const char *path, size_t le
         write_file(p, name.at, &bytes);
     else
         complain(p, &error);
-    sim_text_put(&p->page, name.at + begin);
+    rst_path(&p->page, "", name.at + begin);
     sim_text_free(&file);
     sim_text_free(&from);
     sim_text_free(&name);
@@ -122,7 +103,7 @@ static const char *place_link(placer *p, const char *to, const char *s)
         sim_text_char(&text, *at);
     }
     const size_t len = strcspn(at, ">");
-    sim_text_add(&target, at + 1, len - 1);
+    rst_path_read(&target, at + 1, len - 1);
     text.at[--text.len] = '\0'; /* the blank before < */
     if (find_place(p, from_top(target.at), &place))
         rst_link(&p->page, to, place.at, text.at);
@@ -154,15 +135,9 @@ static void place_page(placer *p, const char *to, const char *s)
 
 static bool read_rules(placer *p, const char *map)
 {
-    files_error error;
     sim_text path = {0};
     files_join(&path, p->into, "wavetank.map");
-    const bool good = files_read(map ? map : path.at, 1 << 20, &p->rules, &error);
-    sim_text_char(&p->rules, '\n');
-    if (!good)
-        cmd_mistake("it has a line for each page or pattern, with its folder there: "
-                    "elections/* raft/elections",
-                    "docs: %s", error.text);
+    const bool good = page_map_read(map ? map : path.at, p->places, &p->rules);
     sim_text_free(&path);
     return good;
 }
@@ -173,7 +148,7 @@ int pages_place(const char *out, const files_list *places, const char *into, con
     sim_text to = {0}, from = {0}, text = {0};
     files_error error;
     if (!read_rules(&p, map)) {
-        sim_text_free(&p.rules);
+        page_map_free(&p.rules);
         return CMD_USAGE;
     }
     for (size_t i = 0; i < places->n; i++) {
@@ -199,6 +174,6 @@ int pages_place(const char *out, const files_list *places, const char *into, con
     sim_text_free(&from);
     sim_text_free(&text);
     sim_text_free(&p.page);
-    sim_text_free(&p.rules);
+    page_map_free(&p.rules);
     return p.written || p.code ? p.code : CMD_USAGE;
 }

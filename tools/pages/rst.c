@@ -71,11 +71,28 @@ void rst_literal(sim_text *out, const char *s)
         rst_line(out, s);
 }
 
-void rst_path(sim_text *out, const char *from, const char *to)
+static void put_path(sim_text *out, const char *from, const char *to, const char *escaped)
 {
     for (const char *c = from; *c; c++)
         sim_text_put(out, *c == '/' ? "../" : "");
-    sim_text_put(out, to);
+    for (const char *c = to; *c; c++) {
+        sim_text_put(out, strchr(escaped, *c) ? "\\" : "");
+        sim_text_char(out, *c);
+    }
+}
+
+/* Docutils drops a plain blank from the path of an image, and an escaped one from a link. */
+void rst_path(sim_text *out, const char *from, const char *to)
+{
+    put_path(out, from, to, "\\ ");
+}
+
+void rst_path_read(sim_text *out, const char *markup, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        i += markup[i] == '\\' && i + 1 < len;
+        sim_text_char(out, markup[i]);
+    }
 }
 
 void rst_link(sim_text *out, const char *from, const char *to, const char *text)
@@ -87,7 +104,7 @@ void rst_link(sim_text *out, const char *from, const char *to, const char *text)
         sim_text_char(out, *c == '\n' ? ' ' : *c);
     }
     sim_text_put(out, " <");
-    rst_path(out, from, to);
+    put_path(out, from, to, "\\`<");
     sim_text_put(out, ">`");
 }
 
@@ -209,7 +226,7 @@ void rst_scenario(sim_text *out, const char *text, size_t len)
         const size_t line = end ? (size_t)(end - text) - at : len - at;
         if (line) {
             sim_text_put(out, "      ");
-            put_line(out, text + at, line, &inside);
+            put_line(out, text + at, line - (text[at + line - 1] == '\r'), &inside);
         }
         sim_text_char(out, '\n');
         at += line + 1;

@@ -17,6 +17,8 @@ void rst_literal(sim_text *out, const char *s); /* ``as it is`` */
 void rst_link(sim_text *out, const char *from, const char *to, const char *text);
 /* From a place to a path that is seen from the folder of pages: "../svg/x.svg". */
 void rst_path(sim_text *out, const char *from, const char *to);
+/* Appends a path of an image or a link without its escapes. */
+void rst_path_read(sim_text *out, const char *markup, size_t len);
 /* A cell of a csv-table, which holds reStructuredText; first: without a comma before. */
 void rst_cell(sim_text *out, const char *markup, bool first);
 /* What is between is shown by a click, and always in formats that know no clicks. */

@@ -443,6 +443,23 @@ static bool write_legend(maker *m)
     return finish(m);
 }
 
+bool pages_is_shared(const pages *p, const char *place)
+{
+    const char *slash = strrchr(place, '/');
+    bool taken = !strcmp(slash ? slash + 1 : place, "index") || !strcmp(place, "matrix") ||
+                 !strcmp(place, "legend");
+    uint32_t n = 0;
+    const feature *all = p->features ? feature_list(p->features, &n) : NULL;
+    sim_text other = {0};
+    for (uint32_t i = 0; i < n && !taken; i++) {
+        sim_text_clear(&other);
+        feature_place(&all[i], &other);
+        taken = !strcmp(place, other.at);
+    }
+    sim_text_free(&other);
+    return taken;
+}
+
 bool pages_shared(const pages *p, const pages_list *list, pages_write *write, void *self)
 {
     maker m = {.p = p, .list = list, .write = write, .self = self};
