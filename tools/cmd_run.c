@@ -16,6 +16,7 @@ enum {
     SEED,
     BUG,
     JUNIT,
+    JUNIT_STRICT,
     TAP,
     GOLDEN,
     BLESS,
@@ -33,6 +34,8 @@ static const cmd_option options[] = {
     [BUG] = {"bug", 0, "NAME",
              "plant this bug besides the scenarios' own; may be given several times"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
+    [JUNIT_STRICT] = {"junit-strict", 0, NULL,
+                      "with --junit: no file attributes, as Jenkins' xUnit schema requires"},
     [TAP] = {"tap", 0, NULL, "print the results as TAP"},
     [GOLDEN] = {"golden", 0, "DIR", "compare each trace with DIR/NAME.trace.jsonl"},
     [BLESS] = {"bless", 0, NULL, "with --golden: rewrite those that differ, and say how"},
@@ -159,7 +162,7 @@ static int write_results(const cmd_args *args, const load_list *list, run_result
     files_error error;
     if (args->value[JUNIT]) {
         sim_text_clear(&text);
-        results_junit(rows, list->n, &text);
+        results_junit(rows, list->n, args->value[JUNIT_STRICT] != NULL, &text);
         if (!files_write(args->value[JUNIT], text.at, text.len, &error)) {
             code = cmd_system_failed(error.text);
         }

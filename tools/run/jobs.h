@@ -67,7 +67,8 @@ typedef struct run_row {
     const load_name *name;
     const run_result *result;
 } run_row;
-void results_junit(const run_row *rows, size_t n, sim_text *out);
+/* strict: without the attribute `file`, which the schema of Jenkins' xUnit plugin forbids. */
+void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out);
 void results_tap(const run_row *rows, size_t n, sim_text *out);
 
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */

@@ -27,7 +27,7 @@ static void add_xml(const char *s, sim_text *out)
 
 static void add_seconds(uint64_t us, sim_text *out)
 {
-    sim_text_format(out, "%" PRIu64 ".%06" PRIu64, us / 1000000, us % 1000000);
+    sim_text_format(out, "%" PRIu64 ".%03" PRIu64, us / 1000000, us / 1000 % 1000);
 }
 
 static bool is_failure(const run_result *r)
@@ -68,7 +68,7 @@ static void add_body(const run_result *r, sim_text *out)
     sim_text_format(out, "</%s>\n", tag);
 }
 
-static void add_case(const run_row *row, sim_text *out)
+static void add_case(const run_row *row, bool strict, sim_text *out)
 {
     const char *name = row->name->short_name.at, *slash = strrchr(name, '/');
     sim_text_put(out, "  <testcase classname=\"");
@@ -80,8 +80,10 @@ static void add_case(const run_row *row, sim_text *out)
     sim_text_free(&folder);
     sim_text_put(out, "\" name=\"");
     add_xml(slash ? slash + 1 : name, out);
-    sim_text_put(out, "\" file=\"");
-    add_xml(row->name->path.at, out);
+    if (!strict) {
+        sim_text_put(out, "\" file=\"");
+        add_xml(row->name->path.at, out);
+    }
     sim_text_put(out, "\" time=\"");
     add_seconds(row->result->us, out);
     if (row->result->verdict == RUN_PASSED) {
@@ -93,7 +95,7 @@ static void add_case(const run_row *row, sim_text *out)
     sim_text_put(out, "  </testcase>\n");
 }
 
-void results_junit(const run_row *rows, size_t n, sim_text *out)
+void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out)
 {
     size_t failures = 0, errors = 0, skipped = 0;
     uint64_t us = 0;
@@ -112,7 +114,7 @@ void results_junit(const run_row *rows, size_t n, sim_text *out)
     add_seconds(us, out);
     sim_text_put(out, "\">\n");
     for (size_t i = 0; i < n; i++)
-        add_case(&rows[i], out);
+        add_case(&rows[i], strict, out);
     sim_text_put(out, "</testsuite>\n");
 }
 
@@ -129,14 +131,23 @@ static void add_comment(const sim_text *text, sim_text *out)
     }
 }
 
+/* A '#' would begin a directive, and a line break another result. */
+static void add_description(const char *name, sim_text *out)
+{
+    for (; *name; name++) {
+        sim_text_put(out, strchr("#\\", *name) ? "\\" : "");
+        sim_text_char(out, *name == '\n' ? ' ' : *name);
+    }
+}
+
 void results_tap(const run_row *rows, size_t n, sim_text *out)
 {
     sim_text_format(out, "TAP version 13\n1..%zu\n", n);
     for (size_t i = 0; i < n; i++) {
         const run_result *r = rows[i].result;
         bool good = r->verdict == RUN_PASSED || is_skipped(r);
-        sim_text_format(out, "%s %zu - %s", good ? "ok" : "not ok", i + 1,
-                        rows[i].name->short_name.at);
+        sim_text_format(out, "%s %zu - ", good ? "ok" : "not ok", i + 1);
+        add_description(rows[i].name->short_name.at, out);
         if (is_skipped(r)) {
             sim_text_put(out, " # SKIP ");
             add_reason(r, out);
