@@ -1,10 +1,12 @@
 /* registry.c - the registry of features: reads feature files, finds names, keeps which
  * scenario tests or uses what. */
 #include "features/registry.h"
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 enum {
     FEATURE_SUMMARY_MAX = 120, /* code points: it stands beside the name in a terminal */
@@ -60,7 +62,7 @@ static bool next_line(lines *l, const char **line, size_t *len)
     const char *stop = newline ? newline : l->end;
     *line = l->at;
     *len = (size_t)(stop - l->at);
-    if (*len && (*line)[*len - 1] == '\r')
+    while (*len && strchr(" \t", (*line)[*len - 1]))
         (*len)--;
     l->at = newline ? newline + 1 : l->end;
     l->number++;
@@ -79,7 +81,7 @@ static bool is_word(const char *s, size_t len)
 static char *name_of_path(feature_registry *r, const char *path)
 {
     size_t len = strlen(path);
-    if (len < 3 || strcmp(path + len - 3, ".md") != 0)
+    if (len < 3 || strcasecmp(path + len - 3, ".md") != 0)
         return NULL;
     char *name = sim_arena_text(&r->arena, path, len - 3);
     uint32_t words = 0;
@@ -106,18 +108,20 @@ static void name_feature(feature_registry *r, feature *f, const char *name)
 static bool read_summary(feature_registry *r, feature *f, lines *l)
 {
     const char *line;
-    size_t len;
-    if (!next_line(l, &line, &len) || len == 0)
+    size_t len = 0;
+    while (next_line(l, &line, &len) && len == 0)
+        ;
+    if (len == 0)
         return problem(r, f->path, 1, "the first line is empty",
                        "the first line is the short description of the feature");
     if (line[0] == '#')
-        return problem(r, f->path, 1, "the first line is a heading",
+        return problem(r, f->path, l->number, "the first line is a heading",
                        "write the short description without a mark");
     if (len >= 5 && memcmp(line, "cite:", 5) == 0)
-        return problem(r, f->path, 1, "the short description is missing",
+        return problem(r, f->path, l->number, "the short description is missing",
                        "it comes first, before the citations");
     if (sim_text_columns(line, len) > FEATURE_SUMMARY_MAX)
-        return problem(r, f->path, 1, "the short description is too long",
+        return problem(r, f->path, l->number, "the short description is too long",
                        "at most 120 characters; the narrative has room for more");
     f->summary = sim_arena_text(&r->arena, line, len);
     return true;
@@ -170,6 +174,22 @@ static bool is_taken(const feature_registry *r, const char *name)
     return false;
 }
 
+static bool read_feature(feature_registry *r, feature *f, sim_text *text)
+{
+    sim_decode_error error;
+    if (!sim_text_decode(text, &error))
+        return problem(r, f->path, (uint32_t)error.line, error.text, error.hint);
+    size_t bad;
+    if (!sim_text_utf8(text->at, text->len, &bad)) {
+        uint32_t line = 1;
+        while (bad-- > 0)
+            line += text->at[bad] == '\n';
+        return problem(r, f->path, line, "the file is not UTF-8 text", "save it as UTF-8");
+    }
+    lines l = {text->at, text->at + sim_spaces_normalize(text->at, text->len), 0};
+    return read_summary(r, f, &l) && read_cites(r, f, &l) && read_narrative(r, f, &l);
+}
+
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len)
 {
     assert(!r->sealed);
@@ -180,12 +200,12 @@ bool feature_registry_add(feature_registry *r, const char *path, const char *tex
                        "PRIMARY/BRANCH.md, in small letters, digits and '_'");
     if (is_taken(r, name))
         return problem(r, path, 0, "the feature is defined twice", NULL);
-    size_t bad;
-    if (!sim_text_utf8(text, len, &bad))
-        return problem(r, path, 0, "the file is not UTF-8 text", NULL);
     name_feature(r, &f, name);
-    lines l = {text, text + len, 0};
-    if (!read_summary(r, &f, &l) || !read_cites(r, &f, &l) || !read_narrative(r, &f, &l))
+    sim_text copy = {0};
+    sim_text_add(&copy, text, len);
+    const bool good = read_feature(r, &f, &copy);
+    sim_text_free(&copy);
+    if (!good)
         return false;
     r->features = sim_grow(r->features, &r->features_capacity, (size_t)r->features_n + 1,
                            sizeof *r->features);

@@ -69,7 +69,7 @@ bool load_name_of(load_name *n, const char *path, const char *given, files_error
     if (strchr(path, '\033'))
         cmd_print_plain();
     sim_text absolute = {0};
-    bool good = files_absolute(path, &absolute, error) &&
+    bool good = files_absolute(strcmp(path, "-") ? path : "stdin.scenario", &absolute, error) &&
                 find_root(absolute.at, given, &n->root, error);
     if (good) {
         sim_text_put(&n->path, path);
@@ -143,6 +143,8 @@ static int find_under(const char *path, load_list *out)
     if (files_ends_in(path, ".jsonl") && files_exists(path) && !files_is_folder(path)) {
         code = cmd_mistake("wavetank replay, render and docs --from take traces",
                            "%s is a trace, not a scenario", path);
+    } else if (strcmp(path, "-") == 0) {
+        files_list_add(&found, path);
     } else if (!files_walk(path, ".scenario", &found, &error)) {
         code = cmd_system_failed(error.text);
     } else if (found.n == 0) {

@@ -75,7 +75,7 @@ static const struct {
     {"a/b.c.md", "One\n\nTwo.\n", "the name of the file is not that of a feature", 0},
     {"a/.md", "One\n\nTwo.\n", "the name of the file is not that of a feature", 0},
     {"a/b.md", "", "the first line is empty", 1},
-    {"a/b.md", "\nOne\n\nTwo.\n", "the first line is empty", 1},
+    {"a/b.md", "\n# One\n\nTwo.\n", "the first line is a heading", 2},
     {"a/b.md", "# One\n\nTwo.\n", "the first line is a heading", 1},
     {"a/b.md", "cite: Raft thesis 3.4\n\nTwo.\n", "the short description is missing", 1},
     {"a/b.md", "One\nTwo.\n", "expected a line 'cite: …' or an empty line", 2},
@@ -83,7 +83,7 @@ static const struct {
     {"a/b.md", "One\ncite:  \n\nTwo.\n", "the citation is empty", 2},
     {"a/b.md", "One\n", "the narrative is missing", 0},
     {"a/b.md", "One\ncite: x\n\n  \n", "the narrative is missing", 0},
-    {"a/b.md", "One\n\n\xff\xfe\n", "the file is not UTF-8 text", 0},
+    {"a/b.md", "One\n\n\xff\xfe\n", "the file is not UTF-8 text", 3},
 };
 
 START_TEST(a_file_of_another_form_is_a_problem)

@@ -47,7 +47,7 @@ void files_list_free(files_list *list);
 
 bool files_is_folder(const char *path);
 bool files_exists(const char *path);
-bool files_ends_in(const char *path, const char *suffix);
+bool files_ends_in(const char *path, const char *suffix); /* in upper or lower case */
 /* Whether there is hardly any room left on the disk of a file or folder. */
 bool files_disk_is_full(const char *path);
 
