@@ -16,6 +16,7 @@ scenario_files = files(
   'lang/commands/timers.c',
   'lang/conditions/cluster.c',
   'lang/conditions/conditions.c',
+  'lang/conditions/event_values.c',
   'lang/conditions/history.c',
   'lang/conditions/nodes.c',
   'lang/conditions/requests.c',

@@ -263,7 +263,8 @@ bool lang_parse_number(lang_parser *p, const char *what, uint64_t low, uint64_t 
     const lang_token *t = lang_need(p, what);
     if (!t)
         return false;
-    bool valid = !t->quoted && sim_parse_u64(t->text, t->len, out);
+    const size_t len = t->len > 2 && !strcmp(t->text + t->len - 2, ".0") ? t->len - 2 : t->len;
+    bool valid = !t->quoted && sim_parse_u64(t->text, len, out);
     if (!valid && (t->quoted || !lang_all_digits(t)))
         return lang_mistake(p, t, lang_hint_forms(p), "%s must be a number, not %s", what,
                             lang_q(p, t));

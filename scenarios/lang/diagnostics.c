@@ -1,8 +1,8 @@
 /* diagnostics.c - mistakes with their place, and how they are shown. */
 #include "scenarios/lang/lang.h"
 
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -118,10 +118,35 @@ static const char *frames(sim_arena *a, const lang_frame *f)
     return n ? lang_keep(a, &t) : NULL;
 }
 
+/* The first character at this place that looks like a blank or a quote but is none. */
+static const char *lookalike(sim_arena *a, lang_place place)
+{
+    const char *s = place.line->source;
+    const size_t len = s ? place.line->source_len : 0;
+    const size_t from = byte_of(s, len, place.column);
+    const size_t to = byte_of(s, len, place.column + place.width);
+    static const char *const quotes[] = {"“", "”", "„", "‘", "’", "«", "»"};
+    for (size_t i = 0; i < sizeof quotes / sizeof *quotes; i++)
+        if (len - from >= strlen(quotes[i]) && !memcmp(s + from, quotes[i], strlen(quotes[i])))
+            return lang_format(a, "write straight quotes (\") instead of %s", quotes[i]);
+    bool quoted = false; /* outside quotes, the lexer reads every space as a blank */
+    for (size_t i = from; i < to; i++) {
+        const sim_space space = sim_space_at(s + i, len - i);
+        quoted ^= s[i] == '"';
+        if (quoted && space.bytes > 1)
+            return lang_format(a, "%s (U+%04X) stands in column %zu", space.name,
+                               space.code_point, sim_text_columns(s, i) + 1);
+    }
+    return NULL;
+}
+
 void lang_diagnostic_fill(scenario_diagnostic *out, sim_arena *a, lang_place place,
                           const char *hint, const char *text)
 {
     const lang_line *line = place.line;
+    const char *odd = lookalike(a, place);
+    if (odd)
+        hint = hint && *hint ? lang_format(a, "%s; %s", odd, hint) : odd;
     *out = (scenario_diagnostic){
         .file = sim_arena_text(a, line->file->path, strlen(line->file->path)),
         .line = line->number,
@@ -170,12 +195,23 @@ void lang_report(scenario_diagnostics *d, lang_place place, const char *hint, co
 
 void lang_warn(scenario_diagnostics *d, lang_place place, const char *hint, const char *text)
 {
-    assert(d->errors == 0);
-    if (d->n == SCENARIO_DIAGNOSTICS_MAX)
+    if (d->errors || d->n == SCENARIO_DIAGNOSTICS_MAX)
         return;
+    for (uint32_t i = 0; i < d->n; i++)
+        if (is_same(&d->at[i], place, text))
+            return;
     d->at = sim_grow(d->at, &d->capacity, d->n + 1, sizeof *d->at);
     lang_diagnostic_fill(&d->at[d->n], &d->arena, place, hint, text);
     d->at[d->n++].warning = true;
+}
+
+void lang_warn_in_runs(scenario_diagnostics *d, lang_place place, const char *hint,
+                       const char *text)
+{
+    const uint32_t before = d->n;
+    lang_warn(d, place, hint, text);
+    if (d->n > before)
+        d->at[before].in_runs = true;
 }
 
 static uint32_t file_of(const scenario *s, const scenario_diagnostic *d)

@@ -81,6 +81,9 @@ lang_place lang_place_of(const lang_line *line, const lang_frame *frame);
 void lang_report(scenario_diagnostics *d, lang_place place, const char *hint, const char *text);
 /* Something that is no mistake and may well surprise; only where there are no mistakes. */
 void lang_warn(scenario_diagnostics *d, lang_place place, const char *hint, const char *text);
+/* A warning about a line that almost certainly does not mean what its author wants. */
+void lang_warn_in_runs(scenario_diagnostics *d, lang_place place, const char *hint,
+                       const char *text);
 /* Puts those from the first on into the order of the scenario's files and lines. */
 void lang_sort_diagnostics(scenario_diagnostics *d, uint32_t first, const scenario *s);
 /* Fills one, with its strings in the arena. */

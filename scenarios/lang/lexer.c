@@ -5,7 +5,9 @@
  * Every mistake is reported at its place, and the rest of the file is still read. */
 #include "scenarios/lang/parser.h"
 
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -130,6 +132,14 @@ static size_t symbol_len(const lexer *x)
     return starts(x, "<->") ? 3 : starts(x, "->") ? 2 : starts(x, "|") ? 1 : 0;
 }
 
+/* The bytes of the space at s; 0: there is none. */
+static inline size_t space_len(const lexer *x, const char *s)
+{
+    if ((unsigned char)*s < 0x80)
+        return *s == ' ' || *s == '\t';
+    return sim_space_at(s, (size_t)(x->end - s)).bytes;
+}
+
 /* A bare word: up to a blank, a comment, a quote or a symbol. */
 static void lex_word(lexer *x)
 {
@@ -140,7 +150,8 @@ static void lex_word(lexer *x)
         skip(x, n);
     } else {
         sim_text_clear(&x->text);
-        while (x->s < x->end && !memchr(" \t\"#", *x->s, 4) && !symbol_len(x)) {
+        while (x->s < x->end && *x->s != '"' && *x->s != '#' && !space_len(x, x->s) &&
+               !symbol_len(x)) {
             if (starts(x, "\\$")) { /* a dollar that is no variable */
                 sim_text_char(&x->text, LANG_DOLLAR);
                 skip(x, 2);
@@ -287,7 +298,7 @@ static bool starts_id(const lexer *x)
     const char *s = x->s + 1;
     while (s < x->end && *s >= '0' && *s <= '9')
         s++;
-    if (s == x->s + 1 || (s < x->end && *s != ' ' && *s != '\t') || !x->n)
+    if (s == x->s + 1 || (s < x->end && !space_len(x, s)) || !x->n)
         return false;
     for (size_t i = 0; i < sizeof takers / sizeof *takers; i++)
         if (!strcmp(x->tokens[0].text, takers[i]))
@@ -299,17 +310,28 @@ static void lex_id(lexer *x)
 {
     const char *start = x->s;
     uint32_t column = x->column;
-    while (x->s < x->end && *x->s != ' ' && *x->s != '\t')
+    while (x->s < x->end && !space_len(x, x->s))
         skip(x, 1);
     add_token(x, start, (size_t)(x->s - start), column, false);
+}
+
+/* An invisible space between two letters could mean one word or two, so it is refused. */
+static void lex_space(lexer *x)
+{
+    const sim_space space = sim_space_at(x->s, left(x));
+    if (space.zero_width && x->column > 1 && left(x) > space.bytes &&
+        isalnum((unsigned char)x->s[-1]) && isalnum((unsigned char)x->s[space.bytes]))
+        report(x, x->column, 1, "delete it, or write a blank",
+               lang_format(x->arena, "%s (U+%04X) stands here", space.name, space.code_point));
+    skip(x, space.bytes);
 }
 
 static void lex_line(lexer *x)
 {
     x->n = 0;
     while (x->s < x->end) {
-        if (*x->s == ' ' || *x->s == '\t')
-            skip(x, 1);
+        if (space_len(x, x->s))
+            lex_space(x);
         else if (*x->s == '#' && !starts_id(x))
             break;
         else if (*x->s == '#')
@@ -391,6 +413,33 @@ static void report_length(lang_parser *p, const scenario_file *f, const char *te
                 lang_format(p->arena, "%s: %zu bytes", what, len));
 }
 
+static bool has_lone_cr(const char *text, size_t len)
+{
+    for (const char *cr = text; (cr = memchr(cr, '\r', len - (size_t)(cr - text))); cr++)
+        if (cr + 1 < text + len && cr[1] != '\n')
+            return true;
+    return false;
+}
+
+/* A trace stores the text, and golden traces compare it.  So the text is converted only if
+ * next_line() could not read it as it is. */
+static void decode(lang_parser *p, scenario_file *f)
+{
+    sim_decode_error error;
+    if (sim_text_is_foreign(f->text, f->len, &error)) {
+        const lang_line line = {.file = f, .number = 1};
+        lang_report(p->diags, (lang_place){&line, 1, 1, p->frame}, error.hint, error.text);
+        f->text = "";
+        f->len = 0;
+    } else if (has_lone_cr(f->text, f->len)) {
+        sim_text text = {0};
+        sim_text_add(&text, f->text, f->len);
+        sim_text_decode(&text, &error);
+        f->len = text.len;
+        f->text = lang_keep(p->arena, &text);
+    }
+}
+
 const scenario_file *lang_add_file(lang_parser *p, const char *path, const char *text,
                                    size_t len)
 {
@@ -403,5 +452,6 @@ const scenario_file *lang_add_file(lang_parser *p, const char *path, const char 
     f->text = sim_arena_text(p->arena, text ? text : "", f->len);
     if (len > SCENARIO_TEXT_MAX)
         report_length(p, f, text, len);
+    decode(p, f);
     return f;
 }

@@ -40,6 +40,7 @@ typedef struct scenario_diagnostic {
     const char *hint;             /* or NULL */
     const char *within;           /* "in 'elect_and_commit', called at FILE:LINE", or NULL */
     bool warning;                 /* no mistake: the scenario can be run */
+    bool in_runs; /* a warning that `wavetank run` prints too, and not only `check` */
 } scenario_diagnostic;
 
 typedef struct scenario_diagnostics {

@@ -56,6 +56,7 @@ static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_a
 #define COUNT(member) .beside = offsetof(sim_event, as.member)
 #define IMPLIED  .flags = SIM_VALUE_IMPLIED
 #define EXPLAINS .flags = SIM_VALUE_EXPLAINS
+#define USUAL(...) .usual = (const char *const[]){__VA_ARGS__, NULL}
 #define EXTRA    .flags = SIM_VALUE_EXTRA
 #define KIND(kind, member, meaning, ...) \
     [SIM_EVENT_##kind] = {SIZE(sim_event, as.member), meaning, {__VA_ARGS__}}
@@ -65,7 +66,7 @@ static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_a
     ROW("to", NODE, sim_message, to, "the receiver", .in_message = true, __VA_ARGS__), \
     ROW("type", MESSAGE, sim_message_type, name, "RequestVote, AppendEntries, ...", \
         .in_message = true, __VA_ARGS__)
-#define HOW MAY("how", TEXT, lifecycle.how, "torn, wiped, disk full, ...")
+#define HOW(...) MAY("how", TEXT, lifecycle.how, "the circumstances", USUAL(__VA_ARGS__))
 #define LINKS VALUE("links", TEXT, links.text, "n1 n2 | n3, n1 -> n2, n1 <-> n2, or all")
 
 const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
@@ -156,11 +157,16 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         VALUE("first", NUMBER, disk.index, "the first entry written", IF(disk.n)),
         MAY("count", NUMBER, disk.n, "the number of entries written"),
         MAY("up_to", POINT, disk.up_to, "notified: the last durable entry"),
-        MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released")),
-    KIND(CRASH, lifecycle, "The node stops and loses what is not durable.", HOW),
-    KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.", HOW),
-    KIND(PAUSE, lifecycle, "The node is frozen.", HOW),
-    KIND(RESUME, lifecycle, "The node continues.", HOW),
+        MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released",
+            USUAL("persisted"))),
+    KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
+        HOW("torn", "disk failed", "disk full")),
+    KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",
+        HOW("wiped")),
+    KIND(PAUSE, lifecycle, "The node is frozen.",
+        HOW("application failed")),
+    KIND(RESUME, lifecycle, "The node continues.",
+        HOW("application mended")),
     KIND(PARTITION, links, "Links are cut.", LINKS),
     KIND(HEAL, links, "Links work again.", LINKS),
     KIND(REQUEST, request, "A client sends a request. A retry has the same `id`.",

@@ -364,6 +364,9 @@ void run_one(const run_settings *s, const load_name *name, run_result *out)
         say_beyond_engine(&l.diags.at[0], out);
     else
         print_mistakes(&l, name, out);
+    for (uint32_t i = 0; i < l.diags.n; i++)
+        if (l.diags.at[i].in_runs)
+            scenario_diagnostic_show(&l.diags.at[i], false, &out->mistakes);
     load_free(&l);
     out->us = cmd_wall_us() - began;
 }

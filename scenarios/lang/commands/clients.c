@@ -1,12 +1,47 @@
 /* clients.c - the commands of clients: requests and reads. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/base/input.h"
+
+#include <string.h>
 
 enum { COMMAND_BYTES_MAX = 1 << 16 };
+
+static bool app_accepts(const sim_app *app, const char *command, size_t len)
+{
+    sim_pool *pool = sim_pool_new(NULL);
+    sim_text answer = {0};
+    app->apply(app->create(pool), (const uint8_t *)command, (uint32_t)len, &answer);
+    const bool accepted = !answer.at || strncmp(answer.at, "error", 5) != 0;
+    sim_text_free(&answer);
+    sim_pool_free(pool);
+    return accepted;
+}
+
+/* Reads Unicode's spaces as blanks.  In a command that is valid as it stands, such a space can
+ * be a deliberate part of a key or a value, so it stays and gets a warning. */
+static void normalize_spaces(lang_parser *p, lang_args *out)
+{
+    size_t at = 0;
+    while (at < out->len && sim_space_at(out->text + at, out->len - at).bytes <= 1)
+        at++;
+    if (at == out->len)
+        return;
+    const lang_token *t = &p->tokens[p->at - 1];
+    if (app_accepts(p->s->config.app, out->text, out->len)) {
+        lang_warn_in_runs(p->diags, (lang_place){p->line, t->column, t->width, p->frame}, NULL,
+                          "the application reads this space as a part of a word");
+        return;
+    }
+    char *text = sim_arena_text(p->arena, out->text, out->len);
+    out->len = sim_spaces_normalize(text, out->len);
+    out->text = text;
+}
 
 static bool parse_command(lang_parser *p, const char *what, lang_args *out)
 {
     if (!lang_parse_text(p, what, &out->text, &out->len))
         return false;
+    normalize_spaces(p, out);
     return out->len <= COMMAND_BYTES_MAX ||
            lang_mistake(p, &p->tokens[p->at - 1], NULL, "a command has at most %d bytes",
                         COMMAND_BYTES_MAX);

@@ -70,7 +70,7 @@ static bool preset_log(lang_parser *p, const lang_token *node, const lang_token 
     return true;
 }
 
-static bool parse_preset_log(lang_parser *p)
+static bool parse_named_nodes(lang_parser *p, sim_set *out)
 {
     lang_nodes nodes;
     const lang_token *first = lang_peek(p);
@@ -78,6 +78,16 @@ static bool parse_preset_log(lang_parser *p)
         return false;
     if (nodes.words & ~LANG_ALL)
         return lang_mistake(p, first, NULL, "nodes must be named here: nobody leads yet");
+    *out = nodes.words ? sim_first_nodes(p->s->config.nodes) : nodes.fixed;
+    return true;
+}
+
+static bool parse_preset_log(lang_parser *p)
+{
+    sim_set set = 0;
+    const lang_token *first = lang_peek(p);
+    if (!parse_named_nodes(p, &set))
+        return false;
     const lang_token *log = lang_need(p, "the log");
     if (!log)
         return false;
@@ -96,7 +106,6 @@ static bool parse_preset_log(lang_parser *p)
     sim_text_free(&why);
     if (wrong)
         return false;
-    sim_set set = nodes.words ? sim_first_nodes(p->s->config.nodes) : nodes.fixed;
     for (sim_id id = 0; (id = sim_next(set, id));)
         if (!preset_log(p, first, log, id, points, n))
             return false;
@@ -105,18 +114,23 @@ static bool parse_preset_log(lang_parser *p)
 
 static bool parse_preset_term(lang_parser *p)
 {
-    sim_id id;
-    const lang_token *node = lang_peek(p);
+    sim_set set = 0;
+    const lang_token *first = lang_peek(p);
     uint64_t term;
-    if (!lang_parse_node_name(p, &id) ||
+    if (!parse_named_nodes(p, &set) ||
         !lang_parse_number(p, "the term", 1, UINT64_MAX / 2, &term) || !lang_parse_done(p))
         return false;
-    if (sim_has(p->preset_terms, id))
-        return lang_mistake(p, node, NULL, "the term of %s is preset twice", lang_q(p, node));
-    p->preset_terms |= sim_one(id);
-    p->presets[id - 1].node = id;
-    p->presets[id - 1].term = term;
-    return term_is_valid(p, &p->tokens[p->n - 1], &p->presets[id - 1]);
+    for (sim_id id = 0; (id = sim_next(set, id));) {
+        if (sim_has(p->preset_terms, id))
+            return lang_mistake(p, first, NULL, "the term of '%s' is preset twice",
+                                p->names[id]);
+        p->preset_terms |= sim_one(id);
+        p->presets[id - 1].node = id;
+        p->presets[id - 1].term = term;
+        if (!term_is_valid(p, &p->tokens[p->n - 1], &p->presets[id - 1]))
+            return false;
+    }
+    return true;
 }
 
 static bool parse_preset_vote(lang_parser *p)
@@ -168,7 +182,7 @@ void lang_presets_finish(lang_parser *p)
 
 const scenario_command_info lang_preset_commands[] = {
     {.name = "preset",
-     .forms = "preset elected NODE\npreset log NODES \"1@1 2@1 3@2\"\npreset term NODE N\n"
+     .forms = "preset elected NODE\npreset log NODES \"1@1 2@1 3@2\"\npreset term NODES N\n"
               "preset vote NODE NODE",
      .summary = "Starts the scenario where it gets interesting.",
      .text = "`elected` runs a whole election before the first section: the node's timer "

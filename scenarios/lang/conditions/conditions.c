@@ -57,12 +57,21 @@ static bool is_node_condition(const lang_token *t)
     return c && c->ops->node_parse;
 }
 
+/* With several nodes or conditions, readers would disagree about what `not` covers. */
+static bool misplaced_not(lang_parser *p, const lang_token *t)
+{
+    return lang_mistake(p, t,
+                        "write it before each node: expect not n2 leader and not n3 leader",
+                        "'not' after a node goes with one node and one condition");
+}
+
 static bool parse_predicates(lang_parser *p, lang_atom *out)
 {
     lang_predicate predicates[PREDICATES_MAX];
     uint32_t n = 0;
     if (!lang_parse_subjects(p, &out->nodes))
         return false;
+    const lang_token *negation = lang_next_is(p, "not") ? lang_take(p) : NULL;
     if (lang_at_end(p))
         return lang_mistake(p, lang_peek(p), "write, for instance: expect n1 leader term 1",
                             "what must be true of the nodes is missing here");
@@ -70,6 +79,8 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
     while (!lang_at_end(p)) {
         const bool other_nodes = n && lang_starts_nodes(p);
         const lang_token *t = lang_take(p);
+        if (lang_is_word(t, "not"))
+            return misplaced_not(p, t);
         if (other_nodes && !is_node_condition(t))
             return lang_mistake(p, t, "write, for instance: expect n1 leader and n2 follower",
                                 "'and' is missing before %s", lang_q(p, t));
@@ -94,6 +105,12 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
     out->n = n;
     out->of_nodes = true;
     out->predicates_text = lang_join(p->arena, p->tokens + from, p->at - from);
+    if (!negation)
+        return true;
+    if (out->negated || n > 1 || out->nodes.words || sim_count(out->nodes.fixed) > 1)
+        return misplaced_not(p, negation);
+    out->negated = true;
+    out->text = lang_format(p->arena, "%s %s", negation[-1].text, out->predicates_text);
     return true;
 }
 
@@ -225,7 +242,8 @@ static bool parse_atom(lang_parser *p, lang_atom *out)
                             "a condition is missing here");
     if (!parse_subject(p, out))
         return false;
-    out->text = lang_join(p->arena, p->tokens + from, p->at - from);
+    if (!out->text)
+        out->text = lang_join(p->arena, p->tokens + from, p->at - from);
     return true;
 }
 

@@ -27,4 +27,9 @@ bool lang_is_met(void *run); /* what the step waits for: a sim_until_fn */
  * does not hold (the whole condition when all do). */
 void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim_text *actual);
 
+/* Translates `FIELD VALUE` of `expect event` into the fields to match, and returns their
+ * number. Warns if the field cannot have the value. */
+uint32_t lang_event_field(lang_parser *p, sim_event_kind kind, const char *field,
+                          const lang_token *value, sim_forged_field out[2]);
+
 #endif

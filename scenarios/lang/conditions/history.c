@@ -140,7 +140,7 @@ static bool value_is_valid(lang_parser *p, sim_event_kind kind, const char *fiel
 
 static bool parse_event_fields(lang_parser *p, lang_match *m)
 {
-    sim_forged_field fields[FIELDS_MAX];
+    sim_forged_field fields[FIELDS_MAX + 1];
     const char *names[FIELD_NAMES_MAX];
     field_names(p, m->kind, names);
     while (!lang_at_end(p) && !lang_next_is_count(p)) {
@@ -151,13 +151,13 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
         if (!lang_choose(p, t, names, &at, "it has:", "an event '%s' has no value",
                          sim_event_kind_name(m->kind)))
             return false;
-        if (m->fields_n == FIELDS_MAX)
+        if (m->fields_n >= FIELDS_MAX)
             return lang_mistake(p, t, NULL, "at most %d values can be named", FIELDS_MAX);
         const lang_token *value =
             lang_need(p, lang_format(p->arena, "the value of '%s'", t->text));
         if (!value || !value_is_valid(p, m->kind, t->text, value))
             return false;
-        fields[m->fields_n++] = (sim_forged_field){t->text, value->text};
+        m->fields_n += lang_event_field(p, m->kind, t->text, value, fields + m->fields_n);
     }
     sim_forged_field *kept = sim_arena_take(p->arena, (m->fields_n + 1) * sizeof *kept);
     memcpy(kept, fields, m->fields_n * sizeof *kept);

@@ -437,11 +437,11 @@ static const struct mistake of_blocks[] = {
           "preset log\n"),
      "3:13+2 the term of 'n1' is preset twice\n"
      "5:13+2 the vote of 'n1' is preset twice\n"
-     "6:15+1 the term is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODE N, or preset vote NODE NODE\n"
-     "7:15+1 a node is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODE N, or preset vote NODE NODE\n"
-     "8:7+1 what to preset is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODE N, or preset vote NODE NODE\n"
-     "9:14+1 the log is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODE N, or preset vote NODE NODE\n"
-     "10:11+1 a node is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODE N, or preset vote NODE NODE\n"},
+     "6:15+1 the term is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODES N, or preset vote NODE NODE\n"
+     "7:15+1 a node is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODES N, or preset vote NODE NODE\n"
+     "8:7+1 what to preset is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODES N, or preset vote NODE NODE\n"
+     "9:14+1 the log is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODES N, or preset vote NODE NODE\n"
+     "10:11+1 a node is missing here | write: preset elected NODE, or preset log NODES \"1@1 2@1 3@2\", or preset term NODES N, or preset vote NODE NODE\n"},
     {"set-up without its words",
      TEXT("cluster 5\n"
           "app\n"

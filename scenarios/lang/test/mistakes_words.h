@@ -104,7 +104,7 @@ static const struct mistake of_words[] = {
           "assert_is_leader n1\n"
           "wait 5s\n"),
      "2:1+9 there is no command 'stabilize' | write: settle [only NODES] [until CONDITION]\n"
-     "3:1+12 there is no command 'start_node,1' | write: restart NODES [wiped]\n"
+     "3:1+12 there is no command 'start_node,1' | write: cluster N, or cluster NAME…\n"
      "4:1+16 there is no command 'assert_is_leader' | write: expect CONDITION [and CONDITION]…, or expect not CONDITION\n"
      "5:1+4 there is no command 'wait' | write: advance DURATION\n"},
     {"nodes, messages and conditions as other languages have them",
