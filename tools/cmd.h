@@ -28,7 +28,7 @@ enum cmd_exit {
     CMD_INTERRUPTED = 130, /* SIGINT or SIGTERM: 128 + SIGINT, as shells have it */
 };
 
-enum { CMD_OPTIONS_MAX = 32, CMD_GIVEN_MAX = 256 };
+enum { CMD_OPTIONS_MAX = 64, CMD_GIVEN_MAX = 256 };
 
 typedef struct cmd_option {
     const char *name;  /* "out" for --out; NULL ends the table, unless it goes on in more */
@@ -69,6 +69,9 @@ uint32_t cmd_values(const cmd_args *args, int option, const char **out);
 /* A whole number, in [low, high].  False: the mistake was reported as one of option NAME. */
 bool cmd_number(const char *option, const char *text, uint64_t low, uint64_t high,
                 uint64_t *out);
+
+/* "A..B" with A <= B.  False: the mistake was reported. */
+bool cmd_range(const char *option, const char *text, uint64_t *first, uint64_t *last);
 
 /* A subcommand: the row that stands at the end of its file. */
 typedef struct cmd {

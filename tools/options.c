@@ -193,6 +193,16 @@ bool cmd_number(const char *option, const char *text, uint64_t low, uint64_t hig
     return false;
 }
 
+bool cmd_range(const char *option, const char *text, uint64_t *first, uint64_t *last)
+{
+    const char *dots = strstr(text, "..");
+    if (dots && sim_parse_u64(text, (size_t)(dots - text), first) &&
+        sim_parse_u64(dots + 2, strlen(dots + 2), last) && *first <= *last)
+        return true;
+    cmd_mistake("for example: 1..100", "--%s needs A..B with A <= B, not '%s'", option, text);
+    return false;
+}
+
 int cmd_call(const cmd *c, const cmd *const *all, int argc, char **argv)
 {
     cmd_args args = {.all = all, .rest = argv + 1};
