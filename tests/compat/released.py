@@ -18,27 +18,16 @@ from harness import PROGRAM, ROOT, check, main, test
 
 BUILD = Path(PROGRAM).parent
 COMPILER = os.environ.get("COMPILER", "cc")
-
-
-def libraries(*paths):
-    """Which of the released libraries exist depends on the release and on the build type."""
-    return " ".join(f"../build/{path}" for path in paths if (BUILD / path).exists())
-
-
 VARIABLES = {
     "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
     "ROOT": ROOT,
     "CC": f"{COMPILER} -std=c17 -Wall -Wextra -Werror -no-pie -I../root",
     "PLUGIN_CC": f"{COMPILER} -std=c17 -shared -fPIC",
-    "SIM": libraries("libsim.a", "libraft.a", "sim/libsim.a", "raft/libraft.a"),
-    "TRACE": libraries("traces/libtrace.a", "traces/libtrace_data.a") + " -ljansson",
-    "RUN": libraries("scenarios/run/librun.a", "scenarios/libscenario.a", "traces/libtrace_data.a"),
 }
 
 
 def add_test(release, title, *commands):
     def run(t):
-        # The commands split variables at spaces, so paths go through these links.
         os.symlink(ROOT, t.path("root"))
         os.symlink(BUILD, t.path("build"))
         folder = shutil.copytree(release, t.path("work"))
