@@ -1,7 +1,7 @@
 # What needs no JSON: all that a program without files or a web page links.
 trace_data_files = files(
-  'condensed.c',
-  'data.c',
+  'text/condensed.c',
+  'model/data.c',
   'export/chrome.c',
   'export/csv.c',
   'export/digest_csv.c',
@@ -9,10 +9,10 @@ trace_data_files = files(
   'export/page.c',
   'export/sequence.c',
   'export/shiviz.c',
-  'judge.c',
-  'log.c',
-  'model.c',
-  'out.c',
+  'judge/judge.c',
+  'model/log.c',
+  'model/model.c',
+  'io/out.c',
   'picture/effect.c',
   'picture/fold.c',
   'picture/labels.c',
@@ -25,19 +25,19 @@ trace_data_files = files(
   'picture/style.c',
   'picture/svg.c',
   'picture/words.c',
-  'reason.c',
-  'recorder.c',
-  'report.c',
-  'rules.c',
-  'shorthand.c',
-  'text.c',
-  'violation.c',
-  'writer.c',
+  'model/reason.c',
+  'io/recorder.c',
+  'text/report.c',
+  'model/rules.c',
+  'text/shorthand.c',
+  'text/text.c',
+  'text/violation.c',
+  'io/writer.c',
 )
 trace_data_lib = static_library('trace_data', trace_data_files,
   include_directories: root, link_with: sim_lib)
 trace_data_dep = declare_dependency(link_with: trace_data_lib, include_directories: root)
-trace_lib = static_library('trace', files('merge.c', 'reader.c', 'record.c', 'recording.c'),
+trace_lib = static_library('trace', files('io/merge.c', 'io/reader.c', 'io/record.c', 'io/recording.c'),
   include_directories: root, dependencies: jansson, link_with: trace_data_lib)
 trace_dep = declare_dependency(link_with: [trace_lib, trace_data_lib],
   include_directories: root)

@@ -12,7 +12,7 @@
 #include "traces/export/csv.h"
 
 #include "traces/out.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 #include "traces/shorthand.h"
 
 static void put_text_cell(trace_out *o, const char *s)

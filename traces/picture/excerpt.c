@@ -6,7 +6,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 #include <stdlib.h>
 #include <string.h>
 

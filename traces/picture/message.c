@@ -1,6 +1,6 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
 #include "traces/picture/excerpt.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 #include <string.h>
 
 static bool is_type(const trace_event *send, const char *type)

@@ -1,6 +1,6 @@
 /* story.c - see story.h. */
 #include "traces/test/story.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* test_reader.c - what was written comes back, and what does not fit is refused with the
  * number of its line and a message that says why. */
 #include "tests/suite.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 #include "traces/test/story.h"
 
 #include <inttypes.h>

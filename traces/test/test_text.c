@@ -1,6 +1,6 @@
 /* test_text.c - what people see: lines, tables, the legend, colours only when asked. */
 #include "tests/suite.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 #include "traces/shorthand.h"
 #include "traces/test/story.h"
 

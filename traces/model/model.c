@@ -8,7 +8,7 @@
  * Going back is going forward again from the start: a step costs so little that a trace of
  * a million events is there in a moment. */
 #include "sim/base/memory.h"
-#include "traces/log.h"
+#include "traces/model/log.h"
 #include "traces/trace.h"
 
 #include <assert.h>

@@ -1,8 +1,8 @@
 /* record.c - one line of a trace, already JSON, is checked and taken over. */
-#include "traces/record.h"
+#include "traces/io/record.h"
 
-#include "traces/recording.h"
-#include "traces/rules.h"
+#include "traces/io/recording.h"
+#include "traces/model/rules.h"
 
 #include <assert.h>
 #include <inttypes.h>

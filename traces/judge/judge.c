@@ -5,8 +5,8 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "sim/sim.h"
-#include "traces/data.h"
-#include "traces/rules.h"
+#include "traces/model/data.h"
+#include "traces/model/rules.h"
 
 #include <assert.h>
 #include <stdlib.h>

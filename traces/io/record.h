@@ -4,7 +4,7 @@
  * the JSON may be given back afterwards. */
 #ifndef TRACES_RECORD_H
 #define TRACES_RECORD_H
-#include "traces/data.h"
+#include "traces/model/data.h"
 
 #include <jansson.h>
 

@@ -4,7 +4,7 @@
  * run gives the same bytes on every machine.  An event costs no allocation: what it needs
  * goes straight from the event into the buffer. */
 #include "sim/base/memory.h"
-#include "traces/data.h"
+#include "traces/model/data.h"
 #include "traces/out.h"
 
 #include <assert.h>

@@ -3,7 +3,7 @@
  * trace needs to know who wrote it. */
 #ifndef TRACES_RECORDING_H
 #define TRACES_RECORDING_H
-#include "traces/record.h"
+#include "traces/io/record.h"
 
 /* More values than the line has that an event can get. */
 enum { RECORDING_VALUES = 6, RECORDING_STATES = 9 };

@@ -1,5 +1,5 @@
 /* rules.c - the forms of values. */
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 
 #include "sim/options.h"
 

@@ -5,7 +5,7 @@
  * log somewhere else.  Zero-initialised is empty; the owner frees it. */
 #ifndef TRACES_LOG_H
 #define TRACES_LOG_H
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 
 typedef struct log_entry {
     uint64_t term;

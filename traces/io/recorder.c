@@ -2,8 +2,8 @@
  * back from the file that the writer writes of the same events, without the file and without
  * JSON. */
 #include "sim/base/memory.h"
-#include "traces/data.h"
-#include "traces/rules.h"
+#include "traces/model/data.h"
+#include "traces/model/rules.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -7,8 +7,8 @@
 #include "traces/merge.h"
 
 #include "sim/base/memory.h"
-#include "traces/recording.h"
-#include "traces/rules.h"
+#include "traces/io/recording.h"
+#include "traces/model/rules.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

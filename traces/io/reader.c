@@ -5,8 +5,8 @@
  * events: each is refused with the number of the line.  Only a file that ends too early is
  * taken as far as it goes. */
 #include "sim/base/memory.h"
-#include "traces/recording.h"
-#include "traces/rules.h"
+#include "traces/io/recording.h"
+#include "traces/model/rules.h"
 
 #include <assert.h>
 #include <inttypes.h>

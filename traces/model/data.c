@@ -1,9 +1,9 @@
 /* data.c - a trace in memory (see data.h), and how things are found in it. */
-#include "traces/data.h"
+#include "traces/model/data.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "traces/rules.h"
+#include "traces/model/rules.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,9 @@
 /* recording.c - what a recording leaves out follows from the events before: a message from its
  * send, a range from where the last one ended, and the state of a node from what it did. */
-#include "traces/recording.h"
+#include "traces/io/recording.h"
 
 #include "sim/base/memory.h"
-#include "traces/log.h"
+#include "traces/model/log.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* log.c - see log.h. */
-#include "traces/log.h"
+#include "traces/model/log.h"
 
 #include "sim/base/memory.h"
 
