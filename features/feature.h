@@ -41,8 +41,11 @@ void feature_registry_free(feature_registry *r);
 /* Adds a file.  path is relative to the features folder ("leader_election/re_election.md");
  * false with a problem added when its form is wrong. */
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len);
-/* To be called after the last file: sorts. */
+/* To be called after adding files, before the next look-up: sorts. */
 void feature_registry_seal(feature_registry *r);
+/* The folder whose files are not all added yet, or NULL. The registry only keeps a copy. */
+void feature_registry_set_unread(feature_registry *r, const char *folder);
+const char *feature_registry_unread(const feature_registry *r);
 
 const feature *feature_find(const feature_registry *r, const char *name);
 const char *feature_nearest(const feature_registry *r, const char *name);

@@ -192,7 +192,7 @@ static bool read_feature(feature_registry *r, feature *f, sim_text *text)
 
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len)
 {
-    assert(!r->sealed);
+    r->sealed = false;
     feature f = {.path = keep(r, path)};
     const char *name = name_of_path(r, path);
     if (!name)
@@ -232,6 +232,16 @@ void feature_registry_seal(feature_registry *r)
     if (r->problems_n)
         qsort(r->problems, r->problems_n, sizeof *r->problems, by_path);
     r->sealed = true;
+}
+
+void feature_registry_set_unread(feature_registry *r, const char *folder)
+{
+    r->unread = folder ? keep(r, folder) : NULL;
+}
+
+const char *feature_registry_unread(const feature_registry *r)
+{
+    return r->unread;
 }
 
 /* ---- looking up ------------------------------------------------------------------- */

@@ -23,6 +23,7 @@ struct feature_registry {
     uint32_t features_n, problems_n, scenarios_n, relations_n;
     size_t features_capacity, problems_capacity, scenarios_capacity, relations_capacity;
     bool sealed;
+    const char *unread;
 };
 
 /* The features of one primary stand together: returns where the next primary starts. */

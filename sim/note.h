@@ -51,12 +51,6 @@
 /* No field has this kind: sets of nodes are described as text. */
 #define SIM_FIELD_SET ((sim_field_kind)-1)
 
-/* Returns the word that traces use for the reason of a lost message. */
-static inline const char *sim_drop_name(sim_drop drop)
-{
-    return sim_value_named(sim_event_values(SIM_EVENT_DROP), "reason")->words[drop];
-}
-
 /* Returns the field names of an event kind, followed by NULL.  The list is static. */
 static inline const char *const *sim_note_field_names(sim_event_kind kind)
 {

@@ -1,10 +1,10 @@
 /* cmd_check.c - `wavetank check`: mistakes in scenarios, features and traces. */
 #include "sim/sim.h"
 #include "tools/check_engine.h"
+#include "tools/check_trace.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/outside.h"
-#include "traces/judge.h"
 #include <inttypes.h>
 #include <string.h>
 
@@ -31,82 +31,6 @@ static int check_scenario(const char *path, feature_registry *registry)
     load_scenario(&l, path, registry);
     const int code = load_print_mistakes(&l);
     load_free(&l);
-    return code;
-}
-
-static bool lacks_the_same(const trace_judgement *j, size_t a, size_t b)
-{
-    return j->lacks[a].need && j->lacks[b].need && j->lacks[a].len == j->lacks[b].len &&
-           !memcmp(j->lacks[a].need, j->lacks[b].need, (size_t)j->lacks[a].len);
-}
-
-/* All that is not judged for want of what the invariant at `first` lacks, unless an earlier one
- * lacks it, too. */
-static void print_not_judged(const char *path, const trace_judgement *j, size_t first)
-{
-    for (size_t i = 0; i < first; i++)
-        if (lacks_the_same(j, i, first))
-            return;
-    printf("%s: not judged: %s", path, sim_invariants[first].name);
-    for (size_t i = first + 1; sim_invariants[i].name; i++)
-        if (lacks_the_same(j, i, first))
-            printf(", %s", sim_invariants[i].name);
-    printf(", because `%.*s` is missing\n", j->lacks[first].len, j->lacks[first].need);
-}
-
-/* What a recording lacks is said once, and nothing is guessed in its place. */
-static void print_lacks(const char *path, const trace *t, const trace_judgement *j)
-{
-    for (size_t i = 0; sim_invariants[i].name; i++)
-        if (j->lacks[i].need)
-            print_not_judged(path, j, i);
-    if (t->incomplete_log)
-        printf("%s: `append` is missing for entries of %s: they are older than the recording\n",
-               path, t->incomplete_log);
-    if (j->by_logs)
-        printf("%s: judged by the logs: what is on disks, because `disk` is missing\n", path);
-}
-
-/* The scenario waited for the violation, and passed with it. */
-static bool was_expected(const trace *t)
-{
-    return t->complete && t->footer.violations && strcmp(t->footer.result, "passed") == 0;
-}
-
-static int judge_trace(const char *path, const trace *t, bool quiet)
-{
-    trace_judgement j;
-    const bool good = trace_judge(t, &j);
-    if (!quiet)
-        print_lacks(path, t, &j);
-    if (good || was_expected(t)) {
-        if (!good && !quiet)
-            printf("%s: %s is violated, as its scenario expects\n", path, j.found.invariant);
-        return CMD_OK;
-    }
-    fprintf(stderr, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
-            j.at->file_line, j.found.invariant, j.found.cite, j.found.one, j.found.other);
-    fprintf(stderr,
-            "          = wavetank replay --step %s, then f: what led to it; wavetank render "
-            "%s: draw it\n",
-            path, path);
-    return CMD_FAILED;
-}
-
-static int check_trace(const char *path, bool quiet)
-{
-    int code = CMD_OK;
-    trace *t = load_trace(path, &code);
-    if (t)
-        code = judge_trace(path, t, quiet);
-    if (code == CMD_OK && t && !t->complete && !trace_is_recording(t)) {
-        fprintf(stderr,
-                "%s: error: the run was cut short: the trace has no footer and ends after "
-                "event %" PRIu64 "\n",
-                path, t->events_n);
-        code = CMD_USAGE;
-    }
-    trace_free(t);
     return code;
 }
 
@@ -150,6 +74,13 @@ static int check_feature(const char *path, const char *name)
 static const char kinds[] =
     "files end in .scenario or .trace.jsonl, or in .md in a folder of 'features'";
 
+/* The reader says best what is wrong with these. */
+static bool may_be_trace(const char *path)
+{
+    return strcmp(path, "-") == 0 || files_ends_in(path, ".gz") ||
+           files_ends_in(path, ".json") || files_ends_in(path, ".ndjson");
+}
+
 static int check_file(checks *c, const char *path, bool named)
 {
     int code = CMD_OK;
@@ -159,9 +90,9 @@ static int check_file(checks *c, const char *path, bool named)
                            ? feature_name(c, absolute.at)
                            : NULL;
     bool known = true;
-    if (files_ends_in(path, ".scenario"))
+    if (load_is_scenario(path))
         code = check_scenario(path, c->registry);
-    else if (files_ends_in(path, ".jsonl"))
+    else if (files_ends_in(path, ".jsonl") || (named && may_be_trace(path)))
         code = check_trace(path, c->quiet);
     else if (name)
         code = check_feature(path, name);
@@ -180,6 +111,8 @@ static int check_path(checks *c, const char *path)
 {
     files_list found = {0};
     files_error error;
+    if (strcmp(path, "-") == 0)
+        return check_file(c, path, true);
     if (!files_walk(path, "", &found, &error)) {
         cmd_message("%s", error.text);
         files_list_free(&found);
@@ -206,7 +139,7 @@ static int action(const cmd_args *args)
     if (given != CMD_OK || args->rest_n == 0)
         return given ? given : check_engine(sim_engine_used(), args->value[QUIET]);
     files_error error;
-    checks c = {.registry = load_registry(args->value[FEATURES], NULL, &error),
+    checks c = {.registry = load_registry_on_demand(args->value[FEATURES], NULL, &error),
                 .quiet = args->value[QUIET] != NULL};
     if (!c.registry) {
         cmd_message("%s", error.text);

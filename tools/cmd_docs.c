@@ -149,7 +149,7 @@ static void add_trace(docs *d, const char *path)
     int code = CMD_OK;
     trace_error error;
     if (load_trace_bytes(path, &bytes, &code)) {
-        const char *end = memchr(bytes.at, '\n', bytes.len);
+        const char *end = strchr(bytes.at + strcspn(bytes.at, "{"), '\n');
         trace *head =
             trace_read(bytes.at, end ? (size_t)(end - bytes.at) + 1 : bytes.len, &error);
         if (head) {
@@ -238,7 +238,7 @@ static void read_stale(docs *d, const outputs *made)
         int code = CMD_OK;
         if (s->fresh || !s->trace)
             continue;
-        trace *t = load_trace(s->trace, &code);
+        trace *t = load_typed_trace(s->trace, &code);
         files_error error = {0};
         files_list written = {0};
         d->pages.place = s->place;

@@ -2,7 +2,9 @@
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
+#include "tools/ticker.h"
 #include "traces/merge.h"
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -40,19 +42,41 @@ static bool is_same_file(const char *a, const char *b)
            one.st_ino == other.st_ino;
 }
 
+/* The result is written beside its place, and replaces an old one only when it is whole. A
+ * device or a link is written through, at the end. */
 static int merge(const merge_file *files, uint32_t n, const char *path, bool quiet)
 {
-    sim_text out = {0};
-    merge_result result;
-    files_error error;
+    struct stat status;
+    const bool through = lstat(path, &status) == 0 && !S_ISREG(status.st_mode);
+    sim_text part = {0}, whole = {0};
+    files_stream stream = {0};
+    merge_result result = {0};
     int code = CMD_OK;
-    if (!trace_merge(files, n, trace_text_sink(&out), &result))
+    sim_text_format(&part, "%s.part", path);
+    bool merged = true, written = through || files_stream_open(&stream, part.at);
+    if (written) {
+        ticker_start("merging into", path, &result.percent);
+        merged = trace_merge(
+            files, n, through ? trace_text_sink(&whole) : files_stream_sink(&stream), &result);
+        ticker_stop();
+        written = through ? merged && files_write(path, whole.at, whole.len, &stream.error)
+                          : files_stream_close(&stream);
+        load_print_trace_warning(files[result.warning_file].path, &result.warning);
+    }
+    if (!merged) {
         code = load_print_trace_error(files[result.file].path, &result.error);
-    else if (!files_write(path, out.at, out.len, &error))
-        code = cmd_system_failed(error.text);
-    else if (!quiet)
+    } else if (!written) {
+        code = cmd_system_failed(stream.error.text);
+    } else if (!through && rename(part.at, path) != 0) {
+        cmd_message("cannot write %s: %s", path, strerror(errno));
+        code = CMD_SYSTEM;
+    } else if (!quiet) {
         print_result(path, &result);
-    sim_text_free(&out);
+    }
+    if (code != CMD_OK && !through)
+        remove(part.at);
+    sim_text_free(&part);
+    sim_text_free(&whole);
     return code;
 }
 

@@ -2,6 +2,7 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/ticker.h"
 #include "tools/web/page.h"
 #include <string.h>
 
@@ -42,7 +43,7 @@ static void add_run(page_job *m, load *l, const load_name *name)
 {
     run ran;
     sim_arena arena = {0};
-    run_options wanted = {.record = TRACE_WHOLE, .stop = &cmd_interrupted};
+    run_options wanted = {.record = TRACE_TYPED, .stop = &cmd_interrupted};
     load_run_names(l, name, &arena, &wanted);
     if (run_scenario(l->scenario, &wanted, &l->diags, &ran)) {
         page_add_run(&m->page, ran.trace);
@@ -101,10 +102,12 @@ static void add_scenarios(page_job *m, char *path)
 static void add_trace(page_job *m, const char *path)
 {
     int code = CMD_OK;
-    trace *t = load_trace(path, &code);
+    trace *t = load_typed_trace(path, &code);
     cmd_worsen(&m->code, code);
+    ticker_start("drawing", path, NULL);
     if (t)
         page_add_run(&m->page, t);
+    ticker_stop();
     trace_free(t);
 }
 
@@ -119,7 +122,7 @@ static void add(page_job *m, char *path)
     } else if (traces.n) {
         for (size_t i = 0; i < traces.n && !cmd_interrupted; i++)
             add_trace(m, traces.at[i]);
-    } else if (files_is_folder(path) || files_ends_in(path, ".scenario")) {
+    } else if (files_is_folder(path) || load_is_scenario(path)) {
         add_scenarios(m, path);
     } else {
         add_trace(m, path);
@@ -163,7 +166,8 @@ static void write_page(page_job *m, const char *path, bool quiet)
         puts(path);
     if (!m->wasm.len && m->ran)
         cmd_mistake(
-            "./tools/page installs and builds what is missing",
+            "in the source tree, ./tools/page installs and builds what is missing; then "
+            "install again",
             "the page shows these runs; to change a scenario in it and run it again, it "
             "needs Wavetank as WebAssembly");
 }

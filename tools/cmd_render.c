@@ -44,12 +44,12 @@ typedef struct render {
 static trace *read_trace(render *r, const char *path)
 {
     int code = CMD_OK;
-    if (files_ends_in(path, ".scenario")) {
+    if (load_is_scenario(path)) {
         cmd_worsen(&r->code, cmd_mistake("wavetank run --svg runs it and draws it",
                                          "render: %s is a scenario; traces are drawn", path));
         return NULL;
     }
-    trace *t = load_trace(path, &code);
+    trace *t = load_typed_trace(path, &code);
     if (t && !t->complete)
         cmd_message("%s was cut short: it has no footer; what is there is drawn", path);
     cmd_worsen(&r->code, code);

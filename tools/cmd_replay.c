@@ -4,6 +4,7 @@
 #include "tools/outside.h"
 #include "tools/replay/compare.h"
 #include "tools/replay/debugger.h"
+#include "tools/ticker.h"
 #include <inttypes.h>
 #include <string.h>
 
@@ -25,20 +26,17 @@ static const cmd_option options[] = {
 /* What is replayed: a trace, from a file or from a run in memory. */
 typedef struct subject {
     const char *path;
-    sim_text bytes;
     trace *trace;
 } subject;
 
-/* The trace both as text, to be compared, and as events. */
+/* awaited: as in run_options. */
 static int run_in_memory(load *l, const load_name *name, const scenario_overrides *over,
-                         subject *s)
+                         const char *awaited, subject *s)
 {
     run ran;
     sim_arena arena = {0};
-    run_options wanted = {.over = *over,
-                          .write = trace_text_sink(&s->bytes),
-                          .record = TRACE_WHOLE,
-                          .stop = &cmd_interrupted};
+    run_options wanted = {
+        .over = *over, .awaited = awaited, .record = TRACE_TYPED, .stop = &cmd_interrupted};
     int code = CMD_OK;
     cmd_catch_interrupt();
     load_run_names(l, name, &arena, &wanted);
@@ -64,12 +62,12 @@ static int open_scenario(subject *s, const cmd_args *args)
     const scenario_overrides over = {
         .seed = args->value[SEED] ? &seed : NULL, .bugs = bugs.names, .bugs_n = bugs.n};
     files_error error;
-    feature_registry *features = load_registry(args->value[FEATURES], NULL, &error);
+    feature_registry *features = load_registry_on_demand(args->value[FEATURES], NULL, &error);
     load_name name;
     if (!load_name_of(&name, s->path, s->path, &error))
         return cmd_system_failed(error.text);
     load l;
-    int code = load_scenario(&l, s->path, features) ? run_in_memory(&l, &name, &over, s)
+    int code = load_scenario(&l, s->path, features) ? run_in_memory(&l, &name, &over, NULL, s)
                                                     : load_print_mistakes(&l);
     load_free(&l);
     load_name_free(&name);
@@ -81,15 +79,14 @@ static int open_scenario(subject *s, const cmd_args *args)
 static int open_subject(subject *s, const cmd_args *args)
 {
     int code = CMD_OK;
-    if (files_ends_in(s->path, ".scenario")) {
+    if (load_is_scenario(s->path)) {
         code = open_scenario(s, args);
     } else if (args->value[SEED] || args->value[BUG]) {
         code = cmd_mistake("a trace is replayed with the seed and the bugs that stand in it",
                            "replay: --%s goes with a scenario",
                            args->value[SEED] ? "seed" : "bug");
     } else {
-        if (load_trace_bytes(s->path, &s->bytes, &code))
-            s->trace = load_parse_trace(s->path, &s->bytes, &code);
+        s->trace = load_typed_trace(s->path, &code);
     }
     return code;
 }
@@ -115,10 +112,12 @@ static bool header_is_older(const subject *s, const subject *again)
 
 static int compare(const subject *s, const subject *again)
 {
-    compare_side a = {"the trace", s->trace, s->bytes.at, s->bytes.len};
-    compare_side b = {"this run", again->trace, again->bytes.at, again->bytes.len};
+    compare_side a = {"the trace", s->trace};
+    compare_side b = {"this run", again->trace};
     sim_text out = {0};
+    ticker_start("comparing", s->path, NULL);
     bool same = compare_traces(&a, &b, header_is_older(s, again), cmd_colour(stdout), &out);
+    ticker_stop();
     if (same)
         say_same(s, again->trace);
     else
@@ -133,7 +132,8 @@ static int run_again(const subject *s)
     if (header->source_n == 0)
         return cmd_mistake("--at and --step work without it",
                            "%s holds no scenario, so it cannot be run again", s->path);
-    if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
+    const bool other_version = strcmp(header->program, TRACE_PROGRAM_VERSION) != 0;
+    if (other_version)
         cmd_message("%s was written by version %s, this is %s: the digest and explanatory "
                     "wording are not compared",
                     s->path, header->program, TRACE_PROGRAM_VERSION);
@@ -153,12 +153,13 @@ static int run_again(const subject *s)
     sim_text_put(&name.file, header->scenario);
     sim_text_put(&name.path, header->scenario);
     subject again = {.path = s->path};
-    int code = load_from_header(&l, header) ? run_in_memory(&l, &name, &over, &again)
-                                            : load_print_mistakes(&l);
+    int code =
+        load_from_header(&l, header)
+            ? run_in_memory(&l, &name, &over, other_version ? s->trace->violated : NULL, &again)
+            : load_print_mistakes(&l);
     if (code == CMD_OK)
         code = compare(s, &again);
     trace_free(again.trace);
-    sim_text_free(&again.bytes);
     load_free(&l);
     load_name_free(&name);
     return code;
@@ -174,6 +175,11 @@ static int show_moment(const subject *s, uint64_t seq)
     trace_planted_bugs(h, &out);
     if (seq)
         trace_failure_report(s->trace, &s->trace->events[seq - 1], cmd_colour(stdout), &out);
+    if (seq && s->trace->events[seq - 1].origin) {
+        sim_text_put(&out, "recorded at ");
+        load_describe_origin(s->trace->events[seq - 1].origin, &out);
+        sim_text_char(&out, '\n');
+    }
     trace_moment(s->trace, seq, LAST_EVENTS, cmd_colour(stdout), &out);
     fputs(out.at, stdout);
     sim_text_free(&out);
@@ -205,7 +211,6 @@ static int action(const cmd_args *args)
     if (code == CMD_OK)
         code = replay(&s, args);
     trace_free(s.trace);
-    sim_text_free(&s.bytes);
     return code;
 }
 

@@ -262,7 +262,7 @@ static int action(const cmd_args *args)
     if (!bugs_given("run", args, BUG, &bugs))
         return CMD_USAGE;
     files_error error;
-    feature_registry *features = load_registry(args->value[FEATURES], NULL, &error);
+    feature_registry *features = load_registry_on_demand(args->value[FEATURES], NULL, &error);
     if (!features && args->value[FEATURES])
         return cmd_system_failed(error.text);
     if (!features)

@@ -3,7 +3,6 @@
 
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
-#include "traces/judge.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -191,80 +190,6 @@ void load_list_free(load_list *list)
     *list = (load_list){0};
 }
 
-/* ---- traces ----------------------------------------------------------------------- */
-
-int load_find_traces(const char *const *paths, size_t n, files_list *out)
-{
-    int code = CMD_OK;
-    files_error error;
-    for (size_t i = 0; i < n; i++) {
-        if (!files_is_folder(paths[i]))
-            files_list_add(out, paths[i]);
-        else if (!files_walk(paths[i], ".trace.jsonl", out, &error))
-            code = cmd_system_failed(error.text);
-    }
-    return code;
-}
-
-bool load_trace_bytes(const char *path, sim_text *out, int *code)
-{
-    files_error error;
-    if (files_read(path, LOAD_TRACE_BYTES_MAX, out, &error))
-        return true;
-    *code = error.too_large ? CMD_USAGE : CMD_SYSTEM;
-    if (error.too_large)
-        cmd_mistake("jq, grep and tail read a trace of any length; for the rest run less of it",
-                    "%s", error.text);
-    else
-        cmd_message("%s", error.text);
-    return false;
-}
-
-/* A scenario cannot have one, so the trace was written by others. */
-static bool has_escapes(const sim_text *bytes)
-{
-    static const char escape[] = "\\u001";
-    const char *at = bytes->at;
-    while ((at = strstr(at, escape)) != NULL && (at[5] | ' ') != 'b')
-        at++;
-    return at != NULL;
-}
-
-int load_print_trace_error(const char *path, const trace_error *error)
-{
-    fflush(stdout); /* so that both streams in one terminal keep their order */
-    if (error->line > 0)
-        fprintf(stderr, "%s:%" PRIu64 ": error: %s\n", path, error->line, error->text);
-    else
-        fprintf(stderr, "%s: error: %s\n", path, error->text);
-    if (error->hint[0])
-        fprintf(stderr, "          = %s\n", error->hint);
-    return CMD_USAGE;
-}
-
-trace *load_parse_trace(const char *path, const sim_text *bytes, int *code)
-{
-    if (has_escapes(bytes))
-        cmd_print_plain();
-    trace_error error;
-    trace *t = trace_read(bytes->at, bytes->len, &error);
-    if (t && trace_is_recording(t))
-        trace_mark_violation(t);
-    if (t)
-        return t;
-    *code = load_print_trace_error(path, &error);
-    return NULL;
-}
-
-trace *load_trace(const char *path, int *code)
-{
-    sim_text bytes = {0};
-    trace *t =
-        load_trace_bytes(path, &bytes, code) ? load_parse_trace(path, &bytes, code) : NULL;
-    sim_text_free(&bytes);
-    return t;
-}
-
 /* ---- texts ------------------------------------------------------------------------ */
 
 /* What one parse needs to read the files that it includes. */
@@ -330,7 +255,7 @@ static void parse(load *l, const char *path, const char *text, size_t len, reade
 bool load_scenario(load *l, const char *path, feature_registry *registry)
 {
     *l = (load){0};
-    if (!files_read(path, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
+    if (!load_file(path, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
         return false;
     reader r = {0};
     parse(l, path, l->text.at, l->text.len, &r, registry);

@@ -12,7 +12,7 @@
 #include "features/feature.h"
 #include "scenarios/run/run.h"
 #include "tools/io/files.h"
-#include "traces/trace.h"
+#include "traces/reading.h"
 
 typedef struct load_name {
     sim_text path; /* as it was given, for diagnostics: "scenarios/elections/split.scenario" */
@@ -37,6 +37,9 @@ bool load_beside_program(const char *built, const char *installed, const char *s
  * "features" in the current folder or above, else beside the program's own folder.  NULL
  * with *error when there is none or it cannot be read.  *found: which one; may be NULL. */
 feature_registry *load_registry(const char *folder, sim_text *found, files_error *error);
+/* The same, but empty: load_features() reads each feature when a scenario names it. */
+feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
+                                          files_error *error);
 
 /* A registry as the language asks for it; NULL: any name is accepted. */
 scenario_features load_features(feature_registry *registry);
@@ -47,7 +50,19 @@ scenario_features load_features(feature_registry *registry);
 enum { LOAD_TRACE_BYTES_MAX = 1 << 30 };
 
 /* Reads a trace.  NULL with the exit code when something is wrong, which it has printed. */
+trace *load_typed_trace(const char *path, int *code);
+/* The same as TRACE_WHOLE, for code that looks values up by name. */
 trace *load_trace(const char *path, int *code);
+/* The same with a visitor (see trace_reader_new()), and without printing the warning. */
+trace *load_visit_trace(const char *path, trace_visitor *visit, void *self, int *code);
+/* As files_read(), but the latest pipe or "-" can be read again. */
+bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
+/* By the file's ending; for "-", by its content. */
+bool load_is_scenario(const char *path);
+void load_print_trace_warning(const char *path,
+                              const trace_error *warning); /* if it has a text */
+/* "n1.log:17, 2025-12-24 09:53:20.000005 UTC", as far as it is known. NULL adds nothing. */
+void load_describe_origin(const trace_origin *origin, sim_text *out);
 /* Adds the traces of a command line; a folder stands for all below it.  Returns the exit code.
  */
 int load_find_traces(const char *const *paths, size_t n, files_list *out);

@@ -1,21 +1,30 @@
 /* load_features.c - finds and reads the folder of features (see load.h). */
 #include "sim/base/memory.h"
 #include "sim/os/os.h"
+#include "tools/cmd.h"
 #include "tools/load.h"
+#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { FEATURE_BYTES_MAX = 1 << 20 };
+enum { FEATURE_BYTES_MAX = 1 << 20, FOLDER_DEPTH_MAX = 8 };
 
 /* A build folder has folders of the same names, but not what is looked for in them. */
-static bool has_files(const char *folder, const char *suffix)
+static bool has_files(const char *folder, const char *suffix, int depth)
 {
-    files_error error;
-    files_list found = {0};
-    bool good =
-        files_is_folder(folder) && files_walk(folder, suffix, &found, &error) && found.n;
-    files_list_free(&found);
-    return good;
+    DIR *entries = depth < FOLDER_DEPTH_MAX ? opendir(folder) : NULL;
+    sim_text path = {0};
+    bool found = false;
+    for (const struct dirent *e; entries && !found && (e = readdir(entries));) {
+        sim_text_clear(&path);
+        files_join(&path, folder, e->d_name);
+        found = e->d_name[0] != '.' &&
+                (files_ends_in(e->d_name, suffix) || has_files(path.at, suffix, depth + 1));
+    }
+    if (entries)
+        closedir(entries);
+    sim_text_free(&path);
+    return found;
 }
 
 /* "features" in the current folder or one above it. */
@@ -28,7 +37,7 @@ static bool find_upward(sim_text *out)
         while (!found) {
             sim_text_clear(out);
             files_join(out, folder.at, "features");
-            found = has_files(out->at, ".md");
+            found = has_files(out->at, ".md", 0);
             char *slash = strrchr(folder.at, '/');
             if (found || folder.len <= 1)
                 break;
@@ -54,7 +63,7 @@ bool load_beside_program(const char *built, const char *installed, const char *s
         for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
             sim_text_clear(out);
             files_join(out, program, places[i]);
-            if (suffix ? has_files(out->at, suffix) : files_exists(out->at))
+            if (suffix ? has_files(out->at, suffix, 0) : files_exists(out->at))
                 return true;
         }
     }
@@ -99,18 +108,15 @@ static bool add_all(feature_registry *registry, const char *folder, files_error 
     return good;
 }
 
-feature_registry *load_registry(const char *folder, sim_text *found, files_error *error)
+feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
+                                          files_error *error)
 {
     sim_text path = {0};
     feature_registry *registry = NULL;
     if (find_folder(folder, &path, error)) {
         registry = feature_registry_new();
-        if (add_all(registry, path.at, error)) {
-            feature_registry_seal(registry);
-        } else {
-            feature_registry_free(registry);
-            registry = NULL;
-        }
+        feature_registry_set_unread(registry, path.at);
+        feature_registry_seal(registry);
     }
     if (found && path.at)
         sim_text_put(found, path.at);
@@ -118,8 +124,46 @@ feature_registry *load_registry(const char *folder, sim_text *found, files_error
     return registry;
 }
 
+static bool add_unread(feature_registry *registry, files_error *error)
+{
+    const bool good = add_all(registry, feature_registry_unread(registry), error);
+    feature_registry_set_unread(registry, NULL);
+    feature_registry_seal(registry);
+    return good;
+}
+
+feature_registry *load_registry(const char *folder, sim_text *found, files_error *error)
+{
+    feature_registry *registry = load_registry_on_demand(folder, found, error);
+    if (!registry || add_unread(registry, error))
+        return registry;
+    feature_registry_free(registry);
+    return NULL;
+}
+
+/* Reads the file of one feature. If that fails, reads all, which a hint needs anyway. */
+static void add_named(feature_registry *registry, const char *name)
+{
+    sim_text below = {0}, path = {0}, text = {0};
+    files_error error;
+    for (; *name; name++)
+        sim_text_char(&below, *name == '.' ? '/' : *name);
+    sim_text_put(&below, ".md");
+    files_join(&path, feature_registry_unread(registry), below.at);
+    if (files_read(path.at, FEATURE_BYTES_MAX, &text, &error) &&
+        feature_registry_add(registry, below.at, text.at, text.len))
+        feature_registry_seal(registry);
+    else if (!add_unread(registry, &error))
+        cmd_message("%s", error.text);
+    sim_text_free(&below);
+    sim_text_free(&path);
+    sim_text_free(&text);
+}
+
 static bool has_feature(void *self, const char *name)
 {
+    if (feature_registry_unread(self) && !feature_find(self, name))
+        add_named(self, name);
     return feature_find(self, name) != NULL;
 }
 

@@ -3,6 +3,7 @@
 tools_files = files(
   'bugs.c',
   'check_engine.c',
+  'check_trace.c',
   'cmd.c',
   'cmd_check.c',
   'cmd_docs.c',
@@ -18,6 +19,7 @@ tools_files = files(
   'cmd_version.c',
   'load.c',
   'load_features.c',
+  'load_traces.c',
   'main.c',
   'options.c',
   'outside.c',
@@ -29,6 +31,7 @@ tools_files = files(
   'replay/compare.c',
   'replay/debugger.c',
   'replay/debugger_view.c',
+  'ticker.c',
   'usage.c',
   'web/page.c',
 )

@@ -24,8 +24,22 @@ typedef struct trace_judgement {
 /* False: an invariant is violated. */
 bool trace_judge(const trace *t, trace_judgement *out);
 
-/* A recording says what happened, and not that it must not: the first violation becomes an event
- * behind the one that showed it, as a run has it, for all that shows a trace. */
+/* The same for events that are not kept. Of a recording, t must have been read to its end. */
+typedef struct trace_judging {
+    const trace *t;
+    sim_pool *pool;
+    sim_check *check;
+    trace_judgement *out;
+} trace_judging;
+trace_judging trace_judge_begin(const trace *t, trace_judgement *out);
+/* unknown: as in trace_record. False: the event shows the violation in out->found. */
+bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown);
+/* Frees the checkers. If a deferred finding becomes the violation, returns its event; else 0.
+ */
+uint64_t trace_judge_end(const trace_judging *j);
+
+/* A recording says what happened, and not that it must not: the first violation becomes an
+ * event behind the one that showed it, as a run has it, for all that shows a trace. */
 void trace_mark_violation(trace *t);
 
 #endif

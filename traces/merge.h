@@ -24,6 +24,9 @@ typedef struct merge_result {
     uint64_t unsent;        /* arrivals of messages that nobody has recorded as sent */
     uint32_t file;          /* of the error */
     trace_error error;      /* when it is false */
+    uint32_t warning_file;
+    trace_error warning;  /* as in a trace */
+    volatile int percent; /* of the work, while it goes on */
 } merge_result;
 
 bool trace_merge(const merge_file *files, uint32_t n, trace_sink out, merge_result *result);

@@ -1,7 +1,5 @@
 # What needs no JSON: all that a program without files or a web page links.
 trace_data_files = files(
-  'text/condensed.c',
-  'model/data.c',
   'export/chrome.c',
   'export/csv.c',
   'export/digest_csv.c',
@@ -9,11 +7,19 @@ trace_data_files = files(
   'export/page.c',
   'export/sequence.c',
   'export/shiviz.c',
+  'io/out.c',
+  'io/recorder.c',
+  'io/writer.c',
   'judge/judge.c',
+  'model/data.c',
   'model/log.c',
   'model/model.c',
-  'io/out.c',
+  'model/moments.c',
+  'model/named_values.c',
+  'model/reason.c',
+  'model/rules.c',
   'picture/effect.c',
+  'picture/excerpt.c',
   'picture/fold.c',
   'picture/labels.c',
   'picture/log.c',
@@ -21,24 +27,21 @@ trace_data_files = files(
   'picture/page.c',
   'picture/picture.c',
   'picture/rows.c',
-  'picture/excerpt.c',
   'picture/style.c',
   'picture/svg.c',
   'picture/words.c',
-  'model/reason.c',
-  'io/recorder.c',
+  'text/condensed.c',
   'text/report.c',
-  'model/rules.c',
   'text/shorthand.c',
   'text/text.c',
   'text/violation.c',
-  'io/writer.c',
 )
 trace_data_lib = static_library('trace_data', trace_data_files,
   include_directories: root, link_with: sim_lib)
 trace_data_dep = declare_dependency(link_with: trace_data_lib, include_directories: root)
-trace_lib = static_library('trace', files('io/merge.c', 'io/reader.c', 'io/record.c', 'io/recording.c'),
-  include_directories: root, dependencies: jansson, link_with: trace_data_lib)
+trace_lib = static_library('trace',
+  files('io/json_line.c', 'io/merge.c', 'io/reader.c', 'io/record.c', 'io/recording.c'),
+  include_directories: root, dependencies: jansson, link_whole: trace_data_lib)
 trace_dep = declare_dependency(link_with: [trace_lib, trace_data_lib],
   include_directories: root)
 
@@ -48,6 +51,8 @@ trace_story = static_library('trace_story', files('test/story.c'),
 trace_print_story = executable('print_story', files('test/print_story.c'),
   link_with: trace_story, dependencies: trace_dep, build_by_default: false)
 if check.found()
+  test('trace tables', find_program('python3'), suite: 'trace', args: [files('../tests/schema/from_tables.py'),
+    executable('print_tables', 'test/print_tables.c', dependencies: [trace_dep, jansson])])
   foreach t : run_command(find_tests, 'test/test_*.c', check: true).stdout().split()
     test(t.replace('test_', 'trace '),
       executable(t.replace('test_', 'test_trace_'), 'test' / t + '.c', link_with: trace_story,

@@ -11,6 +11,7 @@
 typedef struct trace_shorthand_row {
     sim_event_kind kind;
     const char *form, *meaning;
+    uint16_t fields[9]; /* for each {field}, in order: its offset in a sim_event, or a code */
 } trace_shorthand_row;
 
 /* One row a kind, in their order. */

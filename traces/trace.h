@@ -1,7 +1,7 @@
 /* trace.h - a run as a file of JSON Lines, and everything that is made from it.
  *
  * The writer turns events into lines as they come.  The reader checks a file and gives it
- * back as records.  The model rebuilds any moment.  The exports (csv, metadata, diagrams)
+ * back as typed events.  The model rebuilds any moment.  The exports (csv, metadata, diagrams)
  * read a trace and know nothing else.
  *
  * Nothing here opens a file: bytes go to a sink and come from a source. */
@@ -81,7 +81,7 @@ void trace_writer_free(trace_writer *w);
 /* ---- reading ------------------------------------------------------------------- */
 
 typedef enum trace_value_kind { TRACE_NUMBER, TRACE_TEXT, TRACE_TEXTS } trace_value_kind;
-typedef struct trace_value { /* a field that the kind needs, in the file's order */
+typedef struct trace_value { /* a field by its name */
     const char *name;
     trace_value_kind kind;
     uint64_t number;
@@ -90,17 +90,68 @@ typedef struct trace_value { /* a field that the kind needs, in the file's order
     uint32_t n;
 } trace_value;
 
+enum { TRACE_UNSAID, TRACE_NO, TRACE_YES };
+typedef enum trace_rpc {
+    TRACE_RPC_OTHER,
+    TRACE_RPC_PRE_VOTE,
+    TRACE_RPC_VOTE,
+    TRACE_RPC_APPEND,
+    TRACE_RPC_SNAPSHOT,
+    TRACE_RPC_COUNT
+} trace_rpc;
+
+typedef struct trace_envelope { /* a message, shared by all events about it */
+    sim_message head;           /* from, to and term */
+    const char *type;
+    uint64_t send;          /* the position of its send in the events */
+    const trace_value *own; /* the fields that only its engine knows */
+    uint32_t own_n;
+    uint8_t rpc;    /* trace_rpc, of a request and of its reply */
+    uint8_t answer; /* its `granted`, `ok` or `done`: TRACE_UNSAID, TRACE_NO or TRACE_YES */
+    bool reply, term_unknown;
+} trace_envelope;
+
+typedef struct trace_origin { /* of a recorded event */
+    uint64_t wall_us;         /* since 1970; 0: unknown */
+    const char *source;       /* "file:line", or "" */
+} trace_origin;
+
+enum { /* the values of a node that a recording may leave open */
+       TRACE_MAY_BE_UNKNOWN =
+           SIM_STATE_RAFT & ~(SIM_STATE_LEADER | SIM_STATE_CONFIG | SIM_STATE_SNAPSHOT)
+};
+
 typedef struct trace_event {
     uint64_t seq, at_us, cause;
     uint32_t section, line;
     sim_event_kind kind;
-    const char *node; /* "" when it is nobody's */
-    const trace_value *values;
+    const char *node;          /* "" for none */
+    const trace_value *values; /* `as` by name; NULL in a TRACE_TYPED trace */
     uint32_t values_n;
-    const trace_value *state; /* the delta; numbers, and texts for names and points */
+    const trace_value *state; /* `delta` by name, likewise */
     uint32_t state_n;
     uint32_t file_line; /* in the trace file, 1 is the header */
+    sim_id node_id;
+    uint16_t unknown; /* SIM_STATE_ bits of the node's values that were unknown before it */
+    /* Only the member of the event's kind exists. Absent optional values are zero or NULL. */
+    const sim_event_data *as;
+    const sim_state *delta;     /* never NULL; unchanged values are zero */
+    const trace_origin *origin; /* or NULL */
 } trace_event;
+
+typedef struct trace_record { /* an event on its way into a trace */
+    sim_event is;
+    trace_envelope message;
+    trace_origin origin;
+    uint32_t file_line;
+    uint16_t unknown;
+} trace_record;
+
+typedef struct trace_error {
+    uint64_t line; /* of the file, 0 when it is the whole file */
+    char text[512];
+    char hint[256];
+} trace_error;
 
 typedef struct trace {
     trace_header header;
@@ -113,6 +164,18 @@ typedef struct trace {
         *incomplete_log; /* a recording: this node has entries that no event tells; or NULL */
     struct trace_index *index; /* of messages; data.c's own */
     sim_arena arena;
+    const char *names[SIM_NODES_MAX + 2]; /* by id: "", the nodes, NULL */
+    sim_membership members;               /* at the start */
+    uint64_t first_failure;               /* its seq, or 0 */
+    trace_error warning;  /* the reader's only one; its text is empty if there is none */
+    const char *violated; /* the invariant of its first `violation` event, or NULL */
+    /* The rest describes a recording. */
+    bool foreign; /* its header has no `source`, so its events may omit values */
+    uint32_t has[SIM_EVENT_COUNT]; /* a bit for each row of a kind that some event has */
+    uint32_t told;                 /* SIM_STATE_ bits that some event gives */
+    sim_set new_nodes, known_logs; /* nodes that begin in term 0; nodes with a known log end */
+    uint64_t older_entries; /* the entries up to this index are older than the recording */
+    uint64_t unanswered;    /* replies that do not give their answer */
 } trace;
 
 enum { /* of one line of the file; the header holds the scenario's whole text */
@@ -121,14 +184,8 @@ enum { /* of one line of the file; the header holds the scenario's whole text */
        TRACE_LINE_DEPTH_MAX = 8,
 };
 
-typedef struct trace_error {
-    uint64_t line; /* of the file, 0 when it is the whole file */
-    char text[512];
-    char hint[256];
-} trace_error;
-
-/* Reads a whole trace from memory (with jansson: what is linked without traces/reader.c and
- * traces/record.c needs no JSON library).  NULL with *error for an unknown format version, a
+/* Reads a whole trace from memory as TRACE_WHOLE (libtrace and jansson are needed only
+ * for reading).  NULL with *error for an unknown format version, a
  * bad line, or a sequence that does not fit.  A last line that is cut in half, or a missing
  * footer, is no error: complete is false. */
 trace *trace_read(const char *bytes, size_t len, trace_error *error);
@@ -141,7 +198,41 @@ static inline bool trace_is_recording(const trace *t)
     return t->header.source_n == 0;
 }
 
-/* A value by name, or NULL. */
+/* The message of an event about one, and its send. */
+static inline const trace_envelope *trace_envelope_of(const trace_event *e)
+{
+    return (const trace_envelope *)e->as->message.message;
+}
+static inline const trace_event *trace_send_of(const trace *t, const trace_event *e)
+{
+    return &t->events[trace_envelope_of(e)->send];
+}
+static inline bool trace_disk_is(const trace_event *e, const char *op)
+{
+    return e->kind == SIM_EVENT_DISK && strcmp(e->as->disk.op, op) == 0;
+}
+static inline const char *trace_or_empty(const char *text)
+{
+    return text ? text : "";
+}
+/* A recording's note that gives the state of a node of which nothing was known. */
+static inline bool trace_opens(sim_event_kind kind, uint32_t unknown, const sim_state *delta)
+{
+    return kind == SIM_EVENT_NOTE && unknown == TRACE_MAY_BE_UNKNOWN && delta->changed;
+}
+/* One of a message's own fields; NULL if it is absent or of another kind. */
+const trace_value *trace_own(const trace_envelope *message, const char *name,
+                             trace_value_kind kind);
+/* The seq of each vote of an election, or of each acknowledgment of a commit. */
+const uint64_t *trace_causes(const trace_event *e, uint32_t *n);
+/* The event as the checkers take it. Its message is a trace_envelope, not an engine's. */
+sim_event trace_sim_event(const trace_event *e);
+/* A copy of the event whose values and state are filled, in the arena. */
+trace_event trace_named(const trace *t, const trace_event *e, sim_arena *arena);
+/* Turns a TRACE_TYPED trace into TRACE_WHOLE, and returns it. NULL is fine. */
+trace *trace_name_values(trace *t);
+
+/* A value by name, or NULL. These five need TRACE_WHOLE; new code reads `as` and `delta`. */
 const trace_value *trace_value_of(const trace_event *e, const char *name);
 const char *trace_text_of(const trace_event *e, const char *name); /* "" when absent */
 bool trace_text_is(const trace_event *e, const char *name, const char *text);
@@ -163,6 +254,7 @@ typedef enum trace_detail {
     TRACE_SECTIONS, /* header, footer, and of the events only the beginnings of sections: all
                        that trace_export_metadata() reads, for next to nothing */
     TRACE_WHOLE,    /* what trace_read() would give */
+    TRACE_TYPED,    /* the same without the values by name, in a third of the memory */
 } trace_detail;
 typedef struct trace_recorder trace_recorder;
 
@@ -186,6 +278,9 @@ typedef struct trace_node {
     bool crashed, paused; /* crashed: no leader, nothing applied, the rest is on the disk */
     sim_set cut_to;       /* links from this node that are cut, by position in header.nodes */
     uint32_t changed;     /* SIM_STATE_ bits that the last step changed */
+    uint32_t
+        unknown; /* SIM_STATE_ bits that a recording has not given; such a role is "unknown" */
+    sim_membership members; /* config, as sets */
 } trace_node;
 
 typedef struct trace_in_flight {

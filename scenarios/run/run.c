@@ -109,12 +109,8 @@ void run_why(const scenario_outcome *outcome, sim_text *out)
 /* Of a condition with several parts the outcome has the one that failed, the event has all. */
 static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
 {
-    const trace_value values[] = {
-        {.name = "condition", .kind = TRACE_TEXT, .text = r->outcome.expected},
-        {.name = "actual", .kind = TRACE_TEXT, .text = r->outcome.actual},
-    };
-    const trace_event asked = {
-        .seq = seq + 1, .kind = SIM_EVENT_EXPECT, .node = "", .values = values, .values_n = 2};
+    const sim_event_data as = {.expect = {r->outcome.expected, r->outcome.actual, false}};
+    const trace_event asked = {.seq = seq + 1, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
     trace_failure_report(r->trace, &asked, colour, out);
 }
 

@@ -1,6 +1,7 @@
 /* restart.c - nodes that crash, and what they come back with: term, vote and log are those of
  * their disk (thesis 3.8). */
 #include "sim/checker/inner.h"
+#include "sim/checker/midlife.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -131,4 +132,44 @@ bool check_restart(sim_check *c, const sim_event *event)
     check_config_find(c, n);
     return check_uses_log_config(c, node, event->seq) &&
            check_vote(c, event->seq, node, s->vote);
+}
+
+/* ---- nodes that started before the recording did ------------------------------------------
+ */
+
+void sim_check_begin_after(sim_check *c, uint64_t older)
+{
+    c->history_begin = c->history_end = older + 1;
+    c->configs_forgotten = older > 0;
+}
+
+void sim_check_assume_past(sim_check *c, sim_event *event, uint64_t older, uint32_t unknown)
+{
+    check_node *n = &c->at[event->node];
+    sim_state *s = &event->state;
+    if (event->kind == SIM_EVENT_RESTART && !(s->changed & SIM_STATE_TERM))
+        s->term = n->reported_term;
+    if (event->kind == SIM_EVENT_APPLY && older && unknown & SIM_STATE_APPLIED)
+        n->applied = event->as.apply.from - 1;
+    if (event->kind == SIM_EVENT_SEND && event->as.message.claim.kind == SIM_CLAIM_HOLDS &&
+        event->as.message.claim.last < older) /* the terms of these entries are only guessed */
+        event->as.message.claim = (sim_claim){0};
+    uint64_t committed = s->commit > s->snapshot.index ? s->commit : s->snapshot.index;
+    if (event->kind == SIM_EVENT_APPLY && unknown & SIM_STATE_COMMIT &&
+        event->as.apply.to <= older && event->as.apply.to <= n->last)
+        committed = n->commit = event->as.apply.to;
+    if (event->kind == SIM_EVENT_SNAPSHOT)
+        committed = event->as.snapshot.last.index;
+    committed = committed < older ? committed : older;
+    if (committed <= c->committed)
+        return;
+    /* It was committed in the node's term at the latest, so only later leaders must have it. */
+    const uint64_t term = s->term > n->term ? s->term : n->term;
+    if (!c->commits_n || c->commits[c->commits_n - 1].term < term) {
+        if (c->commits_n == c->commits_capacity)
+            c->commits = sim_pool_grow(c->pool, c->commits, &c->commits_capacity,
+                                       c->commits_n + 1, sizeof *c->commits);
+        c->commits[c->commits_n++] = (check_run){c->committed + 1, term};
+    }
+    c->committed = committed;
 }

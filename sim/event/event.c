@@ -219,6 +219,11 @@ const sim_event_value sim_state_values[] = {
 };
 /* clang-format on */
 
+const char *sim_drop_name(sim_drop drop)
+{
+    return drops[drop];
+}
+
 const sim_event_value *sim_event_values(sim_event_kind kind)
 {
     assert((uint32_t)kind < SIM_EVENT_COUNT);

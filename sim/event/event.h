@@ -261,6 +261,7 @@ void sim_state_describe(const sim_state *s, sim_field_fn *fn, void *to);
 
 const char *sim_event_kind_name(sim_event_kind kind);
 const char *sim_status_name(sim_status status);
+const char *sim_drop_name(sim_drop drop);
 /* About a message. */
 static inline bool sim_event_is_message(sim_event_kind kind)
 {
@@ -332,9 +333,9 @@ static inline uint64_t sim_value_load(const void *at, size_t bytes)
 }
 
 /* False for an optional value that the event omits. */
-static inline bool sim_value_is_present(const sim_event *n, const sim_event_value *v)
+static inline bool sim_value_is_present(const void *owner, const sim_event_value *v)
 {
-    return !v->when_bytes || sim_value_load((const char *)n + v->when, v->when_bytes);
+    return !v->when_bytes || sim_value_load((const char *)owner + v->when, v->when_bytes);
 }
 
 /* Calls fn for one value. owner: the event, message or state that the row describes. */

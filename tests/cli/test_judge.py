@@ -148,13 +148,13 @@ def a_recording_says_from_when_on_members_count(t):
             1, err=["x.trace.jsonl:13: error: Committed stays is violated",
                     "2 of the 3 that it takes in a cluster of 4"])
     checked(begun, members_count="later").expect(
-        2, err=["'members_count' cannot be 'later'", "it is appended, durable or applied"])
+        2, err=["'members_count' cannot be 'later'", "known are appended durable applied"])
 
 
 @test
 def logs_that_are_older_than_the_recording_are_not_judged(t):
     first = '{"seq":1,"at_us":150000,"kind":"term","node":"a","to":1}'
-    recording(t, (first, '{"seq":1,"kind":"restart","node":"c","state":{"last":"7@1"}}\n' + first)
+    recording(t, (first, '{"seq":1,"kind":"append","node":"c","entries":["7@1 noop"]}\n' + first)
               ).expect(0, out=["Committed stays", "because `append` is missing",
                                "`append` is missing for entries of c"],
                        not_out="not judged: Election Safety")

@@ -49,7 +49,9 @@ def clocks_that_differ_change_nothing(t):
           < kinds.index(("a", "deliver")), kinds)
     check(right[0]["at_us"] == 0 and right[-1]["at_us"] == 600, right)
     for ahead_us in ((0, 3_600_000_000, 0), (0, -3_600_000_000, 0), (5_000_000, 0, 5_000_000)):
-        check(merged(t, election(t, ahead_us)) == right, f"another order with {ahead_us}")
+        skewed = merged(t, election(t, ahead_us))
+        check([{**e, "wall_us": 0} for e in skewed] == [{**e, "wall_us": 0} for e in right],
+              f"another order with {ahead_us}")
 
 
 @test

@@ -25,10 +25,10 @@ typedef struct page {
 
 /* ---- features ---------------------------------------------------------------------------- */
 
-static void put_features(page *p, const trace_value *names, const char *what)
+static void put_features(page *p, const char *const *names, uint32_t n, const char *what)
 {
-    for (uint32_t i = 0; names && i < names->n; i++) {
-        const feature *f = use->features ? feature_find(use->features, names->texts[i]) : NULL;
+    for (uint32_t i = 0; i < n; i++) {
+        const feature *f = use->features ? feature_find(use->features, names[i]) : NULL;
         sim_text_format(&p->out, "- %s ", what);
         if (f) {
             sim_text target = {0};
@@ -38,16 +38,16 @@ static void put_features(page *p, const trace_value *names, const char *what)
             sim_text_put(&p->out, ": ");
             rst_line(&p->out, f->summary);
         } else {
-            rst_literal(&p->out, names->texts[i]);
+            rst_literal(&p->out, names[i]);
         }
         sim_text_char(&p->out, '\n');
     }
 }
 
-static void put_narratives(page *p, const trace_value *names)
+static void put_narratives(page *p, const char *const *names, uint32_t n)
 {
-    for (uint32_t i = 0; names && use->features && i < names->n; i++) {
-        const feature *f = feature_find(use->features, names->texts[i]);
+    for (uint32_t i = 0; use->features && i < n; i++) {
+        const feature *f = feature_find(use->features, names[i]);
         if (!f || !*f->narrative)
             continue;
         sim_text_put(&p->out, "**");
@@ -60,18 +60,17 @@ static void put_narratives(page *p, const trace_value *names)
 
 static void put_section_features(page *p, const trace_event *section)
 {
-    const trace_value *tests = trace_value_of(section, "tests"),
-                      *uses = trace_value_of(section, "uses");
-    if (!(tests && tests->n) && !(uses && uses->n))
+    const sim_event_data *as = section->as;
+    if (section->kind != SIM_EVENT_SECTION || !(as->section.tests_n + as->section.uses_n))
         return;
-    put_features(p, tests, "Tests");
-    put_features(p, uses, "Uses");
+    put_features(p, as->section.tests, as->section.tests_n, "Tests");
+    put_features(p, as->section.uses, as->section.uses_n, "Uses");
     sim_text_char(&p->out, '\n');
     if (!use->features)
         return;
     rst_fold_begin(&p->out, "About these features");
-    put_narratives(p, tests);
-    put_narratives(p, uses);
+    put_narratives(p, as->section.tests, as->section.tests_n);
+    put_narratives(p, as->section.uses, as->section.uses_n);
     rst_fold_end(&p->out);
 }
 
@@ -314,8 +313,7 @@ static void put_sections(page *p)
         const trace_event *e = &t->events[i];
         for (end = i + 1; end < t->events_n && t->events[end].kind != SIM_EVENT_SECTION; end++)
             ;
-        const char *title =
-            e->kind == SIM_EVENT_SECTION ? trace_text_of(e, "title") : "The run";
+        const char *title = e->kind == SIM_EVENT_SECTION ? e->as->section.title : "The run";
         rst_heading(&p->out, title, '-');
         if (e->kind == SIM_EVENT_SECTION)
             put_section_features(p, e);

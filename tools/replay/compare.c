@@ -150,12 +150,17 @@ bool compare_traces(const compare_side *a, const compare_side *b, bool skip_head
     const trace *stored = a->trace, *fresh = b->trace;
     comparison c = {.across_versions =
                         strcmp(stored->header.program, fresh->header.program) != 0};
+    sim_arena scratch = {0};
     uint64_t at = 0;
     for (; at < stored->events_n && at < fresh->events_n; at++) {
-        compare_events(&c, &stored->events[at], &fresh->events[at]);
+        const trace_event was = trace_named(stored, &stored->events[at], &scratch);
+        const trace_event is = trace_named(fresh, &fresh->events[at], &scratch);
+        compare_events(&c, &was, &is);
+        sim_arena_clear(&scratch);
         if (c.rows.len)
             break;
     }
+    sim_arena_free(&scratch);
     const bool events_differ =
         at < stored->events_n || (stored->complete && at < fresh->events_n);
     if (events_differ) {

@@ -6,8 +6,6 @@
 typedef struct compare_side {
     const char *name; /* "the trace", "this run" */
     const trace *trace;
-    const char *bytes; /* of the whole file */
-    size_t len;
 } compare_side;
 
 /* Compares the fields that the first trace has, as far as it goes if it was cut short. Between

@@ -1,6 +1,7 @@
 /* debugger_view.c - the screen of `replay --step` (see debugger_view.h). */
 #include "tools/replay/debugger_view.h"
 #include "tools/io/terminal.h"
+#include "tools/load.h"
 #include "traces/reason.h"
 #include <inttypes.h>
 #include <string.h>
@@ -45,11 +46,15 @@ static void add_title(const debugger *s, sim_text *out)
     sim_text_us(out, e->at_us);
     if (e->section > 0) {
         sim_text_format(out, ", section %u", e->section);
-        for (uint64_t i = s->seq; i > 0; i--)
-            if (s->trace->events[i - 1].kind == SIM_EVENT_SECTION) {
-                sim_text_format(out, ": %s", trace_text_of(&s->trace->events[i - 1], "title"));
-                break;
-            }
+        const trace_event *low = s->trace->events, *high = e;
+        while (low < high) { /* to the section's first event */
+            const trace_event *middle = low + (high - low) / 2;
+            if (middle->section < e->section)
+                low = middle + 1;
+            else
+                high = middle;
+        }
+        sim_text_format(out, ": %s", low->as->section.title);
     }
     sim_text_format(out, "%s\n", plain(s));
 }
@@ -59,6 +64,7 @@ static void add_source(const debugger *s, sim_text *out)
 {
     uint32_t line = current(s)->line;
     if (line == 0 || s->trace->header.source_n == 0) {
+        load_describe_origin(current(s)->origin, out);
         sim_text_char(out, '\n');
         return;
     }
@@ -87,6 +93,11 @@ static void add_cause(const debugger *s, sim_text *out)
                         plain(s));
     else
         add_event(s, seq, out);
+    uint32_t n;
+    const uint64_t *quorum = trace_causes(current(s), &n);
+    for (uint32_t i = 0; i < n; i++)
+        sim_text_format(out, "%s%s%s #%" PRIu64 "%s", dim(s), i ? "" : "  its quorum", plain(s),
+                        quorum[i], i + 1 < n ? "" : "\n");
 }
 
 /* The facts of a violation on lines of their own: its event's line may be cut short. */
@@ -95,8 +106,8 @@ static void add_facts(const debugger *s, sim_text *out)
     const trace_event *e = current(s);
     if (e->kind != SIM_EVENT_VIOLATION)
         return;
-    sim_text_format(out, "%s  1%s %s\n%s  2%s %s\n", bold(s), plain(s), trace_text_of(e, "one"),
-                    bold(s), plain(s), trace_text_of(e, "other"));
+    sim_text_format(out, "%s  1%s %s\n%s  2%s %s\n", bold(s), plain(s), e->as->violation.one,
+                    bold(s), plain(s), e->as->violation.other);
 }
 
 /* The event, the line of the scenario that it belongs to, and what led to it. */
@@ -194,7 +205,7 @@ static size_t mark_places(const sim_text *table, bool used[TABLE_COLUMNS_MAX])
  * is among them. */
 static int first_shown(const debugger *s, int nodes, int shown)
 {
-    int node = trace_node_of(s->trace, current(s)->node);
+    int node = current(s)->node_id - 1;
     int first = node < shown ? 0 : node - shown / 2;
     return first + shown > nodes ? nodes - shown : first;
 }

@@ -5,12 +5,19 @@
 
 enum { GOLDEN_BYTES_MAX = 1 << 30 };
 
+static trace *read_typed(const sim_text *bytes, trace_error *error)
+{
+    trace_reader *reader = trace_reader_new(NULL, NULL, error);
+    trace_reader_feed(reader, bytes->at, bytes->len);
+    return trace_reader_finish(reader);
+}
+
 /* False: out explains the difference. */
 static bool agree(const sim_text *golden, const sim_text *now, bool colour, sim_text *out)
 {
     trace_error error;
-    trace *a = trace_read(golden->at, golden->len, &error);
-    trace *b = a ? trace_read(now->at, now->len, &error) : NULL;
+    trace *a = read_typed(golden, &error);
+    trace *b = a ? read_typed(now, &error) : NULL;
     const compare_side was = {.name = "golden", .trace = a},
                        is = {.name = "this run", .trace = b};
     if (!b || !a->complete)

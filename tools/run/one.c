@@ -210,7 +210,7 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     scenario_diagnostics mistakes = {0};
     run again;
     options.write = (trace_sink){0};
-    options.record = whole ? TRACE_WHOLE : options.record;
+    options.record = whole ? TRACE_TYPED : options.record;
     const off_t said = printed(s);
     const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
     if (said >= 0 && printed(s) > said && ftruncate(STDERR_FILENO, said) != 0)
@@ -294,7 +294,7 @@ static void run_loaded(const run_settings *s, load *l, const load_name *name, ru
         options.write = (trace_sink){tee_write, &both};
     load_run_names(l, name, &arena, &options);
     if (scenario_config(l->scenario)->engine->unrepeatable)
-        options.record = TRACE_WHOLE;
+        options.record = TRACE_TYPED;
     if (s->out) {
         remove_old(s, name);
         outputs_path(s->out, "json", name->short_name.at, ".trace.jsonl", &out->trace);

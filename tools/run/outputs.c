@@ -2,6 +2,7 @@
 #include "tools/run/outputs.h"
 #include "tools/io/plantuml.h"
 #include "tools/io/png.h"
+#include "tools/ticker.h"
 #include "tools/web/page.h"
 #include <dirent.h>
 #include <string.h>
@@ -16,20 +17,20 @@ static bool pictures(const trace *t, trace_files files)
     return trace_export_pictures(t, NULL, files);
 }
 
-const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata},
-                     outputs_svg = {"svg", ".svg", .sections = pictures},
-                     outputs_plantuml = {"plantuml", ".puml",
-                                         .sections = trace_export_plantuml};
-static const outputs_export png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
-                            html = {"html", ".html", .whole = page_of_trace},
-                            csv = {"csv", ".csv", .whole = trace_export_csv},
-                            digest_csv = {"digest_csv", ".csv",
-                                          .whole = trace_export_digest_csv},
-                            plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw,
-                                            .from = &outputs_plantuml},
-                            mermaid = {"mermaid", ".mmd", .sections = trace_export_mermaid},
-                            shiviz = {"shiviz", ".log", .whole = trace_export_shiviz},
-                            chrome = {"chrome", ".json", .whole = trace_export_chrome};
+const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata,
+                                         .typed = true},
+                     outputs_svg = {"svg", ".svg", .sections = pictures, .typed = true},
+                     outputs_plantuml = {"plantuml", ".puml", .sections = trace_export_plantuml,
+                                         .typed = true};
+static const outputs_export
+    png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
+    html = {"html", ".html", .whole = page_of_trace, .typed = true},
+    csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
+    digest_csv = {"digest_csv", ".csv", .whole = trace_export_digest_csv, .typed = true},
+    plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw, .from = &outputs_plantuml},
+    mermaid = {"mermaid", ".mmd", .sections = trace_export_mermaid, .typed = true},
+    shiviz = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true},
+    chrome = {"chrome", ".json", .whole = trace_export_chrome, .typed = true};
 
 const cmd_option outputs_options[] = {
     {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
@@ -143,6 +144,7 @@ static void cut_end(sim_text *name, const char *suffix)
 
 void outputs_name(const trace *t, const char *path, sim_text *name)
 {
+    path = strcmp(path, "-") == 0 ? "stdin" : path;
     const char *slash = strrchr(path, '/');
     const char *from = *t->header.scenario ? t->header.scenario : slash ? slash + 1 : path;
     while (*from) {
@@ -168,7 +170,9 @@ static bool write_whole(const char *path, const outputs_export *is, const trace 
         *error = stream.error;
         return false;
     }
+    ticker_start("writing", path, NULL);
     bool made = is->whole(t, files_stream_sink(&stream));
+    ticker_stop();
     bool closed = files_stream_close(&stream);
     if (!closed)
         *error = stream.error;
@@ -261,8 +265,10 @@ static bool write_sections(const char *out, const char *name, const trace *t,
         remove_old(out, is->kind, name, is->ending);
     diagrams d = {.out = out, .name = name, .is = is, .written = written};
     const trace_files files = {diagram_open, diagram_close, &d};
+    ticker_start("drawing", name, NULL);
     const bool good =
         options ? trace_export_pictures(t, options, files) : is->sections(t, files);
+    ticker_stop();
     *error = d.error;
     sim_text_free(&d.path);
     return good;
@@ -284,6 +290,8 @@ bool outputs_write(const char *out, const char *name, const trace *t, const outp
         remove_old(out, is->kind, name, is->ending);
     if (is->convert)
         return true; /* its turn comes with outputs_finish() */
+    if (!is->typed)
+        trace_name_values((trace *)t); /* only adds a view of the same values */
     if (is->sections)
         return write_sections(out, name, t, is, NULL, written, error);
     sim_text path = {0};

@@ -24,6 +24,7 @@ typedef struct outputs_export {
     bool (*sections)(const trace *t, trace_files files);
     int (*convert)(const char *out, const files_list *from, files_list *written);
     const struct outputs_export *from; /* of convert */
+    bool typed; /* it looks no value up by name, so TRACE_TYPED is enough */
 } outputs_export;
 
 extern const cmd_option outputs_options[]; /* one for each export; ends with {0} */

@@ -9,7 +9,7 @@ static bool run_whole(const load *l, run_options options, run *ran, sim_text *by
 {
     scenario_diagnostics mistakes = {0};
     options.write = trace_text_sink(bytes);
-    options.record = TRACE_WHOLE;
+    options.record = TRACE_TYPED;
     sim_text_clear(bytes);
     return run_scenario(l->scenario, &options, &mistakes, ran);
 }
@@ -22,8 +22,7 @@ void repeat_compare(const load *l, run_options options, bool colour, sim_text *o
     if (!run_whole(l, options, &first, &a))
         return;
     for (int i = 0; i < TRIES && same && run_whole(l, options, &second, &b); i++) {
-        const compare_side sides[] = {{"one run", first.trace, a.at, a.len},
-                                      {"the next", second.trace, b.at, b.len}};
+        const compare_side sides[] = {{"one run", first.trace}, {"the next", second.trace}};
         same = compare_traces(&sides[0], &sides[1], false, colour, out);
         run_free(&second);
     }

@@ -119,7 +119,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
                  .observers_n = 1,
                  .bugs = names,
                  .bugs_n = names_n},
-        .record = TRACE_WHOLE,
+        .record = TRACE_TYPED,
         .stop = &l.reached,
     };
     const trace_sink sink = start_answer();

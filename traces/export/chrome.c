@@ -85,11 +85,11 @@ static void put_arrow(exporter *x, const trace_event *e, uint32_t tid, uint64_t 
 {
     if (e->kind != SIM_EVENT_SEND && e->kind != SIM_EVENT_DELIVER)
         return;
-    const trace_event *send = trace_message(x->t, trace_number_of(e, "id"));
-    begin(x, e->kind == SIM_EVENT_SEND ? "s" : "f", tid, ts, trace_text_of(e, "type"));
+    const trace_event *send = trace_send_of(x->t, e);
+    begin(x, e->kind == SIM_EVENT_SEND ? "s" : "f", tid, ts, trace_envelope_of(e)->type);
     trace_out_put(x->o, e->kind == SIM_EVENT_SEND ? ",\"cat\":\"message\""
                                                   : ",\"cat\":\"message\",\"bp\":\"e\"");
-    put_number(x, "id", send ? send->seq : e->seq);
+    put_number(x, "id", send->seq);
     trace_out_char(x->o, '}');
 }
 
@@ -98,6 +98,8 @@ static void name_role(const trace_node *n, sim_text *role)
     sim_text_clear(role);
     if (n->crashed || n->paused)
         sim_text_put(role, n->crashed ? "crashed" : "paused");
+    else if (n->unknown & SIM_STATE_TERM)
+        sim_text_put(role, n->role);
     else
         sim_text_format(role, "%s, term %llu", n->role, (unsigned long long)n->term);
 }
@@ -120,7 +122,7 @@ bool trace_export_chrome(const trace *t, trace_sink sink)
     }
     for (uint64_t i = 0; i < t->events_n && !x.o->failed; i++) {
         const trace_event *e = &t->events[i];
-        const int node = trace_node_of(t, e->node);
+        const int node = e->node_id - 1;
         const uint32_t tid = (uint32_t)(node + 1);
         ts = e->at_us > ts ? e->at_us : ts + 1;
         (void)trace_model_step(m);

@@ -11,8 +11,8 @@
  * under crashed. */
 #include "traces/export/csv.h"
 
+#include "traces/model/data.h"
 #include "traces/out.h"
-#include "traces/model/rules.h"
 #include "traces/shorthand.h"
 
 static void put_text_cell(trace_out *o, const char *s)
@@ -70,33 +70,35 @@ static void detail_value(sim_text *out, const trace_value *v)
     }
 }
 
-static bool has_column(const char *name)
+typedef struct detail {
+    const trace *t;
+    sim_text *out;
+} detail;
+
+static void detail_field(void *self, const sim_field *field)
 {
-    static const char *const own_columns[] = {"id", "from", "to", "type", "term"};
-    for (size_t c = 0; c < sizeof own_columns / sizeof *own_columns; c++) {
-        if (name[0] == own_columns[c][0] && strcmp(name, own_columns[c]) == 0)
-            return true;
-    }
-    return false;
+    const detail *d = self;
+    detail_value(d->out, &(trace_value){field->name, TRACE_TEXT, .text = ""});
+    trace_field_print(d->t, field, 0, d->out);
 }
 
-/* A send's own fields; of what happens to a message later, why. */
-static void message_detail(const trace_event *e, sim_text *out)
+/* The values that have no column go into out. */
+static void put_message_cells(trace_out *o, const trace *t, const trace_event *e, sim_text *out)
 {
-    for (uint32_t i = 0; i < e->values_n; i++) {
-        if (!has_column(e->values[i].name))
-            detail_value(out, &e->values[i]);
-    }
-}
-
-static void put_message_cells(trace_out *o, const trace *t, const trace_event *e)
-{
-    const trace_event *send = trace_message(t, trace_number_of(e, "id"));
-    put_number_cell(o, trace_number_of(e, "id"));
-    put_text_cell(o, trace_text_of(e, "from"));
-    put_text_cell(o, trace_text_of(e, "to"));
-    put_text_cell(o, trace_text_of(e, "type"));
-    put_number_cell(o, trace_number_of(send, "term"));
+    const trace_envelope *m = trace_envelope_of(e);
+    const sim_event event = trace_sim_event(e);
+    put_number_cell(o, e->as->message.id);
+    put_text_cell(o, t->names[m->head.from]);
+    put_text_cell(o, t->names[m->head.to]);
+    put_text_cell(o, m->type);
+    trace_out_char(o, ',');
+    if (!m->term_unknown)
+        trace_out_u64(o, m->head.term);
+    for (uint32_t i = 0; e->kind == SIM_EVENT_SEND && i < m->own_n; i++)
+        detail_value(out, &m->own[i]);
+    for (const sim_event_value *row = sim_event_values(e->kind) + 1; row->name; row++)
+        if (!row->in_message && (t->foreign || !(row->flags & SIM_VALUE_EXTRA)))
+            trace_describe(&event, row, detail_field, &(detail){t, out});
 }
 
 static void put_event_cells(trace_out *o, const trace *t, const trace_event *e,
@@ -111,8 +113,7 @@ static void put_event_cells(trace_out *o, const trace *t, const trace_event *e,
     put_text_cell(o, e->node);
     sim_text_clear(scratch);
     if (sim_event_is_message(e->kind)) {
-        put_message_cells(o, t, e);
-        message_detail(e, scratch);
+        put_message_cells(o, t, e, scratch);
     } else {
         trace_out_put(o, ",,,,,");
         trace_event_words(t, e, scratch);
@@ -139,10 +140,11 @@ static void add_word(sim_text *out, const char *s)
     sim_text_put(out, s); /* roles and names of nodes need no quotes */
 }
 
-static void add_number(sim_text *out, uint64_t v)
+static void add_number(sim_text *out, uint64_t v, bool unknown)
 {
     sim_text_char(out, ',');
-    sim_text_u64(out, v);
+    if (!unknown)
+        sim_text_u64(out, v);
 }
 
 static void node_cells(const trace_node *nodes, uint32_t count, uint32_t i, sim_text *out)
@@ -150,52 +152,15 @@ static void node_cells(const trace_node *nodes, uint32_t count, uint32_t i, sim_
     const trace_node *n = &nodes[i];
     sim_text_clear(out);
     add_word(out, n->role);
-    add_number(out, n->term);
-    add_number(out, n->commit);
-    add_number(out, n->applied);
-    add_number(out, n->last.index);
-    add_number(out, n->last.term);
+    add_number(out, n->term, n->unknown & SIM_STATE_TERM);
+    add_number(out, n->commit, n->unknown & SIM_STATE_COMMIT);
+    add_number(out, n->applied, n->unknown & SIM_STATE_APPLIED);
+    add_number(out, n->last.index, n->unknown & SIM_STATE_LAST);
+    add_number(out, n->last.term, n->unknown & SIM_STATE_LAST);
     add_word(out, n->leader);
     add_word(out, n->vote);
     add_word(out, is_reachable(nodes, count, i) ? "yes" : "no");
     add_word(out, n->crashed ? "yes" : "no");
-}
-
-/* The end of a row: the cells of all nodes, one after the other.  An event changes those of
- * its own node, but for links, which change who reaches whom; so the text is kept from row to
- * row and mended. */
-typedef struct tail {
-    sim_text text, cells;
-    size_t begin[SIM_NODES_MAX + 1]; /* of each node's cells in text, and the end */
-} tail;
-
-static void tail_mend(tail *t, const trace_node *nodes, uint32_t n, uint32_t i)
-{
-    node_cells(nodes, n, i, &t->cells);
-    const size_t was = t->begin[i + 1] - t->begin[i], is = t->cells.len;
-    const size_t after = t->text.len - t->begin[i + 1];
-    for (size_t k = was; k < is; k++)
-        sim_text_char(&t->text, ' '); /* room */
-    char *at = t->text.at + t->begin[i];
-    memmove(at + is, at + was, after);
-    memcpy(at, t->cells.at, is);
-    t->text.len = t->begin[i] + is + after;
-    for (uint32_t k = i + 1; is != was && k <= n; k++)
-        t->begin[k] = t->begin[k] - was + is;
-}
-
-static void tail_take(tail *t, const trace *of, const trace_event *e, const trace_node *nodes,
-                      uint32_t n)
-{
-    if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL) {
-        for (uint32_t i = 0; i < n; i++)
-            tail_mend(t, nodes, n, i);
-    } else if (e->state_n || e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-               e->kind == SIM_EVENT_DISK) {
-        const int i = trace_node_of(of, e->node);
-        if (i >= 0)
-            tail_mend(t, nodes, n, (uint32_t)i);
-    }
 }
 
 bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wanted *wanted)
@@ -203,26 +168,29 @@ bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wan
     trace_out *o = trace_out_new(sink);
     trace_model *m = trace_model_new(t);
     sim_text scratch = {0};
-    tail rest = {0};
+    sim_text cells[SIM_NODES_MAX] = {{0}}; /* of each node, kept from row to row */
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(m, &n);
     put_heads(o, t, first);
-    for (uint32_t i = 0; i < n; i++)
-        tail_mend(&rest, nodes, n, i);
     for (uint64_t i = 0; i < t->events_n && !o->failed; i++) {
         const trace_event *e = &t->events[i];
         (void)trace_model_step(m);
-        tail_take(&rest, t, e, nodes, n);
+        const bool links = e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
+        for (uint32_t k = 0; k < n; k++)
+            if (!i || links ||
+                (k + 1 == e->node_id && (e->delta->changed || !sim_event_is_message(e->kind))))
+                node_cells(nodes, n, k, &cells[k]);
         if (wanted && !wanted(t, e))
             continue;
         put_event_cells(o, t, e, &scratch);
-        trace_out_bytes(o, rest.text.at, rest.text.len);
+        for (uint32_t k = 0; k < n; k++)
+            trace_out_bytes(o, cells[k].at, cells[k].len);
         trace_out_char(o, '\n');
     }
     bool fine = trace_out_flush(o);
     sim_text_free(&scratch);
-    sim_text_free(&rest.text);
-    sim_text_free(&rest.cells);
+    while (n)
+        sim_text_free(&cells[--n]);
     trace_model_free(m);
     trace_out_free(o);
     return fine;

@@ -2,7 +2,6 @@
  * first event, every event that is not about a message, and of the messages when they
  * leave and when they arrive.  original_seq is the event's number in the whole trace. */
 #include "traces/export/csv.h"
-#include "traces/model/rules.h"
 
 static bool is_wanted(const trace *t, const trace_event *e)
 {

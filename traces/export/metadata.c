@@ -68,40 +68,40 @@ static section_span *find_sections(const trace *t, uint32_t *n)
     return spans;
 }
 
-/* What any section names under key, each once, in the order of the trace. */
-static void put_union(trace_out *o, const char *key, const section_span *spans, uint32_t n)
+/* What any section names as tested or as used, each once, in the order of the trace. */
+static void put_union(trace_out *o, bool tests, const section_span *spans, uint32_t n)
 {
     const char **seen = NULL;
     size_t capacity = 0;
     uint32_t count = 0;
     for (uint32_t i = 0; i < n; i++) {
-        const trace_value *v = trace_value_of(spans[i].event, key);
-        for (uint32_t k = 0; k < v->n; k++) {
+        const sim_event_data *as = spans[i].event->as;
+        const char *const *names = tests ? as->section.tests : as->section.uses;
+        for (uint32_t k = 0; k < (tests ? as->section.tests_n : as->section.uses_n); k++) {
             uint32_t at = 0;
-            while (at < count && strcmp(seen[at], v->texts[k]) != 0)
+            while (at < count && strcmp(seen[at], names[k]) != 0)
                 at++;
             if (at < count)
                 continue;
             seen = sim_grow(seen, &capacity, count + 1U, sizeof *seen);
-            seen[count++] = v->texts[k];
+            seen[count++] = names[k];
         }
     }
-    put_texts(o, "  ", key, seen, count);
+    put_texts(o, "  ", tests ? "tests" : "uses", seen, count);
     free(seen);
 }
 
 static void put_section(trace_out *o, const section_span *s, uint32_t number)
 {
     static const char in[] = "      ";
-    const trace_value *uses = trace_value_of(s->event, "uses");
-    const trace_value *tests = trace_value_of(s->event, "tests");
+    const sim_event_data *as = s->event->as;
     trace_out_put(o, number > 1 ? ",\n    {\n" : "\n    {\n");
     put_number(o, in, "section", number);
-    put_text(o, in, "title", trace_text_of(s->event, "title"));
-    put_text(o, in, "role", trace_text_of(s->event, "role"));
+    put_text(o, in, "title", as->section.title);
+    put_text(o, in, "role", as->section.prepare ? "prepare" : "section");
     put_number(o, in, "line", s->event->line);
-    put_texts(o, in, "uses", uses->texts, uses->n);
-    put_texts(o, in, "tests", tests->texts, tests->n);
+    put_texts(o, in, "uses", as->section.uses, as->section.uses_n);
+    put_texts(o, in, "tests", as->section.tests, as->section.tests_n);
     put_number(o, in, "start_seq", s->event->seq);
     put_number(o, in, "end_seq", s->end_seq);
     put_line(o, in, "event_count");
@@ -130,8 +130,8 @@ bool trace_export_metadata(const trace *t, trace_sink sink)
     trace_out_put(o, ",\n");
     if (h->bugs_n)
         put_texts(o, "  ", "bugs", h->bugs, h->bugs_n);
-    put_union(o, "uses", spans, n);
-    put_union(o, "tests", spans, n);
+    put_union(o, false, spans, n);
+    put_union(o, true, spans, n);
     put_line(o, "  ", "sections");
     trace_out_char(o, '[');
     for (uint32_t i = 0; i < n; i++)

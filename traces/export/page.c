@@ -99,62 +99,25 @@ static enum weight weight_of(const trace_event *e)
     return e->kind == SIM_EVENT_EXPECT ? PASSED : changes[e->kind] ? CHANGE : PLAIN;
 }
 
-typedef uint64_t number_of(const trace *t, const trace_event *e);
-
-static uint64_t at_us(const trace *t, const trace_event *e)
-{
-    (void)t;
-    return e->at_us;
-}
-
-static uint64_t line(const trace *t, const trace_event *e)
-{
-    (void)t;
-    return e->line;
-}
-
-static uint64_t weight(const trace *t, const trace_event *e)
-{
-    (void)t;
-    return weight_of(e);
-}
-
-/* Of an expectation that failed what made it so. */
-static uint64_t cause(const trace *t, const trace_event *e)
-{
-    return weight_of(e) == FAILURE ? trace_reason(t, e) : e->cause;
-}
-
-/* 0 is none, 1 the first of the nodes. */
-static uint64_t node(const trace *t, const trace_event *e)
-{
-    return (uint64_t)(trace_node_index(&t->header, e->node, strlen(e->node)) + 1);
-}
-
-/* A column each: of a long run a browser reads, sends and searches them ten times as fast as
- * rows. */
-static void put_numbers(trace_out *o, const char *key, const trace *t, number_of *of,
-                        const uint64_t *ready)
-{
-    trace_out_json_text(o, key);
-    trace_out_put(o, ":[");
-    for (uint64_t i = 0; i < t->events_n; i++) {
-        trace_out_put(o, i ? "," : "");
-        trace_out_json_u64(o, of ? of(t, &t->events[i]) : ready[i]);
-    }
-    trace_out_put(o, "],");
-}
-
+/* A column each: a browser reads and searches them ten times as fast as rows. */
 static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
 {
+    static const char *const columns[] = {"at_us", "line", "cause", "weight", "node", "moment"};
     sim_text words = {0};
     trace_out_put(o, "\"events\":{");
-    put_numbers(o, "at_us", t, at_us, NULL);
-    put_numbers(o, "line", t, line, NULL);
-    put_numbers(o, "cause", t, cause, NULL);
-    put_numbers(o, "weight", t, weight, NULL);
-    put_numbers(o, "node", t, node, NULL);
-    put_numbers(o, "moment", t, NULL, moments);
+    for (size_t column = 0; column < sizeof columns / sizeof *columns; column++) {
+        trace_out_json_text(o, columns[column]);
+        trace_out_put(o, ":[");
+        for (uint64_t i = 0; i < t->events_n; i++) {
+            const trace_event *e = &t->events[i];
+            const uint64_t cause = trace_is_failure(e) ? trace_reason(t, e) : e->cause;
+            const uint64_t row[] = {e->at_us,     e->line,    cause,
+                                    weight_of(e), e->node_id, moments[i]};
+            trace_out_put(o, i ? "," : "");
+            trace_out_json_u64(o, row[column]);
+        }
+        trace_out_put(o, "],");
+    }
     trace_out_put(o, "\"words\":[");
     for (uint64_t i = 0; i < t->events_n; i++) {
         sim_text_clear(&words);
@@ -190,6 +153,14 @@ static void put_log(trace_out *o, const trace_model *m, uint32_t node, uint64_t 
     trace_out_char(o, ']');
 }
 
+static void put_known(trace_out *o, uint64_t v, bool unknown)
+{
+    if (unknown)
+        trace_out_json_text(o, "?");
+    else
+        trace_out_json_u64(o, v);
+}
+
 /* [seq, node, is, role, term, vote, commit, log, added]; without the log when that is as
  * before, and with only the entries that were added to it when added is 1. */
 static void put_node(trace_out *o, const trace_model *m, uint32_t node, bool log,
@@ -204,10 +175,11 @@ static void put_node(trace_out *o, const trace_model *m, uint32_t node, bool log
     trace_out_char(o, ',');
     trace_out_json_text(o, is->crashed ? "" : is->role);
     trace_out_char(o, ',');
-    put_number(o, is->term);
-    trace_out_json_text(o, is->vote);
+    put_known(o, is->term, is->unknown & SIM_STATE_TERM);
     trace_out_char(o, ',');
-    trace_out_json_u64(o, is->commit);
+    trace_out_json_text(o, is->unknown & SIM_STATE_VOTE ? "?" : is->vote);
+    trace_out_char(o, ',');
+    put_known(o, is->commit, is->unknown & SIM_STATE_COMMIT);
     if (log)
         put_log(o, m, node, before + 1, is->last.index);
     trace_out_put(o, before ? ",1]" : "]");
@@ -217,7 +189,7 @@ static bool touches_log(const trace_event *e)
 {
     return e->kind == SIM_EVENT_APPEND || e->kind == SIM_EVENT_TRUNCATE ||
            e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_CRASH ||
-           e->kind == SIM_EVENT_RESTART || trace_state_of(e, "last");
+           e->kind == SIM_EVENT_RESTART || e->delta->changed & SIM_STATE_LAST;
 }
 
 static void put_nodes(trace_out *o, const trace *t)
@@ -235,9 +207,9 @@ static void put_nodes(trace_out *o, const trace *t)
     while (trace_model_step(m)) {
         const trace_event *e = &t->events[trace_model_seq(m) - 1];
         const bool log = touches_log(e);
-        const int node = trace_node_of(t, e->node);
-        if (node < 0 ||
-            !(log || e->state_n || e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME))
+        const int node = e->node_id - 1;
+        if (node < 0 || !(log || e->delta->changed & SIM_STATE_RAFT ||
+                          e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME))
             continue;
         const uint64_t now = trace_model_nodes(m, &n)[node].last.index;
         const bool added = e->kind == SIM_EVENT_APPEND && now > last[node];

@@ -178,10 +178,10 @@ static void put_note(diagram *d, int node, bool failed)
 
 static void put_message(diagram *d, const trace_event *e)
 {
-    const trace_event *send = trace_message(d->t, trace_number_of(e, "id"));
-    int from = trace_node_of(d->t, trace_text_of(e, "from")),
-        to = trace_node_of(d->t, trace_text_of(e, "to"));
-    bool lost = e->kind == SIM_EVENT_DROP, answer = strstr(trace_text_of(e, "type"), "Reply");
+    const trace_event *send = trace_send_of(d->t, e);
+    const trace_envelope *m = trace_envelope_of(e);
+    const int from = m->head.from - 1, to = m->head.to - 1;
+    const bool lost = e->kind == SIM_EVENT_DROP, answer = m->reply;
     if (from == NOBODY || to == NOBODY)
         return;
     sim_text_char(&d->out, '\n');
@@ -192,12 +192,12 @@ static void put_message(diagram *d, const trace_event *e)
     put_node(d, to);
     sim_text_put(&d->out, " : ");
     trace_message_words(send, &d->words);
-    if (trace_text_is(send, "forged", "yes"))
+    if (send->as->message.forged)
         sim_text_put(&d->words, " (forged)");
     if (lost)
-        sim_text_format(&d->words, "\nlost: %s", trace_text_of(e, "reason"));
-    else if (*trace_text_of(e, "ignored"))
-        sim_text_format(&d->words, "\nignored: %s", trace_text_of(e, "ignored"));
+        sim_text_format(&d->words, "\nlost: %s", sim_drop_name(e->as->message.drop));
+    else if (e->as->message.ignored)
+        sim_text_format(&d->words, "\nignored: %s", e->as->message.ignored);
     put_words(d);
     d->note_of = NOBODY;
 }
@@ -215,9 +215,8 @@ static bool is_shown(const trace_event *e)
         [SIM_EVENT_HEAL] = true,     [SIM_EVENT_REQUEST] = true,   [SIM_EVENT_RESPONSE] = true,
         [SIM_EVENT_EXPECT] = true,   [SIM_EVENT_VIOLATION] = true, [SIM_EVENT_DISK] = true,
     };
-    const char *op = trace_text_of(e, "op");
     if (e->kind == SIM_EVENT_DISK) /* what goes well is not worth a note */
-        return strcmp(op, "submitted") != 0 && strcmp(op, "durable") != 0;
+        return !trace_disk_is(e, "submitted") && !trace_disk_is(e, "durable");
     if (e->kind == SIM_EVENT_EXPECT)
         return trace_is_failure(e);
     return shown[e->kind];
@@ -230,27 +229,29 @@ static void put_event(diagram *d, const trace_event *e)
         put_message(d, e);
     } else if (is_shown(e)) {
         if (e->kind == SIM_EVENT_NOTE)
-            sim_text_put(&d->words, trace_text_of(e, "text"));
+            sim_text_put(&d->words, e->as->text.text);
         else
             trace_event_words(d->t, e, &d->words);
-        put_note(d, failed ? NOBODY : trace_node_of(d->t, e->node), failed);
+        put_note(d, failed ? NOBODY : e->node_id - 1, failed);
     }
 }
 
 /* Without entries; or the answer to such a one. */
 static bool is_heartbeat(const trace *t, const trace_event *send)
 {
-    if (trace_text_is(send, "type", "AppendEntriesReply") && send->cause)
-        send = trace_message(t, trace_number_of(&t->events[send->cause - 1], "id"));
-    const trace_value *entries = send ? trace_value_of(send, "entries") : NULL;
+    const trace_envelope *m = trace_envelope_of(send);
+    if (m->rpc == TRACE_RPC_APPEND && m->reply && send->cause &&
+        sim_event_is_message(t->events[send->cause - 1].kind))
+        m = trace_envelope_of(&t->events[send->cause - 1]);
+    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
     return entries && !entries->n;
 }
 
 /* Whether a heartbeat or its answer arrived and led to an answer at most. */
 static bool changes_nothing(const trace *t, const trace_event *e)
 {
-    if (e->kind != SIM_EVENT_DELIVER || e->state_n ||
-        !is_heartbeat(t, trace_message(t, trace_number_of(e, "id"))))
+    if (e->kind != SIM_EVENT_DELIVER || e->delta->changed & SIM_STATE_RAFT ||
+        !is_heartbeat(t, trace_send_of(t, e)))
         return false;
     for (uint64_t i = e->seq; i < t->events_n && t->events[i].cause == e->seq; i++) {
         if (t->events[i].kind != SIM_EVENT_SEND)
@@ -274,7 +275,7 @@ static span span_from(const trace *t, uint64_t first)
         const trace_event *e = &t->events[s.end++];
         s.messages += e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP;
         if (e->kind == SIM_EVENT_SECTION)
-            s.title = trace_text_of(e, "title");
+            s.title = e->as->section.title;
     } while (s.end < t->events_n && t->events[s.end].section == t->events[s.end - 1].section);
     return s;
 }

@@ -19,7 +19,7 @@ static uint32_t host_of(const trace *t, const trace_event *e)
     if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
         e->kind == SIM_EVENT_DUPLICATE)
         return nodes + NETWORK;
-    return *e->node ? (uint32_t)trace_node_of(t, e->node) : nodes + SCRIPT;
+    return e->node_id ? e->node_id - 1U : nodes + SCRIPT;
 }
 
 static const char *host_name(const trace *t, uint32_t host)

@@ -7,8 +7,8 @@
 #include "traces/merge.h"
 
 #include "sim/base/memory.h"
-#include "traces/io/recording.h"
-#include "traces/model/rules.h"
+#include "traces/io/record.h"
+#include "traces/out.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -18,23 +18,22 @@
 #define AT_US_MAX (INT64_C(1) << 55)
 
 typedef struct message { /* or a client's request, which only needs a number */
-    bool is_request;
     uint64_t id;         /* as its sender numbered it */
     int64_t sent_us;     /* by the sender's clock */
-    uint32_t from, to;   /* by position in nodes */
-    uint64_t seq;        /* of its send, or of its latest double; 0: not sent yet */
-    uint64_t number;     /* in the whole recording */
-    uint64_t deliveries; /* in the recordings */
-    bool arrived;        /* in the order so far */
+    uint32_t seq;        /* of its send, or of its latest double; 0: not sent yet */
+    uint32_t number;     /* in the whole recording */
+    uint8_t from, to;    /* by position in nodes */
+    bool is_request;
+    bool delivered; /* somewhere in the recordings */
+    bool arrived;   /* in the order so far */
 } message;
 
-typedef struct line {
-    const char *text; /* NULL: a crash, which nobody could write down */
-    uint32_t len, file;
-    uint64_t number; /* in its file */
+typedef struct line { /* kept small: there is one for each event */
+    const char *text; /* NULL: a crash, which the server could not record */
     int64_t at_us;
-    uint64_t id; /* of a message or request */
-    sim_event_kind kind;
+    uint64_t id;     /* of a message or request */
+    uint32_t number; /* in its file */
+    uint32_t file : 24, kind : 8;
 } line;
 
 typedef struct server {
@@ -46,71 +45,102 @@ typedef struct server {
 } server;
 
 typedef struct merge {
-    trace_parser parser; /* judges each line of the result */
+    trace_reader *reader; /* checks each line of the result */
     const merge_file *files;
     merge_result *result;
     trace_sink out;
-    json_t *header;
+    trace_out *o; /* writes the current line into text */
+    sim_text text;
+    uint64_t bytes, bytes_done; /* of all files; each is read twice */
     server *at;
     uint32_t n;
     message *messages; /* messages by id, then requests, once all are read */
     size_t messages_n, messages_capacity;
-    uint64_t sent, requests, seq, at_us;
+    uint32_t sent, requests, seq;
+    uint64_t at_us;
     int64_t start_us;
 } merge;
 
-static bool refuse_line(merge *m, const line *l, const char *hint, const char *text)
+static void go_to(merge *m, const line *l)
 {
     m->result->file = l->file;
-    m->parser.line = l->number;
-    return trace_refuse(&m->parser, hint, "%s", text);
+    m->reader->line = l->number;
+}
+
+static bool refuse(merge *m, const char *hint, const char *text)
+{
+    return trace_refuse(m->reader, hint, "%s", text);
+}
+
+static bool refuse_line(merge *m, const line *l, const char *hint, const char *text)
+{
+    go_to(m, l);
+    return refuse(m, hint, text);
+}
+
+static size_t length_of(const merge *m, const line *l)
+{
+    const size_t rest = m->files[l->file].len - (size_t)(l->text - m->files[l->file].bytes);
+    const char *newline = memchr(l->text, '\n', rest);
+    return newline ? (size_t)(newline - l->text) : rest;
+}
+
+static bool parse(merge *m, const line *l, sim_json **object)
+{
+    const size_t len = length_of(m, l);
+    m->bytes_done += len;
+    m->result->percent = (int)(m->bytes_done * 50 / m->bytes);
+    go_to(m, l);
+    return trace_parse_line(m->reader, l->text, len, object);
+}
+
+/* Only an unknown field can hold a boolean or a fraction. The fraction becomes null. */
+static void put_json(trace_out *o, const sim_json *v)
+{
+    if (v->name) {
+        trace_out_json_text(o, v->name);
+        trace_out_char(o, ':');
+    }
+    if (v->kind == SIM_JSON_TEXT) {
+        trace_out_json(o, v->text, v->n);
+    } else if (v->kind == SIM_JSON_NUMBER) {
+        trace_out_u64(o, v->number);
+    } else if (v->kind == SIM_JSON_LIST || v->kind == SIM_JSON_OBJECT) {
+        trace_out_char(o, v->kind == SIM_JSON_LIST ? '[' : '{');
+        for (const sim_json *item = v->first; item; item = item->next) {
+            put_json(o, item);
+            trace_out_put(o, item->next ? "," : "");
+        }
+        trace_out_char(o, v->kind == SIM_JSON_LIST ? ']' : '}');
+    } else {
+        trace_out_put(o, v->kind == SIM_JSON_OTHER ? "null" : sim_json_kind_name(v));
+    }
+}
+
+/* Ends the current line, has the reader check it, and writes it. */
+static bool end_line(merge *m, const char *end)
+{
+    const trace_error *warning = &m->reader->t->warning;
+    trace_out_put(m->o, end);
+    trace_out_flush(m->o);
+    m->reader->line--;
+    if (!trace_reader_feed(m->reader, m->text.at, m->text.len))
+        return false;
+    if (strcmp(warning->text, m->result->warning.text) != 0) {
+        m->result->warning = *warning;
+        m->result->warning_file = m->result->file;
+    }
+    m->out.write(m->out.self, m->text.at, m->text.len); /* the sink remembers a failure */
+    sim_text_clear(&m->text);
+    return true;
 }
 
 /* ---- reading ----------------------------------------------------------------------------- */
-
-static bool is_kind(const json_t *kind, sim_event_kind wanted)
-{
-    return strcmp(json_string_value(kind), sim_event_kind_name(wanted)) == 0;
-}
-
-/* What the order depends on; the rest is looked at when its turn comes. */
-static sim_event_kind kind_of(const json_t *kind)
-{
-    static const sim_event_kind kinds[] = {
-        SIM_EVENT_SEND,  SIM_EVENT_DELIVER, SIM_EVENT_REQUEST, SIM_EVENT_RESPONSE,
-        SIM_EVENT_TIMER, SIM_EVENT_CRASH,   SIM_EVENT_RESTART};
-    for (size_t i = 0; json_is_string(kind) && i < sizeof kinds / sizeof *kinds; i++)
-        if (is_kind(kind, kinds[i]))
-            return kinds[i];
-    return SIM_EVENT_NOTE;
-}
 
 static bool has_id(sim_event_kind kind)
 {
     return kind == SIM_EVENT_SEND || kind == SIM_EVENT_DELIVER || kind == SIM_EVENT_REQUEST ||
            kind == SIM_EVENT_RESPONSE;
-}
-
-static int node_of(const merge *m, const json_t *name)
-{
-    const char *s = json_string_value(name);
-    return s ? trace_node_of(m->parser.t, s) : -1;
-}
-
-static bool read_message(merge *m, uint32_t from, const json_t *event, const line *l)
-{
-    const bool is_request = l->kind == SIM_EVENT_REQUEST;
-    const int to = is_request ? (int)from : node_of(m, json_object_get(event, "to"));
-    if (to < 0)
-        return refuse_line(m, l, "", "'to' is no node of the header");
-    m->messages =
-        sim_grow(m->messages, &m->messages_capacity, m->messages_n + 1, sizeof *m->messages);
-    m->messages[m->messages_n++] = (message){.is_request = is_request,
-                                             .id = l->id,
-                                             .from = from,
-                                             .to = (uint32_t)to,
-                                             .sent_us = l->at_us};
-    return true;
 }
 
 static void add_line(server *s, line l)
@@ -119,120 +149,113 @@ static void add_line(server *s, line l)
     s->lines[s->n++] = l;
 }
 
-static bool read_event(merge *m, server *s, const json_t *event, line l)
+/* Reads what the order depends on. The rest is checked when the line is written. */
+static bool read_event(merge *m, server *s, sim_json *event, line l)
 {
-    const json_t *at = json_object_get(event, "at_us"), *id = json_object_get(event, "id");
+    const sim_json *at = trace_take(event, "at_us"), *id = sim_json_get(event, "id");
+    const sim_json *node = trace_take(event, "node");
     const line *before = s->n ? &s->lines[s->n - 1] : NULL;
-    l.kind = kind_of(json_object_get(event, "kind"));
-    l.at_us = at ? json_integer_value(at) : before ? before->at_us : 0;
-    l.id = (uint64_t)json_integer_value(id);
-    if (json_object_get(event, "node") &&
-        node_of(m, json_object_get(event, "node")) != s - m->at)
-        return refuse_line(m, &l, "'node' may be left out", "this event is another node's");
-    if (l.at_us < 0 || l.at_us > AT_US_MAX || (at && !json_is_integer(at)))
-        return refuse_line(m, &l, "microseconds since 1970, say", "'at_us' is no time");
-    if (has_id(l.kind) && !json_is_integer(id))
-        return refuse_line(m, &l, "", "'id' is missing, or no integer");
-    if ((l.kind == SIM_EVENT_SEND || l.kind == SIM_EVENT_REQUEST) &&
-        !read_message(m, (uint32_t)(s - m->at), event, &l))
+    const int from = (int)(s - m->at);
+    sim_event_kind kind;
+    if (!trace_record_kind(m->reader, event, &kind))
         return false;
-    /* Who is killed cannot say so: its last sign of life is all that is known. */
-    if (l.kind == SIM_EVENT_RESTART && before && before->kind != SIM_EVENT_CRASH)
-        add_line(s, (line){.kind = SIM_EVENT_CRASH,
-                           .at_us = before->at_us,
-                           .file = before->file,
-                           .number = before->number});
+    at = at ? at : trace_take(event, "wall_us");
+    l.kind = (uint8_t)kind;
+    l.at_us = at ? (int64_t)at->number : before ? before->at_us : 0;
+    if (node && trace_node_of(m->reader->t, node->text) != from)
+        return refuse(m, "'node' may be left out", "this event is another node's");
+    if (at && (at->kind != SIM_JSON_NUMBER || l.at_us > AT_US_MAX))
+        return refuse(m, "microseconds since 1970, say", "'at_us' is no time");
+    if (has_id(kind) && !trace_json_u64(id, &l.id) && !(l.id = id->number)) /* or negative */
+        return refuse(m, "", "'id' is missing, or no integer");
+    if (kind == SIM_EVENT_SEND || kind == SIM_EVENT_REQUEST) {
+        const bool is_request = kind == SIM_EVENT_REQUEST;
+        const int to =
+            is_request ? from : trace_node_of(m->reader->t, sim_json_get(event, "to")->text);
+        if (to < 0)
+            return refuse(m, "", "'to' is no node of the header");
+        m->messages = sim_grow(m->messages, &m->messages_capacity, m->messages_n + 1,
+                               sizeof *m->messages);
+        m->messages[m->messages_n++] = (message){l.id, l.at_us, .from = (uint8_t)from,
+                                                 .to = (uint8_t)to, .is_request = is_request};
+    }
+    /* A killed server records no crash, so it is taken to have stopped after its last line. */
+    if (kind == SIM_EVENT_RESTART && before && before->kind != SIM_EVENT_CRASH)
+        add_line(s,
+                 (line){NULL, before->at_us, 0, before->number, before->file, SIM_EVENT_CRASH});
     add_line(s, l);
     return true;
 }
 
 /* Each start of a server writes one. */
-static bool read_header(merge *m, json_t *header, const line *l, server **s)
+static bool read_header(merge *m, sim_json *header, const line *l, server **s)
 {
-    const json_t *name = json_object_get(header, "node");
+    const trace *t = m->reader->t;
+    const sim_json *name = trace_take(header, "node"), *nodes = sim_json_get(header, "nodes");
     if (!name)
-        return refuse_line(
-            m, l,
-            "for example: {\"format\":\"" TRACE_FORMAT
-            "\",\"node\":\"a\",\"nodes\":[\"a\",\"b\",\"c\"]}",
-            "the header does not say whose recording this is: 'node' is missing");
-    if (!m->header) {
-        m->header = json_copy(header);
-        json_object_del(m->header, "node");
-        m->parser.line = l->number;
-        if (!trace_read_line(&m->parser, m->header))
+        return refuse(m,
+                      "for example: {\"format\":\"" TRACE_FORMAT
+                      "\",\"node\":\"a\",\"nodes\":[\"a\",\"b\",\"c\"]}",
+                      "the header does not say whose recording this is: 'node' is missing");
+    if (!m->n) { /* the first one begins the result */
+        put_json(m->o, header);
+        if (!end_line(m, "\n"))
             return false;
-        m->n = m->parser.t->header.nodes_n;
+        m->n = t->header.nodes_n;
         m->at = sim_alloc(m->n * sizeof *m->at);
+        return parse(m, l, &header) && read_header(m, header, l, s);
     }
-    if (!json_equal(json_object_get(header, "nodes"), json_object_get(m->header, "nodes")))
-        return refuse_line(m, l, "they are no parts of one run",
-                           "the nodes are not those of the first recording");
-    const int node = node_of(m, name);
+    uint32_t same = 0;
+    for (const sim_json *v = nodes->first; v; v = v->next)
+        same += trace_node_of(t, v->text) == (int)same;
+    if (same != m->n || nodes->n != m->n)
+        return refuse(m, "they are no parts of one run",
+                      "the nodes are not those of the first recording");
+    const int node = trace_node_of(t, name->text);
     if (node < 0)
-        return refuse_line(m, l, "", "'node' is none of 'nodes'");
+        return refuse(m, "", "'node' is none of 'nodes'");
     *s = &m->at[node];
-    (*s)->known = true;
-    return true;
+    return (*s)->known = true;
 }
 
-/* A line that a crash left half written stands at the end, or before the header of the next
- * start. */
-static bool read_line(merge *m, const line *l, line *broken, server **s)
-{
-    json_error_t why;
-    json_t *j = json_loadb(l->text, l->len, JSON_REJECT_DUPLICATES, &why);
-    const bool is_header = json_object_get(j, "format");
-    bool good = true;
-    if (broken->text && !is_header)
-        good = refuse_line(m, broken, "", "the line is no JSON object");
-    else if (!json_is_object(j))
-        *broken = *l;
-    else if (is_header)
-        good = read_header(m, j, l, s);
-    else if (!*s)
-        good = refuse_line(m, l, "", "a recording begins with its header");
-    else
-        good = read_event(m, *s, j, *l);
-    if (broken->text && is_header) {
-        *broken = (line){0};
-        m->result->cut++;
-    }
-    json_decref(j);
-    return good;
-}
-
+/* A line that a crash left half written stands at the end, or before the next header. */
 static bool read_file(merge *m, uint32_t file)
 {
-    const char *at = m->files[file].bytes, *end = at + m->files[file].len;
     server *s = NULL;
-    line broken = {0};
-    m->result->file = file;
-    for (uint64_t number = 1; at < end; number++) {
-        const char *newline = memchr(at, '\n', (size_t)(end - at));
-        const char *after = newline ? newline : end;
-        const line l = {
-            .text = at, .len = (uint32_t)(after - at), .file = file, .number = number};
-        if (after - at > UINT32_MAX / 2)
-            return refuse_line(m, &l, "is this a recording?", "the line is too long");
-        if (l.len && !read_line(m, &l, &broken, &s))
+    line l = {.file = file & 0xFFFFFF}, broken = {0};
+    for (size_t at = 0; at < m->files[file].len; at += length_of(m, &l) + 1) {
+        sim_json *object;
+        l.text = m->files[file].bytes + at;
+        l.number++;
+        const bool parsed = parse(m, &l, &object);
+        if (parsed && !object)
+            continue;
+        const bool is_header = parsed && sim_json_get(object, "format")->name &&
+                               !sim_json_get(object, "kind")->name;
+        if (broken.text && !is_header)
+            return parse(m, &broken, &object); /* fails again, with its diagnostic */
+        broken = parsed ? (line){0} : l;
+        m->result->cut += !parsed;
+        if (parsed && !is_header && !s)
+            return refuse(m, "", "a recording begins with its header");
+        if (!(!parsed     ? m->reader->incomplete
+              : is_header ? read_header(m, object, &l, &s)
+                          : read_event(m, s, object, l)))
             return false;
-        at = after + 1;
     }
-    m->result->cut += broken.text != NULL;
     return true;
 }
 
 static bool all_are_here(merge *m)
 {
-    const trace_header *h = &m->parser.t->header;
-    m->parser.line = 0;
-    if (!m->header)
-        return trace_refuse(&m->parser, "", "the file is empty");
+    const trace_header *h = &m->reader->t->header;
+    m->reader->line = 0;
+    if (!m->n)
+        return trace_refuse(m->reader, "", "the file is empty");
     for (uint32_t i = 0; i < m->n; i++)
         if (!m->at[i].known)
             return trace_refuse(
-                &m->parser, "what is in its log counts for majorities, and cannot be guessed",
+                m->reader, "what is in its log counts for majorities, and cannot be guessed",
                 "the recording of %s is missing", h->nodes[i]);
     return true;
 }
@@ -253,8 +276,9 @@ static message *find(const merge *m, const line *l)
     const message wanted = {.id = l->id,
                             .is_request =
                                 l->kind == SIM_EVENT_REQUEST || l->kind == SIM_EVENT_RESPONSE};
-    return has_id(l->kind) ? bsearch(&wanted, m->messages, m->messages_n, sizeof wanted, by_id)
-                           : NULL;
+    return has_id(l->kind) && m->messages_n
+               ? bsearch(&wanted, m->messages, m->messages_n, sizeof wanted, by_id)
+               : NULL;
 }
 
 static bool sort_messages(merge *m)
@@ -263,7 +287,7 @@ static bool sort_messages(merge *m)
         qsort(m->messages, m->messages_n, sizeof *m->messages, by_id);
     for (size_t i = 1; i < m->messages_n; i++)
         if (!m->messages[i].is_request && m->messages[i].id == m->messages[i - 1].id)
-            return trace_refuse(&m->parser, "begin with a random number, and count from there",
+            return trace_refuse(m->reader, "begin with a random number, and count from there",
                                 "two messages have the id %" PRIu64, m->messages[i].id);
     return true;
 }
@@ -282,7 +306,7 @@ static bool read_arrivals(merge *m, uint32_t node, delays *d)
             continue;
         if (x->to != node)
             return refuse_line(m, l, "", "this message was sent to somebody else");
-        x->deliveries++;
+        x->delivered = true;
         if (l->at_us - x->sent_us < d->us[x->from][node])
             d->us[x->from][node] = l->at_us - x->sent_us;
     }
@@ -323,38 +347,29 @@ static bool set_clocks_right(merge *m)
 
 /* ---- writing ----------------------------------------------------------------------------- */
 
-static void print_line(const merge *m, const json_t *event)
+static void put_number(merge *m, const char *before, uint64_t number)
 {
-    char *text = json_dumps(event, JSON_COMPACT);
-    m->out.write(m->out.self, text, strlen(text)); /* it remembers when it failed */
-    m->out.write(m->out.self, "\n", 1);
-    free(text);
+    trace_out_put(m->o, before);
+    trace_out_u64(m->o, number);
 }
 
-static bool write_event(merge *m, json_t *event)
+static void put_text(merge *m, const char *before, const char *text)
 {
-    const bool good = trace_read_line(&m->parser, event);
-    if (good)
-        print_line(m, event);
-    json_decref(event);
-    return good;
+    trace_out_put(m->o, before);
+    trace_out_json_text(m->o, text);
 }
 
-/* What every event has. */
-static json_t *new_event(merge *m, const server *s, sim_event_kind kind, uint64_t cause)
+/* x: the event's message or request, or NULL. */
+static void begin_event(merge *m, uint32_t node, sim_event_kind kind, uint64_t cause,
+                        const message *x)
 {
-    return json_pack("{sI sI sI ss ss}", "seq", (json_int_t)++m->seq, "at_us",
-                     (json_int_t)m->at_us, "cause", (json_int_t)cause, "kind",
-                     sim_event_kind_name(kind), "node", m->parser.t->header.nodes[s - m->at]);
-}
-
-static bool write_about(merge *m, const message *x, sim_event_kind kind, const char *key,
-                        json_t *value)
-{
-    json_t *e = new_event(m, &m->at[kind == SIM_EVENT_DROP ? x->to : x->from], kind, x->seq);
-    json_object_set_new(e, "id", json_integer((json_int_t)x->number));
-    json_object_set_new(e, key, value);
-    return write_event(m, e);
+    put_number(m, "{\"seq\":", ++m->seq);
+    put_number(m, ",\"at_us\":", m->at_us);
+    put_number(m, ",\"cause\":", cause);
+    put_text(m, ",\"kind\":", sim_event_kind_name(kind));
+    put_text(m, ",\"node\":", m->reader->t->header.nodes[node]);
+    if (x)
+        put_number(m, ",\"id\":", x->number);
 }
 
 /* A message that its receiver has not recorded: it was down, or the message was lost.  Where
@@ -367,19 +382,19 @@ static bool write_drop(merge *m, const message *x)
     const sim_event_kind next = to->lines[to->next].kind;
     const bool down = next == SIM_EVENT_CRASH || next == SIM_EVENT_RESTART;
     m->result->lost++;
-    return write_about(m, x, SIM_EVENT_DROP, "reason", json_string(down ? "crashed" : "lossy"));
+    begin_event(m, x->to, SIM_EVENT_DROP, x->seq, x);
+    put_text(m, ",\"reason\":", down ? "crashed" : "lossy");
+    return end_line(m, "}\n");
 }
 
 /* It arrives once more. */
 static bool write_duplicate(merge *m, message *x)
 {
-    const uint64_t copy = ++m->sent;
     m->result->doubled++;
-    if (!write_about(m, x, SIM_EVENT_DUPLICATE, "copy", json_integer((json_int_t)copy)))
-        return false;
-    x->number = copy;
+    begin_event(m, x->from, SIM_EVENT_DUPLICATE, x->seq, x);
+    put_number(m, ",\"copy\":", x->number = ++m->sent);
     x->seq = m->seq;
-    return true;
+    return end_line(m, "}\n");
 }
 
 static bool is_input(sim_event_kind kind)
@@ -388,26 +403,30 @@ static bool is_input(sim_event_kind kind)
            kind == SIM_EVENT_RESTART || kind == SIM_EVENT_CRASH;
 }
 
-/* The event as its server wrote it, but for what only the whole recording knows. */
-static json_t *complete_event(merge *m, const server *s, const line *l, uint64_t cause,
-                              message *x)
+/* The server's own fields, but for the numbers that only the whole recording can give. Unless
+ * the line names its origin, that is the server's clock and the line itself. */
+static void put_own(merge *m, const line *l, bool renumbered)
 {
-    json_t *event = new_event(m, s, l->kind, cause);
-    if (l->kind == SIM_EVENT_SEND) {
-        x->seq = m->seq;
-        x->number = ++m->sent;
-    } else if (l->kind == SIM_EVENT_REQUEST && !x->number) { /* else it is sent once more */
-        x->number = ++m->requests;
+    static const char *const replaced[] = {"id", "seq", "cause", "causes", "kind", "node"};
+    sim_json *event;
+    parse(m, l, &event);
+    const sim_json *at = trace_take(event, "at_us");
+    for (size_t i = !renumbered; i < sizeof replaced / sizeof *replaced; i++)
+        trace_take(event, replaced[i]);
+    for (const sim_json *v = event->first; v; v = v->next) {
+        trace_out_char(m->o, ',');
+        put_json(m->o, v);
     }
-    if (x)
-        json_object_set_new(event, "id", json_integer((json_int_t)x->number));
-    if (l->text) {
-        json_t *own = json_loadb(l->text, l->len, 0, NULL);
-        json_object_del(event, "kind"); /* as it is written, right or wrong */
-        json_object_update_missing(event, own);
-        json_decref(own);
-    }
-    return event;
+    if (at && !trace_take(event, "wall_us"))
+        put_number(m, ",\"wall_us\":", at->number);
+    if (trace_take(event, "source"))
+        return;
+    const char *path = trace_or_empty(m->files[l->file].path), *slash = strrchr(path, '/');
+    path = slash ? slash + 1 : path;
+    trace_out_put(m->o, ",\"source\":\"");
+    trace_out_json_inside(m->o, path, strlen(path));
+    put_number(m, ":", l->number);
+    trace_out_char(m->o, '"');
 }
 
 static bool write_line(merge *m, server *s, const line *l)
@@ -419,13 +438,19 @@ static bool write_line(merge *m, server *s, const line *l)
     if (arrives)
         x->arrived = true;
     const uint64_t cause = arrives ? x->seq : is_input(l->kind) ? 0 : s->input;
-    json_t *event = complete_event(m, s, l, cause, x);
+    if (l->kind == SIM_EVENT_SEND) {
+        x->seq = m->seq + 1;
+        x->number = ++m->sent;
+    } else if (l->kind == SIM_EVENT_REQUEST && !x->number) { /* else it is sent once more */
+        x->number = ++m->requests;
+    }
+    begin_event(m, (uint32_t)(s - m->at), l->kind, cause, x);
+    if (l->text)
+        put_own(m, l, x != NULL);
     if (is_input(l->kind))
         s->input = m->seq;
-    m->result->file = l->file;
-    m->parser.line = l->number;
-    return write_event(m, event) &&
-           (l->kind != SIM_EVENT_SEND || x->deliveries || write_drop(m, x));
+    return end_line(m, "}\n") &&
+           (l->kind != SIM_EVENT_SEND || x->delivered || write_drop(m, x));
 }
 
 /* ---- the order --------------------------------------------------------------------------- */
@@ -472,7 +497,6 @@ static server *next_server(merge *m, server **waits)
 static bool write_all(merge *m)
 {
     server *s, *waits;
-    print_line(m, m->header);
     while ((s = next_server(m, &waits))) {
         if (!m->seq)
             m->start_us = time_of(s);
@@ -488,15 +512,19 @@ static bool write_all(merge *m)
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
+static void keep_nothing(void *self, const trace *t, const trace_record *record)
+{
+    (void)self, (void)t, (void)record;
+}
+
 bool trace_merge(const merge_file *files, uint32_t n, trace_sink out, merge_result *result)
 {
     *result = (merge_result){0};
-    merge m = {.parser = {.t = trace_new(), .error = &result->error},
-               .files = files,
-               .result = result,
-               .out = out};
+    merge m = {trace_reader_new(keep_nothing, NULL, &result->error), files, result, .out = out};
+    m.o = trace_out_new(trace_text_sink(&m.text));
     bool good = true;
-    json_object_seed(1); /* as in trace_read() */
+    for (uint32_t i = 0; i < n; i++)
+        m.bytes += files[i].len;
     for (uint32_t i = 0; i < n && good; i++)
         good = read_file(&m, i);
     good =
@@ -507,8 +535,9 @@ bool trace_merge(const merge_file *files, uint32_t n, trace_sink out, merge_resu
         free(m.at[i].lines);
     free(m.at);
     free(m.messages);
-    json_decref(m.header);
-    recording_free(m.parser.recording);
-    trace_free(m.parser.t);
+    trace_out_free(m.o);
+    sim_text_free(&m.text);
+    m.reader->failed = !good;
+    trace_free(trace_reader_finish(m.reader));
     return good;
 }

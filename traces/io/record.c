@@ -1,91 +1,124 @@
-/* record.c - one line of a trace, already JSON, is checked and taken over. */
+/* record.c - a line of JSON fills the header, an event or the footer, by the rows of its table.
+ */
 #include "traces/io/record.h"
 
-#include "traces/io/recording.h"
-#include "traces/model/rules.h"
-
-#include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
+#include <strings.h>
 
-bool trace_refuse(trace_parser *p, const char *hint, const char *format, ...)
+/* No log comes near it, so counting on from an index never wraps. */
+#define INDEX_MAX (UINT64_MAX / 2)
+
+/* ---- diagnostics ---------------------------------------------------------------------- */
+
+void trace_only_warn(trace_reader *p)
 {
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(p->error->text, sizeof p->error->text, format, args);
-    va_end(args);
-    (void)snprintf(p->error->hint, sizeof p->error->hint, "%s", hint);
-    p->error->line = p->line;
-    return false;
+    if (!*p->t->warning.text || (!*p->t->warning.hint && *p->error->hint))
+        p->t->warning = *p->error;
+    *p->error = (trace_error){0};
 }
 
-trace_quoted trace_quote(const char *s)
+static const char *perhaps(trace_reader *p, const char *word, const char *const *names,
+                           size_t n)
 {
-    trace_quoted q;
-    size_t n = 0, most = sizeof q.at - sizeof "...";
-    for (; s[n] && n < most; n++) {
-        unsigned char c = (unsigned char)s[n];
-        q.at[n] = '?';
-        if (c >= 0x20 && c < 0x7F)
-            q.at[n] = s[n];
+    const char *near = sim_text_nearest(trace_quote(p, word), names, n);
+    char *hint = sim_arena_take(&p->scratch, 80);
+    if (near && strcmp(near, word) != 0)
+        (void)snprintf(hint, 80, "perhaps '%s' is meant", near);
+    return hint;
+}
+
+/* Reports the members that no row has taken. kind: NULL for a header or footer. While a field
+ * is missing, a misspelled one is the better error. */
+static bool report_unknown(trace_reader *p, const sim_json *object, const sim_event_value *rows,
+                           const char *kind, bool is_error)
+{
+    if (!object->first || (!is_error && (*p->t->warning.hint || p->unknown_lines++ > 10000)))
+        return !is_error;
+    const char *names[40] = {"state"};
+    size_t n = 1;
+    for (; rows->name; rows++)
+        names[n++] = rows->name;
+    for (rows = trace_common_rows; kind && rows->name; rows++)
+        names[n++] = rows->name;
+    for (const sim_json *v = object->first; v; v = v->next) {
+        const char *hint = perhaps(p, v->name, names, n), *name = trace_quote(p, v->name);
+        const char *end = is_error ? "" : "; unknown fields are ignored";
+        if (is_error && !*hint)
+            continue;
+        if (kind)
+            trace_refuse(p, hint, "a '%s' has no '%s'%s", kind, name, end);
+        else
+            trace_refuse(p, hint, "'%s' is not known here%s", name, end);
+        if (!is_error)
+            trace_only_warn(p);
     }
-    q.at[n] = '\0';
-    if (s[n])
-        memcpy(q.at + n, "...", sizeof "...");
-    return q;
+    return !is_error;
 }
 
-/* ---- keeping texts --------------------------------------------------------------- */
-
-static const char *keep(trace_parser *p, const json_t *text)
+static bool refuse_value(trace_reader *p, const sim_event_value *row, const sim_json *v,
+                         bool of_kind)
 {
-    return trace_keep(p->t, json_string_value(text), json_string_length(text));
+    static const char *const forms[] = {
+        [SIM_TYPE_NUMBER] = "an integer from 0 on",
+        [SIM_TYPE_TEXT] = "a text",
+        [SIM_TYPE_MESSAGE] = "a text",
+        [SIM_TYPE_TEXTS] = "a list of texts",
+        [SIM_TYPE_NODE] = "a node of the header, or \"\" for none",
+        [SIM_TYPE_MEMBERS] =
+            "members such as \"n1 n2\", \"n1 n2 | n1 n3\" or \"n1 learners n3\"",
+        [SIM_TYPE_POINT] = "a point such as \"3@2\"",
+        [SIM_TYPE_YESNO] = "it is yes or no, as a text",
+        [SIM_TYPE_HASH] = "16 hexadecimal digits",
+        [SIM_TYPE_HASHES] = "a list of 16 hexadecimal digits each",
+        [SIM_TYPE_ENTRIES] =
+            "a list of entries without a gap, such as \"3@2 command \\\"x\\\"\"",
+        [SIM_TYPE_EVENTS] = "a list of the numbers of at most 64 earlier events"};
+    const char *const *words = row->words ? row->words : row->usual;
+    char hint[256], *end = stpcpy(hint, words ? "known are" : forms[row->type]);
+    for (; words && *words; words++)
+        end = stpcpy(stpcpy(end, " "), *words);
+    if (!of_kind && row->type == SIM_TYPE_NUMBER)
+        return trace_refuse(p, "", "'%s' is no integer from 0 to %" PRIu64, row->name,
+                            UINT64_MAX >> (64 - 8 * row->bytes));
+    if (!of_kind && !row->words && (row->type == SIM_TYPE_TEXT || row->type == SIM_TYPE_TEXTS))
+        return trace_refuse(p, "", "'%s' is no %s", row->name, hint + strlen("a "));
+    if (v->kind != SIM_JSON_TEXT)
+        return trace_refuse(p, hint, "'%s' holds a value of the wrong type", row->name);
+    if (!of_kind && row->words)
+        return trace_refuse(p, hint, "'%s' cannot be '%s'", row->name, trace_quote(p, v->text));
+    if (!of_kind && row->type == SIM_TYPE_NODE)
+        return trace_refuse(p, hint, "there is no node '%s'", trace_quote(p, v->text));
+    return trace_refuse(p, hint, "'%s' is '%s', which does not fit", row->name,
+                        trace_quote(p, v->text));
 }
 
-static const char **keep_list(trace_parser *p, const json_t *list, uint32_t *n)
+/* ---- values --------------------------------------------------------------------------- */
+
+/* False if the integer, enum or bool at that place is too small. */
+static bool store(void *at, size_t bytes, uint64_t value)
 {
-    size_t count = json_array_size(list);
-    const char **texts = sim_arena_take(&p->t->arena, (count + 1) * sizeof *texts);
-    for (size_t i = 0; i < count; i++)
-        texts[i] = keep(p, json_array_get(list, i));
-    *n = (uint32_t)count; /* the reader refuses lines with more values than this holds */
-    return texts;
+    if (bytes == 8)
+        memcpy(at, &value, 8);
+    else if (bytes == 4)
+        memcpy(at, &(uint32_t){(uint32_t)value}, 4);
+    else if (bytes == 2)
+        memcpy(at, &(uint16_t){(uint16_t)value}, 2);
+    else
+        *(uint8_t *)at = (uint8_t)value;
+    return bytes == 8 || !(value >> 8 * bytes);
 }
 
-static bool is_list_of_texts(const json_t *v)
+static int find_word(const char *s, const char *const *words)
 {
-    if (!json_is_array(v))
-        return false;
-    for (size_t i = 0; i < json_array_size(v); i++) {
-        if (!json_is_string(json_array_get(v, i)))
-            return false;
-    }
-    return true;
-}
-
-/* ---- numbers and names ------------------------------------------------------------ */
-
-/* Above INT64_MAX a number stands as a string (out.h). */
-static bool to_u64(const json_t *v, uint64_t *out)
-{
-    const char *end;
-    if (json_is_integer(v)) {
-        *out = (uint64_t)json_integer_value(v);
-        return json_integer_value(v) >= 0;
-    }
-    return json_is_string(v) && trace_parse_u64(json_string_value(v), out, &end) &&
-           *end == '\0' && *out > UINT64_C(1) << 53;
-}
-
-static bool is_node(const trace_parser *p, const char *s)
-{
-    return *s == '\0' || trace_node_of(p->t, s) >= 0;
+    for (int i = 0; words[i]; i++)
+        if (*words[i] == *s && strcmp(s, words[i]) == 0)
+            return i;
+    return -1;
 }
 
 /* Voters; in joint consensus old | new; learners after them. */
-static bool is_members(const trace_parser *p, const char *s)
+static bool is_members(const trace_header *h, const char *s)
 {
     bool joint = false, learners = false;
     for (size_t len; *s; s += len, s += *s == ' ') {
@@ -94,544 +127,365 @@ static bool is_members(const trace_parser *p, const char *s)
             joint = true;
         else if (len == 8 && strncmp(s, "learners", len) == 0 && !learners)
             learners = true;
-        else if (len == 0 || trace_node_index(&p->t->header, s, len) < 0)
-            return false;
-        if (s[len] == ' ' && s[len + 1] == '\0')
+        else if (trace_node_index(h, s, len) < 0)
             return false;
     }
     return true;
 }
 
-static bool is_word(const char *s, const char *const *words)
+static bool read_hash(const char *s, uint64_t *out)
 {
-    for (; *words; words++) {
-        if (**words == *s && strcmp(s, *words) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool is_entries(const json_t *v)
-{
-    uint64_t next = 0;
-    for (size_t i = 0; i < json_array_size(v); i++) {
-        trace_entry e;
-        if (!trace_parse_entry(json_string_value(json_array_get(v, i)), &e) ||
-            (i > 0 && e.at.index != next))
-            return false;
-        next = e.at.index + 1;
-    }
+    if (strspn(s, "0123456789abcdef") != 16 || s[16])
+        return false;
+    for (*out = 0; *s; s++)
+        *out = *out << 4 | (uint64_t)(*s <= '9' ? *s - '0' : *s - 'a' + 10);
     return true;
 }
 
-static bool is_hashes(const json_t *v)
+/* 2@1 command "add 1". Unescapes the text in place. Returns the index, or 0. */
+static uint64_t read_entry(const char *text, sim_entry *out)
 {
-    uint64_t hash;
-    for (size_t i = 0; i < json_array_size(v); i++) {
-        if (!trace_parse_hash(json_string_value(json_array_get(v, i)), &hash))
-            return false;
+    sim_entry_id id;
+    char *s = (char *)trace_parse_point(text, &id);
+    if (!s || *s++ != ' ' || id.index > INDEX_MAX)
+        return 0;
+    const size_t len = strcspn(s, " ");
+    for (const char *kind;
+         kind = sim_entry_kind_name(out->kind), strncmp(kind, s, len) || kind[len];)
+        if (++out->kind == SIM_ENTRY_KIND_COUNT)
+            return 0;
+    if (s += len, *s) {
+        if (s[1] != '"')
+            return 0;
+        char *data = s += 2;
+        for (; *s != '"'; s++) {
+            const bool escaped = *s == '\\';
+            if (!*s || (escaped && *++s != '"' && *s != '\\' && *s != 'n'))
+                return 0;
+            data[out->bytes++] = escaped && *s == 'n' ? '\n' : *s;
+        }
+        data[out->bytes] = '\0';
+        out->data = (const uint8_t *)data;
+        s++;
     }
-    return true;
+    out->term = id.term;
+    out->checksum = sim_entry_checksum(out->kind, out->data, out->bytes);
+    return *s ? 0 : id.index;
 }
 
-/* Whether a value is what its rule wants. */
-static bool fits(const trace_parser *p, const sim_event_value *r, const json_t *v)
+/* NULL if it is no list of that type. */
+static void *read_list(trace_reader *p, sim_value_type type, const sim_json *list)
 {
-    sim_entry_id point;
-    const char *end;
+    if (list->kind != SIM_JSON_LIST)
+        return NULL;
+    void *items = sim_arena_take(&p->scratch, list->n * sizeof(sim_entry));
+    uint64_t *numbers = items, i = 0;
+    bool good = true;
+    for (const sim_json *v = list->first; v && good; v = v->next, i++) {
+        if (type == SIM_TYPE_TEXTS) {
+            ((const char **)items)[i] = v->text;
+            good = v->kind == SIM_JSON_TEXT;
+        } else if (type == SIM_TYPE_HASHES) {
+            good = read_hash(v->text, &numbers[i]);
+        } else if (type == SIM_TYPE_EVENTS) {
+            good = trace_json_u64(v, &numbers[i]) && numbers[i] - 1 < p->counts.events &&
+                   i < SIM_NODES_MAX;
+        } else {
+            const uint64_t index = read_entry(v->text, (sim_entry *)items + i);
+            p->first_index = i ? p->first_index : index;
+            good = index && index == p->first_index + i;
+        }
+    }
+    return good ? items : NULL;
+}
+
+static bool read_value(trace_reader *p, const sim_event_value *row, const sim_json *v, void *at)
+{
+    const bool is_text = v->kind == SIM_JSON_TEXT;
+    const int word = row->words ? find_word(v->text, row->words) : 0;
     uint64_t number;
-    const char *s = json_string_value(v);
-    switch (r->type) {
+    void *list;
+    switch (row->type) {
     case SIM_TYPE_NUMBER:
-        return to_u64(v, &number);
+        return trace_json_u64(v, &number) && store(at, row->bytes, number);
+    case SIM_TYPE_NODE:
+        *(sim_id *)at = (sim_id)(trace_node_of(p->t, v->text) + 1);
+        return is_text && (*(sim_id *)at || !v->n);
+    case SIM_TYPE_POINT:
+        return is_text && trace_parse_point(v->text, at) == v->text + v->n;
+    case SIM_TYPE_YESNO:
+        return (*(bool *)at = strcmp(v->text, "yes") == 0) || strcmp(v->text, "no") == 0;
+    case SIM_TYPE_WORD:
+        return word >= 0 && store(at, row->bytes, (uint64_t)word);
+    case SIM_TYPE_HASH:
+        return read_hash(v->text, at);
     case SIM_TYPE_TEXT:
     case SIM_TYPE_MESSAGE:
-        return s != NULL;
-    case SIM_TYPE_TEXTS:
-        return is_list_of_texts(v);
-    case SIM_TYPE_NODE:
-        return s && is_node(p, s);
     case SIM_TYPE_MEMBERS:
-        return s && is_members(p, s);
-    case SIM_TYPE_POINT:
-        return s && trace_parse_point(s, &point, &end) && *end == '\0';
-    case SIM_TYPE_YESNO:
-        return s && (strcmp(s, "yes") == 0 || strcmp(s, "no") == 0);
-    case SIM_TYPE_WORD:
-        return s && is_word(s, r->words);
-    case SIM_TYPE_HASH:
-        return s && trace_parse_hash(s, &number);
+        *(const char **)at = v->text;
+        if (is_text && row->usual && !row->when_bytes && find_word(v->text, row->usual) < 0 &&
+            (*(const char **)at = sim_value_current_word(row, v->text)) == v->text) {
+            refuse_value(p, row, v, true);
+            trace_only_warn(p);
+        }
+        return is_text && word >= 0 &&
+               (row->type != SIM_TYPE_MEMBERS || is_members(&p->t->header, v->text));
+    case SIM_TYPE_TEXTS:
     case SIM_TYPE_HASHES:
-        return is_list_of_texts(v) && is_hashes(v);
-    case SIM_TYPE_EVENTS:
-        return false;
     case SIM_TYPE_ENTRIES:
-        return is_list_of_texts(v) && is_entries(v);
+    case SIM_TYPE_EVENTS:
+        break;
     }
-    return false;
+    list = read_list(p, row->type, v);
+    memcpy(at, &list, sizeof list);
+    return list != NULL;
 }
 
-/* Takes a value over; false when it is no number, text or list of texts. */
-static bool keep_value(trace_parser *p, const char *name, const json_t *v, bool number,
-                       trace_value *out)
+/* Moves the members that the rows name from the object into the struct that they describe.
+ * kind: of the event, or "state"; else NULL. *given has a bit for each row that was found. */
+static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *rows,
+                      void *owner, const char *kind, uint32_t *given)
 {
-    *out = (trace_value){.name = name};
-    if (json_is_integer(v) || number) {
-        out->kind = TRACE_NUMBER;
-        return to_u64(v, &out->number);
-    }
-    if (json_is_string(v)) {
-        out->kind = TRACE_TEXT;
-        out->text = keep(p, v);
-        return true;
-    }
-    if (!is_list_of_texts(v))
-        return false;
-    out->kind = TRACE_TEXTS;
-    out->texts = (const char *const *)keep_list(p, v, &out->n);
-    return true;
-}
-
-/* ---- the line's own fields --------------------------------------------------------- */
-
-/* False: it is missing and must not be.  A recording may leave it out: *v is NULL then. */
-static bool need(trace_parser *p, const json_t *line, const char *key, const json_t **v)
-{
-    *v = json_object_get(line, key);
-    return *v || p->recording || trace_refuse(p, "", "'%s' is missing", key);
-}
-
-static bool number_of(trace_parser *p, const json_t *line, const char *key, uint64_t most,
-                      uint64_t *out)
-{
-    const json_t *v;
-    if (!need(p, line, key, &v) || !v)
-        return p->recording != NULL;
-    if (!to_u64(v, out) || *out > most)
-        return trace_refuse(p, "", "'%s' is no integer from 0 to %" PRIu64, key, most);
-    return true;
-}
-
-static bool text_of(trace_parser *p, const json_t *line, const char *key, const char **out)
-{
-    const json_t *v;
-    *out = "";
-    if (!need(p, line, key, &v) || !v)
-        return p->recording != NULL;
-    if (!json_is_string(v))
-        return trace_refuse(p, "", "'%s' is no text", key);
-    *out = keep(p, v);
-    return true;
-}
-
-static bool texts_of(trace_parser *p, const json_t *line, const char *key,
-                     const char *const **out, uint32_t *n)
-{
-    const json_t *v;
-    if (!need(p, line, key, &v) || !v)
-        return p->recording != NULL;
-    if (!is_list_of_texts(v))
-        return trace_refuse(p, "", "'%s' is no list of texts", key);
-    *out = (const char *const *)keep_list(p, v, n);
-    return true;
-}
-
-typedef struct likely {
-    char text[80];
-} likely;
-
-/* That another of the names may be meant, if one is near. */
-static likely perhaps(const char *word, const char *const *names, size_t n)
-{
-    const char *near = sim_text_nearest(trace_quote(word).at, names, n);
-    likely h = {""};
-    if (near)
-        (void)snprintf(h.text, sizeof h.text, "perhaps '%s' is meant", near);
-    return h;
-}
-
-static likely perhaps_value(const char *key, const sim_event_value *rows)
-{
-    const char *names[32];
-    size_t n = 0;
-    for (; n < sizeof names / sizeof *names && rows[n].name; n++)
-        names[n] = rows[n].name;
-    return perhaps(key, names, n);
-}
-
-/* Every key of the line is among these (which end with NULL). */
-static bool only_keys(trace_parser *p, const json_t *line, const char *const *keys)
-{
-    const char *key;
-    json_t *v;
-    json_object_foreach((json_t *)line, key, v)
-    {
-        if (is_word(key, keys))
+    const char *missing = NULL;
+    trace_record *record = owner;
+    *given = 0;
+    for (const sim_event_value *row = rows; row->name; row++) {
+        /* A message's own field may have the name of a newer optional field. */
+        if (row->flags & SIM_VALUE_EXTRA && row->type <= SIM_TYPE_TEXT &&
+            ((!kind && !p->t->foreign) || sim_json_get(object, row->name)->kind !=
+                                              (row->type ? SIM_JSON_TEXT : SIM_JSON_NUMBER)))
             continue;
-        size_t n = 0;
-        while (keys[n])
-            n++;
-        return trace_refuse(p, perhaps(key, keys, n).text, "'%s' is not known here",
-                            trace_quote(key).at);
+        const sim_json *v = object->first ? trace_take(object, row->name) : NULL;
+        if (!v) {
+            const bool implied = p->t->foreign && row->flags & SIM_VALUE_IMPLIED;
+            if (!missing && !row->when_bytes && !implied && rows != sim_state_values)
+                missing = row->name;
+            continue;
+        }
+        char *at = (row->in_message ? (char *)&record->message : (char *)owner) + row->at;
+        if (!read_value(p, row, v,
+                        row->type == SIM_TYPE_MESSAGE ? (char *)&record->message.type : at))
+            return refuse_value(p, row, v, kind != NULL);
+        *given |= 1U << (row - rows);
+        if (row->beside)
+            store((char *)owner + row->beside, 4, v->n);
+        if (row->when_bytes == 1 && row->when != row->at) /* a flag that says "present" */
+            store((char *)owner + row->when, 1, true);
+        if (row->type == SIM_TYPE_HASHES &&
+            (!v->n || v->n != record->is.as.apply.to - record->is.as.apply.from + 1)) {
+            trace_refuse(p, "give one hash for each entry from 'from' to 'to'",
+                         "'hashes' is ignored");
+            trace_only_warn(p);
+            record->is.as.apply.hashes = NULL;
+        }
     }
-    return true;
+    return !missing || trace_refuse(p, "", "'%s' is missing", missing) ||
+           report_unknown(p, object, rows, kind, true);
 }
 
-/* ---- the header -------------------------------------------------------------------- */
-
-static bool header_nodes(trace_parser *p, const json_t *line, trace_header *h)
+static bool read_object(trace_reader *p, sim_json *object, const sim_event_value *rows,
+                        void *owner)
 {
-    if (!texts_of(p, line, "nodes", &h->nodes, &h->nodes_n))
-        return false;
+    uint32_t given;
+    return read_rows(p, object, rows, owner, NULL, &given) &&
+           report_unknown(p, object, rows, NULL, false);
+}
+
+/* ---- header and footer ------------------------------------------------------------------ */
+
+static bool check_format(trace_reader *p, const sim_json *line)
+{
+    char hint[200] = "a trace starts with {\"format\":\"" TRACE_FORMAT "\"";
+    const char *format = trace_quote(p, sim_json_get(line, "format")->text);
+    const char *program = trace_quote(p, sim_json_get(line, "program")->text);
+    if (!*format)
+        return trace_refuse(p, hint, "this is no wavetank trace: it has no 'format'");
+    if (strncmp(format, TRACE_FORMAT, strlen("wavetank-trace/")) != 0)
+        return trace_refuse(p, hint, "this is no wavetank trace: its format is '%s'", format);
+    (void)snprintf(hint, sizeof hint, "read it with the program that wrote it, wavetank %s",
+                   *program ? program : "of another version");
+    return strcmp(format, TRACE_FORMAT) == 0 ||
+           trace_refuse(p, hint, "the format is '%s', this program reads '%s'", format,
+                        TRACE_FORMAT);
+}
+
+static bool check_names(trace_reader *p, const trace_header *h)
+{
     if (h->nodes_n < 1 || h->nodes_n > SIM_NODES_MAX)
         return trace_refuse(p, "", "a cluster has 1 to %d nodes, this header names %" PRIu32,
                             SIM_NODES_MAX, h->nodes_n);
     for (uint32_t i = 0; i < h->nodes_n; i++) {
         const char *name = h->nodes[i];
         if (!*name || strpbrk(name, " \"\\,|<>\t\n\r"))
-            return trace_refuse(p, "", "'%s' is no name for a node", trace_quote(name).at);
+            return trace_refuse(p, "", "'%s' is no name for a node", trace_quote(p, name));
         if ((uint32_t)trace_node_index(h, name, strlen(name)) != i)
-            return trace_refuse(p, "", "two nodes are named '%s'", trace_quote(name).at);
+            return trace_refuse(p, "", "two nodes are named '%s'", trace_quote(p, name));
     }
-    return true;
-}
-
-static bool header_options(trace_parser *p, const json_t *line, trace_header *h)
-{
-    const json_t *v;
-    if (!need(p, line, "options", &v) || !v)
-        return p->recording != NULL;
-    if (!json_is_object(v))
-        return trace_refuse(p, "", "'options' is no object");
-    trace_option *options =
-        sim_arena_take(&p->t->arena, (json_object_size(v) + 1) * sizeof *options);
-    const char *name;
-    json_t *value;
-    json_object_foreach((json_t *)v, name, value)
-    {
-        if (!json_is_string(value))
-            return trace_refuse(p, "", "the option '%s' is no text", trace_quote(name).at);
-        options[h->options_n++] =
-            (trace_option){trace_keep(p->t, name, strlen(name)), keep(p, value)};
-    }
-    h->options = options;
-    return true;
-}
-
-/* Without the key all nodes are voters. */
-static bool header_members(trace_parser *p, const json_t *line, trace_header *h)
-{
-    if (!json_object_get(line, "members"))
-        return true;
-    return text_of(p, line, "members", &h->members) &&
-           (is_members(p, h->members) ||
-            trace_refuse(p, "", "'members' says '%s', which are no members",
-                         trace_quote(h->members).at));
-}
-
-/* Without the key they count from append on. */
-static bool header_members_count(trace_parser *p, const json_t *line, trace_header *h)
-{
-    const char *count = sim_members_count_names[0];
-    if (json_object_get(line, "members_count") && !text_of(p, line, "members_count", &count))
-        return false;
-    for (uint32_t i = 0; sim_members_count_names[i]; i++) {
-        h->members_count = (sim_members_count)i;
-        if (strcmp(count, sim_members_count_names[i]) == 0)
-            return true;
-    }
-    return trace_refuse(p, "it is appended, durable or applied",
-                        "'members_count' cannot be '%s'", trace_quote(count).at);
-}
-
-/* Without the key it is. */
-static bool header_deterministic(trace_parser *p, const json_t *line, trace_header *h)
-{
-    const char *word = "yes";
-    if (json_object_get(line, "deterministic") && !text_of(p, line, "deterministic", &word))
-        return false;
-    h->unrepeatable = strcmp(word, "no") == 0;
-    return h->unrepeatable || strcmp(word, "yes") == 0 ||
-           trace_refuse(p, "it is yes or no", "'deterministic' cannot be '%s'",
-                        trace_quote(word).at);
-}
-
-/* Without the key nothing is planted, or the scenario in source says what. */
-static bool header_bugs(trace_parser *p, const json_t *line, trace_header *h)
-{
-    if (!json_object_get(line, "bugs"))
-        return true;
-    if (!texts_of(p, line, "bugs", &h->bugs, &h->bugs_n))
-        return false;
-    if (!h->bugs_n)
+    if (h->bugs && !h->bugs_n)
         return trace_refuse(p, "", "'bugs' is left out when there are none");
-    for (uint32_t i = 1; i < h->bugs_n; i++) {
-        for (uint32_t k = 0; k < i; k++) {
-            if (strcmp(h->bugs[i], h->bugs[k]) == 0)
-                return trace_refuse(p, "", "the bug '%s' is planted twice",
-                                    trace_quote(h->bugs[i]).at);
-        }
-    }
-    return true;
+    for (uint32_t i = 0; i < h->bugs_n; i++)
+        if ((uint32_t)find_word(h->bugs[i], h->bugs) != i)
+            return trace_refuse(p, "", "the bug '%s' is planted twice",
+                                trace_quote(p, h->bugs[i]));
+    return !h->members || is_members(h, h->members) ||
+           trace_refuse(p, "", "'members' says '%s', which are no members",
+                        trace_quote(p, h->members));
 }
 
-static bool header_source(trace_parser *p, const json_t *line, trace_header *h)
+bool trace_record_header(trace_reader *p, sim_json *line)
 {
-    static const char *const keys[] = {"path", "text", NULL};
-    const json_t *v;
-    if (!need(p, line, "source", &v) || !v)
-        return p->recording != NULL;
-    if (!json_is_array(v))
-        return trace_refuse(p, "", "'source' is no list");
-    size_t n = json_array_size(v);
-    trace_source *source = sim_arena_take(&p->t->arena, (n + 1) * sizeof *source);
-    for (size_t i = 0; i < n; i++) {
-        const json_t *file = json_array_get(v, i);
-        if (!json_is_object(file))
-            return trace_refuse(p, "", "'source' holds something that is no file");
-        if (!only_keys(p, file, keys) || !text_of(p, file, "path", &source[i].path) ||
-            !text_of(p, file, "text", &source[i].text))
-            return false;
-        source[i].len = json_string_length(json_object_get(file, "text"));
-    }
-    h->source = source;
-    h->source_n = (uint32_t)n;
-    return true;
-}
-
-static bool header_format(trace_parser *p, const json_t *line)
-{
-    static const char hint[] = "a trace starts with {\"format\":\"" TRACE_FORMAT "\"";
-    const char *format = json_string_value(json_object_get(line, "format"));
-    const char *program = json_string_value(json_object_get(line, "program"));
-    if (!format)
-        return trace_refuse(p, hint, "this is no wavetank trace: it has no 'format'");
-    if (strncmp(format, TRACE_FORMAT, sizeof "wavetank-trace/" - 1) != 0)
-        return trace_refuse(p, hint, "this is no wavetank trace: its format is '%s'",
-                            trace_quote(format).at);
-    if (strcmp(format, TRACE_FORMAT) != 0) {
-        char with[160];
-        (void)snprintf(with, sizeof with, "read it with the program that wrote it, wavetank %s",
-                       program ? trace_quote(program).at : "of another version");
-        return trace_refuse(p, with, "the format is '%s', this program reads '%s'",
-                            trace_quote(format).at, TRACE_FORMAT);
-    }
-    return true;
-}
-
-bool trace_record_header(trace_parser *p, const json_t *line)
-{
-    static const char *const keys[] = {
-        "format", "program", "scenario", "title",         "about",         "cites", "engine",
-        "app",    "nodes",   "members",  "members_count", "deterministic", "seed",  "options",
-        "bugs",   "source",  NULL};
-    trace_header *h = &p->t->header;
-    if (!header_format(p, line))
+    static const sim_json none;
+    const sim_json *options = trace_take(line, "options"), *files = trace_take(line, "source");
+    trace_header h = {0};
+    p->t->foreign = !files;
+    if (!check_format(p, line))
         return false;
-    if (json_object_get(line, "node"))
+    if (trace_take(line, "node"))
         return trace_refuse(p, "wavetank merge puts the recordings of all servers together",
                             "this is what one server alone has recorded");
-    if (!only_keys(p, line, keys))
+    if (!read_object(p, line, trace_header_rows, &h) || !check_names(p, &h))
         return false;
-    if (!json_object_get(line, "source"))
-        p->recording = recording_new(p->t);
-    return text_of(p, line, "format", &h->format) && text_of(p, line, "program", &h->program) &&
-           text_of(p, line, "scenario", &h->scenario) && text_of(p, line, "title", &h->title) &&
-           text_of(p, line, "about", &h->about) &&
-           texts_of(p, line, "cites", &h->cites, &h->cites_n) &&
-           text_of(p, line, "engine", &h->engine) && text_of(p, line, "app", &h->app) &&
-           header_nodes(p, line, h) && header_members(p, line, h) &&
-           header_members_count(p, line, h) && header_deterministic(p, line, h) &&
-           number_of(p, line, "seed", UINT64_MAX, &h->seed) && header_options(p, line, h) &&
-           header_bugs(p, line, h) && header_source(p, line, h);
+    if (options ? options->kind != SIM_JSON_OBJECT : !p->t->foreign)
+        return trace_refuse(p, "", "'options' is no object");
+    if (files && files->kind != SIM_JSON_LIST)
+        return trace_refuse(p, "", "'source' is no list");
+    options = options ? options : &none;
+    files = files ? files : &none;
+    trace_option *option = sim_arena_take(&p->scratch, options->n * sizeof *option);
+    trace_source *file = sim_arena_take(&p->scratch, files->n * sizeof *file);
+    h.options = option;
+    h.source = file;
+    for (const sim_json *v = options->first; v; v = v->next) {
+        if (v->kind != SIM_JSON_TEXT)
+            return trace_refuse(p, "", "the option '%s' is no text", trace_quote(p, v->name));
+        option[h.options_n++] = (trace_option){v->name, v->text};
+    }
+    for (const sim_json *v = files->first; v; v = v->next, file++, h.source_n++) {
+        if (v->kind != SIM_JSON_OBJECT)
+            return trace_refuse(p, "", "'source' holds something that is no file");
+        if (!read_object(p, (sim_json *)v, trace_source_rows, file))
+            return false;
+        file->len = strlen(file->text);
+    }
+    trace_set_header(p->t, &h);
+    return true;
+}
+
+bool trace_record_footer(trace_reader *p, sim_json *line)
+{
+    trace_footer *f = &p->t->footer;
+    if (!read_object(p, line, trace_footer_rows, f))
+        return false;
+    f->result = trace_result_word(f->result);
+    f->why = trace_keep(p->t, f->why, strlen(f->why));
+    return true;
 }
 
 /* ---- events ------------------------------------------------------------------------- */
 
-static const char *const base_keys[] = {"seq",  "at_us", "section", "line", "cause",
-                                        "kind", "node",  "state",   NULL};
-
-static bool event_kind(trace_parser *p, const json_t *line, sim_event_kind *out)
+/* The checkers rely on a recorded reply's answer, so no spelling of it may pass unnoticed. */
+static bool read_answer(trace_reader *p, trace_envelope *m, trace_value *own)
 {
-    const char *names[SIM_EVENT_COUNT];
-    const json_t *v = json_object_get(line, "kind");
-    if (!v)
-        return trace_refuse(p, "", "'kind' is missing");
-    const char *s = json_string_value(v);
-    if (!s)
-        return trace_refuse(p, "", "'kind' is no text");
-    for (uint32_t i = 0; i < SIM_EVENT_COUNT; i++) {
-        names[i] = sim_event_kind_name((sim_event_kind)i);
-        if (strcmp(s, names[i]) == 0) {
-            *out = (sim_event_kind)i;
-            return true;
+    static const char *const spellings[] = {"no", "yes", "false", "true", "0", "1"};
+    static const char *const replies[] = {"RequestVoteReply", "AppendEntriesReply",
+                                          "InstallSnapshotReply", "PreVoteReply"};
+    trace_classify(m);
+    for (size_t i = 0; !m->rpc && i < sizeof replies / sizeof *replies; i++)
+        if (strncasecmp(m->type, replies[i], strlen(replies[i]) - strlen("ply")) == 0) {
+            trace_refuse(p, perhaps(p, m->type, replies + i, 1),
+                         "the answer in a '%s' is not judged", trace_quote(p, m->type));
+            trace_only_warn(p);
         }
-    }
-    return trace_refuse(p, perhaps(s, names, SIM_EVENT_COUNT).text,
-                        "the kind '%s' is not known", trace_quote(s).at);
-}
-
-static bool refuse_value(trace_parser *p, const sim_event_value *r, const json_t *v)
-{
-    char hint[200];
-    size_t len = (size_t)snprintf(hint, sizeof hint, "%s",
-                                  r->words ? "known are" : trace_type_words(r->type));
-    for (const char *const *w = r->words; w && *w && len < sizeof hint; w++)
-        len += (size_t)snprintf(hint + len, sizeof hint - len, " %s", *w);
-    if (json_is_string(v))
-        return trace_refuse(p, hint, "'%s' is '%s', which does not fit", r->name,
-                            trace_quote(json_string_value(v)).at);
-    return trace_refuse(p, hint, "'%s' holds a value of the wrong type", r->name);
-}
-
-/* One value of an event or a state by its rule; rule NULL: one of a message's own. */
-static bool one_value(trace_parser *p, const sim_event_value *r, const char *key,
-                      const json_t *v, trace_value *out)
-{
-    if (!r) {
-        if (keep_value(p, trace_keep(p->t, key, strlen(key)), v, false, out))
-            return true;
-        return trace_refuse(p, "a number, text or list of texts",
-                            "'%s' holds a value of the wrong type", trace_quote(key).at);
-    }
-    if (!fits(p, r, v))
-        return refuse_value(p, r, v);
-    const bool kept = keep_value(p, r->name, v, r->type == SIM_TYPE_NUMBER, out);
-    if (r->usual)
-        out->text = sim_value_current_word(r, out->text);
-    return kept;
-}
-
-static bool all_required(trace_parser *p, const trace_event *e)
-{
-    for (const sim_event_value *r = sim_event_values(e->kind); r->name; r++) {
-        if (!r->when_bytes && !trace_value_of(e, r->name))
-            return trace_refuse(p, "", "'%s' is missing", r->name);
-    }
-    return true;
-}
-
-static bool event_values(trace_parser *p, const json_t *line, trace_event *e)
-{
-    const sim_event_value *rules = sim_event_values(e->kind);
-    const char *key;
-    json_t *v;
-    size_t own = p->recording ? RECORDING_VALUES : 0;
-    json_object_foreach((json_t *)line, key, v) own += !is_word(key, base_keys);
-    trace_value *values = sim_arena_take(&p->t->arena, own * sizeof *values);
-    e->values = values;
-    json_object_foreach((json_t *)line, key, v)
-    {
-        if (is_word(key, base_keys))
-            continue;
-        const sim_event_value *r = sim_value_named(rules, key);
-        if (!r && e->kind != SIM_EVENT_SEND)
-            return trace_refuse(p, perhaps_value(key, rules).text, "a '%s' has no '%s'",
-                                sim_event_kind_name(e->kind), trace_quote(key).at);
-        if (!one_value(p, r, key, v, &values[e->values_n]))
-            return false;
-        e->values_n++;
-    }
-    return true;
-}
-
-static bool event_state(trace_parser *p, const json_t *line, trace_event *e)
-{
-    const json_t *state = json_object_get(line, "state");
-    if (!state && p->recording)
-        e->state = sim_arena_take(&p->t->arena, RECORDING_STATES * sizeof *e->state);
-    if (!state)
+    if (!m->rpc || !m->reply)
         return true;
-    if (!json_is_object(state) || !*e->node)
-        return trace_refuse(p, "", "%s",
-                            *e->node ? "'state' is no object" : "a state of no node");
-    trace_value *values = sim_arena_take(
-        &p->t->arena, (json_object_size(state) + RECORDING_STATES) * sizeof *values);
-    const char *key;
-    json_t *v;
-    json_object_foreach((json_t *)state, key, v)
-    {
-        const sim_event_value *r = sim_value_named(sim_state_values, key);
-        if (!r)
-            return trace_refuse(p, perhaps_value(key, sim_state_values).text,
-                                "a 'state' has no '%s'", trace_quote(key).at);
-        if (!one_value(p, r, key, v, &values[e->state_n]))
-            return false;
-        e->state_n++;
+    bool answered = false;
+    for (trace_value *v = own; v < own + m->own_n; v++) {
+        if (strcmp(v->name, "match") == 0 && v->text && trace_parse_u64(v->text, &v->number))
+            *v = (trace_value){v->name, TRACE_NUMBER, .number = v->number};
+        if (strcmp(v->name, trace_rpc_answers[m->rpc]) != 0)
+            continue;
+        uint64_t i = v->kind == TRACE_TEXTS || v->number > 1 ? 6 : v->number;
+        while (v->text && i < 6 && strcasecmp(v->text, spellings[i]) != 0)
+            i++;
+        if (i == 6)
+            return trace_refuse(p, "it is yes or no, as a text", "'%s' is no answer", v->name);
+        *v = (trace_value){v->name, TRACE_TEXT, .text = spellings[i % 2]};
+        answered = true;
     }
-    e->state = values;
+    const sim_claim claim = trace_classify(m);
+    const bool vague =
+        claim.kind == SIM_CLAIM_HOLDS && !claim.last && !trace_own(m, "match", TRACE_NUMBER);
+    p->t->unanswered += m->rpc != TRACE_RPC_PRE_VOTE && (!answered || vague);
     return true;
 }
 
-/* A recording need not say that time and section are those of the event before. */
-static void fill_time_and_section(const trace *t, const json_t *line, trace_event *e)
+/* All remaining members of a send are its message's own fields. */
+static bool read_own(trace_reader *p, const sim_json *line, trace_envelope *m)
 {
-    const trace_event *before = t->events_n ? &t->events[t->events_n - 1] : e;
-    if (!json_object_get(line, "at_us"))
-        e->at_us = before->at_us;
-    if (!json_object_get(line, "section"))
-        e->section = before->section + (e->kind == SIM_EVENT_SECTION);
+    trace_value *own = sim_arena_take(&p->scratch, line->n * sizeof *own);
+    for (const sim_json *v = line->first; v; v = v->next) {
+        const char *const *texts = read_list(p, SIM_TYPE_TEXTS, v);
+        if (v->kind == SIM_JSON_NUMBER)
+            own[m->own_n++] = (trace_value){v->name, TRACE_NUMBER, .number = v->number};
+        else if (v->kind == SIM_JSON_TEXT)
+            own[m->own_n++] = (trace_value){v->name, TRACE_TEXT, .text = v->text};
+        else if (texts)
+            own[m->own_n++] = (trace_value){v->name, TRACE_TEXTS, .texts = texts, .n = v->n};
+        else
+            return trace_refuse(p,
+                                v->kind == SIM_JSON_YES || v->kind == SIM_JSON_NO
+                                    ? "yes or no, as a text"
+                                    : "an integer from 0 on, a text or a list of texts",
+                                "'%s' holds a value of the wrong type",
+                                trace_quote(p, v->name));
+    }
+    m->own = own;
+    return !p->t->foreign || read_answer(p, m, own);
 }
 
-bool trace_record_event(trace_parser *p, const json_t *line, trace_event *e)
+bool trace_record_kind(trace_reader *p, sim_json *line, sim_event_kind *out)
 {
-    uint64_t section = 0, script_line = 0;
-    *e = (trace_event){.file_line = (uint32_t)p->line};
-    if (!number_of(p, line, "seq", UINT64_MAX, &e->seq) ||
-        !number_of(p, line, "at_us", UINT64_MAX, &e->at_us) ||
-        !number_of(p, line, "section", UINT32_MAX, &section) ||
-        !number_of(p, line, "line", UINT32_MAX, &script_line) ||
-        !number_of(p, line, "cause", UINT64_MAX, &e->cause) || !event_kind(p, line, &e->kind) ||
-        !text_of(p, line, "node", &e->node))
-        return false;
-    e->section = (uint32_t)section;
-    e->line = (uint32_t)script_line;
-    if (p->recording)
-        fill_time_and_section(p->t, line, e);
-    if (!is_node(p, e->node))
-        return trace_refuse(p, "the header names the nodes", "there is no node '%s'",
-                            trace_quote(e->node).at);
-    if (!event_values(p, line, e) || !event_state(p, line, e))
-        return false;
-    if (p->recording)
-        recording_complete(p->recording, e);
-    return all_required(p, e);
+#define NAME(kind, name) name,
+    static const char *const names[] = {SIM_EVENTS(NAME) NULL};
+    const sim_json *v = trace_take(line, "kind");
+    if (!v || v->kind != SIM_JSON_TEXT)
+        return trace_refuse(p, "", "'kind' is %s", v ? "no text" : "missing");
+    const int kind = find_word(v->text, names);
+    *out = (sim_event_kind)kind;
+    return kind >= 0 || trace_refuse(p, perhaps(p, v->text, names, SIM_EVENT_COUNT),
+                                     "the kind '%s' is not known", trace_quote(p, v->text));
 }
 
-/* ---- the footer ---------------------------------------------------------------------- */
-
-bool trace_record_is_footer(const json_t *line)
+bool trace_record_event(trace_reader *p, sim_json *line, trace_record *record)
 {
-    return !json_object_get(line, "seq") && json_object_get(line, "result");
-}
-
-static bool footer_digest(trace_parser *p, const json_t *line, uint64_t *out)
-{
-    const char *s = "";
-    if (!text_of(p, line, "digest", &s))
+    static const trace_record empty;
+    sim_event *e = &record->is;
+    uint32_t given;
+    *record = empty;
+    record->file_line = (uint32_t)p->line;
+    e->at = p->counts.at_us;
+    e->section = UINT32_MAX;
+    if (!read_rows(p, line, trace_common_rows, record, NULL, &given) ||
+        !trace_record_kind(p, line, &e->kind))
         return false;
-    return trace_parse_hash(s, out) ||
-           trace_refuse(p, "", "'digest' has not 16 hexadecimal digits");
-}
-
-bool trace_record_footer(trace_parser *p, const json_t *line)
-{
-    static const char *const keys[] = {"result",   "why",    "events",  "sends",
-                                       "delivers", "drops",  "expects", "violations",
-                                       "at_us",    "digest", NULL};
-    trace_footer *f = &p->t->footer;
-    if (!only_keys(p, line, keys) || !text_of(p, line, "result", &f->result))
+    if (e->section == UINT32_MAX)
+        e->section = p->section + (e->kind == SIM_EVENT_SECTION);
+    if (p->t->foreign)
+        recording_defaults(p, record);
+    const sim_event_value *rows = sim_event_table[e->kind].values;
+    const char *kind = sim_event_kind_name(e->kind);
+    const sim_id node = e->node;
+    if (!read_rows(p, line, rows, record, kind, &given))
         return false;
-    if (!is_word(f->result, trace_results))
-        return trace_refuse(p, "known are passed failed violation error",
-                            "the result '%s' is not known", trace_quote(f->result).at);
-    return text_of(p, line, "why", &f->why) &&
-           number_of(p, line, "events", UINT64_MAX, &f->events) &&
-           number_of(p, line, "sends", UINT64_MAX, &f->sends) &&
-           number_of(p, line, "delivers", UINT64_MAX, &f->delivers) &&
-           number_of(p, line, "drops", UINT64_MAX, &f->drops) &&
-           number_of(p, line, "expects", UINT64_MAX, &f->expects) &&
-           number_of(p, line, "violations", UINT64_MAX, &f->violations) &&
-           number_of(p, line, "at_us", UINT64_MAX, &f->at_us) &&
-           footer_digest(p, line, &f->digest);
+    e->node = node ? node : e->node; /* a request's `to` is the same member */
+    sim_json *state = trace_take(line, "state");
+    if (state && (state->kind != SIM_JSON_OBJECT || !e->node))
+        return trace_refuse(p, "", e->node ? "'state' is no object" : "a state of no node");
+    if (state &&
+        !(read_rows(p, state, sim_state_values, &e->state, "state", &e->state.changed) &&
+          report_unknown(p, state, sim_state_values, "state", false)))
+        return false;
+    p->given = given;
+    return e->kind == SIM_EVENT_SEND ? read_own(p, line, &record->message)
+                                     : report_unknown(p, line, rows, kind, false);
 }

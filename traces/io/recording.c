@@ -1,267 +1,152 @@
-/* recording.c - what a recording leaves out follows from the events before: a message from its
- * send, a range from where the last one ended, and the state of a node from what it did. */
-#include "traces/io/recording.h"
-
+/* recording.c - derives what a recording omits from its earlier events, and tracks which values
+ * of each node are still unknown (docs/reference/recordings.md). */
 #include "sim/base/memory.h"
-#include "traces/model/log.h"
+#include "traces/io/record.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-typedef struct recorded_node {
-    const char *role, *vote;
-    uint64_t term, commit, applied;
-    sim_entry_id last;
-    entry_log log;
-} recorded_node;
-
-struct recording {
-    trace *t;
-    recorded_node nodes[SIM_NODES_MAX];
-};
-
-recording *recording_new(trace *t)
+void recording_defaults(const trace_reader *p, trace_record *record)
 {
-    recording *r = sim_alloc(sizeof *r);
-    r->t = t;
-    for (uint32_t i = 0; i < SIM_NODES_MAX; i++)
-        r->nodes[i].role = r->nodes[i].vote = "";
-    return r;
+    sim_event *e = &record->is;
+    const sim_state *now = &p->nodes[e->node].now;
+    if (e->kind == SIM_EVENT_SEND)
+        record->message.head = (sim_message){.from = e->node, .term = now->term};
+    else if (e->kind == SIM_EVENT_ROLE)
+        e->as.role.from = now->role;
+    else if (e->kind == SIM_EVENT_TERM)
+        e->as.term.from = now->term;
+    else if (e->kind == SIM_EVENT_VOTE)
+        e->as.vote.term = now->term;
+    else if (e->kind == SIM_EVENT_COMMIT)
+        e->as.range.from = now->commit + 1;
+    else if (e->kind == SIM_EVENT_APPLY)
+        e->as.apply.from = now->applied + 1;
 }
 
-void recording_free(recording *r)
+/* Whether the line had the value at this offset of the record. */
+static bool is_given(const trace_reader *p, sim_event_kind kind, size_t at)
 {
-    for (uint32_t i = 0; r && i < SIM_NODES_MAX; i++)
-        log_free(&r->nodes[i].log);
-    free(r);
+    const sim_event_value *rows = sim_event_values(kind);
+    uint32_t i = 0;
+    while (rows[i].at + (rows[i].in_message ? offsetof(trace_record, message) : 0) != at)
+        i++;
+    return p->given >> i & 1;
+}
+#define GIVEN(reader, kind, member)                                                            \
+    is_given(reader, SIM_EVENT_##kind, offsetof(trace_record, member))
+
+static void copy_state(sim_state *to, const sim_state *from, uint32_t bits)
+{
+    to->changed |= bits;
+    for (const sim_event_value *row = sim_state_values; bits; row++, bits >>= 1)
+        if (bits & 1)
+            memcpy((char *)to + row->at, (const char *)from + row->at, row->bytes);
 }
 
-/* ---- values that are not there ----------------------------------------------------------- */
-
-static void add_value(trace_event *e, trace_value v)
+/* The log ends at this index now. Returns that entry; its term is 0 if it is unknown. */
+static sim_entry_id cut_log(recorded_node *n, uint64_t last)
 {
-    if (!trace_value_of(e, v.name))
-        ((trace_value *)e->values)[e->values_n++] = v;
+    while (n->runs_n && n->runs[n->runs_n - 1].index > last)
+        n->runs_n--;
+    return (sim_entry_id){last, n->runs_n ? n->runs[n->runs_n - 1].term : 0};
 }
 
-static void add_text(trace_event *e, const char *name, const char *text)
+static void end_log_with(recorded_node *n, sim_entry_id last)
 {
-    add_value(e, (trace_value){.name = name, .kind = TRACE_TEXT, .text = text});
+    if (cut_log(n, last.index).term == last.term)
+        return;
+    n->runs = sim_grow(n->runs, &n->capacity, n->runs_n + 1, sizeof *n->runs);
+    n->runs[n->runs_n++] = last;
 }
 
-static void add_number(trace_event *e, const char *name, uint64_t number)
+/* A node starts with what it had, unless the line says otherwise. A note may give the state of
+ * a node that runs already. */
+static sim_state starting_state(const recorded_node *n, const sim_event *e)
 {
-    add_value(e, (trace_value){.name = name, .kind = TRACE_NUMBER, .number = number});
+    const uint32_t durable = SIM_STATE_TERM | SIM_STATE_VOTE | SIM_STATE_LAST;
+    const bool restarts = e->kind == SIM_EVENT_RESTART;
+    sim_state s = {.role = SIM_FOLLOWER};
+    if (restarts && e->as.lifecycle.how && strcmp(e->as.lifecycle.how, "wiped") == 0)
+        s.changed = durable | (n->now.changed & SIM_STATE_SNAPSHOT);
+    else
+        copy_state(&s, &n->now, n->now.changed & (durable | SIM_STATE_SNAPSHOT));
+    copy_state(&s, &e->state, e->state.changed);
+    if (s.last.index < s.snapshot.index && e->state.changed & SIM_STATE_LAST)
+        s.snapshot = e->state.snapshot; /* its latest snapshot was not durable */
+    if (s.last.index < s.snapshot.index)
+        copy_state(&s, &(sim_state){.last = s.snapshot}, SIM_STATE_LAST);
+    s.commit = s.changed & SIM_STATE_COMMIT ? s.commit : e->state.snapshot.index;
+    s.applied = s.commit;
+    s.durable = s.last.index;
+    s.changed |= s.changed & SIM_STATE_LAST ? SIM_STATE_DURABLE : 0;
+    s.changed |=
+        restarts ? SIM_STATE_ROLE | SIM_STATE_LEADER | SIM_STATE_COMMIT | SIM_STATE_APPLIED : 0;
+    return s;
 }
 
-static void add_state(trace_event *e, trace_value v)
+void recording_complete(trace_reader *p, trace_record *record)
 {
-    if (!trace_state_of(e, v.name))
-        ((trace_value *)e->state)[e->state_n++] = v;
-}
-
-static void state_text(trace_event *e, const char *name, const char *text)
-{
-    add_state(e, (trace_value){.name = name, .kind = TRACE_TEXT, .text = text});
-}
-
-static void state_number(trace_event *e, const char *name, uint64_t number)
-{
-    add_state(e, (trace_value){.name = name, .kind = TRACE_NUMBER, .number = number});
-}
-
-/* ---- messages --------------------------------------------------------------------------- */
-
-static void complete_message(const recording *r, trace_event *e)
-{
-    const trace_event *send = trace_message(r->t, trace_number_of(e, "id"));
+    trace *t = p->t;
+    sim_event *e = &record->is;
+    recorded_node *n = &p->nodes[e->node];
+    /* Only a node that begins its life is in term 0, or enters term 1. */
+    if (!(n->now.changed & SIM_STATE_TERM) &&
+        (e->kind == SIM_EVENT_TERM
+             ? e->as.term.to == 1 || (GIVEN(p, TERM, is.as.term.from) && !e->as.term.from)
+             : e->state.changed & SIM_STATE_TERM && !e->state.term)) {
+        t->new_nodes |= sim_one(e->node);
+        n->now.changed |= TRACE_MAY_BE_UNKNOWN;
+    }
+    const uint32_t unknown = TRACE_MAY_BE_UNKNOWN & ~n->now.changed;
+    uint32_t told = 0; /* values that were unknown, but stand in the line */
+    uint64_t needs_log = 0;
+    sim_state s = {0};
     if (e->kind == SIM_EVENT_SEND) {
-        add_text(e, "from", e->node);
-        return;
+        record->message.term_unknown =
+            unknown & SIM_STATE_TERM && !GIVEN(p, SEND, message.head.term);
+    } else if (e->kind == SIM_EVENT_ROLE) {
+        s = (sim_state){SIM_STATE_ROLE, e->as.role.to, .leader = e->node};
+        s.changed |= s.role == SIM_LEADER ? SIM_STATE_LEADER : 0;
+        told = GIVEN(p, ROLE, is.as.role.from) ? SIM_STATE_ROLE : 0;
+    } else if (e->kind == SIM_EVENT_TERM) {
+        s = (sim_state){SIM_STATE_TERM | SIM_STATE_VOTE, .term = e->as.term.to};
+        told = GIVEN(p, TERM, is.as.term.from) ? SIM_STATE_TERM : 0;
+    } else if (e->kind == SIM_EVENT_VOTE) { /* only a follower votes for another node */
+        s = (sim_state){SIM_STATE_VOTE, SIM_FOLLOWER, e->as.vote.candidate,
+                        .term = e->as.vote.term};
+        told = s.term > n->now.term ? SIM_STATE_TERM : 0;
+        s.changed |= told | (s.vote && s.vote != e->node ? unknown & SIM_STATE_ROLE : 0);
+    } else if (e->kind == SIM_EVENT_APPEND) {
+        needs_log = e->as.append.index - 1;
+        s.changed = SIM_STATE_LAST;
+        for (uint32_t i = 0; i < e->as.append.n; i++)
+            end_log_with(
+                n, s.last = (sim_entry_id){needs_log + 1 + i, e->as.append.entries[i].term});
+    } else if (e->kind == SIM_EVENT_TRUNCATE) {
+        const uint64_t last = e->as.truncate.index - 1;
+        s.changed = SIM_STATE_LAST & ~unknown;
+        s.last = last < n->now.last.index ? cut_log(n, last) : n->now.last;
+        if (!GIVEN(p, TRUNCATE, is.as.truncate.n))
+            e->as.truncate.n = n->now.last.index - s.last.index;
+    } else if (e->kind == SIM_EVENT_COMMIT) {
+        s = (sim_state){SIM_STATE_COMMIT, .commit = e->as.range.to};
+        needs_log = unknown & SIM_STATE_LAST ? s.commit : 0;
+        told = GIVEN(p, COMMIT, is.as.range.from) || s.commit == 1 ? SIM_STATE_COMMIT : 0;
+    } else if (e->kind == SIM_EVENT_APPLY) {
+        s = (sim_state){SIM_STATE_APPLIED, .applied = e->as.apply.to};
+    } else if (e->kind == SIM_EVENT_RESTART || trace_opens(e->kind, unknown, &e->state)) {
+        s = starting_state(n, e);
+        if (unknown & SIM_STATE_LAST && s.last.index > t->older_entries)
+            t->older_entries = s.last.index;
+        needs_log = unknown & SIM_STATE_LAST || e->state.changed & SIM_STATE_SNAPSHOT
+                        ? 0
+                        : s.last.index;
     }
-    add_text(e, "from", send ? trace_text_of(send, "from") : "");
-    add_text(e, "to", send ? trace_text_of(send, "to") : "");
-    add_text(e, "type", send ? trace_text_of(send, "type") : "");
-    if (!*e->node)
-        e->node = trace_text_of(e, "to");
-}
-
-/* ---- nodes ------------------------------------------------------------------------------ */
-
-static sim_entry_id point_of(const trace_value *v, sim_entry_id otherwise)
-{
-    const char *end;
-    sim_entry_id p;
-    return v && v->kind == TRACE_TEXT && trace_parse_point(v->text, &p, &end) ? p : otherwise;
-}
-
-/* The node has a log up to last.  When the recording holds fewer entries, the log is older than
- * the recording. */
-static void check_log_is_whole(recording *r, const recorded_node *n, const trace_event *e,
-                               uint64_t last)
-{
-    if (last > n->last.index && !r->t->incomplete_log)
-        r->t->incomplete_log = e->node;
-}
-
-/* The log ends there now. */
-static void cut_log(recorded_node *n, uint64_t last)
-{
-    const log_entry *e = log_at(&n->log, last);
-    if (last >= n->last.index)
-        return;
-    n->last = (sim_entry_id){last, e ? e->term : 0};
-    log_cut(&n->log, last + 1);
-}
-
-static void state_last(recording *r, const recorded_node *n, trace_event *e)
-{
-    char text[48];
-    const int len =
-        snprintf(text, sizeof text, "%" PRIu64 "@%" PRIu64, n->last.index, n->last.term);
-    if (!trace_state_of(e, "last"))
-        state_text(e, "last", sim_arena_text(&r->t->arena, text, (size_t)len));
-}
-
-static void complete_append(recording *r, recorded_node *n, trace_event *e)
-{
-    const trace_value *v = trace_value_of(e, "entries");
-    for (uint32_t i = 0; v && i < v->n; i++) {
-        trace_entry entry = {.kind_and_text = ""};
-        (void)trace_parse_entry(v->texts[i], &entry); /* record.c saw to it */
-        if (i == 0) {
-            add_number(e, "index", entry.at.index);
-            check_log_is_whole(r, n, e, entry.at.index - 1);
-        }
-        log_put(&n->log, entry.at.index, (log_entry){entry.at.term, entry.kind_and_text});
-        n->last = entry.at;
-    }
-    state_last(r, n, e);
-}
-
-static void complete_truncate(recording *r, recorded_node *n, trace_event *e)
-{
-    const uint64_t index = trace_number_of(e, "index"), before = n->last.index;
-    if (index)
-        cut_log(n, index - 1);
-    add_number(e, "count", before - n->last.index);
-    state_last(r, n, e);
-}
-
-static void complete_role(recorded_node *n, trace_event *e)
-{
-    add_text(e, "from", *n->role ? n->role : "follower");
-    add_text(e, "why", "");
-    n->role = trace_text_of(e, "to");
-    state_text(e, "role", n->role);
-    if (strcmp(n->role, "leader") == 0)
-        state_text(e, "leader", e->node);
-}
-
-static void complete_range(uint64_t *to, const char *name, trace_event *e)
-{
-    add_number(e, "from", *to + 1);
-    *to = trace_number_of(e, "to");
-    state_number(e, name, *to);
-}
-
-static uint64_t recorded_number(const trace_event *e, const char *name, uint64_t otherwise)
-{
-    const trace_value *v = trace_state_of(e, name);
-    return v ? v->number : otherwise;
-}
-
-/* It comes back with what it had, unless the recording says otherwise. */
-static void complete_restart(recording *r, recorded_node *n, trace_event *e)
-{
-    const bool wiped = trace_text_is(e, "how", "wiped");
-    const sim_entry_id last =
-        point_of(trace_state_of(e, "last"), wiped ? (sim_entry_id){0} : n->last);
-    if (!trace_state_of(e, "snapshot"))
-        check_log_is_whole(r, n, e, last.index);
-    cut_log(n, last.index);
-    n->last = last;
-    n->term = recorded_number(e, "term", wiped ? 0 : n->term);
-    const trace_value *vote = trace_state_of(e, "vote");
-    n->vote = vote ? vote->text : wiped ? "" : n->vote;
-    n->role = "follower";
-    n->commit = recorded_number(e, "commit", 0);
-    n->applied = recorded_number(e, "applied", n->commit);
-    state_text(e, "role", n->role);
-    state_number(e, "term", n->term);
-    state_text(e, "vote", n->vote);
-    state_text(e, "leader", "");
-    state_number(e, "commit", n->commit);
-    state_number(e, "applied", n->applied);
-    state_last(r, n, e);
-    state_number(e, "durable", n->last.index);
-}
-
-static void complete_node(recording *r, trace_event *e)
-{
-    const int index = trace_node_of(r->t, e->node);
-    if (index < 0)
-        return;
-    recorded_node *n = &r->nodes[index];
-    switch ((int)e->kind) {
-    case SIM_EVENT_SEND:
-        add_number(e, "term", n->term);
-        break;
-    case SIM_EVENT_ROLE:
-        complete_role(n, e);
-        break;
-    case SIM_EVENT_TERM:
-        add_number(e, "from", n->term);
-        n->term = trace_number_of(e, "to");
-        n->vote = "";
-        state_number(e, "term", n->term);
-        state_text(e, "vote", "");
-        break;
-    case SIM_EVENT_VOTE:
-        add_number(e, "term", n->term);
-        n->vote = trace_text_of(e, "candidate");
-        state_text(e, "vote", n->vote);
-        break;
-    case SIM_EVENT_APPEND:
-        complete_append(r, n, e);
-        break;
-    case SIM_EVENT_TRUNCATE:
-        complete_truncate(r, n, e);
-        break;
-    case SIM_EVENT_COMMIT:
-        complete_range(&n->commit, "commit", e);
-        break;
-    case SIM_EVENT_APPLY:
-        complete_range(&n->applied, "applied", e);
-        break;
-    case SIM_EVENT_RESTART:
-        complete_restart(r, n, e);
-        break;
-    case SIM_EVENT_REQUEST:
-        add_text(e, "to", e->node);
-        break;
-    case SIM_EVENT_SNAPSHOT: /* one that was installed may go further than the log */
-        n->last = point_of(trace_state_of(e, "last"), n->last);
-        break;
-    default:
-        break;
-    }
-}
-
-void recording_complete(recording *r, trace_event *e)
-{
-    if (sim_event_is_message(e->kind))
-        complete_message(r, e);
-    complete_node(r, e);
-    if (e->kind == SIM_EVENT_REQUEST)
-        add_text(e, "command", "");
-    if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
-        add_text(e, "name", "");
-    if (e->kind != SIM_EVENT_SECTION)
-        return;
-    add_text(e, "role", "section");
-    add_value(e, (trace_value){.name = "uses", .kind = TRACE_TEXTS});
-    add_value(e, (trace_value){.name = "tests", .kind = TRACE_TEXTS});
+    if (needs_log > n->now.last.index && !t->incomplete_log)
+        t->incomplete_log = t->names[e->node];
+    record->unknown = (uint16_t)(unknown & ~told);
+    t->told |= e->state.changed | (e->kind == SIM_EVENT_RESTART ? 0 : s.changed);
+    copy_state(&e->state, &s, s.changed & ~e->state.changed);
+    copy_state(&n->now, &e->state, e->state.changed & ~(uint32_t)SIM_STATE_CONFIG);
+    if (e->state.changed & SIM_STATE_LAST)
+        end_log_with(n, e->state.last);
+    t->known_logs |= n->now.changed & SIM_STATE_LAST ? sim_one(e->node) : 0;
 }

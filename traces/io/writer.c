@@ -5,6 +5,7 @@
  * goes straight from the event into the buffer. */
 #include "sim/base/memory.h"
 #include "traces/model/data.h"
+#include "traces/model/rules.h"
 #include "traces/out.h"
 
 #include <assert.h>
@@ -140,7 +141,7 @@ typedef struct delta {
     bool first;
 } delta;
 
-static void state_field(void *self, const sim_field *f)
+static void next_field(void *self, const sim_field *f)
 {
     delta *d = self;
     put_key(d->w->out, d->first, f->name);
@@ -153,7 +154,7 @@ static void put_state(trace_writer *w, const sim_state *s)
     delta d = {w, true};
     put_key(w->out, false, "state");
     trace_out_char(w->out, '{');
-    sim_state_describe(s, state_field, &d);
+    sim_state_describe(s, next_field, &d);
     trace_out_char(w->out, '}');
 }
 
@@ -239,63 +240,21 @@ static void put_source(trace_out *o, const trace_header *h)
     trace_out_char(o, ']');
 }
 
-static void put_named(trace_out *o, const char *key, const char *text)
+/* Opens an object and writes the values of the struct that the rows describe. */
+static void put_rows(trace_writer *w, const sim_event_value *rows, const void *owner)
 {
-    put_key(o, false, key);
-    trace_out_json_text(o, text);
-}
-
-static void put_header(trace_out *o, const trace_header *h)
-{
-    trace_out_char(o, '{');
-    put_key(o, true, "format");
-    trace_out_json_text(o, h->format ? h->format : TRACE_FORMAT);
-    put_named(o, "program", h->program ? h->program : TRACE_PROGRAM_VERSION);
-    put_named(o, "scenario", h->scenario);
-    put_named(o, "title", h->title);
-    put_named(o, "about", h->about);
-    put_key(o, false, "cites");
-    trace_out_json_texts(o, h->cites, h->cites_n);
-    put_named(o, "engine", h->engine);
-    put_named(o, "app", h->app);
-    put_key(o, false, "nodes");
-    trace_out_json_texts(o, h->nodes, h->nodes_n);
-    if (h->members) /* like bugs below: seldom */
-        put_named(o, "members", h->members);
-    if (h->members_count)
-        put_named(o, "members_count", sim_members_count_names[h->members_count]);
-    if (h->unrepeatable)
-        put_named(o, "deterministic", "no");
-    put_key(o, false, "seed");
-    trace_out_json_seed(o, h->seed);
-    put_key(o, false, "options");
-    put_options(o, h);
-    if (h->bugs_n) { /* seldom: a header without planted bugs does not speak of them */
-        put_key(o, false, "bugs");
-        trace_out_json_texts(o, h->bugs, h->bugs_n);
+    delta d = {w, true};
+    trace_out_char(w->out, '{');
+    for (const sim_event_value *row = rows; row->name; row++) {
+        if (rows == trace_header_rows && row->at == offsetof(trace_header, seed)) {
+            put_key(w->out, false, row->name);
+            trace_out_json_seed(w->out, ((const trace_header *)owner)->seed);
+            put_key(w->out, false, "options");
+            put_options(w->out, owner);
+        } else if (sim_value_is_present(owner, row)) {
+            sim_value_describe(owner, row, next_field, &d);
+        }
     }
-    put_key(o, false, "source");
-    put_source(o, h);
-    trace_out_bytes(o, "}\n", 2);
-}
-
-static void put_footer(trace_out *o, const trace_footer *f, const char *result, const char *why,
-                       uint64_t digest)
-{
-    trace_out_char(o, '{');
-    put_key(o, true, "result");
-    trace_out_json_text(o, trace_result_word(result));
-    put_named(o, "why", why);
-    put_part(o, ",\"events\":", f->events);
-    put_part(o, ",\"sends\":", f->sends);
-    put_part(o, ",\"delivers\":", f->delivers);
-    put_part(o, ",\"drops\":", f->drops);
-    put_part(o, ",\"expects\":", f->expects);
-    put_part(o, ",\"violations\":", f->violations);
-    put_part(o, ",\"at_us\":", f->at_us);
-    trace_out_put(o, ",\"digest\":\"");
-    trace_out_hex16(o, digest);
-    trace_out_bytes(o, "\"}\n", 3);
 }
 
 /* ---- life ---------------------------------------------------------------------- */
@@ -316,13 +275,23 @@ trace_writer *trace_writer_new(trace_sink sink, const sim_engine *engine,
         memcpy(n->at, header->nodes[i], n->len);
         n->plain = trace_out_json_is_plain(n->at, n->len);
     }
-    put_header(w->out, header);
+    trace_header whole = *header;
+    whole.format = header->format ? header->format : TRACE_FORMAT;
+    whole.program = header->program ? header->program : TRACE_PROGRAM_VERSION;
+    put_rows(w, trace_header_rows, &whole);
+    put_key(w->out, false, "source");
+    put_source(w->out, header);
+    trace_out_put(w->out, "}\n");
     return w;
 }
 
 bool trace_writer_finish(trace_writer *w, const char *result, const char *why, uint64_t digest)
 {
-    put_footer(w->out, &w->counts, result, why, digest);
+    w->counts.result = trace_result_word(result);
+    w->counts.why = why;
+    w->counts.digest = digest;
+    put_rows(w, trace_footer_rows, &w->counts);
+    trace_out_put(w->out, "}\n");
     return trace_out_flush(w->out);
 }
 

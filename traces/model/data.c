@@ -1,211 +1,312 @@
-/* data.c - a trace in memory (see data.h), and how things are found in it. */
+/* data.c - a trace in memory (see data.h). Events are copied by the table of their kind. */
 #include "traces/model/data.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/membership.h"
 #include "traces/model/rules.h"
 
 #include <stdlib.h>
-#include <string.h>
+
+enum { RECENT = 512 };
+
+typedef struct message_slot {
+    uint64_t id;
+    const trace_envelope *message; /* NULL: the slot is free */
+} message_slot;
+
+struct trace_index {
+    message_slot *slots; /* open addressing, at most three quarters full */
+    size_t slots_n, used, events_capacity;
+    const void *recent[RECENT]; /* recently kept values, by their hash */
+    size_t recent_bytes[RECENT];
+    sim_text text;
+};
 
 /* ---- messages by id ----------------------------------------------------------------- */
 
-typedef struct message_slot {
-    uint64_t id;    /* 0: free */
-    uint64_t event; /* its send, position in events */
-} message_slot;
-
-enum {
-    NEAR_MIN = 1024,
-    WORDS = 512, /* a power of two */
-    WORD_BYTES_MAX = 48,
-};
-
-/* Ids are given out one after the other, so most stand in a list by id; one that is far ahead
- * of its trace is looked for by its hash: open addressing, at most half full. */
-struct trace_index {
-    uint64_t *near; /* by id: 1 + the position of its send; 0: none */
-    size_t near_n, near_capacity;
-    message_slot *at;
-    size_t slots, used; /* slots: 0 or a power of two */
-    size_t events_capacity;
-    const char *words[WORDS]; /* short texts that came lately, by their hash */
-};
-
-/* The slot of the id, or the free one where it belongs. */
-static message_slot *slot_of(const struct trace_index *x, uint64_t id)
+/* The slot of the id, or the free one where it belongs. Consecutive ids share a cache line. */
+static message_slot *slot_of(message_slot *slots, size_t n, uint64_t id)
 {
-    size_t i = (size_t)sim_hash_final(id) & (x->slots - 1);
-    while (x->at[i].id && x->at[i].id != id)
-        i = (i + 1) & (x->slots - 1);
-    return &x->at[i];
+    size_t i = (size_t)(sim_hash_final(id / 4) * 4 + id % 4) & (n - 1);
+    while (slots[i].message && slots[i].id != id)
+        i = (i + 1) & (n - 1);
+    return &slots[i];
 }
 
-/* 1 + the position of the message's send; 0: it has none. */
-static uint64_t index_find(const struct trace_index *x, uint64_t id)
+static void add_message(struct trace_index *x, uint64_t id, const trace_envelope *message)
 {
-    if (id < x->near_n && x->near[id])
-        return x->near[id];
-    const message_slot *s = id && x->slots ? slot_of(x, id) : NULL;
-    return s && s->id ? s->event + 1 : 0;
-}
-
-static void index_grow(struct trace_index *x)
-{
-    struct trace_index old = *x;
-    x->slots = old.slots ? old.slots * 2 : 64;
-    x->at = sim_alloc(x->slots * sizeof *x->at);
-    for (size_t i = 0; i < old.slots; i++) {
-        if (old.at[i].id)
-            *slot_of(x, old.at[i].id) = old.at[i];
+    if (x->used++ >= x->slots_n / 4 * 3) {
+        const size_t n = x->slots_n ? x->slots_n * 2 : 64;
+        message_slot *slots = sim_alloc(n * sizeof *slots);
+        for (size_t i = 0; i < x->slots_n; i++)
+            if (x->slots[i].message)
+                *slot_of(slots, n, x->slots[i].id) = x->slots[i];
+        free(x->slots);
+        x->slots = slots;
+        x->slots_n = n;
     }
-    free(old.at);
+    *slot_of(x->slots, x->slots_n, id) = (message_slot){id, message};
 }
 
-static bool is_near(uint64_t id, uint64_t events)
+const trace_envelope *trace_find_envelope(const trace *t, uint64_t id)
 {
-    return id < NEAR_MIN || id / 4 < events;
-}
-
-bool trace_add_message(trace *t, uint64_t id, uint64_t event)
-{
-    struct trace_index *x = t->index;
-    if (index_find(x, id))
-        return false;
-    if (is_near(id, t->events_n + 1)) {
-        x->near = sim_grow(x->near, &x->near_capacity, (size_t)id + 1, sizeof *x->near);
-        for (; x->near_n <= id; x->near_n++)
-            x->near[x->near_n] = 0;
-        x->near[id] = event + 1;
-        return true;
-    }
-    if (x->used * 2 >= x->slots)
-        index_grow(x);
-    *slot_of(x, id) = (message_slot){id, event};
-    x->used++;
-    return true;
+    return t->index->used ? slot_of(t->index->slots, t->index->slots_n, id)->message : NULL;
 }
 
 const trace_event *trace_message(const trace *t, uint64_t id)
 {
-    const uint64_t found = index_find(t->index, id);
-    return found ? &t->events[found - 1] : NULL;
+    const trace_envelope *message = trace_find_envelope(t, id);
+    return message ? &t->events[message->send] : NULL;
 }
 
-/* ---- values by name ------------------------------------------------------------------ */
+/* ---- deep copies ---------------------------------------------------------------------- */
 
-static const trace_value *among(const trace_value *values, uint32_t n, const char *name)
+static void *copy(trace *t, const void *from, size_t bytes)
 {
-    for (uint32_t i = 0; i < n; i++) {
-        if (values[i].name[0] == name[0] && strcmp(values[i].name, name) == 0)
-            return &values[i];
+    return sim_arena_text(&t->arena, from, bytes);
+}
+
+/* A constant copy. Several nodes usually do the same within a few events, and then share it. */
+static const void *share(trace *t, const void *from, size_t bytes, bool with_nul)
+{
+    struct trace_index *x = t->index;
+    const size_t i = sim_hash_bytes(0, from, bytes) % (RECENT / 2) * 2 + with_nul;
+    if (!x->recent[i] || x->recent_bytes[i] != bytes || memcmp(x->recent[i], from, bytes) != 0)
+        x->recent[i] = memcpy(sim_arena_take(&t->arena, bytes + with_nul), from, bytes);
+    x->recent_bytes[i] = bytes;
+    return x->recent[i];
+}
+
+const char *trace_keep(trace *t, const char *s, size_t len)
+{
+    size_t bad;
+    if (!s || !len)
+        return "";
+    return sim_text_utf8(s, len, &bad) ? share(t, s, len, true)
+                                       : trace_clean_copy(&t->arena, s, len);
+}
+
+static const char *keep_text(trace *t, const char *s)
+{
+    return trace_keep(t, s, s ? strlen(s) : 0);
+}
+
+static const char *const *keep_texts(trace *t, const char *const *texts, uint32_t n)
+{
+    const char **kept = sim_arena_take(&t->arena, (n + 1) * sizeof *kept);
+    for (uint32_t i = 0; i < n; i++)
+        kept[i] = keep_text(t, texts[i]);
+    return kept;
+}
+
+static void keep_entries(trace *t, sim_event_data *as)
+{
+    const sim_field field = {.kind = SIM_FIELD_ENTRIES, .entries = as->append.entries};
+    sim_entry *entries = sim_arena_take(&t->arena, as->append.n * sizeof *entries);
+    const char **texts = sim_arena_take(&t->arena, as->append.n * sizeof *texts);
+    sim_text *text = &t->index->text;
+    for (uint32_t i = 0; i < as->append.n; i++) {
+        sim_text_clear(text);
+        trace_field_print(t, &field, i, text);
+        const size_t point_bytes = strcspn(text->at, " ") + 1;
+        texts[i] = trace_keep(t, text->at + point_bytes, text->len - point_bytes);
+        entries[i] = field.entries[i];
+        if (entries[i].data)
+            entries[i].data = share(t, entries[i].data, entries[i].bytes, true);
     }
-    return NULL;
+    as->append.entries = entries;
+    as->append.texts = texts;
 }
 
-const trace_value *trace_value_of(const trace_event *e, const char *name)
+/* Copies one row's value between two structs of the type that the row describes. */
+static void keep_value(trace *t, const sim_event_value *row, const void *from, void *to)
 {
-    return among(e->values, e->values_n, name);
-}
-
-const trace_value *trace_state_of(const trace_event *e, const char *name)
-{
-    return among(e->state, e->state_n, name);
-}
-
-const char *trace_text_of(const trace_event *e, const char *name)
-{
-    const trace_value *v = trace_value_of(e, name);
-    return v && v->kind == TRACE_TEXT ? v->text : "";
-}
-
-bool trace_text_is(const trace_event *e, const char *name, const char *text)
-{
-    return strcmp(trace_text_of(e, name), text) == 0;
-}
-
-bool trace_is_failure(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_VIOLATION ||
-           (e->kind == SIM_EVENT_EXPECT && !trace_text_is(e, "passed", "yes"));
-}
-
-uint64_t trace_number_of(const trace_event *e, const char *name)
-{
-    const trace_value *v = trace_value_of(e, name);
-    return v && v->kind == TRACE_NUMBER ? v->number : 0;
-}
-
-int trace_node_index(const trace_header *h, const char *name, size_t len)
-{
-    for (uint32_t i = 0; i < h->nodes_n; i++) {
-        if (strncmp(h->nodes[i], name, len) == 0 && h->nodes[i][len] == '\0')
-            return (int)i;
+    if (row->in_message || !sim_value_is_present(from, row))
+        return;
+    memcpy((char *)to + row->when, (const char *)from + row->when, row->when_bytes);
+    void *at = memcpy((char *)to + row->at, (const char *)from + row->at, row->bytes);
+    uint32_t *count = (uint32_t *)((char *)to + row->beside);
+    sim_event *event = to;
+    if (row->beside)
+        memcpy(count, (const char *)from + row->beside, sizeof *count);
+    if (row->type == SIM_TYPE_TEXT || row->type == SIM_TYPE_MEMBERS) {
+        const char **text = at;
+        *text = row->beside ? trace_keep(t, *text, *count) : keep_text(t, *text);
+        if (row->beside)
+            *count = (uint32_t)strlen(*text);
+    } else if (row->type == SIM_TYPE_TEXTS) {
+        *(const char *const **)at = keep_texts(t, *(const char *const **)at, *count);
+    } else if (row->type == SIM_TYPE_EVENTS || row->type == SIM_TYPE_HASHES) {
+        const uint64_t n = row->beside ? *count : event->as.apply.to - event->as.apply.from + 1;
+        *(const uint64_t **)at = copy(t, *(const uint64_t **)at, (size_t)n * sizeof(uint64_t));
+    } else if (row->type == SIM_TYPE_ENTRIES) {
+        keep_entries(t, &event->as);
     }
-    return -1;
 }
 
-int trace_node_of(const trace *t, const char *name)
+static const trace_envelope *keep_envelope(trace *t, const trace_envelope *from, bool with_own)
 {
-    return trace_node_index(&t->header, name, strlen(name));
+    trace_envelope *kept = sim_arena_take(&t->arena, sizeof *kept);
+    *kept = *from;
+    kept->type = keep_text(t, from->type);
+    kept->send = t->events_n;
+    kept->own_n = with_own ? from->own_n : 0;
+    trace_value *own = kept->own_n ? copy(t, from->own, kept->own_n * sizeof *own) : NULL;
+    for (uint32_t i = 0; i < kept->own_n; i++) {
+        own[i].name = keep_text(t, own[i].name);
+        own[i].text = own[i].text ? keep_text(t, own[i].text) : NULL;
+        own[i].texts = own[i].texts ? keep_texts(t, own[i].texts, own[i].n) : NULL;
+    }
+    kept->own = own;
+    return kept;
+}
+
+static void keep_event(trace *t, const trace_record *record)
+{
+    static const sim_state unchanged;
+    const sim_event *from = &record->is;
+    sim_event kept;
+    memset(&kept, 0, sizeof kept); /* with the padding, which share() compares */
+    for (const sim_event_value *row = sim_event_values(from->kind); row->name; row++)
+        keep_value(t, row, from, &kept);
+    kept.state.changed = from->state.changed;
+    for (uint32_t i = 0; kept.state.changed >> i; i++)
+        if (kept.state.changed >> i & 1)
+            keep_value(t, &sim_state_values[i], &from->state, &kept.state);
+    if (kept.state.changed & SIM_STATE_CONFIG)
+        kept.state.config = from->state.config;
+    if (sim_event_is_message(from->kind))
+        kept.as.message.message = from->as.message.message;
+    if (from->kind == SIM_EVENT_SEND) {
+        kept.as.message.claim = from->as.message.claim;
+    } else if (from->kind == SIM_EVENT_CONFIG) {
+        kept.as.config.now = from->as.config.now;
+    } else if (from->kind == SIM_EVENT_PARTITION || from->kind == SIM_EVENT_HEAL) {
+        sim_set to[SIM_NODES_MAX] = {0};
+        trace_parse_links(&t->header, kept.as.links.text, to);
+        kept.as.links.to = share(t, to, t->header.nodes_n * sizeof *to, false);
+    }
+    const trace_origin origin = {record->origin.wall_us, keep_text(t, record->origin.source)};
+    t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
+                         sizeof *t->events);
+    t->events[t->events_n++] = (trace_event){
+        from->seq,
+        from->at,
+        from->cause,
+        from->section,
+        from->line,
+        from->kind,
+        t->names[from->node],
+        .file_line = record->file_line,
+        .node_id = from->node,
+        .unknown = record->unknown,
+        .as = share(t, &kept.as, sim_event_table[from->kind].bytes, false),
+        .delta =
+            kept.state.changed ? share(t, &kept.state, sizeof kept.state, false) : &unchanged,
+        .origin =
+            origin.wall_us || *origin.source ? share(t, &origin, sizeof origin, false) : NULL};
+    if (trace_is_failure(&t->events[t->events_n - 1]) &&
+        (!t->first_failure || from->seq < t->first_failure))
+        t->first_failure = from->seq;
 }
 
 /* ---- growing -------------------------------------------------------------------------- */
+
+static sim_membership members_of(const trace *t, const char *text)
+{
+    sim_membership m;
+    return text && sim_membership_parse(text, strlen(text), t->names, &m) ? m
+                                                                          : (sim_membership){0};
+}
 
 trace *trace_new(void)
 {
     trace *t = sim_alloc(sizeof *t);
     t->index = sim_alloc(sizeof *t->index);
-    trace_cut_short(t);
+    t->footer.result = t->footer.why = t->names[0] = "";
     return t;
 }
 
-void trace_add(trace *t, const trace_event *e)
+void trace_set_header(trace *t, const trace_header *from)
 {
-    t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
-                         sizeof *t->events);
-    t->events[t->events_n++] = *e;
-}
-
-void trace_insert(trace *t, uint64_t at, const trace_event *e)
-{
-    struct trace_index *x = t->index;
-    trace_add(t, e);
-    memmove(t->events + at + 1, t->events + at, (t->events_n - 1 - at) * sizeof *t->events);
-    t->events[at] = *e;
-    for (uint64_t i = at; i < t->events_n; i++) {
-        t->events[i].seq = i + 1;
-        t->events[i].cause += i > at && t->events[i].cause > at;
+    trace_header *h = &t->header;
+    *h = *from;
+    for (const sim_event_value *row = trace_header_rows; row->name; row++)
+        keep_value(t, row, from, h);
+    trace_option *options = copy(t, from->options, from->options_n * sizeof *options);
+    for (trace_option *o = options; o < options + from->options_n; o++)
+        *o = (trace_option){keep_text(t, o->name), keep_text(t, o->value)};
+    trace_source *source = copy(t, from->source, from->source_n * sizeof *source);
+    for (trace_source *s = source; s < source + from->source_n; s++) {
+        const char *text = trace_keep(t, s->text, s->len);
+        *s = (trace_source){keep_text(t, s->path), text, strlen(text)};
     }
-    for (size_t id = 0; id < x->near_n; id++)
-        x->near[id] += x->near[id] > at;
-    for (size_t i = 0; i < x->slots; i++)
-        x->at[i].event += x->at[i].id && x->at[i].event >= at;
+    h->options = options;
+    h->source = source;
+    memcpy(t->names + 1, h->nodes, h->nodes_n * sizeof *h->nodes);
+    t->members = members_of(t, h->members);
+    if (!h->members)
+        t->members.voters = sim_first_nodes(h->nodes_n);
 }
 
-const char *trace_keep(trace *t, const char *s, size_t len)
+void trace_add(trace *t, trace_record *record, bool keep)
 {
-    if (len > WORD_BYTES_MAX)
-        return sim_arena_text(&t->arena, s, len);
-    const char **known =
-        &t->index->words[sim_hash_final(sim_hash_bytes(0, s, len)) & (WORDS - 1)];
-    if (!*known || strlen(*known) != len || memcmp(*known, s, len) != 0)
-        *known = sim_arena_text(&t->arena, s, len);
-    return *known;
-}
-
-void trace_cut_short(trace *t)
-{
-    t->footer = (trace_footer){.result = "", .why = "", .events = t->events_n};
-}
-
-const char *trace_result_word(const char *result)
-{
-    for (const char *const *word = trace_results; *word; word++) {
-        if (strcmp(result, *word) == 0)
-            return *word;
+    sim_event *e = &record->is;
+    if (e->kind == SIM_EVENT_SEND) {
+        e->as.message.claim = trace_classify(&record->message);
+        add_message(t->index, e->as.message.id, keep_envelope(t, &record->message, keep));
     }
-    return strcmp(result, "no_progress") == 0 ? "failed" : "error";
+    if (sim_event_is_message(e->kind)) {
+        const trace_envelope *message = trace_find_envelope(t, e->as.message.id);
+        e->as.message.message =
+            &(message ? message : keep_envelope(t, &record->message, false))->head;
+        if (e->kind == SIM_EVENT_DUPLICATE)
+            add_message(t->index, e->as.message.copy, message);
+    }
+    if (e->kind == SIM_EVENT_VIOLATION && !t->violated)
+        t->violated = keep_text(t, e->as.violation.invariant);
+    if (e->kind == SIM_EVENT_CONFIG)
+        e->as.config.now = members_of(t, e->as.config.text);
+    if (e->state.changed & SIM_STATE_CONFIG)
+        e->state.config = members_of(t, e->state.config_text);
+    const sim_event_value *rows = sim_event_values(e->kind);
+    for (uint32_t i = 0; trace_is_recording(t) && rows[i].name; i++)
+        t->has[e->kind] |= (uint32_t)sim_value_is_present(e, &rows[i]) << i;
+    if (keep)
+        keep_event(t, record);
+}
+
+void trace_insert(trace *t, trace_record *record)
+{
+    const uint64_t at = record->is.seq - 1;
+    trace_add(t, record, true);
+    const trace_event added = t->events[t->events_n - 1];
+    for (trace_event *e = &t->events[t->events_n - 1]; e > &t->events[at]; e--) {
+        *e = e[-1];
+        e->seq++;
+        e->cause += e->cause > at;
+        uint32_t n;
+        for (uint64_t *causes = (uint64_t *)trace_causes(e, &n); n--;)
+            causes[n] += causes[n] > at;
+        if (e->kind == SIM_EVENT_SEND)
+            ((trace_envelope *)trace_envelope_of(e))->send++;
+    }
+    t->events[at] = added;
+}
+
+const uint64_t *trace_causes(const trace_event *e, uint32_t *n)
+{
+    *n = e->kind == SIM_EVENT_ROLE     ? e->as->role.causes_n
+         : e->kind == SIM_EVENT_COMMIT ? e->as->range.causes_n
+                                       : 0;
+    return !*n ? NULL : e->kind == SIM_EVENT_ROLE ? e->as->role.causes : e->as->range.causes;
+}
+
+bool trace_is_failure(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_VIOLATION ||
+           (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed);
 }
 
 void trace_free(trace *t)
@@ -213,8 +314,8 @@ void trace_free(trace *t)
     if (!t)
         return;
     free(t->events);
-    free(t->index->near);
-    free(t->index->at);
+    free(t->index->slots);
+    sim_text_free(&t->index->text);
     free(t->index);
     sim_arena_free(&t->arena);
     free(t);

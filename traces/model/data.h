@@ -1,22 +1,29 @@
-/* data.h - a trace in memory while it grows: the reader fills it from a file, the recorder from
- * the events of a run.  No JSON here.
+/* data.h - builds a trace in memory, for the reader and the recorder. No JSON here.
  *
- * What is added must fit what is there (reader.c says how); the simulator's events do. */
+ * An added event must fit those before it; io/reader.c checks that for files. */
 #ifndef TRACES_DATA_H
 #define TRACES_DATA_H
 #include "traces/trace.h"
 
-trace *trace_new(void); /* empty, of a run that was cut short so far */
-void trace_add(trace *t, const trace_event *e);
-/* It becomes events[at]; those behind it are numbered anew. */
-void trace_insert(trace *t, uint64_t at, const trace_event *e);
-/* Its send is, or will be, events[event].  False: there is a message with this id. */
-bool trace_add_message(trace *t, uint64_t id, uint64_t event);
-/* A copy that ends with a NUL and lives as long as the trace.  Short texts that came lately are
- * kept once, so that names and types are. */
+trace *trace_new(void);
+/* Copies the header with all its texts. */
+void trace_set_header(trace *t, const trace_header *header);
+/* Registers the event's message and derives the typed form of its links and members.
+ * With keep, a deep copy is appended to the events. */
+void trace_add(trace *t, trace_record *record, bool keep);
+/* Inserts an event at its seq and renumbers those after it. */
+void trace_insert(trace *t, trace_record *record);
+const trace_envelope *trace_find_envelope(const trace *t, uint64_t id); /* NULL: never sent */
+/* A copy that lives as long as the trace. NUL and broken UTF-8 become U+FFFD, as in a file. */
 const char *trace_keep(trace *t, const char *s, size_t len);
-/* There will be no footer. */
-void trace_cut_short(trace *t);
+/* Prints a field's value, or one item of a list, as it stands in a trace, without JSON. */
+void trace_field_print(const trace *t, const sim_field *field, uint32_t item, sim_text *out);
+/* Calls fn for one row of the event's kind, unless the event omits it. */
+void trace_describe(const sim_event *event, const sim_event_value *row, sim_field_fn *fn,
+                    void *to);
+/* Converts a field. Its texts are in the arena. */
+trace_value trace_field_value(const trace *t, const sim_field *field, sim_arena *arena);
+const char *trace_clean_copy(sim_arena *arena, const char *s, size_t len);
 
 /* What the footer counts. */
 static inline void trace_footer_count(trace_footer *f, const sim_event *n)
@@ -29,7 +36,5 @@ static inline void trace_footer_count(trace_footer *f, const sim_event *n)
     f->violations += n->kind == SIM_EVENT_VIOLATION;
     f->at_us = n->at;
 }
-/* A trace knows four results; what a runner has beyond them is one of these. */
-const char *trace_result_word(const char *result);
 
 #endif

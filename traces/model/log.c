@@ -1,58 +1,42 @@
-/* log.c - see log.h. */
+/* log.c - see log.h. The jumps are those of a skew-binary random-access list. */
 #include "traces/model/log.h"
 
 #include "sim/base/memory.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-void log_free(entry_log *l)
-{
-    free(l->at);
-    *l = (entry_log){0};
-}
-
 void log_cut(entry_log *l, uint64_t index)
 {
-    if (index <= l->base) {
-        l->base = index ? index - 1 : 0;
-        l->n = 0;
-    } else if (index <= log_last(l)) {
-        l->n = index - 1 - l->base;
-    }
+    if (index <= l->last)
+        l->last = index ? index - 1 : 0;
+    l->base = l->base < l->last ? l->base : l->last;
 }
 
 void log_drop(entry_log *l, uint64_t index)
 {
-    if (index <= l->base)
-        return;
-    uint64_t gone = index < log_last(l) ? index - l->base : l->n;
-    l->n -= gone;
-    if (l->n)
-        memmove(l->at, l->at + gone, (size_t)l->n * sizeof *l->at);
-    l->base = index;
+    l->base = index > l->base ? index : l->base;
+    l->last = index > l->last ? index : l->last;
 }
 
-void log_put(entry_log *l, uint64_t index, log_entry e)
+const log_entry *log_at(const log_store *s, const entry_log *l, uint64_t index)
 {
-    log_cut(l, index);
-    if (index != log_last(l) + 1) {
-        l->base = index - 1;
-        l->n = 0;
+    if (index <= l->base || index > l->last)
+        return NULL;
+    const log_entry *e = &s->at[l->top];
+    while (e->id.index > index)
+        e = &s->at[s->at[e->jump].id.index >= index ? e->jump : e->before];
+    return e;
+}
+
+void log_put(log_store *s, entry_log *l, sim_entry_id id, const char *kind_and_text)
+{
+    s->at = sim_grow(s->at, &s->capacity, s->n + 1, sizeof *s->at);
+    const log_entry *before = log_at(s, l, id.index - 1);
+    *l = (entry_log){before ? l->base : id.index - 1, id.index, (uint32_t)s->n++};
+    log_entry e = {id, kind_and_text, l->top, l->top};
+    if (before) {
+        const log_entry *far = &s->at[before->jump];
+        e.before = e.jump = (uint32_t)(before - s->at);
+        if (before->id.index - far->id.index == far->id.index - s->at[far->jump].id.index)
+            e.jump = far->jump;
     }
-    l->at = sim_grow(l->at, &l->capacity, (size_t)l->n + 1, sizeof *l->at);
-    l->at[l->n++] = e;
-}
-
-const log_entry *log_at(const entry_log *l, uint64_t index)
-{
-    return index > l->base && index <= log_last(l) ? &l->at[index - l->base - 1] : NULL;
-}
-
-void log_copy(entry_log *to, const entry_log *from, uint64_t last)
-{
-    to->base = from->base;
-    to->n = 0;
-    for (uint64_t i = 0; i < from->n && from->base + 1 + i <= last; i++)
-        log_put(to, from->base + 1 + i, from->at[i]);
+    s->at[l->top] = e;
 }

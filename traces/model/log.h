@@ -1,33 +1,30 @@
-/* log.h - the entries of one node's log, as a trace tells them: the terms and the texts,
- * which stay in the trace.
- *
- * Holds the indexes base + 1 .. base + n without a gap.  base is 0 unless a trace starts a
- * log somewhere else.  Zero-initialised is empty; the owner frees it. */
+/* log.h - the logs of the model. A log is a small value that is copied by assignment, because
+ * all versions of all logs share entries that never change. Zero-initialised is empty. */
 #ifndef TRACES_LOG_H
 #define TRACES_LOG_H
-#include "traces/model/rules.h"
+#include "sim/types.h"
 
 typedef struct log_entry {
-    uint64_t term;
+    sim_entry_id id;
     const char *kind_and_text; /* command "add 1" */
+    uint32_t before, jump;     /* the previous entry, and an earlier one for searching */
 } log_entry;
 
-typedef struct entry_log {
+typedef struct log_store { /* the owner frees at */
     log_entry *at;
-    uint64_t base, n;
-    size_t capacity;
+    size_t n, capacity;
+} log_store;
+
+typedef struct entry_log { /* holds the indexes base + 1 .. last */
+    uint64_t base, last;
+    uint32_t top; /* the entry at last, or a later one that was cut off */
 } entry_log;
 
-void log_free(entry_log *l);                 /* leaves it empty */
-void log_cut(entry_log *l, uint64_t index);  /* index and all after it go */
-void log_drop(entry_log *l, uint64_t index); /* index and all before it go */
-/* What stood at index and after it goes.  A gap before it forgets all that was there. */
-void log_put(entry_log *l, uint64_t index, log_entry e);
-void log_copy(entry_log *to, const entry_log *from, uint64_t last); /* up to last */
-static inline uint64_t log_last(const entry_log *l)
-{
-    return l->base + l->n;
-}
-const log_entry *log_at(const entry_log *l, uint64_t index); /* NULL: none */
+void log_cut(entry_log *l, uint64_t index);  /* removes index and all after it */
+void log_drop(entry_log *l, uint64_t index); /* removes index and all before it */
+/* Replaces the log from that index on. A gap before it empties the log first. */
+void log_put(log_store *s, entry_log *l, sim_entry_id id, const char *kind_and_text);
+/* NULL: none. Valid until the next log_put(). Takes logarithmic time. */
+const log_entry *log_at(const log_store *s, const entry_log *l, uint64_t index);
 
 #endif

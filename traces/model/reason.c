@@ -5,29 +5,30 @@
 /* Words of a condition on nodes, and the field of an event's `state` that they speak of; or
  * none, for what an event of this kind changes. */
 static const struct subject {
-    const char *word, *field;
+    const char *word;
+    uint32_t field;
     sim_event_kind kinds[3];
 } subjects[] = {
-    {"follower", "role", {0}},
-    {"pre_candidate", "role", {0}},
-    {"candidate", "role", {0}},
-    {"leader", "role", {0}},
-    {"learner", "config", {0}},
-    {"term", "term", {0}},
-    {"vote", "vote", {0}},
-    {"follows", "leader", {0}},
-    {"commit", "commit", {0}},
-    {"applied", "applied", {0}},
-    {"state", "applied", {0}},
-    {"last", "last", {0}},
-    {"log", "last", {SIM_EVENT_APPEND, SIM_EVENT_TRUNCATE, SIM_EVENT_SNAPSHOT}},
-    {"durable", "durable", {0}},
-    {"config", "config", {0}},
-    {"learners", "config", {0}},
-    {"snapshot", NULL, {SIM_EVENT_SNAPSHOT}},
-    {"crashed", NULL, {SIM_EVENT_CRASH}},
-    {"paused", NULL, {SIM_EVENT_PAUSE}},
-    {"up", NULL, {SIM_EVENT_RESTART, SIM_EVENT_RESUME}},
+    {"follower", SIM_STATE_ROLE, {0}},
+    {"pre_candidate", SIM_STATE_ROLE, {0}},
+    {"candidate", SIM_STATE_ROLE, {0}},
+    {"leader", SIM_STATE_ROLE, {0}},
+    {"learner", SIM_STATE_CONFIG, {0}},
+    {"term", SIM_STATE_TERM, {0}},
+    {"vote", SIM_STATE_VOTE, {0}},
+    {"follows", SIM_STATE_LEADER, {0}},
+    {"commit", SIM_STATE_COMMIT, {0}},
+    {"applied", SIM_STATE_APPLIED, {0}},
+    {"state", SIM_STATE_APPLIED, {0}},
+    {"last", SIM_STATE_LAST, {0}},
+    {"log", SIM_STATE_LAST, {SIM_EVENT_APPEND, SIM_EVENT_TRUNCATE, SIM_EVENT_SNAPSHOT}},
+    {"durable", SIM_STATE_DURABLE, {0}},
+    {"config", SIM_STATE_CONFIG, {0}},
+    {"learners", SIM_STATE_CONFIG, {0}},
+    {"snapshot", 0, {SIM_EVENT_SNAPSHOT}},
+    {"crashed", 0, {SIM_EVENT_CRASH}},
+    {"paused", 0, {SIM_EVENT_PAUSE}},
+    {"up", 0, {SIM_EVENT_RESTART, SIM_EVENT_RESUME}},
 };
 enum { SUBJECTS = sizeof subjects / sizeof *subjects };
 
@@ -75,7 +76,7 @@ static bool changes(const trace_event *e, const struct subject *s)
     for (size_t i = 0; i < 3; i++)
         if (s->kinds[i] && e->kind == s->kinds[i])
             return true;
-    return s->field && trace_state_of(e, s->field);
+    return e->delta->changed & s->field;
 }
 
 /* The last event before that changed it on this node. */
@@ -94,7 +95,7 @@ static uint64_t changed_by(const trace *t, uint64_t before, const char *node, si
  * when it says all of it, everything. */
 static uint64_t reason_on_node(const trace *t, const trace_event *e, bool all)
 {
-    const char *found = trace_text_of(e, "actual"), *condition = trace_text_of(e, "condition");
+    const char *found = e->as->expect.actual, *condition = e->as->expect.condition;
     const size_t node_len = word_len(found);
     uint64_t last = 0;
     for (const char *s = next_word(found); *s; s = next_word(s)) {
@@ -110,26 +111,22 @@ static uint64_t reason_on_node(const trace *t, const trace_event *e, bool all)
 /* What became of a request, or that it was made. */
 static uint64_t reason_of_request(const trace *t, const trace_event *e)
 {
-    const char *found = trace_text_of(e, "actual");
+    const char *found = e->as->expect.actual;
     const size_t len = word_len(found);
-    uint64_t id = 0, last = 0;
-    for (uint64_t seq = 1; seq < e->seq; seq++) {
+    for (uint64_t seq = e->seq - 1; len && seq > 0; seq--) {
         const trace_event *r = &t->events[seq - 1];
-        const char *name = r->kind == SIM_EVENT_REQUEST ? trace_text_of(r, "name") : "";
-        if (*name && strlen(name) == len && memcmp(name, found, len) == 0)
-            id = trace_number_of(r, "id");
-        else if (r->kind != SIM_EVENT_RESPONSE || !id || trace_number_of(r, "id") != id)
-            continue;
-        last = seq;
+        if ((r->kind == SIM_EVENT_REQUEST || r->kind == SIM_EVENT_RESPONSE) &&
+            strncmp(r->as->request.name, found, len) == 0 && !r->as->request.name[len])
+            return seq;
     }
-    return last;
+    return 0;
 }
 
 static bool led(const trace *t, const trace_event *crash)
 {
     const char *node = crash->node;
     const uint64_t seq = changed_by(t, crash->seq, node, strlen(node), subject_at("leader"));
-    return seq && strcmp(trace_state_of(&t->events[seq - 1], "role")->text, "leader") == 0;
+    return seq && t->events[seq - 1].delta->role == SIM_LEADER;
 }
 
 /* "no leader": the last one that there was went, if one was. */
@@ -138,7 +135,7 @@ static uint64_t reason_of_none(const trace *t, const trace_event *e)
     for (uint64_t seq = e->seq - 1; seq > 0; seq--) {
         const trace_event *r = &t->events[seq - 1];
         if ((r->kind == SIM_EVENT_CRASH && led(t, r)) ||
-            (r->kind == SIM_EVENT_ROLE && strcmp(trace_text_of(r, "from"), "leader") == 0))
+            (r->kind == SIM_EVENT_ROLE && r->as->role.from == SIM_LEADER))
             return seq;
     }
     return 0;
@@ -146,13 +143,11 @@ static uint64_t reason_of_none(const trace *t, const trace_event *e)
 
 uint64_t trace_reason(const trace *t, const trace_event *e)
 {
-    if (!e->cause && e->kind == SIM_EVENT_DELIVER) { /* a recording need not tell causes */
-        const trace_event *send = trace_message(t, trace_number_of(e, "id"));
-        return send && send->seq < e->seq ? send->seq : 0;
-    }
+    if (!e->cause && e->kind == SIM_EVENT_DELIVER) /* a recording need not tell causes */
+        return trace_send_of(t, e)->seq;
     if (e->kind != SIM_EVENT_EXPECT)
         return e->cause;
-    const char *found = trace_text_of(e, "actual");
+    const char *found = e->as->expect.actual;
     if (strcmp(found, "no leader") == 0)
         return reason_of_none(t, e);
     if (strncmp(found, "leader ", strlen("leader ")) == 0)

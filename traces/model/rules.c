@@ -1,95 +1,179 @@
-/* rules.c - the forms of values. */
+/* rules.c - see rules.h. */
 #include "traces/model/rules.h"
-
 #include "sim/options.h"
 
-#include <string.h>
+static const char *const results[] = {"passed", "failed", "violation", "error", NULL};
+static const char *const yes_first[] = {"yes", "no", NULL};
 
-const char *const trace_results[] = {"passed", "failed", "violation", "error", NULL};
+/* clang-format off */
+#define ROW(called, form, member, ...) {.name = called, .type = SIM_TYPE_##form, \
+    .at = offsetof(OWNER, member), .bytes = sizeof((OWNER){0}.member), .meaning = __VA_ARGS__}
+#define FIELD(member, form, ...) ROW(#member, form, member, __VA_ARGS__)
+#define IF(member)    .when = offsetof(OWNER, member), .when_bytes = sizeof((OWNER){0}.member)
+#define COUNT(member) .beside = offsetof(OWNER, member)
+#define IMPLIED       .flags = SIM_VALUE_IMPLIED
 
-const char *trace_type_words(sim_value_type type)
+#define OWNER trace_header
+const sim_event_value trace_header_rows[] = {
+    FIELD(format, TEXT, TRACE_FORMAT),
+    FIELD(program, TEXT, "the version that wrote the trace", IMPLIED),
+    FIELD(scenario, TEXT, "its path below the scenario root", IMPLIED),
+    FIELD(title, TEXT, "the scenario's title", IMPLIED),
+    FIELD(about, TEXT, "the scenario's description", IMPLIED),
+    FIELD(cites, TEXTS, "the scenario's sources", COUNT(cites_n), IMPLIED),
+    FIELD(engine, TEXT, "the Raft implementation", IMPLIED),
+    FIELD(app, TEXT, "the state machine", IMPLIED),
+    FIELD(nodes, TEXTS, "the names of the nodes, in the order of their ids", COUNT(nodes_n)),
+    FIELD(members, TEXT, "the first membership; absent: all nodes are voters", IF(members)),
+    FIELD(members_count, WORD, "when a node starts to use a new membership; absent: appended",
+          .words = sim_members_count_names, IF(members_count)),
+    ROW("deterministic", WORD, unrepeatable, "no: a second run may differ", .words = yes_first,
+        IF(unrepeatable)),
+    FIELD(seed, NUMBER, "the seed; a string above 2^53", IMPLIED),
+    FIELD(bugs, TEXTS, "the planted bugs", COUNT(bugs_n), IF(bugs_n)),
+    {0}};
+#undef OWNER
+#define OWNER trace_source
+const sim_event_value trace_source_rows[] = {
+    FIELD(path, TEXT, "below the scenario root"), FIELD(text, TEXT, "the file's content"), {0}};
+#undef OWNER
+#define OWNER trace_footer
+const sim_event_value trace_footer_rows[] = {
+    FIELD(result, TEXT, "the verdict", .words = results),
+    FIELD(why, TEXT, "one line if the run did not pass, else empty", IMPLIED),
+    FIELD(events, NUMBER, "the number of events", IMPLIED),
+    FIELD(sends, NUMBER, "the number of send events", IMPLIED),
+    FIELD(delivers, NUMBER, "the number of deliver events", IMPLIED),
+    FIELD(drops, NUMBER, "the number of drop events", IMPLIED),
+    FIELD(expects, NUMBER, "the number of expect events", IMPLIED),
+    FIELD(violations, NUMBER, "the number of violation events", IMPLIED),
+    FIELD(at_us, NUMBER, "the time of the last event", IMPLIED),
+    FIELD(digest, HASH, "a hash of all events"),
+    {0}};
+#undef OWNER
+#define OWNER trace_record
+const sim_event_value trace_common_rows[] = {
+    ROW("seq", NUMBER, is.seq, "1, 2, 3, without a gap"),
+    ROW("at_us", NUMBER, is.at, "the time in microseconds; it never decreases", IMPLIED),
+    ROW("section", NUMBER, is.section, "1, 2, 3; 0 before the first section", IMPLIED),
+    ROW("line", NUMBER, is.line, "the line of the scenario; 0: none", IMPLIED),
+    ROW("cause", NUMBER, is.cause, "the seq of the event that led to it; 0: none", IMPLIED),
+    ROW("node", NODE, is.node, "the node that acts, or empty", IMPLIED),
+    ROW("wall_us", NUMBER, origin.wall_us, "recordings: the wall clock, microseconds since 1970",
+        IF(origin.wall_us), .flags = SIM_VALUE_EXTRA),
+    ROW("source", TEXT, origin.source, "recordings: the file:line that the event comes from",
+        IF(origin.source), .flags = SIM_VALUE_EXTRA),
+    {0}};
+/* clang-format on */
+
+const char *trace_result_word(const char *result)
 {
-    switch (type) {
-    case SIM_TYPE_NUMBER:
-        return "an integer, 0 or more";
-    case SIM_TYPE_TEXT:
-    case SIM_TYPE_MESSAGE:
-        return "text";
-    case SIM_TYPE_TEXTS:
-        return "a list of texts";
-    case SIM_TYPE_NODE:
-        return "a node of the header, or \"\" for nobody";
-    case SIM_TYPE_MEMBERS:
-        return "members such as \"n1 n2\", \"n1 n2 | n1 n3\" or \"n1 n2 learners n3\"";
-    case SIM_TYPE_POINT:
-        return "a point such as \"3@2\"";
-    case SIM_TYPE_YESNO:
-        return "\"yes\" or \"no\"";
-    case SIM_TYPE_WORD:
-        return "one of the words that are known here";
-    case SIM_TYPE_HASH:
-        return "16 hexadecimal digits";
-    case SIM_TYPE_HASHES:
-        return "a list of 16 hexadecimal digits each";
-    case SIM_TYPE_EVENTS:
-        return "a list of the numbers of earlier events";
-    case SIM_TYPE_ENTRIES:
-        return "a list of entries without a gap, such as \"3@2 command \\\"add 1\\\"\"";
-    }
-    return "";
+    for (const char *const *word = results; *word; word++)
+        if (strcmp(result, *word) == 0)
+            return *word;
+    return strcmp(result, "no_progress") == 0 ? "failed" : "error";
 }
 
-/* ---- small forms ---------------------------------------------------------------- */
+const char *const trace_rpc_names[] = {"", "PreVote", "RequestVote", "AppendEntries",
+                                       "InstallSnapshot"};
+const char *const trace_rpc_answers[] = {"ok", "granted", "granted", "ok", "done"};
 
-bool trace_parse_u64(const char *s, uint64_t *out, const char **end)
+sim_claim trace_classify(trace_envelope *m)
+{
+    size_t len = strlen(m->type);
+    m->reply = len >= strlen("Reply") && strcmp(m->type + len - strlen("Reply"), "Reply") == 0;
+    len -= m->reply ? strlen("Reply") : 0;
+    m->rpc = TRACE_RPC_COUNT - 1;
+    while (m->rpc &&
+           (strncmp(trace_rpc_names[m->rpc], m->type, len) || trace_rpc_names[m->rpc][len]))
+        m->rpc--;
+    const trace_value *answer = trace_own(m, trace_rpc_answers[m->rpc], TRACE_TEXT);
+    answer = answer || m->rpc ? answer : trace_own(m, "granted", TRACE_TEXT);
+    m->answer = !answer                            ? TRACE_UNSAID
+                : strcmp(answer->text, "yes") == 0 ? TRACE_YES
+                : strcmp(answer->text, "no") == 0  ? TRACE_NO
+                                                   : TRACE_UNSAID;
+    if (strncmp(m->type, "PreVote", strlen("PreVote")) == 0)
+        return (sim_claim){.kind = SIM_CLAIM_FUTURE};
+    if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
+        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->reply ? m->head.to : m->head.from};
+    const trace_value *prev = trace_own(m, "prev", TRACE_TEXT),
+                      *entries = trace_own(m, "entries", TRACE_TEXTS);
+    uint64_t before; /* the checkers need the range of a forged message's entries */
+    if (!m->reply && prev && entries && trace_parse_u64(prev->text, &before))
+        return (sim_claim){.first = before + 1, .last = before + entries->n};
+    if (!m->rpc || !m->reply || m->answer != TRACE_YES)
+        return (sim_claim){0};
+    const trace_value *held = m->rpc == TRACE_RPC_APPEND ? trace_own(m, "match", TRACE_NUMBER)
+                                                         : trace_own(m, "last", TRACE_TEXT);
+    sim_claim claim = {.kind = SIM_CLAIM_HOLDS, .last = held ? held->number : 0};
+    if (held && held->text)
+        trace_parse_u64(held->text, &claim.last);
+    return claim;
+}
+
+const char *trace_parse_u64(const char *s, uint64_t *out)
 {
     const size_t len = strspn(s, "0123456789");
-    *end = s + len;
-    return sim_parse_u64(s, len, out) && (s[0] != '0' || len == 1);
+    return sim_parse_u64(s, len, out) && (s[0] != '0' || len == 1) ? s + len : NULL;
 }
 
-bool trace_parse_point(const char *s, sim_entry_id *out, const char **end)
+const char *trace_parse_point(const char *s, sim_entry_id *out)
 {
-    const char *at;
-    return trace_parse_u64(s, &out->index, &at) && *at == '@' &&
-           trace_parse_u64(at + 1, &out->term, end);
+    s = trace_parse_u64(s, &out->index);
+    return s && *s == '@' ? trace_parse_u64(s + 1, &out->term) : NULL;
 }
 
-bool trace_parse_hash(const char *s, uint64_t *out)
+int trace_node_index(const trace_header *h, const char *name, size_t len)
 {
-    if (strlen(s) != 16 || strspn(s, "0123456789abcdef") != 16)
-        return false;
-    for (*out = 0; *s; s++)
-        *out = *out << 4 | (uint64_t)(*s <= '9' ? *s - '0' : *s - 'a' + 10);
-    return true;
+    for (uint32_t i = 0; i < h->nodes_n; i++)
+        if (strncmp(h->nodes[i], name, len) == 0 && h->nodes[i][len] == '\0')
+            return (int)i;
+    return -1;
 }
 
-/* What follows a kind: nothing, or a text in quotes with \" \\ \n inside. */
-static bool is_entry_text(const char *s)
+int trace_node_of(const trace *t, const char *name)
 {
-    if (*s == '\0')
-        return true;
-    if (s[0] != ' ' || s[1] != '"')
-        return false;
-    for (s += 2; *s && *s != '"'; s++) {
-        if (*s == '\\' && *++s != '"' && *s != '\\' && *s != 'n')
-            return false;
+    return trace_node_index(&t->header, name, strlen(name));
+}
+
+/* Reads names up to the first other word, and moves *s there. */
+static sim_set read_nodes(const trace_header *h, const char **s)
+{
+    for (sim_set set = 0;; *s += strcspn(*s, " ,")) {
+        *s += strspn(*s, " ");
+        const int node = trace_node_index(h, *s, strcspn(*s, " ,"));
+        if (node < 0)
+            return set;
+        set |= sim_one((sim_id)(node + 1));
     }
-    return s[0] == '"' && s[1] == '\0';
 }
 
-bool trace_parse_entry(const char *s, trace_entry *out)
+static void add_links(sim_set *links, sim_set from, sim_set to, bool both_ways)
 {
-    const char *at;
-    if (!trace_parse_point(s, &out->at, &at) || *at != ' ' || out->at.index == 0 ||
-        out->at.index > TRACE_INDEX_MAX)
-        return false;
-    out->kind_and_text = ++at;
-    size_t word = strcspn(at, " ");
-    for (int i = 0; i < SIM_ENTRY_KIND_COUNT; i++) {
-        const char *kind = sim_entry_kind_name((sim_entry_kind)i);
-        if (strlen(kind) == word && memcmp(at, kind, word) == 0)
-            return is_entry_text(at + word);
-    }
-    return false;
+    for (sim_id id = 0; (id = sim_next(from, id));)
+        links[id - 1] |= to & ~sim_one(id);
+    if (both_ways)
+        add_links(links, to, from, false);
+}
+
+void trace_parse_links(const trace_header *h, const char *s, sim_set *to)
+{
+    const sim_set all = sim_first_nodes(h->nodes_n);
+    if (strcmp(s, "all") == 0)
+        add_links(to, all, all, false);
+    do {
+        sim_set group = read_nodes(h, &s);
+        if (*s == '-' || *s == '<') {
+            const bool both_ways = *s == '<';
+            s += strspn(s, "<->");
+            add_links(to, group, read_nodes(h, &s), both_ways);
+        }
+        while (*s == '|') { /* the nodes that no group names form one more group */
+            add_links(to, group, all & ~group, true);
+            s++;
+            group = read_nodes(h, &s);
+            add_links(to, group, all & ~group, true);
+        }
+    } while (*s++ == ',');
 }

@@ -1,27 +1,27 @@
-/* rules.h - what may stand in the values of a trace, as people write them. */
+/* rules.h - the fields of a trace that are not in sim_event_table, and the text forms of
+ * values. */
 #ifndef TRACES_RULES_H
 #define TRACES_RULES_H
-#include "sim/event/event.h"
+#include "traces/trace.h"
 
-/* What a type accepts, for messages: "a point such as 3@2". */
-const char *trace_type_words(sim_value_type type);
-/* The results that a footer may have; ends with NULL. */
-extern const char *const trace_results[];
+/* Rows for a trace_header (without options and source), a trace_source, a trace_footer, and the
+ * part of a trace_record that all kinds share (without kind and state). */
+extern const sim_event_value trace_header_rows[], trace_source_rows[], trace_footer_rows[],
+    trace_common_rows[];
+/* The request of each trace_rpc, such as "RequestVote", and its reply's yes-or-no field. */
+extern const char *const trace_rpc_names[TRACE_RPC_COUNT],
+    *const trace_rpc_answers[TRACE_RPC_COUNT];
 
-/* No log comes near; so counting from an index on never wraps. */
-#define TRACE_INDEX_MAX (UINT64_MAX / 2)
+/* Maps a runner's result to one of the four that a footer knows. */
+const char *trace_result_word(const char *result);
+/* Sets rpc, reply and answer from the type and the own fields. Returns the sender's promise. */
+sim_claim trace_classify(trace_envelope *message);
 
-/* An entry as it stands in a trace, taken apart.  False when it is of another form. */
-typedef struct trace_entry {
-    sim_entry_id at;
-    const char *kind_and_text; /* command "add 1" */
-} trace_entry;
-bool trace_parse_entry(const char *s, trace_entry *out);
-/* "3@2"; *end is what follows it. */
-bool trace_parse_point(const char *s, sim_entry_id *out, const char **end);
-/* 16 hexadecimal digits and nothing else. */
-bool trace_parse_hash(const char *s, uint64_t *out);
-/* Decimal digits without leading zeros, no sign. */
-bool trace_parse_u64(const char *s, uint64_t *out, const char **end);
+/* Each returns the end of what it has read, or NULL. */
+const char *trace_parse_u64(const char *s, uint64_t *out);       /* without leading zeros */
+const char *trace_parse_point(const char *s, sim_entry_id *out); /* 3@2 */
+/* "n1 n2 | n3", "n1 -> n2", "n1 <-> n2", a list of these with commas, or "all". Adds the links
+ * from node id to to[id - 1]. */
+void trace_parse_links(const trace_header *h, const char *s, sim_set *to);
 
 #endif

@@ -32,7 +32,7 @@ static const struct {
 
 static int disk_row(const trace_event *e)
 {
-    const char *op = trace_text_of(e, "op"), *what = trace_text_of(e, "what");
+    const char *op = e->as->disk.op, *what = trace_or_empty(e->as->disk.what);
     for (size_t i = 0; i < sizeof disks / sizeof *disks; i++) {
         if (strcmp(op, disks[i].op) == 0 &&
             (!disks[i].what || strcmp(what, disks[i].what) == 0))
@@ -57,9 +57,9 @@ bool effect_is_shown(const trace_event *e)
     case SIM_EVENT_RESUME:
         return true;
     case SIM_EVENT_VOTE: /* a candidate's own vote goes without saying */
-        return !trace_text_is(e, "candidate", e->node);
+        return e->as->vote.candidate != e->node_id;
     case SIM_EVENT_SNAPSHOT:
-        return !trace_text_is(e, "op", "chunk");
+        return strcmp(e->as->snapshot.op, "chunk") != 0;
     case SIM_EVENT_DISK:
         return disk_row(e) >= 0;
     }
@@ -68,9 +68,9 @@ bool effect_is_shown(const trace_event *e)
 
 /* ---- words ----------------------------------------------------------------------------- */
 
-static const char *term_words(sim_arena *a, uint64_t term)
+static const char *term_words(sim_arena *a, uint64_t term, bool unknown)
 {
-    return words_join(a, "T", words_number(a, term), NULL);
+    return unknown ? "T?" : words_join(a, "T", words_number(a, term), NULL);
 }
 
 /* "pre-candidate" */
@@ -86,7 +86,7 @@ void effect_role(sim_arena *a, const node_state *n, pieces *out)
 {
     pieces_add(out, n->down ? LOOK_FOLLOWER : look_of_role(n->role),
                n->down ? "down" : role_words(a, n->role));
-    pieces_add(out, LOOK_STRONG, term_words(a, n->term));
+    pieces_add(out, LOOK_STRONG, term_words(a, n->term, n->term_unknown));
 }
 
 static const char *why_words(const char *why)
@@ -96,10 +96,11 @@ static const char *why_words(const char *why)
 
 static void say_role(sim_arena *a, const effect *x, pieces *out)
 {
-    const char *role = x->again ? "candidate" : trace_text_of(x->e, "to");
+    const char *role = x->again ? "candidate" : sim_role_name(x->e->as->role.to);
     pieces_add(out, look_of_role(role), role_words(a, role));
-    pieces_add(out, LOOK_STRONG, term_words(a, x->term));
-    const char *why = x->again ? x->again : trace_text_of(x->e, "why");
+    pieces_add(out, LOOK_STRONG,
+               term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM));
+    const char *why = x->again ? x->again : x->e->as->role.why;
     if (*why)
         pieces_add(out, LOOK_DIM, why_words(why));
 }
@@ -109,7 +110,7 @@ enum { REMOVED_SHOWN = 6 };
 /* The entries that went, as boxes with their terms. */
 static void say_removed(sim_arena *a, const effect *x, pieces *out)
 {
-    const uint64_t from = trace_number_of(x->e, "index");
+    const uint64_t from = x->e->as->truncate.index;
     const log_link *gone[LOG_SHOWN_MAX];
     uint32_t n = 0;
     for (const log_link *l = x->log; l && l->at.index >= from && n < LOG_SHOWN_MAX;
@@ -120,7 +121,7 @@ static void say_removed(sim_arena *a, const effect *x, pieces *out)
         pieces_add(out, LOOK_ENTRY, words_number(a, term));
         out->at[out->n - 1].term = term;
     }
-    const uint64_t count = trace_number_of(x->e, "count");
+    const uint64_t count = x->e->as->truncate.n;
     pieces_add(out, LOOK_TROUBLE,
                count > REMOVED_SHOWN
                    ? words_join(a, "… ", words_number(a, count), " removed", NULL)
@@ -134,23 +135,22 @@ static const char *times_words(sim_arena *a, uint32_t count)
 
 static void say_request(sim_arena *a, const effect *x, pieces *out)
 {
-    const char *first = trace_text_of(x->e, "command"),
-               *last = trace_text_of(x->last, "command");
+    const char *first = x->e->as->request.command, *last = x->last->as->request.command;
     const bool several = x->count > 1 && strcmp(first, last) != 0;
     pieces_add(out, LOOK_CLIENT,
                words_join(a, "client asks", times_words(a, x->count), ": ", first,
                           several ? " … " : NULL, last, NULL));
 }
 
-static const char *answer_words(const trace_event *e)
+const char *answer_words(const trace_event *e)
 {
-    const char *answer = trace_text_of(e, "answer");
-    return *answer ? answer : trace_text_of(e, "status");
+    const char *answer = trace_or_empty(e->as->request.answer);
+    return *answer ? answer : sim_status_name(e->as->request.status);
 }
 
 static void say_response(sim_arena *a, const effect *x, pieces *out)
 {
-    const bool good = trace_text_is(x->e, "status", "ok");
+    const bool good = x->e->as->request.status == SIM_STATUS_OK;
     pieces_add(out, good ? LOOK_CLIENT : LOOK_TROUBLE,
                words_join(a, "client told", times_words(a, x->count), ": ", answer_words(x->e),
                           x->differ ? " … " : NULL, answer_words(x->last), NULL));
@@ -159,7 +159,7 @@ static void say_response(sim_arena *a, const effect *x, pieces *out)
 /* Old and new members in joint consensus are two lines. */
 static void say_members(sim_arena *a, const effect *x, pieces *out)
 {
-    const char *members = trace_text_of(x->e, "members"), *bar = strchr(members, '|');
+    const char *members = x->e->as->config.text, *bar = strchr(members, '|');
     pieces_add(out, LOOK_PLAIN, "members");
     if (bar) {
         pieces_add(out, LOOK_STRONG, sim_arena_text(a, members, (size_t)(bar + 1 - members)));
@@ -168,10 +168,24 @@ static void say_members(sim_arena *a, const effect *x, pieces *out)
     pieces_add(out, LOOK_STRONG, *members ? members : "nobody");
 }
 
-void effect_words(sim_arena *a, const effect *x, pieces *out)
+const char *effect_detail(const trace_event *e)
 {
+    if (e->kind == SIM_EVENT_ROLE)
+        return sim_role_name(e->as->role.to);
+    if (e->kind == SIM_EVENT_RESPONSE)
+        return sim_status_name(e->as->request.status);
+    if (e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_DISK)
+        return e->kind == SIM_EVENT_DISK ? e->as->disk.op : e->as->snapshot.op;
+    if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
+        return trace_or_empty(e->as->lifecycle.how);
+    return e->kind == SIM_EVENT_REQUEST ? e->node : "";
+}
+
+void effect_words(excerpt *s, const effect *x, pieces *out)
+{
+    sim_arena *a = &s->arena;
     const trace_event *e = x->e;
-    const char *how = trace_text_of(e, "how");
+    const char *how = effect_detail(e);
     switch ((int)e->kind) {
     case SIM_EVENT_ROLE:
         say_role(a, x, out);
@@ -181,22 +195,24 @@ void effect_words(sim_arena *a, const effect *x, pieces *out)
             say_role(a, x, out);
         else
             pieces_add(out, LOOK_STRONG,
-                       words_join(a, term_words(a, trace_number_of(e, "from")), "→",
-                                  term_words(a, trace_number_of(x->last, "to")), NULL));
+                       words_join(a,
+                                  term_words(a, e->as->term.from, e->unknown & SIM_STATE_TERM),
+                                  "→", term_words(a, x->last->as->term.to, false), NULL));
         break;
     case SIM_EVENT_VOTE:
-        if (*trace_text_of(e, "candidate"))
+        if (e->as->vote.candidate)
             pieces_add(out, LOOK_PLAIN,
-                       words_join(a, "votes ", trace_text_of(e, "candidate"), NULL));
+                       words_join(a, "votes ", s->t->names[e->as->vote.candidate], NULL));
         else
             pieces_add(out, LOOK_PLAIN, "forgets its vote");
         break;
     case SIM_EVENT_COMMIT:
-        pieces_add(out, LOOK_COMMIT,
-                   words_join(a, "commits ",
-                              words_range(a, trace_number_of(e, "from"),
-                                          trace_number_of(x->last, "to")),
-                              NULL));
+        pieces_add(
+            out, LOOK_COMMIT,
+            e->unknown & SIM_STATE_COMMIT
+                ? words_join(a, "commits up to ", words_number(a, x->last->as->range.to), NULL)
+                : words_join(a, "commits ",
+                             words_range(a, e->as->range.from, x->last->as->range.to), NULL));
         break;
     case SIM_EVENT_TRUNCATE:
         say_removed(a, x, out);
@@ -211,9 +227,14 @@ void effect_words(sim_arena *a, const effect *x, pieces *out)
         say_members(a, x, out);
         break;
     case SIM_EVENT_SNAPSHOT:
-        pieces_add(out, LOOK_SNAPSHOT,
-                   words_join(a, "snapshot ", trace_text_of(e, "point"), " ",
-                              trace_text_of(e, "op"), NULL));
+        pieces_add(
+            out, LOOK_SNAPSHOT,
+            words_join(a, "snapshot ",
+                       e->as->snapshot.last.index
+                           ? words_join(a, words_number(a, e->as->snapshot.last.index), "@",
+                                        words_number(a, e->as->snapshot.last.term), NULL)
+                           : "",
+                       " ", e->as->snapshot.op, NULL));
         break;
     case SIM_EVENT_DISK:
         pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
@@ -224,7 +245,12 @@ void effect_words(sim_arena *a, const effect *x, pieces *out)
         break;
     case SIM_EVENT_RESTART:
         pieces_add(out, LOOK_STRONG, "restart");
-        pieces_add(out, LOOK_DIM, words_join(a, term_words(a, x->term), " ", how, NULL));
+        pieces_add(
+            out, LOOK_DIM,
+            words_join(
+                a,
+                term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM),
+                " ", how, NULL));
         break;
     case SIM_EVENT_PAUSE:
     case SIM_EVENT_RESUME:
@@ -240,22 +266,27 @@ void effect_words(sim_arena *a, const effect *x, pieces *out)
 
 /* ---- the same, and at once ------------------------------------------------------------- */
 
-static bool value_same(const trace_value *a, const trace_value *b)
-{
-    return a && b && a->kind == b->kind && a->number == b->number &&
-           (a->kind != TRACE_TEXT || strcmp(a->text, b->text) == 0);
-}
-
 static bool effect_same(const effect *a, const effect *b)
 {
     if (a->e->kind != b->e->kind || a->count != b->count)
         return false;
     if (a->e->kind == SIM_EVENT_DISK)
         return disk_row(a->e) == disk_row(b->e);
-    for (uint32_t i = 0; i < a->e->values_n; i++) {
-        const trace_value *v = &a->e->values[i];
-        if (strcmp(v->name, "id") != 0 && strcmp(v->name, "name") != 0 &&
-            !value_same(v, trace_value_of(b->e, v->name)))
+    if (a->e->kind == SIM_EVENT_SEND || a->e->kind == SIM_EVENT_REQUEST)
+        return a->e->node_id == b->e->node_id &&
+               (a->e->kind == SIM_EVENT_SEND ||
+                !strcmp(a->e->as->request.command, b->e->as->request.command));
+    const sim_event one = trace_sim_event(a->e), other = trace_sim_event(b->e);
+    for (const sim_event_value *row = sim_event_values(one.kind); row->name; row++) {
+        const void *x = (const char *)&one + row->at, *y = (const char *)&other + row->at;
+        if (row->flags & SIM_VALUE_EXTRA ||
+            (one.kind == SIM_EVENT_RESPONSE &&
+             (x == &one.as.request.id || x == &one.as.request.name)))
+            continue;
+        if (row->type == SIM_TYPE_TEXT || row->type == SIM_TYPE_MEMBERS
+                ? strcmp(trace_or_empty(*(const char *const *)x),
+                         trace_or_empty(*(const char *const *)y))
+                : memcmp(x, y, row->bytes))
             return false;
     }
     return true;
@@ -300,7 +331,7 @@ static bool are_next(const effect *a, const effect *b)
         const int kind = (int)a->e->kind;
         if (kind != (int)b->e->kind || a->again || b->again ||
             (kind != SIM_EVENT_TERM && kind != SIM_EVENT_VOTE && kind != SIM_EVENT_SEND) ||
-            !trace_text_is(a->e, "candidate", trace_text_of(b->e, "candidate")))
+            (kind == SIM_EVENT_VOTE && a->e->as->vote.candidate != b->e->as->vote.candidate))
             return false;
     }
     return !a && !b;

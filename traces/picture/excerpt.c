@@ -1,19 +1,11 @@
 /* excerpt.c - the events of a section become moments.
  *
- * An event belongs to the moment of its cause when that is the latest of the same node and just
- * now; else it begins one.  Of sections that are not drawn, only what outlasts them is read. */
+ * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "sim/membership.h"
-#include "traces/model/rules.h"
 #include <stdlib.h>
 #include <string.h>
-
-sim_id excerpt_node(const excerpt *s, const char *name)
-{
-    return (sim_id)(trace_node_of(s->t, name) + 1);
-}
 
 const char *names_words(excerpt *s, sim_set nodes)
 {
@@ -92,17 +84,14 @@ static const log_link *log_now(excerpt *s, uint32_t node, uint64_t last)
     return log;
 }
 
-static const log_link *log_appended(excerpt *s, const log_link *log, const trace_event *e)
+static const log_link *log_appended(excerpt *s, const log_link *log, const sim_event_data *as)
 {
-    const trace_value *v = trace_value_of(e, "entries");
-    while (log && log->at.index >= trace_number_of(e, "index"))
+    const uint32_t n = as->append.n;
+    while (log && log->at.index >= as->append.index)
         log = log->before;
-    for (uint32_t i = v && v->n > LOG_SHOWN_MAX ? v->n - LOG_SHOWN_MAX : 0; v && i < v->n;
-         i++) {
-        trace_entry entry;
-        if (trace_parse_entry(v->texts[i], &entry))
-            log = push(s, log, entry.at, entry.kind_and_text);
-    }
+    for (uint32_t i = n > LOG_SHOWN_MAX ? n - LOG_SHOWN_MAX : 0; i < n; i++)
+        log = push(s, log, (sim_entry_id){as->append.index + i, as->append.entries[i].term},
+                   as->append.texts[i]);
     return log;
 }
 
@@ -122,9 +111,8 @@ static void take_members(excerpt *s, sim_id node)
 {
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(s->model, &n);
-    const char *config = nodes[node - 1].config;
-    sim_membership m;
-    if (!sim_membership_parse(config, strlen(config), s->names, &m))
+    sim_membership m = nodes[node - 1].members;
+    if (!m.voters)
         m = (sim_membership){.voters = sim_first_nodes(n)};
     sim_set heard = 0;
     for (sim_id id = 1; id <= n; id++)
@@ -151,14 +139,17 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     now->snapshot = n->snapshot;
     now->down = n->crashed;
     now->paused = n->paused;
+    now->term_unknown = n->unknown & SIM_STATE_TERM;
+    if (!e) /* the start */
+        return;
     if (e->kind == SIM_EVENT_APPEND)
-        now->log = log_appended(s, now->log, e);
+        now->log = log_appended(s, now->log, e->as);
     else if (e->kind == SIM_EVENT_TRUNCATE)
-        now->log = log_now(s, node - 1U, trace_number_of(e, "index") - 1);
+        now->log = log_now(s, node - 1U, e->as->truncate.index - 1);
     else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-             trace_state_of(e, "snapshot"))
+             e->delta->changed & SIM_STATE_SNAPSHOT)
         now->log = log_now(s, node - 1U, n->last.index);
-    if (trace_state_of(e, "config"))
+    if (e->delta->changed & SIM_STATE_CONFIG)
         take_members(s, node);
 }
 
@@ -213,10 +204,10 @@ static void find_histories(const excerpt *s, uint64_t *histories)
 {
     for (uint64_t i = 0; i < s->t->events_n; i++) {
         const trace_event *e = &s->t->events[i];
-        const sim_id node = distinguishes_nodes(e->kind) ? excerpt_node(s, e->node) : 0;
+        const sim_id node = distinguishes_nodes(e->kind) ? e->node_id : 0;
         if (!node)
             continue;
-        const char *to = e->kind == SIM_EVENT_ROLE ? trace_text_of(e, "to") : "";
+        const char *to = e->kind == SIM_EVENT_ROLE ? sim_role_name(e->as->role.to) : "";
         histories[node] =
             sim_hash_mix(sim_hash_mix(histories[node], e->section), (uint64_t)e->kind);
         histories[node] = sim_hash_bytes(histories[node], to, strlen(to));
@@ -274,61 +265,47 @@ static void find_columns(excerpt *s)
 
 /* ---- messages -------------------------------------------------------------------------- */
 
-static size_t message_place(const excerpt *s, uint64_t id)
+/* A message and its copies are found by the position of their send. */
+static message *find_message(const excerpt *s, const trace_event *e)
 {
-    size_t low = 0, high = s->messages_n;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (s->messages[middle]->id < id)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-static message *find_message(const excerpt *s, uint64_t id)
-{
-    const size_t i = message_place(s, id);
-    return i < s->messages_n && s->messages[i]->id == id ? s->messages[i] : NULL;
+    message *m = s->messages[trace_envelope_of(e)->send];
+    while (m && m->id != e->as->message.id)
+        m = m->next_copy;
+    return m;
 }
 
 static message *add_message(excerpt *s, uint64_t id, const trace_event *send, moment *from)
 {
-    message *m = sim_arena_take(&s->kept, sizeof *m);
-    *m = (message){.send = send, .id = id, .view = s->view, .from = from};
-    m->forged = trace_value_of(send, "forged") != NULL;
-    m->waits = s->now[message_to(s, m)].paused;
-    const size_t i = message_place(s, id);
-    s->messages =
-        sim_grow(s->messages, &s->messages_capacity, s->messages_n + 1, sizeof *s->messages);
-    memmove(s->messages + i + 1, s->messages + i, (s->messages_n++ - i) * sizeof *s->messages);
-    s->messages[i] = m;
+    message *m = sim_arena_take(&s->kept, sizeof *m),
+            **first = &s->messages[send - s->t->events];
+    *m = (message){.send = send, .id = id, .view = s->view, .from = from, .next_copy = *first};
+    m->forged = send->as->message.forged;
+    m->waits = s->now[message_to(m)].paused;
     if (from) {
         m->next_sent = from->sent;
         from->sent = m;
     }
-    return m;
+    return *first = m;
 }
 
 static void copy_message(excerpt *s, const trace_event *e)
 {
-    const message *first = find_message(s, trace_number_of(e, "id"));
+    const message *first = find_message(s, e);
     if (!first)
         return;
     moment *from = first->view == s->view ? first->from : NULL;
-    message *copy = add_message(s, trace_number_of(e, "copy"), first->send, from);
+    message *copy = add_message(s, e->as->message.copy, first->send, from);
     copy->copied = true;
     copy->view = first->view;
 }
 
 static void hold_message(const excerpt *s, const trace_event *e)
 {
-    message *m = find_message(s, trace_number_of(e, "id"));
-    if (!m || trace_value_of(e, "released"))
+    message *m = find_message(s, e);
+    if (!m || e->as->message.released)
         return;
-    m->delayed |= trace_number_of(e, "due") != 0;
-    m->held |= trace_number_of(e, "due") == 0;
+    m->delayed |= e->as->message.due != 0;
+    m->held |= e->as->message.due == 0;
 }
 
 static void arrive(excerpt *s, message *x, moment *m)
@@ -346,20 +323,14 @@ static void arrive(excerpt *s, message *x, moment *m)
 
 /* ---- moments --------------------------------------------------------------------------- */
 
-moment *excerpt_moment(const excerpt *s, uint64_t seq)
-{
-    return seq >= s->first && seq - s->first < s->where_n ? s->where[seq - s->first] : NULL;
-}
-
 static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const trace_event *e)
 {
     moment *m = sim_arena_take(&s->arena, sizeof *m);
     m->kind = kind;
     m->column = column;
-    m->e = e;
+    m->head.first = e;
     m->seq = e->seq;
     m->at_us = e->at_us;
-    m->root = e->cause;
     m->count = 1;
     m->turn = s->turn.count;
     m->again = s->turn.again;
@@ -372,27 +343,27 @@ static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const tr
 
 static moment *read_loss(excerpt *s, const trace_event *e)
 {
-    message *x = find_message(s, trace_number_of(e, "id"));
-    const sim_id from = excerpt_node(s, trace_text_of(e, "from"));
-    const sim_id to = excerpt_node(s, trace_text_of(e, "to"));
+    message *x = find_message(s, e);
+    const sim_id from = trace_envelope_of(e)->head.from;
+    const sim_id to = trace_envelope_of(e)->head.to;
     if (!x || s->column_of[to] < 0 || s->column_of[from] < 0)
         return NULL;
     /* At a cut link a message dies near its sender, else before its receiver. */
-    const char *reason = trace_text_of(e, "reason");
-    const bool near = strcmp(reason, "cut") == 0 && x->view == s->view && x->from &&
-                      !s->script && e->at_us - x->from->at_us <= DISK_US;
+    const sim_drop reason = e->as->message.drop;
+    const bool near = reason == SIM_DROP_CUT && x->view == s->view && x->from && !s->script &&
+                      e->at_us - x->from->at_us <= DISK_US;
     moment *m = new_moment(s, MOMENT_LOSS, s->column_of[near ? from : to], e);
     m->near = near;
-    m->reason = strcmp(reason, "script") == 0    ? "dropped"
-                : strcmp(reason, "crashed") == 0 ? "node is down"
-                                                 : reason;
+    m->reason = reason == SIM_DROP_SCRIPT    ? "dropped"
+                : reason == SIM_DROP_CRASHED ? "node is down"
+                                             : sim_drop_name(reason);
     arrive(s, x, m);
     return m;
 }
 
-static void mark(const excerpt *s, const trace_event *e, const char *fact, uint32_t bit)
+static void mark(const excerpt *s, uint64_t seq, uint32_t bit)
 {
-    moment *m = excerpt_moment(s, trace_number_of(e, fact));
+    moment *m = moments_of(&s->index, seq);
     if (m)
         m->marks |= bit;
 }
@@ -400,8 +371,8 @@ static void mark(const excerpt *s, const trace_event *e, const char *fact, uint3
 static moment *read_failure(excerpt *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_VIOLATION) {
-        mark(s, e, "one_seq", 1);
-        mark(s, e, "other_seq", 2);
+        mark(s, e->as->violation.one_seq, 1);
+        mark(s, e->as->violation.other_seq, 2);
     }
     return new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
 }
@@ -420,7 +391,7 @@ static bool replaces(const trace_event *e, const trace_event *before)
         return before->kind == SIM_EVENT_TERM;
     return e->kind == before->kind &&
            (e->kind == SIM_EVENT_CONFIG ||
-            (e->kind == SIM_EVENT_SNAPSHOT && trace_text_is(before, "op", "arrived")));
+            (e->kind == SIM_EVENT_SNAPSHOT && !strcmp(before->as->snapshot.op, "arrived")));
 }
 
 static void add_effect(moment *m, const trace_event *e, const node_state *before,
@@ -438,31 +409,14 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
     /* One that heard of the term becomes a follower. */
     if (e->kind == SIM_EVENT_TERM && strcmp(before->role, "candidate") == 0 &&
-        m->e->kind != SIM_EVENT_DELIVER)
-        x->again = m->e->kind == SIM_EVENT_TIMER ? "election timeout again" : "stands again";
+        m->head.first->kind != SIM_EVENT_DELIVER)
+        x->again =
+            m->head.first->kind == SIM_EVENT_TIMER ? "election timeout again" : "stands again";
     if (m->effects_last)
         m->effects_last->next = x;
     else
         m->effects = x;
     m->effects_last = x;
-}
-
-/* The moment that an event belongs to; NULL when it would begin one. */
-static moment *same_moment(const excerpt *s, const trace_event *e, moment *cause, sim_id node)
-{
-    moment *latest = s->latest[node];
-    if (!latest || e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_CRASH ||
-        e->kind == SIM_EVENT_RESTART)
-        return NULL;
-    if (cause == latest && e->at_us - cause->at_us <= DISK_US)
-        return cause;
-    /* More of what one timer, message or command led to.  Who records a run need not say what
-     * led to what; then it is what stands behind it at the same time. */
-    const bool begins =
-        e->kind == SIM_EVENT_TIMER || (e->kind == SIM_EVENT_REQUEST && !e->cause);
-    const bool more = !begins && latest->root == e->cause && latest->at_us == e->at_us &&
-                      (e->cause || trace_is_recording(s->t));
-    return more ? latest : NULL;
 }
 
 /* While time flows and the script is silent, each election but the first is a turn. */
@@ -478,8 +432,8 @@ static void read_election(excerpt *s, moment *m)
 static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
-    moment *cause = excerpt_moment(s, e->cause);
-    moment *m = same_moment(s, e, cause, node);
+    moment *cause = moments_of(&s->index, e->cause);
+    moment *m = moments_find(&s->index, s->t, e, node);
     const bool told = effect_is_shown(e);
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
         e->kind != SIM_EVENT_SEND)
@@ -487,30 +441,32 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     const bool waited = !m && cause && e->kind == SIM_EVENT_SEND; /* for a slow disk */
     if (!m) {
         m = new_moment(s, MOMENT_NODE, s->column_of[node], e);
-        const trace_value *ignored = trace_value_of(e, "ignored");
-        m->ignored = ignored ? ignored->text : NULL;
+        m->head.node = node;
+        m->ignored = e->kind == SIM_EVENT_TIMER     ? e->as->timer.ignored
+                     : e->kind == SIM_EVENT_DELIVER ? e->as->message.ignored
+                                                    : NULL;
     }
     if (told || waited)
         add_effect(m, e, before, &s->now[node], &s->arena);
-    if (e->kind == SIM_EVENT_ROLE && m->e->kind == SIM_EVENT_TIMER &&
-        !trace_text_is(e, "to", "follower"))
+    if (e->kind == SIM_EVENT_ROLE && m->head.first->kind == SIM_EVENT_TIMER &&
+        e->as->role.to != SIM_FOLLOWER)
         read_election(s, m);
-    message *x =
-        e->kind == SIM_EVENT_DELIVER ? find_message(s, trace_number_of(e, "id")) : NULL;
+    message *x = e->kind == SIM_EVENT_DELIVER ? find_message(s, e) : NULL;
     if (x)
         arrive(s, x, m);
     m->after = s->now[node];
-    return s->latest[node] = m;
+    return m;
 }
 
-static void read_send(excerpt *s, const trace_event *e, sim_id node, const node_state *before)
+static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
+                         const node_state *before)
 {
     /* What is forged comes from the script, whatever it says. */
-    const bool shown = s->column_of[excerpt_node(s, trace_text_of(e, "to"))] >= 0 && node &&
-                       s->column_of[node] >= 0 && !trace_value_of(e, "forged");
+    const bool shown = s->column_of[trace_envelope_of(e)->head.to] >= 0 && node &&
+                       s->column_of[node] >= 0 && !e->as->message.forged;
     moment *m = shown ? read_node(s, e, node, before) : NULL;
-    add_message(s, trace_number_of(e, "id"), e, m);
-    s->where[e->seq - s->first] = m;
+    add_message(s, e->as->message.id, e, m);
+    return m;
 }
 
 /* The script goes back to an earlier line: a loop begins again. */
@@ -530,9 +486,9 @@ static void read_turn(excerpt *s, uint32_t line)
 
 static void read_script(excerpt *s, const trace_event *e)
 {
-    const char *text = trace_text_of(e, "text");
+    const char *text = e->as->text.text;
     read_turn(s, e->line);
-    if (s->script_last && trace_text_is(s->script_last->e, "text", text)) {
+    if (s->script_last && strcmp(s->script_last->e->as->text.text, text) == 0) {
         s->script_last->count++;
         return;
     }
@@ -560,7 +516,9 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_VIOLATION:
         return read_failure(s, e);
     case SIM_EVENT_EXPECT:
-        return trace_text_is(e, "passed", "no") ? read_failure(s, e) : NULL;
+        return !e->as->expect.passed ? read_failure(s, e) : NULL;
+    case SIM_EVENT_SEND:
+        return read_send(s, e, node, before);
     case SIM_EVENT_DROP:
         return read_loss(s, e);
     case SIM_EVENT_SECTION:
@@ -580,17 +538,17 @@ static void begin_view(excerpt *s, uint64_t first)
     sim_arena_clear(&s->arena);
     s->view++;
     s->first = first;
-    s->where_n = s->moments.n = 0;
+    s->moments.n = 0;
     s->script = s->script_last = NULL;
     memset(&s->turn, 0, sizeof s->turn);
-    memset(s->latest, 0, sizeof s->latest);
+    s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
     memcpy(s->start, s->now, sizeof s->start);
     find_regions(s, &s->apart, &s->joined);
 }
 
 static void read(excerpt *s, const trace_event *e, bool shown)
 {
-    const sim_id node = excerpt_node(s, e->node);
+    const sim_id node = e->node_id;
     const node_state before = s->now[node];
     trace_model_step(s->model);
     if (node)
@@ -602,16 +560,11 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     else if (e->kind == SIM_EVENT_HOLD)
         hold_message(s, e);
     if (!shown && e->kind == SIM_EVENT_SEND)
-        add_message(s, trace_number_of(e, "id"), e, NULL);
+        add_message(s, e->as->message.id, e, NULL);
     if (!shown)
         return;
     s->last = e->seq;
-    s->where = sim_grow(s->where, &s->where_capacity, s->where_n + 1, sizeof *s->where);
-    s->where[s->where_n++] = NULL;
-    if (e->kind == SIM_EVENT_SEND)
-        read_send(s, e, node, &before);
-    else
-        s->where[e->seq - s->first] = read_event(s, e, node, &before);
+    moments_put(&s->index, e, read_event(s, e, node, &before));
 }
 
 static const trace_event *next_event(const excerpt *s)
@@ -622,7 +575,7 @@ static const trace_event *next_event(const excerpt *s)
 
 static bool is_preparation(const trace_event *e)
 {
-    return trace_text_is(e, "role", "prepare");
+    return e->kind == SIM_EVENT_SECTION && e->as->section.prepare;
 }
 
 static bool is_shown(const excerpt *s, const trace_event *section)
@@ -698,18 +651,15 @@ static void count_sections(excerpt *s)
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options)
 {
     *s = (excerpt){.t = t, .options = options ? *options : (trace_picture_options){0}};
+    s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
     count_sections(s);
     s->model = trace_model_new(t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
         s->now[i].role = "follower";
     }
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(s->model, &n);
-    for (uint32_t i = 0; i < n; i++) {
-        s->now[i + 1].role = nodes[i].role;
-        s->names[i + 1] = nodes[i].name;
-    }
+    for (sim_id id = 1; id <= t->header.nodes_n; id++)
+        take_node(s, id, NULL);
     take_links(s);
     find_columns(s);
 }
@@ -720,6 +670,6 @@ void excerpt_free(excerpt *s)
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);
     free(s->messages);
-    free(s->where);
+    free(s->index.of);
     free(s->moments.at);
 }

@@ -4,12 +4,12 @@
  * (nodes, logs, messages that are on their way) lives as long as the excerpt. */
 #ifndef TRACES_PICTURE_EXCERPT_H
 #define TRACES_PICTURE_EXCERPT_H
+#include "traces/model/moments.h"
 #include "traces/picture/picture.h"
 #include "traces/picture/words.h"
 
 enum {
     EVERYWHERE = -1,    /* a moment of no column: a line across the page */
-    DISK_US = 5000,     /* a shorter write belongs to the moment that asked for it */
     LOG_SHOWN_MAX = 64, /* entries of a log that a picture can show */
 };
 
@@ -26,7 +26,7 @@ typedef struct node_state {
     uint64_t term, commit;
     sim_entry_id snapshot;
     const log_link *log; /* its last entry; NULL: none */
-    bool down, paused;
+    bool down, paused, term_unknown;
     bool apart;   /* cut links keep it from every majority of those who vote by its log */
     bool outside; /* by its log it is no member */
 } node_state;
@@ -46,6 +46,7 @@ typedef struct message {
     struct moment *from, *to;      /* NULL: not on this picture, or not there yet */
     struct message *next_sent;     /* of the moment that it comes from */
     struct message *next_received; /* of the moment that it comes to */
+    struct message *next_copy;
     bool held, delayed, copied, forged;
     bool waits; /* its receiver was paused */
 } message;
@@ -86,12 +87,11 @@ typedef enum fold_kind {
 } fold_kind;
 
 typedef struct moment {
+    moment_head head;
     moment_kind kind;
     int32_t column;
     uint64_t seq, at_us;
-    const trace_event *e; /* it begins with this one */
-    uint64_t root;        /* the cause of that */
-    uint32_t turn;        /* see excerpt.turn */
+    uint32_t turn; /* see excerpt.turn */
     bool again, elects;
     script_line *script;
     const char *ignored; /* why nothing came of it, or NULL */
@@ -141,10 +141,8 @@ typedef struct excerpt {
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */
-    const char *names[SIM_NODES_MAX + 2]; /* by id, ended by a NULL */
     node_state now[SIM_NODES_MAX + 1];
-    message **messages; /* by id */
-    size_t messages_n, messages_capacity;
+    message **messages; /* by the position of their send */
 
     uint32_t view;              /* counts the sections, and the parts of them, that are shown */
     uint32_t sections;          /* of the trace */
@@ -152,9 +150,7 @@ typedef struct excerpt {
     uint64_t first, last;       /* its events that are shown */
     node_state start[SIM_NODES_MAX + 1];
     sim_set apart, joined; /* at its start */
-    moment **where;        /* by position behind first: the moment that an event belongs to */
-    size_t where_n, where_capacity;
-    moment *latest[SIM_NODES_MAX + 1];
+    moment_index index;
     script_line *script, *script_last; /* waiting for their moment */
     struct {            /* of a loop of the script; what stands behind it counts as one, too */
         uint32_t count; /* how many began */
@@ -175,25 +171,27 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
 void excerpt_free(excerpt *s);
 /* Reads on until the end of the next section that is to be drawn.  False: there is none. */
 bool excerpt_next(excerpt *s);
-/* The moment that shows the event; NULL when none does. */
-moment *excerpt_moment(const excerpt *s, uint64_t seq);
 static inline moment *moment_shown_in(moment *m)
 {
     while (m->shown_in)
         m = m->shown_in;
     return m;
 }
-sim_id excerpt_node(const excerpt *s, const char *name); /* 0: none */
 void moments_add(moment_list *list, moment *m);
 
 /* Where a message goes on this picture. */
-static inline sim_id message_to(const excerpt *s, const message *m)
+static inline sim_id message_to(const message *m)
 {
-    return excerpt_node(s, trace_text_of(m->send, "to"));
+    return trace_envelope_of(m->send)->head.to;
 }
-static inline sim_id message_from(const excerpt *s, const message *m)
+static inline sim_id message_from(const message *m)
 {
-    return excerpt_node(s, trace_text_of(m->send, "from"));
+    return trace_envelope_of(m->send)->head.from;
+}
+
+static inline const char *excerpt_title(const excerpt *s)
+{
+    return s->section->kind == SIM_EVENT_SECTION ? s->section->as->section.title : "";
 }
 
 /* ---- folding, rows --------------------------------------------------------------------- */
@@ -218,7 +216,10 @@ const char *fold_words(excerpt *s, const moment *line);
 
 /* What a node did is told only if there are words for it. */
 bool effect_is_shown(const trace_event *e);
-void effect_words(sim_arena *a, const effect *x, pieces *out);
+const char *
+effect_detail(const trace_event *e);            /* the word that tells events of a kind apart */
+const char *answer_words(const trace_event *e); /* of a response */
+void effect_words(excerpt *s, const effect *x, pieces *out);
 void effect_role(sim_arena *a, const node_state *n, pieces *out); /* its role and its term */
 bool effects_same(const effect *a, const effect *b);              /* all of them */
 /* Tells both lists at once, when they are commits and answers, or when one does what the other

@@ -31,7 +31,7 @@ static bool is_retry(const moment *m)
     return m->effects && !m->effects->next && m->effects->again;
 }
 
-static void follow(const excerpt *s, round *r, moment *root)
+static void follow(round *r, moment *root)
 {
     const moment_list empty = {r->all.at, 0, r->all.capacity};
     *r = (round){.all = empty, .ended = true, .appends = true};
@@ -47,7 +47,7 @@ static void follow(const excerpt *s, round *r, moment *root)
                 moments_add(&r->all, x->to);
             if (!x->to || x->to->kind == MOMENT_LOSS)
                 r->silent |=
-                    sim_one(message_is_answer(x->send) ? message_from(s, x) : message_to(s, x));
+                    sim_one(message_is_answer(x->send) ? message_from(x) : message_to(x));
         }
     }
 }
@@ -58,7 +58,7 @@ static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
 {
     moment *m = sim_arena_take(&s->arena, sizeof *m);
     *m = (moment){.kind = MOMENT_FOLD, .column = EVERYWHERE, .count = 1};
-    m->e = like->e;
+    m->head.first = like->head.first;
     m->seq = like->seq;
     m->at_us = like->at_us;
     m->fold.kind = kind;
@@ -93,7 +93,7 @@ static void put_into(moment *line, moment *m)
     for (const effect *x = m->effects; x; x = x->next) {
         if (x->e->kind != SIM_EVENT_COMMIT)
             continue;
-        const uint64_t from = trace_number_of(x->e, "from"), to = trace_number_of(x->e, "to");
+        const uint64_t from = x->e->as->range.from, to = x->e->as->range.to;
         line->fold.first = line->fold.last && line->fold.first < from ? line->fold.first : from;
         line->fold.last = line->fold.last > to ? line->fold.last : to;
     }
@@ -155,22 +155,19 @@ static bool matters_in_recording(const trace *t, const trace_event *e)
 {
     return trace_is_recording(t) &&
            (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-            (e->kind == SIM_EVENT_ROLE && trace_text_is(e, "to", "leader")));
+            (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER));
 }
 
 /* What a node did for the first time is worth a look; so is an answer that none was before. Who
  * it is that wins does not matter where one election follows the other. */
 static bool shows_new(const trace *t, seen *k, const moment *m, bool elects)
 {
-    static const char *const details[] = {"to", "status", "op", "how"};
     bool is_new = m->marks || m->kind == MOMENT_FAILURE || m->kind == MOMENT_NOTE;
     for (const effect *x = m->effects; x; x = x->next) {
         if (x->e->kind == SIM_EVENT_SEND)
             continue;
         is_new |= matters_in_recording(t, x->e);
-        const char *detail = "";
-        for (size_t i = 0; i < sizeof details / sizeof *details && !*detail; i++)
-            detail = trace_text_of(x->e, details[i]);
+        const char *detail = effect_detail(x->e);
         const bool anywhere = x->e->kind == SIM_EVENT_COMMIT ||
                               x->e->kind == SIM_EVENT_RESPONSE ||
                               x->e->kind == SIM_EVENT_SNAPSHOT;
@@ -181,8 +178,9 @@ static bool shows_new(const trace *t, seen *k, const moment *m, bool elects)
     }
     if (m->received && message_is_answer(m->received->send)) {
         const trace_event *send = m->received->send;
-        const char *no = message_is_refusal(send) ? "no" : trace_text_of(send, "granted");
-        is_new |= is_first(k, number_of(SIM_EVENT_COUNT, 0, no));
+        const trace_envelope *reply = trace_envelope_of(send);
+        const bool decides = message_is_refusal(send) || message_look(send) == LOOK_VOTE;
+        is_new |= is_first(k, number_of(SIM_EVENT_COUNT, decides ? reply->answer : 0, ""));
     }
     return is_new;
 }
@@ -247,7 +245,7 @@ typedef struct attempt { /* what a node tried last */
 static bool is_again(attempt *last, const round *r)
 {
     const moment *m = r->all.at[0];
-    attempt now = {m->sent ? trace_text_of(m->sent->send, "type") : "", r->silent, 1};
+    attempt now = {m->sent ? trace_envelope_of(m->sent->send)->type : "", r->silent, 1};
     if (last->type && last->silent == now.silent && strcmp(last->type, now.type) == 0)
         now.times += last->times;
     *last = now;
@@ -258,10 +256,11 @@ static bool is_again(attempt *last, const round *r)
 static bool is_example(const excerpt *s, const moment *m, sim_set *shown)
 {
     static const char command[] = "heartbeat";
-    const trace_event *cause = m->root ? &s->t->events[m->root - 1] : NULL;
+    const trace_event *cause =
+        m->head.first->cause ? &s->t->events[m->head.first->cause - 1] : NULL;
     const sim_set one = UINT64_C(1) << m->column;
     if (!cause || cause->kind != SIM_EVENT_COMMAND || (*shown & one) ||
-        strncmp(trace_text_of(cause, "text"), command, strlen(command)) != 0)
+        strncmp(cause->as->text.text, command, strlen(command)) != 0)
         return false;
     *shown |= one;
     return true;
@@ -308,7 +307,7 @@ static void fold_rounds(excerpt *s, round *r)
         add_script(nothing, m);
         m->script = nothing->script;
         nothing->script = NULL;
-        follow(s, r, m);
+        follow(r, m);
         const bool again = is_again(&tried[m->column], r);
         const bool unchanged = r->ended && !r->has_effects && m->sent;
         if (m->ignored)
@@ -355,7 +354,7 @@ static void fold_requests(const excerpt *s, size_t i)
         if (m->shown_in)
             continue;
         if (m->kind == MOMENT_LOSS) {
-            const sim_id to = message_to(s, m->received);
+            const sim_id to = message_to(m->received);
             lost = lost ? lost : m;
             m->shown_in = m->near && sim_has(cut, to) ? lost : NULL;
             cut |= m->near ? sim_one(to) : 0;
@@ -459,7 +458,7 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         x->next_received = NULL;
         moment *stub = sim_arena_take(&s->arena, sizeof *stub);
         *stub = (moment){.kind = MOMENT_LOSS, .column = m->column, .count = 1, .near = true};
-        stub->e = m->e;
+        stub->head.first = m->head.first;
         stub->seq = m->seq;
         stub->at_us = m->at_us;
         stub->in_flight = true;
@@ -523,7 +522,7 @@ const char *fold_words(excerpt *s, const moment *line)
                           *silent ? silent : ", all acknowledged", NULL);
     case FOLD_RETRIES:
         return words_join(
-            a, who, ": ", count, " more × ", trace_text_of(line->fold.sent, "type"), silent,
+            a, who, ": ", count, " more × ", trace_envelope_of(line->fold.sent)->type, silent,
             line->fold.term ? ", up to T" : NULL, words_number(a, line->fold.term), NULL);
     case FOLD_TIMERS:
         return words_join(a, who, ": ", line->fold.why, n > 1 ? " ×" : NULL, count, NULL);

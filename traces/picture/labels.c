@@ -64,7 +64,7 @@ static void add_crossings(layout *l, const arrow *a)
 static void add_arrow(layout *l, const moment *m, const message *x)
 {
     const excerpt *s = l->s;
-    const int32_t from = s->column_of[message_from(s, x)], to = s->column_of[message_to(s, x)];
+    const int32_t from = s->column_of[message_from(x)], to = s->column_of[message_to(x)];
     const bool here = x->from && from >= 0 && from != to;
     arrow a = {.x = x, .m = m, .from = here ? moment_shown_in(x->from)->row : -1, .to = m->row};
     a.x1 = l->x[m->column < 0 ? to : m->column];
@@ -313,7 +313,7 @@ static void place_effects(layout *l, moment *m, int32_t *below)
         pieces p = {0};
         for (const effect *x = m->effects; x; x = x->next) {
             const uint32_t before = p.n;
-            effect_words(&l->s->arena, x, &p);
+            effect_words(l->s, x, &p);
             if (look_is_box(p.at[before].look) != (boxes != 0)) {
                 p.n = before;
                 continue;
@@ -348,14 +348,14 @@ static void place_script(layout *l, moment *m)
     sim_arena *a = &l->s->arena;
     int32_t lines = 0;
     for (const script_line *x = m->script; x; x = x->next) {
-        const char *text = trace_text_of(x->e, "text");
+        const char *text = x->e->as->text.text;
         if (x->count > 1)
             text = words_join(a, words_number(a, x->count), "× ", text, NULL);
         if (lines >= SCRIPT_LINES_MAX && x->next) {
             add_script_line(l, m, "…", x->e);
             while (x->next)
                 x = x->next;
-            text = trace_text_of(x->e, "text");
+            text = x->e->as->text.text;
         }
         for (int n = 0; n < SCRIPT_WRAPPED_MAX && *text; n++, lines++) {
             const int32_t room = SCRIPT_ROOM - (n ? 7 * PX : 0);
@@ -399,13 +399,13 @@ static const char *fact_words(const excerpt *s, sim_arena *a, const char *fact, 
     for (const char *at = fact; (at = strstr(at, " (event ")); at++)
         event = at;
     const char *words = event ? sim_arena_text(a, fact, (size_t)(event - fact)) : fact;
-    return words_join(a, words, excerpt_moment(s, seq) ? NULL : "  (earlier)", NULL);
+    return words_join(a, words, moments_of(&s->index, seq) ? NULL : "  (earlier)", NULL);
 }
 
 static void place_failure(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
-    const trace_event *e = m->e;
+    const trace_event *e = m->head.first;
     if (m->reason) {
         add_paragraph(l, m, LOOK_TROUBLE, NULL, "The scenario ends here");
         add_paragraph(l, m, LOOK_PLAIN, NULL, m->reason);
@@ -414,19 +414,18 @@ static void place_failure(layout *l, moment *m)
     if (e->kind == SIM_EVENT_EXPECT) {
         add_paragraph(l, m, LOOK_TROUBLE, NULL, "Expectation failed");
         add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Expected:  ", trace_text_of(e, "condition"), NULL));
+                      words_join(a, "Expected:  ", e->as->expect.condition, NULL));
         add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Actually:  ", trace_text_of(e, "actual"), NULL));
+                      words_join(a, "Actually:  ", e->as->expect.actual, NULL));
         return;
     }
     add_paragraph(l, m, LOOK_TROUBLE, NULL,
-                  words_join(a, "Violated: ", trace_text_of(e, "invariant"), "  (",
-                             trace_text_of(e, "cite"), ")", NULL));
+                  words_join(a, "Violated: ", e->as->violation.invariant, "  (",
+                             e->as->violation.cite, ")", NULL));
     add_paragraph(l, m, LOOK_PLAIN, "1",
-                  fact_words(l->s, a, trace_text_of(e, "one"), trace_number_of(e, "one_seq")));
-    add_paragraph(
-        l, m, LOOK_PLAIN, "2",
-        fact_words(l->s, a, trace_text_of(e, "other"), trace_number_of(e, "other_seq")));
+                  fact_words(l->s, a, e->as->violation.one, e->as->violation.one_seq));
+    add_paragraph(l, m, LOOK_PLAIN, "2",
+                  fact_words(l->s, a, e->as->violation.other, e->as->violation.other_seq));
 }
 
 static void place_across(layout *l, moment *m)
@@ -435,7 +434,7 @@ static void place_across(layout *l, moment *m)
         place_failure(l, m);
     else if (m->kind == MOMENT_NOTE)
         add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      m->reason ? m->reason : trace_text_of(m->e, "text"));
+                      m->reason ? m->reason : m->head.first->as->text.text);
     else
         take(l, &l->rows[m->row], 0, MARGIN, l->width);
 }
@@ -465,7 +464,7 @@ static void fill_rows(layout *l)
                 apart = m->links.apart;
                 joined = m->links.joined;
             } else if (m->kind == MOMENT_NODE) { /* its members may be others now */
-                const sim_set node = sim_one(excerpt_node(s, m->e->node));
+                const sim_set node = sim_one(m->head.first->node_id);
                 apart = m->after.apart ? apart | node : apart & ~node;
             }
         }

@@ -1,39 +1,33 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
 #include "traces/picture/excerpt.h"
-#include "traces/model/rules.h"
 #include <string.h>
-
-static bool is_type(const trace_event *send, const char *type)
-{
-    return trace_text_is(send, "type", type);
-}
 
 bool message_is_answer(const trace_event *send)
 {
-    const char *type = trace_text_of(send, "type"), answer[] = "Reply";
-    const size_t len = strlen(type);
-    return len >= strlen(answer) && strcmp(type + len - strlen(answer), answer) == 0;
+    return trace_envelope_of(send)->reply;
 }
 
 bool message_is_refusal(const trace_event *send)
 {
-    return trace_text_is(send, "ok", "no");
+    const trace_envelope *m = trace_envelope_of(send);
+    return m->answer == TRACE_NO && (m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_OTHER);
 }
 
 bool message_is_append(const trace_event *send)
 {
-    return strncmp(trace_text_of(send, "type"), "AppendEntries", strlen("AppendEntries")) == 0;
+    return strncmp(trace_envelope_of(send)->type, "AppendEntries", strlen("AppendEntries")) ==
+           0;
 }
 
 const trace_value *message_entries(const trace_event *send)
 {
-    const trace_value *v = trace_value_of(send, "entries");
-    return v && v->kind == TRACE_TEXTS && v->n ? v : NULL;
+    const trace_value *v = trace_own(trace_envelope_of(send), "entries", TRACE_TEXTS);
+    return v && v->n ? v : NULL;
 }
 
 look message_look(const trace_event *send)
 {
-    const char *type = trace_text_of(send, "type");
+    const char *type = trace_envelope_of(send)->type;
     if (strstr(type, "Vote") || strcmp(type, "TimeoutNow") == 0)
         return LOOK_VOTE;
     return strstr(type, "Snapshot") ? LOOK_SNAPSHOT : LOOK_APPEND;
@@ -41,17 +35,24 @@ look message_look(const trace_event *send)
 
 bool message_same(const trace_event *a, const trace_event *b)
 {
-    return is_type(a, trace_text_of(b, "type")) &&
-           trace_text_is(a, "granted", trace_text_of(b, "granted")) &&
-           trace_text_is(a, "ok", trace_text_of(b, "ok")) &&
+    const trace_envelope *one = trace_envelope_of(a), *other = trace_envelope_of(b);
+    return strcmp(one->type, other->type) == 0 &&
+           (one->answer == other->answer || one->rpc == TRACE_RPC_SNAPSHOT) &&
            !message_entries(a) == !message_entries(b);
 }
 
 /* ---- words ----------------------------------------------------------------------------- */
 
-static const char *number_words(sim_arena *a, const trace_event *e, const char *field)
+/* An own field between two texts; "" if a recording omits it. */
+static const char *own_words(sim_arena *a, const trace_envelope *m, const char *before,
+                             const char *name, const char *after)
 {
-    return words_number(a, trace_number_of(e, field));
+    const trace_value *text = trace_own(m, name, TRACE_TEXT),
+                      *number = trace_own(m, name, TRACE_NUMBER);
+    return text || number
+               ? words_join(a, before, text ? text->text : words_number(a, number->number),
+                            after, NULL)
+               : "";
 }
 
 /* "+2@1…5@1", from the first entry of the first message to the last of the last one. */
@@ -68,12 +69,15 @@ static const char *entries_words(sim_arena *a, const trace_event *first,
                       sim_arena_text(a, other, other_len), NULL);
 }
 
-static const char *chunk_words(sim_arena *a, const trace_event *e)
+static const char *chunk_words(sim_arena *a, const trace_envelope *m)
 {
-    const uint64_t offset = trace_number_of(e, "offset");
-    return words_join(a, trace_text_of(e, "last"), " bytes ", words_number(a, offset), "–",
-                      words_number(a, offset + trace_number_of(e, "bytes")), " of ",
-                      number_words(a, e, "total"), NULL);
+    const trace_value *offset = trace_own(m, "offset", TRACE_NUMBER),
+                      *bytes = trace_own(m, "bytes", TRACE_NUMBER);
+    const char *last = own_words(a, m, "", "last", "");
+    return !offset || !bytes ? last
+                             : words_join(a, last, " bytes ", words_number(a, offset->number),
+                                          "–", words_number(a, offset->number + bytes->number),
+                                          own_words(a, m, " of ", "total", ""), NULL);
 }
 
 static bool was_refused(const moment *m)
@@ -87,21 +91,22 @@ static bool was_refused(const moment *m)
 
 static const char *name_of(sim_arena *a, const trace_event *e)
 {
-    const char *type = trace_text_of(e, "type");
-    if (is_type(e, "RequestVoteReply"))
-        return trace_text_is(e, "granted", "yes") ? "granted" : "denied";
-    if (is_type(e, "PreVoteReply"))
-        return trace_text_is(e, "granted", "yes") ? "pre-vote granted" : "pre-vote denied";
-    if (is_type(e, "AppendEntries"))
-        return message_entries(e) || !trace_value_of(e, "entries") ? type : "heartbeat";
-    if (is_type(e, "AppendEntriesReply"))
-        return message_is_refusal(e) ? "refused" : "ok";
-    if (is_type(e, "InstallSnapshotReply"))
-        return "has";
-    if (message_is_answer(e))
-        return words_join(a, sim_arena_text(a, type, strlen(type) - strlen("Reply")),
+    static const char *const replies[TRACE_RPC_COUNT][3] = {
+        /* by TRACE_UNSAID, _NO and _YES */
+        [TRACE_RPC_PRE_VOTE] = {"pre-vote unknown", "pre-vote denied", "pre-vote granted"},
+        [TRACE_RPC_VOTE] = {"vote unknown", "denied", "granted"},
+        [TRACE_RPC_APPEND] = {"answer unknown", "refused", "ok"},
+        [TRACE_RPC_SNAPSHOT] = {NULL, "has", "has"}};
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->reply && replies[m->rpc][m->answer])
+        return replies[m->rpc][m->answer];
+    if (m->reply)
+        return words_join(a, sim_arena_text(a, m->type, strlen(m->type) - strlen("Reply")),
                           " answered", NULL);
-    return type;
+    return m->rpc == TRACE_RPC_APPEND && trace_own(m, "entries", TRACE_TEXTS) &&
+                   !message_entries(e)
+               ? "heartbeat"
+               : m->type;
 }
 
 /* "T2", or "T2–T5" of several. */
@@ -109,7 +114,7 @@ static const char *terms_words(sim_arena *a, const moment *m)
 {
     uint64_t least = UINT64_MAX, most = 0;
     for (const message *x = m->received; x; x = x->next_received) {
-        const uint64_t term = trace_number_of(x->send, "term");
+        const uint64_t term = trace_envelope_of(x->send)->head.term;
         least = term < least ? term : least;
         most = term > most ? term : most;
     }
@@ -120,25 +125,25 @@ static const char *terms_words(sim_arena *a, const moment *m)
 static const char *fields_of(sim_arena *a, const moment *m, const trace_event *first,
                              const trace_event *e)
 {
-    const char *term = "", *last_point = trace_text_of(e, "last");
-    if (trace_value_of(e, "term")) /* who records a run need not tell it */
-        term = terms_words(a, m);
-    if (is_type(e, "RequestVote") || is_type(e, "PreVote"))
-        return words_join(a, term, *last_point ? " last " : NULL, last_point, NULL);
-    if (is_type(e, "AppendEntries") && was_refused(m))
-        return words_join(a, term, " prev ", trace_text_of(e, "prev"),
+    const trace_envelope *is = trace_envelope_of(e);
+    const char *term =
+        trace_envelope_of(first)->term_unknown || is->term_unknown ? "T?" : terms_words(a, m);
+    if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
+        return words_join(a, term, own_words(a, is, " last ", "last", ""), NULL);
+    if (is->rpc == TRACE_RPC_APPEND && !is->reply)
+        return words_join(a, term, was_refused(m) ? own_words(a, is, " prev ", "prev", "") : "",
                           entries_words(a, first, e), NULL);
-    if (is_type(e, "AppendEntries"))
-        return words_join(a, term, entries_words(a, first, e), NULL);
-    if (is_type(e, "AppendEntriesReply") && message_is_refusal(e))
-        return words_join(a, term, " wants ", trace_text_of(e, "conflict"), NULL);
-    if (is_type(e, "AppendEntriesReply"))
-        return words_join(a, "match ", number_words(a, e, "match"), NULL);
-    if (is_type(e, "InstallSnapshot"))
-        return chunk_words(a, e);
-    if (is_type(e, "InstallSnapshotReply"))
-        return words_join(a, number_words(a, e, "next"), " bytes",
-                          trace_text_is(e, "done", "yes") ? ", done" : "", NULL);
+    if (is->rpc == TRACE_RPC_APPEND && is->answer == TRACE_NO)
+        return words_join(a, term, own_words(a, is, " wants ", "conflict", ""), NULL);
+    if (is->rpc == TRACE_RPC_APPEND && trace_own(is, "match", TRACE_NUMBER))
+        return own_words(a, is, "match ", "match", "");
+    if (is->rpc == TRACE_RPC_SNAPSHOT && !is->reply)
+        return chunk_words(a, is);
+    if (is->rpc == TRACE_RPC_SNAPSHOT && is->answer) {
+        const char *bytes = own_words(a, is, "", "next", " bytes");
+        return words_join(a, *bytes ? bytes : "? bytes",
+                          is->answer == TRACE_YES ? ", done" : "", NULL);
+    }
     return term;
 }
 
@@ -147,7 +152,7 @@ static const char *receivers(excerpt *s, const moment *m)
 {
     sim_set told = 0;
     for (const message *x = m->received; x; x = x->next_received)
-        told |= sim_one(message_to(s, x));
+        told |= sim_one(message_to(x));
     return words_join(&s->arena, "→ ", names_short(s, names_words(s, told)), NULL);
 }
 
@@ -187,8 +192,10 @@ void message_words(excerpt *s, const moment *m, pieces *out)
                    words_join(a, receivers(s, m), *reason ? " " : NULL, reason, NULL));
     else if (*reason)
         pieces_add(out, LOOK_DIM, reason);
-    if (s->column_of[message_from(s, m->received)] < 0)
-        pieces_add(out, LOOK_DIM, words_join(a, "from ", trace_text_of(first, "from"), NULL));
+    if (s->column_of[message_from(m->received)] < 0)
+        pieces_add(
+            out, LOOK_DIM,
+            words_join(a, "from ", s->t->names[trace_envelope_of(first)->head.from], NULL));
     if (m->ignored)
         pieces_add(out, LOOK_DIM, "ignored");
     if (h.held)

@@ -194,8 +194,9 @@ static void draw_hint(const page *p, sim_text *o, const message *x)
     sim_text words = {0};
     sim_arena *a = &p->l->s->arena;
     trace_message_words(x->send, &words);
-    svg_title(o, words_join(a, "#", words_number(a, x->id), " ", trace_text_of(x->send, "from"),
-                            " → ", trace_text_of(x->send, "to"), ": ", words.at, NULL));
+    svg_title(o, words_join(a, "#", words_number(a, x->id), " ",
+                            p->l->s->t->names[message_from(x)], " → ",
+                            p->l->s->t->names[message_to(x)], ": ", words.at, NULL));
     sim_text_free(&words);
 }
 
@@ -371,7 +372,7 @@ static void draw_script_line(sim_text *o, const label *line, int32_t y)
     svg_count(o, "data-line", line->script->line);
     sim_text_char(o, '>');
     if (strstr(line->at->text, "…"))
-        svg_title(o, trace_text_of(line->script, "text"));
+        svg_title(o, line->script->as->text.text);
     svg_text(o, "k", 52 * PX, y + 11 * PX, SVG_START, line->at->text);
     sim_text_put(o, "</g>");
 }
@@ -424,8 +425,8 @@ static void draw_links(const page *p, sim_text *o, const moment *m, int32_t y)
 {
     const layout *l = p->l;
     sim_arena *a = &l->s->arena;
-    const bool cut = m->e->kind == SIM_EVENT_PARTITION;
-    const char *links = trace_text_of(m->e, "links");
+    const bool cut = m->head.first->kind == SIM_EVENT_PARTITION;
+    const char *links = m->head.first->as->links.text;
     int32_t from = MARGIN, to = l->width - EDGE;
     const char *words = words_join(a, cut ? "cut  " : "healed  ",
                                    names_short(l->s, links_words(a, links)), NULL);
@@ -503,7 +504,7 @@ static void draw_marks(const page *p, sim_text *o, const moment *m, int32_t y)
 static void draw_node(const page *p, sim_text *o, const moment *m, int32_t y, int32_t height)
 {
     const int32_t x = p->l->x[m->column];
-    if (m->e->kind == SIM_EVENT_CRASH)
+    if (m->head.first->kind == SIM_EVENT_CRASH)
         svg_cross(o, x, y + 7 * PX, 12 * PX);
     else if (!m->after.down)
         svg_line(o, "act", x, y, x, y + height);
@@ -596,8 +597,8 @@ static void draw_titles(const page *p, sim_text *o)
     svg_text(o, fits ? "h" : "b", 12 * PX, 24 * PX, SVG_START,
              words_cut(a, title, right - 12 * PX, fits ? TITLE_PX : LESS_PX, true));
     svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
-             words_cut(a, trace_text_of(s->section, "title"),
-                       right - 28 * PX - words_width(place, 10, false), 11, false));
+             words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false), 11,
+                       false));
     svg_text(o, "d", right, 42 * PX, SVG_END, place);
     svg_text(o, "d", 42 * PX, 835, SVG_END, "ms");
 }
@@ -690,8 +691,7 @@ static void open_svg(const page *p, sim_text *o)
         svg_attribute(o, "class", "sm");
     svg_attribute(o, "aria-label", words_join(&s->arena, h->title, NULL));
     sim_text_char(o, '>');
-    svg_title(o,
-              words_join(&s->arena, h->title, ": ", trace_text_of(s->section, "title"), NULL));
+    svg_title(o, words_join(&s->arena, h->title, ": ", excerpt_title(s), NULL));
     if (!s->options.bare) {
         sim_text_put(o, "<style>");
         trace_picture_style(s->options.theme, o);

@@ -48,7 +48,7 @@ static uint32_t count_pages(const layout *l)
 static void report_moments(const excerpt *s, uint64_t *shown)
 {
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
-        moment *m = excerpt_moment(s, seq);
+        moment *m = moments_of(&s->index, seq);
         shown[seq - 1] = m ? moment_shown_in(m)->seq : 0;
     }
 }

@@ -13,7 +13,7 @@ static void find_side(const excerpt *s, moment *m)
 {
     if (!m->received)
         return;
-    const sim_id other = m->near ? message_to(s, m->received) : message_from(s, m->received);
+    const sim_id other = m->near ? message_to(m->received) : message_from(m->received);
     m->toward = side(s->column_of[other], m->column);
 }
 
@@ -61,8 +61,8 @@ enum { STEPS_SHOWN = 4 }; /* of many that say the same: then the rest is told at
 
 static bool is_next_term(const moment *to, const moment *m)
 {
-    return to->received && trace_number_of(to->received_last->send, "term") !=
-                               trace_number_of(m->received->send, "term");
+    return to->received && trace_envelope_of(to->received_last->send)->head.term !=
+                               trace_envelope_of(m->received->send)->head.term;
 }
 
 /* Both were sent when the disk was done. */
@@ -79,8 +79,7 @@ static bool join(const excerpt *s, moment *to, moment *m)
     const bool many = to->steps >= STEPS_SHOWN;
     const bool one = both_waited(to, m) ||
                      (to->received && m->received &&
-                      (many || trace_text_is(to->received->send, "from",
-                                             trace_text_of(m->received->send, "from"))));
+                      (many || message_from(to->received) == message_from(m->received)));
     if (!many && is_next_term(to, m))
         return false;
     if (!is_shared(s, to) && to->kind == MOMENT_NODE) {

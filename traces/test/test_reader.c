@@ -215,122 +215,138 @@ static const struct {
     const char *text;
     uint64_t line;
     const char *says, *hints; /* parts of the message and its hint */
-} refusals[] = {
-    {"", 0, "the file is empty", ""},
-    {"hello\n", 1, "no JSON", "a trace starts with"},
-    {"[1]\n", 1, "no JSON object", ""},
-    {"{'a':1}\n", 1, "no wavetank trace: it has no 'format'", "a trace starts with"},
-    {"{'format':1}\n", 1, "no 'format'", ""},
-    {"{'format':'other/1'}\n", 1, "its format is 'other/1'", ""},
-    {"{'format':'wavetank-trace/2','program':'9.1'}\n", 1,
-     "the format is 'wavetank-trace/2', this program reads 'wavetank-trace/1'", "wavetank 9.1"},
-    {"{'format':'wavetank-trace/1','source':[]}\n", 1, "'program' is missing", ""},
-    {"{'format':'wavetank-trace/1'}\n", 1, "this header names 0", ""},
-    {"{'format':'wavetank-trace/1','colour':1}\n", 1, "'colour' is not known here", ""},
-    {"{'format':'wavetank-trace/1','format':'wavetank-trace/1'}\n", 1, "duplicate", ""},
-    {HEAD "\n" NOTE(1), 2, "the line is empty", ""},
-    {HEAD "{'seq':1,\n" NOTE(2), 2, "the line is no JSON", ""},
-    {HEAD NOTE(1) "junk", 3, "the line is no JSON", ""},
-    {HEAD NOTE(1) "\xff\xfe\n", 3, "the line is no JSON", ""},
-    {HEAD "{}\n", 2, "'seq' is missing", ""},
-    {HEAD NOTE(2), 2, "event 1 was expected here, this is event 2", "missing, doubled"},
-    {HEAD NOTE(1) NOTE(1), 3, "event 2 was expected here, this is event 1", "missing"},
-    {HEAD "{'seq':-1}\n", 2, "'seq' is no integer", ""},
-    {HEAD "{'seq':1.5}\n", 2, "'seq' is no integer", ""},
-    {HEAD "{'seq':'1'}\n", 2, "'seq' is no integer", ""},
-    {HEAD "{'seq':99999999999999999999}\n", 2, "no JSON", ""},
-    {HEAD "{'seq':1,'at_us':0,'section':4294967296}\n", 2, "from 0 to 4294967295", ""},
-    {HEAD EV(1, "'kind':'nap','node':''"), 2, "the kind 'nap' is not known", ""},
-    {HEAD EV(1, "'kind':'delivr','node':''"), 2, "'delivr' is not known",
-     "perhaps 'deliver' is meant"},
-    {HEAD EV(1, "'kind':7,'node':''"), 2, "'kind' is no text", ""},
-    {HEAD EV(1, "'kind':'crash','node':'n9'"), 2, "there is no node 'n9'", "the header"},
-    {HEAD EV(1, "'kind':'crash'"), 2, "'node' is missing", ""},
-    {HEAD EV(1, "'kind':'note','node':''"), 2, "'text' is missing", ""},
-    {HEAD EV(1, "'kind':'note','node':'','text':7"), 2, "'text' holds a value of the wrong",
-     "text"},
-    {HEAD EV(1, "'kind':'note','node':'','text':null"), 2, "wrong type", ""},
-    {HEAD EV(1, "'kind':'note','node':'','text':'x','mood':'y'"), 2, "a 'note' has no 'mood'",
-     ""},
-    {HEAD EV(1, "'kind':'vote','node':'n1','candidat':'n1','term':1"), 2,
-     "a 'vote' has no 'candidat'", "perhaps 'candidate' is meant"},
-    {HEAD EV(1, "'kind':'commit','node':'n1','from':1,'to':1,'state':{'comit':1}"), 2,
-     "a 'state' has no 'comit'", "perhaps 'commit' is meant"},
-    {"{'format':'wavetank-trace/1','nods':['n1']}\n", 1, "'nods' is not known here",
-     "perhaps 'nodes' is meant"},
-    {HEAD EV(1, "'kind':'commit','node':'n1','from':'0','to':1"), 2, "'from' is '0'",
-     "an integer"},
-    {HEAD EV(1, "'kind':'role','node':'n1','from':'follower','to':'king','why':''"), 2,
-     "'to' is 'king'", "known are follower"},
-    {HEAD EV(1, "'kind':'vote','node':'n1','candidate':'n7','term':1"), 2,
-     "'candidate' is 'n7'", "a node of the header"},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':7"), 2, "'state' is no object", ""},
-    {HEAD EV(1, "'kind':'note','node':'','text':'x','state':{}"), 2, "a state of no node", ""},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':{'mood':1}"), 2, "a 'state' has no 'mood'",
-     ""},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':{'last':'3'}"), 2, "'last' is '3'",
-     "a point such as"},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1  n2'}"), 2,
-     "'config' is 'n1  n2'", "members such as"},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1 | n2 | n3'}"), 2,
-     "'config' is 'n1 | n2 | n3'", "members such as"},
-    {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1 learners n9'}"), 2,
-     "'config' is 'n1 learners n9'", "members such as"},
-    {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 nop']"), 2,
-     "'entries' holds", "a list of entries"},
-    {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 noop','3@1 noop']"), 2,
-     "'entries' holds", "without a gap"},
-    {HEAD EV(1, "'kind':'append','node':'n1','index':2,'entries':['1@1 noop']"), 2,
-     "do not start at index 2", ""},
-    {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':[]"), 2,
-     "do not start at index 1", ""},
-    {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 command \\'a']"), 2,
-     "'entries' holds", ""},
-    {HEAD "{'seq':1,'at_us':0,'section':0,'line':0,'cause':1,'kind':'pause','node':'n1'}\n", 2,
-     "event 1 has a later one as its cause", ""},
-    {HEAD "{'seq':1,'at_us':9,'section':0,'line':0,'cause':0,'kind':'pause','node':'n1'}\n" EV(
-         2, "'kind':'pause','node':'n1'"),
-     3, "time runs back, from 9 us to 0 us", ""},
-    {HEAD "{'seq':1,'at_us':0,'section':1,'line':0,'cause':0,'kind':'pause','node':'n1'}\n", 2,
-     "section 1 does not follow section 0", ""},
-    {HEAD EV(1, "'kind':'section','node':'','title':'','role':'section','uses':[],'tests':[]"),
-     2, "section 0 does not follow", ""},
-    {HEAD EV(1, "'kind':'section','node':'','title':'','role':'section','uses':[1],'tests':[]"),
-     2, "'uses' holds a value of the wrong type", "a list of texts"},
-    {HEAD SEND(1, 1) SEND(2, 1), 3, "message #1 was sent before", ""},
-    {HEAD SEND(1, 0), 2, "message #0 was sent before", ""},
-    {HEAD SEND(1, 900719925474099) SEND(2, 900719925474099), 3,
-     "message #900719925474099 was sent before", ""},
-    {HEAD EV(1, "'kind':'deliver','node':'n2','id':4,'from':'n1','to':'n2','type':'X'"), 2,
-     "message #4 was never sent", ""},
-    {HEAD SEND(1, 1)
-         EV(2, "'kind':'deliver','node':'n2','id':1,'from':'n1','to':'n2','type':'PreVote'"),
-     3, "message #1 was sent as something else", ""},
-    {HEAD SEND(1, 1) EV(2, "'kind':'duplicate','node':'n1','id':1,'from':'n1','to':'n2',"
-                           "'type':'RequestVote','copy':1"),
-     3, "message #1 was sent before", ""},
-    {HEAD EV(1, "'kind':'send','node':'n1','id':1,'from':'n1','to':'n2','type':'T','term':1,"
-                "'x':{'y':1}"),
-     2, "'x' holds a value of the wrong type", "a number, text or list"},
-    {HEAD NOTE(1) FOOT(2), 3, "the footer counts 2 events, the trace has 1", "changed"},
-    {HEAD EV(1, "'kind':'violation','node':'','invariant':'a','cite':'b','one':'c','other':'d',"
+} refusals[] =
+    {
+        {"", 0, "the file is empty", ""},
+        {"hello\n", 1, "no JSON", "a trace starts with"},
+        {"[1]\n", 1, "no JSON object", ""},
+        {"{'a':1}\n", 1, "no wavetank trace: it has no 'format'", "a trace starts with"},
+        {"{'format':1}\n", 1, "no 'format'", ""},
+        {"{'format':'other/1'}\n", 1, "its format is 'other/1'", ""},
+        {"{'format':'wavetank-trace/2','program':'9.1'}\n", 1,
+         "the format is 'wavetank-trace/2', this program reads 'wavetank-trace/1'",
+         "wavetank 9.1"},
+        {"{'format':'wavetank-trace/1','source':[]}\n", 1, "'program' is missing", ""},
+        {"{'format':'wavetank-trace/1'}\n", 1, "'nodes' is missing", ""},
+        {"{'format':'wavetank-trace/1','format':'wavetank-trace/1'}\n", 1, "duplicate", ""},
+        {HEAD "{'seq':1,\n" NOTE(2), 2, "the line is no JSON", ""},
+        {HEAD NOTE(1) "junk", 3, "the line is no JSON", ""},
+        {HEAD NOTE(1) "\xff\xfe\n", 3, "the line is no JSON", ""},
+        {HEAD "{}\n", 2, "'seq' is missing", ""},
+        {HEAD NOTE(2), 2, "event 1 was expected here, this is event 2", "missing, doubled"},
+        {HEAD NOTE(1) NOTE(1), 3, "event 2 was expected here, this is event 1", "missing"},
+        {HEAD "{'seq':-1}\n", 2, "'seq' is no integer", ""},
+        {HEAD "{'seq':1.5}\n", 2, "'seq' is no integer", ""},
+        {HEAD "{'seq':'1'}\n", 2, "'seq' is no integer", ""},
+        {HEAD "{'seq':99999999999999999999}\n", 2, "write it as a text", ""},
+        {HEAD "{'seq':1,'at_us':0,'section':4294967296}\n", 2, "from 0 to 4294967295", ""},
+        {HEAD EV(1, "'kind':'nap','node':''"), 2, "the kind 'nap' is not known", ""},
+        {HEAD EV(1, "'kind':'delivr','node':''"), 2, "'delivr' is not known",
+         "perhaps 'deliver' is meant"},
+        {HEAD EV(1, "'kind':7,'node':''"), 2, "'kind' is no text", ""},
+        {HEAD EV(1, "'kind':'crash','node':'n9'"), 2, "there is no node 'n9'", "the header"},
+        {HEAD EV(1, "'kind':'crash'"), 2, "'node' is missing", ""},
+        {HEAD EV(1, "'kind':'note','node':''"), 2, "'text' is missing", ""},
+        {HEAD EV(1, "'kind':'note','node':'','text':7"), 2, "'text' holds a value of the wrong",
+         "text"},
+        {HEAD EV(1, "'kind':'note','node':'','text':null"), 2, "wrong type", ""},
+        {HEAD EV(1, "'kind':'vote','node':'n1','candidat':'n1','term':1"), 2,
+         "a 'vote' has no 'candidat'", "perhaps 'candidate' is meant"},
+        {"{'format':'wavetank-trace/1','nods':['n1']}\n", 1, "'nods' is not known here",
+         "perhaps 'nodes' is meant"},
+        {HEAD EV(1, "'kind':'commit','node':'n1','from':'0','to':1"), 2, "'from' is '0'",
+         "an integer"},
+        {HEAD EV(1, "'kind':'role','node':'n1','from':'follower','to':'king','why':''"), 2,
+         "'to' is 'king'", "known are follower"},
+        {HEAD EV(1, "'kind':'vote','node':'n1','candidate':'n7','term':1"), 2,
+         "'candidate' is 'n7'", "a node of the header"},
+        {HEAD EV(1, "'kind':'crash','node':'n1','state':7"), 2, "'state' is no object", ""},
+        {HEAD EV(1, "'kind':'note','node':'','text':'x','state':{}"), 2, "a state of no node",
+         ""},
+        {HEAD EV(1, "'kind':'crash','node':'n1','state':{'last':'3'}"), 2, "'last' is '3'",
+         "a point such as"},
+        {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1  n2'}"), 2,
+         "'config' is 'n1  n2'", "members such as"},
+        {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1 | n2 | n3'}"), 2,
+         "'config' is 'n1 | n2 | n3'", "members such as"},
+        {HEAD EV(1, "'kind':'crash','node':'n1','state':{'config':'n1 learners n9'}"), 2,
+         "'config' is 'n1 learners n9'", "members such as"},
+        {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 nop']"), 2,
+         "'entries' holds", "a list of entries"},
+        {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 noop','3@1 noop']"),
+         2, "'entries' holds", "without a gap"},
+        {HEAD EV(1, "'kind':'append','node':'n1','index':2,'entries':['1@1 noop']"), 2,
+         "do not start at index 2", ""},
+        {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':[]"), 2,
+         "do not start at index 1", ""},
+        {HEAD EV(1, "'kind':'append','node':'n1','index':1,'entries':['1@1 command \\'a']"), 2,
+         "'entries' holds", ""},
+        {HEAD "{'seq':1,'at_us':0,'section':0,'line':0,'cause':1,'kind':'pause','node':'n1'}\n",
+         2, "event 1 has a later one as its cause", ""},
+        {HEAD
+         "{'seq':1,'at_us':9,'section':0,'line':0,'cause':0,'kind':'pause','node':'n1'}\n" EV(
+             2, "'kind':'pause','node':'n1'"),
+         3, "time runs back, from 9 us to 0 us", ""},
+        {HEAD "{'seq':1,'at_us':0,'section':1,'line':0,'cause':0,'kind':'pause','node':'n1'}\n",
+         2, "section 1 does not follow section 0", ""},
+        {HEAD EV(1,
+                 "'kind':'section','node':'','title':'','role':'section','uses':[],'tests':[]"),
+         2, "section 0 does not follow", ""},
+        {HEAD EV(
+             1, "'kind':'section','node':'','title':'','role':'section','uses':[1],'tests':[]"),
+         2, "'uses' holds a value of the wrong type", "a list of texts"},
+        {HEAD SEND(1, 1) SEND(2, 1), 3, "message #1 was sent before", ""},
+        {HEAD SEND(1, 0) SEND(2, 0), 3, "message #0 was sent before", ""},
+        {HEAD SEND(1, 900719925474099) SEND(2, 900719925474099), 3,
+         "message #900719925474099 was sent before", ""},
+        {HEAD EV(1, "'kind':'deliver','node':'n2','id':4,'from':'n1','to':'n2','type':'X'"), 2,
+         "message #4 was never sent", ""},
+        {HEAD SEND(1, 1) EV(
+             2, "'kind':'deliver','node':'n2','id':1,'from':'n1','to':'n2','type':'PreVote'"),
+         3, "message #1 was sent as something else", ""},
+        {HEAD SEND(1, 1) EV(2, "'kind':'duplicate','node':'n1','id':1,'from':'n1','to':'n2',"
+                               "'type':'RequestVote','copy':1"),
+         3, "message #1 was sent before", ""},
+        {HEAD EV(1,
+                 "'kind':'send','node':'n1','id':1,'from':'n1','to':'n2','type':'T','term':1,"
+                 "'x':{'y':1}"),
+         2, "'x' holds a value of the wrong type", "an integer from 0 on, a text"},
+        {HEAD NOTE(1) FOOT(2), 3, "the footer counts 2 events, the trace has 1", "changed"},
+        {HEAD EV(
+             1, "'kind':'violation','node':'','invariant':'a','cite':'b','one':'c','other':'d',"
                 "'one_seq':1"),
-     2, "'one_seq' of event 1 names no earlier event", ""},
-    {HEAD EV(1, "'kind':'violation','node':'','invariant':'a','cite':'b','one':'c','other':'d',"
-                "'other_seq':0"),
-     2, "'other_seq' of event 1 names no earlier event", ""},
-    {HEAD SEND(1, 1) FOOT(1), 3, "the footer counts 0 sends, the trace has 1", ""},
-    {HEAD NOTE(1) FOOT(1) NOTE(2), 4, "something follows the footer", "two traces"},
-    {HEAD FOOT(0) "{'seq'", 3, "no JSON", ""},
-    {HEAD "{'result':'great'}\n", 2, "the result 'great' is not known", "passed failed"},
-    {HEAD "{'result':'passed'}\n", 2, "'why' is missing", ""},
-    {HEAD "{'result':'passed','why':'','events':0,'sends':0,'delivers':0,'drops':0,"
-          "'expects':0,'violations':0,'at_us':0,'digest':'xyz'}\n",
-     2, "'digest' has not 16 hexadecimal digits", ""},
-    {HEAD "{'result':'passed','mood':1}\n", 2, "'mood' is not known here", ""},
-    {HEAD "{'a':[[[[[[[[[[1]]]]]]]]]]}\n", 2, "nested too deep", ""},
-    {"{'format':'wavetank-trace/1','program':'0','scenario':'s','title':7}\n", 1,
-     "'title' is no text", ""},
+         2, "'one_seq' of event 1 names no earlier event", ""},
+        {HEAD EV(
+             1, "'kind':'violation','node':'','invariant':'a','cite':'b','one':'c','other':'d',"
+                "'other_seq':7"),
+         2, "'other_seq' of event 1 names no earlier event", ""},
+        {HEAD SEND(1, 1) FOOT(1), 3, "the footer counts 0 sends, the trace has 1", ""},
+        {HEAD NOTE(1) FOOT(1) NOTE(2), 4, "something follows the footer", "two traces"},
+        {HEAD FOOT(0) "{'seq'", 3, "no JSON", ""},
+        {HEAD "{'result':'great'}\n", 2, "'result' cannot be 'great'", "passed failed"},
+        {HEAD "{'result':'passed'}\n", 2, "'why' is missing", ""},
+        {HEAD "{'result':'passed','why':'','events':0,'sends':0,'delivers':0,'drops':0,"
+              "'expects':0,'violations':0,'at_us':0,'digest':'xyz'}\n",
+         2, "'digest' is 'xyz'", "16 hexadecimal digits"},
+        {HEAD "{'a':[[[[[[[[[[1]]]]]]]]]]}\n", 2, "nested too deep", ""},
+        {"{'format':'wavetank-trace/1','program':'0','scenario':'s','title':7}\n", 1,
+         "'title' is no text", ""},
+},
+  warnings[] = {
+      {HEAD EV(1, "'kind':'note','node':'','text':'x','mood':'y'"), 2, "a 'note' has no 'mood'",
+       ""},
+      {HEAD EV(1, "'kind':'commit','node':'n1','from':1,'to':1,'state':{'comit':1}"), 2,
+       "a 'state' has no 'comit'", "perhaps 'commit' is meant"},
+      {HEAD EV(1, "'kind':'crash','node':'n1','state':{'mood':1}"), 2,
+       "a 'state' has no 'mood'", ""},
+      {"{'format':'wavetank-trace/1','nodes':['a'],'colour':1}\n", 1, "'colour' is not known",
+       ""},
+      {HEAD EV(1, "'kind':'disk','node':'n1','op':'Durable','write':1"), 2, "'op' is 'Durable'",
+       "durable"},
+      {HEAD EV(1, "'kind':'apply','node':'n1','from':1,'to':2,'hashes':['0123456789abcdef']"),
+       2, "'hashes' is ignored", "one hash for each"},
+      {HEAD EV(1, "'kind':'term','node':'','from':1,'to':2"), 2, "without a node is not judged",
+       ""},
 };
 
 static char *quoted(const char *s)
@@ -350,6 +366,20 @@ START_TEST(what_does_not_fit_is_refused)
     ck_assert_msg(strstr(error.text, refusals[_i].says) != NULL, "row %d: %s", _i, error.text);
     ck_assert_msg(strstr(error.hint, refusals[_i].hints) != NULL, "row %d: %s", _i, error.hint);
     ck_assert_msg(error.line == refusals[_i].line, "row %d: line %d", _i, (int)error.line);
+    free(text);
+}
+END_TEST
+
+START_TEST(what_is_ignored_gets_a_warning)
+{
+    trace_error error;
+    char *text = quoted(warnings[_i].text);
+    trace *t = trace_read(text, strlen(text), &error);
+    ck_assert_msg(t != NULL, "row %d: %s", _i, error.text);
+    ck_assert_ptr_nonnull(strstr(t->warning.text, warnings[_i].says));
+    ck_assert_ptr_nonnull(strstr(t->warning.hint, warnings[_i].hints));
+    ck_assert_uint_eq(t->warning.line, warnings[_i].line);
+    trace_free(t);
     free(text);
 }
 END_TEST
@@ -398,7 +428,6 @@ static const struct {
     {"'source':[]", "'source':{}", "'source' is no list"},
     {"'source':[]", "'source':['x']", "'source' holds something that is no file"},
     {"'source':[]", "'source':[{'path':'x'}]", "'text' is missing"},
-    {"'source':[]", "'source':[{'path':'x','text':'','mode':''}]", "'mode' is not known"},
     {"'cites':[]", "'cites':[1]", "'cites' is no list of texts"},
     {"'source':[]", "'bugs':'a','source':[]", "'bugs' is no list of texts"},
     {"'source':[]", "'bugs':[],'source':[]", "'bugs' is left out when there are none"},
@@ -482,6 +511,8 @@ int main(void)
     tcase_add_test(c, what_is_quoted_from_the_file_cannot_hurt_a_terminal);
     tcase_add_test(c, absurd_lines_are_refused_before_anything_is_made_of_them);
     tcase_add_test(c, a_line_that_a_windows_editor_ended_is_read);
+    tcase_add_loop_test(c, what_is_ignored_gets_a_warning, 0,
+                        (int)(sizeof warnings / sizeof *warnings));
     suite_add_tcase(s, c);
     return suite_main(s);
 }

@@ -1,6 +1,7 @@
 /* condensed.c - see condensed.h: events become cells, and cells find their rows. */
 #include "traces/condensed.h"
 #include "sim/base/memory.h"
+#include "traces/model/moments.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,18 +82,18 @@ static void put_short(sim_text *out, trace_short_group group, const char *name,
 
 typedef struct operation {
     struct operation *next;
-    const char *name; /* of the table */
-    const char *what; /* inside its mark */
-    sim_set peer;     /* of a message: the other node */
-    const char *why;  /* "" */
-    uint64_t id;      /* of a message; else 0 */
+    const char *name;           /* of the table */
+    const char *what;           /* inside its mark */
+    sim_set peer;               /* of a message: the other node */
+    const char *why;            /* "" */
+    const trace_event *message; /* or NULL */
 } operation;
 
 typedef struct cell {
-    uint32_t node, script;
-    uint32_t cause; /* the cell that led to it, from 1; 0: none of this section */
-    uint32_t row;   /* from 1; 0: left out */
-    uint64_t at_us;
+    moment_head head;
+    struct cell *next, *cause; /* cause: NULL if it is not in this section */
+    uint32_t script;
+    uint32_t row; /* from 1; 0: left out */
     operation *first, *last;
     trace_node before, after;
     bool matters; /* more than a message that changes nothing */
@@ -103,10 +104,9 @@ typedef struct condenser {
     trace_condensed *out;
     trace_model *model;
     const trace *t;
-    uint64_t first;
-    cell *cells;
-    size_t cells_n, capacity;
-    uint32_t *cell_of; /* by event, from 1 */
+    moment_index moments;
+    cell *cells, **end;
+    size_t cells_n;
     const char **scripts;
     size_t scripts_n, scripts_capacity;
     sim_text text;
@@ -131,17 +131,13 @@ static operation *new_operation(condenser *c, cell *at, const char *name)
     return o;
 }
 
-/* "AE 2..4", "RV+": from the send of the message. */
-static const char *message_mark(condenser *c, const trace_event *send)
+/* "AE 2..4", "RV+", or "RV?" if a recording omits the answer. */
+static const char *message_mark(condenser *c, const trace_envelope *m)
 {
-    static const char reply[] = "Reply";
-    const char *type = trace_text_of(send, "type");
-    const size_t len = strlen(type), end = strlen(reply);
-    const bool answers = len > end && strcmp(type + len - end, reply) == 0;
-    sim_text_add(&c->text, type, answers ? len - end : len);
+    sim_text_add(&c->text, m->type, strlen(m->type) - (m->reply ? strlen("Reply") : 0));
     const char *base = move_text(c);
     put_short(&c->text, TRACE_SHORT_MESSAGE, base, "");
-    const trace_value *entries = trace_value_of(send, "entries");
+    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
     if (entries && entries->n) {
         const size_t index = strcspn(entries->texts[0], "@");
         sim_text_format(&c->text, " %.*s", (int)index, entries->texts[0]);
@@ -150,176 +146,115 @@ static const char *message_mark(condenser *c, const trace_event *send)
                             (int)strcspn(entries->texts[entries->n - 1], "@"),
                             entries->texts[entries->n - 1]);
     }
-    if (!answers)
+    const bool unsaid = m->reply && c->t->foreign && !m->answer;
+    sim_text_put(&c->text, unsaid ? "?" : "");
+    if (!m->reply || unsaid)
         return move_text(c);
-    const bool no = trace_text_is(send, "granted", "no") || trace_text_is(send, "ok", "no");
+    const bool no = m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
     const char *mark = move_text(c);
     put_short(&c->text, TRACE_SHORT_MESSAGE, no ? "no" : "yes", mark);
     return move_text(c);
 }
 
-static cell *new_cell(condenser *c, uint32_t node, const trace_event *e)
+static cell *new_cell(condenser *c, sim_id node, const trace_event *e)
 {
-    c->cells = sim_grow(c->cells, &c->capacity, c->cells_n + 1, sizeof *c->cells);
-    cell *at = &c->cells[c->cells_n++];
-    *at = (cell){.node = node, .at_us = e->at_us, .script = (uint32_t)c->scripts_n};
-    if (e->cause >= c->first)
-        at->cause = c->cell_of[e->cause - c->first];
-    return at;
-}
-
-/* What a node does because of what it just did belongs to the same cell.  Where a trace tells
- * no causes, all that it does at one time does. */
-static cell *cell_for(condenser *c, uint32_t node, const trace_event *e, bool starts)
-{
-    const uint32_t cause = e->cause >= c->first ? c->cell_of[e->cause - c->first] : 0;
-    cell *at = cause ? &c->cells[cause - 1] : NULL;
-    for (size_t i = c->cells_n; !at && i > 0 && c->cells[i - 1].at_us == e->at_us; i--)
-        at = c->cells[i - 1].node == node ? &c->cells[i - 1] : NULL;
-    if (starts || !at || at->node != node || at->at_us != e->at_us || at->failure ||
-        at->script != c->scripts_n)
-        return new_cell(c, node, e);
+    cell *at = *c->end = sim_arena_take(&c->out->arena, sizeof *at);
+    *at = (cell){{e, node},
+                 .cause = moments_of(&c->moments, e->cause),
+                 .script = (uint32_t)c->scripts_n};
+    c->end = &at->next;
+    c->cells_n++;
     return at;
 }
 
 static void add_message(condenser *c, cell *at, const trace_event *e)
 {
-    const uint64_t id = trace_number_of(e, "id");
-    const trace_event *send = trace_message(c->t, id);
-    const char *why = trace_text_of(e, "ignored");
-    const char *kind = *why ? "ignored" : sim_event_kind_name(e->kind);
-    if (e->kind == SIM_EVENT_DROP) {
-        why = trace_text_of(e, "reason");
-        for (operation *o = at->first; o; o = o->next) { /* as it leaves, it is lost */
-            if (o->id == id) {
-                o->name = kind;
-                o->why = why;
-                return;
-            }
-        }
+    const trace_envelope *m = trace_envelope_of(e);
+    const sim_id peer = e->kind == SIM_EVENT_DELIVER ? m->head.from : m->head.to;
+    operation *o = e->kind == SIM_EVENT_DROP ? at->first : NULL; /* lost as it leaves? */
+    while (o && !(o->message && o->message->as->message.id == e->as->message.id))
+        o = o->next;
+    if (!o) {
+        o = new_operation(c, at, NULL);
+        o->message = e;
+        o->what = message_mark(c, m);
+        o->peer = peer ? sim_one(peer) : 0;
     }
-    operation *o = new_operation(c, at, kind);
-    o->id = id;
-    o->what = message_mark(c, send ? send : e);
-    const char *peer = trace_text_of(e, e->kind == SIM_EVENT_DELIVER ? "from" : "to");
-    o->peer = sim_one((sim_id)(trace_node_of(c->t, peer) + 1));
-    o->why = e->kind == SIM_EVENT_DROP ? why : "";
-}
-
-static void add_request(condenser *c, cell *at, const trace_event *e)
-{
-    operation *o = new_operation(c, at, sim_event_kind_name(e->kind));
-    const char *name = trace_text_of(e, "name");
-    if (*name)
-        sim_text_put(&c->text, name);
-    else
-        sim_text_format(&c->text, "#%" PRIu64, trace_number_of(e, "id"));
-    const char *more = trace_text_of(e, e->kind == SIM_EVENT_REQUEST ? "command" : "status");
-    sim_text_format(&c->text, "%s%s", *more ? ": " : "", more);
-    o->what = move_text(c);
-}
-
-/* A violation or a failed expectation has no node: it gets a row of its own. */
-static void add_failure(condenser *c, const trace_event *e)
-{
-    if (e->kind == SIM_EVENT_EXPECT) {
-        if (trace_text_is(e, "passed", "yes"))
-            return;
-        sim_text_format(&c->text, "Expected %s, found %s", trace_text_of(e, "condition"),
-                        trace_text_of(e, "actual"));
-    } else {
-        sim_text_format(&c->text, "Violation of %s: %s; %s", trace_text_of(e, "invariant"),
-                        trace_text_of(e, "one"), trace_text_of(e, "other"));
-    }
-    cell *at = new_cell(c, 0, e);
-    at->failure = move_text(c);
-    at->matters = true;
-}
-
-/* Of a disk only what comes later than it was asked for, or not at all. */
-static bool is_shown(const condenser *c, const trace_event *e)
-{
-    const char *op = trace_text_of(e, "op");
-    if (e->kind != SIM_EVENT_DISK)
-        return true;
-    if (strcmp(op, "submitted") == 0)
-        return false;
-    return strcmp(op, "durable") != 0 || !e->cause ||
-           c->t->events[e->cause - 1].at_us != e->at_us;
+    o->name = e->as->message.ignored ? "ignored" : sim_event_kind_name(e->kind);
+    o->why = e->kind == SIM_EVENT_DROP ? sim_drop_name(e->as->message.drop) : "";
 }
 
 /* What is not here is shown by what it changes, or by the script. */
 static void add_operation(condenser *c, cell *at, const trace_event *e)
 {
-    const char *kind = sim_event_kind_name(e->kind);
-    switch ((int)e->kind) {
-    case SIM_EVENT_SEND:
-    case SIM_EVENT_DELIVER:
-    case SIM_EVENT_DROP:
-    case SIM_EVENT_DUPLICATE:
-    case SIM_EVENT_HOLD:
+    const sim_event_data *as = e->as;
+    const char *what = NULL;
+    if (sim_event_is_message(e->kind)) {
         add_message(c, at, e);
-        break;
-    case SIM_EVENT_TIMER:
-        new_operation(c, at, kind)->what = trace_text_of(e, "timer");
-        break;
-    case SIM_EVENT_REQUEST:
-    case SIM_EVENT_RESPONSE:
-        add_request(c, at, e);
-        at->matters = true;
-        break;
-    case SIM_EVENT_SNAPSHOT:
-    case SIM_EVENT_DISK:
-    case SIM_EVENT_CRASH:
-    case SIM_EVENT_RESTART:
-    case SIM_EVENT_PAUSE:
-    case SIM_EVENT_RESUME:
-        new_operation(c, at, kind)->what = trace_text_of(e, "op");
-        at->matters = true;
-        break;
+    } else if (e->kind == SIM_EVENT_TIMER) {
+        what = sim_timer_name(as->timer.timer);
+    } else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE) {
+        what = e->kind == SIM_EVENT_REQUEST ? as->request.command
+                                            : sim_status_name(as->request.status);
+        if (!*as->request.name)
+            sim_text_format(&c->text, "#%" PRIu64, as->request.id);
+        sim_text_format(&c->text, "%s%s%s", as->request.name, *what ? ": " : "", what);
+        what = move_text(c);
+    } else if (e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_DISK) {
+        what = e->kind == SIM_EVENT_DISK ? as->disk.op : as->snapshot.op;
+    } else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME) {
+        what = "";
     }
+    if (what)
+        new_operation(c, at, sim_event_kind_name(e->kind))->what = what;
+    at->matters |= what && e->kind != SIM_EVENT_TIMER;
 }
 
-static bool starts_cell(sim_event_kind kind)
+/* A violation or a failed expectation has no node: it gets a row of its own. */
+static void add_failure(condenser *c, const trace_event *e)
 {
-    return kind == SIM_EVENT_DELIVER || kind == SIM_EVENT_TIMER || kind == SIM_EVENT_CRASH ||
-           kind == SIM_EVENT_RESTART || kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_RESUME;
+    if (e->kind == SIM_EVENT_EXPECT)
+        sim_text_format(&c->text, "Expected %s, found %s", e->as->expect.condition,
+                        e->as->expect.actual);
+    else
+        sim_text_format(&c->text, "Violation of %s: %s; %s", e->as->violation.invariant,
+                        e->as->violation.one, e->as->violation.other);
+    new_cell(c, 0, e)->failure = move_text(c);
 }
 
-/* Whose doing it is: of a message that is lost, its sender's. */
-static int node_of(const condenser *c, const trace_event *e)
+/* Of a disk only what comes later than it was asked for, or not at all. */
+static bool is_shown(const condenser *c, const trace_event *e)
 {
-    const bool leaves = e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
-                        e->kind == SIM_EVENT_DUPLICATE;
-    return trace_node_of(c->t, leaves ? trace_text_of(e, "from") : e->node);
+    if (trace_disk_is(e, "durable"))
+        return !e->cause || c->t->events[e->cause - 1].at_us != e->at_us;
+    return e->kind != SIM_EVENT_EXPECT && !trace_disk_is(e, "submitted");
 }
 
 static void add_event(condenser *c, const trace_event *e)
 {
-    const int node = node_of(c, e);
+    /* What happens to a message on its way is shown at its sender. */
+    const bool on_its_way = e->kind >= SIM_EVENT_DROP && e->kind <= SIM_EVENT_HOLD;
+    const sim_id node = on_its_way ? e->as->message.message->from : e->node_id;
     uint32_t n;
-    const trace_node *nodes = trace_model_nodes(c->model, &n);
-    const trace_node before = nodes[node < 0 ? 0 : node];
-    trace_model_seek(c->model, e->seq);
+    const trace_node *state = &trace_model_nodes(c->model, &n)[node ? node - 1 : 0];
+    cell *at = NULL;
     if (e->kind == SIM_EVENT_COMMAND) {
         c->scripts =
             sim_grow(c->scripts, &c->scripts_capacity, c->scripts_n + 1, sizeof *c->scripts);
-        c->scripts[c->scripts_n++] = trace_text_of(e, "text");
-    } else if (e->kind == SIM_EVENT_EXPECT || e->kind == SIM_EVENT_VIOLATION) {
+        c->scripts[c->scripts_n++] = e->as->text.text;
+    } else if (trace_is_failure(e)) {
         add_failure(c, e);
-    } else if (node >= 0 && is_shown(c, e)) {
-        cell *at = cell_for(c, (uint32_t)node, e, starts_cell(e->kind));
-        if (!at->first && !at->before.name)
-            at->before = before;
+    } else if (node && is_shown(c, e)) {
+        if (!(at = moments_find(&c->moments, c->t, e, node)))
+            (at = new_cell(c, node, e))->before = *state;
         add_operation(c, at, e);
-        at->after = nodes[node];
-        c->cell_of[e->seq - c->first] = (uint32_t)(at - c->cells) + 1;
-    } else if (node >= 0 && e->cause >= c->first) { /* what follows it goes on there */
-        const uint32_t cause = c->cell_of[e->cause - c->first];
-        c->cell_of[e->seq - c->first] = cause;
-        if (cause && c->cells[cause - 1].node == (uint32_t)node)
-            c->cells[cause - 1].after = nodes[node];
+    } else if (node) { /* its effects continue the cell of its cause */
+        at = moments_of(&c->moments, e->cause);
     }
+    moments_put(&c->moments, e, at);
+    trace_model_step(c->model);
+    if (at && at->head.node == node)
+        at->after = *state;
 }
 
 /* ---- words ---------------------------------------------------------------------------- */
@@ -328,7 +263,7 @@ static const char *role_of(const trace_node *n)
 {
     const char *role = n->crashed ? "crashed" : n->paused ? "paused" : n->role;
     const trace_short *s = short_of(TRACE_SHORT_ROLE, role);
-    return s ? s->mark : role;
+    return s ? s->mark : "?";
 }
 
 void trace_condensed_nodes(const trace_header *h, sim_set nodes, sim_text *out)
@@ -354,7 +289,7 @@ static const char *operations_of(condenser *c, cell *at)
         if (!o->name)
             continue;
         sim_set peers = o->peer;
-        for (operation *p = o->next; o->id && p; p = p->next) {
+        for (operation *p = o->next; o->message && p; p = p->next) {
             if (!p->name || strcmp(o->name, p->name) != 0 || strcmp(o->what, p->what) != 0 ||
                 strcmp(o->why, p->why) != 0)
                 continue;
@@ -440,13 +375,13 @@ static void put_rows(condenser *c)
     trace_condensed *out = c->out;
     uint32_t script = 0;
     const bool many = c->cells_n > TRACE_CONDENSED_CELLS;
-    for (size_t i = 0; i < c->cells_n; i++) {
-        cell *at = &c->cells[i];
+    for (cell *at = c->cells; at; at = at->next) {
+        const uint64_t at_us = at->head.first->at_us;
         trace_condensed_row *row = out->rows_n ? &out->rows[out->rows_n - 1] : NULL;
         if (at->failure) {
             if (out->rows_n == TRACE_CONDENSED_ROWS) /* the last row gives way to what failed */
                 out->rows_n--;
-            new_row(c, &script, at->script, at->at_us)->failure = at->failure;
+            new_row(c, &script, at->script, at_us)->failure = at->failure;
             continue;
         }
         put_changes(&c->text, &at->before, &at->after);
@@ -455,18 +390,19 @@ static void put_rows(condenser *c)
             out->idle++;
             continue;
         }
-        const bool fits = row && !row->failure && at->script == script &&
-                          row->at_us == at->at_us && !row->cells[at->node].role &&
-                          !(at->cause && c->cells[at->cause - 1].row == out->rows_n);
+        const bool fits = row && !row->failure && at->script == script && row->at_us == at_us &&
+                          !row->cells[at->head.node - 1].role &&
+                          !(at->cause && at->cause->row == out->rows_n);
         if (!fits && out->rows_n == TRACE_CONDENSED_ROWS) {
             out->left_out++;
             continue;
         }
         if (!fits)
-            row = new_row(c, &script, at->script, at->at_us);
+            row = new_row(c, &script, at->script, at_us);
         at->row = out->rows_n;
-        out->nodes |= sim_one((sim_id)(at->node + 1));
-        row->cells[at->node] = (trace_condensed_cell){role, operations_of(c, at), delta};
+        out->nodes |= sim_one(at->head.node);
+        row->cells[at->head.node - 1] =
+            (trace_condensed_cell){role, operations_of(c, at), delta};
     }
 }
 
@@ -474,16 +410,15 @@ void trace_condense(trace_model *m, uint64_t first, uint64_t last, trace_condens
 {
     *out = (trace_condensed){0};
     const trace *t = trace_model_trace(m);
-    condenser c = {.out = out, .model = m, .t = t, .first = first};
-    c.cell_of = sim_alloc((last - first + 1) * sizeof *c.cell_of);
+    condenser c = {.out = out, .model = m, .t = t, .moments = {first, .exact = true}};
+    c.end = &c.cells;
     out->rows = sim_arena_take(&out->arena, TRACE_CONDENSED_ROWS * sizeof *out->rows);
     trace_model_seek(m, first - 1);
     for (uint64_t seq = first; seq <= last; seq++)
         add_event(&c, &t->events[seq - 1]);
     put_rows(&c);
     sim_text_free(&c.text);
-    free(c.cells);
-    free(c.cell_of);
+    free(c.moments.of);
     free(c.scripts);
 }
 

@@ -77,8 +77,5 @@ void trace_planted_bugs(const trace_header *header, sim_text *out)
 
 uint64_t trace_failing_seq(const trace *t)
 {
-    for (uint64_t i = 0; i < t->events_n; i++)
-        if (trace_is_failure(&t->events[i]))
-            return i + 1;
-    return t->events_n;
+    return t->first_failure ? t->first_failure : t->events_n;
 }

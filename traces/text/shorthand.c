@@ -1,225 +1,219 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/shorthand.h"
+#include "traces/model/data.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#define ROW(kind, form, meaning) [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning}
+/* The fields that are no plain member. These codes are below the offset of every member. */
+enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT };
+#define AS(member) offsetof(sim_event, as.member)
+#define ROW(kind, form, meaning, ...)                                                          \
+    [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning, {__VA_ARGS__}}
 const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
-    ROW(SECTION, "{role} \"{title}\"", "a section of the scenario begins"),
-    ROW(NOTE, "note: {text}", "a remark of the scenario"),
-    ROW(COMMAND, "> {text}", "what the scenario does next"),
-    ROW(TIMER, "{timer} timer[, ignored: {ignored}]", "a timer of the node fired"),
-    ROW(SEND, "send #{id} {words} -> {to}[ (forged: {forged})]", "a message leaves"),
+    ROW(SECTION, "{role} \"{title}\"", "a section of the scenario begins", AS(section.prepare),
+        AS(section.title)),
+    ROW(NOTE, "note: {text}", "a remark of the scenario", AS(text.text)),
+    ROW(COMMAND, "> {text}", "what the scenario does next", AS(text.text)),
+    ROW(TIMER, "{timer} timer[, ignored: {ignored}]", "a timer of the node fired",
+        AS(timer.timer), AS(timer.ignored)),
+    ROW(SEND, "send #{id} {words} -> {to}[ (forged: {forged})]", "a message leaves",
+        AS(message.id), WORDS, RECEIVER, AS(message.forged)),
     ROW(DELIVER, "deliver #{id} {words} from {from}[, ignored: {ignored}]",
-        "a message arrives and is handled"),
-    ROW(DROP, "drop #{id} {words} {from} -> {to}: {reason}", "a message is lost, and why"),
+        "a message arrives and is handled", AS(message.id), WORDS, SENDER, AS(message.ignored)),
+    ROW(DROP, "drop #{id} {words} {from} -> {to}: {reason}", "a message is lost, and why",
+        AS(message.id), WORDS, SENDER, RECEIVER, AS(message.drop)),
     ROW(DUPLICATE, "duplicate #{id} as #{copy} {words} {from} -> {to}",
-        "a message is in flight once more"),
+        "a message is in flight once more", AS(message.id), AS(message.copy), WORDS, SENDER,
+        RECEIVER),
     ROW(HOLD, "hold #{id} {words} {from} -> {to}[ until {due}][: {released}]",
-        "a message cannot move for now, or can again"),
-    ROW(ROLE, "{from} -> {to}[: {why}]", "the node changes its role, and why"),
-    ROW(TERM, "term {from} -> {to}", "the node's term grows"),
-    ROW(VOTE, "votes for {candidate} in term {term}", "the node gives its vote"),
-    ROW(APPEND, "append {entries}", "entries are added to the node's log"),
-    ROW(TRUNCATE, "truncate from {index} on[, {count} gone]", "entries go from its log"),
-    ROW(COMMIT, "commit {range}", "the node knows more entries to be committed"),
-    ROW(APPLY, "apply {range}", "the node's application takes committed entries"),
+        "a message cannot move for now, or can again", AS(message.id), WORDS, SENDER, RECEIVER,
+        DUE, RELEASED),
+    ROW(ROLE, "{from} -> {to}[: {why}]", "the node changes its role, and why", AS(role.from),
+        AS(role.to), AS(role.why)),
+    ROW(TERM, "term {from} -> {to}", "the node's term grows", AS(term.from), AS(term.to)),
+    ROW(VOTE, "votes for {candidate} in term {term}", "the node gives its vote",
+        AS(vote.candidate), AS(vote.term)),
+    ROW(APPEND, "append {entries}", "entries are added to the node's log", AS(append.entries)),
+    ROW(TRUNCATE, "truncate from {index} on[, {count} gone]", "entries go from its log",
+        AS(truncate.index), AS(truncate.n)),
+    ROW(COMMIT, "commit {range}", "the node knows more entries to be committed", RANGE),
+    ROW(APPLY, "apply {range}", "the node's application takes committed entries", RANGE),
     ROW(SNAPSHOT, "snapshot[ {op}][ {point}][ at {offset}][, {bytes} bytes]",
-        "the node takes or installs a snapshot"),
+        "the node takes or installs a snapshot", AS(snapshot.op), AS(snapshot.last),
+        AS(snapshot.offset), AS(snapshot.bytes)),
     ROW(CONFIG, "config[ {members}][ at {index}][: {why}]",
-        "another configuration is in force on the node"),
+        "another configuration is in force on the node", AS(config.text), AS(config.index),
+        AS(config.why)),
     ROW(DISK,
         "disk {op}[ #{write}][, term {term}][, vote {vote}][, snapshot {snapshot}][, cut from "
         "{truncate}]"
         "[, {written}][, up to {up_to}][, {what}]",
-        "a write of the node's disk is submitted, durable, lost, failed, or told late"),
-    ROW(CRASH, "crash[ ({how})]", "the node stops and forgets what is not on its disk"),
-    ROW(RESTART, "restart[ ({how})]", "the node starts with what its disk holds"),
-    ROW(PAUSE, "pause[ ({how})]", "the node is frozen"),
-    ROW(RESUME, "resume[ ({how})]", "the node goes on"),
-    ROW(PARTITION, "cut {links}", "links are cut"),
-    ROW(HEAL, "heal {links}", "links work again"),
-    ROW(REQUEST, "request #{id}[ {name}] to {to}: {command}", "a client asks"),
+        "a write of the node's disk is submitted, durable, lost, failed, or told late",
+        AS(disk.op), WRITE, AS(disk.term), AS(disk.vote), AS(disk.snapshot), AS(disk.truncate),
+        WRITTEN, AS(disk.up_to), AS(disk.what)),
+    ROW(CRASH, "crash[ ({how})]", "the node stops and forgets what is not on its disk",
+        AS(lifecycle.how)),
+    ROW(RESTART, "restart[ ({how})]", "the node starts with what its disk holds",
+        AS(lifecycle.how)),
+    ROW(PAUSE, "pause[ ({how})]", "the node is frozen", AS(lifecycle.how)),
+    ROW(RESUME, "resume[ ({how})]", "the node goes on", AS(lifecycle.how)),
+    ROW(PARTITION, "cut {links}", "links are cut", AS(links.text)),
+    ROW(HEAL, "heal {links}", "links work again", AS(links.text)),
+    ROW(REQUEST, "request #{id}[ {name}] to {to}: {command}", "a client asks", AS(request.id),
+        AS(request.name), NODE, AS(request.command)),
     ROW(RESPONSE, "response #{id}[ {name}] {status}[: {answer}][, leader {leader}][, at {at}]",
-        "a client is answered; one with a session tries again when nothing came of it"),
-    ROW(EXPECT, "expect {condition}: {verdict}[, {actual}]", "what the scenario expects"),
+        "a client is answered; one with a session tries again when nothing came of it",
+        AS(request.id), AS(request.name), AS(request.status), AS(request.answer),
+        AS(request.leader), AS(request.point)),
+    ROW(EXPECT, "expect {condition}: {verdict}[, {actual}]", "what the scenario expects",
+        AS(expect.condition), VERDICT, AS(expect.actual)),
     ROW(VIOLATION, "VIOLATION of {invariant}[ ({cite})]: {one}; {other}",
-        "an invariant is broken"),
+        "an invariant is broken", AS(violation.invariant), AS(violation.cite),
+        AS(violation.one), AS(violation.other)),
 };
 
 /* ---- values ---------------------------------------------------------------------------- */
 
-/* Without control characters, which could do anything to a terminal. */
-static void put_clean(sim_text *out, const char *s)
+/* Replaces the control characters from that offset on, which a terminal would act on. */
+static void clean(sim_text *out, size_t from)
 {
-    for (; *s; s++) {
-        unsigned char c = (unsigned char)*s;
+    size_t old = out->len;
+    for (size_t i = from; i < old; i++)
+        if (out->at[i] == '\n')
+            sim_text_char(out, ' '); /* room for the second letter of "\n" */
+    for (size_t to = out->len; old > from;) {
+        const char c = out->at[--old];
         if (c == '\n')
-            sim_text_put(out, "\\n");
-        else if (c < 0x20 || c == 0x7F)
-            sim_text_char(out, '?');
-        else
-            sim_text_char(out, *s);
+            out->at[--to] = 'n';
+        out->at[--to] = c == '\n' ? '\\' : (unsigned char)c < 0x20 || c == 0x7F ? '?' : c;
     }
-}
-
-enum { ENTRIES_SHOWN = 4 };
-
-static void put_texts(sim_text *out, const trace_value *v)
-{
-    for (uint32_t i = 0; i < v->n && i < ENTRIES_SHOWN; i++) {
-        if (i)
-            sim_text_put(out, ", ");
-        put_clean(out, v->texts[i]);
-    }
-    if (v->n > ENTRIES_SHOWN)
-        sim_text_format(out, " and %" PRIu32 " more", v->n - ENTRIES_SHOWN);
-}
-
-static void put_value(sim_text *out, const trace_value *v)
-{
-    if (v->kind == TRACE_TEXTS)
-        put_texts(out, v);
-    else if (v->kind == TRACE_TEXT)
-        put_clean(out, v->text);
-    else if (strcmp(v->name, "due") == 0)
-        sim_text_us(out, v->number);
-    else
-        sim_text_u64(out, v->number);
-}
-
-/* ---- messages --------------------------------------------------------------------------- */
-
-static const trace_value *own_list(const trace_event *send)
-{
-    for (uint32_t i = 0; i < send->values_n; i++) {
-        if (send->values[i].kind == TRACE_TEXTS)
-            return &send->values[i];
-    }
-    return NULL;
-}
-
-/* What stands before the others, or is only there for servers to match messages by. */
-static bool is_head(const char *name)
-{
-    static const char *const names[] = {"id",   "from",   "to",      "type",
-                                        "term", "forged", "question"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    return false;
-}
-
-/* A field that this answer does not need: match in a refusal, conflict in an acceptance. */
-static bool is_unused(const trace_event *send, const trace_value *v)
-{
-    bool refused = trace_text_is(send, "ok", "no");
-    return (refused && strcmp(v->name, "match") == 0) ||
-           (!refused && strcmp(v->name, "conflict") == 0);
-}
-
-static void put_own(sim_text *out, const trace_value *v)
-{
-    bool no = v->kind == TRACE_TEXT && strcmp(v->text, "no") == 0;
-    if (no || (v->kind == TRACE_TEXT && strcmp(v->text, "yes") == 0)) {
-        sim_text_put(out, no ? " not " : " ");
-        put_clean(out, v->name);
-        return;
-    }
-    sim_text_char(out, ' ');
-    put_clean(out, v->name);
-    sim_text_char(out, ' ');
-    put_value(out, v);
 }
 
 void trace_message_words(const trace_event *send, sim_text *out)
 {
-    const trace_value *list = own_list(send);
-    put_clean(out, trace_text_of(send, "type"));
-    sim_text_format(out, " T%" PRIu64, trace_number_of(send, "term"));
-    for (uint32_t i = 0; i < send->values_n; i++) {
-        const trace_value *v = &send->values[i];
-        if (is_head(v->name) || v->kind == TRACE_TEXTS || is_unused(send, v))
+    const trace_envelope *m = trace_envelope_of(send);
+    const size_t start = out->len;
+    uint32_t entries = 0; /* the length of its first list */
+    for (uint32_t i = m->own_n; i--;)
+        entries = m->own[i].kind == TRACE_TEXTS ? m->own[i].n : entries;
+    /* A refusal has no use for match, and an acceptance none for conflict. */
+    const char *unused = m->answer == TRACE_NO ? "match" : m->answer ? "conflict" : "";
+    sim_text_put(out, m->type);
+    sim_text_put(out, m->term_unknown ? " T?" : " T");
+    if (!m->term_unknown)
+        sim_text_u64(out, m->head.term);
+    for (uint32_t i = 0; i < m->own_n; i++) {
+        const trace_value *v = &m->own[i];
+        if (v->kind == TRACE_TEXTS || !strcmp(v->name, "question") || !strcmp(v->name, unused))
             continue;
-        if (list && list->n && strcmp(v->name, "commit") == 0) {
-            sim_text_format(out, " +%" PRIu32, list->n);
-            list = NULL;
+        if (entries && strcmp(v->name, "commit") == 0) {
+            sim_text_format(out, " +%" PRIu32, entries);
+            entries = 0;
         }
-        put_own(out, v);
+        if (!v->text)
+            sim_text_format(out, " %s %" PRIu64, v->name, v->number);
+        else if (strcmp(v->text, "no") == 0 || strcmp(v->text, "yes") == 0)
+            sim_text_format(out, " %s%s", *v->text == 'n' ? "not " : "", v->name);
+        else
+            sim_text_format(out, " %s %s", v->name, v->text);
     }
-    if (list && list->n)
-        sim_text_format(out, " +%" PRIu32, list->n);
+    if (entries)
+        sim_text_format(out, " +%" PRIu32, entries);
+    clean(out, start);
 }
 
 /* ---- forms ------------------------------------------------------------------------------ */
 
+enum { ENTRIES_SHOWN = 4 };
+
 typedef struct filler {
     const trace *t;
     const trace_event *e;
+    sim_event event;
+    const uint16_t *next; /* field */
     sim_text *out;
 } filler;
 
-/* One index, or the first and the last. */
-static void put_range(sim_text *out, uint64_t first, uint64_t last)
+static void put_range(sim_text *out, bool first_unknown, uint64_t first, uint64_t last)
 {
-    sim_text_u64(out, first);
-    if (last != first)
-        sim_text_format(out, "..%" PRIu64, last);
+    if (first_unknown)
+        sim_text_put(out, "up to ");
+    else if (first != last)
+        sim_text_format(out, "%" PRIu64 "..", first);
+    sim_text_u64(out, last);
 }
 
-/* What is made of several fields. */
-static bool put_made(const filler *f, const char *name)
+static void put_value(void *self, const sim_field *field)
 {
-    uint64_t first = trace_number_of(f->e, "first"), n = trace_number_of(f->e, "count");
-    if (strcmp(name, "words") == 0) {
-        const trace_event *send = trace_message(f->t, trace_number_of(f->e, "id"));
-        trace_message_words(send ? send : f->e, f->out);
-    } else if (strcmp(name, "verdict") == 0) {
-        bool passed = trace_text_is(f->e, "passed", "yes");
-        sim_text_put(f->out, passed ? "holds" : "FAILED");
-    } else if (strcmp(name, "released") == 0 && trace_text_is(f->e, "released", "yes")) {
-        sim_text_put(f->out, "released");
-    } else if (strcmp(name, "range") == 0) {
-        put_range(f->out, trace_number_of(f->e, "from"), trace_number_of(f->e, "to"));
-    } else if (strcmp(name, "written") == 0 && n) {
-        sim_text_put(f->out, n == 1 ? "entry " : "entries ");
-        put_range(f->out, first, first + n - 1);
-    } else {
-        return false;
+    const filler *f = self;
+    for (uint32_t i = 0; !i || (i < field->n && i < ENTRIES_SHOWN); i++) {
+        sim_text_put(f->out, i ? ", " : "");
+        trace_field_print(f->t, field, i, f->out);
     }
-    return true;
+    if (field->n > ENTRIES_SHOWN)
+        sim_text_format(f->out, " and %" PRIu32 " more", field->n - ENTRIES_SHOWN);
 }
 
-/* Puts one field; false when it is absent or empty. */
-static bool put_field(const filler *f, const char *name)
+static bool is_unknown(const trace_event *e, size_t field)
 {
-    size_t before = f->out->len;
-    if (put_made(f, name))
-        return true;
-    const trace_value *v = trace_value_of(f->e, name);
-    bool none = v && v->kind == TRACE_NUMBER && !v->number && strcmp(name, "write") == 0;
-    if (v && !none) /* what a script does to a disk is no write, it has no number */
-        put_value(f->out, v);
-    return f->out->len > before;
+    if (e->kind == SIM_EVENT_ROLE)
+        return field == AS(role.from) && e->unknown & SIM_STATE_ROLE;
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        return field == AS(truncate.n) && e->unknown & SIM_STATE_LAST && !e->as->truncate.n;
+    return e->unknown & SIM_STATE_TERM &&
+           ((e->kind == SIM_EVENT_TERM && field == AS(term.from)) ||
+            (e->kind == SIM_EVENT_VOTE && field == AS(vote.term)));
+}
+
+static void put_field(filler *f, size_t field)
+{
+    const trace_event *e = f->e;
+    const sim_event_data *as = e->as;
+    if (field == WORDS)
+        trace_message_words(e, f->out);
+    else if (field == SENDER || field == RECEIVER)
+        sim_text_put(
+            f->out,
+            f->t->names[field == SENDER ? as->message.message->from : as->message.message->to]);
+    else if (field == NODE)
+        sim_text_put(f->out, e->node);
+    else if (field == DUE && as->message.due)
+        sim_text_us(f->out, as->message.due);
+    else if (field == RELEASED && as->message.released)
+        sim_text_put(f->out, "released");
+    else if (field == RANGE && e->kind == SIM_EVENT_COMMIT)
+        put_range(f->out, e->unknown & SIM_STATE_COMMIT, as->range.from, as->range.to);
+    else if (field == RANGE)
+        put_range(f->out, e->unknown & SIM_STATE_APPLIED, as->apply.from, as->apply.to);
+    else if (field == WRITE && as->disk.write)
+        sim_text_u64(f->out, as->disk.write);
+    else if (field == WRITTEN && as->disk.n) {
+        sim_text_put(f->out, as->disk.n == 1 ? "entry " : "entries ");
+        put_range(f->out, false, as->disk.index, as->disk.index + as->disk.n - 1);
+    } else if (field == VERDICT)
+        sim_text_put(f->out, as->expect.passed ? "holds" : "FAILED");
+    else if (is_unknown(e, field))
+        sim_text_put(f->out, "unknown");
+    else
+        for (const sim_event_value *row = sim_event_values(e->kind); row->name; row++)
+            if (row->at == field && !row->in_message)
+                trace_describe(&f->event, row, put_value, f);
 }
 
 /* Fills in up to the end, or the bracket's; returns what follows. */
-static const char *fill(const filler *f, const char *form, bool *whole)
+static const char *fill(filler *f, const char *form, bool *whole)
 {
     while (*form && *form != ']') {
-        char name[16];
         size_t len = strcspn(form, "{}[]");
         sim_text_add(f->out, form, len);
         form += len;
+        const size_t before = f->out->len;
         if (*form == '{') {
-            len = strcspn(form, "}");
-            memcpy(name, form + 1, len - 1);
-            name[len - 1] = '\0';
-            *whole &= put_field(f, name);
-            form += len + 1;
+            put_field(f, *f->next++);
+            *whole &= f->out->len > before;
+            form = strchr(form, '}') + 1;
         } else if (*form == '[') {
-            size_t before = f->out->len;
             bool inside = true;
             form = fill(f, form + 1, &inside) + 1;
             if (!inside && f->out->at) {
@@ -234,6 +228,8 @@ static const char *fill(const filler *f, const char *form, bool *whole)
 void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
 {
     bool whole = true;
-    const filler f = {t, e, out};
+    const size_t start = out->len;
+    filler f = {t, e, trace_sim_event(e), trace_shorthand[e->kind].fields, out};
     (void)fill(&f, trace_shorthand[e->kind].form, &whole);
+    clean(out, start);
 }

@@ -3,6 +3,8 @@
  * Colour helps, it never says anything alone: a role stands there as a word, a changed
  * value has a star. */
 #include "sim/base/memory.h"
+#include "sim/membership.h"
+#include "traces/model/data.h"
 #include "traces/shorthand.h"
 
 #include <inttypes.h>
@@ -53,7 +55,7 @@ static size_t name_columns(const trace *t)
 static const char *event_colour(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_ROLE)
-        return role_colour(trace_text_of(e, "to"));
+        return role_colour(sim_role_name(e->as->role.to));
     if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_COMMAND)
         return bold;
     if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_CRASH || trace_is_failure(e))
@@ -61,24 +63,34 @@ static const char *event_colour(const trace_event *e)
     return "";
 }
 
-/* The delta, where the event's own words do not say it. */
-static void put_delta(const trace_event *e, sim_text *out)
+typedef struct changes {
+    const trace *t;
+    sim_text *out;
+    const char *before;
+} changes;
+
+static void put_change(void *self, const sim_field *field)
 {
+    changes *c = self;
+    sim_text_format(c->out, "%s%s ", c->before, field->name);
+    trace_field_print(c->t, field, 0, c->out);
+    sim_text_put(c->out, c->out->at[c->out->len - 1] == ' ' ? "nobody" : "");
+    c->before = ", ";
+}
+
+/* The part of the delta that the event's words do not say, and a refusal's reason. */
+static void put_delta(const trace *t, const trace_event *e, sim_text *out)
+{
+    sim_state shown = *e->delta;
     if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
-        e->kind != SIM_EVENT_RESTART && e->kind != SIM_EVENT_SNAPSHOT)
-        return;
-    for (uint32_t i = 0; i < e->state_n; i++) {
-        const trace_value *v = &e->state[i];
-        sim_text_put(out, i ? ", " : " {");
-        sim_text_put(out, v->name);
-        sim_text_char(out, ' ');
-        if (v->kind == TRACE_NUMBER)
-            sim_text_u64(out, v->number);
-        else
-            sim_text_put(out, *v->text ? v->text : "nobody");
-    }
-    if (e->state_n)
-        sim_text_char(out, '}');
+        e->kind != SIM_EVENT_RESTART && e->kind != SIM_EVENT_SNAPSHOT &&
+        !trace_opens(e->kind, e->unknown, e->delta))
+        shown.changed &= ~(uint32_t)SIM_STATE_RAFT;
+    sim_state_describe(&shown, put_change, &(changes){t, out, " {"});
+    sim_text_put(out, shown.changed ? "}" : "");
+    const char *why = e->kind == SIM_EVENT_SEND ? e->as->message.why : NULL;
+    if (why)
+        sim_text_format(out, ": %.*s", (int)strcspn(why, "\n\r\033"), why);
 }
 
 void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_text *out)
@@ -99,7 +111,7 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     pad(out, from, name_columns(t) + 2);
     sim_text_put(out, shade);
     trace_event_words(t, e, out);
-    put_delta(e, out);
+    put_delta(t, e, out);
     if (*shade)
         sim_text_put(out, plain);
 }
@@ -162,8 +174,8 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
     const char *const *text = at;
     const uint64_t *number = at;
     const sim_entry_id *point = at;
-    if (is_gone(n, column)) {
-        sim_text_char(out, '-');
+    if (is_gone(n, column) || n->unknown & columns[column].bit & ~(uint32_t)SIM_STATE_ROLE) {
+        sim_text_char(out, is_gone(n, column) ? '-' : '?');
         return;
     }
     switch (columns[column].form) {
@@ -192,22 +204,12 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
 }
 
 /* Whether each node has all nodes as members, as most have: then nothing is to be said. */
-static bool all_are_members(const trace_model *m)
+static bool all_are_members(const trace_node *nodes, uint32_t n)
 {
-    uint32_t n;
-    const trace *t = trace_model_trace(m);
-    const trace_node *nodes = trace_model_nodes(m, &n);
-    sim_text all = {0}, config = {0};
-    bool are = true;
-    put_names(t, sim_first_nodes(t->header.nodes_n), &all);
-    for (uint32_t i = 0; i < n && are; i++) {
-        sim_text_clear(&config);
-        put_config(t, &nodes[i], &config);
-        are = config.len == all.len && memcmp(config.at, all.at, all.len) == 0;
-    }
-    sim_text_free(&all);
-    sim_text_free(&config);
-    return are;
+    const sim_membership all = {.voters = sim_first_nodes(n)};
+    while (n && sim_membership_equal(&nodes[n - 1].members, &all))
+        n--;
+    return !n;
 }
 
 static const char *cell_colour(const trace_node *n, int column)
@@ -244,7 +246,7 @@ void trace_model_table(const trace_model *m, bool colour, sim_text *out)
             const size_t used = sim_text_columns(cells[i][c].at, cells[i][c].len);
             width[c] = used > width[c] ? used : width[c];
         }
-        if (columns[c].bit == SIM_STATE_CONFIG && all_are_members(m))
+        if (columns[c].bit == SIM_STATE_CONFIG && all_are_members(nodes, n))
             width[c] = 0;
         if (!width[c])
             continue;
@@ -285,7 +287,8 @@ void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
     for (uint32_t i = 0; i < n; i++) {
         const trace_event *send = queue[i].send;
         sim_text_format(out, "  #%-4" PRIu64 " %s -> %s  ", queue[i].id,
-                        trace_text_of(send, "from"), trace_text_of(send, "to"));
+                        trace_model_trace(m)->names[trace_envelope_of(send)->head.from],
+                        trace_model_trace(m)->names[trace_envelope_of(send)->head.to]);
         trace_message_words(send, out);
         if (queue[i].held)
             put_hold(&queue[i], colour, out);

@@ -14,12 +14,11 @@ enum {
     NEAR_MAX = 4096, /* events after it that are looked through for them */
 };
 
-static const char *const facts[2] = {"one", "other"};
-static const char *const seqs[2] = {"one_seq", "other_seq"};
-
 uint64_t trace_violation_seq(const trace_event *violation, int fact)
 {
-    return trace_number_of(violation, seqs[fact]);
+    if (violation->kind != SIM_EVENT_VIOLATION)
+        return 0;
+    return fact ? violation->as->violation.other_seq : violation->as->violation.one_seq;
 }
 
 static const char *promise_of(const char *invariant)
@@ -89,7 +88,8 @@ static void add_fact(const trace *t, const trace_event *violation, int fact, boo
 {
     const uint64_t seq = trace_violation_seq(violation, fact);
     sim_text_format(out, "  %s%s%s\n", colour ? "\033[31m" : "",
-                    trace_text_of(violation, facts[fact]), colour ? "\033[0m" : "");
+                    fact ? violation->as->violation.other : violation->as->violation.one,
+                    colour ? "\033[0m" : "");
     if (!seq) {
         sim_text_put(out, "      so from the start: no event led to it\n");
     } else if (fact == 1 && seq == trace_violation_seq(violation, 0)) {
@@ -104,10 +104,10 @@ static void add_fact(const trace *t, const trace_event *violation, int fact, boo
 void trace_violation_report(const trace *t, const trace_event *violation, bool colour,
                             sim_text *out)
 {
-    const char *invariant = trace_text_of(violation, "invariant");
+    const char *invariant = violation->as->violation.invariant;
     const char *promise = promise_of(invariant);
     sim_text_format(out, "\n%s%s (%s)%s\n", colour ? "\033[1m" : "", invariant,
-                    trace_text_of(violation, "cite"), colour ? "\033[0m" : "");
+                    violation->as->violation.cite, colour ? "\033[0m" : "");
     if (*promise)
         sim_text_format(out, "  It promises: %s.\n", promise);
     sim_text_put(out, "  These two contradict each other:\n");
@@ -123,7 +123,7 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
     if (!seq)
         return;
     sim_text_format(out, "\n%sHow it came to this%s\n  %s\n", colour ? "\033[1m" : "",
-                    colour ? "\033[0m" : "", trace_text_of(e, "actual"));
+                    colour ? "\033[0m" : "", e->as->expect.actual);
     add_causes(t, seq, colour, out);
     add_event(t, seq, "    > ", colour, out);
 }

@@ -1,0 +1,160 @@
+/* check_trace.c - judges a trace while it is read, so that no event stays in memory. */
+#include "tools/check_trace.h"
+#include "sim/sim.h"
+#include "tools/cmd.h"
+#include "tools/load.h"
+#include "traces/judge.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* ---- passes over the file -----------------------------------------------------------------
+ */
+
+typedef struct pass {
+    const trace *summary; /* from the first pass; NULL during that one */
+    trace_judging judging;
+    trace_judgement verdict;
+    uint64_t seq;       /* of the event that shows the violation, or 0 */
+    uint32_t file_line; /* of that event */
+    sim_text origin;
+} pass;
+
+static void visit(void *self, const trace *t, const trace_record *record)
+{
+    pass *p = self;
+    if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
+        p->judging = trace_judge_begin(t, &p->verdict);
+    if (!p->seq && p->judging.check &&
+        !trace_judge_event(&p->judging, &record->is, record->unknown))
+        p->seq = record->is.seq;
+    if (p->seq == record->is.seq) {
+        p->file_line = record->file_line;
+        load_describe_origin(&record->origin, &p->origin);
+    }
+}
+
+static trace *read_once(const char *path, pass *p, int *code)
+{
+    trace *t = load_visit_trace(path, visit, p, code);
+    const uint64_t deferred = p->judging.check ? trace_judge_end(&p->judging) : 0;
+    p->seq = deferred ? deferred : p->seq;
+    p->judging.check = NULL;
+    return t;
+}
+
+/* One pass is enough for most traces. The checkers must know beforehand what a recording lacks
+ * and which violation a run has stored, so these need a second pass. */
+static trace *judge_file(const char *path, pass *p, int *code)
+{
+    trace *t = read_once(path, p, code);
+    p->summary = t;
+    if (t && (trace_is_recording(t) || t->violated)) {
+        p->seq = p->file_line = 0;
+        p->judging = trace_judge_begin(t, &p->verdict);
+        trace_free(read_once(path, p, code));
+    }
+    if (t && p->seq && !p->file_line) /* a deferred finding: look for its line */
+        trace_free(read_once(path, p, code));
+    return t;
+}
+
+/* ---- the report ----------------------------------------------------------------------------
+ */
+
+static bool lacks_the_same(const trace_judgement *j, size_t a, size_t b)
+{
+    return j->lacks[a].need && j->lacks[b].need && j->lacks[a].len == j->lacks[b].len &&
+           !memcmp(j->lacks[a].need, j->lacks[b].need, (size_t)j->lacks[a].len);
+}
+
+/* All that is not judged for want of what the invariant at `first` lacks, unless an earlier one
+ * lacks it, too. */
+static void print_not_judged(const char *path, const trace_judgement *j, size_t first)
+{
+    for (size_t i = 0; i < first; i++)
+        if (lacks_the_same(j, i, first))
+            return;
+    printf("%s: not judged: %s", path, sim_invariants[first].name);
+    for (size_t i = first + 1; sim_invariants[i].name; i++)
+        if (lacks_the_same(j, i, first))
+            printf(", %s", sim_invariants[i].name);
+    printf(", because `%.*s` is missing\n", j->lacks[first].len, j->lacks[first].need);
+}
+
+/* What a recording lacks is said once, and nothing is guessed in its place. */
+static void print_lacks(const char *path, const trace *t, const trace_judgement *j)
+{
+    for (size_t i = 0; sim_invariants[i].name; i++)
+        if (j->lacks[i].need)
+            print_not_judged(path, j, i);
+    if (t->incomplete_log)
+        printf("%s: `append` is missing for entries of %s: they are older than the recording\n",
+               path, t->incomplete_log);
+    else if (t->older_entries)
+        printf("%s: logs are judged from index %" PRIu64
+               " on: earlier entries are older than the recording\n",
+               path, t->older_entries + 1);
+    if (t->unanswered)
+        printf("%s: not judged: %" PRIu64
+               " %s without `granted`, `ok` and `match`, or `done` and `last`\n",
+               path, t->unanswered, t->unanswered == 1 ? "reply" : "replies");
+    if (j->by_logs)
+        printf("%s: judged by the logs: what is on disks, because `disk` is missing\n", path);
+}
+
+static bool judged_nothing(const trace_judgement *j)
+{
+    size_t i = 0;
+    while (sim_invariants[i].name && j->lacks[i].need)
+        i++;
+    return !sim_invariants[i].name;
+}
+
+static int report(const char *path, const trace *t, const pass *p, bool quiet)
+{
+    static const trace_error nothing = {
+        0, "nothing could be judged: no invariant has the events that it needs",
+        "record at least `term` and `role`; clients' requests and answers alone are not "
+        "judged"};
+    const sim_check_finding *found = &p->verdict.found;
+    const bool expected = t->footer.violations && strcmp(t->footer.result, "passed") == 0;
+    load_print_trace_warning(path, &t->warning);
+    if (!quiet)
+        print_lacks(path, t, &p->verdict);
+    if (judged_nothing(&p->verdict))
+        load_print_trace_warning(path, &nothing);
+    if (p->seq && !expected) {
+        fprintf(stderr, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
+                p->file_line, found->invariant, found->cite, found->one, found->other);
+        if (p->origin.len)
+            fprintf(stderr, "          = recorded at %s\n", p->origin.at);
+        fprintf(
+            stderr,
+            "          = wavetank replay --step %s, then f: what led to it; wavetank render "
+            "%s: draw it\n",
+            path, path);
+        return CMD_FAILED;
+    }
+    if (p->seq && !quiet)
+        printf("%s: %s is violated, as its scenario expects\n", path, found->invariant);
+    if (t->complete || trace_is_recording(t))
+        return CMD_OK;
+    fprintf(stderr,
+            "%s: error: the run was cut short: the trace has no footer and ends after "
+            "event %" PRIu64 "\n",
+            path, t->footer.events);
+    return CMD_USAGE;
+}
+
+int check_trace(const char *path, bool quiet)
+{
+    int code = CMD_OK;
+    pass p = {0};
+    trace *t = judge_file(path, &p, &code);
+    if (t && code == CMD_OK)
+        code = report(path, t, &p, quiet);
+    sim_text_free(&p.origin);
+    trace_free(t);
+    return code;
+}

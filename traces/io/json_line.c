@@ -1,0 +1,189 @@
+/* json_line.c - one line of a trace becomes a JSON tree, or a diagnostic that names the cause.
+ *
+ * The scanner of sim/base takes ordinary lines. jansson decides about all others. */
+#include "sim/base/input.h"
+#include "traces/io/record.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+
+enum { QUOTE_BYTES = 60, ORDINARY_BYTES = 1 << 20, ORDINARY_KEYS = 64 };
+
+bool trace_refuse(trace_reader *p, const char *hint, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(p->error->text, sizeof p->error->text, format, args);
+    va_end(args);
+    (void)snprintf(p->error->hint, sizeof p->error->hint, "%s", hint);
+    p->error->line = p->line;
+    return false;
+}
+
+const char *trace_quote(trace_reader *p, const char *s)
+{
+    char *quoted = sim_arena_take(&p->scratch, QUOTE_BYTES + 32), *to = quoted;
+    for (size_t len; *s && to - quoted < QUOTE_BYTES; s += len) {
+        bool printable;
+        const sim_space space = sim_space_at(s, strnlen(s, 4));
+        len = sim_text_next(s, strnlen(s, 4), &printable);
+        if (space.bytes > 1)
+            to += snprintf(to, 16, "<U+%04" PRIX32 ">", space.code_point);
+        else
+            to += snprintf(to, 16, "%.*s", (int)len, printable ? s : "?");
+    }
+    (void)snprintf(to, 16, "%s", *s ? "..." : "");
+    return quoted;
+}
+
+/* No duplicate keys, no deep nesting, and only small whole numbers. */
+static bool is_ordinary(const sim_json *parent, int depth)
+{
+    uint64_t initials = 0;
+    if (depth == TRACE_LINE_DEPTH_MAX - 1 ||
+        (parent->kind == SIM_JSON_OBJECT && parent->n > ORDINARY_KEYS))
+        return false;
+    for (const sim_json *v = parent->first; v; v = v->next) {
+        if (v->kind == SIM_JSON_OTHER || (v->first && !is_ordinary(v, depth + 1)))
+            return false;
+        if (!v->name)
+            continue;
+        const uint64_t bit = UINT64_C(1) << (*v->name ? (v->name[0] * 7 + v->name[1]) & 63 : 0);
+        for (const sim_json *other = parent->first; initials & bit && other != v;
+             other = other->next)
+            if (*other->name == *v->name && strcmp(other->name, v->name) == 0)
+                return false;
+        initials |= bit;
+    }
+    return true;
+}
+
+static sim_json *convert(json_t *from, sim_arena *arena)
+{
+    static const sim_json_kind kinds[] = {
+        [JSON_OBJECT] = SIM_JSON_OBJECT, [JSON_ARRAY] = SIM_JSON_LIST,
+        [JSON_STRING] = SIM_JSON_TEXT,   [JSON_INTEGER] = SIM_JSON_NUMBER,
+        [JSON_REAL] = SIM_JSON_NUMBER,   [JSON_TRUE] = SIM_JSON_YES,
+        [JSON_FALSE] = SIM_JSON_NO,      [JSON_NULL] = SIM_JSON_NULL};
+    sim_json *to = sim_arena_take(arena, sizeof *to);
+    to->kind = kinds[json_typeof(from)];
+    to->n = (uint32_t)json_string_length(from);
+    to->text = sim_arena_text(arena, json_string_value(from), to->n);
+    const double real = json_real_value(from); /* 1.0 is 1, as far as a double is exact */
+    const bool whole = real >= 0 && real < 0x1p53 && real == (double)(uint64_t)real;
+    to->number = whole ? (uint64_t)real + (uint64_t)json_integer_value(from) : 0;
+    if (!whole || to->number > INT64_MAX)
+        to->kind = SIM_JSON_OTHER;
+    void *member = json_object_iter(from);
+    for (const sim_json **end = &to->first; member || to->n < json_array_size(from); to->n++) {
+        sim_json *child = convert(
+            member ? json_object_iter_value(member) : json_array_get(from, to->n), arena);
+        const char *key = json_object_iter_key(member);
+        child->name = key ? sim_arena_text(arena, key, strlen(key)) : NULL;
+        *end = child;
+        end = &child->next;
+        member = json_object_iter_next(from, member);
+    }
+    return to;
+}
+
+/* Blanks out unusual spaces between the values, and checks the limits before jansson allocates.
+ */
+static bool prepare(trace_reader *p, char *s, size_t len, bool *closed)
+{
+    int values = 0, depth = 0;
+    bool quoted = false;
+    for (size_t i = 0; i < len; i++) {
+        if (quoted) {
+            quoted = s[i] != '"';
+            i += s[i] == '\\';
+            continue;
+        }
+        memset(s + i, ' ', sim_space_at(s + i, len - i).bytes);
+        quoted = s[i] == '"';
+        values += s[i] == ',';
+        depth += (s[i] == '{' || s[i] == '[') - (s[i] == '}' || s[i] == ']');
+        if (depth > TRACE_LINE_DEPTH_MAX || values > TRACE_LINE_VALUES_MAX)
+            return trace_refuse(p, "is this a trace?",
+                                "the line is nested too deep or holds too many values");
+    }
+    *closed = !quoted && depth <= 0;
+    return true;
+}
+
+static bool refuse_json(trace_reader *p, const char *start, const json_error_t *why)
+{
+    if (json_error_code(why) == json_error_null_character)
+        return trace_refuse(p, "write binary data as hexadecimal digits or Base64",
+                            "the line holds a NUL (\\u0000) at column %d", why->column);
+    if (json_error_code(why) == json_error_numeric_overflow)
+        return trace_refuse(
+            p, "for example: \"id\":\"18446744073709551615\"",
+            "the number at column %d is above 9223372036854775807: write it as a text",
+            why->column);
+    const char *hint =
+        p->t->header.format ? "" : "a trace starts with {\"format\":\"" TRACE_FORMAT "\"";
+    if (p->incomplete && *start == '{')
+        hint = "it is cut off or pretty-printed; jq -c . FILE writes one object a line";
+    return trace_refuse(p, hint, "the line is no JSON object: %s (column %d)",
+                        trace_quote(p, why->text), why->column);
+}
+
+bool trace_parse_line(trace_reader *p, const char *s, size_t len, sim_json **object)
+{
+    sim_arena_clear(&p->scratch);
+    p->incomplete = false;
+    if (len <= ORDINARY_BYTES && !p->jansson_only) {
+        *object =
+            (sim_json *)sim_json_read(sim_arena_text(&p->scratch, s, len), len, &p->scratch);
+        if (*object && (*object)->kind == SIM_JSON_OBJECT && is_ordinary(*object, 0))
+            return true;
+    }
+    *object = NULL;
+    if (len && *s == '[' && (len == 1 || s[1] == '{' || s[1] == ' '))
+        return trace_refuse(p, "jq -c '.[]' FILE converts it",
+                            "a trace has one object a line, not a JSON array");
+    if (len > TRACE_LINE_BYTES_MAX)
+        return trace_refuse(p, "is this a trace?", "the line has more than %d MiB",
+                            TRACE_LINE_BYTES_MAX >> 20);
+    char *copy = sim_arena_text(&p->scratch, s, len);
+    bool closed = false;
+    if (!prepare(p, copy, len, &closed))
+        return false;
+    const char *start = copy + strspn(copy, " \r");
+    if (start == copy + len)
+        return true;
+    json_error_t why;
+    json_object_seed(1); /* the same cost in every run */
+    json_t *tree = json_loadb(copy, len, JSON_REJECT_DUPLICATES, &why);
+    if (!tree) {
+        p->incomplete = !closed || *start != '{';
+        return refuse_json(p, start, &why);
+    }
+    *object = json_is_object(tree) ? convert(tree, &p->scratch) : NULL;
+    json_decref(tree);
+    return *object ||
+           trace_refuse(p, "one object a line, not a JSON array", "the line is no JSON object");
+}
+
+sim_json *trace_take(sim_json *object, const char *name)
+{
+    for (const sim_json **link = &object->first; *link; link = &((sim_json *)*link)->next) {
+        sim_json *member = (sim_json *)*link;
+        if (*member->name == *name && strcmp(member->name, name) == 0) {
+            *link = member->next;
+            object->n--;
+            return member;
+        }
+    }
+    return NULL;
+}
+
+bool trace_json_u64(const sim_json *v, uint64_t *out)
+{
+    *out = v->number;
+    return v->kind == SIM_JSON_NUMBER ||
+           (trace_parse_u64(v->text, out) == v->text + strlen(v->text) && *out > UINT64_C(1)
+                                                                                     << 53);
+}
