@@ -208,17 +208,22 @@ static bool up_to_date(const raft *r, raft_entry_id last)
     return last.term > own.term || (last.term == own.term && last.index >= own.index);
 }
 
-static raft_msg *answer_vote(raft *r, const raft_msg *m, raft_msg_kind kind, bool granted)
+static const char log_is_ahead[] = "its log is more up to date";
+
+/* refusal: the reason, or NULL to grant the vote. */
+static raft_msg *answer_vote(raft *r, const raft_msg *m, raft_msg_kind kind,
+                             const char *refusal)
 {
     raft_msg *reply = raft_send(r, kind, m->from, true);
-    reply->as.vote_reply.granted = granted;
+    raft_give_reason(r, refusal);
+    reply->as.vote_reply.granted = !refusal;
     reply->as.vote_reply.question = m->as.vote.question;
     return reply;
 }
 
 void raft_refuse_vote(raft *r, const raft_msg *m)
 {
-    answer_vote(r, m, RAFT_MSG_REQUEST_VOTE_REPLY, false);
+    answer_vote(r, m, RAFT_MSG_REQUEST_VOTE_REPLY, RAFT_LATER_TERM);
 }
 
 /* Thesis 3.4: one vote in a term, first come, first served.
@@ -228,14 +233,17 @@ void raft_on_request_vote(raft *r, const raft_msg *m)
 {
     assert(m->term == r->term);
     const bool free = r->vote == 0 || r->vote == m->from || RAFT_BUG(r, VOTE_TWICE);
-    const bool granted = free && up_to_date(r, m->as.vote.last);
-    if (granted) {
+    const char *refusal = up_to_date(r, m->as.vote.last) ? NULL : log_is_ahead;
+    if (!refusal && !free)
+        refusal =
+            r->vote == r->id ? "it has voted for itself" : "it has voted for another candidate";
+    if (!refusal) {
         raft_set_hard_state(r, r->term, m->from);
         if (!is_passive(r)) /* a pre-candidate; the others have voted already */
             raft_become_follower(r, 0, "gave its vote to another");
         raft_arm(r, RAFT_TIMER_ELECTION);
     }
-    answer_vote(r, m, RAFT_MSG_REQUEST_VOTE_REPLY, granted);
+    answer_vote(r, m, RAFT_MSG_REQUEST_VOTE_REPLY, refusal);
 }
 
 /* Thesis 9.6: the answer says what it would do, and changes nothing.  A refusal carries
@@ -246,8 +254,11 @@ void raft_on_pre_vote(raft *r, const raft_msg *m)
 {
     const bool disruptive =
         r->config.disruption_guard && !m->as.vote.transfer && raft_leader_heard_recently(r);
-    const bool granted = !disruptive && m->term > r->term && up_to_date(r, m->as.vote.last);
-    answer_vote(r, m, RAFT_MSG_PRE_VOTE_REPLY, granted);
+    const char *refusal = disruptive                       ? "it still hears a leader"
+                          : m->term <= r->term             ? RAFT_LATER_TERM
+                          : up_to_date(r, m->as.vote.last) ? NULL
+                                                           : log_is_ahead;
+    answer_vote(r, m, RAFT_MSG_PRE_VOTE_REPLY, refusal);
     if (RAFT_BUG(r, PRE_VOTE_NEVER_LEARNS) && m->term <= r->term)
         r->fx.at[r->fx.n - 1].as.send.msg.term = m->term - 1;
 }
@@ -271,7 +282,7 @@ static bool turn_away(raft *r, const raft_msg *m)
     }
     const raft_msg_kind kind =
         m->kind == RAFT_MSG_PRE_VOTE ? RAFT_MSG_PRE_VOTE_REPLY : RAFT_MSG_REQUEST_VOTE_REPLY;
-    answer_vote(r, m, kind, false)->as.vote_reply.left_out =
+    answer_vote(r, m, kind, "the candidate is not a member")->as.vote_reply.left_out =
         (raft_entry_id){.index = r->commit, .term = raft_log_term(&r->log, r->commit)};
     return true;
 }

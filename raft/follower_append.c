@@ -14,6 +14,10 @@ void raft_refuse_append(raft *r, const raft_msg *m, raft_entry_id conflict)
     reply->as.append_reply.match = 0;
     reply->as.append_reply.conflict = conflict;
     reply->as.append_reply.round = m->as.append.round;
+    const bool too_short = m->as.append.prev.index > raft_log_last_index(&r->log);
+    raft_give_reason(r, m->term < r->term ? RAFT_LATER_TERM
+                        : too_short       ? "its log lacks the previous entry"
+                                          : "its previous entry has another term");
 }
 
 /* Thesis 3.5: only what was verified is acknowledged, for what follows may be another leader's.

@@ -329,6 +329,7 @@ typedef struct raft_effect {
         struct {
             raft_msg msg;
             bool after_writes;
+            const char *why; /* static: why a vote or an append is refused; else NULL */
         } send;
         struct {
             raft_timer timer;
@@ -452,6 +453,10 @@ typedef struct raft_view { /* what can be seen from outside; plain data */
 } raft_view;
 
 void raft_look(const raft *r, raft_view *out);
+
+/* A new voter for which this leader's membership change waits (thesis 4.2.1), and the round of
+ * its catch-up, from 1.  Returns 0 if there is none. */
+raft_id raft_catching_up(const raft *r, uint32_t *round);
 
 /* The entry at index, or NULL when the log has none; valid until the next step. */
 const raft_entry *raft_entry_at(const raft *r, raft_index index);

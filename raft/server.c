@@ -133,6 +133,7 @@ raft_msg *raft_send(raft *r, raft_msg_kind kind, raft_id to, bool after_writes)
     raft_effect *e = raft_emit(r, RAFT_FX_SEND);
     e->as.send.after_writes =
         (after_writes || r->term_not_durable) && !RAFT_BUG(r, REPLY_BEFORE_DURABLE);
+    e->as.send.why = NULL;
     raft_msg *m = &e->as.send.msg;
     /* Nearly all traffic is appends and their answers: who sends one sets every member. */
     if (kind != RAFT_MSG_APPEND_ENTRIES && kind != RAFT_MSG_APPEND_ENTRIES_REPLY)

@@ -19,6 +19,7 @@
 #include "raft/raft.h"
 
 #define RAFT_NO_EFFECT   UINT32_MAX
+#define RAFT_LATER_TERM  "it is in a later term"
 #define RAFT_NOT_A_VOTER "this server is not a voter, it does not stand for election"
 
 enum { RAFT_ROUNDS_KEPT = 16 };
@@ -49,6 +50,7 @@ typedef struct raft_reads { /* thesis 6.4 */
     raft_us asked_at;                  /* follower: when it last asked its leader */
 } raft_reads;
 
+/* State that outlives a step also belongs in sim/engines/native_fingerprint.c. */
 struct raft {
     /* On disk (thesis fig. 3.1): term never decreases, vote changes once in a term. */
     raft_term term;
@@ -150,6 +152,11 @@ static inline raft_effect *raft_emit(raft *r, raft_effect_kind kind)
 void raft_ignore(raft *r, const char *why);
 /* A message to one server, with its head filled in. */
 raft_msg *raft_send(raft *r, raft_msg_kind kind, raft_id to, bool after_writes);
+/* Gives the reason for the refusal that was just sent. */
+static inline void raft_give_reason(raft *r, const char *why)
+{
+    r->fx.at[r->fx.n - 1].as.send.why = why;
+}
 /* Starts the timer anew, or stops it, when the step ends. */
 void raft_arm(raft *r, raft_timer timer);
 void raft_disarm(raft *r, raft_timer timer);

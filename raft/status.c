@@ -19,6 +19,18 @@ void raft_look(const raft *r, raft_view *out)
     };
 }
 
+raft_id raft_catching_up(const raft *r, uint32_t *round)
+{
+    raft_id id = 0;
+    for (raft_set left = r->change.joining; left;) {
+        id = raft_set_pop(&left);
+        if (r->peers[id - 1].match < r->change.until)
+            break;
+    }
+    *round = id ? r->change.round : 0;
+    return id;
+}
+
 const raft_entry *raft_entry_at(const raft *r, raft_index index)
 {
     const bool there =

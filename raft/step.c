@@ -212,6 +212,7 @@ static void answer_earlier_term(raft *r, const raft_msg *m)
             raft_msg *vote = &r->fx.at[r->fx.n - 1].as.send.msg;
             vote->term = m->term;
             vote->as.vote_reply.granted = true;
+            raft_give_reason(r, NULL);
         }
         break;
     case RAFT_MSG_APPEND_ENTRIES:

@@ -95,6 +95,7 @@ typedef struct sim_number_ring {
     uint64_t first, last;
 } sim_number_ring;
 
+/* State that affects later steps also belongs in control/fingerprint.c. */
 typedef struct sim_node {
     sim_id id;
     sim_lifecycle lifecycle;
@@ -141,6 +142,7 @@ typedef struct sim_node {
     bool app_stuck; /* an apply has failed, and was not tried again yet */
     uint32_t due;   /* SIM_DUE_ bits: what the node does before anything else */
     uint64_t cause; /* of its last step */
+    struct sim_annotations *annotations; /* NULL without observers; never affects the run */
 } sim_node;
 
 enum {

@@ -221,6 +221,12 @@ typedef enum sim_ability {
     SIM_CAN_ARM_AFTER_WRITES = 1 << 1,
 } sim_ability;
 
+/* What a leader's membership change waits for before it enters the log (thesis 4.2.1). */
+typedef struct sim_catch_up {
+    sim_id who;             /* a new voter that is behind; 0: the leader waits for none */
+    uint32_t round, rounds; /* round 3 of at most 10 */
+} sim_catch_up;
+
 typedef struct sim_engine {
     const char *name;
     const char *version;           /* of the library; NULL: it is a part of this program */
@@ -302,6 +308,9 @@ typedef struct sim_engine {
     /* ---- Additions go to the end.  They are zero for a plug-in that lacks them. ---- */
 
     uint64_t can; /* sim_ability, or'ed */
+    /* For traces: why this reply refuses a vote or an append.  NULL: no reason is known. */
+    const char *(*message_reason)(const sim_message *m);
+    sim_catch_up (*catch_up)(const void *self);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

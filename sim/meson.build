@@ -62,6 +62,7 @@ sim_files = files(
   'control/script.c',
   'client/session.c',
   'node/storage.c',
+  'event/annotate.c',
   'event/emit.c',
   'node/timer.c',
   'node/transport.c',

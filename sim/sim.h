@@ -132,6 +132,9 @@ void sim_section(sim *t, uint32_t line, bool prepare, const char *title,
 /* Says what the script does next; the acts that follow have this event as their cause.
  * text is the command as a scenario would write it. */
 void sim_command(sim *t, uint32_t line, const char *text);
+/* The same for a command whose effect has no event (see the fields in sim/event/event.h). */
+void sim_command_with(sim *t, uint32_t line, const char *text, const char *op,
+                      const char *links, const char *nodes);
 /* A remark for the trace and the diagram. */
 void sim_remark(sim *t, uint32_t line, const char *text);
 /* Tells what was expected, what was found, and whether that passed.  Returns passed. */

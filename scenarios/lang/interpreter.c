@@ -182,6 +182,23 @@ static sim_set meant(const lang_run *r, const lang_args *a)
     return set && (a->nodes.words & LANG_ALL) ? set : r->nodes;
 }
 
+static void emit_command(lang_run *r, const lang_step *step)
+{
+    const lang_args *a = step->args;
+    sim_set from = 0, to = 0;
+    if (!a->effect || !lang_resolve_link(r, a, &from, &to, NULL)) {
+        sim_command(r->t, step->trace_line, step->text);
+        return;
+    }
+    sim_text target = {0};
+    lang_put_set(r->t, from, &target);
+    sim_text_put(&target, !to ? "" : a->both ? " <-> " : " -> ");
+    lang_put_set(r->t, to, &target);
+    sim_command_with(r->t, step->trace_line, step->text, a->effect, to ? target.at : NULL,
+                     to ? NULL : target.at);
+    sim_text_free(&target);
+}
+
 static bool on_each(lang_run *r, const lang_args *a)
 {
     const sim_set nodes = meant(r, a);
@@ -217,7 +234,7 @@ static bool carry_out(lang_run *r, const lang_step *step)
     if (sim_now(r->t) > LANG_TIME_MAX)
         return fail(r, SCENARIO_FAILED, NULL, "virtual time is at its end");
     if (!ops->own_event)
-        sim_command(r->t, step->trace_line, step->text);
+        emit_command(r, step);
     const bool done = lang_find(r, a) && (a->each ? on_each(r, a) : ops->run(r, a));
     return goes_on(r, done || skip_step(r));
 }

@@ -188,6 +188,7 @@ typedef struct lang_args { /* which members mean something is each command's own
     uint32_t fields_n, groups_n;
     const lang_condition *condition;
     const char *client; /* of a request with a session */
+    const char *effect; /* that has no event, so the command's event names it as `op` */
     lang_node_fn *each; /* is done to each of the nodes, instead of the row's run */
     uint8_t mode;
     bool all, both;

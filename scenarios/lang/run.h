@@ -58,6 +58,9 @@ bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *o
 bool lang_find_nodes(lang_run *r, lang_nodes nodes, sim_set named, sim_set *out);
 /* All that a step names: r->nodes, r->to, r->filter. */
 bool lang_find(lang_run *r, const lang_args *a);
+/* Both sides of a link.  `others` on one side excludes the nodes of the other side. */
+bool lang_resolve_link(const lang_run *r, const lang_args *a, sim_set *from, sim_set *to,
+                       const char **why);
 sim_set lang_members(const lang_run *r); /* as the leader knows them, or all nodes */
 sim_id lang_leader(const lang_run *r);   /* of the highest term, not crashed; 0: none */
 

@@ -301,6 +301,14 @@ bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *o
     return !missing;
 }
 
+bool lang_resolve_link(const lang_run *r, const lang_args *a, sim_set *from, sim_set *to,
+                       const char **why)
+{
+    if (a->nodes.words & LANG_OTHERS)
+        return lang_resolve(r, a->to, 0, to, why) && lang_resolve(r, a->nodes, *to, from, why);
+    return lang_resolve(r, a->nodes, 0, from, why) && lang_resolve(r, a->to, *from, to, why);
+}
+
 bool lang_find_nodes(lang_run *r, lang_nodes nodes, sim_set named, sim_set *out)
 {
     return lang_resolve(r, nodes, named, out, &r->refusal);

@@ -20,9 +20,18 @@ void sim_section(sim *t, uint32_t line, bool prepare, const char *title,
 
 void sim_command(sim *t, uint32_t line, const char *text)
 {
+    sim_command_with(t, line, text, NULL, NULL, NULL);
+}
+
+void sim_command_with(sim *t, uint32_t line, const char *text, const char *op,
+                      const char *links, const char *nodes)
+{
     sim_emit_from(t, t->section, line);
     sim_event n = {.kind = SIM_EVENT_COMMAND};
     n.as.text.text = text;
+    n.as.text.op = op;
+    n.as.text.links = links;
+    n.as.text.nodes = nodes;
     t->command = sim_emit(t, &n);
 }
 

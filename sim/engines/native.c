@@ -22,7 +22,7 @@ typedef struct native_home {
 } native_home;
 
 typedef struct native {
-    raft *core;
+    raft *core;                  /* first, because native_fingerprint.c relies on that */
     const raft_effects *effects; /* of the last call */
     sim_pool *pool, *memory;     /* for messages, and for the rest */
     native_home *home;           /* in its arena */
@@ -34,6 +34,7 @@ typedef struct native {
     size_t out_capacity;
     raft_entry *in; /* the entries of a message that arrives */
     size_t in_capacity;
+    uint32_t catch_up_rounds;
 } native;
 
 /* ---- configurations as text --------------------------------------------------------- */
@@ -86,6 +87,7 @@ static void *native_create(const sim_engine_config *c)
     native *n = sim_pool_alloc(c->memory, sizeof *n);
     n->pool = c->pool;
     n->memory = c->memory;
+    n->catch_up_rounds = c->catch_up_rounds;
     n->home = sim_arena_take(c->arena, sizeof *n->home);
     *n->home = (native_home){.arena = c->arena, .names = c->names};
     n->core = raft_new(&(raft_config){
@@ -282,11 +284,11 @@ static const sim_entry *entries_out(native *n, const raft_entry *entries, size_t
     return n->out;
 }
 
-static sim_message *message_out(native *n, const raft_msg *m)
+static sim_message *message_out(native *n, const raft_msg *m, const char *why)
 {
     const bool snapshot = m->kind == RAFT_MSG_INSTALL_SNAPSHOT;
     return native_message_out(n->pool, m,
-                              snapshot ? config_text(n, &m->as.snapshot.configuration) : "");
+                              snapshot ? config_text(n, &m->as.snapshot.configuration) : why);
 }
 
 /* The action that comes next is the last write so far. */
@@ -319,7 +321,7 @@ static inline void translate(native *n, const raft_effect *e, sim_action *a)
         break;
     case RAFT_FX_SEND:
         a->kind = SIM_DO_SEND;
-        a->message = message_out(n, &e->as.send.msg);
+        a->message = message_out(n, &e->as.send.msg, e->as.send.why);
         a->after_writes = e->as.send.after_writes;
         break;
     case RAFT_FX_ARM:
@@ -436,6 +438,14 @@ static void native_inspect(const void *self, sim_view *out)
                       .config_index = v->configuration_index,
                       .snapshot = {v->snapshot.index, v->snapshot.term},
                       .transferring_to = v->transferring_to};
+}
+
+static sim_catch_up native_catch_up(const void *self)
+{
+    const native *n = self;
+    uint32_t round;
+    const sim_id who = raft_catching_up(n->core, &round);
+    return (sim_catch_up){who, round, who ? n->catch_up_rounds : 0};
 }
 
 static bool native_membership_of(const sim_entry *e, sim_membership *out)
@@ -570,5 +580,7 @@ const sim_engine sim_engine_native = {
     .bug_texts = bug_texts,
     .bug_catchers = bug_catchers,
     .explain = native_explain,
+    .message_reason = native_message_reason,
+    .catch_up = native_catch_up,
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
 };

@@ -124,7 +124,7 @@ typedef struct native_message {
         sim_message head;
         raft_msg body; /* append.entries and snapshot.bytes are not used */
     };
-    const char *config; /* INSTALL_SNAPSHOT: the configuration as text; in the arena */
+    const char *text; /* INSTALL_SNAPSHOT: the configuration, in the arena; else send.why */
     sim_entry entries[];
 } native_message;
 
@@ -142,7 +142,8 @@ static inline bool native_has_payload(const raft_msg *m)
            (m->kind == RAFT_MSG_APPEND_ENTRIES && m->as.append.n);
 }
 /* body, with the entries or bytes that it points to. */
-sim_message *native_message_out(sim_pool *pool, const raft_msg *body, const char *config);
+sim_message *native_message_out(sim_pool *pool, const raft_msg *body, const char *text);
+const char *native_message_reason(const sim_message *head);
 
 sim_claim native_message_claim(const sim_message *head);
 extern const sim_message_type native_message_types[RAFT_MSG_COUNT];

@@ -39,7 +39,6 @@ SIM_INLINE native_message *new_message(sim_pool *pool, const raft_msg *body)
     else
         memcpy(&m->body, body, SMALL_BODY); /* the others are much smaller */
     m->head.bytes = (uint32_t)bytes;
-    m->config = "";
     return m;
 }
 
@@ -55,15 +54,14 @@ static void put_entries(native_message *m, const raft_entry *entries, uint32_t n
         m->entries[i] = native_from_core(&entries[i]);
 }
 
-sim_message *native_message_out(sim_pool *pool, const raft_msg *body, const char *config)
+sim_message *native_message_out(sim_pool *pool, const raft_msg *body, const char *text)
 {
     native_message *m = new_message(pool, body);
+    m->text = text;
     if (body->kind == RAFT_MSG_APPEND_ENTRIES)
         put_entries(m, body->as.append.entries, body->as.append.n);
-    if (body->kind == RAFT_MSG_INSTALL_SNAPSHOT) {
-        m->config = config;
+    if (body->kind == RAFT_MSG_INSTALL_SNAPSHOT)
         put_chunk(m, body->as.snapshot.bytes);
-    }
     return &m->head;
 }
 
@@ -101,8 +99,7 @@ static const sim_message_value values[RAFT_MSG_COUNT][VALUES_MAX] = {
                                    {"total", SIM_VALUE_NUMBER, false, AT(snapshot.total)},
                                    {"bytes", SIM_VALUE_BYTES, false, AT(snapshot.n)},
                                    {"config", SIM_VALUE_MEMBERS, false,
-                                    AT(snapshot.configuration),
-                                    offsetof(native_message, config)},
+                                    AT(snapshot.configuration), offsetof(native_message, text)},
                                    {"round", SIM_VALUE_NUMBER, true, AT(snapshot.round)}},
     [RAFT_MSG_INSTALL_SNAPSHOT_REPLY] =
         {{"last", SIM_VALUE_POINT, false, AT(snapshot_reply.last)},
@@ -118,6 +115,11 @@ static const sim_message_value values[RAFT_MSG_COUNT][VALUES_MAX] = {
 #define RAFT_NAME(name, text) {text, values[RAFT_MSG_##name], sizeof(native_message)},
 const sim_message_type native_message_types[RAFT_MSG_COUNT] = {RAFT_MSGS(RAFT_NAME)};
 #undef RAFT_NAME
+
+const char *native_message_reason(const sim_message *head)
+{
+    return head->type == RAFT_MSG_INSTALL_SNAPSHOT ? NULL : native_message_of(head)->text;
+}
 
 sim_claim native_message_claim(const sim_message *head)
 {

@@ -114,8 +114,9 @@ uint64_t sim_digest(const sim *t)
 
 /* ---- emitting ----------------------------------------------------------------------- */
 
-void sim_notify_observers(sim *t, const sim_event *n)
+void sim_notify_observers(sim *t, sim_event *n)
 {
+    sim_annotate(t, n);
     for (uint32_t i = 0; i < t->observers_n; i++)
         t->observers[i].event(t->observers[i].self, n);
 }

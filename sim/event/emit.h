@@ -188,8 +188,10 @@ static inline void sim_event_begin(sim_event *n, sim_event_kind kind, sim_id nod
         n->as.range.causes_n = 0;
 }
 
-/* Shows an event to the observers. */
-SIM_COLD void sim_notify_observers(sim *t, const sim_event *n);
+/* Adds the optional fields that only observers see (annotate.c). */
+void sim_annotate(sim *t, sim_event *event);
+/* Annotates an event and shows it to the observers. */
+SIM_COLD void sim_notify_observers(sim *t, sim_event *n);
 
 /* A membership as events show it, if somebody observes them; valid until the next one. */
 const char *sim_config_text(sim *t, const sim_membership *m);

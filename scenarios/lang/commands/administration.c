@@ -133,6 +133,7 @@ static bool fail_for_good(sim *t, sim_id node, sim_error *error)
 
 static bool parse_fail(lang_parser *p, lang_args *out)
 {
+    out->effect = "fail_app";
     if (!lang_need_word(p, "app") || !lang_parse_nodes(p, &out->nodes))
         return false;
     if (lang_take_if(p, "for")) {
@@ -145,6 +146,7 @@ static bool parse_fail(lang_parser *p, lang_args *out)
 
 static bool parse_mend(lang_parser *p, lang_args *out)
 {
+    out->effect = "mend_app";
     return lang_need_word(p, "app") && lang_parse_several(p, out);
 }
 

@@ -79,13 +79,9 @@ static bool cut_link(sim *t, sim_id from, sim_id to, bool both, sim_error *error
 /* Each link between the two sides once. */
 static bool each_link(lang_run *r, const lang_args *a, link_fn *fn)
 {
-    sim_set from = 0, to = 0, named = 0, done[SIM_NODES_MAX + 1] = {0};
-    lang_nodes left = a->nodes, right = a->to;
-    bool left_rest = left.words & LANG_OTHERS;
-    if (!lang_find_nodes(r, left_rest ? right : left, 0, &named) ||
-        !lang_find_nodes(r, left_rest ? left : right, named, left_rest ? &from : &to))
+    sim_set from = 0, to = 0, done[SIM_NODES_MAX + 1] = {0};
+    if (!lang_resolve_link(r, a, &from, &to, &r->refusal))
         return false;
-    *(left_rest ? &to : &from) = named;
     uint32_t links = 0;
     for (sim_id x = 0; (x = sim_next(from, x));)
         for (sim_id y = 0; (y = sim_next(to, y));) {
@@ -141,6 +137,8 @@ static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
         out->each = disk;
     else if (lang_take_if(p, "persisted"))
         out->each = persisted;
+    else
+        out->effect = p->command->name;
     return out->each ? lang_parse_several(p, out) : parse_cut(p, out);
 }
 

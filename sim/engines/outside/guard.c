@@ -33,6 +33,7 @@ typedef struct server {
     sim_id nodes;            /* how many there are */
     sim_view view;           /* as the last call left it */
     const sim_actions *todo; /* the same */
+    sim_catch_up catch_up;   /* the same */
     bool broken;
     bool fell; /* in a call: its memory is in disorder */
     sim_action last_word;
@@ -185,6 +186,8 @@ static void look(server *s)
     check_messages(s);
     if (!s->broken)
         s->real->inspect(s->self, &s->view);
+    if (!s->broken && s->real->catch_up)
+        s->catch_up = s->real->catch_up(s->self);
 }
 
 /* They are the cluster's now: a list that comes a second time is known by that. */
@@ -245,6 +248,11 @@ PASS_ON(app_mended, (void *self, sim_us now), now)
 static const sim_actions *watched_outbox(void *self)
 {
     return ((const server *)self)->todo;
+}
+
+static sim_catch_up watched_catch_up(const void *self)
+{
+    return ((const server *)self)->catch_up;
 }
 
 static void watched_inspect(const void *self, sim_view *out)
@@ -310,6 +318,7 @@ const sim_engine *outside_guard(const sim_engine *real)
     WRAP(installed);
     WRAP(app_failed);
     WRAP(app_mended);
+    WRAP(catch_up);
 #undef WRAP
     begin_to_watch();
     return e;

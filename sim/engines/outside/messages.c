@@ -15,6 +15,7 @@ typedef struct message {
     uint32_t raw_n;
     bool is_sent; /* by the library; else it was forged */
     sim_claim claim;
+    const char *why; /* of a refusal, or NULL */
 } message;
 
 enum { TYPES_MAX = 200, TYPE_BYTES_MAX = 512 }; /* without entries and raw bytes */
@@ -214,6 +215,11 @@ sim_claim outside_claim(const sim_message *m)
     return ((const message *)m)->claim;
 }
 
+const char *outside_reason(const sim_message *m)
+{
+    return ((const message *)m)->why;
+}
+
 sim_message *outside_message(outside_node *n, const sim_json *a)
 {
     const sim_engine *e = &n->cluster->program->engine;
@@ -252,6 +258,10 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
     const size_t entries_bytes = entries_n * sizeof *entries;
     m.m.raw_n = (uint32_t)raw_n;
     m.m.claim = claim_of(n, t, &m);
+    const sim_json *why =
+        sim_json_get(a, "why"); /* unless a value of the message has that name */
+    if (why->kind == SIM_JSON_TEXT && *why->text && !value_of(t, &m, "why", SIM_VALUE_POINT))
+        m.m.why = outside_keep(n->cluster, why->text);
     m.m.head.bytes = (uint32_t)(t->bytes + entries_bytes + raw_n);
     char *out = sim_pool_take(n->cluster->pool, m.m.head.bytes);
     memcpy(out, &m, t->bytes);

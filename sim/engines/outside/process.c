@@ -374,6 +374,7 @@ const sim_engine outside_process_functions = {
     .forget = outside_forget,
     .membership_of = process_membership_of,
     .message_claim = outside_claim,
+    .message_reason = outside_reason,
 };
 
 bool outside_is_process(const sim_engine *engine)

@@ -1,0 +1,119 @@
+/* annotate.c - the optional fields that explain an event: quorums, refusals and waits.
+ *
+ * Only observers see these fields. The digest and the checkers do not, so a run without
+ * observers pays nothing for them. Quorums follow from the claims of delivered messages, which
+ * works for every engine. */
+#include "sim/event/emit.h"
+
+/* The event by which a server learned of a vote, or of entries on a disk. */
+typedef struct support {
+    uint64_t seq, term;
+    uint64_t index; /* the last entry that is durable; 0 for a vote */
+} support;
+
+typedef struct sim_annotations {
+    support *votes, *acks; /* by the supporter's id; the server supports itself, too */
+    uint64_t *causes;
+    uint64_t led_term;   /* the last term in which it was elected */
+    sim_id transferring; /* as last reported */
+    sim_catch_up catch_up;
+} sim_annotations;
+
+static sim_annotations *annotations_of(sim *t, sim_node *node)
+{
+    if (!node->annotations) {
+        const size_t ids = t->nodes + 1;
+        sim_annotations *a = node->annotations = sim_pool_alloc(t->pool, sizeof *a);
+        a->votes = sim_pool_alloc(t->pool, 2 * ids * sizeof *a->votes);
+        a->acks = a->votes + ids;
+        a->causes = sim_pool_alloc(t->pool, ids * sizeof *a->causes);
+    }
+    return node->annotations;
+}
+
+/* A duplicate or a late message does not replace the one that brought the news. */
+static void remember(support *known, support news)
+{
+    if (news.term > known->term || (news.term == known->term && news.index > known->index))
+        *known = news;
+}
+
+static void remember_message(const sim *t, sim_annotations *a, const sim_event *event)
+{
+    const sim_message *m = event->as.message.message;
+    if (event->as.message.ignored || !t->engine->message_claim)
+        return;
+    const sim_claim claim = t->engine->message_claim(m);
+    if (claim.kind == SIM_CLAIM_VOTE && claim.who == m->to)
+        remember(&a->votes[m->from], (support){event->seq, m->term, 0});
+    else if (claim.kind == SIM_CLAIM_HOLDS)
+        remember(&a->acks[m->from], (support){event->seq, m->term, claim.last});
+}
+
+/* Lists the voters' support of this term that reaches the index, oldest first. */
+static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
+                            uint64_t index)
+{
+    uint64_t *causes = node->annotations->causes;
+    const sim_set voters = node->reported_config.voters | node->reported_config.outgoing;
+    uint32_t n = 0;
+    for (sim_id id = 0; (id = sim_next(voters & sim_first_nodes(t->nodes), id));) {
+        if (!from[id].seq || from[id].term != node->reported_term || from[id].index < index)
+            continue;
+        uint32_t at = n++;
+        for (; at > 0 && causes[at - 1] > from[id].seq; at--)
+            causes[at] = causes[at - 1];
+        causes[at] = from[id].seq;
+    }
+    return n;
+}
+
+/* A transfer and a catch-up have no event, so a change goes with the server's next event. */
+static void add_waits(const sim *t, const sim_node *node, sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    const bool leads =
+        node->view.role == SIM_LEADER && node->engine && event->kind != SIM_EVENT_CRASH;
+    const sim_id transferring = leads ? node->view.transferring_to : 0;
+    if (transferring != a->transferring) {
+        event->state.changed |= SIM_STATE_TRANSFERRING;
+        event->state.transferring = a->transferring = transferring;
+    }
+    const sim_catch_up now =
+        leads && t->engine->catch_up ? t->engine->catch_up(node->engine) : (sim_catch_up){0};
+    if (now.who != a->catch_up.who || now.round != a->catch_up.round) {
+        event->state.changed |= SIM_STATE_CATCHING_UP | SIM_STATE_ROUND | SIM_STATE_ROUNDS;
+        event->state.catching_up = now.who;
+        event->state.round = (uint16_t)(now.round < UINT16_MAX ? now.round : UINT16_MAX);
+        event->state.rounds = (uint16_t)(now.rounds < UINT16_MAX ? now.rounds : UINT16_MAX);
+        a->catch_up = now;
+    }
+}
+
+void sim_annotate(sim *t, sim_event *event)
+{
+    if (!event->node)
+        return;
+    sim_node *node = sim_node_at(t, event->node);
+    sim_annotations *a = annotations_of(t, node);
+    if (event->kind == SIM_EVENT_SEND && t->engine->message_reason &&
+        !event->as.message.forged) {
+        event->as.message.why = t->engine->message_reason(event->as.message.message);
+    } else if (event->kind == SIM_EVENT_DELIVER) {
+        remember_message(t, a, event);
+    } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {
+        a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
+    } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
+        a->acks[node->id] = (support){event->seq, node->reported_term, event->state.durable};
+    } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
+        a->led_term = node->reported_term;
+        event->as.role.causes = a->causes;
+        event->as.role.causes_n = list_causes(t, node, a->votes, 0);
+    } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == node->reported_term) {
+        event->as.range.causes = a->causes;
+        event->as.range.causes_n = list_causes(t, node, a->acks, event->as.range.to);
+    } else if (event->kind == SIM_EVENT_CRASH) { /* a wiped server can reuse a term */
+        memset(a->votes, 0, sizeof *a->votes * 2 * (t->nodes + 1));
+    }
+    add_waits(t, node, event);
+}
