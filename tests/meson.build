@@ -49,7 +49,7 @@ foreach t : run_command(find_tests, 'cli/test_*.py', check: true).stdout().split
   endif
 endforeach
 
-test('adding as developers.md says', python, args: [files('developers/adds.py'),
+test('adding as extending.md says', python, args: [files('developers/adds.py'),
   find_program('ninja').full_path(), meson.project_build_root()], env: cross_env,
   depends: wavetank, suite: 'docs')
 

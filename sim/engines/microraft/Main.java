@@ -42,7 +42,7 @@ import wavetank.Wavetank;
  * MicroRaft, unmodified, in Wavetank's simulator: elections, replication, changes of members, transfer
  * and reads. No snapshots.
  *
- * <p>An example of glue for a library with an executor, a transport and a store; docs/engines_java.md
+ * <p>An example of glue for a library with an executor, a transport and a store; docs/engines.md
  * begins at the beginning.
  */
 final class Main implements Server, Transport, RaftStore, StateMachine {

@@ -1,6 +1,6 @@
 //! The Raft of TiKV (the crate `raft`), unmodified, in Wavetank's simulator.
 //!
-//! An example of glue for a library with ticks and a `Ready`; docs/engines_rust.md begins at the
+//! An example of glue for a library with ticks and a `Ready`; docs/engines.md begins at the
 //! beginning.
 mod disk;
 mod members;
