@@ -30,6 +30,7 @@ scenario_files = files(
   'lang/rows.c',
   'lang/scenario.c',
   'lang/selectors.c',
+  'lang/stepper.c',
   'lang/synonyms.c',
 )
 scenario_lib = static_library('scenario', scenario_files, include_directories: root,

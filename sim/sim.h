@@ -117,6 +117,7 @@ void sim_free(sim *t);
 typedef struct sim_pool_copy sim_checkpoint;
 sim_checkpoint *sim_checkpoint_new(const sim *t, sim_error *error);
 void sim_checkpoint_restore(sim *t, const sim_checkpoint *c); /* of this very cluster */
+uint64_t sim_checkpoint_bytes(const sim_checkpoint *c);       /* 0 for NULL */
 void sim_checkpoint_free(sim_checkpoint *c);
 
 enum { SIM_OBSERVERS_MAX = 8 };
@@ -244,6 +245,15 @@ bool sim_campaign_anyway(sim *t, sim_id node, sim_error *error);
 bool sim_step_down(sim *t, sim_id node, sim_error *error);
 /* timeout, settle, and an error if it did not become leader. */
 bool sim_elect(sim *t, sim_id node, sim_error *error);
+/* The same for a caller that delivers the messages itself.  Start with SIM_ELECT_BEGIN, and
+ * settle after each call until *stage is SIM_ELECT_DONE. */
+typedef enum sim_elect_stage {
+    SIM_ELECT_BEGIN,
+    SIM_ELECT_RETRY,
+    SIM_ELECT_JUDGE,
+    SIM_ELECT_DONE
+} sim_elect_stage;
+bool sim_elect_next(sim *t, sim_id node, sim_elect_stage *stage, sim_error *error);
 bool sim_advance(sim *t, sim_us by, sim_error *error);
 /* Lets time flow until the condition holds; asked first and after every event. */
 bool sim_await(sim *t, sim_us within, sim_until_fn *until, void *self, sim_error *error);
@@ -330,6 +340,7 @@ uint64_t sim_app_hash(const sim *t, sim_id node);
 /* How often the node changed its role since it was created. */
 uint64_t sim_role_changes(const sim *t, sim_id node);
 bool sim_app_is_failing(const sim *t, sim_id node); /* after sim_app_fail(), until mended */
+bool sim_disk_is_busy(const sim *t, sim_id node);   /* a write is not durable yet */
 bool sim_disk_is_held(const sim *t, sim_id node);
 bool sim_persisted_is_held(const sim *t, sim_id node);
 sim_disk_mode sim_disk_mode_of(const sim *t, sim_id node);

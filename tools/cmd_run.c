@@ -3,7 +3,7 @@
 #include "tools/bugs.h"
 #include "tools/io/terminal.h"
 #include "tools/outside.h"
-#include "tools/run/jobs.h"
+#include "tools/run/variations.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +14,13 @@ enum {
     JOBS,
     FILTER,
     SEED,
+    SEEDS,
+    EVERY_ORDER,
+    DROPS,
+    CRASHES,
+    MAX_STATES,
+    MAX_MEMORY,
+    FOUND,
     BUG,
     JUNIT,
     JUNIT_STRICT,
@@ -31,6 +38,17 @@ static const cmd_option options[] = {
     [JOBS] = {"jobs", 'j', "N", "scenarios at a time (default: one for each core)"},
     [FILTER] = {"filter", 'f', "TEXT", "run only scenarios with TEXT in their path"},
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenarios' own"},
+    [SEEDS] = {"seeds", 0, "A..B", "run with each of these seeds, and report which fail"},
+    [EVERY_ORDER] = {"every-order", 0, NULL,
+                     "try every delivery order that a scenario leaves open"},
+    [DROPS] = {"drops", 0, "N", "with --every-order: also lose up to N messages"},
+    [CRASHES] = {"crashes", 0, "N", "with --every-order: also crash and restart up to N times"},
+    [MAX_STATES] = {"max-states", 0, "N",
+                    "with --every-order: states for each scenario (default: by their cost)"},
+    [MAX_MEMORY] = {"max-memory", 0, "N",
+                    "with --every-order: MiB for each scenario (default: 256)"},
+    [FOUND] = {"found", 0, "DIR",
+               "with --every-order: write failing orders here (default: found)"},
     [BUG] = {"bug", 0, "NAME",
              "plant this bug besides the scenarios' own; may be given several times"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
@@ -68,10 +86,10 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
                      r->verdict == RUN_NOT_APPLICABLE))
         return;
-    if (t->line && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
+    if (t->line && !r->why.len && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
     printf("%-11s  %s", run_verdict_name(r->verdict), t->list->at[i].short_name.at);
-    if (r->verdict == RUN_PASSED)
+    if (r->verdict == RUN_PASSED && !r->why.len)
         printf("  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
                sim_plural(r->expects), r->events, sim_plural(r->events));
     else if (r->why.len > 0)
@@ -214,16 +232,51 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
     return t.code;
 }
 
+/* Leaves *out as it is when the option was not given. */
+static bool read_optional(const cmd_args *args, int option, uint64_t low, uint64_t high,
+                          uint64_t *out)
+{
+    return !args->value[option] ||
+           cmd_number(options[option].name, args->value[option], low, high, out);
+}
+
 static bool read_numbers(const cmd_args *args, uint64_t *seed, uint64_t *jobs)
 {
     *jobs = run_cores();
-    return (!args->value[SEED] || cmd_number("seed", args->value[SEED], 0, UINT64_MAX, seed)) &&
-           (!args->value[JOBS] || cmd_number("jobs", args->value[JOBS], 1, 1024, jobs));
+    return read_optional(args, SEED, 0, UINT64_MAX, seed) &&
+           read_optional(args, JOBS, 1, 1024, jobs);
+}
+
+static bool read_variations(const cmd_args *args, run_variations *out)
+{
+    enum { FAULTS_MAX = 1000, MIB_MAX = 1 << 24 };
+    uint64_t drops = 0, crashes = 0, mib = 0;
+    *out = (run_variations){.found = args->value[FOUND] ? args->value[FOUND] : "found"};
+    if (!read_optional(args, DROPS, 0, FAULTS_MAX, &drops) ||
+        !read_optional(args, CRASHES, 0, FAULTS_MAX, &crashes) ||
+        !read_optional(args, MAX_STATES, 1, UINT64_MAX, &out->orders.states_max) ||
+        !read_optional(args, MAX_MEMORY, 1, MIB_MAX, &mib))
+        return false;
+    out->orders.drops = (uint32_t)drops;
+    out->orders.crashes = (uint32_t)crashes;
+    out->orders.bytes_max = mib << 20;
+    return !args->value[SEEDS] ||
+           cmd_range("seeds", args->value[SEEDS], &out->first_seed, &out->last_seed);
 }
 
 /* The exit code that options have which do not go together. */
 static int check_options(const cmd_args *args, const outputs *made)
 {
+    static const int exclusive[][2] = {
+        {SEEDS, SEED}, {SEEDS, EVERY_ORDER}, {SEEDS, GOLDEN}, {EVERY_ORDER, GOLDEN}};
+    for (size_t i = 0; i < sizeof exclusive / sizeof *exclusive; i++)
+        if (args->value[exclusive[i][0]] && args->value[exclusive[i][1]])
+            return cmd_mistake(NULL, "run: --%s cannot be combined with --%s",
+                               options[exclusive[i][0]].name, options[exclusive[i][1]].name);
+    for (int option = DROPS; option <= FOUND; option++)
+        if (args->value[option] && !args->value[EVERY_ORDER])
+            return cmd_mistake("for example: wavetank run --every-order --drops 1 x.scenario",
+                               "run: --%s needs --every-order", options[option].name);
     if (args->value[BLESS] && !args->value[GOLDEN])
         return cmd_mistake("for example: --golden tests/golden --bless",
                            "run: --bless wants --golden DIR beside it");
@@ -252,9 +305,11 @@ static int action(const cmd_args *args)
 {
     uint64_t seed = 0, jobs = 1;
     bugs_list bugs;
+    run_variations variations;
     outputs made = {0};
     outputs_read(&made, options, args);
-    if (check_options(args, &made) != CMD_OK || !read_numbers(args, &seed, &jobs))
+    if (check_options(args, &made) != CMD_OK || !read_numbers(args, &seed, &jobs) ||
+        !read_variations(args, &variations))
         return CMD_USAGE;
     const int given = outside_given("run", args, ENGINE);
     if (given != CMD_OK)
@@ -288,6 +343,10 @@ static int action(const cmd_args *args)
             .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
             .features = features,
             .foreign = engines.at,
+            .vary = args->value[EVERY_ORDER] ? run_each_order
+                    : args->value[SEEDS]     ? run_each_seed
+                                             : NULL,
+            .variations = &variations,
         };
         cmd_worsen(&code, run_list(args, &settings, &list, (unsigned)jobs, &made));
     } else if (code == CMD_OK) {
@@ -317,6 +376,10 @@ const cmd cmd_run = {
         "diagrams. "
         "NAME is the scenario's path below the nearest folder that is called "
         "'scenarios', else below the current folder, without '.scenario'.\n\n"
+        "--seeds lists the failing seeds and reports the first in full. --every-order tries "
+        "each order in which settle and elect can deliver, and writes a failing one to "
+        "found/NAME.scenario. With --drops or --crashes, only invariants are judged. A search "
+        "that reaches a limit exits with 3. See docs/every_order.md.\n\n"
         "The exit code is the worst of all scenarios: 130 (interrupted), 4, 2, 3, 1, 0. A "
         "scenario with mistakes runs nothing of itself; the others still run. One that needs "
         "what "
@@ -331,6 +394,8 @@ const cmd cmd_run = {
         "wavetank run --junit out/junit.xml scenarios\tfor a CI system\n"
         "wavetank run --golden tests/golden scenarios\tcompare with traces kept before\n"
         "wavetank run --bug vote_twice scenarios\tsee which scenarios notice a broken rule\n"
+        "wavetank run --seeds 1..100 scenarios/elections\tsee which seeds fail\n"
+        "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
         "wavetank run --engine ./mine.so scenarios\ta Raft of your own instead (see "
         "docs/engines.md)\n",
     .options = options,

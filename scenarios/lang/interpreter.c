@@ -171,6 +171,11 @@ static bool elect_first(lang_run *r)
            goes_on(r, false);
 }
 
+bool lang_run_setup(lang_run *r)
+{
+    return goes_on(r, true) && elect_first(r);
+}
+
 /* `restart all` means those that are down; when there are none, the first node says so. */
 static sim_set meant(const lang_run *r, const lang_args *a)
 {
@@ -213,7 +218,7 @@ static bool skip_step(lang_run *r)
 {
     const lang_step *step = r->step;
     const bool expects = step->args->condition && strcmp(step->what->name, "settle") != 0;
-    if (!r->s->tolerant || expects || r->error.no_progress || sim_violation(r->t))
+    if (!r->tolerant || expects || r->error.no_progress || sim_violation(r->t))
         return false;
     const char *why = r->refusal ? r->refusal : r->error.text;
     sim_remark(r->t, step->trace_line, lang_format(&r->out->arena, SCENARIO_SKIPPED "%s", why));
@@ -221,10 +226,8 @@ static bool skip_step(lang_run *r)
     return true;
 }
 
-static bool carry_out(lang_run *r, const lang_step *step)
+bool lang_step_open(lang_run *r, const lang_step *step)
 {
-    const lang_args *a = step->args;
-    const lang_ops *ops = step->what->ops;
     r->step = step;
     r->error = (sim_error){0};
     r->awaited = NULL;
@@ -233,14 +236,25 @@ static bool carry_out(lang_run *r, const lang_step *step)
     start_sections(r, step->section + 1);
     if (sim_now(r->t) > LANG_TIME_MAX)
         return fail(r, SCENARIO_FAILED, NULL, "virtual time is at its end");
-    if (!ops->own_event)
+    if (!step->what->ops->own_event)
         emit_command(r, step);
-    const bool done = lang_find(r, a) && (a->each ? on_each(r, a) : ops->run(r, a));
-    return goes_on(r, done || skip_step(r));
+    return lang_find(r, step->args);
 }
 
-static lang_run *new_run(const scenario *s, sim *t, const volatile bool *stop,
-                         scenario_outcome *out)
+bool lang_step_close(lang_run *r, bool done)
+{
+    return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
+}
+
+bool lang_step_run(lang_run *r, const lang_step *step)
+{
+    const lang_args *a = step->args;
+    return lang_step_close(r, lang_step_open(r, step) &&
+                                  (a->each ? on_each(r, a) : step->what->ops->run(r, a)));
+}
+
+lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
+                       scenario_outcome *out)
 {
     sim_arena *a = sim_memory(t);
     lang_run *r = sim_arena_take(a, sizeof *r);
@@ -248,6 +262,9 @@ static lang_run *new_run(const scenario *s, sim *t, const volatile bool *stop,
     r->t = t;
     r->stop = stop;
     r->out = out;
+    *out = (scenario_outcome){.result = SCENARIO_PASSED};
+    r->tolerant = s->tolerant;
+    r->scratch.pool = a->pool;
     r->requests = sim_arena_take(a, (s->names_n + 1) * sizeof *r->requests);
     r->counts = sim_arena_take(a, (s->counters_n + 1) * sizeof *r->counts);
     if (s->counters_n)
@@ -259,16 +276,14 @@ static lang_run *new_run(const scenario *s, sim *t, const volatile bool *stop,
 
 void scenario_run(const scenario *s, sim *t, const volatile bool *stop, scenario_outcome *out)
 {
-    *out = (scenario_outcome){.result = SCENARIO_PASSED};
-    lang_run *r = new_run(s, t, stop, out);
-    bool passed = goes_on(r, true) && elect_first(r);
+    lang_run *r = lang_run_new(s, t, stop, out);
+    bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
-        passed = carry_out(r, &s->steps[i]);
+        passed = lang_step_run(r, &s->steps[i]);
     if (passed)
         start_sections(r, (uint32_t)s->sections_n);
     r->out = NULL;
     sim_stop_on(t, NULL);
-    sim_text_free(&r->scratch);
 }
 
 void scenario_outcome_free(scenario_outcome *out)

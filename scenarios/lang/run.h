@@ -14,6 +14,7 @@ struct lang_run {
     sim *t;
     const volatile bool *stop;
     scenario_outcome *out; /* NULL before and after the run */
+    bool tolerant;         /* impossible commands are skipped */
     const lang_step *step; /* NULL before the first */
     /* Whom and which messages the step means, found when it begins */
     sim_set nodes;
@@ -41,6 +42,15 @@ static inline bool lang_refuse(lang_run *r, const char *why)
 
 /* The trace says what was expected, and what was found. */
 void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed);
+
+/* ---- interpreter.c: the parts of scenario_run(), as stepper.h describes them ---------- */
+
+lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
+                       scenario_outcome *out);
+bool lang_run_setup(lang_run *r);
+bool lang_step_open(lang_run *r, const lang_step *step);
+bool lang_step_close(lang_run *r, bool done);
+bool lang_step_run(lang_run *r, const lang_step *step);
 
 /* ---- names.c ----------------------------------------------------------------------- */
 

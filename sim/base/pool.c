@@ -386,6 +386,7 @@ void *sim_pool_grow(sim_pool *p, void *at, size_t *capacity, size_t need, size_t
 
 struct sim_pool_copy {
     chunk *newest;
+    size_t bytes;
     alignas(max_align_t) unsigned char chunks[]; /* each as far as it was used */
 };
 
@@ -398,12 +399,18 @@ sim_pool_copy *sim_pool_save(const sim_pool *p)
         bytes += sizeof *c + c->used;
     sim_pool_copy *copy = sim_realloc(NULL, sizeof *copy + bytes);
     copy->newest = p->heap->newest;
+    copy->bytes = bytes;
     unsigned char *to = copy->chunks;
     for (const chunk *c = copy->newest; c; to += sizeof *c + c->used, c = c->older) {
         ALLOW(c->bytes, c->used); /* what was forbidden is forgotten */
         memcpy(to, c, sizeof *c + c->used);
     }
     return copy;
+}
+
+size_t sim_pool_copy_bytes(const sim_pool_copy *copy)
+{
+    return copy->bytes;
 }
 
 void sim_pool_restore(sim_pool *p, const sim_pool_copy *copy)

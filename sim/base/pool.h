@@ -41,6 +41,7 @@ void *sim_pool_grow(sim_pool *p, void *at, size_t *capacity, size_t need, size_t
 /* All that is in a pool without an outer one.  free() frees the copy. */
 typedef struct sim_pool_copy sim_pool_copy;
 sim_pool_copy *sim_pool_save(const sim_pool *p);
+size_t sim_pool_copy_bytes(const sim_pool_copy *copy);
 /* p is the one that was saved, and all its blocks are again where and as they were then. */
 void sim_pool_restore(sim_pool *p, const sim_pool_copy *copy);
 

@@ -27,6 +27,8 @@ typedef struct sim_check_finding {
 sim_check *sim_check_new(sim_pool *pool, uint32_t nodes, const char *const *names,
                          const sim_membership *first);
 uint64_t sim_check_bytes(const sim_check *c); /* of memory that it has in use */
+/* Equal for two checkers that will give the same verdicts on a cluster's future events. */
+uint64_t sim_check_fingerprint(const sim_check *c);
 /* NULL: none so far. */
 const sim_check_finding *sim_check_violation(const sim_check *c);
 

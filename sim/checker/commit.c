@@ -112,18 +112,32 @@ static inline bool leaders_have(sim_check *c, sim_id node, uint64_t index, uint6
     return true;
 }
 
-/* Where members count from apply, what is committed along with a change, and behind it, may
- * have been so by those who counted before it. */
-static bool held_by_previous_members(sim_check *c, const check_node *n, uint64_t to,
-                                     uint64_t seq)
+static bool is_held_by(sim_check *c, const sim_membership *members, uint64_t index)
 {
+    const sim_membership in_force = c->members;
     sim_set holders;
-    if (!c->members_from_events || seq != n->active_since + 1)
-        return false;
-    c->members = n->previous_members;
-    const bool holds = check_quorum_holds(c, to, &holders);
-    c->members = n->active_members;
+    c->members = *members;
+    const bool holds = check_quorum_holds(c, index, &holders);
+    c->members = in_force;
     return holds;
+}
+
+/* Where members count from apply, what is committed along with a change, and behind it, may
+ * have been so by those who counted before it.  Such a leader may also announce a commit before
+ * it reports or applies it.  A follower is then the first to show the commit, and may already
+ * count by a newer membership than its leader did. */
+SIM_COLD static bool held_by_previous_members(sim_check *c, const check_node *n, uint64_t to,
+                                              uint64_t seq)
+{
+    if (!c->members_from_events)
+        return false;
+    if (seq == n->active_since + 1 && is_held_by(c, &n->previous_members, to))
+        return true;
+    const check_fact *elected = check_facts_place(c, &c->leaders, n->term);
+    const check_node *leader = &c->at[check_node_of(elected->source)];
+    return elected->number == n->term && leader != n &&
+           (is_held_by(c, &leader->active_members, to) ||
+            is_held_by(c, &n->previous_members, to));
 }
 
 static bool own_term_is_on_quorum(const sim_check *c, const check_node *leader)

@@ -141,6 +141,11 @@ bool sim_app_is_failing(const sim *t, sim_id node)
     return sim_node_at(t, node)->app_fails;
 }
 
+bool sim_disk_is_busy(const sim *t, sim_id node)
+{
+    return sim_disk_busy(&node_of(t, node)->disk);
+}
+
 bool sim_disk_is_held(const sim *t, sim_id node)
 {
     assert(sim_is_node(t, node));

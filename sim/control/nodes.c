@@ -142,11 +142,6 @@ static bool is_voter(const sim *t, sim_id node)
     return votes;
 }
 
-static bool timeout_and_settle(sim *t, sim_id node, sim_error *error)
-{
-    return sim_timeout(t, node, error) && sim_settle(t, 0, NULL, NULL, error);
-}
-
 /* The leader that the node hears, if the two can speak. */
 static sim_id heard_leader(const sim *t, sim_id node)
 {
@@ -159,28 +154,32 @@ static sim_id heard_leader(const sim *t, sim_id node)
 /* Where nobody votes who hears a leader, whatever the time (thesis 4.2.3), that one hands over;
  * if it is gone the others must miss it, too: their timers run out, and then that of the node.
  */
-static bool elect_guarded(sim *t, sim_id node, sim_error *error)
+static bool begin_election(sim *t, sim_id node, sim_elect_stage *stage, sim_error *error)
 {
+    *stage = SIM_ELECT_JUDGE;
+    if (!t->engine->always_guards_leader || !is_voter(t, node))
+        return sim_timeout(t, node, error);
     const sim_id leader = heard_leader(t, node);
     if (leader && sim_can(t, SIM_NEEDS_TRANSFER, NULL))
-        return sim_transfer(t, leader, node, NULL, error) &&
-               sim_settle(t, 0, NULL, NULL, error);
-    if (!timeout_and_settle(t, node, error) || sim_view_of(t, node)->role == SIM_LEADER)
-        return sim_view_of(t, node)->role == SIM_LEADER;
+        return sim_transfer(t, leader, node, NULL, error) != 0;
+    const bool has_fired = sim_timeout(t, node, error);
+    *stage = has_fired ? SIM_ELECT_RETRY : SIM_ELECT_DONE;
+    return has_fired || sim_view_of(t, node)->role == SIM_LEADER;
+}
+
+static bool time_out_followers(sim *t, sim_id node, sim_error *error)
+{
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes) & ~sim_one(node), id));) {
         const sim_node *n = sim_node_at(t, id);
         if (n->lifecycle == SIM_UP && n->view.role == SIM_FOLLOWER && n->view.leader &&
             n->timers[SIM_TIMER_ELECTION].armed && !sim_timeout(t, id, error))
             return false;
     }
-    return sim_node_at(t, node)->lifecycle != SIM_UP || timeout_and_settle(t, node, error);
+    return true;
 }
 
-bool sim_elect(sim *t, sim_id node, sim_error *error)
+static bool judge_election(const sim *t, sim_id node, sim_error *error)
 {
-    const bool is_guarded = t->engine->always_guards_leader && is_voter(t, node);
-    if (!(is_guarded ? elect_guarded : timeout_and_settle)(t, node, error))
-        return false;
     const sim_view *v = sim_view_of(t, node);
     if (v->role == SIM_LEADER)
         return true;
@@ -204,6 +203,32 @@ bool sim_elect(sim *t, sim_id node, sim_error *error)
     else
         sim_hint(error, "it needs the votes of a majority that it can reach, and a log as "
                         "complete as theirs");
+    return false;
+}
+
+bool sim_elect_next(sim *t, sim_id node, sim_elect_stage *stage, sim_error *error)
+{
+    if (*stage == SIM_ELECT_BEGIN)
+        return begin_election(t, node, stage, error);
+    if (*stage == SIM_ELECT_RETRY && sim_view_of(t, node)->role != SIM_LEADER) {
+        *stage = SIM_ELECT_JUDGE;
+        if (!time_out_followers(t, node, error))
+            return false;
+        if (sim_node_at(t, node)->lifecycle == SIM_UP)
+            return sim_timeout(t, node, error);
+    }
+    *stage = SIM_ELECT_DONE;
+    return judge_election(t, node, error);
+}
+
+bool sim_elect(sim *t, sim_id node, sim_error *error)
+{
+    for (sim_elect_stage stage = SIM_ELECT_BEGIN; sim_elect_next(t, node, &stage, error);) {
+        if (stage == SIM_ELECT_DONE)
+            return true;
+        if (!sim_settle(t, 0, NULL, NULL, error))
+            break;
+    }
     return false;
 }
 

@@ -472,6 +472,11 @@ void sim_checkpoint_restore(sim *t, const sim_checkpoint *c)
     sim_pool_restore(t->pool, c);
 }
 
+uint64_t sim_checkpoint_bytes(const sim_checkpoint *c)
+{
+    return c ? sim_pool_copy_bytes(c) : 0;
+}
+
 void sim_checkpoint_free(sim_checkpoint *c)
 {
     free(c);

@@ -316,6 +316,22 @@ START_TEST(only_pending_changes_of_voters_count)
 }
 END_TEST
 
+/* n2 shows the commit first, and has applied a change that its leader has not. */
+START_TEST(a_follower_commits_by_the_members_of_its_leader)
+{
+    world w = world_new(4);
+    sim_check_members(w.check, SIM_MEMBERS_FROM_APPLY);
+    lead_with_entries(&w, _i ? N12 : N123, 2);
+    w.at[2].view.voters = sim_one(4);
+    w.at[2].view.outgoing = N1234;
+    show(&w, 2);
+    sync(&w, 2);
+    commit(&w, 2, 2);
+    ck_assert(_i ? violates(&w, "Committed stays") : well(&w));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(one_change_after_the_other)
 {
     world w = changed();
@@ -382,6 +398,7 @@ static Suite *suite(void)
     tcase_add_test(t, restart_with_an_old_configuration);
     t = tcase_create("one change at a time");
     suite_add_tcase(s, t);
+    tcase_add_loop_test(t, a_follower_commits_by_the_members_of_its_leader, 0, 2);
     tcase_add_test(t, two_changes_at_once);
     tcase_add_test(t, only_pending_changes_of_voters_count);
     tcase_add_test(t, one_change_after_the_other);

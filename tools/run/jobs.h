@@ -7,6 +7,12 @@
 #include "tools/load.h"
 #include "tools/run/outputs.h"
 
+struct run_settings;
+struct run_result;
+/* Runs a scenario that was loaded without mistakes, and fills in its result. */
+typedef void run_loaded_fn(const struct run_settings *s, load *l, const load_name *name,
+                           struct run_result *out);
+
 typedef struct run_settings {
     const char *out;            /* the output folder; NULL: nothing is written */
     const outputs *outputs;     /* made of each trace, besides the metadata */
@@ -18,6 +24,8 @@ typedef struct run_settings {
     /* All that --engine said, as it is typed again: such an engine may print, and take its
      * process down.  NULL: ours runs. */
     const char *foreign;
+    run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
+    const struct run_variations *variations;
 } run_settings;
 
 typedef enum run_verdict {
@@ -39,11 +47,13 @@ typedef struct run_result {
     uint64_t expects, events, us; /* us: wall time */
     sim_text report;              /* for standard output */
     sim_text mistakes;            /* for standard error */
-    sim_text why;                 /* one line; empty when passed */
+    sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
     sim_text files; /* made of the trace: 'A' + its place in outputs, path, NUL, … */
 } run_result;
 
+void run_result_set(run_result *out, run_verdict verdict, int code);
+void run_result_system_failed(run_result *out, const load_name *name, const char *text);
 void run_result_free(run_result *r);
 /* Adds the files that were made of its trace to those of all. */
 void run_result_files(const run_result *r, outputs *all);
@@ -53,6 +63,7 @@ const char *run_verdict_name(run_verdict v); /* "passed", "failed", "no progress
 
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
 void run_one(const run_settings *s, const load_name *name, run_result *out);
+run_loaded_fn run_loaded; /* one ordinary run */
 
 /* Runs them all, at most jobs at a time, each in a process of its own.  done is called for each
  * in the order of the list, as soon as that is possible. */

@@ -1,5 +1,7 @@
 # The parts of `wavetank run`.
 tools_files += files(
+  'each_order.c',
+  'each_seed.c',
   'golden.c',
   'jobs.c',
   'one.c',

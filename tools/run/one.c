@@ -38,7 +38,7 @@ void run_result_files(const run_result *r, outputs *all)
         files_list_add(&all->written[r->files.at[at] - 'A'], r->files.at + at + 1);
 }
 
-static void set_result(run_result *out, run_verdict verdict, int code)
+void run_result_set(run_result *out, run_verdict verdict, int code)
 {
     out->verdict = verdict;
     out->code = code;
@@ -47,14 +47,14 @@ static void set_result(run_result *out, run_verdict verdict, int code)
 void run_result_unfinished(run_result *r)
 {
     run_result_free(r);
-    set_result(r, RUN_STOPPED, CMD_INTERRUPTED);
+    run_result_set(r, RUN_STOPPED, CMD_INTERRUPTED);
     sim_text_put(&r->why, "not all that is made from its trace was written");
 }
 
 /* Standard error says why the system failed; nobody else needs to try to write. */
-static void system_failed(run_result *out, const load_name *name, const char *text)
+void run_result_system_failed(run_result *out, const load_name *name, const char *text)
 {
-    set_result(out, RUN_SYSTEM, CMD_SYSTEM);
+    run_result_set(out, RUN_SYSTEM, CMD_SYSTEM);
     out->fatal = true;
     sim_text_format(&out->mistakes, "wavetank: %s: %s\n", name->path.at, text);
     sim_text_clear(&out->why);
@@ -64,7 +64,7 @@ static void system_failed(run_result *out, const load_name *name, const char *te
 static void print_mistakes(const load *l, const load_name *name, run_result *out)
 {
     int code = load_add_mistakes(l, false, &out->mistakes);
-    set_result(out, code == CMD_SYSTEM ? RUN_SYSTEM : RUN_MISTAKES, code);
+    run_result_set(out, code == CMD_SYSTEM ? RUN_SYSTEM : RUN_MISTAKES, code);
     const scenario_diagnostics *d = &l->diags;
     if (d->n > 0 && strcmp(d->at[0].file, name->path.at) != 0) /* one that it includes */
         sim_text_format(&out->why, "%s:", d->at[0].file);
@@ -83,7 +83,7 @@ static void compare(const run_settings *s, const load_name *name, const sim_text
     if (golden_check(s, name, bytes, &out->report, &error))
         return;
     if (error.text[0]) {
-        system_failed(out, name, error.text);
+        run_result_system_failed(out, name, error.text);
         out->fatal = s->bless; /* one that cannot be read is no matter to the others */
         return;
     }
@@ -162,7 +162,7 @@ static void say_outcome(const run *ran, run_result *out)
         [SCENARIO_NO_PROGRESS] = {RUN_NO_PROGRESS, CMD_NO_PROGRESS},
         [SCENARIO_STOPPED] = {RUN_STOPPED, CMD_INTERRUPTED},
     };
-    set_result(out, ends[ran->outcome.result].verdict, ends[ran->outcome.result].code);
+    run_result_set(out, ends[ran->outcome.result].verdict, ends[ran->outcome.result].code);
     out->expects = ran->outcome.expects;
     out->events = ran->trace->footer.events;
     run_why(&ran->outcome, &out->why);
@@ -202,7 +202,7 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
                         "          = jq, grep and tail read a trace of any length\n",
                         options.name, events);
         if (out->code == CMD_OK) {
-            set_result(out, RUN_MISTAKES, CMD_USAGE);
+            run_result_set(out, RUN_MISTAKES, CMD_USAGE);
             sim_text_put(&out->why, "too many events for the tables and diagrams asked for");
         }
         return false;
@@ -269,7 +269,7 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
     if (s->out && !write_outputs(s, name, ran->trace, is_whole, out, &error))
-        system_failed(out, name, error.text);
+        run_result_system_failed(out, name, error.text);
     else if (s->golden)
         compare(s, name, bytes, out);
 }
@@ -283,7 +283,7 @@ static void remove_old(const run_settings *s, const load_name *name)
     cmd_makes_files = false;
 }
 
-static void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out)
+void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out)
 {
     files_stream file = {0};
     sim_text bytes = {0};
@@ -299,7 +299,7 @@ static void run_loaded(const run_settings *s, load *l, const load_name *name, ru
         remove_old(s, name);
         outputs_path(s->out, "json", name->short_name.at, ".trace.jsonl", &out->trace);
         if (!files_stream_open(&file, out->trace.at)) {
-            system_failed(out, name, file.error.text);
+            run_result_system_failed(out, name, file.error.text);
             sim_arena_free(&arena);
             return;
         }
@@ -314,7 +314,7 @@ static void run_loaded(const run_settings *s, load *l, const load_name *name, ru
     } else {
         say_outcome(&ran, out);
         if (!closed || !ran.written) {
-            system_failed(out, name, file.error.text);
+            run_result_system_failed(out, name, file.error.text);
             sim_text_format(&out->mistakes,
                             "          = what was finished before is kept; %s ends early\n",
                             out->trace.at);
@@ -349,7 +349,7 @@ static bool is_beyond_engine(const run_settings *s, const load_name *name)
 
 static void say_beyond_engine(const scenario_diagnostic *first, run_result *out)
 {
-    set_result(out, RUN_NOT_APPLICABLE, CMD_OK);
+    run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
     sim_text_format(&out->why, "line %u: %s", first->line, first->text);
 }
 
@@ -359,7 +359,7 @@ void run_one(const run_settings *s, const load_name *name, run_result *out)
     uint64_t began = cmd_wall_us();
     load l;
     if (load_scenario(&l, name->path.at, s->features))
-        run_loaded(s, &l, name, out);
+        (s->vary ? s->vary : run_loaded)(s, &l, name, out);
     else if (l.diags.n > 0 && is_beyond_engine(s, name))
         say_beyond_engine(&l.diags.at[0], out);
     else

@@ -1,0 +1,160 @@
+/* stepper.c - describes the steps of a scenario, and runs them one by one (see stepper.h). */
+#include "scenarios/lang/stepper.h"
+#include "scenarios/lang/conditions/conditions.h"
+#include "sim/base/fold.h"
+#include "sim/fingerprint.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* ---- describing ------------------------------------------------------------------------ */
+
+static bool is_one_of(const lang_step *step, const char *names)
+{
+    return lang_has_word(names, step->what->name);
+}
+
+static scenario_step_kind kind_of(const lang_step *step)
+{
+    if (is_one_of(step, "settle"))
+        return SCENARIO_STEP_SETTLE;
+    if (is_one_of(step, "elect"))
+        return SCENARIO_STEP_ELECT;
+    if (is_one_of(step, "deliver") && step->args->number)
+        return SCENARIO_STEP_DELIVER_N;
+    if (is_one_of(step, "advance await never"))
+        return SCENARIO_STEP_FLOW;
+    return step->what->ops->own_event ? SCENARIO_STEP_OBSERVE : SCENARIO_STEP_ACT;
+}
+
+static uint32_t details_of_predicate(const lang_predicate *p)
+{
+    const lang_match *match = p->match;
+    if (!match)
+        return strcmp(p->what->name, "role_changes") == 0 ? SIM_DETAIL_ROLE_CHANGES : 0;
+    bool numbered = match->message.id != 0;
+    for (uint32_t i = 0; i < match->fields_n; i++)
+        numbered |= lang_has_word("id copy write", match->fields[i].name);
+    return numbered ? SIM_DETAIL_NUMBERS : 0;
+}
+
+static uint32_t details_of(const lang_step *step)
+{
+    const lang_args *a = step->args;
+    const lang_filter *f = &a->filter;
+    const bool names_link = (f->from.fixed || f->from.words) && (f->to.fixed || f->to.words);
+    uint32_t details = f->id ? SIM_DETAIL_NUMBERS : 0;
+    if (!names_link &&
+        is_one_of(step, a->all ? "duplicate delay" : "deliver drop duplicate delay corrupt"))
+        details |= SIM_DETAIL_QUEUE_ORDER;
+    if (is_one_of(step, "torn"))
+        details |= SIM_DETAIL_LAST_APPEND;
+    for (uint32_t i = 0; a->condition && i < a->condition->n; i++)
+        for (uint32_t k = 0; k < a->condition->atoms[i].n; k++)
+            details |= details_of_predicate(&a->condition->atoms[i].predicates[k]);
+    return details;
+}
+
+size_t scenario_steps_n(const scenario *s)
+{
+    return s->steps_n;
+}
+
+scenario_step scenario_step_at(const scenario *s, size_t index)
+{
+    const lang_step *step = &s->steps[index];
+    const lang_args *a = step->args;
+    scenario_step out = {.kind = kind_of(step),
+                         .text = step->text,
+                         .section = step->section,
+                         .amount = a->number,
+                         .has_condition = a->condition != NULL,
+                         .details = details_of(step)};
+    if (out.kind == SCENARIO_STEP_FLOW) {
+        out.amount = a->us;
+        out.details |= SIM_DETAIL_LATENCIES;
+        out.timers = UINT64_MAX;
+    } else if (is_one_of(step, "timeout heartbeat elect")) {
+        const bool any_node = a->nodes.words || s->config.engine->always_guards_leader;
+        out.timers = any_node ? UINT64_MAX : a->nodes.fixed;
+    }
+    return out;
+}
+
+static bool is_among(const char *name, const char *const *names, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        if (strcmp(names[i], name) == 0)
+            return true;
+    return false;
+}
+
+void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out)
+{
+    for (const char *line = s->setup.at; line && *line;) {
+        const size_t len = strcspn(line, "\n") + 1;
+        if (!over->seed || strncmp(line, "seed ", strlen("seed ")) != 0)
+            sim_text_add(out, line, len);
+        line += len;
+    }
+    if (over->seed)
+        sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);
+    for (uint32_t i = 0; i < over->bugs_n; i++)
+        if (!is_among(over->bugs[i], s->bugs, s->bugs_n) &&
+            !is_among(over->bugs[i], over->bugs, i))
+            sim_text_format(out, "bug %s\n", over->bugs[i]);
+}
+
+void scenario_write_quoted(const char *command, const char *text, sim_text *out)
+{
+    sim_arena arena = {0};
+    const lang_token token = {.text = text, .len = (uint32_t)strlen(text), .quoted = true};
+    sim_text_format(out, "%s %s\n", command, lang_join(&arena, &token, 1));
+    sim_arena_free(&arena);
+}
+
+/* ---- running --------------------------------------------------------------------------- */
+
+scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile bool *stop,
+                                       bool tolerant, scenario_outcome *out)
+{
+    lang_run *r = lang_run_new(s, t, stop, out);
+    r->tolerant |= tolerant;
+    return lang_run_setup(r) ? r : NULL;
+}
+
+bool scenario_stepper_run(scenario_stepper *r, size_t index)
+{
+    return lang_step_run(r, &r->s->steps[index]);
+}
+
+bool scenario_stepper_open(scenario_stepper *r, size_t index, sim_set *nodes)
+{
+    const bool is_possible = lang_step_open(r, &r->s->steps[index]);
+    *nodes = r->nodes;
+    return is_possible;
+}
+
+sim_error *scenario_stepper_error(scenario_stepper *r)
+{
+    return &r->error;
+}
+
+bool scenario_stepper_is_met(scenario_stepper *r)
+{
+    const lang_condition *condition = r->step->args->condition;
+    return condition && lang_holds(r, condition);
+}
+
+bool scenario_stepper_close(scenario_stepper *r, bool done)
+{
+    return lang_step_close(r, done);
+}
+
+uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
+{
+    uint64_t hash = r->skewed;
+    sim_fold(&hash, r->requests, r->s->names_n + 1);
+    sim_fold(&hash, r->counts + r->counters, r->counters_end - r->counters);
+    return hash;
+}

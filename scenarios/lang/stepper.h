@@ -1,0 +1,61 @@
+/* stepper.h - runs a scenario one step at a time, for a search that makes the decisions inside
+ * a step itself.
+ *
+ *     scenario_stepper *r = scenario_stepper_new(s, cluster, NULL, false, &outcome);
+ *     for (size_t i = 0; r && i < scenario_steps_n(s) && scenario_stepper_run(r, i); i++)
+ *         ;
+ *
+ * A stepper lives in its cluster's memory, so a checkpoint of the cluster includes it. */
+#ifndef SCENARIOS_LANG_STEPPER_H
+#define SCENARIOS_LANG_STEPPER_H
+#include "scenarios/lang/scenario.h"
+
+typedef enum scenario_step_kind {
+    SCENARIO_STEP_ACT,     /* any other command */
+    SCENARIO_STEP_OBSERVE, /* expect, note */
+    SCENARIO_STEP_SETTLE,
+    SCENARIO_STEP_ELECT,
+    SCENARIO_STEP_DELIVER_N,
+    SCENARIO_STEP_FLOW, /* advance, await, never */
+} scenario_step_kind;
+
+/* A command after blocks and includes have been expanded. */
+typedef struct scenario_step {
+    scenario_step_kind kind;
+    const char *text; /* as a scenario would write it */
+    uint32_t section; /* an index of scenario_sections() */
+    uint64_t amount;  /* DELIVER_N: messages; FLOW: microseconds */
+    bool has_condition;
+    /* What its outcome can depend on, as in sim_fingerprint_scope. */
+    uint32_t details;
+    sim_set timers;
+} scenario_step;
+
+size_t scenario_steps_n(const scenario *s);
+scenario_step scenario_step_at(const scenario *s, size_t index);
+/* Appends the set-up commands, with the seed and the bugs of the overrides. */
+void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out);
+/* Appends a line with a command and one quoted text. */
+void scenario_write_quoted(const char *command, const char *text, sim_text *out);
+
+typedef struct lang_run scenario_stepper;
+
+/* Runs the set-up.  NULL if that ends the run.  tolerant: as if the scenario said so.  Whenever
+ * the run ends, *out has its result; the caller frees it. */
+scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile bool *stop,
+                                       bool tolerant, scenario_outcome *out);
+/* Carries out a whole step.  False: the run has ended. */
+bool scenario_stepper_run(scenario_stepper *r, size_t index);
+/* Begins a step that the caller carries out.  *nodes: those that it names.  False: it is
+ * impossible.  Either way scenario_stepper_close() follows. */
+bool scenario_stepper_open(scenario_stepper *r, size_t index, sim_set *nodes);
+/* Where the caller's calls to the cluster report their errors during that step. */
+sim_error *scenario_stepper_error(scenario_stepper *r);
+/* Whether the open step has a condition, and it holds now. */
+bool scenario_stepper_is_met(scenario_stepper *r);
+/* Ends the open step; done: it did what it says.  False: the run has ended. */
+bool scenario_stepper_close(scenario_stepper *r, bool done);
+/* Hashes what the run remembers outside the cluster: names of requests, counts of events. */
+uint64_t scenario_stepper_fingerprint(const scenario_stepper *r);
+
+#endif

@@ -1,0 +1,123 @@
+/* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
+#include "sim/engines/outside/outside.h"
+#include "tools/run/variations.h"
+
+#include <inttypes.h>
+#include <sys/stat.h>
+
+static void describe_success(const orders_options *options, const orders_result *result,
+                             sim_text *out)
+{
+    sim_text_format(out, "holds in every order: %" PRIu64 " states", result->states);
+    if (options->drops || options->crashes)
+        sim_text_format(
+            out, " (invariants only, with up to %" PRIu32 " drop%s and %" PRIu32 " crash%s)",
+            options->drops, sim_plural(options->drops), options->crashes,
+            options->crashes == 1 ? "" : "es");
+    if (result->timed_steps)
+        sim_text_put(out, "; while time flows, only in the seed's order");
+}
+
+static void report_limit(const orders_result *result, const char *limit, const char *advice,
+                         run_result *out)
+{
+    run_result_set(out, RUN_NO_PROGRESS, CMD_NO_PROGRESS);
+    sim_text_format(&out->why, "incomplete: reached %s after %" PRIu64 " states; %s", limit,
+                    result->states, advice);
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+    struct stat first;
+    struct stat second;
+    return stat(a, &first) == 0 && stat(b, &second) == 0 && first.st_dev == second.st_dev &&
+           first.st_ino == second.st_ino;
+}
+
+/* A plain run of the written file gives the report, and confirms that the file fails. */
+static void run_found(const run_settings *s, const load_name *found, run_result *out)
+{
+    run_settings plain = *s;
+    plain.vary = NULL;
+    plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
+    run_one(&plain, found, out);
+    if (out->verdict == RUN_PASSED) {
+        run_result_set(out, RUN_FAILED, CMD_FAILED);
+        sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");
+    }
+    sim_text why = {0};
+    sim_text_format(&why, "fails in the order of %s: %s", found->path.at,
+                    out->why.len ? out->why.at : "");
+    sim_text_free(&out->why);
+    out->why = why;
+}
+
+static void report_failure(const run_settings *s, const load_name *name, const sim_text *script,
+                           run_result *out)
+{
+    sim_text path = {0};
+    files_error error;
+    load_name found;
+    files_join(&path, s->variations->found, name->short_name.at);
+    sim_text_put(&path, ".scenario");
+    if (is_same_file(path.at, name->path.at)) {
+        run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+        sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
+                                "another folder with --found");
+    } else if (files_write(path.at, script->at, script->len, &error) &&
+               load_name_of(&found, path.at, path.at, &error)) {
+        sim_text_clear(&found.short_name);
+        sim_text_format(&found.short_name, "found/%s", name->short_name.at);
+        run_found(s, &found, out);
+        load_name_free(&found);
+    } else {
+        run_result_system_failed(out, name, error.text);
+    }
+    sim_text_free(&path);
+}
+
+void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out)
+{
+    orders_options options = s->variations->orders;
+    options.over = s->over;
+    options.stop = &cmd_interrupted;
+    options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
+    orders_result result;
+    outside_reuse(true);
+    orders_search(l->scenario, &options, &l->diags, &result);
+    outside_reuse(false);
+    switch (result.verdict) {
+    case ORDERS_HOLDS:
+        run_result_set(out, RUN_PASSED, CMD_OK);
+        describe_success(&options, &result, &out->why);
+        break;
+    case ORDERS_FAILS:
+        report_failure(s, name, &result.script, out);
+        break;
+    case ORDERS_STATE_LIMIT:
+        report_limit(&result, "the state limit", "--max-states raises it", out);
+        break;
+    case ORDERS_MEMORY_LIMIT:
+        report_limit(&result, "the memory limit", "--max-memory raises it", out);
+        break;
+    case ORDERS_NO_PROGRESS:
+        report_limit(&result, "settle_limit or advance_limit",
+                     "in one order, messages may go round without end", out);
+        break;
+    case ORDERS_UNREPEATABLE:
+        run_result_set(out, RUN_FAILED, CMD_FAILED);
+        sim_text_format(
+            &out->why, "the engine '%s' is not deterministic, so its orders cannot be searched",
+            scenario_config(l->scenario)->engine->name);
+        break;
+    case ORDERS_STOPPED:
+        run_result_set(out, RUN_STOPPED, CMD_INTERRUPTED);
+        sim_text_format(&out->why, "after %" PRIu64 " states", result.states);
+        break;
+    case ORDERS_MISTAKES:
+        run_loaded(s, l, name, out); /* reports them */
+        break;
+    }
+    out->expects = result.expects;
+    sim_text_free(&result.script);
+}
