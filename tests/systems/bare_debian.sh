@@ -35,3 +35,10 @@ run_demo() {
     [ "$(wc -l <"$WORK/demo.log")" -le 60 ] || die "the demo prints more than 60 lines"
     inside 'su tester -c "first_steps /srv/wavetank/build/wavetank"'
 }
+
+# The README's second command.  The sanitizers double its time, and .ci/run covers them.
+run_tests() {
+    local option=--quick
+    [ -z "${WAVETANK_LONG_SANITIZERS-}" ] || option=
+    inside "cd /srv/wavetank && ./tools/test $option"
+}

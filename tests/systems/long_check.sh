@@ -6,6 +6,7 @@ CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
 WORK=$ROOT/build-long/$(basename "$0")
 rm -rf --one-file-system "$WORK"
 mkdir -p "$CACHE" "$WORK"
+export CFLAGS=-g0 # debug information costs compile time and changes no code
 
 skip() {
     echo "skipped: $*"
