@@ -1,0 +1,43 @@
+/* waiting.h - explains why something has not happened (docs/waiting.md).
+ *
+ *     trace_waiting why;
+ *     if (trace_why_waiting(t, trace_failing_seq(t), NULL, NULL, &why))
+ *         trace_waiting_print(&why, false, &report);
+ *
+ * It reads only the events, so it works for every engine and for recordings. */
+#ifndef TRACES_WAITING_H
+#define TRACES_WAITING_H
+#include "traces/trace.h"
+
+enum {
+    TRACE_WAITING_LINES_MAX = 4,
+    TRACE_WAITING_TEXT_BYTES = 640,
+    TRACE_WAITING_EVENTS_MAX = 32,
+};
+
+typedef struct trace_waiting_line {
+    char text[TRACE_WAITING_TEXT_BYTES];       /* printable UTF-8: "n2 is down (line 6)." */
+    uint64_t events[TRACE_WAITING_EVENTS_MAX]; /* the seq of each event that it rests on */
+    uint32_t events_n;                         /* 0 if the line states an absence */
+} trace_waiting_line;
+
+typedef struct trace_waiting { /* plain data; nothing needs to be freed */
+    trace_waiting_line lines[TRACE_WAITING_LINES_MAX];
+    uint32_t lines_n;
+    bool unknown; /* no cause was found, and the last line says so */
+} trace_waiting;
+
+/* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
+ *
+ * expected, actual: a condition that is false and what was found, as in a scenario_outcome.
+ * If they are NULL and event seq is a failed expectation, they come from that event. Otherwise
+ * the cluster is examined for a missing leader, an open request or a server that is behind. */
+bool trace_why_waiting(const trace *t, uint64_t seq, const char *expected, const char *actual,
+                       trace_waiting *out);
+/* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
+ * its last event. A recording that merely stops in the middle of its work is not stuck. */
+bool trace_ends_stuck(const trace *t, trace_waiting *out);
+/* Appends an empty line, the heading "Why it waits" and the indented lines. */
+void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
+
+#endif
