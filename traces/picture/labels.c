@@ -513,6 +513,12 @@ static void stack_rows(layout *l)
         before_us = r->at_us;
         r->through = through += r->through;
     }
+    uint64_t first = l->s->last + 1;
+    for (int32_t i = l->rows_n; i >= 0; i--) {
+        for (const moment *m = l->rows[i].moments; m; m = m->next_in_row)
+            first = m->seq < first ? m->seq : first;
+        l->rows[i].first_seq = i ? first : l->s->first;
+    }
 }
 
 void layout_make(layout *l, excerpt *s)

@@ -53,7 +53,8 @@ typedef struct layout_row {
     arrow *leaving, *coming;
     occupied *places;
     crossing *crossings;
-    int32_t through; /* how many arrows pass between it and the row before */
+    int32_t through;    /* how many arrows pass between it and the row before */
+    uint64_t first_seq; /* the lowest of this row and all below it */
 } layout_row;
 
 typedef struct layout {

@@ -80,6 +80,8 @@ static const char *bar_of(const node_state *n)
 {
     if (n->down)
         return "ln dot";
+    if (strcmp(n->role, "unknown") == 0)
+        return "ln";
     switch ((int)look_of_role(n->role)) {
     case LOOK_LEADER:
         return n->paused ? "lead thin" : "lead";
@@ -557,17 +559,6 @@ static void draw_rows(const page *p, sim_text *o)
 
 /* ---- head and foot --------------------------------------------------------------------- */
 
-/* From here on down; what stands on no page belongs to the one before it. */
-static uint64_t first_event(const layout *l, int32_t row)
-{
-    uint64_t first = l->s->last + 1;
-    for (int32_t i = row; i < l->rows_n; i++) {
-        for (const moment *m = l->rows[i].moments; m; m = m->next_in_row)
-            first = m->seq < first ? m->seq : first;
-    }
-    return row ? first : l->s->first;
-}
-
 static const char *place_words(const page *p)
 {
     excerpt *s = p->l->s;
@@ -580,8 +571,8 @@ static const char *place_words(const page *p)
         number = words_join(a, "page ", words_number(a, p->number), " of ",
                             words_number(a, p->count), " · ", NULL);
     return words_join(a, section, number, "events ",
-                      words_number(a, first_event(p->l, p->from)), "–",
-                      words_number(a, first_event(p->l, p->to) - 1), NULL);
+                      words_number(a, p->l->rows[p->from].first_seq), "–",
+                      words_number(a, p->l->rows[p->to].first_seq - 1), NULL);
 }
 
 enum { TITLE_PX = 16, NAME_PX = 14, LESS_PX = 11 /* of either, when it is too wide */ };
