@@ -7,6 +7,7 @@
 #include "tools/ticker.h"
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { AT, STEP, SEED, BUG, FEATURES, ENGINE };
 enum { LAST_EVENTS = 10 };
@@ -191,6 +192,11 @@ static int replay(const subject *s, const cmd_args *args)
     uint64_t seq = 0;
     if (args->value[AT] && !cmd_number("at", args->value[AT], 0, s->trace->events_n, &seq))
         return CMD_USAGE;
+    /* The trace has used up standard input, so the keys must come from the terminal. */
+    if (args->value[STEP] && strcmp(s->path, "-") == 0 &&
+        !(isatty(STDOUT_FILENO) && freopen("/dev/tty", "r", stdin)))
+        return cmd_mistake("save it in a file, or use --at",
+                           "replay: --step with - needs a terminal");
     if (args->value[STEP])
         return debugger_walk(s->trace, seq);
     if (args->value[AT])

@@ -258,7 +258,7 @@ bool load_scenario(load *l, const char *path, feature_registry *registry)
     if (!load_file(path, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
         return false;
     reader r = {0};
-    parse(l, path, l->text.at, l->text.len, &r, registry);
+    parse(l, strcmp(path, "-") ? path : "stdin", l->text.at, l->text.len, &r, registry);
     return l->diags.errors == 0;
 }
 

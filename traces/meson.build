@@ -2,7 +2,6 @@
 trace_data_files = files(
   'export/chrome.c',
   'export/csv.c',
-  'export/digest_csv.c',
   'export/metadata.c',
   'export/page.c',
   'export/sequence.c',

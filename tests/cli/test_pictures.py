@@ -162,7 +162,7 @@ def the_readme_opens_with_what_is_drawn_now(t):
 TOLD = {
     "elections/heartbeat_slower_than_the_timeout_3": ["leader majority of votes T4", "8 more elections, up to T12: commits 3–12"],
     "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 41 more × PreVote, no answer from n3"],
-    "partitions/flapping_link_2": ["the same 2 times more: commits 4–7"],
+    "partitions/flapping_link_2": ["2 times more, with different answers (3 … 6): commits 4–7"],
     "commands/twenty_commands_while_time_flows_2": ["24 more appends and answers: followers commit 2–13",
                                                     "client told: 40"],
     "commands/sessions_expire_by_the_log_1": ["client told: 4", "client told ×6: 6 … 11"],

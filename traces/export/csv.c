@@ -9,8 +9,6 @@
  * reachable is yes when the node and a majority of the cluster, itself counted, have no cut
  * link between them in either direction.  It is about links: a node that is down says so
  * under crashed. */
-#include "traces/export/csv.h"
-
 #include "traces/model/data.h"
 #include "traces/out.h"
 #include "traces/shorthand.h"
@@ -163,7 +161,8 @@ static void node_cells(const trace_node *nodes, uint32_t count, uint32_t i, sim_
     add_word(out, n->crashed ? "yes" : "no");
 }
 
-bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wanted *wanted)
+/* The digest leaves out what happens to messages on their way. */
+static bool write_table(const trace *t, trace_sink sink, bool digest)
 {
     trace_out *o = trace_out_new(sink);
     trace_model *m = trace_model_new(t);
@@ -171,7 +170,7 @@ bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wan
     sim_text cells[SIM_NODES_MAX] = {{0}}; /* of each node, kept from row to row */
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(m, &n);
-    put_heads(o, t, first);
+    put_heads(o, t, digest ? "original_seq" : "seq");
     for (uint64_t i = 0; i < t->events_n && !o->failed; i++) {
         const trace_event *e = &t->events[i];
         (void)trace_model_step(m);
@@ -180,7 +179,7 @@ bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wan
             if (!i || links ||
                 (k + 1 == e->node_id && (e->delta->changed || !sim_event_is_message(e->kind))))
                 node_cells(nodes, n, k, &cells[k]);
-        if (wanted && !wanted(t, e))
+        if (digest && e->kind >= SIM_EVENT_DROP && e->kind <= SIM_EVENT_HOLD)
             continue;
         put_event_cells(o, t, e, &scratch);
         for (uint32_t k = 0; k < n; k++)
@@ -198,5 +197,10 @@ bool trace_csv(const trace *t, trace_sink sink, const char *first, trace_csv_wan
 
 bool trace_export_csv(const trace *t, trace_sink sink)
 {
-    return trace_csv(t, sink, "seq", NULL);
+    return write_table(t, sink, false);
+}
+
+bool trace_export_digest_csv(const trace *t, trace_sink sink)
+{
+    return write_table(t, sink, true);
 }

@@ -206,20 +206,14 @@ static void put_message(diagram *d, const trace_event *e)
 
 static bool is_shown(const trace_event *e)
 {
-    static const bool shown[SIM_EVENT_COUNT] = {
-        [SIM_EVENT_NOTE] = true,     [SIM_EVENT_DUPLICATE] = true, [SIM_EVENT_HOLD] = true,
-        [SIM_EVENT_ROLE] = true,     [SIM_EVENT_TERM] = true,      [SIM_EVENT_VOTE] = true,
-        [SIM_EVENT_TRUNCATE] = true, [SIM_EVENT_COMMIT] = true,    [SIM_EVENT_SNAPSHOT] = true,
-        [SIM_EVENT_CONFIG] = true,   [SIM_EVENT_CRASH] = true,     [SIM_EVENT_RESTART] = true,
-        [SIM_EVENT_PAUSE] = true,    [SIM_EVENT_RESUME] = true,    [SIM_EVENT_PARTITION] = true,
-        [SIM_EVENT_HEAL] = true,     [SIM_EVENT_REQUEST] = true,   [SIM_EVENT_RESPONSE] = true,
-        [SIM_EVENT_EXPECT] = true,   [SIM_EVENT_VIOLATION] = true, [SIM_EVENT_DISK] = true,
-    };
+    static const bool hidden[SIM_EVENT_COUNT] = {
+        [SIM_EVENT_SECTION] = true, [SIM_EVENT_COMMAND] = true, [SIM_EVENT_TIMER] = true,
+        [SIM_EVENT_SEND] = true,    [SIM_EVENT_APPEND] = true,  [SIM_EVENT_APPLY] = true};
     if (e->kind == SIM_EVENT_DISK) /* what goes well is not worth a note */
         return !trace_disk_is(e, "submitted") && !trace_disk_is(e, "durable");
     if (e->kind == SIM_EVENT_EXPECT)
         return trace_is_failure(e);
-    return shown[e->kind];
+    return !hidden[e->kind];
 }
 
 static void put_event(diagram *d, const trace_event *e)

@@ -383,6 +383,14 @@ bool trace_record_footer(trace_reader *p, sim_json *line)
 
 /* ---- events ------------------------------------------------------------------------- */
 
+static void warn_if_near(trace_reader *p, const char *word, const char *meant)
+{
+    const char *hint = *p->t->warning.hint ? "" : perhaps(p, word, &meant, 1);
+    if (*hint &&
+        !trace_refuse(p, hint, "'%s' is not judged as an answer", trace_quote(p, word)))
+        trace_only_warn(p);
+}
+
 /* The checkers rely on a recorded reply's answer, so no spelling of it may pass unnoticed. */
 static bool read_answer(trace_reader *p, trace_envelope *m, trace_value *own)
 {
@@ -391,11 +399,8 @@ static bool read_answer(trace_reader *p, trace_envelope *m, trace_value *own)
                                           "InstallSnapshotReply", "PreVoteReply"};
     trace_classify(m);
     for (size_t i = 0; !m->rpc && i < sizeof replies / sizeof *replies; i++)
-        if (strncasecmp(m->type, replies[i], strlen(replies[i]) - strlen("ply")) == 0) {
-            trace_refuse(p, perhaps(p, m->type, replies + i, 1),
-                         "the answer in a '%s' is not judged", trace_quote(p, m->type));
-            trace_only_warn(p);
-        }
+        if (strncasecmp(m->type, replies[i], strlen(replies[i]) - strlen("ply")) == 0)
+            warn_if_near(p, m->type, replies[i]);
     if (!m->rpc || !m->reply)
         return true;
     bool answered = false;
@@ -412,6 +417,8 @@ static bool read_answer(trace_reader *p, trace_envelope *m, trace_value *own)
         *v = (trace_value){v->name, TRACE_TEXT, .text = spellings[i % 2]};
         answered = true;
     }
+    for (uint32_t i = 0; !answered && !p->t->unanswered && i < m->own_n; i++)
+        warn_if_near(p, own[i].name, trace_rpc_answers[m->rpc]);
     const sim_claim claim = trace_classify(m);
     const bool vague =
         claim.kind == SIM_CLAIM_HOLDS && !claim.last && !trace_own(m, "match", TRACE_NUMBER);

@@ -462,8 +462,9 @@ static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
     /* What is forged comes from the script, whatever it says. */
-    const bool shown = s->column_of[trace_envelope_of(e)->head.to] >= 0 && node &&
-                       s->column_of[node] >= 0 && !e->as->message.forged;
+    const bool shown = s->column_of[trace_envelope_of(e)->head.to] >= 0 &&
+                       trace_envelope_of(e)->head.from && s->column_of[node] >= 0 &&
+                       !e->as->message.forged;
     moment *m = shown ? read_node(s, e, node, before) : NULL;
     add_message(s, e->as->message.id, e, m);
     return m;

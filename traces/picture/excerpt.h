@@ -115,6 +115,8 @@ typedef struct moment {
         uint64_t term;                 /* that a candidate came to; 0: none */
         const char *why;               /* nobody heeds the timer */
         uint64_t first, last;          /* what was committed; 0: nothing */
+        bool differs;                  /* not all turns got the same answers */
+        const char *told, *told_last;  /* the first and the last answer to a client, or NULL */
         struct moment *all, *all_last; /* by next_folded */
     } fold;
     struct {            /* of LINKS; the state from here on */

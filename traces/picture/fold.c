@@ -31,7 +31,7 @@ static bool is_retry(const moment *m)
     return m->effects && !m->effects->next && m->effects->again;
 }
 
-static void follow(round *r, moment *root)
+static void follow(const trace *t, round *r, moment *root)
 {
     const moment_list empty = {r->all.at, 0, r->all.capacity};
     *r = (round){.all = empty, .ended = true, .appends = true};
@@ -41,11 +41,16 @@ static void follow(round *r, moment *root)
         r->has_effects |= (m->effects && !(m == root && is_retry(m))) || m->marks;
         for (const message *x = m->sent; x; x = x->next_sent) {
             r->late |= m == root && message_is_answer(x->send);
-            r->appends &= message_is_append(x->send) && !message_is_refusal(x->send);
+            const trace_envelope *is = trace_envelope_of(x->send);
+            r->appends &= message_is_append(x->send) && (!is->reply || is->answer == TRACE_YES);
+            if (t->foreign && !is->reply && !trace_own(is, "entries", TRACE_TEXTS))
+                r->appends &=
+                    root->head.first->kind == SIM_EVENT_TIMER; /* else it may have some */
             r->ended &= (x->to || x->waits) && !x->copied && !x->held;
             if (x->to)
                 moments_add(&r->all, x->to);
-            if (!x->to || x->to->kind == MOMENT_LOSS)
+            if (!x->to || x->to->kind == MOMENT_LOSS ||
+                (t->foreign && !is->reply && !x->to->sent))
                 r->silent |=
                     sim_one(message_is_answer(x->send) ? message_from(x) : message_to(x));
         }
@@ -68,19 +73,22 @@ static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
     return m;
 }
 
-/* A line that stands there already is counted. */
+/* A line that stands there already is counted. Only the first few lines and the last one are
+ * drawn, so the list stays short. */
 static void add_script(moment *to, moment *from)
 {
+    enum { LINES_KEPT = 32 };
     for (script_line *l = from->script, *next; l; l = next) {
         script_line **at = &to->script;
         next = l->next;
-        while (*at && ((*at)->e->line != l->e->line || !l->e->line))
+        l->next = NULL;
+        for (int i = 0; i < LINES_KEPT && *at && ((*at)->e->line != l->e->line || !l->e->line);
+             i++)
             at = &(*at)->next;
-        if (*at)
+        if (*at && l->e->line && (*at)->e->line == l->e->line)
             (*at)->count += l->count;
-        else
+        else if (!*at || (*at)->e->line <= l->e->line)
             *at = l;
-        l->next = *at == l ? NULL : l->next;
     }
     from->script = NULL;
 }
@@ -91,6 +99,10 @@ static void put_into(moment *line, moment *m)
         return;
     m->shown_in = line;
     for (const effect *x = m->effects; x; x = x->next) {
+        if (x->e->kind == SIM_EVENT_RESPONSE) {
+            line->fold.told_last = answer_words(x->e);
+            line->fold.told = line->fold.told ? line->fold.told : line->fold.told_last;
+        }
         if (x->e->kind != SIM_EVENT_COMMIT)
             continue;
         const uint64_t from = x->e->as->range.from, to = x->e->as->range.to;
@@ -189,7 +201,19 @@ typedef struct turns { /* one after the other, without anything new */
     size_t from, to;   /* moments */
     uint32_t n;
     size_t moments;
+    bool differs; /* the answers of one are not those of the turn before it */
 } turns;
+
+/* Adds a moment's answers, to clients and to servers, to those of its turn. */
+static void add_answers(const moment *m, uint64_t *to_clients, uint64_t *to_servers)
+{
+    for (const effect *x = m->effects; x; x = x->next)
+        if (x->e->kind == SIM_EVENT_RESPONSE)
+            *to_clients = number_of(*to_clients, x->e->as->request.status, answer_words(x->e));
+    const trace_envelope *reply = m->received ? trace_envelope_of(m->received->send) : NULL;
+    if (reply && reply->reply && reply->answer != TRACE_YES && reply->rpc != TRACE_RPC_SNAPSHOT)
+        *to_servers |= UINT64_C(1) << (reply->rpc * 2 + reply->answer);
+}
 
 static void fold_turns(excerpt *s, const turns *t)
 {
@@ -204,6 +228,7 @@ static void fold_turns(excerpt *s, const turns *t)
         add_script(line, m);
         put_into(line, m);
         line->fold.count = t->n;
+        line->fold.differs = t->differs;
     }
 }
 
@@ -211,18 +236,23 @@ static void fold_loops(excerpt *s)
 {
     seen *k = sim_alloc(sizeof *k);
     turns repeated = {0};
+    uint64_t previous = 0;
     for (size_t i = 0, end; i < s->moments.n; i = end) {
         const moment *first = s->moments.at[i];
         bool is_new = !first->again;
         size_t any = 0;
+        uint64_t to_clients = 0, to_servers = 0;
         for (end = i; end < s->moments.n && s->moments.at[end]->turn == first->turn; end++) {
             const moment *m = s->moments.at[end];
             any += !m->shown_in;
+            add_answers(m, &to_clients, &to_servers);
             is_new |= shows_new(s->t, k, m, first->elects);
         }
+        repeated.differs |= !is_new && any && to_clients + to_servers != previous;
+        previous = any ? to_clients + to_servers : previous;
         if (is_new) {
             fold_turns(s, &repeated);
-            repeated = (turns){end, end, 0, 0};
+            repeated = (turns){.from = end, .to = end};
         } else {
             repeated.to = end;
             repeated.n += any > 0;
@@ -307,7 +337,7 @@ static void fold_rounds(excerpt *s, round *r)
         add_script(nothing, m);
         m->script = nothing->script;
         nothing->script = NULL;
-        follow(r, m);
+        follow(s->t, r, m);
         const bool again = is_again(&tried[m->column], r);
         const bool unchanged = r->ended && !r->has_effects && m->sent;
         if (m->ignored)
@@ -540,7 +570,11 @@ const char *fold_words(excerpt *s, const moment *line)
     case FOLD_TURNS:
         break;
     }
-    return words_join(a, "the same ", count, " times more",
+    const char *told = line->fold.told, *told_last = line->fold.told_last;
+    told = told ? words_join(a, " (", told, " … ", told_last, ")", NULL) : "";
+    return words_join(a, line->fold.differs ? "" : "the same ", count, " times more",
+                      line->fold.differs ? words_join(a, ", with different answers", told, NULL)
+                                         : "",
                       line->fold.last ? ": commits " : NULL,
                       words_range(a, line->fold.first, line->fold.last), NULL);
 }
