@@ -81,6 +81,23 @@ START_TEST(brute_force_makes_every_interleaving)
 }
 END_TEST
 
+/* In each of these, two orders differ only in one detail that a later command observes. */
+START_TEST(a_detail_that_matters_later_keeps_states_apart)
+{
+    static const char *const texts[] = {
+        /* which reply got which latency */
+        "cluster 3\noption pre_vote on\ncut n2 <-> n3\nhold n1 -> n2\nhold n1 -> n3\n"
+        "campaign n2\ncampaign n3\nsettle\nrelease n1 -> n2\nawait n2 candidate within 1s\n",
+        /* a count of events */
+        "cluster 3\ntolerant\nelect n1\nheartbeat n1\n"
+        "settle until event deliver from n3 ignored \"a vote for an election that is won\"\n",
+    };
+    outcomes merged;
+    ck_assert_int_eq(search(texts[_i], (orders_options){0}, &merged).verdict, ORDERS_HOLDS);
+    ck_assert_uint_eq(merged.n, 2);
+}
+END_TEST
+
 static void put_one_of(const char *const *lines, size_t n, sim_random *random, sim_text *out)
 {
     sim_text_format(out, "%s\n", lines[sim_random_between(random, 0, n - 1)]);
@@ -200,6 +217,7 @@ int main(void)
     Suite *suite = suite_create("every order");
     TCase *tc = tcase_create("brute force");
     tcase_add_test(tc, brute_force_makes_every_interleaving);
+    tcase_add_loop_test(tc, a_detail_that_matters_later_keeps_states_apart, 0, 2);
     tcase_add_loop_test(tc, merging_keeps_every_outcome, 0, 2);
     tcase_add_test(tc, an_engine_that_changes_its_answers_is_reported);
     suite_add_tcase(suite, tc);
