@@ -59,6 +59,21 @@ static void make_entry(sim *t, const sim_client *c, uint64_t id)
 
 /* ---- whom to ask, and when --------------------------------------------------------- */
 
+/* A removed server hears of no later leader, so it redirects to a former one forever.  A client
+ * that went on from there could circle without ever reaching a member.  Like a real client with
+ * a directory of the members, it passes such a server over. */
+static bool is_dead_end(const sim *t, sim_id id)
+{
+    const sim_view *stale = &sim_node_at(t, id)->view;
+    for (sim_id other = 1; stale->leader && stale->leader != id && other <= t->nodes; other++) {
+        const sim_view *v = &sim_node_at(t, other)->view;
+        if (v->role == SIM_LEADER && v->term > stale->term && other != stale->leader &&
+            !sim_has(v->voters | v->outgoing | v->learners, id))
+            return true;
+    }
+    return false;
+}
+
 /* The leader it knows, else the next node in turn: one that is down refuses at once. */
 static sim_id choose_node(const sim *t, const sim_client *c)
 {
@@ -67,7 +82,7 @@ static sim_id choose_node(const sim *t, const sim_client *c)
     sim_id id = c->asked;
     for (uint32_t i = 0; i < t->nodes; i++) {
         id = (sim_id)(id < t->nodes ? id + 1 : 1);
-        if (sim_node_at(t, id)->lifecycle != SIM_CRASHED)
+        if (sim_node_at(t, id)->lifecycle != SIM_CRASHED && !is_dead_end(t, id))
             return id;
     }
     return (sim_id)(c->asked ? c->asked : 1);
