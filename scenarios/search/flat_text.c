@@ -1,0 +1,84 @@
+/* flat_text.c - splits, classifies and folds the lines of a flat scenario. */
+#include "scenarios/search/flat_text.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void search_lines_split(search_lines *lines, const char *text)
+{
+    for (lines->n = 0;; lines->n++) {
+        lines->at = sim_grow(lines->at, &lines->capacity, lines->n + 1, sizeof *lines->at);
+        lines->at[lines->n] = text;
+        text = strchr(text, '\n');
+        if (!text)
+            return;
+        text++;
+    }
+}
+
+void search_lines_copy(const search_lines *lines, size_t from, size_t to, sim_text *out)
+{
+    sim_text_add(out, lines->at[from], (size_t)(lines->at[to] - lines->at[from]));
+}
+
+bool search_line_is(const char *line, const char *words)
+{
+    line += strspn(line, " ");
+    const size_t len = strcspn(line, " \n");
+    for (const char *at = words; len && (at = strchr(at, *line)); at++)
+        if ((at == words || at[-1] == ' ') && strncmp(at, line, len) == 0 &&
+            (!at[len] || at[len] == ' '))
+            return true;
+    return false;
+}
+
+bool search_line_is_setup(const char *line)
+{
+    return search_line_is(line,
+                          "cluster spare learner bug option app engine seed preset tolerant");
+}
+
+uint32_t search_count_commands(const char *text)
+{
+    uint32_t n = 0;
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1)
+        n += !search_line_is_setup(text) && !search_line_is(text, "end section");
+    return n;
+}
+
+/* How often the `period` lines at `from` occur in a row. */
+static size_t count_rounds(const search_lines *lines, size_t from, size_t period)
+{
+    size_t rounds = 1;
+    while (from + (rounds + 1) * period <= lines->n &&
+           strncmp(lines->at[from], lines->at[from + rounds * period],
+                   (size_t)(lines->at[from + period] - lines->at[from])) == 0)
+        rounds++;
+    return rounds;
+}
+
+void search_fold_repeats(const char *text, sim_text *out)
+{
+    enum { PERIOD_MAX = 32, ROUNDS_MIN = 8 };
+    search_lines lines = {0};
+    search_lines_split(&lines, text);
+    for (size_t from = 0; from < lines.n;) {
+        size_t period = 0, rounds = 0;
+        while (rounds < ROUNDS_MIN && period < PERIOD_MAX)
+            rounds = count_rounds(&lines, from, ++period);
+        if (rounds < ROUNDS_MIN) {
+            search_lines_copy(&lines, from, from + 1, out);
+            from++;
+            continue;
+        }
+        sim_text_format(out, "repeat %zu\n", rounds);
+        for (size_t i = from; i < from + period; i++) {
+            sim_text_put(out, "  ");
+            search_lines_copy(&lines, i, i + 1, out);
+        }
+        sim_text_put(out, "end\n");
+        from += rounds * period;
+    }
+    free(lines.at);
+}

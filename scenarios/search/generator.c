@@ -1,0 +1,135 @@
+/* generator.c - draws single moves that fit the current state of the cluster. */
+#include "scenarios/search/generator.h"
+
+#include <string.h>
+
+/* Runs that each omit some features find more than runs that use all of them ("swarm testing",
+ * Groce et al., 2012).  A verb of weight ESSENTIAL or more drives or heals the cluster, and is
+ * never omitted. */
+void search_draw_mix(search_generator *g, bool timed)
+{
+    enum { ESSENTIAL = 4, FAVORITE = 60 };
+    const sim *t = g->player.cluster;
+    const sim_engine *engine = sim_engine_of(t);
+    uint32_t sum = 0;
+    for (uint32_t verb = 0; verb < MOVE_COUNT; verb++) {
+        const search_verb_info *info = &search_verbs[verb];
+        const uint32_t usual = info->weight[timed], dice = search_below(g, 512);
+        const bool supported =
+            (!info->need || !sim_engine_cannot(engine, info->need)) &&
+            (verb != MOVE_LEASE_READ || sim_options_of(t)->lease_reads == SIM_ON);
+        /* Half of the verbs that are not drawn at random are still open to tactics. */
+        const uint32_t share = usual && usual < ESSENTIAL ? dice % 4 : 3;
+        if (supported && (share || verb <= MOVE_DROP_ALL))
+            g->allowed |= UINT64_C(1) << verb;
+        if (supported && usual && share >= 2)
+            sum += (usual << (dice / 4 % 4)) + (dice / 16 < 3 ? FAVORITE : 0);
+        g->cumulative[verb] = sum;
+    }
+}
+
+bool search_add(search_generator *g, search_move move)
+{
+    search_run *run = g->run;
+    if (g->over || !(g->allowed >> move.verb & 1))
+        return false;
+    run->moves[run->moves_n++] = move;
+    const bool played = search_play(&g->player, &move);
+    g->over = sim_violation(g->player.cluster) || g->player.timed_out ||
+              g->player.error.no_progress || run->moves_n == SEARCH_MOVES_MAX;
+    run->moves_n -= !played && !g->over;
+    return played;
+}
+
+/* Usually a leader, which may be a deposed one. */
+static sim_id draw_leader(search_generator *g)
+{
+    sim_id id = search_any_node(g);
+    for (uint32_t left = search_one_in(g, 8) ? 0 : g->nodes;
+         left && sim_view_of(g->player.cluster, id)->role != SIM_LEADER; left--)
+        id = (sim_id)(id % g->nodes + 1);
+    return id;
+}
+
+/* The oldest message of the link if one is given, else any message. */
+static bool draw_message(search_generator *g, search_move *m)
+{
+    const sim *t = g->player.cluster;
+    uint32_t skip = m->node ? 0 : search_below(g, sim_queue_length(t));
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);) {
+        const sim_message *message = queued.message;
+        if (m->node ? message->from == m->node && message->to == m->other : !skip--) {
+            m->node = message->from;
+            m->other = message->to;
+            m->type = (uint8_t)(message->type + 1);
+            return m->node != m->other;
+        }
+    }
+    return false;
+}
+
+static bool draw_entry(search_generator *g, search_move *m)
+{
+    const sim_view *v = sim_view_of(g->player.cluster, m->node);
+    const uint64_t index = 1 + search_below(g, v->last.index);
+    sim_entry entry;
+    if (!sim_entry_of(g->player.cluster, m->node, index, &entry))
+        return false;
+    m->entry = (sim_entry_id){index, entry.term};
+    m->amount = (int64_t)v->commit;
+    return true;
+}
+
+/* Returns false if the cluster has no such value now. */
+static bool draw_value(search_generator *g, char placeholder, search_move *m)
+{
+    switch (placeholder) {
+    case 'n':
+        m->node = m->node ? m->node : search_any_node(g);
+        return true;
+    case 'l':
+        m->node = m->node ? m->node : draw_leader(g);
+        return true;
+    case 'a':
+    case 'o':
+        m->other = m->other ? m->other : search_any_node(g);
+        return placeholder == 'a' || m->other != m->node;
+    case 's':
+        m->nodes = sim_random_next(&g->random) & sim_first_nodes(g->nodes);
+        return m->nodes != 0;
+    case 't': /* every order of magnitude up to half a second is equally likely */
+        m->amount = (int64_t)SEARCH_MS * (1 + search_below(g, 2U << search_below(g, 9)));
+        return true;
+    case 'd':
+        m->amount = (int64_t)search_below(g, 21) - 10;
+        return true;
+    case 'c':
+        m->client = (uint8_t)search_below(g, SEARCH_CLIENTS);
+        return true;
+    case 'm':
+        return draw_message(g, m);
+    case 'p':
+        return draw_entry(g, m);
+    default:
+        return true;
+    }
+}
+
+bool search_add_verb(search_generator *g, search_verb verb, sim_id node, sim_id other)
+{
+    search_move move = {.verb = verb, .node = node, .other = other};
+    for (const char *at = search_verbs[verb].text; (at = strchr(at, '%'));)
+        if (g->over || !draw_value(g, *++at, &move))
+            return false;
+    return search_add(g, move);
+}
+
+void search_add_random(search_generator *g)
+{
+    const uint32_t at = search_below(g, g->cumulative[MOVE_COUNT - 1]);
+    uint32_t verb = 0;
+    for (uint32_t i = 0; i < MOVE_COUNT; i++)
+        verb += g->cumulative[i] <= at;
+    search_add_verb(g, (search_verb)verb, 0, 0);
+}

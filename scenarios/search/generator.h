@@ -1,0 +1,50 @@
+/* generator.h - draws moves and plays them, for random_run.c and tactics.c.
+ *
+ * Draw at most one random number per expression: C leaves the order of arguments and
+ * initializers open, and a seed must give the same run with every compiler. */
+#ifndef SCENARIOS_SEARCH_GENERATOR_H
+#define SCENARIOS_SEARCH_GENERATOR_H
+#include "scenarios/search/random_run.h"
+#include "sim/base/random.h"
+
+typedef struct search_generator {
+    search_player player;
+    search_run *run;
+    sim_random random;
+    sim_id nodes;                    /* how many */
+    bool over;                       /* no more moves are played */
+    uint64_t allowed;                /* a bit for each verb that this run may use */
+    uint32_t cumulative[MOVE_COUNT]; /* running sum of the verbs' weights */
+    uint32_t noise;                  /* random moves per 64 moves of a tactic */
+    search_verb favorite_work;       /* what tactics ask of a leader, besides proposals */
+} search_generator;
+_Static_assert(MOVE_COUNT <= 64, "`allowed` has a bit for each verb");
+
+static inline uint32_t search_below(search_generator *g, uint64_t n)
+{
+    return (uint32_t)(((sim_random_next(&g->random) >> 32) * n) >> 32);
+}
+
+static inline bool search_one_in(search_generator *g, uint32_t n)
+{
+    return search_below(g, n) == 0;
+}
+
+static inline sim_id search_any_node(search_generator *g)
+{
+    return (sim_id)(1 + search_below(g, g->nodes));
+}
+
+/* Chooses the verbs of this run and their weights. */
+void search_draw_mix(search_generator *g, bool timed);
+/* Plays and records a move.  Returns false if it is not allowed or not possible. */
+bool search_add(search_generator *g, search_move move);
+/* The same with random arguments, apart from `node` and `other` where they are not 0. */
+bool search_add_verb(search_generator *g, search_verb verb, sim_id node, sim_id other);
+/* The same with a verb drawn by weight. */
+void search_add_random(search_generator *g);
+
+/* Plays a whole run: faults and requests, then healing and probes (tactics.c). */
+void search_generate(search_generator *g);
+
+#endif

@@ -1,0 +1,102 @@
+/* move_text.c - converts between moves and scenario text. */
+#include "scenarios/search/moves.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void write_node(const sim_config *config, sim_id id, sim_text *out)
+{
+    if (config->names)
+        sim_text_put(out, config->names[id - 1]);
+    else
+        sim_text_format(out, "n%u", id);
+}
+
+static void write_value(char placeholder, const search_move *m, const sim_config *config,
+                        sim_text *out)
+{
+    switch (placeholder) {
+    case 's':
+        for (sim_id id = 0; (id = sim_next(m->nodes, id));) {
+            write_node(config, id, out);
+            sim_text_put(out, sim_next(m->nodes, id) ? " " : "");
+        }
+        break;
+    case 'm':
+        write_node(config, m->node, out);
+        sim_text_put(out, " -> ");
+        write_node(config, m->other, out);
+        if (m->type)
+            sim_text_format(out, " %s", config->engine->types[m->type - 1].name);
+        break;
+    case 't':
+        sim_text_us(out, (sim_us)m->amount);
+        break;
+    case 'd':
+        sim_text_format(out, "%" PRId64 "%%", m->amount);
+        break;
+    case 'c':
+        sim_text_char(out, (char)('a' + m->client));
+        break;
+    case 'w':
+        sim_text_format(out, "\"%s\"", search_workload_of(config->app)->write);
+        break;
+    case 'q':
+        sim_text_format(out, "\"%s\"", search_workload_of(config->app)->query);
+        break;
+    case 'p':
+        sim_text_format(out, "%" PRIu64 "@%" PRIu64 " commit %" PRId64, m->entry.index,
+                        m->entry.term, m->amount);
+        break;
+    default:
+        write_node(config, strchr("oa", placeholder) ? m->other : m->node, out);
+    }
+}
+
+void search_move_write(const search_move *move, const sim_config *config, sim_text *out)
+{
+    for (const char *at = search_verbs[move->verb].text; *at; at++) {
+        if (*at == '%')
+            write_value(*++at, move, config, out);
+        else
+            sim_text_char(out, *at);
+    }
+    sim_text_char(out, '\n');
+}
+
+/* Returns the text after the value, or NULL if the value is not there. */
+static const char *read_value(char placeholder, const char *text, const sim *t, search_move *m)
+{
+    static const char commit[] = " commit ";
+    const size_t len = strcspn(text, " \n");
+    if (strchr("wq", placeholder)) {
+        const char *quote = *text == '"' ? strchr(text + 1, '"') : NULL;
+        return quote ? quote + 1 : NULL;
+    }
+    if (placeholder == 'p') {
+        char *end = NULL;
+        if (sim_parse_point(text, len, &m->entry) &&
+            strncmp(text + len, commit, strlen(commit)) == 0)
+            m->amount = strtoll(text + len + strlen(commit), &end, 10);
+        return end;
+    }
+    const sim_id id = sim_node_named(t, text, len);
+    if (!id || (placeholder == 'i' && id != m->node))
+        return NULL;
+    *(strchr("oa", placeholder) ? &m->other : &m->node) = id;
+    return text + len;
+}
+
+uint32_t search_move_read(const char *text, const sim *cluster, search_move *move)
+{
+    uint32_t lines = 1;
+    for (const char *at = search_verbs[move->verb].text; *at && text; at++) {
+        lines += *at == '\n';
+        if (*at == '%')
+            text = read_value(*++at, text, cluster, move);
+        else if (*text++ != *at)
+            return 0;
+    }
+    return text && *text == '\n' ? lines : 0;
+}

@@ -1,0 +1,158 @@
+/* moves.h - the commands that a random run is made of.
+ *
+ * A move is a scenario command in typed form.  The search plays moves directly on the
+ * simulator, and turns them into text only when a run fails.  A probe is a move that demands
+ * progress from a cluster whose faults are healed. */
+#ifndef SCENARIOS_SEARCH_MOVES_H
+#define SCENARIOS_SEARCH_MOVES_H
+#include "sim/sim.h"
+
+/* Name, scenario text, what the engine must support, and the usual weight in runs that deliver
+ * by hand and in runs where time flows.  The placeholders of the text:
+ *
+ *   %n node          %l node, usually a leader   %i the same node again   %s set of nodes
+ *   %o another node  %a any second node          %m message in flight     %t duration
+ *   %c client        %w write command            %q query                 %d clock rate
+ *   %p an entry ID of the leader's log, and its commit index */
+/* clang-format off */
+#define SEARCH_MOVES(X) \
+    X(SETTLE, "settle", NOTHING, 6, 0) \
+    X(SETTLE_ONLY, "settle only %s", NOTHING, 3, 0) \
+    X(COLLECT_VOTES, "settle only %s until %n leader", NOTHING, 0, 0) \
+    X(ADVANCE, "advance %t", NOTHING, 2, 40) \
+    X(DELIVER, "deliver %m", NOTHING, 30, 0) \
+    X(DROP, "drop %m", NOTHING, 3, 3) \
+    X(DROP_ALL, "drop all", NOTHING, 1, 0) \
+    X(DUPLICATE, "duplicate %m", NOTHING, 3, 3) \
+    X(REORDER, "reorder %n -> %o", NOTHING, 1, 1) \
+    X(DELAY, "delay %m %t", NOTHING, 1, 3) \
+    X(HOLD, "hold %n -> %o", NOTHING, 3, 2) \
+    X(RELEASE, "release %n -> %o", NOTHING, 4, 4) \
+    X(ISOLATE, "isolate %n", NOTHING, 2, 3) \
+    X(PARTITION, "partition %s | others", NOTHING, 1, 2) \
+    X(CUT, "cut %n -> %o", NOTHING, 1, 2) \
+    X(HEAL, "heal", NOTHING, 4, 4) \
+    X(CRASH, "crash %n", NOTHING, 3, 3) \
+    X(TORN_CRASH, "torn crash %n", NOTHING, 1, 1) \
+    X(RESTART, "restart %n", NOTHING, 5, 8) \
+    X(PAUSE, "pause %n", NOTHING, 1, 1) \
+    X(RESUME, "resume %n", NOTHING, 4, 4) \
+    X(HOLD_DISK, "hold disk %n", NOTHING, 2, 1) \
+    X(RELEASE_DISK, "release disk %n", NOTHING, 4, 4) \
+    X(HOLD_PERSISTED, "hold persisted %n", NOTHING, 1, 1) \
+    X(RELEASE_PERSISTED, "release persisted %n", NOTHING, 4, 4) \
+    X(SLOW_DISK, "disk %n slow %t", NOTHING, 0, 1) \
+    X(FAIL_DISK, "disk %n fail", NOTHING, 1, 1) \
+    X(FILL_DISK, "disk %n full", NOTHING, 1, 1) \
+    X(MEND_DISK, "disk %n ok", NOTHING, 4, 4) \
+    X(FAIL_APP, "fail app %n", NOTHING, 1, 1) \
+    X(MEND_APP, "mend app %n", NOTHING, 4, 4) \
+    X(SKEW_FORWARD, "skew %n +%t", NOTHING, 1, 1) \
+    X(SKEW_BACK, "skew %n -%t", NOTHING, 1, 1) \
+    X(DRIFT, "drift %n %d", NOTHING, 0, 1) \
+    X(TIMEOUT, "timeout %n", NOTHING, 7, 1) \
+    X(HEARTBEAT, "heartbeat %l", NOTHING, 4, 0) \
+    X(INJECT, "inject %l -> %o AppendEntries prev %p", FORGED, 3, 2) \
+    X(CAMPAIGN, "campaign %n", CAMPAIGN, 1, 0) \
+    X(STEP_DOWN, "step_down %l", STEP_DOWN, 1, 1) \
+    X(PROPOSE, "propose %l %w", NOTHING, 8, 14) \
+    X(REQUEST, "request client_%c %w as write_%c", NOTHING, 2, 3) \
+    X(RETRY, "retry write_%c to %n", NOTHING, 2, 1) \
+    X(READ, "read %n %q", READ, 2, 3) \
+    X(LEASE_READ, "read %l %q lease", LEASE_READ, 4, 6) \
+    X(TRANSFER, "transfer %l -> %o", TRANSFER, 1, 1) \
+    X(ADD, "add %a at %l", CHANGE, 1, 1) \
+    X(ADD_LEARNER, "add %a learner at %l", LEARNERS, 1, 1) \
+    X(PROMOTE, "promote %a at %l", LEARNERS, 1, 1) \
+    X(DEMOTE, "demote %a at %l", DEMOTE, 1, 1) \
+    X(REMOVE, "remove %a at %l", CHANGE, 1, 1) \
+    X(RECONFIGURE, "reconfigure %s at %l", JOINT, 1, 1) \
+    X(ENTER_JOINT, "reconfigure %s by hand at %l", JOINT, 1, 1) \
+    X(LEAVE_JOINT, "leave at %l", JOINT, 1, 1) \
+    X(SNAPSHOT, "snapshot %l", SNAPSHOT, 2, 2) \
+    X(PROBE_WRITE, "request client_z %w as probe\n" \
+      "await probe ok within 1min", NOTHING, 0, 0) \
+    X(PROBE_CATCH_UP, "await all applied equal within 1min", NOTHING, 0, 0) \
+    X(PROBE_READ, "read %l %q as probe\n" \
+      "await not probe pending within 5s", READ, 0, 0) \
+    X(PROBE_ADD, "add %a at %l as probe\n" \
+      "await not probe pending within 1min", CHANGE, 0, 0) \
+    X(PROBE_TRANSFER, "transfer %l -> %o as probe\n" \
+      "repeat 50\n  propose %i %w\n  advance 4ms\nend\n" \
+      "await probe ok within 1s", TRANSFER, 0, 0) \
+    X(PROBE_RESIGN, "await not %l leader within 5s", CHECK_QUORUM, 0, 0)
+/* clang-format on */
+
+#define SEARCH_NAME(name, text, need, by_hand, timed) MOVE_##name,
+typedef enum search_verb { SEARCH_MOVES(SEARCH_NAME) MOVE_COUNT } search_verb;
+#undef SEARCH_NAME
+
+typedef struct search_verb_info {
+    const char *text;
+    sim_need need;
+    uint8_t weight[2]; /* by hand, timed */
+} search_verb_info;
+extern const search_verb_info search_verbs[MOVE_COUNT];
+
+enum { SEARCH_CLIENTS = 3, SEARCH_MS = 1000, SEARCH_SECOND = 1000000 };
+
+typedef struct search_move {
+    search_verb verb;
+    sim_id node, other;
+    uint8_t type;   /* of a message, as in sim_filter */
+    uint8_t client; /* below SEARCH_CLIENTS */
+    int64_t amount; /* microseconds, percent of drift, or a commit index */
+    sim_set nodes;
+    sim_entry_id entry;
+} search_move;
+
+static inline bool search_is_probe(search_verb verb)
+{
+    return verb >= MOVE_PROBE_WRITE;
+}
+
+/* ---- moves.c ----------------------------------------------------------------------------- */
+
+/* What clients send to an application. */
+typedef struct search_workload {
+    const char *app, *write, *query;
+} search_workload;
+const search_workload *search_workload_of(const sim_app *app);
+
+/* A cluster on which moves are played. */
+typedef struct search_player {
+    sim *cluster;
+    const search_workload *workload;
+    uint64_t requests[SEARCH_CLIENTS]; /* each client's latest, or 0 */
+    bool timed_out;                    /* a probe did */
+    bool stuck;                        /* and the cluster had no right to wait */
+    sim_error error;                   /* no_progress: a move passed an event limit */
+} search_player;
+
+/* Plays a move.  Returns false if it was impossible or illegal and has changed nothing. */
+bool search_play(search_player *player, const search_move *move);
+
+/* ---- move_text.c ------------------------------------------------------------------------- */
+
+/* Appends the move's scenario lines. */
+void search_move_write(const search_move *move, const sim_config *config, sim_text *out);
+/* Checks whether `text` starts with the lines of move->verb, and reads their nodes, entry ID
+ * and commit index into the move.  Returns the number of lines, or 0. */
+uint32_t search_move_read(const char *text, const sim *cluster, search_move *move);
+
+/* ---- fairness.c -------------------------------------------------------------------------- */
+
+/* Whether a correct Raft must survive this fault, or satisfy this probe, in the current state.
+ */
+bool search_is_fair(const sim *cluster, const search_move *move);
+/* Call this after a fair probe has timed out.  `term` is that of probe->node when the probe
+ * began, and `request` is the probe's request, if it has one.  Returns what is wrong, or NULL
+ * if the cluster has a right to wait. */
+const char *search_stuck_reason(const sim *cluster, const search_move *probe, uint64_t term,
+                                uint64_t request);
+/* Whether no fault is left, apart from a minority that is crashed or isolated. */
+bool search_is_healed(const sim *cluster);
+/* Returns the running leader with the highest term, or 0. */
+sim_id search_newest_leader(const sim *cluster);
+
+#endif

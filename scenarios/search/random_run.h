@@ -1,0 +1,52 @@
+/* random_run.h - the run that a seed stands for.
+ *
+ *     search_space space = {0};
+ *     search_run run;
+ *     if (search_run_seed(&space, seed, NULL, &run) == SEARCH_FAILED)
+ *         search_run_write(&space, &run, &text); // for search_judge() and search_shrink()
+ *
+ * A run depends only on the space, the seed and the engine of sim_engine_used(). */
+#ifndef SCENARIOS_SEARCH_RANDOM_RUN_H
+#define SCENARIOS_SEARCH_RANDOM_RUN_H
+#include "scenarios/search/moves.h"
+
+/* A scenario whose beginning runs can continue.  Positions are byte offsets of line starts. */
+typedef struct search_start {
+    sim_text text;    /* flat, without expectations */
+    size_t setup_end; /* where the commands begin */
+    size_t fair_end;  /* the first fault that Raft need not survive, or the end */
+} search_start;
+
+typedef struct search_space {
+    const char *const *bugs; /* to plant, NULL-terminated; or NULL */
+    search_start *starts;
+    uint32_t starts_n; /* 0: each seed chooses its own cluster */
+} search_space;
+
+enum { SEARCH_MOVES_MAX = 1000 };
+
+/* Plain data.  A move is stored before it is played, so the record is complete even if the
+ * engine kills the process. */
+typedef struct search_run {
+    uint64_t seed, events;
+    size_t start_bytes; /* how much of its starting scenario it uses */
+    uint32_t nodes, voters;
+    bool learners;    /* the other nodes are learners, not spares */
+    uint32_t options; /* a bit for each row of the table of options */
+    uint32_t moves_n;
+    search_move moves[SEARCH_MOVES_MAX];
+} search_run;
+
+typedef enum search_ending {
+    SEARCH_PASSED,
+    SEARCH_FAILED,    /* a violation, a broken engine, or no progress */
+    SEARCH_CUT_SHORT, /* one command passed the event limit */
+} search_ending;
+
+/* Generates and plays the run of a seed.  `observer` may be NULL. */
+search_ending search_run_seed(const search_space *space, uint64_t seed,
+                              const sim_observer *observer, search_run *run);
+/* Appends the run as a tolerant scenario. */
+void search_run_write(const search_space *space, const search_run *run, sim_text *out);
+
+#endif

@@ -1,0 +1,23 @@
+/* shrinker.h - reduces a failing flat scenario to a short one with the same cause.
+ *
+ * The result depends only on the input and the engine, never on the clock. */
+#ifndef SCENARIOS_SEARCH_SHRINKER_H
+#define SCENARIOS_SEARCH_SHRINKER_H
+#include "scenarios/search/verdict.h"
+
+typedef struct search_shrink_job {
+    const char *text;
+    const char *const *bugs; /* as in search_trial */
+    search_judge_fn *judge;
+    uint64_t effort; /* the budget, in simulator events over all trials */
+    /* Receives each improvement, so that the job can be killed at any time.  The last call has
+     * the result.  A lower cost is better.  It is never called if the text does not fail. */
+    void (*improved)(void *self, const char *text, const search_verdict *verdict,
+                     uint64_t cost);
+    void *self;
+} search_shrink_job;
+
+/* Shrinks until no edit helps or the budget is spent. */
+void search_shrink(const search_shrink_job *job);
+
+#endif

@@ -1,0 +1,147 @@
+/* test_random_search.c - the generator, the judge of progress, and flat text. */
+#include "scenarios/lang/scenario.h"
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/random_run.h"
+#include "scenarios/search/verdict.h"
+#include "sim/base/hash.h"
+#include "tests/suite.h"
+
+#include <string.h>
+
+#define COUNT(array) (int)(sizeof(array) / sizeof *(array))
+
+/* Hashes what the cluster does, without the events of the script itself. */
+static void hash_event(void *self, const sim_event *e)
+{
+    uint64_t *hash = self;
+    if (e->node)
+        *hash = sim_hash_mix(sim_hash_mix(sim_hash_mix(*hash, e->kind), e->node), e->at);
+}
+
+static uint64_t hash_of_text(const sim_text *text)
+{
+    uint64_t hash = 0;
+    const sim_observer observer = {hash_event, &hash};
+    scenario_diagnostics mistakes = {0};
+    scenario *s = scenario_parse("", text->at, text->len, NULL, NULL, &mistakes);
+    ck_assert_msg(!mistakes.errors, "%s", mistakes.at[0].text);
+    sim *t = scenario_cluster(
+        s, &(scenario_overrides){.observers = &observer, .observers_n = 1}, &mistakes);
+    scenario_outcome outcome;
+    scenario_run(s, t, NULL, &outcome);
+    scenario_outcome_free(&outcome);
+    sim_free(t);
+    scenario_free(s);
+    scenario_diagnostics_free(&mistakes);
+    return hash;
+}
+
+START_TEST(every_verb_is_generated_and_its_text_does_the_same)
+{
+    static search_run run;
+    const search_space space = {0};
+    bool used[MOVE_COUNT] = {0};
+    for (uint64_t seed = 1; seed <= 1500; seed++) {
+        uint64_t hash = 0;
+        sim_text text = {0};
+        ck_assert(search_run_seed(&space, seed, &(sim_observer){hash_event, &hash}, &run) ==
+                  SEARCH_PASSED);
+        search_run_write(&space, &run, &text);
+        ck_assert_msg(hash == hash_of_text(&text), "seed %d", (int)seed);
+        for (uint32_t i = 0; i < run.moves_n; i++)
+            used[run.moves[i].verb] = true;
+        sim_text_free(&text);
+    }
+    for (int verb = 0; verb < MOVE_COUNT; verb++)
+        ck_assert_msg(used[verb], "never generated: %s", search_verbs[verb].text);
+}
+END_TEST
+
+#define ELECTED "cluster 3\npreset elected n1\n"
+#define SPARE   "cluster 3\nspare n4\npreset elected n1\n"
+#define WRITE   "request client_z \"add 1\" as probe\nawait probe ok within 1min\n"
+
+static const struct {
+    const char *name, *text;
+    search_result result;
+    uint32_t unfair_line;
+} trials[] = {
+    {"no majority", ELECTED "crash n2 n3\n" WRITE, VERDICT_UNMET, 0},
+    {"held disks", ELECTED "hold disk all\n" WRITE, VERDICT_UNMET, 0},
+    {"failing applications", ELECTED "fail app all\n" WRITE, VERDICT_UNMET, 0},
+    {"slow network", "cluster 3\noption latency 2s\n" WRITE, VERDICT_UNMET, 0},
+    {"waiting for a new voter",
+     "cluster 1\nlearner n2\npreset elected n1\ncrash n2\npromote n2\n" WRITE, VERDICT_UNMET,
+     0},
+    {"a removed server redirects to another removed server",
+     "cluster 3\npreset elected n3\nremove n1\nsettle\nremove n3\nsettle\n"
+     "skew n1 -1h\n" WRITE,
+     VERDICT_PASSED, 0},
+    {"a transfer yields to a change",
+     SPARE "isolate n4\nadd n4\ntransfer n1 -> n2 as probe\nrepeat 50\n"
+           "  propose n1 \"add 1\"\n  advance 4ms\nend\nawait probe ok within 1s\n",
+     VERDICT_UNMET, 0},
+    {"legal heartbeat", ELECTED "inject n1 -> n2 AppendEntries prev 1@1 commit 1\n",
+     VERDICT_PASSED, 0},
+    {"heartbeat of a follower", ELECTED "inject n3 -> n2 AppendEntries prev 1@1 commit 1\n",
+     VERDICT_PASSED, 3},
+    {"invented commit", ELECTED "inject n1 -> n2 AppendEntries prev 1@1 commit 2\n",
+     VERDICT_PASSED, 3},
+    {"durable data torn", ELECTED "torn crash n2\n", VERDICT_PASSED, 3},
+    {"clock jump under a lease", "cluster 3\noption lease_reads on\nskew n1 -1s\n",
+     VERDICT_PASSED, 3},
+    {"mistake", ELECTED "crash n7\n", VERDICT_INVALID, 0},
+};
+
+START_TEST(a_correct_core_is_not_blamed)
+{
+    search_verdict verdict;
+    search_judge(&(search_trial){.text = trials[_i].text}, &verdict);
+    ck_assert_msg(verdict.result == trials[_i].result, "%s: %d, %s", trials[_i].name,
+                  verdict.result, verdict.message);
+    ck_assert_uint_eq(verdict.unfair_line, trials[_i].unfair_line);
+}
+END_TEST
+
+static const char *const crashes[][2] = {
+    {"wavetank: raft.c:12: step: Assertion `a < 7' failed.\n", " Assertion a failed"},
+    {"  Traceback\n      raise KeyError(x)\n  KeyError: 17\n", " KeyError"},
+    {"  n2 failed at the call: index 9 [3]\n    log.panicf (x.go:1)\n",
+     " failed at the call index"},
+    {"became leader\n", ""},
+};
+
+START_TEST(the_cause_of_a_crash_is_its_assertion)
+{
+    search_verdict verdict = {0};
+    search_add_crash_output(&verdict, crashes[_i][0]);
+    ck_assert_str_eq(verdict.cause, crashes[_i][1]);
+}
+END_TEST
+
+START_TEST(only_long_repetitions_are_folded)
+{
+    sim_text text = {0}, folded = {0};
+    sim_text_put(&text, "cluster 3\nheal\nheal\n");
+    for (int i = 0; i < 9; i++)
+        sim_text_put(&text, "timeout n1\nsettle\n");
+    search_fold_repeats(text.at, &folded);
+    ck_assert_str_eq(folded.at,
+                     "cluster 3\nheal\nheal\nrepeat 9\n  timeout n1\n  settle\nend\n");
+    ck_assert_uint_eq(search_count_commands(folded.at), 5);
+    sim_text_free(&text);
+    sim_text_free(&folded);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("random search");
+    TCase *all = tcase_create("all");
+    tcase_add_test(all, every_verb_is_generated_and_its_text_does_the_same);
+    tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));
+    tcase_add_loop_test(all, the_cause_of_a_crash_is_its_assertion, 0, COUNT(crashes));
+    tcase_add_test(all, only_long_repetitions_are_folded);
+    suite_add_tcase(suite, all);
+    return suite_main(suite);
+}

@@ -1,0 +1,289 @@
+/* verdict.c - judges a scenario through the real interpreter, as `wavetank run` would. */
+#include "scenarios/search/verdict.h"
+#include "scenarios/lang/scenario.h"
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/moves.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- watching the run -------------------------------------------------------------------- */
+
+typedef struct witness {
+    const search_trial *trial;
+    search_verdict *verdict;
+    search_lines lines;
+    sim *cluster;
+    bool stop;
+    search_move probe;  /* the latest fair one */
+    uint32_t probe_end; /* its last line */
+    uint64_t probe_request;
+    uint64_t probe_term; /* of its node, when it began */
+    sim_id culprit;      /* the node of the violation */
+    bool forgot_lease;   /* a node heard a leader, restarted, and voted too soon */
+    struct node_history {
+        uint64_t restarted,
+            heard; /* the latest restart, and message from a leader, as events */
+        sim_us heard_at;
+    } nodes[SIM_NODES_MAX + 1];
+} witness;
+
+static bool ends_with(const char *text, const char *word)
+{
+    const char *last = strrchr(text, ' ');
+    return last && strcmp(last + 1, word) == 0;
+}
+
+static bool is_fair(const sim *t, const char *line, const char *command)
+{
+    if (search_line_is(line, "inject torn")) {
+        search_move move = {.verb = *command == 'i' ? MOVE_INJECT : MOVE_TORN_CRASH};
+        return search_move_read(line, t, &move) && search_is_fair(t, &move);
+    }
+    if (search_line_is(line, "skew drift"))
+        return search_is_fair(t, &(search_move){.verb = MOVE_DRIFT});
+    return strncmp(command, "corrupt disk ", 13) != 0 && !ends_with(command, "wiped") &&
+           !ends_with(command, "anyway");
+}
+
+static void before_command(witness *w, const sim_event *e)
+{
+    const char *line = w->lines.at[e->line - 1];
+    if (!w->verdict->unfair_line && !is_fair(w->cluster, line, e->as.text.text))
+        w->verdict->unfair_line = e->line;
+    for (search_verb verb = MOVE_PROBE_WRITE; verb < MOVE_COUNT; verb++) {
+        search_move probe = {.verb = verb};
+        const uint32_t lines = search_move_read(line, w->cluster, &probe);
+        if (lines && search_is_fair(w->cluster, &probe)) {
+            w->probe = probe;
+            w->probe_end = e->line + lines - 1;
+            w->probe_term = probe.node ? sim_view_of(w->cluster, probe.node)->term : 0;
+        }
+    }
+}
+
+static void follow_node(witness *w, const sim_event *e)
+{
+    struct node_history *node = &w->nodes[e->node];
+    if (e->kind == SIM_EVENT_RESTART) {
+        node->restarted = e->seq;
+    } else if (e->kind == SIM_EVENT_DELIVER &&
+               sim_view_of(w->cluster, e->as.message.message->from)->role == SIM_LEADER) {
+        node->heard = e->seq;
+        node->heard_at = e->at;
+    } else if (e->kind == SIM_EVENT_VOTE && e->as.vote.candidate &&
+               e->as.vote.candidate != e->node) {
+        w->forgot_lease |=
+            node->heard && node->heard < node->restarted &&
+            e->at - node->heard_at < sim_options_of(w->cluster)->election_timeout.low;
+    }
+}
+
+static void observe(void *self, const sim_event *e)
+{
+    witness *w = self;
+    search_verdict *v = w->verdict;
+    w->stop = w->trial->events_max && e->seq > w->trial->events_max;
+    follow_node(w, e);
+    if (e->kind == SIM_EVENT_COMMAND)
+        before_command(w, e);
+    else if (e->kind == SIM_EVENT_REQUEST && e->as.request.name &&
+             strcmp(e->as.request.name, "probe") == 0)
+        w->probe_request = e->as.request.id;
+    else if (e->kind == SIM_EVENT_VIOLATION)
+        w->culprit = e->node;
+    else if (e->kind == SIM_EVENT_NOTE && v->skipped_n < SEARCH_SKIPPED_MAX &&
+             strncmp(e->as.text.text, SCENARIO_SKIPPED, strlen(SCENARIO_SKIPPED)) == 0 &&
+             (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line))
+        v->skipped[v->skipped_n++] = e->line;
+}
+
+/* ---- causes ------------------------------------------------------------------------------ */
+
+/* Appends the first line of `text`, as far as it fits.  Unprintable characters become '?'. */
+static void append(char *to, const char *text)
+{
+    size_t used = strlen(to);
+    for (size_t left = strcspn(text, "\n"); left && used + 5 < SEARCH_CAUSE_BYTES;) {
+        bool printable;
+        const size_t len = sim_text_next(text, left, &printable);
+        memcpy(to + used, printable ? text : "?", printable ? len : 1);
+        used += printable ? len : 1;
+        text += len;
+        left -= len;
+    }
+    to[used] = '\0';
+}
+
+/* Appends the words of `text` before the first of `stops`, except numbers and node names. */
+static void append_wording(char *cause, const char *text, const char *stops, const sim *t)
+{
+    for (const char *end = text + strcspn(text, stops); text < end; text++) {
+        size_t len = 0;
+        bool has_digit = false;
+        for (; isalnum((unsigned char)text[len]) || text[len] == '_'; len++)
+            has_digit |= isdigit((unsigned char)text[len]) != 0;
+        char word[64];
+        snprintf(word, sizeof word, " %.*s", (int)len, text);
+        if (len && !has_digit && !(t && sim_node_named(t, text, len)) &&
+            strcmp(word, " learners") != 0)
+            append(cause, word);
+        text += len;
+    }
+}
+
+static void append_fact(char *cause, const char *fact, const sim *t)
+{
+    /* The wording of this fact varies with the number of disks, which is incidental. */
+    if (strstr(fact, "that it takes in a cluster"))
+        fact = strstr(fact, "gave it up") ? "a disk gave it up" : "too few disks hold it";
+    append_wording(cause, fact, "(:", t);
+}
+
+static void begin(search_verdict *v, search_result result, const char *name, const char *detail)
+{
+    v->result = result;
+    snprintf(v->title, sizeof v->title, "%s%s", name, detail);
+    snprintf(v->cause, sizeof v->cause, "%s:", v->title);
+}
+
+/* Different bugs can lead to the same two facts.  A node that contradicts itself across a
+ * restart has lost state, for example, while one that does so without has a logic error. */
+static const char *circumstance(const witness *w, const sim_violation_info *violation)
+{
+    const sim *t = w->cluster;
+    const sim_id id = w->culprit;
+    if (strcmp(violation->invariant, "linearizable") == 0 &&
+        sim_options_of(t)->lease_reads == SIM_ON)
+        return w->forgot_lease ? ", with a lease forgotten in a restart" : ", with leases";
+    const sim_id first = sim_node_named(t, violation->one, strcspn(violation->one, " "));
+    return id && first == id && violation->one_seq &&
+                   violation->one_seq < w->nodes[id].restarted
+               ? ", after a restart"
+               : "";
+}
+
+void search_add_crash_output(search_verdict *verdict, const char *output)
+{
+    static const char *const signs[] = {"ssert", "panic", "Error", "Exception", "failed at"};
+    const char *latest = NULL;
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+        for (const char *at = output; (at = strstr(at, signs[i])); at++) {
+            const char *line = at;
+            while (line > output && line[-1] != '\n')
+                line--;
+            const size_t indent = strspn(line, " "); /* stack frames are indented further */
+            if (indent <= 2 && line[indent] != '\t' && (!latest || line > latest))
+                latest = line + indent;
+        }
+    }
+    if (!latest)
+        return;
+    append(verdict->message, ": ");
+    append(verdict->message, latest);
+    /* A C assertion begins with the names of the program and the file, which can change. */
+    const char *assertion = strstr(latest, "Assertion ");
+    append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
+}
+
+static void describe_crash(const sim *t, search_verdict *v)
+{
+    const char *text = sim_failure(t), *output = strstr(text, "Its standard error:");
+    append(v->message, text);
+    if (strstr(v->message, "has not answered for") || strstr(v->message, "did not return from"))
+        begin(v, VERDICT_HANG, "engine hang", "");
+    else
+        begin(v, VERDICT_CRASH, "engine failure", "");
+    append_wording(v->cause, text, "{\n", t);
+    if (output && v->result == VERDICT_CRASH)
+        search_add_crash_output(v, output);
+}
+
+/* A scenario's own expectation keeps its exact values.  Otherwise `expect n1 commit 5` would
+ * shrink to a cluster in which nothing happens. */
+static void describe_unmet(const sim *t, const scenario_outcome *outcome, search_verdict *v)
+{
+    begin(v, VERDICT_UNMET, outcome->expected ? "failed expectation" : "failed command", "");
+    if (outcome->expected) {
+        append(v->message, "expected ");
+        append(v->message, outcome->expected);
+        append(v->message, ", found ");
+    }
+    append(v->message, outcome->expected ? outcome->actual : outcome->where.text);
+    append(v->cause, search_is_healed(t) ? " healed: " : " under faults: ");
+    append(v->cause, v->message);
+}
+
+static void describe(const witness *w, const scenario_outcome *outcome)
+{
+    const sim *t = w->cluster;
+    search_verdict *v = w->verdict;
+    const sim_violation_info *violation = sim_violation(t);
+    const bool probe_failed =
+        outcome->result == SCENARIO_FAILED && w->probe_end && outcome->line == w->probe_end;
+    const char *stuck = probe_failed
+                            ? search_stuck_reason(t, &w->probe, w->probe_term, w->probe_request)
+                            : NULL;
+    v->events = sim_seq(t);
+    v->line = outcome->line;
+    if (outcome->result == SCENARIO_PASSED) {
+        v->result = VERDICT_PASSED;
+    } else if (sim_failure(t)) {
+        describe_crash(t, v);
+    } else if (violation) {
+        begin(v, VERDICT_VIOLATION, violation->invariant, circumstance(w, violation));
+        append_fact(v->cause, violation->one, t);
+        append(v->cause, ";");
+        append_fact(v->cause, violation->other, t);
+        append(v->message, violation->one);
+        append(v->message, "; ");
+        append(v->message, violation->other);
+    } else if (stuck) {
+        begin(v, VERDICT_STUCK, "no progress", "");
+        append_wording(v->cause, stuck, "", NULL);
+        append(v->message, stuck);
+    } else if (outcome->result != SCENARIO_STOPPED) {
+        describe_unmet(t, outcome, v);
+    }
+}
+
+/* ---- running ----------------------------------------------------------------------------- */
+
+static sim *new_cluster(const scenario *s, const search_trial *trial,
+                        scenario_diagnostics *mistakes)
+{
+    if (trial->without_bugs) {
+        sim_config config = *scenario_config(s);
+        config.bugs = NULL;
+        return sim_new(&config, NULL);
+    }
+    scenario_overrides overrides = {.bugs = trial->bugs};
+    while (trial->bugs && trial->bugs[overrides.bugs_n])
+        overrides.bugs_n++;
+    return scenario_cluster(s, &overrides, mistakes);
+}
+
+void search_judge(const search_trial *trial, search_verdict *out)
+{
+    memset(out, 0, sizeof *out);
+    witness w = {.trial = trial, .verdict = out};
+    scenario_diagnostics mistakes = {0};
+    scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
+    w.cluster = mistakes.errors ? NULL : new_cluster(s, trial, &mistakes);
+    if (w.cluster) {
+        scenario_outcome outcome;
+        search_lines_split(&w.lines, trial->text);
+        sim_observe(w.cluster, (sim_observer){observe, &w});
+        scenario_run(s, w.cluster, &w.stop, &outcome);
+        describe(&w, &outcome);
+        scenario_outcome_free(&outcome);
+        sim_free(w.cluster);
+        free(w.lines.at);
+    } else if (mistakes.n) {
+        append(out->message, mistakes.at[0].text);
+    }
+    scenario_diagnostics_free(&mistakes);
+    scenario_free(s);
+}

@@ -1,0 +1,49 @@
+/* verdict.h - runs a flat scenario and names the cause of its failure.
+ *
+ * A cause is a text without node names and numbers.  Two failures with equal causes count as
+ * one finding, and the shrinker never changes the cause. */
+#ifndef SCENARIOS_SEARCH_VERDICT_H
+#define SCENARIOS_SEARCH_VERDICT_H
+#include "sim/sim.h"
+
+typedef struct search_trial {
+    const char *text;        /* a flat scenario */
+    const char *const *bugs; /* to plant besides its own, NULL-terminated; or NULL */
+    bool without_bugs;       /* plant none, not even its own */
+    uint64_t events_max;     /* 0: no limit */
+} search_trial;
+
+typedef enum search_result {
+    VERDICT_INVALID, /* the text has mistakes, or passed events_max */
+    VERDICT_PASSED,
+    VERDICT_UNMET, /* an expectation or a command of the scenario failed */
+    /* The rest are findings. */
+    VERDICT_VIOLATION,
+    VERDICT_STUCK,
+    VERDICT_CRASH,
+    VERDICT_HANG,
+} search_result;
+
+enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SKIPPED_MAX = 64 };
+
+/* Plain data, so that processes can exchange it.  Lines count from 1. */
+typedef struct search_verdict {
+    search_result result;
+    char title[96]; /* "Election Safety, after a restart" */
+    char cause[SEARCH_CAUSE_BYTES];
+    char message[SEARCH_CAUSE_BYTES]; /* with names and numbers, for people */
+    uint64_t events;
+    uint32_t line;        /* of the failure, or 0 */
+    uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
+    uint32_t skipped_n;
+    uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
+} search_verdict;
+
+typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
+/* Runs the trial in this process, on the engine of sim_engine_used(). */
+search_judge_fn search_judge;
+
+/* Adds the assertion or exception in a crashed engine's output to the message and the cause. */
+void search_add_crash_output(search_verdict *verdict, const char *output);
+
+#endif
