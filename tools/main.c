@@ -11,6 +11,8 @@
 /* In the order of `wavetank help`.  Each is cmd_NAME in a file of its own. */
 #define SUBCOMMANDS(X)                                                                         \
     X(run)                                                                                     \
+    X(fuzz)                                                                                    \
+    X(shrink)                                                                                  \
     X(replay)                                                                                  \
     X(render)                                                                                  \
     X(page)                                                                                    \

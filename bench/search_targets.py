@@ -1,0 +1,151 @@
+#!/usr/bin/env python3
+"""Measures `wavetank fuzz` against its targets, and exits with 1 if it misses one.
+
+    bench/search_targets.py bugs [NAME...]   time to find each planted bug, length after shrinking
+    bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
+    bench/search_targets.py speed            runs per second with one job and with two
+    bench/search_targets.py process ENGINE   runs per second with a program as the engine
+
+The program is $WAVETANK, by default build/wavetank.
+"""
+
+import json
+import os
+import re
+import statistics
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+PROGRAM = os.environ.get("WAVETANK", "build/wavetank")
+Json = dict[str, Any]
+
+
+@dataclass
+class Search:
+    """The output and the resource usage of one `wavetank fuzz`, with its child processes."""
+
+    findings: list[Json]
+    summary: Json
+    cpu_seconds: float
+
+
+def fuzz(folder: str, *options: str, jobs: int = 1, wrapper: tuple[str, ...] = ()) -> Search:
+    """Runs one search."""
+    command = [*wrapper, PROGRAM, "fuzz", "--json", f"-j{jobs}", "--found", folder, *options]
+    before = sum(os.times()[2:4])
+    done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+    if done.returncode not in (0, 1):
+        sys.exit(f"{' '.join(command)}: exit code {done.returncode}")
+    *findings, summary = map(json.loads, done.stdout.splitlines())
+    return Search(findings, summary, sum(os.times()[2:4]) - before)
+
+
+def target(met: bool, text: str) -> bool:
+    """Prints one verdict and returns it."""
+    print(f"{'met' if met else 'MISSED':8}{text}")
+    return met
+
+
+def exit_code(*arguments: str) -> int:
+    """Of `wavetank run`."""
+    command = [PROGRAM, "run", "--no-trace", *arguments]
+    return subprocess.run(command, capture_output=True, check=False).returncode
+
+
+def find(folder: str, bug: str) -> tuple[list[Json], float]:
+    """Runs growing batches of seeds until one has a finding, for at most a minute of CPU time."""
+    done, seconds = 0, 0.0
+    while seconds < 60:
+        batch = min(2000 + done, 50000)
+        search = fuzz(folder, "--bug", bug, "--seeds", f"{done + 1}..{done + batch}")
+        done += batch
+        seconds += search.cpu_seconds
+        if search.findings:
+            return search.findings, seconds
+    return [], seconds
+
+
+def bugs(folder: str, *names: str) -> list[bool]:
+    """The times include shrinking.  The lengths are those of all findings."""
+    page = subprocess.check_output([PROGRAM, "help", "language"], text=True)
+    planted = re.findall(r"^  (\w+) ", page.split("Bugs that can be planted")[1], re.MULTILINE)
+    times, lengths, wrong = [], [], []
+    print(f"{'bug':28}{'CPU s':>6}{'first seed':>12}  commands")
+    for bug in names or planted:
+        findings, seconds = find(folder, bug)
+        commands = [finding["commands"] for finding in findings]
+        seed = findings[0]["first_seed"] if findings else "not found"
+        print(f"{bug:28}{seconds:6.2f}{seed:>12} ", *commands, flush=True)
+        times += [seconds] if findings else []
+        lengths += commands
+        files = [finding["file"] for finding in findings]
+        wrong += [bug for file in files if exit_code("--bug", bug, file) != 1 or exit_code(file)]
+    minute, quick = (sum(seconds <= limit for seconds in times) for limit in (60, 5))
+    total, median = len(names or planted), statistics.median(lengths or [0])
+    short = sum(length <= 12 for length in lengths)
+    return [
+        target(minute >= total * 60 / 64, f"{minute} of {total} bugs found within a minute"),
+        target(quick >= total * 50 / 64, f"{quick} of {total} bugs found within 5 s"),
+        target(median <= 6, f"the median finding has {median:g} commands"),
+        target(short >= 0.9 * len(lengths), f"{short} of {len(lengths)} have at most 12"),
+        target(not wrong, f"findings fail with the bug and pass without {' '.join(wrong)}"),
+    ]
+
+
+def clean(folder: str, runs: str = "10000000") -> list[bool]:
+    """Compares the peak memory, from GNU time, with that of a search a hundredth as long."""
+    log = os.path.join(folder, "peak")
+    peaks = []
+    for last in (int(runs) // 100, int(runs)):
+        search = fuzz(folder, "--seeds", f"1..{last}", wrapper=("time", "-f%M", "-qo", log))
+        with open(log, encoding="utf-8") as file:
+            peaks.append(int(file.read()))
+    for finding in search.findings:
+        print(f"seed {finding['first_seed']}: {finding['message']}")
+    print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
+    return [
+        target(not search.findings, f"{len(search.findings)} findings in {runs} runs"),
+        target(peaks[1] <= peaks[0] + 2048, f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"),
+    ]
+
+
+def speed(folder: str) -> list[bool]:
+    """Only reports, because wall time depends on the machine's other work."""
+    for jobs in (1, 2) * 3:
+        search = fuzz(folder, "--seeds", "1..50000", jobs=jobs)
+        runs, summary = search.summary["runs"], search.summary
+        print(
+            f"-j{jobs}: {runs / summary['seconds']:.0f} runs/s, "
+            f"{runs / search.cpu_seconds:.0f} per CPU second; "
+            f"{summary['commands'] / runs:.0f} commands and "
+            f"{summary['events'] / runs:.0f} events per run"
+        )
+    return []
+
+
+def process(folder: str, engine: str) -> list[bool]:
+    """The second search knows the findings of the first, so it spends no time on shrinking."""
+    options = ("--engine", engine, "--seeds", "1..1000")
+    fuzz(folder, *options)
+    search = fuzz(folder, *options, "--known", folder)
+    rate, wall = 1000 / search.cpu_seconds, 1000 / search.summary["seconds"]
+    return [target(rate >= 80, f"{rate:.0f} runs per CPU second, {wall:.0f} per second")]
+
+
+def main() -> int:
+    """Runs the part that the command line names."""
+    parts: list[Callable[..., list[bool]]] = [bugs, clean, speed, process]
+    for part in parts:
+        if sys.argv[1:2] == [part.__name__]:
+            with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:
+                return 0 if all(part(folder, *sys.argv[2:])) else 1
+    print(__doc__)
+    return 0 if "--help" in sys.argv else 2
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,83 @@
+"""wavetank shrink: a user's failing scenario becomes a short one with the same cause."""
+
+import json
+
+from harness import check, main, needs_bugs, test
+
+SHORT = "found/long-shrunk.scenario"
+LOST_VOTE = """cluster 5
+option batch_max 2
+include "work.inc"
+section "Noise"
+  elect n1
+  for n in n2 n3 n4
+    work $n
+  end
+  expect n1 commit 4
+section "The vote"
+  timeout n2
+  timeout n3
+  crash n3
+  restart n3
+  settle
+  advance 1s
+"""
+WORK = 'define work n\n  pause $n\n  propose n1 "add 1"\n  resume $n\n  settle\nend\n'
+
+
+def shrink(t, text, *options):
+    """Returns the lines of the result after its title."""
+    t.write("work.inc", WORK)
+    t.write("long.scenario", text)
+    result = json.loads(t.wavetank("shrink", "--json", "long.scenario", *options).expect(1).out)
+    check(result["file"] == SHORT and t.read("long.scenario") == text, result)
+    t.wavetank("run", "--no-trace", SHORT, *options).expect(1)
+    return t.lines(SHORT)[2:]
+
+
+@test
+def blocks_options_and_nodes_go(t):
+    needs_bugs(t)
+    lines = shrink(t, LOST_VOTE, "--bug", "vote_not_durable")
+    check(lines[0] == "cluster 2" and len(lines) <= 6, lines)
+    t.wavetank("run", SHORT).expect(0)
+
+
+@test
+def it_does_not_slip_to_a_simpler_bug_of_the_same_invariant(t):
+    needs_bugs(t)
+    shrink(t, LOST_VOTE, "--bug", "vote_not_durable", "--bug", "vote_twice")
+    t.wavetank("run", SHORT, "--bug", "vote_not_durable").expect(1)
+
+
+@test
+def only_the_necessary_bug_line_stays(t):
+    needs_bugs(t)
+    lines = shrink(t, "bug no_dedupe\nbug vote_not_durable\n" + LOST_VOTE)
+    check([line for line in lines if line.startswith("bug")] == ["bug vote_not_durable"], lines)
+
+
+@test
+def a_failed_expectation_keeps_its_actual_value(t):
+    work = 'repeat 30\npropose n1 "add 1"\nheal\nend\nsettle\n'
+    lines = shrink(t, f"cluster 3\nelect n1\n{work}expect n1 commit 99\n")
+    check("repeat 30" in lines and "  heal" not in lines, lines)
+    t.wavetank("run", SHORT).expect(1, out="found n1 commit 31")
+
+
+@test
+def an_impossible_command_stays_impossible(t):
+    lines = shrink(t, "cluster a b c\nelect a\ncrash b\nheal\ntimeout b\nsettle\n")
+    check(lines == ["cluster a b c", "crash b", "timeout b"], lines)
+    t.wavetank("shrink", "long.scenario").expect(1, out=["2 commands", f"wavetank run {SHORT}\n"])
+
+
+@test
+def a_scenario_that_passes_or_has_mistakes_is_refused(t):
+    t.wavetank("shrink", t.scenario("a.scenario", "cluster 3\nelect n1\n")).expect(2, err="passes")
+    t.wavetank("shrink", t.scenario("b.scenario", "cluster 3\nelect n7\n")).expect(2, err="'n7'")
+    t.wavetank("shrink").expect(2, err="one failing scenario")
+    check(not t.exists("found"), "nothing is to be written")
+
+
+main()

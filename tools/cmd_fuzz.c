@@ -1,0 +1,117 @@
+/* cmd_fuzz.c - `wavetank fuzz`: searches for failures with random runs. */
+#include "sim/os/os.h"
+#include "tools/outside.h"
+#include "tools/search/campaign.h"
+
+#include <string.h>
+
+enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, ENGINE };
+
+static const cmd_option options[] = {
+    [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)"},
+    [SEEDS] = {"seeds", 0, "A..B", "make one run for each of these seeds (default: from 1 on)"},
+    [SHARD] = {"shard", 0, "I/N", "run only the I-th of N parts of the seeds, counted from 1"},
+    [JOBS] = {"jobs", 'j', "N", "processes at a time (default: one for each core)"},
+    [FOUND] = {"found", 0, "DIR", "write the findings here (default: found)"},
+    [KNOWN] = {"known", 0, "DIR", "do not fail for the findings whose scenarios are here"},
+    [MERGE] = {"merge", 0, NULL, "combine the --found folders of shards instead of searching"},
+    [JSON] = {"json", 0, NULL, "print a line of JSON for each finding, then a summary line"},
+    [JUNIT] = {"junit", 0, "FILE", "write the findings as JUnit XML"},
+    [BUG] = {"bug", 0, "NAME", "plant this bug; may be given several times"},
+    OUTSIDE_OPTIONS(ENGINE),
+    {0},
+};
+
+static bool parse_shard(const char *text, campaign *c)
+{
+    const char *slash = strchr(text, '/');
+    return slash && sim_parse_u64(text, (size_t)(slash - text), &c->shard) &&
+           sim_parse_u64(slash + 1, strlen(slash + 1), &c->shards) && c->shard >= 1 &&
+           c->shard <= c->shards && c->shards <= CAMPAIGN_SHARDS_MAX;
+}
+
+static int read_options(campaign *c, const cmd_args *args)
+{
+    const char *duration = args->value[FOR], *seeds = args->value[SEEDS];
+    const char *shard = args->value[SHARD];
+    if (args->value[MERGE] && (duration || seeds || shard || !args->rest_n))
+        return cmd_mistake("for example: wavetank fuzz --merge shards/* --found found",
+                           "fuzz: --merge takes folders, and no --for, --seeds or --shard");
+    if (!duration && !seeds)
+        duration = "10s";
+    if (duration && (!sim_parse_us(duration, strlen(duration), &c->duration) || !c->duration))
+        return cmd_mistake("for example: --for 30s, --for 10min or --for 8h",
+                           "fuzz: --for needs a duration with a unit, not '%s'", duration);
+    if (seeds && !cmd_range("seeds", seeds, &c->first_seed, &c->last_seed))
+        return CMD_USAGE;
+    if (shard && !parse_shard(shard, c))
+        return cmd_mistake("shards count from 1, for example: --shard 1/8",
+                           "fuzz: --shard needs I/N with 1 <= I <= N <= %d, not '%s'",
+                           CAMPAIGN_SHARDS_MAX, shard);
+    if (args->value[JOBS] && !cmd_number("jobs", args->value[JOBS], 1, 1024, &c->jobs))
+        return CMD_USAGE;
+    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
+    const char *known[CMD_GIVEN_MAX];
+    for (uint32_t i = 0, n = cmd_values(args, KNOWN, known); i < n && code == CMD_OK; i++)
+        code = campaign_read_known(c, known[i]);
+    return code;
+}
+
+static int search(campaign *c, const cmd_args *args)
+{
+    const bool sharded = args->value[SHARD];
+    int code = args->rest_n ? campaign_read_starts(c, args->rest, args->rest_n) : CMD_OK;
+    if (code == CMD_OK && sharded) /* an older record must not stand for a killed shard */
+        code = campaign_write_record(c);
+    if (code == CMD_OK)
+        code = campaign_run(c);
+    if (!args->value[SEEDS]) /* only the time was asked for */
+        c->complete = !cmd_interrupted;
+    return code == CMD_OK && sharded ? campaign_write_record(c) : code;
+}
+
+static int action(const cmd_args *args)
+{
+    campaign c = {
+        .folder = args->value[FOUND] ? args->value[FOUND] : "found",
+        .searches = true,
+        .json = args->value[JSON] != NULL,
+        .first_seed = 1,
+        .last_seed = UINT64_MAX,
+        .shard = 1,
+        .shards = 1,
+        .jobs = os_cores(),
+    };
+    int code = read_options(&c, args);
+    if (code == CMD_OK)
+        code = args->value[MERGE] ? campaign_merge(&c, args->rest, args->rest_n)
+                                  : search(&c, args);
+    if (code == CMD_OK)
+        code = campaign_report(&c, args->value[JUNIT]);
+    campaign_free(&c);
+    return code;
+}
+
+const cmd cmd_fuzz = {
+    .name = "fuzz",
+    .summary = "search for failures with random runs",
+    .usage = "[OPTIONS] [SCENARIO…]",
+    .text = "Makes random runs with partitions, crashes, disk and clock faults, client "
+            "requests, snapshots and membership changes, as far as the engine supports them. "
+            "Given scenarios are starting points.\n\n"
+            "A finding is a violated invariant, a crash or hang of the engine, or no progress "
+            "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
+            "written below --found as a scenario that fails until the bug is fixed.\n\n"
+            "A range of seeds gives the same findings for any number of jobs and shards. "
+            "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
+            "shard that is absent or did not finish.\n\n"
+            "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
+            "keep all findings and exit with 130.",
+    .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"
+                "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
+                "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
+                "parts\n"
+                "wavetank fuzz --merge shards --found found\tcombine the parts\n",
+    .options = options,
+    .action = action,
+};

@@ -1,0 +1,78 @@
+/* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
+#include "tools/io/files.h"
+#include "tools/outside.h"
+#include "tools/search/campaign.h"
+
+#include <string.h>
+
+enum { FOUND, JSON, BUG, ENGINE };
+
+static const cmd_option options[] = {
+    [FOUND] = {"found", 0, "DIR", "write the short scenario here (default: found)"},
+    [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
+    [BUG] = {"bug", 0, "NAME",
+             "plant this bug besides the scenario's own; may be given several times"},
+    OUTSIDE_OPTIONS(ENGINE),
+    {0},
+};
+
+/* The name differs from the original's, which may be in the same folder. */
+static void name_result(const char *folder, const char *original, sim_text *out)
+{
+    const char *slash = strrchr(original, '/');
+    sim_text_clear(out);
+    files_join(out, folder, slash ? slash + 1 : original);
+    if (files_ends_in(out->at, ".scenario"))
+        out->len -= strlen(".scenario");
+    sim_text_put(out, "-shrunk.scenario");
+}
+
+static int shrink(campaign *c, const char *path)
+{
+    sim_text text = {0};
+    search_verdict verdict;
+    int code = campaign_judge_file(c, path, &text, &verdict);
+    if (code == CMD_OK && verdict.result == VERDICT_PASSED)
+        code = cmd_mistake("give the --engine and --bug with which it fails",
+                           "shrink: %s passes, so there is no failure to shrink", path);
+    if (code == CMD_OK) {
+        campaign_finding *f = campaign_finding_of(c, verdict.cause, verdict.title);
+        f->runs = 1;
+        name_result(c->folder, path, &f->path);
+        campaign_add_example(f, 0, text.at, verdict.message);
+        code = campaign_run(c);
+    }
+    sim_text_free(&text);
+    return code == CMD_OK ? campaign_report(c, NULL) : code;
+}
+
+static int action(const cmd_args *args)
+{
+    if (args->rest_n != 1)
+        return cmd_mistake("for example: wavetank shrink long.scenario",
+                           "shrink: name one failing scenario");
+    campaign c = {.folder = args->value[FOUND] ? args->value[FOUND] : "found",
+                  .json = args->value[JSON] != NULL,
+                  .jobs = 1};
+    int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG);
+    if (code == CMD_OK)
+        code = shrink(&c, args->rest[0]);
+    campaign_free(&c);
+    return code;
+}
+
+const cmd cmd_shrink = {
+    .name = "shrink",
+    .summary = "shorten a failing scenario",
+    .usage = "[OPTIONS] SCENARIO",
+    .text = "Removes and simplifies commands, options and nodes as long as the scenario fails "
+            "with the same cause. A failed expectation keeps its expected and its actual "
+            "value. The result is NAME-shrunk.scenario below --found. The original is not "
+            "changed.\n\n"
+            "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
+            "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
+    .examples = "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"
+                "wavetank shrink --engine ./mine.so long.scenario\tthe same on your own Raft\n",
+    .options = options,
+    .action = action,
+};

@@ -1,0 +1,109 @@
+/* campaign.h - one invocation of `wavetank fuzz` or `wavetank shrink`.
+ *
+ * For each cause, the runs with the lowest seeds are kept as examples.  Each example is shrunk
+ * on its own, and the cheapest result is written.  The lowest seeds of a range are among the
+ * lowest seeds of its parts, so jobs and shards do not affect the result.
+ *
+ * Functions that return an int return an exit code, and have reported any problem.  The
+ * campaign owns all its texts and arrays until campaign_free(). */
+#ifndef TOOLS_SEARCH_CAMPAIGN_H
+#define TOOLS_SEARCH_CAMPAIGN_H
+#include "scenarios/search/random_run.h"
+#include "scenarios/search/verdict.h"
+#include "tools/cmd.h"
+
+enum { CAMPAIGN_EXAMPLES_MAX = 8, CAMPAIGN_SHARDS_MAX = 100000 };
+
+typedef struct campaign_example {
+    uint64_t seed, cost;
+    sim_text text, message;
+    bool taken;   /* a worker has begun to shrink it */
+    bool shrunk;  /* and has finished */
+    bool isolate; /* it can kill its process, so each trial needs a new one */
+} campaign_example;
+
+typedef struct campaign_finding {
+    sim_text cause, title;
+    sim_text path; /* its scenario file */
+    bool known;    /* the file is one of --known */
+    uint64_t runs; /* that failed with this cause */
+    uint32_t examples_n, examples_max;
+    campaign_example examples[CAMPAIGN_EXAMPLES_MAX]; /* by ascending seed */
+} campaign_finding;
+
+typedef struct campaign_totals {
+    uint64_t runs, commands, events, cut_short;
+    uint32_t reached; /* situations */
+} campaign_totals;
+
+typedef struct campaign {
+    /* What was asked for. */
+    const char *bugs[CMD_GIVEN_MAX + 1];
+    search_space space;
+    sim_text subject; /* " --engine … --bug …", for a shell */
+    const char *folder;
+    bool searches; /* false: it only shrinks the given examples */
+    bool json;
+    uint64_t first_seed, last_seed, shard, shards, jobs;
+    sim_us duration;     /* 0: no limit */
+    uint32_t situations; /* that the engine supports */
+
+    /* What came of it. */
+    campaign_finding *findings;
+    size_t findings_n, findings_capacity;
+    campaign_totals totals;
+    sim_us elapsed;
+    bool complete; /* all seeds were run, and all examples shrunk */
+    bool *merged;  /* after --merge: whether each shard, from 0, was there and complete */
+} campaign;
+
+/* ---- campaign_inputs.c ------------------------------------------------------------------- */
+
+/* Reads --engine and --bug, given their positions in the table of options. */
+int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
+                          int bug);
+/* Reads a scenario file as flat text, and runs it. */
+int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
+                        search_verdict *verdict);
+/* Reads the starting scenarios in these files and folders. */
+int campaign_read_starts(campaign *c, char **paths, int n);
+/* Runs the scenarios of a folder, and marks the causes of their failures as known. */
+int campaign_read_known(campaign *c, const char *folder);
+
+/* ---- findings.c -------------------------------------------------------------------------- */
+
+/* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
+campaign_finding *campaign_finding_of(campaign *c, const char *cause, const char *title);
+/* Returns NULL if the finding has this seed already, or enough lower ones. */
+campaign_example *campaign_add_example(campaign_finding *f, uint64_t seed, const char *text,
+                                       const char *message);
+/* Returns the cheapest example.  The finding must have one. */
+const campaign_example *campaign_best_example(const campaign_finding *f);
+/* Appends `wavetank run … FILE`. */
+void campaign_reproducer(const campaign *c, const campaign_finding *f, sim_text *out);
+/* Writes the scenario file of a finding, unless it is known. */
+int campaign_write_finding(const campaign *c, const campaign_finding *f);
+void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
+void campaign_free(campaign *c);
+
+/* ---- campaign.c -------------------------------------------------------------------------- */
+
+/* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
+int campaign_run(campaign *c);
+
+/* ---- shard_record.c ---------------------------------------------------------------------- */
+
+/* Writes shard-I-of-N.json, which has all that a merge needs. */
+int campaign_write_record(const campaign *c);
+/* Adds up the records below these folders. */
+int campaign_merge(campaign *c, char **folders, int n);
+
+/* ---- campaign_report.c ------------------------------------------------------------------- */
+
+/* Rewrites the status line of a terminal. */
+void campaign_show_progress(const campaign *c, bool shrinking);
+/* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
+ * CMD_FAILED if there is a new finding. */
+int campaign_report(campaign *c, const char *junit);
+
+#endif

@@ -1,0 +1,172 @@
+/* campaign_inputs.c - reads the engine, the bugs, starting scenarios and known findings. */
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/situations.h"
+#include "sim/base/memory.h"
+#include "tools/bugs.h"
+#include "tools/load.h"
+#include "tools/outside.h"
+#include "tools/search/search_worker.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void repeat_option(const cmd_args *args, int option, const char *name, sim_text *out)
+{
+    const char *values[CMD_GIVEN_MAX];
+    for (uint32_t i = 0, n = cmd_values(args, option, values); i < n; i++) {
+        sim_text_format(out, " --%s ", name);
+        cmd_shell_word(values[i], out);
+    }
+}
+
+int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
+                          int bug)
+{
+    bugs_list bugs;
+    const int code = outside_given(command, args, engine);
+    if (code != CMD_OK)
+        return code;
+    if (!bugs_given(command, args, bug, &bugs))
+        return CMD_USAGE;
+    const sim_engine *used = sim_engine_used();
+    for (uint32_t i = 0; i < bugs.n; i++) {
+        c->bugs[i] = sim_engine_bug(used, bugs.names[i]);
+        if (!c->bugs[i])
+            return cmd_mistake(NULL, "%s: the engine '%s' has no bug '%s' to plant", command,
+                               used->name, bugs.names[i]);
+    }
+    c->space.bugs = c->bugs;
+    c->situations = search_situations_of(used);
+    sim_text_put(&c->subject, "");
+    repeat_option(args, engine, "engine", &c->subject);
+    repeat_option(args, engine + 2, "engine-timeout", &c->subject);
+    repeat_option(args, bug, "bug", &c->subject);
+    return CMD_OK;
+}
+
+/* Whether the scenario's only mistake is that it needs something which the engine lacks. */
+static bool is_valid_natively(const char *path)
+{
+    const sim_engine *used = sim_engine_used();
+    load file;
+    sim_engine_use(&sim_engine_native);
+    const bool valid = used != &sim_engine_native && load_scenario(&file, path, NULL);
+    if (used != &sim_engine_native)
+        load_free(&file);
+    sim_engine_use(used);
+    return valid;
+}
+
+/* With `optional`, a scenario that does not apply to the engine leaves `out` empty. */
+static int read_flat(const char *path, bool optional, sim_text *out)
+{
+    load file;
+    int code = CMD_OK;
+    sim_text_put(out, "");
+    if (load_scenario(&file, path, NULL))
+        scenario_flatten(file.scenario, out);
+    else if (!optional || !is_valid_natively(path))
+        code = load_print_mistakes(&file);
+    load_free(&file);
+    return code;
+}
+
+static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
+{
+    worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
+    return verdict->result == VERDICT_INVALID
+               ? cmd_mistake(NULL, "%s: %s", path, verdict->message)
+               : CMD_OK;
+}
+
+int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
+                        search_verdict *verdict)
+{
+    sim_text flat = {0};
+    const int code = read_flat(path, c->searches, &flat);
+    search_fold_repeats(flat.at, text);
+    sim_text_free(&flat);
+    *verdict = (search_verdict){.result = VERDICT_PASSED};
+    return text->len ? judge(c, path, text->at, verdict) : code;
+}
+
+int campaign_read_known(campaign *c, const char *folder)
+{
+    files_list files = {0};
+    files_error error;
+    int code = files_walk(folder, ".scenario", &files, &error) ? CMD_OK
+                                                               : cmd_system_failed(error.text);
+    for (size_t i = 0; i < files.n && code == CMD_OK; i++) {
+        sim_text text = {0};
+        search_verdict verdict;
+        code = campaign_judge_file(c, files.at[i], &text, &verdict);
+        if (verdict.result >= VERDICT_VIOLATION) {
+            campaign_finding *f = campaign_finding_of(c, verdict.cause, verdict.title);
+            f->known = true;
+            sim_text_clear(&f->path);
+            sim_text_put(&f->path, files.at[i]);
+        } else if (code == CMD_OK) {
+            cmd_message("--known: %s shows no finding with this engine", files.at[i]);
+        }
+        sim_text_free(&text);
+    }
+    files_list_free(&files);
+    return code;
+}
+
+/* ---- starting scenarios ------------------------------------------------------------------ */
+
+/* Keeps the set-up and the commands, up to the first `await` or `never` that fails. */
+static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
+{
+    search_lines lines = {0};
+    search_lines_split(&lines, flat);
+    for (size_t i = 0; i <= lines.n; i++) {
+        if (!out->setup_end && !search_line_is_setup(lines.at[i])) {
+            sim_text_put(&out->text, "tolerant\n");
+            out->setup_end = out->text.len;
+        }
+        if (i < lines.n &&
+            !search_line_is(lines.at[i], "bug engine tolerant expect note section"))
+            search_lines_copy(&lines, i, i + 1, &out->text);
+    }
+    search_verdict verdict;
+    const int code = judge(c, path, out->text.at, &verdict);
+    search_lines_split(&lines, out->text.at);
+    if (verdict.result == VERDICT_UNMET || verdict.result == VERDICT_STUCK) {
+        const size_t end = (size_t)(lines.at[verdict.line - 1] - out->text.at);
+        out->text.len = end > out->setup_end ? end : out->setup_end;
+    }
+    out->fair_end = verdict.unfair_line
+                        ? (size_t)(lines.at[verdict.unfair_line - 1] - out->text.at)
+                        : out->text.len;
+    free(lines.at);
+    return code;
+}
+
+int campaign_read_starts(campaign *c, char **paths, int n)
+{
+    load_list list = {0};
+    int code = load_find(paths, n, &list);
+    search_space *space = &c->space;
+    space->starts = sim_alloc((list.n + 1) * sizeof *space->starts);
+    for (size_t i = 0; i < list.n && code == CMD_OK; i++) {
+        const char *path = list.at[i].path.at;
+        sim_text flat = {0};
+        code = read_flat(path, list.n > 1, &flat);
+        const bool fails_on_purpose = search_line_is(flat.at, "bug") ||
+                                      strstr(flat.at, "\nbug ") ||
+                                      strstr(flat.at, "\nexpect violation ");
+        if (flat.len && !fails_on_purpose)
+            code = make_start(c, path, flat.at, &space->starts[space->starts_n++]);
+        sim_text_free(&flat);
+    }
+    if (code == CMD_OK && space->starts_n < list.n) {
+        cmd_message("fuzz: left out %zu of %zu scenario%s: a starting point must apply to the "
+                    "engine, and have no 'bug' or 'expect violation' line",
+                    list.n - space->starts_n, list.n, sim_plural(list.n));
+        code = space->starts_n ? CMD_OK : CMD_USAGE;
+    }
+    load_list_free(&list);
+    return code;
+}

@@ -1,0 +1,222 @@
+/* campaign_report.c - presents a campaign as text, JSON Lines and JUnit XML. */
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/situations.h"
+#include "sim/base/memory.h"
+#include "tools/io/terminal.h"
+#include "tools/run/jobs.h"
+#include "tools/search/campaign.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+static size_t count_findings(const campaign *c, bool known)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < c->findings_n; i++)
+        n += c->findings[i].runs && c->findings[i].known == known;
+    return n;
+}
+
+static uint32_t never_reached(const campaign *c)
+{
+    return c->situations & ~c->totals.reached;
+}
+
+/* ---- text -------------------------------------------------------------------------------- */
+
+static void add_counts(const campaign *c, sim_text *out)
+{
+    const size_t fresh = count_findings(c, false), known = count_findings(c, true);
+    sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new finding%s", c->totals.runs,
+                    sim_plural(c->totals.runs), (double)c->elapsed / SEARCH_SECOND, fresh,
+                    sim_plural(fresh));
+    if (known)
+        sim_text_format(out, ", %zu known", known);
+}
+
+void campaign_show_progress(const campaign *c, bool shrinking)
+{
+    sim_text line = {0};
+    int rows, columns;
+    sim_text_put(&line, shrinking ? "shrinking  " : "searching  ");
+    if (c->searches)
+        add_counts(c, &line);
+    else
+        sim_text_format(&line, "%" PRIu32 " commands left",
+                        search_count_commands(c->findings->examples->text.at));
+    if (count_findings(c, false))
+        sim_text_format(&line, " (%s)", c->findings[c->findings_n - 1].title.at);
+    terminal_size(&rows, &columns);
+    terminal_clear_line();
+    printf("%.*s", (int)terminal_fitting(line.at, line.len, columns - 1), line.at);
+    fflush(stdout);
+    sim_text_free(&line);
+}
+
+static void print_finding(const campaign *c, const campaign_finding *f)
+{
+    const campaign_example *e = campaign_best_example(f);
+    const uint32_t commands = search_count_commands(e->text.at);
+    const bool red = !f->known && cmd_colour(stdout);
+    printf("%-7s%s%s%s: %s\n       %s", f->known ? "known" : "found", red ? "\033[1;31m" : "",
+           f->title.at, red ? "\033[0m" : "", e->message.at, f->path.at);
+    if (!f->known)
+        printf(", %" PRIu32 " command%s%s", commands, sim_plural(commands),
+               e->shrunk ? "" : " (not fully shrunk)");
+    if (c->searches)
+        printf(", seen %" PRIu64 " time%s", f->runs, sim_plural(f->runs));
+    putchar('\n');
+}
+
+static void print_summary(const campaign *c)
+{
+    sim_text text = {0};
+    for (uint64_t i = 0; c->merged && i < c->shards; i++)
+        if (!c->merged[i])
+            printf("missing shard %" PRIu64 "/%" PRIu64 "\n", i + 1, c->shards);
+    add_counts(c, &text);
+    if (c->totals.cut_short)
+        sim_text_format(&text, "\ncut short because messages circled without end: %" PRIu64,
+                        c->totals.cut_short);
+    sim_text_put(&text, "\nsituations never reached:");
+    const char *separator = " ";
+    for (uint32_t bit = 0; search_situation_name(bit); bit++) {
+        if (never_reached(c) >> bit & 1) {
+            sim_text_format(&text, "%s%s", separator, search_situation_name(bit));
+            separator = ", ";
+        }
+    }
+    printf("%s%s\n", text.at, never_reached(c) ? "" : " none");
+    sim_text_free(&text);
+}
+
+static void print_text(const campaign *c, size_t seen)
+{
+    for (size_t i = 0; i < seen; i++)
+        print_finding(c, &c->findings[i]);
+    if (c->searches)
+        print_summary(c);
+    if (count_findings(c, false)) {
+        sim_text command = {0};
+        campaign_reproducer(c, c->findings, &command);
+        printf("to reproduce:\n%s\n", command.at);
+        sim_text_free(&command);
+    }
+}
+
+/* ---- for programs ------------------------------------------------------------------------ */
+
+static void print_line(json_t *object)
+{
+    json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(9));
+    putchar('\n');
+    json_decref(object);
+}
+
+static void print_json_finding(const campaign *c, const campaign_finding *f)
+{
+    const campaign_example *e = campaign_best_example(f);
+    sim_text command = {0};
+    campaign_reproducer(c, f, &command);
+    print_line(json_pack("{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?}", "kind",
+                         "finding", "title", f->title.at, "message", e->message.at, "cause",
+                         f->cause.at, "known", f->known, "file", json_string(f->path.at),
+                         "commands", (int)search_count_commands(e->text.at), "shrunk",
+                         e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
+                         c->searches ? json_sprintf("%" PRIu64, f->examples->seed) : NULL,
+                         "reproduce", json_string(command.at)));
+    sim_text_free(&command);
+}
+
+static void print_json(const campaign *c, size_t seen)
+{
+    for (size_t i = 0; i < seen; i++)
+        print_json_finding(c, &c->findings[i]);
+    if (!c->searches)
+        return;
+    json_t *unreached = json_array(), *missing = json_array();
+    for (uint32_t bit = 0; search_situation_name(bit); bit++)
+        if (never_reached(c) >> bit & 1)
+            json_array_append_new(unreached, json_string(search_situation_name(bit)));
+    for (uint64_t i = 0; c->merged && i < c->shards; i++)
+        if (!c->merged[i])
+            json_array_append_new(missing, json_integer((json_int_t)i + 1));
+    const campaign_totals *t = &c->totals;
+    print_line(
+        json_pack("{s:s, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind", "summary",
+                  "runs", (json_int_t)t->runs, "commands", (json_int_t)t->commands, "events",
+                  (json_int_t)t->events, "cut_short", (json_int_t)t->cut_short, "seconds",
+                  (double)c->elapsed / SEARCH_SECOND, "new", (int)count_findings(c, false),
+                  "known", (int)count_findings(c, true), "complete", c->complete,
+                  "never_reached", unreached, "missing_shards", missing));
+}
+
+typedef struct test_case {
+    load_name name;
+    run_result result;
+} test_case;
+
+/* One test case for each finding, and one for the search itself. */
+static int write_junit(const campaign *c, size_t seen, const char *path)
+{
+    test_case *cases = sim_alloc((seen + 1) * sizeof *cases);
+    run_row *rows = sim_alloc((seen + 1) * sizeof *rows);
+    for (size_t i = 0; i < seen; i++) {
+        const campaign_finding *f = &c->findings[i];
+        const campaign_example *e = campaign_best_example(f);
+        const char *slash = strrchr(f->path.at, '/');
+        run_result *result = &cases[i].result;
+        sim_text_format(&cases[i].name.short_name, "fuzz/%s", slash ? slash + 1 : f->path.at);
+        result->verdict = f->known ? RUN_NOT_APPLICABLE : RUN_FAILED;
+        sim_text_format(&result->why, "%s%s: %s", f->known ? "known finding: " : "",
+                        f->title.at, e->message.at);
+        sim_text_format(&result->report, "%s\n", e->text.at);
+        campaign_reproducer(c, f, &result->report);
+    }
+    sim_text_put(&cases[seen].name.short_name, "fuzz/search");
+    cases[seen].result.verdict = cmd_interrupted ? RUN_STOPPED : RUN_PASSED;
+    cases[seen].result.us = c->elapsed;
+    for (size_t i = 0; i <= seen; i++)
+        rows[i] = (run_row){&cases[i].name, &cases[i].result};
+    sim_text xml = {0};
+    files_error error;
+    results_junit(rows, seen + 1, true, &xml);
+    const bool written = files_write(path, xml.at, xml.len, &error);
+    for (size_t i = 0; i <= seen; i++) {
+        load_name_free(&cases[i].name);
+        run_result_free(&cases[i].result);
+    }
+    sim_text_free(&xml);
+    free(cases);
+    free(rows);
+    return written ? CMD_OK : cmd_system_failed(error.text);
+}
+
+/* New findings first, then known ones, then those that did not occur; each by first seed. */
+static int compare_findings(const void *left, const void *right)
+{
+    const campaign_finding *a = left, *b = right;
+    const int rank = (a->runs ? a->known : 2) - (b->runs ? b->known : 2);
+    const uint64_t first = a->examples->seed, second = b->examples->seed;
+    return rank ? rank : (first > second) - (first < second);
+}
+
+int campaign_report(campaign *c, const char *junit)
+{
+    const size_t fresh = count_findings(c, false), seen = fresh + count_findings(c, true);
+    int code = fresh ? CMD_FAILED : CMD_OK;
+    if (seen)
+        qsort(c->findings, c->findings_n, sizeof *c->findings, compare_findings);
+    for (size_t i = 0; i < fresh; i++)
+        cmd_worsen(&code, campaign_write_finding(c, &c->findings[i]));
+    if (junit)
+        cmd_worsen(&code, write_junit(c, seen, junit));
+    if (cmd_interrupted) {
+        cmd_message("interrupted; all findings so far are kept");
+        code = CMD_INTERRUPTED;
+    }
+    (c->json ? print_json : print_text)(c, seen);
+    return code;
+}

@@ -1,0 +1,210 @@
+/* shard_record.c - stores the result of one shard as JSON, and merges such records. */
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+#include "tools/io/files.h"
+#include "tools/search/campaign.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { RECORD_BYTES_MAX = 256 << 20 };
+
+/* The shapes for both json_pack() and json_unpack().  Seeds are strings: they have 64 bits. */
+#define EXAMPLE "{s:s, s:I, s:b, s:s, s:s}"
+#define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
+#define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
+
+/* ---- writing ----------------------------------------------------------------------------- */
+
+/* All that the shards of one search must have in common. */
+static void describe_search(const campaign *c, sim_text *out)
+{
+    const sim_engine *engine = sim_engine_used();
+    sim_text_format(out, "seeds %" PRIu64 "..%" PRIu64 " in %" PRIu64 " shard%s, engine %s %s",
+                    c->first_seed, c->last_seed, c->shards, sim_plural(c->shards), engine->name,
+                    engine->version ? engine->version : TRACE_PROGRAM_VERSION);
+    for (const char *const *bug = c->bugs; *bug; bug++)
+        sim_text_format(out, ", bug %s", *bug);
+    uint64_t hash = 0;
+    for (uint32_t i = 0; i < c->space.starts_n; i++)
+        hash = sim_hash_bytes(hash, c->space.starts[i].text.at, c->space.starts[i].text.len);
+    if (hash)
+        sim_text_format(out, ", starting scenarios %016" PRIx64, hash);
+}
+
+static json_t *pack_finding(const campaign_finding *f)
+{
+    json_t *examples = json_array();
+    for (const campaign_example *e = f->examples; e < f->examples + f->examples_n; e++) {
+        char seed[24];
+        snprintf(seed, sizeof seed, "%" PRIu64, e->seed);
+        json_array_append_new(
+            examples, json_pack(EXAMPLE, "seed", seed, "cost", (json_int_t)e->cost, "shrunk",
+                                e->shrunk, "message", e->message.at, "text", e->text.at));
+    }
+    return json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
+                     f->known ? f->path.at : "", "runs", (json_int_t)f->runs, "examples_max",
+                     (int)f->examples_max, "examples", examples);
+}
+
+int campaign_write_record(const campaign *c)
+{
+    json_t *findings = json_array();
+    for (size_t i = 0; i < c->findings_n; i++)
+        if (c->findings[i].runs)
+            json_array_append_new(findings, pack_finding(&c->findings[i]));
+    sim_text search = {0}, path = {0};
+    describe_search(c, &search);
+    const campaign_totals *t = &c->totals;
+    json_t *record = json_pack(
+        RECORD, "search", search.at, "subject", c->subject.at, "shard", (int)c->shard, "shards",
+        (int)c->shards, "complete", c->complete, "runs", (json_int_t)t->runs, "commands",
+        (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
+        (json_int_t)t->cut_short, "microseconds", (json_int_t)c->elapsed, "situations",
+        (int)c->situations, "reached", (int)t->reached, "findings", findings);
+    char *text = json_dumps(record, JSON_INDENT(1));
+    sim_text_format(&path, "%s/shard-%" PRIu64 "-of-%" PRIu64 ".json", c->folder, c->shard,
+                    c->shards);
+    files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
+    const bool written = text && files_write(path.at, text, strlen(text), &error);
+    free(text);
+    json_decref(record);
+    sim_text_free(&search);
+    sim_text_free(&path);
+    return written ? CMD_OK : cmd_system_failed(error.text);
+}
+
+/* ---- merging ----------------------------------------------------------------------------- */
+
+static bool merge_example(campaign_finding *f, json_t *example)
+{
+    const char *digits, *message, *text;
+    json_int_t cost;
+    uint64_t seed;
+    int shrunk;
+    if (json_unpack(example, EXAMPLE, "seed", &digits, "cost", &cost, "shrunk", &shrunk,
+                    "message", &message, "text", &text) != 0 ||
+        !sim_parse_u64(digits, strlen(digits), &seed))
+        return false;
+    campaign_example *e = campaign_add_example(f, seed, text, message);
+    if (e) {
+        e->cost = (uint64_t)cost;
+        e->shrunk = shrunk;
+    }
+    return true;
+}
+
+static bool merge_finding(campaign *c, json_t *finding)
+{
+    const char *cause, *title, *known;
+    json_t *examples;
+    json_int_t runs;
+    int most;
+    if (json_unpack(finding, FINDING, "cause", &cause, "title", &title, "known", &known, "runs",
+                    &runs, "examples_max", &most, "examples", &examples) != 0 ||
+        most < 1 || most > CAMPAIGN_EXAMPLES_MAX)
+        return false;
+    campaign_finding *f = campaign_finding_of(c, cause, title);
+    f->runs += (uint64_t)runs;
+    f->examples_max = (uint32_t)most;
+    if (*known && !f->known) {
+        f->known = true;
+        sim_text_clear(&f->path);
+        sim_text_put(&f->path, known);
+    }
+    for (size_t i = 0; i < json_array_size(examples); i++)
+        if (!merge_example(f, json_array_get(examples, i)))
+            return false;
+    return f->examples_n > 0;
+}
+
+static int damaged(const char *path)
+{
+    return cmd_mistake("run that shard again", "fuzz: %s is not a valid shard record", path);
+}
+
+/* `first` is the description of the first record's search. */
+static int merge_record(campaign *c, const char *path, json_t *record, sim_text *first)
+{
+    const char *search, *subject;
+    json_int_t runs, commands, events, cut_short, elapsed;
+    int shard, shards, complete, situations, reached;
+    json_t *findings;
+    if (json_unpack(record, RECORD, "search", &search, "subject", &subject, "shard", &shard,
+                    "shards", &shards, "complete", &complete, "runs", &runs, "commands",
+                    &commands, "events", &events, "cut_short", &cut_short, "microseconds",
+                    &elapsed, "situations", &situations, "reached", &reached, "findings",
+                    &findings) != 0 ||
+        shard < 1 || shard > shards || shards > CAMPAIGN_SHARDS_MAX)
+        return damaged(path);
+    if (!first->at) {
+        sim_text_put(first, search);
+        sim_text_put(&c->subject, c->subject.len ? "" : subject);
+        c->shards = (uint64_t)shards;
+        c->situations = (uint32_t)situations;
+        c->merged = sim_alloc((size_t)shards * sizeof *c->merged);
+    }
+    if (strcmp(first->at, search) != 0 || c->shards != (uint64_t)shards)
+        return cmd_mistake("merge the shards of one search at a time",
+                           "fuzz: %s is from another search (%s) than the others (%s)", path,
+                           search, first->at);
+    if (c->merged[shard - 1])
+        return CMD_OK;
+    c->merged[shard - 1] = complete;
+    if (!complete)
+        cmd_message("fuzz: the shard of %s did not finish; its findings are included", path);
+    c->elapsed += (sim_us)elapsed;
+    campaign_add_totals(&c->totals,
+                        &(campaign_totals){(uint64_t)runs, (uint64_t)commands, (uint64_t)events,
+                                           (uint64_t)cut_short, (uint32_t)reached});
+    for (size_t i = 0; i < json_array_size(findings); i++)
+        if (!merge_finding(c, json_array_get(findings, i)))
+            return damaged(path);
+    return CMD_OK;
+}
+
+/* Merges the file if it is a record whose "complete" has the given value. */
+static int merge_file(campaign *c, const char *path, bool complete, sim_text *first)
+{
+    const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    if (strncmp(name, "shard-", 6) != 0 || !strstr(name, "-of-"))
+        return CMD_OK;
+    sim_text bytes = {0};
+    files_error error;
+    int code = files_read(path, RECORD_BYTES_MAX, &bytes, &error)
+                   ? CMD_OK
+                   : cmd_system_failed(error.text);
+    json_t *record = json_loadb(bytes.at, bytes.len, 0, NULL);
+    if (code == CMD_OK && json_is_true(json_object_get(record, "complete")) == complete)
+        code = merge_record(c, path, record, first);
+    json_decref(record);
+    sim_text_free(&bytes);
+    return code;
+}
+
+int campaign_merge(campaign *c, char **folders, int n)
+{
+    files_list files = {0};
+    files_error error;
+    sim_text first = {0};
+    int code = CMD_OK;
+    for (int i = 0; i < n && code == CMD_OK; i++) {
+        if (!files_exists(folders[i])) /* its task may never have started */
+            cmd_message("fuzz: there is no folder %s", folders[i]);
+        else if (!files_walk(folders[i], ".json", &files, &error))
+            code = cmd_system_failed(error.text);
+    }
+    /* Complete records come first, so that a requeued task supersedes its cancelled attempt. */
+    for (int complete = 1; complete >= 0; complete--)
+        for (size_t i = 0; i < files.n && code == CMD_OK; i++)
+            code = merge_file(c, files.at[i], complete, &first);
+    if (code == CMD_OK && !c->merged)
+        code = cmd_mistake("name the --found folders of 'wavetank fuzz --shard I/N'",
+                           "fuzz: --merge found no shard-I-of-N.json");
+    c->complete = code == CMD_OK && c->merged && !memchr(c->merged, false, (size_t)c->shards);
+    sim_text_free(&first);
+    files_list_free(&files);
+    return code;
+}
