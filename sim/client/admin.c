@@ -60,8 +60,9 @@ uint64_t sim_change_members(sim *t, sim_id node, sim_change what, sim_id who,
         sim_text_put(&shown, wanted->manual_leave ? " by hand" : "");
     } else if (what != SIM_CHANGE_LEAVE) {
         assert(sim_is_node(t, who));
-        sim_text_format(&shown, " %s%s", t->names[who],
-                        what == SIM_CHANGE_ADD_LEARNER ? " learner" : "");
+        sim_text_char(&shown, ' ');
+        sim_text_put(&shown, t->names[who]);
+        sim_text_put(&shown, what == SIM_CHANGE_ADD_LEARNER ? " learner" : "");
     }
     return submit_shown(t, node, SIM_REQUEST_CHANGE, &args, &shown, name, error);
 }
@@ -84,7 +85,8 @@ uint64_t sim_snapshot_now(sim *t, sim_id node, const char *name, sim_error *erro
     if (!sim_can(t, SIM_NEEDS_SNAPSHOT, error))
         return 0;
     sim_text shown = {0};
-    sim_text_format(&shown, "snapshot %s", t->names[node]);
+    sim_text_put(&shown, "snapshot ");
+    sim_text_put(&shown, t->names[node]);
     return submit_shown(t, node, SIM_REQUEST_SNAPSHOT, NULL, &shown, name, error);
 }
 
@@ -99,6 +101,7 @@ uint64_t sim_read(sim *t, sim_id node, const char *query, size_t len, sim_read_m
     sim_text shown = {0};
     sim_text_put(&shown, "read \"");
     sim_text_add(&shown, query, len);
-    sim_text_format(&shown, "\" %s", modes[mode]);
+    sim_text_put(&shown, "\" ");
+    sim_text_put(&shown, modes[mode]);
     return submit_shown(t, node, SIM_REQUEST_READ, &args, &shown, name, error);
 }

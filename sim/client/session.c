@@ -46,12 +46,15 @@ static void make_entry(sim *t, const sim_client *c, uint64_t id)
         return;
     sim_text *text = &t->entry;
     sim_text_clear(text);
-    if (c->session)
-        sim_text_format(text, "%" PRIu64 " %" PRIu64 " ", c->session, c->serial);
-    if (c->session)
+    if (c->session) {
+        sim_text_u64(text, c->session);
+        sim_text_char(text, ' ');
+        sim_text_u64(text, c->serial);
+        sim_text_char(text, ' ');
         sim_text_add(text, w->query, w->query_len);
-    else
+    } else {
         sim_text_put(text, c->name);
+    }
     w->session = c->session;
     w->entry = sim_arena_text(sim_request_texts(t, id), text->at, text->len);
     w->entry_len = (uint32_t)text->len;
@@ -193,7 +196,8 @@ uint64_t sim_session_request(sim *t, const char *client, const char *command, si
     const sim_request_args args = {
         .client = client_named(t, client), .query = command, .query_len = len};
     sim_text shown = {0};
-    sim_text_format(&shown, "%s: ", client);
+    sim_text_put(&shown, client);
+    sim_text_put(&shown, ": ");
     sim_text_add(&shown, command, len);
     const uint64_t id =
         sim_request_new(t, SIM_REQUEST_SESSION, &args, shown.at, shown.len, name);
