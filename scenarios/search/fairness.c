@@ -182,12 +182,40 @@ static bool yielded_to_change(const sim *t, uint64_t id)
            strcmp(request.answer, "change_in_progress") == 0;
 }
 
+/* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
+ * waits until the application takes a newer snapshot. */
+static bool awaits_newer_snapshot(const sim *t)
+{
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
+        const sim_view *v = sim_view_of(t, id);
+        const sim_set members = (v->voters | v->outgoing | v->learners) & present_nodes(t);
+        for (sim_id other = 0; (other = sim_next(members, other));)
+            if (sim_view_of(t, other)->commit < v->snapshot.index &&
+                v->snapshot.index < v->config_index)
+                return true;
+    }
+    return false;
+}
+
+/* A clock that a starting scenario has set far back still holds up its node's timers. */
+static bool has_delayed_timer(const sim *t)
+{
+    const sim_us latest = sim_now(t) + 2 * sim_options_of(t)->election_timeout.high;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+            if (sim_deadline(t, id, timer) > latest && sim_deadline(t, id, timer) != SIM_US_MAX)
+                return true;
+    return false;
+}
+
 const char *search_stuck_reason(const sim *cluster, const search_move *probe, uint64_t term,
                                 uint64_t request)
 {
     const sim_view *v = probe->node ? sim_view_of(cluster, probe->node) : NULL;
     const bool still_leads = v && v->role == SIM_LEADER && v->term == term;
     const bool has_leader = search_newest_leader(cluster);
+    if (awaits_newer_snapshot(cluster) || has_delayed_timer(cluster))
+        return NULL;
     if (probe->verb == MOVE_PROBE_RESIGN)
         return probe_is_fair(cluster, probe) ? "an isolated leader does not step down" : NULL;
     /* A pending membership change may have made an absent node necessary in the meantime. */

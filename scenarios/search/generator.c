@@ -37,6 +37,7 @@ bool search_add(search_generator *g, search_move move)
     const bool played = search_play(&g->player, &move);
     g->over = sim_violation(g->player.cluster) || g->player.timed_out ||
               g->player.error.no_progress || run->moves_n == SEARCH_MOVES_MAX;
+    g->slow_disk |= move.verb == MOVE_SLOW_DISK;
     run->moves_n -= !played && !g->over;
     return played;
 }

@@ -17,6 +17,7 @@ typedef struct search_generator {
     uint32_t cumulative[MOVE_COUNT]; /* running sum of the verbs' weights */
     uint32_t noise;                  /* random moves per 64 moves of a tactic */
     search_verb favorite_work;       /* what tactics ask of a leader, besides proposals */
+    bool slow_disk;                  /* a disk was slow, and may still be busy */
 } search_generator;
 _Static_assert(MOVE_COUNT <= 64, "`allowed` has a bit for each verb");
 

@@ -116,6 +116,7 @@ search_ending search_run_seed(const search_space *space, uint64_t seed,
         scenario_outcome outcome;
         scenario_run(opening, t, NULL, &outcome);
         g.over = outcome.result != SCENARIO_PASSED || run->start_bytes > start->fair_end;
+        g.slow_disk = strstr(start->text.at, " slow ") != NULL;
         scenario_outcome_free(&outcome);
     }
     if (!g.over && !sim_violation(t))

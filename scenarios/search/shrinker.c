@@ -11,6 +11,7 @@
 
 enum {
     COST_COMMAND = 100,
+    COST_WAIT = 200,
     COST_SETUP = 30,
     COST_NODE = 20,
     COST_SKIPPED = 40,
@@ -48,6 +49,8 @@ static uint64_t text_cost(const char *text)
             cost += search_line_is_setup(text) ? COST_SETUP : COST_COMMAND;
         if (search_line_is(text, "advance inject")) /* harder to follow than other commands */
             cost += COST_COMMAND;
+        if (search_line_is(text, "await never")) /* may still fail after the fix */
+            cost += COST_WAIT;
         if (search_line_is(text, "repeat"))
             cost += strtoul(text + strlen("repeat"), NULL, 10);
         for (; *text != '\n'; text++)
@@ -226,6 +229,13 @@ static void simplify_lines(shrinker *s)
     for (size_t i = s->setup_n; i < s->lines.n; i++) {
         if (search_line_is(s->lines.at[i], "repeat"))
             reduce_rounds(s, i);
+        const char *limit = search_line_is(s->lines.at[i], "await never")
+                                ? strstr(s->lines.at[i], " within ")
+                                : NULL;
+        if (limit) {
+            splice(s, s->lines.at[i], limit + strlen(" within"), "advance");
+            try_candidate(s);
+        }
         while (search_line_is(s->lines.at[i], "settle reconfigure crash restart isolate") &&
                try_fewer_words(s, s->lines.at[i]))
             ;
@@ -277,8 +287,9 @@ static void remove_nodes(shrinker *s)
 static bool depends_on_engine(const shrinker *s)
 {
     for (size_t i = s->setup_n; i < s->lines.n; i++)
-        if (search_line_is(s->lines.at[i], "deliver drop duplicate delay reorder elect timeout "
-                                           "heartbeat campaign step_down retry torn disk"))
+        if (search_line_is(s->lines.at[i],
+                           "deliver drop duplicate delay reorder elect timeout "
+                           "heartbeat campaign step_down retry torn disk reconfigure"))
             return true;
     return strstr(s->best.at, " until ") != NULL;
 }

@@ -278,7 +278,7 @@ static void probe_progress(search_generator *g)
     if (search_one_in(g, 2)) {
         maybe(g, 2, MOVE_ISOLATE, other, 0);
         step(g, MOVE_PROBE_ADD, leader, other);
-    } else if (search_one_in(g, 2)) {
+    } else if (search_one_in(g, 2) && !g->slow_disk) {
         maybe(g, 2, MOVE_PROPOSE, leader, 0);
         maybe(g, 2, MOVE_DROP, leader, other);
         step(g, MOVE_PROBE_TRANSFER, leader, other);

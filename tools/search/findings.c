@@ -97,6 +97,8 @@ int campaign_write_finding(const campaign *c, const campaign_finding *f)
     const bool written = files_write(f->path.at, file.at, file.len, &error);
     sim_text_free(&comment);
     sim_text_free(&file);
+    if (!written && c->searches)
+        cmd_message("seed %" PRIu64 " fails: %s: %s", e->seed, f->title.at, e->message.at);
     return written ? CMD_OK : cmd_system_failed(error.text);
 }
 

@@ -69,6 +69,7 @@ static const struct {
     {"no majority", ELECTED "crash n2 n3\n" WRITE, VERDICT_UNMET, 0},
     {"held disks", ELECTED "hold disk all\n" WRITE, VERDICT_UNMET, 0},
     {"failing applications", ELECTED "fail app all\n" WRITE, VERDICT_UNMET, 0},
+    {"clocks set far back", "cluster 3\nskew all -1h\n" WRITE, VERDICT_UNMET, 0},
     {"slow network", "cluster 3\noption latency 2s\n" WRITE, VERDICT_UNMET, 0},
     {"waiting for a new voter",
      "cluster 1\nlearner n2\npreset elected n1\ncrash n2\npromote n2\n" WRITE, VERDICT_UNMET,
