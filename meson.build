@@ -79,6 +79,8 @@ if is_one
   counted = static_library('counted', raft_files, sim_files, include_directories: root,
     override_options: fast_options, c_args: counts + ['-fprofile-generate', '-Wno-maybe-uninitialized'])
   rehearse = executable('rehearse', 'bench/rehearse.c', 'bench/clusters.c',
+    'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
+    'scenarios/search/tactics.c',
     include_directories: root, link_with: counted, link_args: '-fprofile-generate')
   rehearsal = custom_target('rehearsal', output: 'rehearsal.h', capture: true,
     command: ['sh', '-c', 'rm -rf profile && exec "$0"', rehearse])

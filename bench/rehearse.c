@@ -1,6 +1,7 @@
 /* rehearse.c - runs some of what clusters do, alone and under the eyes of an observer, so that
  * the compiler can count which way each branch goes, and then build raft/ and sim/ for it. */
 #include "bench/bench.h"
+#include "scenarios/search/generator.h"
 
 static void look(void *self, const sim_field *field)
 {
@@ -35,10 +36,24 @@ static bool rehearse(bench_case c)
     return !r.error[0];
 }
 
+/* Random runs take the paths of faults, which the other cases never reach. */
+static void rehearse_search(uint64_t seed)
+{
+    static search_run run;
+    run.moves_n = 0;
+    search_generator g = {.run = &run, .random = {.key = seed}, .nodes = seed % 4 ? 3 : 5};
+    g.player.cluster = sim_new(&(sim_config){.nodes = g.nodes, .seed = seed}, NULL);
+    g.player.workload = search_workload_of(NULL);
+    search_generate(&g);
+    sim_free(g.player.cluster);
+}
+
 int main(void)
 {
     bool well = rehearse((bench_case){"observed", "", 3, 100000, run_observed});
     for (size_t i = 0; well && i < cluster_cases_n; i++)
         well = rehearse(cluster_cases[i]);
+    for (uint64_t seed = 1; seed <= 2000; seed++)
+        rehearse_search(seed);
     return well ? 0 : 1;
 }

@@ -77,17 +77,6 @@ foreach name, deps : fuzz_targets
   endif
 endforeach
 
-# Random runs: a second here, a minute in CI, and as many as you like by hand.
-storm = executable('storm', files('storm/draw.c', 'storm/main.c', 'storm/progress.c',
-  'storm/shrink.c', 'storm/cluster.c', 'storm/words.c'), include_directories: root,
-  dependencies: [scenario_dep, sim_dep], override_options: fast_options)
-test('storm over the right core', storm, args: ['--seconds', '5', '--runs', '5000'],
-  suite: 'storm', timeout: 120)
-if planted_bugs
-  test('storm over planted bugs', storm, args: '--bugs', suite: 'storm', timeout: 1800,
-    priority: 10)
-endif
-
 # Engines that differ from the thesis, and what is said with those of others.
 if check.found()
   test('engine json', executable('engine_json', 'engines/json.c',

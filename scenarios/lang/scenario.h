@@ -107,7 +107,7 @@ const scenario_section *scenario_sections(const scenario *s, uint32_t *n);
 const scenario_file *scenario_files(const scenario *s, uint32_t *n);
 const sim_config *scenario_config(const scenario *s); /* as the file sets it up */
 /* Appends the set-up and then the commands, one per line.  Blocks and includes are expanded.
- * Title, sections and comments are left out. */
+ * Title and comments are left out.  So are sections, unless a condition counts within them. */
 void scenario_flatten(const scenario *s, sim_text *out);
 /* The start of the note that a `tolerant` scenario emits for a skipped command. */
 #define SCENARIO_SKIPPED "skipped: "

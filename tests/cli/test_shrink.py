@@ -66,6 +66,14 @@ def a_failed_expectation_keeps_its_actual_value(t):
 
 
 @test
+def sections_that_counts_depend_on_and_dollar_signs_survive(t):
+    start = 'cluster 1\napp kv\nelect n1\nsection "b"\n'
+    shrink(t, start + "expect event role n1\n")
+    lines = shrink(t, start + 'propose n1 "put a \\$5"\nexpect n1 state "a=6"\n')
+    check('propose n1 "put a \\$5"' in lines, lines)
+
+
+@test
 def an_impossible_command_stays_impossible(t):
     lines = shrink(t, "cluster a b c\nelect a\ncrash b\nheal\ntimeout b\nsettle\n")
     check(lines == ["cluster a b c", "crash b", "timeout b"], lines)
