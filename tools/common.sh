@@ -2,12 +2,14 @@
 # Sourced by the scripts of this folder; each can be run from anywhere.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-SCRIPT=$(cd "$(dirname "$0")" && pwd)/$(basename "$0")
+SCRIPT=$(cd "$(dirname "$0")" && pwd)/${0##*/}
 cd "$ROOT"
 export DEBIAN_FRONTEND=noninteractive
 
-BUILD_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev libpcre2-dev zlib1g-dev)
-TEST_PACKAGES=(check g++ make perl python3 python3-junitparser python3-myst-parser python3-pandas python3-sphinx)
+REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev)
+BUILD_PACKAGES=("${REQUIRED_PACKAGES[@]}" libedit-dev libpcre2-dev zlib1g-dev)
+TEST_PACKAGES=(check g++ git make perl python3 python3-junitparser python3-myst-parser
+    python3-pandas python3-sphinx)
 PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
 

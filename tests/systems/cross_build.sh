@@ -38,7 +38,7 @@ define_tool() {
     chmod +x "$WORK/$1"
 }
 
-# configure_cross TRIPLET SYSTEM OPTION… : sets up $WORK/build with the tools cc and ar.
+# configure_cross TRIPLET SYSTEM : sets up $WORK/build with the tools cc and ar.
 configure_cross() {
     need "${BUILD_PACKAGES[@]}"
     cached "$1" build_libraries "$1"
@@ -55,5 +55,6 @@ cpu_family = '${1%%-*}'
 cpu = '${1%%-*}'
 endian = 'little'
 INI
-    configure "$WORK/build" --cross-file "$WORK/cross.ini" --buildtype=plain -Dwerror=true "${@:3}"
+    # zig leaves a file in the current folder when Meson probes it.
+    (cd "$WORK" && configure build "$ROOT" --cross-file cross.ini --buildtype=plain -Dwerror=true)
 }

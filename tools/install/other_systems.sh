@@ -1,38 +1,38 @@
 # shellcheck shell=bash
 # other_systems.sh - on systems without apt, finds what is missing and prints how to install it.
 
-# Debian's name, how to test for it, and its names for dnf, apk, pacman and brew.  A comma
-# separates several packages, and "-" means that there is none.  A package without a row is a
-# command that has the same name everywhere.
+# Debian's name, how to test for it, and its names for dnf, apk, pacman and brew.  "-" means that
+# there is none.  A package without a row is a command that has the same name everywhere.
 PACKAGE_TABLE='
-ninja-build            command:ninja         ninja-build         samurai          ninja              ninja
-gcc                    compiler:             gcc                 gcc              gcc                gcc
-libc6-dev              header:stdio.h        glibc-devel         musl-dev         glibc              -
-pkg-config             command:pkg-config    pkgconf-pkg-config  pkgconf          pkgconf            pkgconf
-libjansson-dev         library:jansson       jansson-devel       jansson-dev      jansson            jansson
-libpcre2-dev           library:libpcre2-8    pcre2-devel         pcre2-dev        pcre2              pcre2
-zlib1g-dev             library:zlib          zlib-devel          zlib-dev         zlib               zlib
-check                  library:check         check-devel         check-dev        check              check
-libraft-dev            library:raft          raft-devel          raft-dev         raft               -
-g++                    command:c++           gcc-c++             g++              gcc                gcc
-perl                   command:prove         perl-Test-Harness   perl-utils       perl               perl
-python3                command:python3       python3             python3          python             python
-python3-venv           module:venv           python3             python3          python             python
-python3-junitparser    module:junitparser    python3-junitparser -                -                  -
-python3-myst-parser    module:myst_parser    python3-myst-parser py3-myst-parser  python-myst-parser -
-python3-pandas         module:pandas         python3-pandas      py3-pandas       python-pandas      -
-python3-sphinx         command:sphinx-build  python3-sphinx      py3-sphinx       python-sphinx      sphinx-doc
-clang                  command:clang         clang               clang            clang              llvm
-clang-format           command:clang-format  clang-tools-extra   clang-extra-tools clang             clang-format
-clang-tidy             command:clang-tidy    clang-tools-extra   clang-extra-tools clang             llvm
-libclang-rt-dev        command:clang         compiler-rt         compiler-rt      compiler-rt        -
-wasi-libc              file:/usr/lib/wasm32-wasi -               -                -                  -
-libclang-rt-dev-wasm32 file:/usr/lib/wasm32-wasi -               -                -                  -
-librsvg2-bin           command:rsvg-convert  librsvg2-tools      rsvg-convert     librsvg            librsvg
-default-jre-headless   command:java          java-headless       java-jre-headless jre-openjdk-headless openjdk
-fontconfig             command:fc-list       fontconfig          fontconfig       fontconfig         fontconfig
-fonts-dejavu-core      font:DejaVu           dejavu-sans-fonts,dejavu-sans-mono-fonts font-dejavu ttf-dejavu font-dejavu
-nodejs                 command:node          nodejs              nodejs           nodejs             node
+ninja-build            command:ninja             ninja-build         samurai           ninja                ninja
+gcc                    compiler:                 gcc                 gcc               gcc                  gcc
+libc6-dev              header:stdio.h            glibc-devel         musl-dev          glibc                -
+pkg-config             command:pkg-config        pkgconf-pkg-config  pkgconf           pkgconf              pkgconf
+libjansson-dev         library:jansson           jansson-devel       jansson-dev       jansson              jansson
+libedit-dev            library:libedit           libedit-devel       libedit-dev       libedit              libedit
+libpcre2-dev           library:libpcre2-8        pcre2-devel         pcre2-dev         pcre2                pcre2
+zlib1g-dev             library:zlib              zlib-devel          zlib-dev          zlib                 zlib
+check                  library:check             check-devel         check-dev         check                check
+libraft-dev            library:raft              raft-devel          raft-dev          raft                 -
+g++                    command:c++               gcc-c++             g++               gcc                  gcc
+perl                   command:prove             perl-Test-Harness   perl-utils        perl                 perl
+python3                command:python3           python3             python3           python               python
+python3-venv           module:venv               python3             python3           python               python
+python3-junitparser    module:junitparser        python3-junitparser -                 -                    -
+python3-myst-parser    module:myst_parser        python3-myst-parser py3-myst-parser   python-myst-parser   -
+python3-pandas         module:pandas             python3-pandas      py3-pandas        python-pandas        -
+python3-sphinx         command:sphinx-build      python3-sphinx      py3-sphinx        python-sphinx        sphinx-doc
+clang                  command:clang             clang               clang             clang                llvm
+clang-format           command:clang-format      clang-tools-extra   clang-extra-tools clang                clang-format
+clang-tidy             command:clang-tidy        clang-tools-extra   clang-extra-tools clang                llvm
+libclang-rt-dev        command:clang             compiler-rt         compiler-rt       compiler-rt          -
+wasi-libc              file:/usr/lib/wasm32-wasi -                   -                 -                    -
+libclang-rt-dev-wasm32 file:/usr/lib/wasm32-wasi -                   -                 -                    -
+librsvg2-bin           command:rsvg-convert      librsvg2-tools      rsvg-convert      librsvg              librsvg
+default-jre-headless   command:java              java-headless       java-jre-headless jre-openjdk-headless openjdk
+fontconfig             command:fc-list           fontconfig          fontconfig        fontconfig           fontconfig
+fonts-dejavu-core      font:DejaVu               dejavu-fonts-all    font-dejavu       ttf-dejavu           font-dejavu
+nodejs                 command:node              nodejs              nodejs            nodejs               node
 '
 INSTALL_COMMANDS=('dnf install' 'apk add' 'pacman -S --needed' 'brew install')
 
@@ -42,7 +42,7 @@ package_field() {
     while read -r name rest; do
         [ "$name" != "$1" ] || read -ra fields <<<"$rest"
     done <<<"$PACKAGE_TABLE"
-    echo "${fields[$2]//,/ }"
+    echo "${fields[$2]}"
 }
 
 is_present() { # KIND:NAME
@@ -83,7 +83,7 @@ name_missing() {
     say "Some packages are missing. Install them with:"
     for column in ${columns:-1 2 3 4}; do print_install_line "$column" "${missing[@]}"; done
     for package in "${missing[@]}"; do
-        case " ${BUILD_PACKAGES[*]} " in *" $package "*) die "cannot build without them" ;; esac
+        case " ${REQUIRED_PACKAGES[*]} " in *" $package "*) die "cannot build without them" ;; esac
     done
     echo "Continuing without them."
 }
