@@ -13,6 +13,7 @@ import statistics
 import subprocess
 import tempfile
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import NamedTuple
 
@@ -62,19 +63,17 @@ def write_recordings(trace: str) -> None:
         "deliver": ["id"],
         "send": ["id", "to", "type", "granted", "ok", "match"],
     }
-    files = {server: open(part, "w", encoding="utf-8") for server, part in zip(SERVERS, PARTS)}
-    for server, file in files.items():
-        print(
-            json.dumps({"format": "wavetank-trace/1", "node": server, "nodes": SERVERS}), file=file
-        )
-    with open(trace, encoding="utf-8") as lines:
+    with ExitStack() as stack, open(trace, encoding="utf-8") as lines:
+        files = {}
+        for server, part in zip(SERVERS, PARTS):
+            files[server] = stack.enter_context(open(part, "w", encoding="utf-8"))
+            header = {"format": "wavetank-trace/1", "node": server, "nodes": SERVERS}
+            print(json.dumps(header), file=files[server])
         for event in map(json.loads, lines):
             if event.get("kind") in fields:
                 own = {key: event[key] for key in ("kind", *fields[event["kind"]]) if key in event}
                 own["at_us"] = 1_700_000_000_000_000 + event["seq"]
                 print(json.dumps(own, separators=(",", ":")), file=files[event["node"]])
-    for file in files.values():
-        file.close()
 
 
 def step_back_ms(program: str, trace: str) -> float:

@@ -123,7 +123,8 @@ def markdown(tables, name):
     kinds = tables["kinds"].items()
     if name == "kinds":
         rows = [("kind", "fields", "meaning")]
-        rows += [(f"`{kind}`", " ".join(map(label, it["rows"])), it["meaning"]) for kind, it in kinds]
+        rows += [(f"`{kind}`", " ".join(map(label, it["rows"])), it["meaning"])
+                 for kind, it in kinds]
     elif name == "recorded":
         rows = [("kind", "required fields", "derived if omitted")]
         rows += [(f"`{kind}`", " ".join(r["name"] for r in it["rows"] if is_required(r, True)),

@@ -135,10 +135,10 @@ static void put_log(trace_out *o, const trace_model *m, uint32_t node, uint64_t 
                     uint64_t last)
 {
     bool any = false;
-    if (first + ENTRIES_SHOWN <= last)
+    if (first <= last && last - first >= ENTRIES_SHOWN)
         first = last - ENTRIES_SHOWN + 1;
     trace_out_put(o, ",[");
-    for (uint64_t index = first; index <= last; index++) {
+    for (uint64_t index = first; index && index <= last; index++) { /* 0: it wrapped */
         uint64_t term;
         const char *what;
         if (!trace_model_entry(m, node, index, &term, &what))
