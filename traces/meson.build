@@ -34,6 +34,12 @@ trace_data_files = files(
   'text/shorthand.c',
   'text/text.c',
   'text/violation.c',
+  'waiting/awaited.c',
+  'waiting/evidence.c',
+  'waiting/obstacles.c',
+  'waiting/replies.c',
+  'waiting/sentences.c',
+  'waiting/stalls.c',
 )
 trace_data_lib = static_library('trace_data', trace_data_files,
   include_directories: root, link_with: sim_lib)

@@ -110,7 +110,7 @@ void run_why(const scenario_outcome *outcome, sim_text *out)
 static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
 {
     const sim_event_data as = {.expect = {r->outcome.expected, r->outcome.actual, false}};
-    const trace_event asked = {.seq = seq + 1, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
+    const trace_event asked = {.seq = seq, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
     trace_failure_report(r->trace, &asked, colour, out);
 }
 

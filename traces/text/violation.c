@@ -3,7 +3,7 @@
  * how the script came there, and what it led to on its node. */
 #include "sim/sim.h"
 #include "traces/reason.h"
-#include "traces/trace.h"
+#include "traces/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -119,6 +119,10 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
 {
     if (e->kind == SIM_EVENT_VIOLATION)
         trace_violation_report(t, e, colour, out);
+    trace_waiting why;
+    if (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
+        trace_why_waiting(t, e->seq, e->as->expect.condition, e->as->expect.actual, &why))
+        trace_waiting_print(&why, colour, out);
     const uint64_t seq = e->kind == SIM_EVENT_EXPECT ? trace_reason(t, e) : 0;
     if (!seq)
         return;

@@ -1,0 +1,203 @@
+/* inquiry.h - the state that the parts of an explanation share (see traces/waiting.h).
+ *
+ * Every wait in Raft is a wait for replies: one server calls, and enough others must agree.
+ *
+ *     evidence.c    reads the events once, and pairs each call with its reply
+ *     awaited.c     finds out what the failed condition waits for
+ *     stalls.c      knows who calls whom for an election, an entry or a request
+ *     obstacles.c   names the faults that the scenario has put between them
+ *     replies.c     says what became of the calls on a path without such a fault
+ *     sentences.c   formats the findings and packs them into four lines
+ *
+ * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
+#ifndef TRACES_WAITING_INQUIRY_H
+#define TRACES_WAITING_INQUIRY_H
+#include "traces/waiting.h"
+
+#include <inttypes.h>
+
+typedef enum wait_topic { WAIT_VOTE, WAIT_LOG, WAIT_TOPICS } wait_topic;
+typedef enum wait_link_fault { WAIT_CUT, WAIT_HELD, WAIT_LINK_FAULTS } wait_link_fault;
+typedef enum wait_fault {
+    WAIT_DOWN,
+    WAIT_DOWN_DISK_FULL,
+    WAIT_DOWN_DISK_FAILED,
+    WAIT_PAUSED,
+    WAIT_SILENT, /* in a recording; the last of the faults that stop a server */
+    WAIT_DISK_HELD,
+    WAIT_REPORTS_HELD,
+    WAIT_DISK_SLOW,
+    WAIT_APP_FAILS,
+    WAIT_FAULTS
+} wait_fault;
+
+typedef struct wait_leg {          /* one message */
+    const trace_event *send, *end; /* end: its delivery, drop or hold; NULL: in flight */
+} wait_leg;
+
+typedef struct wait_call {
+    wait_leg request, reply;
+    const struct wait_call *previous; /* on the same link and topic */
+    uint64_t began_us, round;         /* of the caller's election */
+    bool late;                        /* the caller had started its next election */
+    struct {                          /* the receiver, before a vote request arrived */
+        uint64_t term;
+        sim_entry_id last;
+        sim_id vote, leader;
+    } voter;
+} wait_call;
+
+typedef struct wait_link {
+    const trace_event *fault[WAIT_LINK_FAULTS]; /* in force, or NULL */
+    const trace_event *old_cut, *healed;
+    const trace_event *selective_hold; /* the command that held one of its messages */
+    wait_call *latest[WAIT_TOPICS], *delivered[TRACE_RPC_COUNT];
+} wait_link;
+
+typedef struct wait_server {
+    const trace_event *fault[WAIT_FAULTS]; /* in force, or NULL */
+    const trace_event *broken_disk, *seen, *elected, *deposed, *appended, *committed;
+    const trace_event *backlog;             /* since this event it has committed nothing */
+    const trace_event *transfer, *catch_up; /* their delta has the details */
+    const trace_event *first_election, *election; /* since it last heard a leader */
+    uint64_t elections, election_term, round;
+    sim_set pre_vote_asked;
+    sim_membership members;
+    uint64_t config_index;
+    uint64_t longest_silence_us, missed_calls, missed_elections;
+    wait_link to[SIM_NODES_MAX + 1];
+    sim_set blamed_links[WAIT_LINK_FAULTS];
+} wait_server;
+
+typedef enum wait_rank { WAIT_SUBJECT, WAIT_OBSTACLE, WAIT_DETAIL } wait_rank; /* in order */
+enum { WAIT_SENTENCES_MAX = 24 };
+
+typedef struct inquiry {
+    const trace *t;
+    uint64_t seq, now_us;
+    trace_model *model;
+    const trace_node *nodes; /* [id - 1] */
+    wait_server *servers;
+    sim_set all, running;
+    sim_id leader; /* the running leader of the highest term, or 0 */
+    bool timers_run;
+    const trace_event *command, *hold_command, *step_down, *request; /* the latest of each */
+    uint64_t changed,
+        step_downs; /* the seq of the last fault or repair; step-downs since then */
+    uint64_t longest_trip_us;
+
+    sim_set blamed[WAIT_FAULTS];
+    bool explained; /* a cause was found */
+    bool blocked;   /* that cause is more than work in progress */
+    trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
+    wait_rank ranks[WAIT_SENTENCES_MAX];
+    uint32_t sentences_n;
+    sim_arena arena;
+} inquiry;
+
+static inline const trace_node *wait_node(const inquiry *q, sim_id id)
+{
+    return &q->nodes[id - 1];
+}
+static inline const char *wait_name(const inquiry *q, sim_id id)
+{
+    return q->t->names[id];
+}
+static inline sim_id wait_id(const inquiry *q, const char *name)
+{
+    return (sim_id)(trace_node_of(q->t, name) + 1);
+}
+static inline bool wait_role_is(const inquiry *q, sim_id id, sim_role role)
+{
+    return !wait_node(q, id)->crashed &&
+           strcmp(wait_node(q, id)->role, sim_role_name(role)) == 0;
+}
+static inline bool wait_campaigns(const inquiry *q, sim_id id)
+{
+    return wait_role_is(q, id, SIM_CANDIDATE) || wait_role_is(q, id, SIM_PRE_CANDIDATE);
+}
+static inline sim_set wait_voters(const inquiry *q, sim_id id)
+{
+    return q->servers[id].members.voters | q->servers[id].members.outgoing;
+}
+static inline bool wait_log_is_ahead(sim_entry_id a, sim_entry_id b) /* thesis 3.6.1 */
+{
+    return a.term != b.term ? a.term > b.term : a.index > b.index;
+}
+static inline bool wait_starts_with(const char *text, const char *start)
+{
+    return text && strncmp(text, start, strlen(start)) == 0;
+}
+static inline uint64_t wait_seq(const trace_event *e)
+{
+    return e ? e->seq : 0;
+}
+
+/* ---- evidence.c ---- */
+
+/* Reads the events up to seq. The caller frees the result with wait_close(). */
+inquiry *wait_open(const trace *t, uint64_t seq);
+void wait_close(inquiry *q);
+/* The delivery that led to an event on the same server, or NULL. */
+const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e);
+
+typedef struct wait_request {
+    const trace_event *attempt, *response; /* the latest attempt; NULL: none */
+    uint64_t index;                        /* of its entry; 0: it has none */
+} wait_request;
+wait_request wait_request_of(const inquiry *q, const trace_event *attempt);
+/* The latest request of that name. NULL: the latest one that has no final answer. */
+wait_request wait_find_request(const inquiry *q, const char *name);
+
+/* ---- stalls.c: each function explains why something has not happened ---- */
+
+void wait_for_election(inquiry *q, sim_set candidates);
+void wait_for_leadership(inquiry *q, sim_id id);
+void wait_for_step_down(inquiry *q, sim_id id);
+void wait_for_contact(inquiry *q, sim_id id); /* with the leader */
+/* stage: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED. index 0: the leader's last entry. */
+void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index);
+void wait_for_request(inquiry *q, wait_request request);
+/* No fault in force keeps a quorum from answering this server. */
+bool wait_reaches_quorum(const inquiry *q, sim_id id);
+
+/* ---- obstacles.c ---- */
+
+/* Those of the peers that can answer the caller, and write first if `writes` is set. */
+sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes);
+/* Blames the faults that keep the other peers from answering. Returns the same set. */
+sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
+/* Blames the faults first..last of these servers. False: they have none. */
+bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last);
+void wait_say_obstacles(inquiry *q);
+
+/* ---- replies.c ---- */
+
+/* What became of the calls after event `since`; "" if all were accepted. *unasked: the peers
+ * without such a call. */
+const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
+                         uint64_t since, sim_set *unasked);
+
+/* ---- sentences.c ---- */
+
+const char *wait_format(inquiry *q, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT
+ * states a cause. */
+void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
+const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
+const char *wait_places(inquiry *q);                      /* of all cited: "lines 5 and 6" */
+const char *wait_names(inquiry *q, sim_set set);          /* "n1, n2 and n3" */
+const char *wait_entry(inquiry *q, sim_entry_id id);      /* "2@1" */
+const char *wait_time(inquiry *q, uint64_t us);           /* with three significant digits */
+/* " (option latency, line 3)" if the scenario sets the option, else "". */
+const char *wait_option(inquiry *q, const char *name);
+static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)
+{
+    return sim_count(subject) == 1 ? singular : plural;
+}
+void wait_pack(inquiry *q, trace_waiting *out);
+
+#endif

@@ -1,0 +1,171 @@
+/* obstacles.c - names the faults in force that keep servers from answering, with their lines.
+ */
+#include "traces/waiting/inquiry.h"
+
+enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */
+
+bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last)
+{
+    bool found = false;
+    for (sim_id id = 0; (id = sim_next(servers, id));)
+        for (wait_fault fault = first; fault <= last; fault++)
+            if (q->servers[id].fault[fault]) {
+                q->blamed[fault] |= sim_one(id);
+                found = q->explained = q->blocked = true;
+            }
+    return found;
+}
+
+static bool is_open(const inquiry *q, sim_id from, sim_id to)
+{
+    const wait_link *link = &q->servers[from].to[to];
+    return !link->fault[WAIT_CUT] && !link->fault[WAIT_HELD];
+}
+
+sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes)
+{
+    sim_set reachable = 0;
+    for (sim_id id = 0; (id = sim_next(peers & q->running, id));) {
+        const wait_server *s = &q->servers[id];
+        if (is_open(q, caller, id) && is_open(q, id, caller) &&
+            !(writes && (s->fault[WAIT_DISK_HELD] || s->fault[WAIT_REPORTS_HELD])))
+            reachable |= sim_one(id);
+    }
+    return reachable;
+}
+
+sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
+{
+    const sim_set reachable = wait_reachable(q, caller, peers, writes);
+    wait_blame(q, peers, WAIT_DOWN, WAIT_SILENT);
+    if (writes)
+        wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_REPORTS_HELD);
+    for (sim_id id = 0; (id = sim_next(peers & q->running & ~reachable, id));) {
+        q->explained = q->blocked = true;
+        for (int fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
+            const trace_event *out = q->servers[caller].to[id].fault[fault],
+                              *back = q->servers[id].to[caller].fault[fault];
+            if (out)
+                q->servers[caller].blamed_links[fault] |= sim_one(id);
+            if (back && back != out)
+                q->servers[id].blamed_links[fault] |= sim_one(caller);
+        }
+    }
+    return reachable;
+}
+
+static void say_servers(inquiry *q, wait_fault fault)
+{
+    static const struct {
+        const char *singular, *plural, *how;
+    } texts[WAIT_FAULTS] = {
+        [WAIT_DOWN] = {"is down", "are down", ""},
+        [WAIT_DOWN_DISK_FULL] = {"is down", "are down", "disk full, "},
+        [WAIT_DOWN_DISK_FAILED] = {"is down", "are down", "disk failed, "},
+        [WAIT_PAUSED] = {"is paused", "are paused", ""},
+        [WAIT_SILENT] = {"is silent", "are silent", "last event "},
+        [WAIT_DISK_HELD] = {"cannot write: its disk is held",
+                            "cannot write: their disks are held", ""},
+        [WAIT_REPORTS_HELD] = {"gets no report from its disk",
+                               "get no reports from their disks", "held, "},
+        [WAIT_DISK_SLOW] = {"has a slow disk", "have slow disks", ""},
+        [WAIT_APP_FAILS] = {"cannot apply entries: its application fails",
+                            "cannot apply entries: their applications fail", ""},
+    };
+    const sim_set set = q->blamed[fault];
+    for (sim_id id = 0; (id = sim_next(set, id));)
+        if (fault != WAIT_SILENT || q->servers[id].seen)
+            wait_cite(q, q->servers[id].fault[fault]);
+    if (set)
+        wait_say(q, WAIT_OBSTACLE, "%s %s (%s)", wait_names(q, set),
+                 wait_verb(set, texts[fault].singular, texts[fault].plural),
+                 q->draft.events_n ? wait_format(q, "%s%s", texts[fault].how, wait_places(q))
+                                   : "no event recorded");
+}
+
+/* In the functions below, links[id] holds the receivers of that sender. */
+
+/* The senders that have a link to every receiver. */
+static sim_set senders_to(const inquiry *q, const sim_set *links, sim_set set)
+{
+    sim_set senders = 0;
+    for (sim_id id = 0; (id = sim_next(q->all, id));)
+        senders |= set & ~links[id] ? 0 : sim_one(id);
+    return senders;
+}
+
+/* Moves the blamed links of the earliest event into `links`. Returns that event, or NULL. */
+static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set *links)
+{
+    const trace_event *first = NULL;
+    for (sim_id from = 0; (from = sim_next(q->all, from));)
+        for (sim_id to = 0; (to = sim_next(q->servers[from].blamed_links[fault], to));) {
+            const trace_event *e = q->servers[from].to[to].fault[fault];
+            first = !first || e->seq < first->seq ? e : first;
+        }
+    bool mutual = false;
+    for (sim_id from = 0; (from = sim_next(q->all, from));) {
+        wait_server *s = &q->servers[from];
+        for (sim_id to = 0; (to = sim_next(s->blamed_links[fault], to));)
+            if (s->to[to].fault[fault] == first) {
+                links[from] |= sim_one(to);
+                s->blamed_links[fault] &= ~sim_one(to);
+                mutual |= sim_has(links[to], from);
+            }
+    }
+    for (sim_id from = 0;
+         mutual && (from = sim_next(q->all, from));) /* for a shorter sentence */
+        for (sim_id to = 0; (to = sim_next(links[from], to));)
+            links[to] |= q->servers[to].to[from].fault[fault] == first ? sim_one(from) : 0;
+    return first;
+}
+
+/* Removes the largest block of senders and receivers and describes it. NULL: none is left. */
+static const char *take_block(inquiry *q, sim_set *links)
+{
+    sim_set senders = 0, receivers = 0;
+    for (sim_id id = 0; (id = sim_next(q->all, id));) {
+        const sim_set from = senders_to(q, links, links[id]);
+        if (sim_count(from) * sim_count(links[id]) >
+            sim_count(senders) * sim_count(receivers)) {
+            senders = from;
+            receivers = links[id];
+        }
+    }
+    if (!senders)
+        return NULL;
+    const bool mutual = !(receivers & ~senders_to(q, links, senders));
+    for (sim_id id = 0; (id = sim_next(senders, id));)
+        links[id] &= ~receivers;
+    for (sim_id id = 0; mutual && (id = sim_next(receivers, id));)
+        links[id] &= ~senders;
+    if (mutual && sim_count(senders | receivers) == 2)
+        return wait_format(q, "%s do not hear each other", wait_names(q, senders | receivers));
+    return wait_format(q, "%s %s not hear %s%s", wait_names(q, receivers),
+                       wait_verb(receivers, "does", "do"), wait_names(q, senders),
+                       mutual ? ", and vice versa" : "");
+}
+
+static void say_links(inquiry *q, wait_link_fault fault)
+{
+    const char *how = fault == WAIT_CUT ? "cut" : "held";
+    sim_set links[SIM_NODES_MAX + 1] = {0};
+    uint32_t blocks = 0;
+    for (const trace_event *e; (e = take_links(q, fault, links));)
+        for (const char *block; (block = take_block(q, links));) {
+            wait_cite(q, e);
+            if (blocks++ < LINK_SENTENCES_MAX)
+                wait_say(q, WAIT_OBSTACLE, "%s (%s, %s)", block, how, wait_places(q));
+        }
+    if (blocks > LINK_SENTENCES_MAX)
+        wait_say(q, WAIT_OBSTACLE, "more links are %s (%s)", how, wait_places(q));
+}
+
+void wait_say_obstacles(inquiry *q)
+{
+    q->draft.events_n = 0;
+    for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
+        say_servers(q, fault);
+    say_links(q, WAIT_CUT);
+    say_links(q, WAIT_HELD);
+}

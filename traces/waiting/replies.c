@@ -1,0 +1,228 @@
+/* replies.c - says what became of a server's recent calls. Peers with the same fate share a
+ * clause. */
+#include "traces/model/rules.h"
+#include "traces/waiting/inquiry.h"
+
+enum {
+    CALLS_MAX = 32,    /* the latest calls to a peer that are examined */
+    OVERDUE_CALLS = 2, /* later calls after which a recorded message counts as lost */
+};
+
+typedef enum fate { IN_FLIGHT, ACCEPTED, UNANSWERED, HELD, LOST, LATE, REFUSED, FATES } fate;
+
+typedef struct clause { /* before, the names of the peers, singular or plural */
+    const char *before, *singular, *plural;
+} clause;
+
+static const wait_leg *last_leg(const wait_call *call)
+{
+    return call->reply.send ? &call->reply : &call->request;
+}
+
+static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_calls)
+{
+    const wait_leg *leg = last_leg(call);
+    const bool refused = call->reply.send && trace_envelope_of(leg->send)->answer == TRACE_NO;
+    if (!leg->end && q->t->foreign && refused)
+        return REFUSED;
+    if (!leg->end)
+        return q->t->foreign && q->t->has[SIM_EVENT_DELIVER] && later_calls >= OVERDUE_CALLS &&
+                       q->now_us - leg->send->at_us >= 2 * q->longest_trip_us
+                   ? LOST
+                   : IN_FLIGHT;
+    if (leg->end->kind == SIM_EVENT_HOLD)
+        return leg->end->as->message.due && leg->end->as->message.due <= q->now_us ? IN_FLIGHT
+                                                                                   : HELD;
+    if (leg->end->kind == SIM_EVENT_DROP)
+        return LOST;
+    if (call->late && q->timers_run)
+        return LATE;
+    if (!call->reply.send)
+        return leg->end->as->message.ignored ? REFUSED : UNANSWERED;
+    return refused ? REFUSED : ACCEPTED;
+}
+
+/* The latest call with the most frequent fate. Calls from before the last fault or repair
+ * count only if there is no later one. While timers stand still, the latest failure decides. */
+static const wait_call *typical_call(const inquiry *q, const wait_call *call, uint64_t since,
+                                     fate *typical)
+{
+    const wait_call *latest[FATES] = {0};
+    uint32_t counts[FATES] = {0};
+    if (call && call->request.send->seq > q->changed && q->changed > since)
+        since = q->changed;
+    for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since; i++) {
+        const fate f = *typical = fate_of(q, call, i);
+        if (!q->timers_run && (f != ACCEPTED || call->round))
+            return call;
+        if (!counts[f]++)
+            latest[f] = call;
+        call = call->previous;
+    }
+    *typical = IN_FLIGHT;
+    counts[IN_FLIGHT] = 0;
+    for (fate f = ACCEPTED; f < FATES; f++)
+        if (counts[f] && counts[f] >= counts[*typical])
+            *typical = f;
+    if (*typical == ACCEPTED && counts[HELD])
+        *typical = HELD;
+    return latest[*typical];
+}
+
+static clause verbs(inquiry *q, const char *singular, const char *plural, const char *rest)
+{
+    return (clause){"", wait_format(q, " %s%s", singular, rest),
+                    wait_format(q, " %s%s", plural, rest)};
+}
+
+/* The rules of thesis 3.4 and 3.6.1 explain a refusal in any engine. */
+static clause refusal(inquiry *q, const wait_call *call, bool answered)
+{
+    const trace_envelope *m = trace_envelope_of(call->request.send);
+    const char *why = call->reply.send ? call->reply.send->as->message.why
+                                       : call->request.end->as->message.ignored;
+    const trace_value *offered = trace_own(m, "last", TRACE_TEXT);
+    const bool pre_vote = m->rpc == TRACE_RPC_PRE_VOTE;
+    const sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
+    sim_entry_id last;
+    if (offered && trace_parse_point(offered->text, &last) &&
+        wait_log_is_ahead(call->voter.last, last))
+        return verbs(q, "refuses, because its log is", "refuse, because their logs are",
+                     wait_format(q, " ahead (%s against %s)", wait_entry(q, call->voter.last),
+                                 wait_entry(q, last)));
+    if (call->round && !m->term_unknown && m->head.term < call->voter.term)
+        return verbs(q, "is", "are",
+                     wait_format(q, " already in term %" PRIu64, call->voter.term));
+    if (vote == m->head.to)
+        return verbs(q, "had voted for itself", "had voted for themselves", "");
+    if (vote && vote != m->head.from)
+        return verbs(q, "had voted for ", "had voted for ", wait_name(q, vote));
+    if (call->voter.leader == m->head.to && (!why || strstr(why, "lead")))
+        return verbs(q, "refuses, because it leads", "refuse, because they lead", "");
+    if (call->voter.leader && (!why || strstr(why, "lead")))
+        return verbs(q, "refuses, because it still follows ",
+                     "refuse, because they still follow ", wait_name(q, call->voter.leader));
+    if (!answered)
+        return verbs(q, "has", "have", wait_format(q, " not answered %s", m->type));
+    const char *rest = wait_format(q, " %s (%s)", m->type, why ? why : "reason unknown");
+    return call->reply.send ? verbs(q, "refuses", "refuse", rest)
+                            : verbs(q, "ignores", "ignore", rest);
+}
+
+static const char *loss(inquiry *q, const wait_link *link, const trace_event *drop)
+{
+    if (!drop)
+        return " never arrived";
+    const sim_drop reason = drop->as->message.drop;
+    if (reason == SIM_DROP_CUT && link->healed)
+        return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, link->old_cut),
+                           wait_place(q, link->healed));
+    if (reason == SIM_DROP_CRASHED)
+        return " was lost while the receiver was down";
+    return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
+                       wait_place(q, drop));
+}
+
+/* A message that is in flight, held or lost. */
+static clause undelivered(inquiry *q, const wait_call *call, fate f)
+{
+    const wait_leg *leg = last_leg(call);
+    const trace_envelope *m = trace_envelope_of(leg->send);
+    const wait_link *link = &q->servers[m->head.from].to[m->head.to];
+    const char *rest = " is in flight; try `settle`";
+    if (f == LOST)
+        rest = loss(q, link, leg->end);
+    else if (f == HELD && leg->end->as->message.due)
+        rest = wait_format(q, " is delayed until %s (%s)",
+                           wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));
+    else if (f == HELD)
+        rest =
+            wait_format(q, " is held (%s)",
+                        wait_place(q, link->selective_hold ? link->selective_hold : leg->end));
+    else if (q->t->foreign)
+        rest = " has no recorded delivery";
+    else if (q->timers_run)
+        rest = wait_format(q, " is still in flight%s", wait_option(q, "latency"));
+    return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
+                    rest, rest};
+}
+
+/* The figures are means over all servers, so that candidates can share the sentence. */
+static const char *lateness(inquiry *q)
+{
+    uint64_t reply_us = 0, replies = 0, election_us = 0, elections = 0;
+    for (sim_id id = 0; (id = sim_next(q->running, id));) {
+        const wait_server *s = &q->servers[id];
+        if (s->elections > 1) {
+            election_us += s->election->at_us - s->first_election->at_us;
+            elections += s->elections - 1;
+        }
+        for (sim_id peer = 0; (peer = sim_next(q->running, peer));) {
+            const wait_call *call = s->to[peer].latest[WAIT_VOTE];
+            for (int i = 0; call && i < CALLS_MAX; i++, call = call->previous)
+                if (call->late && call->reply.end) {
+                    reply_us += call->reply.end->at_us - call->began_us;
+                    replies++;
+                }
+        }
+    }
+    const char *network =
+        wait_format(q, "%s%s", wait_option(q, "latency"), wait_option(q, "disk_latency"));
+    const char *timeout = wait_option(q, "election_timeout");
+    if (!replies || !elections || reply_us / replies <= election_us / elections)
+        return wait_format(q, "replies%s are slower than the election timeout%s", network,
+                           timeout);
+    return wait_format(q, "replies take %s%s, but the election timeout fires every %s%s",
+                       wait_time(q, reply_us / replies), network,
+                       wait_time(q, election_us / elections), timeout);
+}
+
+static const char *join(inquiry *q, const char *text, const char *more)
+{
+    return *text ? wait_format(q, "%s; %s", text, more) : more;
+}
+
+const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
+                         uint64_t since, sim_set *unasked)
+{
+    clause clauses[SIM_NODES_MAX];
+    sim_set groups[SIM_NODES_MAX] = {0}, late = 0;
+    uint32_t groups_n = 0;
+    *unasked = 0;
+    for (sim_id id = 0; (id = sim_next(peers & ~sim_one(caller), id));) {
+        fate f;
+        const wait_call *call =
+            typical_call(q, q->servers[caller].to[id].latest[topic], since, &f);
+        *unasked |= call ? 0 : sim_one(id);
+        if (!call || f == ACCEPTED ||
+            (f == UNANSWERED && wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW)))
+            continue;
+        wait_cite(q, last_leg(call)->end ? last_leg(call)->end : last_leg(call)->send);
+        q->blocked |= f > UNANSWERED;
+        if (f == LATE) {
+            late |= sim_one(id);
+            continue;
+        }
+        const clause c = f == REFUSED || f == UNANSWERED ? refusal(q, call, f == REFUSED)
+                                                         : undelivered(q, call, f);
+        uint32_t i = 0;
+        while (i < groups_n && (strcmp(clauses[i].before, c.before) != 0 ||
+                                strcmp(clauses[i].singular, c.singular) != 0))
+            i++;
+        groups_n += i == groups_n;
+        clauses[i] = c;
+        groups[i] |= sim_one(id);
+    }
+    if (late)
+        wait_blame(q, late | sim_one(caller), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
+    const char *text = late ? lateness(q) : "";
+    const sim_set others = wait_voters(q, caller) & q->running & ~sim_one(caller);
+    for (uint32_t i = 0; i < groups_n; i++) {
+        const bool all = topic == WAIT_VOTE && groups[i] == others && sim_count(others) > 1;
+        text = join(q, text,
+                    wait_format(q, "%s%s%s", clauses[i].before,
+                                all ? "the others" : wait_names(q, groups[i]),
+                                wait_verb(groups[i], clauses[i].singular, clauses[i].plural)));
+    }
+    return text;
+}

@@ -1,0 +1,209 @@
+/* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
+#include "traces/waiting/inquiry.h"
+
+enum { NAMES_MAX = 8 };
+
+static const char *keep(inquiry *q, sim_text *text)
+{
+    const char *kept = sim_arena_text(&q->arena, trace_or_empty(text->at), text->len);
+    sim_text_free(text);
+    return kept;
+}
+
+const char *wait_format(inquiry *q, const char *format, ...)
+{
+    sim_text text = {0};
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&text, format, args);
+    va_end(args);
+    return keep(q, &text);
+}
+
+static const char *separator(uint32_t position, uint32_t count)
+{
+    if (position == 0)
+        return "";
+    return position + 1 == count ? " and " : ", ";
+}
+
+const char *wait_names(inquiry *q, sim_set set)
+{
+    sim_text text = {0};
+    const uint32_t count = sim_count(set), shown = count > NAMES_MAX ? NAMES_MAX / 2 : count;
+    uint32_t i = 0;
+    for (sim_id id = 0; i < shown && (id = sim_next(set, id)); i++)
+        sim_text_format(&text, "%s%s", separator(i, count), wait_name(q, id));
+    if (shown < count)
+        sim_text_format(&text, " and %u more", count - shown);
+    return keep(q, &text);
+}
+
+const char *wait_entry(inquiry *q, sim_entry_id id)
+{
+    return id.term || !id.index ? wait_format(q, "%" PRIu64 "@%" PRIu64, id.index, id.term)
+                                : wait_format(q, "%" PRIu64, id.index);
+}
+
+const char *wait_time(inquiry *q, uint64_t us)
+{
+    uint64_t unit = 1;
+    while (us / unit >= 1000)
+        unit *= 10;
+    sim_text text = {0};
+    sim_text_us(&text, us / unit * unit);
+    return keep(q, &text);
+}
+
+/* ---- places ---- */
+
+/* Keeps the numbers sorted and distinct. */
+static void add_number(trace_waiting_line *line, uint64_t number)
+{
+    uint32_t i = 0;
+    while (i < line->events_n && line->events[i] < number)
+        i++;
+    if (line->events_n == TRACE_WAITING_EVENTS_MAX ||
+        (i < line->events_n && line->events[i] == number))
+        return;
+    memmove(line->events + i + 1, line->events + i, (line->events_n++ - i) * sizeof number);
+    line->events[i] = number;
+}
+
+void wait_cite(inquiry *q, const trace_event *e)
+{
+    if (e)
+        add_number(&q->draft, e->seq);
+}
+
+const char *wait_place(inquiry *q, const trace_event *e)
+{
+    wait_cite(q, e);
+    if (e->line)
+        return wait_format(q, "line %u", e->line);
+    if (e->origin && *e->origin->source)
+        return e->origin->source;
+    return wait_format(q, "at %s", wait_time(q, e->at_us));
+}
+
+const char *wait_places(inquiry *q)
+{
+    trace_waiting_line lines = {0};
+    for (uint32_t i = 0; i < q->draft.events_n; i++)
+        add_number(&lines, q->t->events[q->draft.events[i] - 1].line);
+    if (!lines.events[0])
+        return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
+    sim_text text = {0};
+    sim_text_format(&text, "line%s ", sim_plural(lines.events_n));
+    for (uint32_t i = 0; i < lines.events_n; i++)
+        sim_text_format(&text, "%s%" PRIu64, separator(i, lines.events_n), lines.events[i]);
+    return keep(q, &text);
+}
+
+const char *wait_option(inquiry *q, const char *name)
+{
+    const char *at = q->t->header.source_n ? q->t->header.source[0].text : "";
+    for (uint32_t line = 1; *at; line++) {
+        at += strspn(at, " \t");
+        if (wait_starts_with(at, "option")) {
+            at += strlen("option");
+            at += strspn(at, " \t");
+            if (wait_starts_with(at, name))
+                return wait_format(q, " (option %s, line %u)", name, line);
+        }
+        at += strcspn(at, "\n");
+        at += *at != '\0';
+    }
+    return "";
+}
+
+/* ---- lines ---- */
+
+/* Replaces control characters, and ends a text that is too long with an ellipsis. */
+static void append(trace_waiting_line *line, const char *text)
+{
+    size_t len = strlen(line->text);
+    for (size_t rest = strlen(text); rest;) {
+        bool printable;
+        const size_t bytes = sim_text_next(text, rest, &printable);
+        if (len + bytes + sizeof "…" > sizeof line->text) {
+            if (len + sizeof "…" <= sizeof line->text)
+                memcpy(line->text + len, "…", sizeof "…");
+            return;
+        }
+        memcpy(line->text + len, printable ? text : "?", printable ? bytes : 1);
+        len += printable ? bytes : 1;
+        line->text[len] = '\0';
+        text += bytes;
+        rest -= bytes;
+    }
+}
+
+/* Joins the two neighbors that give the shortest line. */
+static void join_shortest(inquiry *q)
+{
+    uint32_t best = 0;
+    size_t shortest = SIZE_MAX;
+    for (uint32_t i = 0; i + 1 < q->sentences_n; i++) {
+        const size_t len = strlen(q->sentences[i].text) + strlen(q->sentences[i + 1].text);
+        if (len < shortest) {
+            shortest = len;
+            best = i;
+        }
+    }
+    trace_waiting_line *first = &q->sentences[best], *second = first + 1;
+    append(first, " ");
+    append(first, second->text);
+    for (uint32_t i = 0; i < second->events_n; i++)
+        add_number(first, second->events[i]);
+    q->sentences_n--;
+    for (uint32_t i = best + 1; i < q->sentences_n; i++) {
+        q->sentences[i] = q->sentences[i + 1];
+        q->ranks[i] = q->ranks[i + 1];
+    }
+}
+
+void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
+{
+    sim_text text = {0};
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&text, format, args);
+    va_end(args);
+    sim_text_char(&text, '.');
+    if (trace_node_index(&q->t->header, text.at, strcspn(text.at, " ,")) < 0 &&
+        text.at[0] >= 'a' && text.at[0] <= 'z')
+        text.at[0] = (char)(text.at[0] - 'a' + 'A');
+    trace_waiting_line sentence = q->draft;
+    q->draft.events_n = 0;
+    append(&sentence, text.at);
+    sim_text_free(&text);
+    q->explained |= rank != WAIT_SUBJECT;
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (strcmp(q->sentences[i].text, sentence.text) == 0)
+            return;
+    if (q->sentences_n == WAIT_SENTENCES_MAX)
+        join_shortest(q);
+    uint32_t at = q->sentences_n++;
+    for (; at > 0 && q->ranks[at - 1] > rank; at--) {
+        q->sentences[at] = q->sentences[at - 1];
+        q->ranks[at] = q->ranks[at - 1];
+    }
+    q->sentences[at] = sentence;
+    q->ranks[at] = rank;
+}
+
+void wait_pack(inquiry *q, trace_waiting *out)
+{
+    while (q->sentences_n > TRACE_WAITING_LINES_MAX)
+        join_shortest(q);
+    out->lines_n = q->sentences_n;
+    memcpy(out->lines, q->sentences, q->sentences_n * sizeof *out->lines);
+}
+
+void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
+{
+    sim_text_put(out, colour ? "\n\033[1mWhy it waits\033[0m\n" : "\nWhy it waits\n");
+    for (uint32_t i = 0; i < why->lines_n; i++)
+        sim_text_format(out, "  %s\n", why->lines[i].text);
+}

@@ -1,0 +1,598 @@
+/* stalls.c - follows a wait to the servers whose replies it needs.
+ *
+ *     a leader                               each candidate calls the voters
+ *     a commit, a read, a membership change  the leader calls the voters, old and new
+ *     a follower, a newcomer, a transfer     the leader calls that server
+ *
+ * Without a leader, each of these waits for an election. */
+#include "traces/waiting/inquiry.h"
+
+enum {
+    UNSTABLE_STEP_DOWNS = 3, /* without a new fault: leaders do not last */
+    REPEATS_MIN = 4,         /* accepted calls that bring no progress */
+};
+
+/* ---- quorums ---- */
+
+/* The voters, new or outgoing, of which the set is no majority; 0: it is a quorum. */
+static sim_set lacking_majority(const inquiry *q, sim_id id, sim_set set)
+{
+    const sim_membership *m = &q->servers[id].members;
+    if (sim_count(set & m->voters) <= sim_count(m->voters) / 2)
+        return m->voters;
+    return sim_count(set & m->outgoing) <= sim_count(m->outgoing) / 2 ? m->outgoing : 0;
+}
+
+static const char *quorum_of(inquiry *q, sim_set voters)
+{
+    return wait_format(q, "a quorum is %u of %s", sim_count(voters) / 2 + 1,
+                       voters == q->all
+                           ? wait_format(q, "%u", sim_count(voters))
+                           : wait_format(q, "the voters %s", wait_names(q, voters)));
+}
+
+bool wait_reaches_quorum(const inquiry *q, sim_id id)
+{
+    return !lacking_majority(q, id, wait_reachable(q, id, q->all, true));
+}
+
+static void say_no_timer(inquiry *q, const char *command, sim_id id)
+{
+    wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try `%s %s` or `advance`",
+             command, wait_name(q, id));
+}
+
+/* Explains the leader's calls to the peers after event `since`. False: all were accepted. */
+static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes, uint64_t since)
+{
+    sim_set unasked;
+    const sim_set reachable = wait_blame_paths(q, leader, peers, writes);
+    const char *replies = wait_replies(q, leader, reachable, WAIT_LOG, since, &unasked);
+    if (*replies)
+        wait_say(q, WAIT_DETAIL, "%s", replies);
+    if (q->t->foreign) /* it may omit messages */
+        unasked = 0;
+    if (unasked)
+        wait_say(q, WAIT_DETAIL, "%s has sent nothing to %s since then%s", wait_name(q, leader),
+                 wait_names(q, unasked), q->timers_run ? wait_option(q, "heartbeat") : "");
+    uint32_t in_flight;
+    trace_model_queue(q->model, &in_flight);
+    if (!q->timers_run && (unasked || (*replies && !in_flight)))
+        say_no_timer(q, "heartbeat", leader);
+    return reachable != peers || *replies || unasked;
+}
+
+/* ---- elections ---- */
+
+static void explain_step_down(inquiry *q, const trace_event *e)
+{
+    const trace_event *delivery = wait_delivery_behind(q, e);
+    const sim_id rival = delivery ? trace_envelope_of(delivery)->head.from : 0;
+    const char *why = *e->as->role.why ? wait_format(q, ": %s", e->as->role.why) : "";
+    if (rival && !strstr(why, "application") && !strstr(why, "removed")) {
+        why = wait_format(q, ": %s had a higher term", wait_name(q, rival));
+        wait_blame_paths(q, e->node_id, sim_one(rival), false);
+    }
+    wait_blame(q, sim_one(e->node_id), WAIT_APP_FAILS, WAIT_APP_FAILS);
+    wait_cite(q, e);
+    if (q->step_downs < UNSTABLE_STEP_DOWNS) {
+        wait_say(q, WAIT_DETAIL, "%s stepped down (%s)%s", e->node, wait_place(q, e), why);
+        return;
+    }
+    wait_say(q, WAIT_DETAIL, "leaders stepped down %" PRIu64 " times, for example %s%s%s",
+             q->step_downs, e->node, why, wait_option(q, "heartbeat"));
+    const sim_set voters = wait_voters(q, e->node_id);
+    wait_blame(q, voters & q->running, WAIT_DISK_SLOW, WAIT_APP_FAILS);
+    for (sim_id id = 0; (id = sim_next(voters & q->running, id));)
+        wait_blame_paths(q, id, voters, true);
+}
+
+static void explain_instability(inquiry *q)
+{
+    if (q->step_downs >= UNSTABLE_STEP_DOWNS)
+        explain_step_down(q, q->step_down);
+}
+
+static const char *election_result(inquiry *q, sim_id id)
+{
+    const wait_server *s = &q->servers[id];
+    sim_set unasked;
+    const sim_set peers = wait_reachable(q, id, wait_voters(q, id), true);
+    const char *text =
+        wait_replies(q, id, peers, WAIT_VOTE, s->first_election->seq - 1, &unasked);
+    wait_cite(q, s->election);
+    if (unasked || s->elections > 1)
+        wait_blame(q, unasked ? sim_one(id) : peers, WAIT_DISK_SLOW, WAIT_DISK_SLOW);
+    if (*text || !unasked)
+        return text;
+    if (!q->t->foreign)
+        return wait_format(q, "no vote request has been sent yet%s",
+                           wait_option(q, "disk_latency"));
+    for (sim_id peer = 0; (peer = sim_next(peers, peer));) /* a recording without messages */
+        if (!wait_role_is(q, peer, SIM_CANDIDATE) ||
+            wait_node(q, peer)->term != wait_node(q, id)->term)
+            return "";
+    q->blocked = true;
+    return "the others had voted for themselves";
+}
+
+/* Candidates with the same result share a sentence. */
+static void explain_candidates(inquiry *q, sim_set candidates)
+{
+    const char *results[SIM_NODES_MAX + 1] = {0};
+    for (sim_id id = 0; (id = sim_next(candidates, id));)
+        results[id] = election_result(q, id);
+    q->draft.events_n = 0;
+    for (sim_id first; (first = sim_next(candidates, 0));) {
+        sim_set alike = 0;
+        uint64_t elections = 0;
+        for (sim_id id = 0; (id = sim_next(candidates, id));)
+            if (strcmp(trace_or_empty(results[id]), trace_or_empty(results[first])) == 0) {
+                alike |= sim_one(id);
+                elections += q->servers[id].elections;
+                wait_cite(q, q->servers[id].election);
+            }
+        const char *result = election_result(q, first); /* again, for its events */
+        wait_say(q, *result ? WAIT_DETAIL : WAIT_SUBJECT,
+                 "%s started %" PRIu64 " election%s%s%s", wait_names(q, alike), elections,
+                 sim_plural(elections), *result ? ": " : "", result);
+        candidates &= ~alike;
+    }
+}
+
+static sim_id most_up_to_date(const inquiry *q, sim_set set)
+{
+    sim_id best = sim_next(set, 0);
+    for (sim_id id = best; (id = sim_next(set, id));)
+        if (wait_log_is_ahead(wait_node(q, id)->last, wait_node(q, best)->last))
+            best = id;
+    return best;
+}
+
+void wait_for_election(inquiry *q, sim_set candidates)
+{
+    const sim_id newest = most_up_to_date(q, q->all);
+    const sim_set voters = wait_voters(q, newest),
+                  lacking = lacking_majority(q, newest, q->running);
+    wait_blame(q, voters, WAIT_DOWN, WAIT_SILENT);
+    if (lacking) {
+        const sim_set left = lacking & q->running;
+        wait_say(q, WAIT_DETAIL, "%s %s left to vote; %s",
+                 left ? wait_format(q, "only %s", wait_names(q, left)) : "no server",
+                 sim_count(left) > 1 ? "are" : "is", quorum_of(q, lacking));
+        return;
+    }
+    sim_set able = 0, started = 0;
+    candidates &= voters & q->running;
+    for (sim_id id = 0; (id = sim_next(candidates, id));) {
+        able |= wait_reaches_quorum(q, id) ? wait_reachable(q, id, sim_one(id), true) : 0;
+        started |= q->servers[id].elections ? sim_one(id) : 0;
+    }
+    for (sim_id id = 0;
+         (id = sim_next(able ? started | (q->timers_run ? candidates & ~able : 0) : candidates,
+                        id));)
+        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_REPORTS_HELD))
+            wait_blame_paths(q, id, wait_voters(q, id), true);
+    explain_instability(q);
+    explain_candidates(q, able & started);
+    uint32_t in_flight;
+    trace_model_queue(q->model, &in_flight);
+    if (able && !(able & started) && !q->leader && q->step_downs < UNSTABLE_STEP_DOWNS) {
+        const uint64_t since = q->step_downs ? q->step_down->seq : q->changed;
+        const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
+        if (q->step_downs)
+            explain_step_down(q, q->step_down);
+        wait_say(q, WAIT_DETAIL, "%s %s not started an election%s", wait_names(q, able),
+                 wait_verb(able, "has", "have"),
+                 q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
+                                             wait_option(q, "election_timeout"))
+                               : "");
+    }
+    if (able && !q->timers_run && (!in_flight || !(able & started)))
+        say_no_timer(q, "timeout", most_up_to_date(q, able));
+}
+
+static void explain_no_leader(inquiry *q)
+{
+    wait_say(q, WAIT_SUBJECT, "no running server leads");
+    wait_for_election(q, q->all);
+}
+
+/* A leader without a quorum blocks the cluster only if no other server replaces it. */
+static void explain_no_successor(inquiry *q, sim_id leader)
+{
+    if (q->timers_run && leader == q->leader && !wait_reaches_quorum(q, leader) &&
+        !lacking_majority(q, leader, q->running & ~sim_one(leader)))
+        wait_for_election(q, q->all & ~sim_one(leader));
+}
+
+static void say_leader(inquiry *q, wait_rank rank)
+{
+    wait_cite(q, q->servers[q->leader].elected);
+    wait_say(q, rank, "%s leads term %" PRIu64, wait_name(q, q->leader),
+             wait_node(q, q->leader)->term);
+}
+
+/* A transfer or catch-up in progress. False: the leader reports none. */
+static bool explain_administration(inquiry *q, sim_id leader)
+{
+    const wait_server *s = &q->servers[leader];
+    const trace_event *e = s->transfer ? s->transfer : s->catch_up;
+    if (!e)
+        return false;
+    const sim_id target = s->transfer ? e->delta->transferring : e->delta->catching_up;
+    wait_cite(q, e);
+    if (s->transfer)
+        wait_say(q, WAIT_SUBJECT, "%s is transferring leadership to %s", e->node,
+                 wait_name(q, target));
+    else
+        wait_say(q, WAIT_SUBJECT, "%s must catch up first (round %u of %u)",
+                 wait_name(q, target), e->delta->round, e->delta->rounds);
+    if (q->servers[target].elections && wait_reachable(q, leader, sim_one(target), true))
+        wait_for_election(q, sim_one(target));
+    else
+        explain_calls(q, leader, sim_one(target), true, wait_seq(s->elected));
+    return true;
+}
+
+void wait_for_leadership(inquiry *q, sim_id id)
+{
+    const wait_server *s = &q->servers[id];
+    if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT) ||
+        (q->leader && q->servers[q->leader].transfer && explain_administration(q, q->leader)))
+        return;
+    if (!sim_has(wait_voters(q, most_up_to_date(q, q->all)), id)) {
+        wait_say(q, WAIT_DETAIL, "%s is not a voter", wait_name(q, id));
+        return;
+    }
+    if (q->leader)
+        say_leader(q, WAIT_SUBJECT);
+    if (s->deposed && !s->elections && q->step_downs < UNSTABLE_STEP_DOWNS)
+        explain_step_down(q, s->deposed);
+    wait_for_election(q, sim_one(id));
+    if (q->leader && q->timers_run && !q->explained &&
+        wait_id(q, wait_node(q, id)->leader) == q->leader)
+        wait_say(q, WAIT_DETAIL,
+                 "%s follows it and starts no election; try `transfer %s -> %s`",
+                 wait_name(q, id), wait_name(q, q->leader), wait_name(q, id));
+}
+
+/* False: the leader reaches a quorum. */
+static bool explain_lost_quorum(inquiry *q, sim_id leader)
+{
+    if (wait_reaches_quorum(q, leader))
+        return false;
+    wait_blame_paths(q, leader, wait_voters(q, leader), true);
+    const char *setting = "";
+    for (uint32_t i = 0; i < q->t->header.options_n; i++)
+        if (strcmp(q->t->header.options[i].name, "check_quorum") == 0)
+            setting = wait_format(q, " (check_quorum is %s)", q->t->header.options[i].value);
+    wait_cite(q, q->servers[leader].elected);
+    wait_say(q, WAIT_SUBJECT, "%s still leads, but reaches no quorum%s", wait_name(q, leader),
+             setting);
+    return true;
+}
+
+void wait_for_step_down(inquiry *q, sim_id id)
+{
+    if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT) || explain_administration(q, id))
+        return;
+    const bool alone = explain_lost_quorum(q, id);
+    if (id != q->leader)
+        wait_for_contact(q, id);
+    else if (!alone)
+        wait_say(q, WAIT_DETAIL, "%s has seen no higher term, and its links to a quorum work",
+                 wait_name(q, id));
+    else if (!q->timers_run)
+        say_no_timer(q, "heartbeat", id);
+}
+
+/* False: the server is a member, and the leader sends it entries. */
+static bool explain_outsider(inquiry *q, sim_id id)
+{
+    const wait_server *leader = &q->servers[q->leader];
+    if (id == q->leader || sim_has(wait_voters(q, q->leader) | leader->members.learners, id))
+        return false;
+    if (!leader->catch_up || !explain_administration(q, q->leader))
+        wait_say(q, WAIT_DETAIL, "%s is not a member; the voters are %s", wait_name(q, id),
+                 wait_names(q, wait_voters(q, q->leader)));
+    return true;
+}
+
+void wait_for_contact(inquiry *q, sim_id id)
+{
+    if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT))
+        return;
+    if (!q->leader) {
+        explain_no_leader(q);
+        return;
+    }
+    say_leader(q, WAIT_SUBJECT);
+    if (!explain_outsider(q, id) &&
+        !explain_calls(q, q->leader, sim_one(id), false,
+                       wait_seq(q->servers[q->leader].elected)) &&
+        !q->timers_run && wait_id(q, wait_node(q, id)->leader) != q->leader)
+        say_no_timer(q, "heartbeat", q->leader);
+}
+
+/* ---- entries ---- */
+
+static sim_entry_id entry_at(const inquiry *q, sim_id id, uint64_t index)
+{
+    sim_entry_id entry = {index, 0};
+    trace_model_entry(q->model, id - 1U, index, &entry.term, NULL);
+    return index == wait_node(q, id)->last.index ? wait_node(q, id)->last : entry;
+}
+
+static bool has_entry(const inquiry *q, sim_id id, sim_entry_id entry)
+{
+    const uint64_t term = entry_at(q, id, entry.index).term;
+    return wait_node(q, id)->last.index >= entry.index &&
+           (!term || !entry.term || term == entry.term);
+}
+
+/* The seq before the server's append of that index; 0: the trace has none. */
+static uint64_t appended_at(inquiry *q, sim_id id, uint64_t index)
+{
+    for (uint64_t seq = wait_seq(q->servers[id].appended); seq > 0; seq--) {
+        const trace_event *e = &q->t->events[seq - 1];
+        if (e->kind == SIM_EVENT_APPEND && e->node_id == id && e->as->append.index <= index) {
+            wait_cite(q, e);
+            return seq - 1;
+        }
+    }
+    return 0;
+}
+
+static void explain_writes(inquiry *q, sim_set writers)
+{
+    if (writers && !wait_blame(q, writers, WAIT_DISK_HELD, WAIT_DISK_SLOW))
+        wait_say(q, WAIT_DETAIL, "%s %s still writing it%s", wait_names(q, writers),
+                 wait_verb(writers, "is", "are"), wait_option(q, "disk_latency"));
+}
+
+static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
+{
+    const trace_node *n = wait_node(q, leader);
+    while (index < n->last.index && entry_at(q, leader, index).term < n->term)
+        index++; /* an older entry commits with the first of this term (thesis 3.6.2) */
+    const sim_entry_id entry = entry_at(q, leader, index);
+    const sim_set voters = wait_voters(q, leader);
+    sim_set durable = 0, writing = 0;
+    for (sim_id id = 0; (id = sim_next(voters, id));)
+        if (has_entry(q, id, entry))
+            *(q->t->without_disks || wait_node(q, id)->durable >= index ? &durable
+                                                                        : &writing) |=
+                sim_one(id);
+    const sim_set lacking = lacking_majority(q, leader, durable);
+    const uint64_t since = appended_at(q, leader, index);
+    const char *stored = q->t->without_disks ? "stored" : "durable";
+    if (lacking)
+        wait_say(q, WAIT_SUBJECT, "entry %s is %s %s%s; %s", wait_entry(q, entry), stored,
+                 durable ? "only on " : "on no server", wait_names(q, durable),
+                 quorum_of(q, lacking));
+    else
+        wait_say(q, WAIT_SUBJECT, "entry %s is %s on %s, but %s has not committed it",
+                 wait_entry(q, entry), stored, wait_names(q, durable), n->name);
+    if (!lacking && entry.term && entry.term < n->term) {
+        wait_say(q, WAIT_DETAIL,
+                 "it can commit only with an entry of term %" PRIu64
+                 ", and %s has appended none",
+                 n->term, n->name);
+        return;
+    }
+    const bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
+    if (!lacking && !hindered)
+        wait_say(q, WAIT_SUBJECT, "no acknowledgment was lost or refused");
+    if (lacking || hindered) {
+        wait_blame_paths(q, leader, voters, true);
+        explain_writes(q, wait_reaches_quorum(q, leader) ? writing & q->running : 0);
+    }
+    if (leader != q->leader)
+        say_leader(q, WAIT_DETAIL);
+    explain_no_successor(q, leader);
+}
+
+static void explain_apply(inquiry *q, sim_id id)
+{
+    wait_cite(q, q->servers[id].committed);
+    wait_say(q, WAIT_SUBJECT, "entry %s is committed, but %s has not applied it",
+             wait_entry(q, entry_at(q, id, wait_node(q, id)->applied + 1)), wait_name(q, id));
+    if (!wait_blame(q, sim_one(id), WAIT_APP_FAILS, WAIT_APP_FAILS))
+        wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW);
+}
+
+static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
+{
+    const wait_server *s = &q->servers[id];
+    const uint64_t since = appended_at(q, q->leader, entry.index);
+    wait_say(q, WAIT_SUBJECT, "%s lacks entry %s of the leader %s", wait_name(q, id),
+             wait_entry(q, entry), wait_name(q, q->leader));
+    wait_blame(q, sim_one(id), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
+    if (explain_calls(q, q->leader, sim_one(id), true, since))
+        return;
+    const wait_call *latest = q->servers[q->leader].to[id].latest[WAIT_LOG];
+    uint64_t repeats = 0;
+    for (const wait_call *call = latest;
+         call && call->request.send->seq > wait_seq(s->appended) &&
+         call->request.send->seq > since;
+         call = call->previous)
+        repeats += call->reply.send != NULL;
+    if (repeats >= REPEATS_MIN) {
+        wait_cite(q, latest->request.send);
+        wait_say(q, WAIT_DETAIL,
+                 "%s has answered %" PRIu64 " messages without getting it; the last was %s",
+                 wait_name(q, id), repeats, trace_envelope_of(latest->request.send)->type);
+    } else if (!q->timers_run) {
+        say_no_timer(q, "heartbeat", q->leader);
+    } else if (wait_seq(s->appended) > q->changed) {
+        wait_cite(q, s->appended);
+        wait_say(q, WAIT_DETAIL, "%s is still catching up: it appended %s in the last %s",
+                 wait_name(q, id), wait_entry(q, wait_node(q, id)->last),
+                 wait_time(q, q->now_us - s->appended->at_us));
+    }
+}
+
+static void explain_missing_entry(inquiry *q, sim_id id, uint64_t index)
+{
+    const wait_request open = wait_find_request(q, NULL);
+    wait_blame_paths(q, q->leader, sim_one(id), false);
+    if (open.attempt) {
+        wait_for_request(q, open);
+    } else if (explain_lost_quorum(q, q->leader) && q->timers_run) {
+        explain_no_successor(q, q->leader);
+    } else {
+        wait_cite(q, q->servers[q->leader].appended);
+        wait_say(q, WAIT_DETAIL,
+                 "the leader %s has no entry %" PRIu64 ", and no request is open",
+                 wait_name(q, q->leader), index);
+    }
+}
+
+void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
+{
+    const trace_node *n = wait_node(q, id);
+    if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT))
+        return;
+    if (stage == SIM_STATE_APPLIED && n->applied < n->commit) {
+        explain_apply(q, id);
+        return;
+    }
+    if (stage == SIM_STATE_DURABLE && n->last.index >= index) {
+        wait_say(q, WAIT_SUBJECT, "entry %s is not durable on %s",
+                 wait_entry(q, entry_at(q, id, index)), n->name);
+        explain_writes(q, sim_one(id));
+        return;
+    }
+    if (!q->leader) {
+        explain_no_leader(q);
+        return;
+    }
+    if (explain_outsider(q, id))
+        return;
+    const trace_node *leader = wait_node(q, q->leader);
+    const sim_entry_id entry = entry_at(q, q->leader, index ? index : leader->last.index);
+    const bool needs_commit = stage & (SIM_STATE_COMMIT | SIM_STATE_APPLIED);
+    if (entry.index > leader->last.index) {
+        explain_missing_entry(q, id, index);
+    } else if (needs_commit && leader->commit < entry.index) {
+        explain_commit(q, q->leader, entry.index);
+    } else if (!has_entry(q, id, entry)) {
+        explain_catch_up(q, id, entry);
+    } else if (needs_commit && n->commit < entry.index) {
+        const trace_event *commit = q->servers[q->leader].committed;
+        wait_cite(q, commit);
+        wait_say(q, WAIT_SUBJECT, "%s has not learned that %s committed entry %s", n->name,
+                 leader->name, wait_entry(q, entry));
+        if (!explain_calls(q, q->leader, sim_one(id), true, wait_seq(commit)) && !q->timers_run)
+            say_no_timer(q, "heartbeat", q->leader);
+    } else {
+        return;
+    }
+    explain_instability(q);
+    if (!q->timers_run || wait_reachable(q, q->leader, sim_one(id), false))
+        return;
+    /* The server would take over if it could, or hear another leader. */
+    wait_blame_paths(q, id, wait_voters(q, id), true);
+}
+
+/* ---- requests ---- */
+
+static bool is_administration(const char *command)
+{
+    static const char *const verbs[] = {"transfer ", "add ", "promote ", "reconfigure "};
+    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
+        if (wait_starts_with(command, verbs[i]))
+            return true;
+    return false;
+}
+
+/* The other servers that an administrative request names. */
+static sim_set targets_of(const inquiry *q, const trace_event *attempt)
+{
+    const char *command = attempt->as->request.command;
+    sim_set named = 0;
+    for (const char *at = command; is_administration(command) && *at; at += strspn(at, " ")) {
+        const size_t len = strcspn(at, " ");
+        named |= sim_one((sim_id)(trace_node_index(&q->t->header, at, len) + 1));
+        at += len;
+    }
+    if (named == sim_one(attempt->node_id) && wait_starts_with(command, "transfer "))
+        named = wait_voters(q, attempt->node_id);
+    return named & ~sim_one(attempt->node_id);
+}
+
+static void explain_moving_target(inquiry *q, wait_request r, sim_set targets)
+{
+    uint64_t appended = 0;
+    for (const trace_event *e = r.attempt; e < r.response; e++)
+        if (e->kind == SIM_EVENT_APPEND && e->node_id == r.attempt->node_id)
+            appended += e->as->append.n;
+    if (appended >= REPEATS_MIN)
+        wait_say(q, WAIT_DETAIL,
+                 "%s appended %" PRIu64 " more entries while %s had to catch up",
+                 r.attempt->node, appended, wait_names(q, targets));
+}
+
+/* The work that keeps a leader from answering, or from accepting more. */
+static void explain_leader(inquiry *q, sim_id id, wait_request r)
+{
+    const trace_node *n = wait_node(q, id);
+    const sim_set targets = targets_of(q, r.attempt);
+    if (!r.index && explain_administration(q, id))
+        return;
+    if (n->applied < n->commit && !(n->unknown & SIM_STATE_APPLIED)) {
+        explain_apply(q, id);
+        if (q->timers_run) /* another leader could answer */
+            wait_blame_paths(q, id, wait_voters(q, id), true);
+    } else if (n->commit < n->last.index && !(targets && r.response)) {
+        explain_commit(
+            q, id, r.index > n->commit && r.index <= n->last.index ? r.index : n->commit + 1);
+    } else if (targets) {
+        const bool hindered =
+            explain_calls(q, id, targets, true, wait_seq(q->servers[id].elected));
+        if (!hindered && !wait_blame(q, targets, WAIT_DISK_SLOW, WAIT_DISK_SLOW) && r.response)
+            explain_moving_target(q, r, targets);
+    } else if (r.attempt->as->request.linearizable) {
+        wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
+        explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : r.attempt->seq);
+    } else if (explain_lost_quorum(q, id)) {
+        explain_no_successor(q, id);
+    }
+}
+
+void wait_for_request(inquiry *q, wait_request r)
+{
+    const sim_id id = r.attempt->node_id;
+    const char *name = *r.attempt->as->request.name ? r.attempt->as->request.name
+                                                    : r.attempt->as->request.command;
+    name = *name ? wait_format(q, "request '%.60s'", name)
+                 : wait_format(q, "request %" PRIu64, r.attempt->as->request.id);
+    const char *answer = r.response ? trace_or_empty(r.response->as->request.answer) : "";
+    wait_cite(q, r.response ? r.response : r.attempt);
+    if (r.response) {
+        const sim_status status = r.response->as->request.status;
+        wait_say(q, WAIT_SUBJECT, "%s to %s returned '%.60s'", name, r.attempt->node,
+                 *answer ? answer : sim_status_name(status));
+        q->explained |= *answer && strcmp(answer, "timeout") != 0 &&
+                        (status == SIM_STATUS_FAILED || !q->timers_run);
+    } else {
+        wait_say(q, WAIT_SUBJECT, "%s waits on %s", name, r.attempt->node);
+    }
+    if (strcmp(answer, "log_full") == 0) {
+        wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
+                 r.attempt->node, wait_option(q, "log_max"));
+        return;
+    }
+    const bool stopped = wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT);
+    const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
+    if (leads)
+        explain_leader(q, id, r);
+    else if (!stopped || q->timers_run)
+        wait_for_contact(q, stopped && q->leader ? q->leader : id);
+    if (!q->leader && stopped && q->timers_run)
+        explain_no_leader(q);
+    if (q->leader && q->leader != id && (!leads || q->timers_run))
+        explain_leader(q, q->leader, r);
+    explain_instability(q);
+}
