@@ -458,6 +458,9 @@ void raft_look(const raft *r, raft_view *out);
  * its catch-up, from 1.  Returns 0 if there is none. */
 raft_id raft_catching_up(const raft *r, uint32_t *round);
 
+/* This leader's matchIndex for another member. */
+raft_index raft_match(const raft *r, raft_id follower);
+
 /* The entry at index, or NULL when the log has none; valid until the next step. */
 const raft_entry *raft_entry_at(const raft *r, raft_index index);
 

@@ -31,6 +31,11 @@ raft_id raft_catching_up(const raft *r, uint32_t *round)
     return id;
 }
 
+raft_index raft_match(const raft *r, raft_id follower)
+{
+    return follower && follower <= r->peers_n ? r->peers[follower - 1].match : 0;
+}
+
 const raft_entry *raft_entry_at(const raft *r, raft_index index)
 {
     const bool there =

@@ -55,6 +55,8 @@ static bool can(const sim_engine *e, sim_need need)
         return e->change && !(e->lacks & SIM_LACKS_LEARNERS);
     case SIM_NEEDS_DEMOTE:
         return e->change && e->can & SIM_CAN_DEMOTE;
+    case SIM_NEEDS_MATCH:
+        return e->match;
     case SIM_NEEDS_READ:
         return e->read;
     case SIM_NEEDS_LEASE_READ:

@@ -311,6 +311,8 @@ typedef struct sim_engine {
     /* For traces: why this reply refuses a vote or an append.  NULL: no reason is known. */
     const char *(*message_reason)(const sim_message *m);
     sim_catch_up (*catch_up)(const void *self);
+    /* A leader's matchIndex for another member of its configuration. */
+    uint64_t (*match)(const void *self, sim_id follower);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;
@@ -348,7 +350,8 @@ const sim_engine *sim_engine_used(void);
     X(CATCH_UP_ROUNDS, "limit the rounds in which a new voter catches up")                     \
     X(NO_GUARD, "vote while it hears a leader")                                                \
     X(NO_CHECK_QUORUM, "lead without hearing a majority")                                      \
-    X(DEMOTE, "make a voter a learner")
+    X(DEMOTE, "make a voter a learner")                                                        \
+    X(MATCH, "expose a leader's view of its followers")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

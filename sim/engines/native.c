@@ -448,6 +448,12 @@ static sim_catch_up native_catch_up(const void *self)
     return (sim_catch_up){who, round, who ? n->catch_up_rounds : 0};
 }
 
+static uint64_t native_match(const void *self, sim_id follower)
+{
+    const native *n = self;
+    return raft_match(n->core, follower);
+}
+
 static bool native_membership_of(const sim_entry *e, sim_membership *out)
 {
     raft_configuration c;
@@ -582,5 +588,6 @@ const sim_engine sim_engine_native = {
     .explain = native_explain,
     .message_reason = native_message_reason,
     .catch_up = native_catch_up,
+    .match = native_match,
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
 };
