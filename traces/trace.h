@@ -54,6 +54,9 @@ typedef struct trace_header {
     uint32_t bugs_n;
     const trace_source *source; /* the scenario's text, then its includes */
     uint32_t source_n;
+    const char *const *overrides; /* "NAME=VALUE" of `run --option` */
+    uint32_t overrides_n;
+    bool keep_going; /* failed expectations did not end the run */
 } trace_header;
 
 /* The last line. */

@@ -31,6 +31,8 @@ const sim_event_value trace_header_rows[] = {
         IF(unrepeatable)),
     FIELD(seed, NUMBER, "the seed; a string above 2^53", IMPLIED),
     FIELD(bugs, TEXTS, "the planted bugs", COUNT(bugs_n), IF(bugs_n)),
+    FIELD(overrides, TEXTS, "each NAME=VALUE of `run --option`", COUNT(overrides_n), IF(overrides_n)),
+    FIELD(keep_going, YESNO, "failed expectations did not end the run", IF(keep_going)),
     {0}};
 #undef OWNER
 #define OWNER trace_source
