@@ -49,6 +49,7 @@ sim_files = files(
   'node/snapshot.c',
   'control/inspect.c',
   'control/faults.c',
+  'control/holds.c',
   'control/fingerprint.c',
   'membership.c',
   'message.c',

@@ -197,12 +197,18 @@ bool sim_heal_link(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
 void sim_heal(sim *t); /* every cut; holds stay */
 bool sim_hold(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
 bool sim_release(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
+/* With an id, holds that message.  Otherwise holds the type (0: all types) on the link (0 -> 0:
+ * on all links), including messages that are sent later. */
+bool sim_hold_messages(sim *t, const sim_filter *f, bool both, sim_error *error);
+/* With an id, frees that message from every hold.  Without a type, ends all holds on the link.
+ */
+bool sim_release_messages(sim *t, const sim_filter *f, bool both, sim_error *error);
 bool sim_pause(sim *t, sim_id node, sim_error *error);
 bool sim_resume(sim *t, sim_id node, sim_error *error);
 bool sim_crash(sim *t, sim_id node, bool torn, sim_error *error);
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error);
 bool sim_reachable(const sim *t, sim_id from, sim_id to); /* the link is not cut */
-bool sim_is_held(const sim *t, sim_id from, sim_id to);
+bool sim_is_held(const sim *t, sim_id from, sim_id to); /* the link, or some of its messages */
 
 /* ---- disks --------------------------------------------------------------------- */
 
@@ -335,6 +341,8 @@ uint64_t sim_applied(const sim *t, sim_id node);
 uint64_t sim_durable_last(const sim *t, sim_id node);
 /* The entry in the node's log (a crashed node: on its disk).  False when it has none. */
 bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out);
+/* A leader's matchIndex for the follower.  The engine must have SIM_NEEDS_MATCH. */
+uint64_t sim_match(const sim *t, sim_id leader, sim_id follower);
 void sim_app_show(const sim *t, sim_id node, sim_text *out);
 uint64_t sim_app_hash(const sim *t, sim_id node);
 /* How often the node changed its role since it was created. */

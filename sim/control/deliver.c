@@ -108,8 +108,13 @@ static bool fail_stuck(const sim *t, uint32_t slot, sim_error *error)
     put_message(t, f, &text);
     sim_fail(error, "message%s cannot move", text.at);
     sim_text_clear(&text);
-    if (sim_network_is_held(&t->network, m->from, m->to)) {
+    if (f->held & SIM_HELD_LINK) {
         sim_hint(error, "it is held: release %s -> %s", from, to);
+    } else if (f->held & SIM_HELD_ALONE) {
+        sim_hint(error, "it is held: release #%" PRIu64, f->id);
+    } else if (f->held) {
+        sim_hint(error, "it is held: release %s -> %s %s", from, to,
+                 t->engine->types[m->type].name);
     } else if (f->until > t->now) {
         sim_text_put(&text, "it is delayed until ");
         sim_text_us(&text, f->until);

@@ -1,5 +1,5 @@
 /* faults.c - what a script does to messages in flight and to the links: drop, duplicate,
- * delay, reorder, forge; cut, heal, hold, release. */
+ * delay, reorder, forge; cut, heal. */
 #include "sim/control/control.h"
 #include "sim/node/node.h"
 
@@ -266,54 +266,4 @@ void sim_heal(sim *t)
     for (uint32_t id = 1; id <= t->nodes; id++)
         t->network.cut[id] = 0;
     emit_links(t, SIM_EVENT_HEAL, "all");
-}
-
-typedef void emit_fn(sim *t, const sim_in_flight *f, uint64_t cause);
-
-/* Tells of each message on its way between two nodes whose link was not yet as it is now. */
-static void emit_link(sim *t, sim_id from, sim_id to, bool both, const sim_set before[2],
-                      emit_fn *emit)
-{
-    const sim_network *w = &t->network;
-    for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
-        const sim_message *m = w->slots[slot].message;
-        const bool there = m->from == from && m->to == to &&
-                           sim_has(before[0], to) != sim_has(w->held[from], to);
-        const bool back = both && m->from == to && m->to == from &&
-                          sim_has(before[1], from) != sim_has(w->held[to], from);
-        if (there || back)
-            emit(t, &w->slots[slot], t->command);
-    }
-}
-
-static void emit_held(sim *t, const sim_in_flight *f, uint64_t cause)
-{
-    sim_in_flight held = *f;
-    held.until = 0; /* of the link; a delay has an event of its own */
-    sim_emit_hold(t, &held, cause);
-}
-
-bool sim_hold(sim *t, sim_id from, sim_id to, bool both, sim_error *error)
-{
-    assert(sim_is_node(t, from) && sim_is_node(t, to) && from != to);
-    if (!sim_may_move(t, error))
-        return false;
-    const sim_set before[2] = {t->network.held[from], t->network.held[to]};
-    if (!set_links(t->network.held, from, to, both, true))
-        return fail_link(t, from, to, both, "held already", error);
-    emit_link(t, from, to, both, before, emit_held);
-    return true;
-}
-
-bool sim_release(sim *t, sim_id from, sim_id to, bool both, sim_error *error)
-{
-    assert(sim_is_node(t, from) && sim_is_node(t, to) && from != to);
-    if (!sim_may_move(t, error))
-        return false;
-    const sim_set before[2] = {t->network.held[from], t->network.held[to]};
-    if (!set_links(t->network.held, from, to, both, false))
-        return fail_link(t, from, to, both, "not held", error);
-    emit_link(t, from, to, both, before, sim_emit_release);
-    sim_messages_schedule(t);
-    return true;
 }

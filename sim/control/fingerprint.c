@@ -79,8 +79,8 @@ static void fold_network(hasher *h)
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         const sim_in_flight *f = &w->slots[slot];
         uint64_t *link = &links[(f->message->from - 1U) * t->nodes + f->message->to - 1U];
-        SIM_FOLD(link, sim_message_fingerprint(t->engine, f->message), f->corrupt, f->until,
-                 numbered ? f->id : 0);
+        SIM_FOLD(link, sim_message_fingerprint(t->engine, f->message), f->corrupt, f->held,
+                 f->until, numbered ? f->id : 0);
         sum += *link;
         if (is_drained(h, f))
             continue;
@@ -91,6 +91,8 @@ static void fold_network(hasher *h)
     SIM_FOLD(&h->hash, sum, numbered ? w->last_id : 0);
     sim_fold(&h->hash, w->cut + 1, t->nodes);
     sim_fold(&h->hash, w->held + 1, t->nodes);
+    for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
+        sim_fold(&h->hash, w->held_types[type] + 1, t->nodes);
 }
 
 /* ---- a node ---------------------------------------------------------------------------- */

@@ -68,6 +68,16 @@ bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out)
     return true;
 }
 
+uint64_t sim_match(const sim *t, sim_id leader, sim_id follower)
+{
+    const sim_node *n = node_of(t, leader);
+    assert(n->engine && n->view.role == SIM_LEADER && t->engine->match);
+    if (!sim_has(n->view.voters | n->view.outgoing | n->view.learners, follower))
+        return 0;
+    return leader == follower ? sim_durable_last(t, leader)
+                              : t->engine->match(n->engine, follower);
+}
+
 void sim_app_show(const sim *t, sim_id node, sim_text *out)
 {
     const sim_node *n = node_of(t, node);
@@ -196,7 +206,7 @@ bool sim_queue_next(const sim *t, uint64_t *cursor, sim_queued_message *out)
                                 .message = m,
                                 .sent = f->sent,
                                 .due = f->due,
-                                .held = sim_network_is_held(&t->network, m->from, m->to),
+                                .held = f->held != 0,
                                 .delayed = f->until > t->now,
                                 .paused = sim_lifecycle_of(t, m->to) == SIM_PAUSED,
                                 .corrupt = f->corrupt};
@@ -213,9 +223,4 @@ bool sim_matches(const sim_filter *f, uint64_t id, const sim_message *m)
 bool sim_reachable(const sim *t, sim_id from, sim_id to)
 {
     return !sim_network_is_cut(&t->network, from, to);
-}
-
-bool sim_is_held(const sim *t, sim_id from, sim_id to)
-{
-    return sim_network_is_held(&t->network, from, to);
 }

@@ -19,6 +19,8 @@
 
 #include <assert.h>
 
+enum { SIM_HELD_LINK = 1 << 0, SIM_HELD_TYPE = 1 << 1, SIM_HELD_ALONE = 1 << 2 };
+
 typedef struct sim_in_flight {
     uint64_t id;        /* 1, 2, 3, … in the order of sending */
     uint64_t seq;       /* of its record in the schedule; 0: the slot is free */
@@ -30,10 +32,13 @@ typedef struct sim_in_flight {
     uint32_t older, younger; /* slots; 0 is the head */
     bool queued;             /* it has a record in the schedule */
     bool corrupt;
+    uint8_t held; /* SIM_HELD_ bits: why it waits */
 } sim_in_flight;
 
 typedef struct sim_network {
     sim_set cut[SIM_NODES_MAX + 1], held[SIM_NODES_MAX + 1]; /* [from] has to */
+    /* [type][from] has to.  NULL until a type or a single message is held. */
+    sim_set (*held_types)[SIM_NODES_MAX + 1];
     sim_in_flight *slots;
     size_t slots_n, capacity;
     uint32_t free; /* a list by younger; 0: none */
@@ -62,7 +67,7 @@ static inline void sim_network_unlink(sim_network *w, uint32_t slot)
 }
 
 /* The youngest of all, with the next id, free to move; the caller sets seq, event_seq, message,
- * sent and due.  May move the slots in memory. */
+ * held, sent and due.  May move the slots in memory. */
 static inline uint32_t sim_network_add(sim_network *w)
 {
     uint32_t slot = w->free;
@@ -111,6 +116,14 @@ static inline bool sim_network_is_cut(const sim_network *w, sim_id from, sim_id 
 static inline bool sim_network_is_held(const sim_network *w, sim_id from, sim_id to)
 {
     return sim_has(w->held[from], to);
+}
+/* The SIM_HELD_ bits of a message that is sent now. */
+static inline uint8_t sim_network_holds(const sim_network *w, const sim_message *m)
+{
+    const uint8_t link = sim_network_is_held(w, m->from, m->to) ? SIM_HELD_LINK : 0;
+    return w->held_types && sim_has(w->held_types[m->type][m->from], m->to)
+               ? link | SIM_HELD_TYPE
+               : link;
 }
 
 #endif

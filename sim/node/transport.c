@@ -33,8 +33,7 @@ void sim_emit_release(sim *t, const sim_in_flight *f, uint64_t cause)
 bool sim_can_move(const sim *t, const sim_in_flight *f)
 {
     const sim_message *m = f->message;
-    return !sim_network_is_held(&t->network, m->from, m->to) && f->until <= t->now &&
-           sim_node_at(t, m->to)->lifecycle != SIM_PAUSED;
+    return !f->held && f->until <= t->now && sim_node_at(t, m->to)->lifecycle != SIM_PAUSED;
 }
 
 /* In timed mode a message without a record is one that somebody holds back. */
@@ -42,8 +41,7 @@ SIM_INLINE void queue_message(sim *t, uint32_t slot)
 {
     sim_in_flight *f = &t->network.slots[slot];
     const sim_message *m = f->message;
-    if (!t->timed || f->queued || sim_network_is_held(&t->network, m->from, m->to) ||
-        sim_node_at(t, m->to)->lifecycle == SIM_PAUSED)
+    if (!t->timed || f->queued || f->held || sim_node_at(t, m->to)->lifecycle == SIM_PAUSED)
         return;
     f->queued = true;
     sim_schedule_push(&t->schedule, f->due, f->seq, SIM_SCHEDULED_MESSAGE, slot);
@@ -68,8 +66,7 @@ bool sim_message_due(sim *t, const sim_scheduled *e)
     if (f->seq != e->seq || !f->queued)
         return false;
     const sim_message *m = f->message;
-    if (sim_network_is_held(&t->network, m->from, m->to) ||
-        sim_node_at(t, m->to)->lifecycle == SIM_PAUSED) {
+    if (f->held || sim_node_at(t, m->to)->lifecycle == SIM_PAUSED) {
         f->queued = false;
         return false;
     }
@@ -94,6 +91,7 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     sim_in_flight *f = &t->network.slots[slot];
     f->seq = ++t->sequence;
     f->message = m;
+    f->held = sim_network_holds(&t->network, m);
     f->sent = t->now;
     f->due = t->now + latency;
     sim_event n;
@@ -106,7 +104,7 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     f->event_seq = sim_emit(t, &n);
     if (sim_network_is_cut(&t->network, m->from, m->to))
         sim_lose(t, slot, SIM_DROP_CUT, f->event_seq);
-    else if (sim_network_is_held(&t->network, m->from, m->to))
+    else if (f->held)
         sim_emit_hold(t, f, f->event_seq);
     else
         queue_message(t, slot);
@@ -129,6 +127,9 @@ void sim_copy_message(sim *t, uint32_t slot, uint64_t cause)
     begin_event(&n, SIM_EVENT_DUPLICATE, f, m->to, cause);
     n.as.message.copy = copy->id;
     copy->event_seq = sim_emit(t, &n);
+    copy->held = sim_network_holds(&t->network, m);
+    if (!copy->held != !f->held) /* a reader assumes that a copy waits like its original */
+        (copy->held ? sim_emit_hold : sim_emit_release)(t, copy, copy->event_seq);
     queue_message(t, twin);
 }
 
