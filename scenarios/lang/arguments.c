@@ -46,6 +46,13 @@ bool lang_mistake_line(lang_parser *p, const lang_line *line, const lang_frame *
     return false;
 }
 
+bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need)
+{
+    const sim_engine *e = p->s->config.engine;
+    const char *what = sim_engine_cannot(e, need);
+    return !what || lang_mistake(p, at, NULL, "the engine '%s' cannot %s", e->name, what);
+}
+
 const char *lang_q(lang_parser *p, const lang_token *t)
 {
     return lang_quote(p->arena, t->text, t->len);
@@ -145,12 +152,20 @@ bool lang_next_is_number(const lang_parser *p)
 bool lang_next_is_count(const lang_parser *p)
 {
     return lang_next_is_number(p) || (lang_next_is(p, "at") && p->at + 1 < p->n &&
-                                      lang_is_word(&p->tokens[p->at + 1], "least"));
+                                      (lang_is_word(&p->tokens[p->at + 1], "least") ||
+                                       lang_is_word(&p->tokens[p->at + 1], "most")));
+}
+
+/* A node may be called `or`.  Such a scenario has no alternatives. */
+bool lang_ends_atom(const lang_parser *p, const lang_token *t)
+{
+    return !t || lang_is_word(t, "and") || lang_is_word(t, "within") ||
+           (lang_is_word(t, "or") && !lang_is_in(p->names + 1, p->s->config.nodes, "or"));
 }
 
 bool lang_at_end(const lang_parser *p)
 {
-    return p->at >= p->n || lang_next_is(p, "and") || lang_next_is(p, "within");
+    return lang_ends_atom(p, lang_peek(p));
 }
 
 const lang_token *lang_take(lang_parser *p)

@@ -19,7 +19,8 @@ struct lang_parser {
     scenario_diagnostics *diags;
     const scenario_loader *loader;
     const scenario_features *features;
-    const scenario_group *commands; /* all of them: their words are no names of nodes */
+    const scenario_source *source; /* of a scenario_query, else NULL */
+    bool any_fields;               /* the fields of messages are unknown, so none is refused */
     /* The line at hand */
     const lang_line *line;
     const lang_frame *frame;
@@ -66,10 +67,14 @@ const char *lang_q(lang_parser *p, const lang_token *t); /* the word in quotes *
 /* Words as a scenario would write them, with one blank between. */
 const char *lang_join(sim_arena *a, const lang_token *tokens, uint32_t n);
 
+/* False, with a mistake, if the scenario does not apply to its engine. */
+bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need);
+
 /* ---- words ------------------------------------------------------------------------- */
 
 const lang_token *lang_peek(const lang_parser *p); /* NULL at the end */
-bool lang_at_end(const lang_parser *p);            /* no word left, or `and`, `within` */
+bool lang_at_end(const lang_parser *p);            /* no word left, or `and`, `or`, `within` */
+bool lang_ends_atom(const lang_parser *p, const lang_token *t); /* the same for any word */
 bool lang_next_is(const lang_parser *p, const char *word);
 bool lang_next_is_number(const lang_parser *p); /* or begins like one: 5ms */
 bool lang_next_is_count(const lang_parser *p);  /* 3 times, at least 3 times */
@@ -114,6 +119,10 @@ uint32_t lang_type_of(const lang_parser *p, const lang_token *t); /* 0: no type 
 
 /* `[A -> B] [TYPE] [#ID]`.  any: nothing at all is fine. */
 bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out);
+/* The same with several nodes on each side. */
+bool lang_parse_wide_filter(lang_parser *p, lang_filter *out);
+/* Its end: `[TYPE] [#ID]`. */
+bool lang_parse_type_and_id(lang_parser *p, lang_filter *out);
 bool lang_parse_type(lang_parser *p, uint32_t *out);
 /* `field value …` of a message, up to the end; checked with the engine's forge. */
 bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **out,

@@ -219,6 +219,8 @@ bool scenario_help(const char *name, sim_text *out)
     const char *called = lang_command_called(name);
     if (called && !command && !condition && !option && !refusal && !sim_app_find(name))
         command = lang_command_named(called, strlen(called));
+    if (lang_has_word("and or not", name) && !strchr(name, ' '))
+        command = lang_command_named("expect", strlen("expect"));
     if (command)
         help_info(command, false, out);
     if (command)
@@ -409,7 +411,8 @@ static const char opening[] =
     "the order of the cluster. `crash all`, `restart all`, `pause all` and `resume all` mean "
     "all that are not so yet.\n\n"
     "**Messages** are meant by their link, their type, or their number: `#7` after `deliver`, "
-    "`drop`, `duplicate`, `delay` and `corrupt` is the seventh that was sent; everywhere else "
+    "`drop`, `duplicate`, `delay`, `corrupt`, `hold` and `release` is the seventh that was "
+    "sent; everywhere else "
     "`#` starts a comment. What is not said is any; of several that fit, the oldest is "
     "taken.\n\n"
     "A `cluster` must be set up, everything else has a default. Set-up stands before the first "

@@ -23,7 +23,7 @@ static lang_place place_of(const lang_run *r)
 
 static bool fail(lang_run *r, scenario_result result, const char *hint, const char *text)
 {
-    r->out->result = result;
+    r->out->result = r->out->ending = result;
     lang_diagnostic_fill(&r->out->where, &r->out->arena, place_of(r), hint, text);
     r->out->line = r->step ? r->step->trace_line : r->out->where.line;
     return false;
@@ -35,6 +35,7 @@ void lang_tell_expectation(lang_run *r, const char *condition, const char *actua
         return; /* that violation came first, and decides the result */
     sim_expect(r->t, r->step->trace_line, condition, actual, passed);
     r->out->expects++;
+    r->failed_seq = passed ? 0 : sim_seq(r->t);
 }
 
 /* Sections without steps of their own are reported as well. */
@@ -63,9 +64,12 @@ static void await_violation(const lang_run *r)
 {
     const lang_step *step = violation_to_come(r);
     const lang_condition *c = step ? step->args->condition : NULL;
+    const char *awaited = NULL; /* "": any of several */
     for (uint32_t i = 0; c && i < c->n; i++)
         if (!c->atoms[i].negated && c->atoms[i].predicates[0].invariant)
-            sim_violation_await(r->t, c->atoms[i].predicates[0].invariant);
+            awaited = awaited ? "" : c->atoms[i].predicates[0].invariant;
+    if (awaited)
+        sim_violation_await(r->t, awaited);
 }
 
 /* The scenario plants a bug and says what it breaks: that is how it passes. */
@@ -154,7 +158,9 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.observers_n = o->observers_n;
         config.bugs = bugs = all_bugs(s, o);
     }
-    sim *t = sim_new(&config, &error);
+    sim *t = !o || scenario_override_options(o, &config.options, &error)
+                 ? sim_new(&config, &error)
+                 : NULL;
     free(bugs);
     if (!t)
         lang_report(diags, set_up(s), error.hint, error.text);
@@ -191,14 +197,16 @@ static void emit_command(lang_run *r, const lang_step *step)
 {
     const lang_args *a = step->args;
     sim_set from = 0, to = 0;
-    if (!a->effect || !lang_resolve_link(r, a, &from, &to, NULL)) {
-        sim_command(r->t, step->trace_line, step->text);
+    const bool filtered = a->filter.type || a->filter.id; /* `links` would mean whole links */
+    if (!a->effect || filtered || !lang_resolve_link(r, a, &from, &to, NULL)) {
+        sim_command_with(r->t, step->trace_line, step->text, filtered ? a->effect : NULL, NULL,
+                         NULL);
         return;
     }
     sim_text target = {0};
-    lang_put_set(r->t, from, &target);
+    lang_put_set(r, from, &target);
     sim_text_put(&target, !to ? "" : a->both ? " <-> " : " -> ");
-    lang_put_set(r->t, to, &target);
+    lang_put_set(r, to, &target);
     sim_command_with(r->t, step->trace_line, step->text, a->effect, to ? target.at : NULL,
                      to ? NULL : target.at);
     sim_text_free(&target);
@@ -231,6 +239,8 @@ bool lang_step_open(lang_run *r, const lang_step *step)
     r->step = step;
     r->error = (sim_error){0};
     r->awaited = NULL;
+    r->failed_seq = r->heartbeat_senders = 0;
+    r->heartbeats = 0;
     if (!goes_on(r, true))
         return false;
     start_sections(r, step->section + 1);
@@ -260,34 +270,76 @@ lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
     lang_run *r = sim_arena_take(a, sizeof *r);
     r->s = s;
     r->t = t;
+    r->source = &lang_simulated_source;
+    r->self = t;
     r->stop = stop;
     r->out = out;
     *out = (scenario_outcome){.result = SCENARIO_PASSED};
     r->tolerant = s->tolerant;
     r->scratch.pool = a->pool;
     r->requests = sim_arena_take(a, (s->names_n + 1) * sizeof *r->requests);
-    r->counts = sim_arena_take(a, (s->counters_n + 1) * sizeof *r->counts);
-    if (s->counters_n)
+    lang_history_init(r, a);
+    if (s->counters_n || s->followed_n)
         sim_observe(t, (sim_observer){lang_count, r});
     sim_stop_on(t, stop);
     await_violation(r);
     return r;
 }
 
-void scenario_run(const scenario *s, sim *t, const volatile bool *stop, scenario_outcome *out)
+bool lang_set_failure_aside(lang_run *r)
+{
+    scenario_outcome *out = r->out;
+    if (out->result != SCENARIO_FAILED || !r->failed_seq || sim_violation(r->t) ||
+        sim_failure(r->t))
+        return false;
+    out->failures = sim_grow(out->failures, &out->failures_capacity, out->failures_n + 1,
+                             sizeof *out->failures);
+    out->failures[out->failures_n++] = (scenario_failure){
+        r->step->what->name, out->where, out->line, out->expected, out->actual, r->failed_seq};
+    out->result = out->ending = SCENARIO_PASSED;
+    out->expected = out->actual = NULL;
+    r->refusal = NULL;
+    return true;
+}
+
+static void combine_verdicts(scenario_outcome *out)
+{
+    if (!out->failures_n)
+        return;
+    if (out->ending == SCENARIO_PASSED) {
+        out->where = out->failures[0].where;
+        out->line = out->failures[0].line;
+        out->expected = out->failures[0].expected;
+        out->actual = out->failures[0].actual;
+    }
+    if (out->ending == SCENARIO_PASSED || out->ending == SCENARIO_NO_PROGRESS)
+        out->result = SCENARIO_FAILED;
+}
+
+void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
+                       const volatile bool *stop, scenario_outcome *out)
 {
     lang_run *r = lang_run_new(s, t, stop, out);
     bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
-        passed = lang_step_run(r, &s->steps[i]);
+        passed =
+            lang_step_run(r, &s->steps[i]) || (o && o->keep_going && lang_set_failure_aside(r));
     if (passed)
         start_sections(r, (uint32_t)s->sections_n);
+    combine_verdicts(out);
     r->out = NULL;
     sim_stop_on(t, NULL);
 }
 
+void scenario_run(const scenario *s, sim *t, const volatile bool *stop, scenario_outcome *out)
+{
+    scenario_run_with(s, t, NULL, stop, out);
+}
+
 void scenario_outcome_free(scenario_outcome *out)
 {
+    free(out->failures);
+    sim_text_free(&out->shown);
     sim_arena_free(&out->arena);
     *out = (scenario_outcome){0};
 }

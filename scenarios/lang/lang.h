@@ -14,7 +14,7 @@
  * of a `repeat`. */
 #ifndef SCENARIOS_LANG_LANG_H
 #define SCENARIOS_LANG_LANG_H
-#include "scenarios/lang/scenario.h"
+#include "scenarios/lang/condition_source.h"
 
 /* ---- words, lines, places ---------------------------------------------------------- */
 
@@ -142,13 +142,14 @@ enum { LANG_REFUSED = SIM_STATUS_COUNT };
 typedef struct lang_predicate {
     const scenario_command_info *what;
     uint64_t number;
-    bool at_least; /* the number, or more */
+    bool at_least, at_most; /* neither: exactly the number */
     sim_entry_id point;
     lang_nodes node;       /* vote, follows, config: empty is nobody */
     lang_nodes old;        /* config: the old voters of joint consensus */
     bool given;            /* an optional part was there */
     uint8_t status;        /* of a request: sim_status, or LANG_REFUSED */
     uint32_t request;      /* its place in the scenario's request names */
+    uint32_t followed;     /* committed, has: its place in the scenario's `followed` */
     const char *text;      /* state, answer */
     const char *invariant; /* violation */
     const sim_entry_id *points;
@@ -160,6 +161,7 @@ typedef struct lang_atom {
     const char *text;            /* as written, without `not` */
     const char *predicates_text; /* the same without its nodes */
     bool negated, of_nodes;
+    bool after_or; /* it begins another alternative */
     lang_nodes nodes;
     const lang_predicate *predicates; /* one, unless of nodes */
     uint32_t n;
@@ -167,7 +169,7 @@ typedef struct lang_atom {
 
 typedef struct lang_condition {
     const char *text;
-    const lang_atom *atoms; /* all must hold */
+    const lang_atom *atoms; /* all of one alternative must hold */
     uint32_t n;
     bool violation; /* it says that an invariant is violated */
 } lang_condition;
@@ -207,6 +209,13 @@ typedef struct lang_step {
     uint32_t trace_line; /* the line that the trace names: of the scenario's own file */
 } lang_step;
 
+/* A `with` line. */
+typedef struct lang_axis {
+    const char *name;
+    const char *const *labels; /* "cluster=5", for each value */
+    uint32_t n, chosen;
+} lang_axis;
+
 struct scenario {
     sim_arena arena;
     const char *title, *about;
@@ -225,6 +234,12 @@ struct scenario {
     size_t names_slots_n;
     const lang_match **counters;
     size_t counters_n, counters_capacity;
+    uint32_t *followed; /* requests whose entries are asked for, as places among the names */
+    size_t followed_n, followed_capacity;
+    lang_axis *axes; /* the `with` lines */
+    size_t axes_n, axes_capacity;
+    uint32_t combinations_n;
+    const char *combination; /* that was asked for, or "" */
     const char **bugs; /* planted; a NULL after the last */
     size_t bugs_n, bugs_capacity;
     sim_text setup; /* the set-up commands, one per line, with variables replaced */
@@ -259,6 +274,10 @@ typedef struct lang_ops {
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
     bool definable;     /* a `define` may take its name: required of every new command */
     sim_need needs;     /* of the engine; parse may say more */
+    /* All conditions. */
+    uint32_t reads;                                   /* SIM_STATE_ bits */
+    bool (*available)(const scenario_source *source); /* NULL: with every source */
+    bool repeatable; /* it may be said several times of the same nodes */
     /* Conditions on a node: said after NODES. */
     bool (*node_parse)(lang_parser *p, lang_predicate *out);
     bool (*node_holds)(lang_run *r, const lang_predicate *t, sim_id node);
@@ -279,6 +298,11 @@ const scenario_command_info *lang_row_named(const scenario_group *groups, const 
                                             size_t len);
 const scenario_command_info *lang_command_named(const char *name, size_t len);
 const scenario_command_info *lang_condition_named(const char *name, size_t len);
+
+/* ---- overrides.c ----------------------------------------------------------------------- */
+
+/* The value that replaces an option of this name, or NULL. */
+const char *lang_overridden(const scenario_overrides *o, const char *name, size_t len);
 
 /* ---- synonyms.c ------------------------------------------------------------------------ */
 

@@ -40,33 +40,44 @@ static bool is_id(const lang_token *t)
     return t && !t->quoted && t->text[0] == '#';
 }
 
-bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out)
+bool lang_parse_type_and_id(lang_parser *p, lang_filter *out)
+{
+    const lang_token *t = lang_peek(p);
+    if (t && !t->quoted && (lang_type_of(p, t) || (t->text[0] >= 'A' && t->text[0] <= 'Z')) &&
+        !lang_parse_type(p, &out->type))
+        return false;
+    return !is_id(lang_peek(p)) || parse_id(p, &out->id);
+}
+
+/* After the first node, the name of a type is a type, even if a node has that name. */
+static bool parse_nodes_before_type(lang_parser *p, lang_nodes *out)
+{
+    const uint32_t all = p->n;
+    for (uint32_t i = p->at + 1; i < p->n; i++)
+        if (lang_type_of(p, &p->tokens[i]))
+            p->n = i;
+    const bool valid = lang_parse_nodes(p, out);
+    p->n = all;
+    return valid;
+}
+
+static bool parse_filter(lang_parser *p, bool any, bool (*side)(lang_parser *, lang_nodes *),
+                         lang_filter *out)
 {
     *out = (lang_filter){0};
     const lang_token *first = lang_peek(p);
-    bool some = false;
     if (first && !first->quoted && !is_id(first) && !lang_type_of(p, first) &&
         (lang_starts_nodes(p) || (p->at + 1 < p->n && lang_is_word(first + 1, "->")))) {
-        if (!lang_parse_node(p, &out->from) || !lang_need_word(p, "->") ||
-            !lang_parse_node(p, &out->to))
+        if (!side(p, &out->from) || !lang_need_word(p, "->") || !side(p, &out->to))
             return false;
-        some = true;
-        if (out->from.fixed == out->to.fixed && out->from.words == out->to.words)
+        if (out->from.fixed == out->to.fixed && out->from.words == out->to.words &&
+            sim_count(out->to.fixed) <= 1 && !(out->to.words & ~LANG_LEADER))
             return lang_mistake(p, &p->tokens[p->at - 1], NULL,
                                 "a node sends nothing to itself");
     }
-    const lang_token *t = lang_peek(p);
-    if (t && !t->quoted && lang_type_of(p, t)) {
-        out->type = lang_type_of(p, lang_take(p));
-        some = true;
-    } else if (t && !t->quoted && t->text[0] >= 'A' && t->text[0] <= 'Z') {
-        return lang_parse_type(p, &out->type);
-    }
-    if (is_id(lang_peek(p))) {
-        some = true;
-        if (!parse_id(p, &out->id))
-            return false;
-    }
+    if (!lang_parse_type_and_id(p, out))
+        return false;
+    const bool some = lang_peek(p) != first;
     if (!some && first && !lang_at_end(p))
         return lang_looks_like_node(first) || !lang_is_name(first->text, first->len)
                    ? lang_no_node(p, first)
@@ -74,6 +85,16 @@ bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out)
                                   "%s is no node, type or number of a message",
                                   lang_q(p, first));
     return some || any || lang_need(p, "a message") != NULL;
+}
+
+bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out)
+{
+    return parse_filter(p, any, lang_parse_node, out);
+}
+
+bool lang_parse_wide_filter(lang_parser *p, lang_filter *out)
+{
+    return parse_filter(p, true, parse_nodes_before_type, out);
 }
 
 static bool field_is_known(lang_parser *p, const lang_token *t, uint32_t type)
@@ -125,7 +146,7 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
             return lang_mistake(p, name,
                                 "say which type first: message n1 -> n2 RequestVote term 1",
                                 "%s does not belong here", lang_q(p, name));
-        if (!field_is_known(p, name, type))
+        if (!p->any_fields && !field_is_known(p, name, type))
             return false;
         for (uint32_t i = 0; i < used; i++)
             if (!strcmp(fields[i].name, name->text))
@@ -138,7 +159,8 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
         if (used == 32)
             return lang_mistake(p, name, NULL, "too many fields");
         fields[used] = (sim_forged_field){name->text, value->text};
-        if (!is_count(p, name->text, value) && !value_is_valid(p, value, type, &fields[used]))
+        if (!p->any_fields && !is_count(p, name->text, value) &&
+            !value_is_valid(p, value, type, &fields[used]))
             return false;
         used++;
     }
@@ -152,17 +174,17 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
 
 /* ---- values as a script writes them ------------------------------------------------ */
 
-static void put_node(const sim *t, sim_id id, sim_text *out)
+static void put_node(const lang_run *r, sim_id id, sim_text *out)
 {
-    sim_text_put(out, id && id <= sim_nodes(t) ? sim_name(t, id) : "nobody");
+    sim_text_put(out, id && id <= r->s->config.nodes ? lang_name(r, id) : "nobody");
 }
 
-void lang_put_set(const sim *t, sim_set set, sim_text *out)
+void lang_put_set(const lang_run *r, sim_set set, sim_text *out)
 {
     const char *blank = "";
     for (sim_id id = 0; (id = sim_next(set, id)); blank = " ") {
         sim_text_put(out, blank);
-        put_node(t, id, out);
+        put_node(r, id, out);
     }
 }
 
@@ -188,14 +210,14 @@ static void put_entries(const sim_field *f, bool whole, sim_text *out)
     }
 }
 
-static void put_field(const sim *t, const sim_field *f, sim_text *out)
+static void put_field(const lang_run *r, const sim_field *f, sim_text *out)
 {
     switch (f->kind) {
     case SIM_FIELD_NUMBER:
         sim_text_u64(out, f->number);
         break;
     case SIM_FIELD_NODE:
-        put_node(t, (sim_id)f->number, out);
+        put_node(r, (sim_id)f->number, out);
         break;
     case SIM_FIELD_POINT:
         put_point(f->point, out);
@@ -222,13 +244,13 @@ static void put_field(const sim *t, const sim_field *f, sim_text *out)
     }
 }
 
-void lang_field_show(const sim *t, const sim_field *f, sim_text *out)
+void lang_field_show(const lang_run *r, const sim_field *f, sim_text *out)
 {
     bool quotes = f->kind == SIM_FIELD_ENTRIES || f->kind == SIM_FIELD_TEXT ||
                   f->kind == SIM_FIELD_TEXTS || f->kind == SIM_FIELD_HASHES;
     if (quotes)
         sim_text_char(out, '"');
-    put_field(t, f, out);
+    put_field(r, f, out);
     if (quotes)
         sim_text_char(out, '"');
 }
@@ -262,7 +284,7 @@ static bool field_matches(lang_run *r, const sim_field *f, const char *value)
     if (f->kind == SIM_FIELD_ENTRIES)
         return entries_match(f, value, &r->scratch);
     sim_text_clear(&r->scratch);
-    put_field(r->t, f, &r->scratch);
+    put_field(r, f, &r->scratch);
     return is(&r->scratch, value);
 }
 
@@ -295,7 +317,7 @@ static void match_message(matcher *m, const sim_message *message)
 {
     match_field(
         m, &(sim_field){.name = "term", .kind = SIM_FIELD_NUMBER, .number = message->term});
-    sim_message_describe(sim_engine_of(m->r->t), message, match_field, m);
+    m->r->source->message_fields(m->r->self, message, match_field, m);
 }
 
 static bool message_matches(lang_run *r, const sim_forged_field *fields, uint32_t n,
@@ -318,14 +340,29 @@ static bool end_matches(const lang_run *r, lang_nodes nodes, sim_id id)
 static bool head_matches(const lang_run *r, const lang_filter *f, uint64_t id,
                          const sim_message *m)
 {
-    return (!f->id || f->id == id) && (!f->type || f->type == m->type + 1u) &&
-           end_matches(r, f->from, m->from) && end_matches(r, f->to, m->to);
+    return (!f->id || f->id == id) && end_matches(r, f->from, m->from) &&
+           end_matches(r, f->to, m->to) &&
+           (!f->type || !strcmp(r->s->config.engine->types[f->type - 1].name,
+                                r->source->message_type(r->self, m)));
 }
 
 bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_message *f)
 {
     return head_matches(r, &m->message, f->id, f->message) &&
            message_matches(r, m->fields, m->fields_n, f->message);
+}
+
+/* Only the source can read a message, so the event is described with the bare head. */
+static void match_message_event(matcher *m, sim_event event)
+{
+    static const sim_message_value no_values[] = {{0}};
+    const sim_message *message = event.as.message.message;
+    const sim_message head = {.from = message->from, .to = message->to, .term = message->term};
+    const sim_message_type type = {m->r->source->message_type(m->r->self, message), no_values,
+                                   sizeof head};
+    event.as.message.message = &head;
+    sim_event_describe(&(sim_engine){.types = &type, .type_count = 1}, &event, match_field, m);
+    match_message(m, message);
 }
 
 bool lang_event_matches(lang_run *r, const lang_match *m, const sim_event *n)
@@ -340,8 +377,9 @@ bool lang_event_matches(lang_run *r, const lang_match *m, const sim_event *n)
     if (!m->fields_n)
         return true;
     matcher all = {.r = r, .fields = m->fields, .n = m->fields_n};
-    sim_event_describe(sim_engine_of(r->t), n, match_field, &all);
     if (message)
-        match_message(&all, n->as.message.message);
+        match_message_event(&all, *n);
+    else
+        sim_event_describe(r->s->config.engine, n, match_field, &all);
     return all_matched(&all);
 }

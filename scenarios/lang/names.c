@@ -3,29 +3,19 @@
 
 #include <string.h>
 
-/* Whether the word has a meaning after the name of a command or of a condition. */
-static bool is_keyword(const scenario_group *groups, const char *word)
+/* These lists never grow, because released scenarios may use any other word as a name.  Where
+ * another word of the language is also a name, the parser reads it as the name. */
+static bool is_reserved(const char *word, bool for_node)
 {
-    for (; groups->title; groups++)
-        for (const scenario_command_info *row = groups->rows; row->name; row++)
-            if (row->ops->phase == LANG_ACT && strcmp(row->name, word) != 0 &&
-                lang_has_word(row->forms, word))
-                return true;
-    return false;
-}
-
-/* With a condition's first word neither a node nor a request can be called, because conditions
- * begin with those, too; and what may stand after nodes is no node. */
-static bool is_reserved(const lang_parser *p, const char *word, bool for_node)
-{
-    static const char *const beginnings[] = {"all", "followers", "others", "no",
-                                             "not", "and",       "within"};
-    const scenario_command_info *row = lang_condition_named(word, strlen(word));
-    if (lang_is_in(beginnings, sizeof beginnings / sizeof *beginnings, word))
-        return true;
-    if (!for_node)
-        return row && row->ops->cluster_parse && !row->ops->not_first;
-    return row || is_keyword(p->commands, word) || is_keyword(scenario_conditions, word);
+    static const char for_all[] = "all and event followers leader logs message no not others "
+                                  "queue sent violation within";
+    static const char for_nodes[] =
+        "anyway app applied as at by candidate commit config crash crashed disk durable entry "
+        "equal fail failed first follower follows for full good hand index last learner "
+        "learners lease least log nobody ok only paused pending persisted pre_candidate "
+        "redirect refused retry role_changes sessions slow snapshot stale state term timeout "
+        "times to transferring until up vote wiped";
+    return lang_has_word(for_all, word) || (for_node && lang_has_word(for_nodes, word));
 }
 
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
@@ -38,7 +28,7 @@ bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose)
 {
     return lang_is_new_name(p, t, whose) &&
-           (!is_reserved(p, t->text, !strcmp(whose, "node")) ||
+           (!is_reserved(t->text, !strcmp(whose, "node")) ||
             lang_mistake(p, t, NULL, "a %s cannot be called %s: the word has a meaning", whose,
                          lang_q(p, t)));
 }

@@ -81,15 +81,6 @@ static bool in_phase(lang_parser *p)
     return true;
 }
 
-/* With our own core this is never a mistake: then the scenario does not apply to the engine. */
-static bool engine_can(lang_parser *p, sim_need need)
-{
-    const sim_engine *e = p->s->config.engine;
-    const char *what = sim_engine_cannot(e, need);
-    return !what ||
-           lang_mistake(p, &p->tokens[0], NULL, "the engine '%s' cannot %s", e->name, what);
-}
-
 void lang_parse_line(lang_parser *p)
 {
     const lang_token *tokens = p->tokens;
@@ -105,10 +96,11 @@ void lang_parse_line(lang_parser *p)
     if (p->dry && p->command->ops->phase != LANG_ACT)
         return;
     lang_args args = {.each = p->command->ops->each, .needs = p->command->ops->needs};
-    if (!in_phase(p) || !p->command->ops->parse(p, &args) || !engine_can(p, args.needs))
+    if (!in_phase(p) || !p->command->ops->parse(p, &args) ||
+        !lang_engine_can(p, tokens, args.needs))
         return;
     if (!p->dry && p->command->ops->phase == LANG_ACT)
         add_step(p, &args);
     if (p->command->ops->phase == LANG_SETUP)
-        sim_text_format(&p->s->setup, "%s\n", lang_join(p->arena, tokens, p->n));
+        sim_text_format(&p->s->setup, "%s\n", lang_join(p->arena, p->tokens, p->n));
 }

@@ -3,6 +3,9 @@
 #define SCENARIOS_LANG_PARSER_H
 #include "scenarios/lang/arguments.h"
 
+/* A parser with an empty scenario of this text.  The caller frees both. */
+lang_parser *lang_parser_new(const char *path, const char *text, size_t len,
+                             scenario_diagnostics *diags);
 /* The line at hand, its variables in place. */
 void lang_parse_line(lang_parser *p);
 /* Whether there is room for so many more steps; else that is reported. */

@@ -9,9 +9,18 @@
 /* Virtual time does not wrap, it ends: far enough from where its arithmetic would. */
 #define LANG_TIME_MAX (INT64_MAX / 8)
 
+/* The entry of a request, once it is committed.  A snapshot would hide its term later. */
+typedef struct lang_commit {
+    uint64_t request; /* its number; 0: none is committed */
+    sim_entry_id entry;
+} lang_commit;
+
 struct lang_run {
     const scenario *s;
-    sim *t;
+    sim *t;                        /* for commands; NULL in a scenario_query */
+    const scenario_source *source; /* for conditions */
+    void *self;
+    bool met_unknown; /* the source lacked a value */
     const volatile bool *stop;
     scenario_outcome *out; /* NULL before and after the run */
     bool tolerant;         /* impossible commands are skipped */
@@ -24,6 +33,9 @@ struct lang_run {
     sim_error error;
     const char *refusal;           /* or NULL; lives as long as the outcome */
     const lang_condition *awaited; /* that does not hold, or NULL */
+    uint64_t failed_seq;           /* the event of its failed expectation, or 0 */
+    uint32_t heartbeats;           /* that `converge` has fired */
+    sim_set heartbeat_senders;
 
     uint32_t section;              /* that the counters are at, 1-based; 0: before the first */
     uint32_t started;              /* sections that were reported */
@@ -31,8 +43,21 @@ struct lang_run {
     uint64_t skewed;               /* microseconds, all in all */
     uint64_t *counts;              /* by counter */
     size_t counters, counters_end; /* those of the section at hand */
+    lang_commit *commits;          /* parallel to the scenario's `followed` */
     sim_text scratch;
 };
+
+extern const scenario_source lang_simulated_source; /* its self is a sim */
+
+static inline const sim_view *lang_view(const lang_run *r, sim_id node)
+{
+    return r->source->view(r->self, node);
+}
+
+static inline const char *lang_name(const lang_run *r, sim_id node)
+{
+    return node ? r->s->config.names[node - 1] : "";
+}
 
 static inline bool lang_refuse(lang_run *r, const char *why)
 {
@@ -51,6 +76,7 @@ bool lang_run_setup(lang_run *r);
 bool lang_step_open(lang_run *r, const lang_step *step);
 bool lang_step_close(lang_run *r, bool done);
 bool lang_step_run(lang_run *r, const lang_step *step);
+bool lang_set_failure_aside(lang_run *r);
 
 /* ---- names.c ----------------------------------------------------------------------- */
 
@@ -76,14 +102,16 @@ sim_id lang_leader(const lang_run *r);   /* of the highest term, not crashed; 0:
 
 /* ---- match.c: how values read in a script ------------------------------------------ */
 
-void lang_put_set(const sim *t, sim_set set, sim_text *out); /* n1 n2 */
-void lang_field_show(const sim *t, const sim_field *f, sim_text *out);
+void lang_put_set(const lang_run *r, sim_set set, sim_text *out); /* n1 n2 */
+void lang_field_show(const lang_run *r, const sim_field *f, sim_text *out);
 /* Whether the event is one that the match means. */
 bool lang_event_matches(lang_run *r, const lang_match *m, const sim_event *n);
 bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_message *f);
 
 /* ---- history.c --------------------------------------------------------------------- */
 
+void lang_history_init(lang_run *r, sim_arena *arena);
+bool lang_history_add(lang_run *r, const sim_event *n); /* true: a count has changed */
 void lang_count(void *run, const sim_event *n); /* a sim_observer's function */
 
 #endif

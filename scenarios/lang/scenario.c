@@ -6,12 +6,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *base_name(sim_arena *a, const char *path)
+static const char *base_name(sim_arena *a, const char *path, const char *combination)
 {
     const char *slash = strrchr(path, '/');
     const char *name = slash ? slash + 1 : path;
     const char *dot = strrchr(name, '.');
-    return sim_arena_text(a, name, dot && dot > name ? (size_t)(dot - name) : strlen(name));
+    size_t len = dot && dot > name ? (size_t)(dot - name) : strlen(name);
+    const size_t suffix = strlen(combination) + 1; /* as in the path that a trace has */
+    if (*combination && len > suffix && name[len - suffix] == '@' &&
+        !memcmp(name + len - suffix + 1, combination, suffix - 1))
+        len -= suffix;
+    return strcmp(path, "-") == 0 ? "stdin" : sim_arena_text(a, name, len);
 }
 
 /* It ends the run, so what follows it would be skipped in silence. */
@@ -32,7 +37,7 @@ static void finish(lang_parser *p, const char *path)
 {
     scenario *s = p->s;
     if (!s->title)
-        s->title = base_name(p->arena, path);
+        s->title = base_name(p->arena, path, s->axes_n ? s->combination : "");
     if (!s->about)
         s->about = "";
     lang_line first = {.file = &s->files[0], .number = 1, .source = ""};
@@ -46,6 +51,7 @@ static void finish(lang_parser *p, const char *path)
         if (!s->sections[i].title)
             s->sections[i].title = s->title;
     violation_finish(p);
+    lang_combination_finish(p);
     lang_members_finish(p);
     lang_presets_finish(p);
     if (!p->diags->errors) {
@@ -54,9 +60,8 @@ static void finish(lang_parser *p, const char *path)
     }
 }
 
-scenario *scenario_parse(const char *path, const char *text, size_t len,
-                         const scenario_loader *loader, const scenario_features *features,
-                         scenario_diagnostics *diags)
+lang_parser *lang_parser_new(const char *path, const char *text, size_t len,
+                             scenario_diagnostics *diags)
 {
     scenario *s = sim_alloc(sizeof *s);
     s->files = sim_alloc(LANG_FILES_MAX * sizeof *s->files);
@@ -68,9 +73,6 @@ scenario *scenario_parse(const char *path, const char *text, size_t len,
     p->s = s;
     p->arena = &s->arena;
     p->diags = diags;
-    p->loader = loader;
-    p->features = features;
-    p->commands = scenario_commands;
     p->names = sim_arena_take(p->arena, (SIM_NODES_MAX + 2) * sizeof *p->names);
     p->names[0] = "";
     s->config.names = p->names + 1;
@@ -78,11 +80,47 @@ scenario *scenario_parse(const char *path, const char *text, size_t len,
     lang_line *first = sim_arena_take(&s->arena, sizeof *first);
     *first = (lang_line){.file = &s->files[0], .number = 1};
     s->setup_last = first;
+    return p;
+}
+
+scenario *scenario_parse_combination(const char *path, const char *name, const char *text,
+                                     size_t len, const scenario_loader *loader,
+                                     const scenario_features *features,
+                                     scenario_diagnostics *diags)
+{
+    lang_parser *p = lang_parser_new(path, text, len, diags);
+    scenario *s = p->s;
+    p->loader = loader;
+    p->features = features;
+    s->combination = sim_arena_text(p->arena, name, strlen(name));
     uint32_t before = diags->n;
     lang_unroll(p);
     finish(p, path);
     lang_sort_diagnostics(diags, before, s);
     free(p);
+    return s;
+}
+
+scenario *scenario_parse(const char *path, const char *text, size_t len,
+                         const scenario_loader *loader, const scenario_features *features,
+                         scenario_diagnostics *diags)
+{
+    const uint32_t errors = diags->errors;
+    scenario *s = scenario_parse_combination(path, "", text, len, loader, features, diags);
+    for (uint32_t i = 1; i < s->combinations_n && diags->errors == errors; i++) {
+        sim_text name = {0};
+        scenario_diagnostics own = {0}; /* its warnings would repeat those of the first */
+        scenario_combination_name(s, i, NULL, &name);
+        scenario_free(
+            scenario_parse_combination(path, name.at, text, len, loader, features, &own));
+        if (own.errors) {
+            diags->n = errors ? diags->n : 0; /* errors replace warnings */
+            scenario_free(
+                scenario_parse_combination(path, name.at, text, len, loader, features, diags));
+        }
+        scenario_diagnostics_free(&own);
+        sim_text_free(&name);
+    }
     return s;
 }
 
@@ -100,6 +138,8 @@ void scenario_free(scenario *s)
     free(s->bugs);
     free(s->names_slots);
     free(s->counters);
+    free(s->followed);
+    free(s->axes);
     sim_text_free(&s->setup);
     sim_arena_free(&s->arena);
     free(s);

@@ -27,6 +27,7 @@ enum {
     SCENARIO_INCLUDE_DEPTH_MAX = 16,
     SCENARIO_EXPANDED_MAX = 1000000, /* commands after repeat, for and define */
     SCENARIO_DIAGNOSTICS_MAX = 100,  /* more are counted, not kept */
+    SCENARIO_COMBINATIONS_MAX = 256, /* of the `with` lines */
 };
 
 /* ---- diagnostics ------------------------------------------------------------------- */
@@ -100,6 +101,20 @@ scenario *scenario_parse(const char *path, const char *text, size_t len,
                          scenario_diagnostics *diags);
 void scenario_free(scenario *s);
 
+/* A scenario with `with` lines has one combination for each choice of their values.
+ * scenario_parse() checks all of them and returns the first.  This call parses only the named
+ * one, such as "cluster=5,pre_vote=on".  A line that the name omits gets its first value. */
+scenario *scenario_parse_combination(const char *path, const char *name, const char *text,
+                                     size_t len, const scenario_loader *loader,
+                                     const scenario_features *features,
+                                     scenario_diagnostics *diags);
+uint32_t scenario_combinations_n(const scenario *s); /* 0: it has no `with` */
+/* Appends the name of a combination.  It omits the settings that `over` (or NULL) replaces. */
+struct scenario_overrides;
+void scenario_combination_name(const scenario *s, uint32_t index,
+                               const struct scenario_overrides *over, sim_text *out);
+const char *scenario_combination(const scenario *s); /* the name that was asked for, or "" */
+
 const char *scenario_title(const scenario *s);
 const char *scenario_about(const scenario *s); /* "" when there is none */
 const char *const *scenario_cites(const scenario *s, uint32_t *n);
@@ -121,7 +136,14 @@ typedef struct scenario_overrides {
     uint32_t observers_n;
     const char *const *bugs; /* names of bugs to plant besides the file's own */
     uint32_t bugs_n;
+    const char *const *options; /* each "NAME=VALUE"; of two for one option, the later wins */
+    uint32_t options_n;
+    bool keep_going; /* a failed expectation does not end the run */
 } scenario_overrides;
+
+/* Applies the overridden options.  False, with *error, if one of them is invalid. */
+bool scenario_override_options(const scenario_overrides *o, sim_options *options,
+                               sim_error *error);
 
 /* A cluster as the scenario describes it.  NULL with a diagnostic when that is impossible. */
 sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
@@ -136,6 +158,15 @@ typedef enum scenario_result {
     SCENARIO_STOPPED,     /* the caller asked */
 } scenario_result;
 
+/* A failed expectation after which the run kept going. */
+typedef struct scenario_failure {
+    const char *command; /* "expect", "await", "never", "settle" or "converge" */
+    scenario_diagnostic where;
+    uint32_t line;
+    char *expected, *actual; /* NULL for `never` */
+    uint64_t seq;            /* its event */
+} scenario_failure;
+
 typedef struct scenario_outcome {
     scenario_result result;
     uint32_t expects; /* expectations that were checked */
@@ -145,11 +176,20 @@ typedef struct scenario_outcome {
     char *expected, *actual; /* "n3 term 2", "n3 term 1"; NULL when it was no expectation */
     const char *details;     /* lines of an engine that broke, for the report; or NULL */
     sim_arena arena;
+    /* The two verdicts of a run that keeps going.  `ending` ignores the failures.  If it is
+     * SCENARIO_PASSED, the members above describe the first failure, else the ending. */
+    scenario_result ending;
+    scenario_failure *failures;
+    size_t failures_n, failures_capacity;
+    sim_text shown; /* the output of `show` */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between
  * commands and events; true ends the run with SCENARIO_STOPPED. */
 void scenario_run(const scenario *s, sim *t, const volatile bool *stop, scenario_outcome *out);
+/* The same with o->keep_going; o may be NULL. */
+void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
+                       const volatile bool *stop, scenario_outcome *out);
 void scenario_outcome_free(scenario_outcome *out);
 const char *scenario_result_name(scenario_result r); /* "passed", "failed", … as in traces */
 

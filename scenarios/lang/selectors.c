@@ -102,7 +102,8 @@ static const char *message_hint(lang_parser *p)
 {
     return lang_format(
         p->arena, "%s%s", lang_hint_forms(p),
-        p->condition ? "" : "; deliver, drop, duplicate and delay take a type of message");
+        p->condition ? ""
+                     : "; deliver, drop, duplicate, delay and hold take a type of message");
 }
 
 bool lang_no_node(lang_parser *p, const lang_token *t)
@@ -244,9 +245,9 @@ sim_id lang_leader(const lang_run *r)
 {
     sim_id leader = 0;
     uint64_t term = 0;
-    for (uint32_t i = 1; i <= sim_nodes(r->t); i++) {
-        const sim_view *v = sim_view_of(r->t, (sim_id)i);
-        if (v->role != SIM_LEADER || sim_lifecycle_of(r->t, (sim_id)i) == SIM_CRASHED ||
+    for (uint32_t i = 1; i <= r->s->config.nodes; i++) {
+        const sim_view *v = lang_view(r, (sim_id)i);
+        if (v->role != SIM_LEADER || r->source->lifecycle(r->self, (sim_id)i) == SIM_CRASHED ||
             v->term < term || (leader && v->term == term))
             continue;
         leader = (sim_id)i;
@@ -258,9 +259,9 @@ sim_id lang_leader(const lang_run *r)
 static sim_set followers(const lang_run *r)
 {
     sim_set set = 0;
-    for (uint32_t i = 1; i <= sim_nodes(r->t); i++)
-        if (sim_lifecycle_of(r->t, (sim_id)i) != SIM_CRASHED &&
-            sim_view_of(r->t, (sim_id)i)->role == SIM_FOLLOWER)
+    for (uint32_t i = 1; i <= r->s->config.nodes; i++)
+        if (r->source->lifecycle(r->self, (sim_id)i) != SIM_CRASHED &&
+            lang_view(r, (sim_id)i)->role == SIM_FOLLOWER)
             set |= sim_one((sim_id)i);
     return set;
 }
@@ -268,15 +269,15 @@ static sim_set followers(const lang_run *r)
 sim_set lang_members(const lang_run *r)
 {
     const sim_id leader = lang_leader(r);
-    const sim_view *v = leader ? sim_view_of(r->t, leader) : NULL;
+    const sim_view *v = leader ? lang_view(r, leader) : NULL;
     const sim_set known = v ? v->voters | v->outgoing | v->learners : 0;
-    return known ? known : sim_first_nodes(sim_nodes(r->t));
+    return known ? known : sim_first_nodes(r->s->config.nodes);
 }
 
 bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *out,
                   const char **why)
 {
-    sim_set all = sim_first_nodes(sim_nodes(r->t)), set = nodes.fixed;
+    sim_set all = sim_first_nodes(r->s->config.nodes), set = nodes.fixed;
     const char *missing = NULL;
     if (nodes.words & LANG_ALL)
         set |= all;

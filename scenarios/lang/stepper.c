@@ -1,6 +1,6 @@
 /* stepper.c - describes the steps of a scenario, and runs them one by one (see stepper.h). */
 #include "scenarios/lang/stepper.h"
-#include "scenarios/lang/conditions/conditions.h"
+#include "scenarios/lang/commands/commands.h"
 #include "sim/base/fold.h"
 #include "sim/fingerprint.h"
 
@@ -20,6 +20,8 @@ static scenario_step_kind kind_of(const lang_step *step)
         return SCENARIO_STEP_SETTLE;
     if (is_one_of(step, "elect"))
         return SCENARIO_STEP_ELECT;
+    if (is_one_of(step, "converge"))
+        return SCENARIO_STEP_CONVERGE;
     if (is_one_of(step, "deliver") && step->args->number)
         return SCENARIO_STEP_DELIVER_N;
     if (is_one_of(step, "advance await never"))
@@ -74,6 +76,8 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
         out.amount = a->us;
         out.details |= SIM_DETAIL_LATENCIES;
         out.timers = UINT64_MAX;
+    } else if (out.kind == SCENARIO_STEP_CONVERGE) {
+        out.timers = UINT64_MAX;
     } else if (is_one_of(step, "timeout heartbeat elect")) {
         const bool any_node = a->nodes.words || s->config.engine->always_guards_leader;
         out.timers = any_node ? UINT64_MAX : a->nodes.fixed;
@@ -89,13 +93,26 @@ static bool is_among(const char *name, const char *const *names, size_t n)
     return false;
 }
 
+static bool is_overridden(const char *line, const scenario_overrides *over)
+{
+    if (strncmp(line, "option ", strlen("option ")) != 0)
+        return over->seed && strncmp(line, "seed ", strlen("seed ")) == 0;
+    line += strlen("option ");
+    return lang_overridden(over, line, strcspn(line, " ")) != NULL;
+}
+
 void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out)
 {
     for (const char *line = s->setup.at; line && *line;) {
         const size_t len = strcspn(line, "\n") + 1;
-        if (!over->seed || strncmp(line, "seed ", strlen("seed ")) != 0)
+        if (!is_overridden(line, over))
             sim_text_add(out, line, len);
         line += len;
+    }
+    for (const sim_option_info *option = sim_option_table; option->name; option++) {
+        const char *value = lang_overridden(over, option->name, strlen(option->name));
+        if (value)
+            sim_text_format(out, "option %s %s\n", option->name, value);
     }
     if (over->seed)
         sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);
@@ -146,9 +163,19 @@ bool scenario_stepper_is_met(scenario_stepper *r)
     return condition && lang_holds(r, condition);
 }
 
+bool scenario_stepper_converge(scenario_stepper *r, sim_id *leader)
+{
+    return lang_converge_next(r, leader);
+}
+
 bool scenario_stepper_close(scenario_stepper *r, bool done)
 {
     return lang_step_close(r, done);
+}
+
+bool scenario_stepper_keep_going(scenario_stepper *r)
+{
+    return lang_set_failure_aside(r);
 }
 
 uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
@@ -156,5 +183,9 @@ uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
     uint64_t hash = r->skewed;
     sim_fold(&hash, r->requests, r->s->names_n + 1);
     sim_fold(&hash, r->counts + r->counters, r->counters_end - r->counters);
+    SIM_FOLD(&hash, r->heartbeats, r->heartbeat_senders);
+    for (size_t i = 0; i < r->s->followed_n; i++)
+        SIM_FOLD(&hash, r->commits[i].request, r->commits[i].entry.index,
+                 r->commits[i].entry.term);
     return hash;
 }

@@ -12,11 +12,12 @@
 
 typedef enum scenario_step_kind {
     SCENARIO_STEP_ACT,     /* any other command */
-    SCENARIO_STEP_OBSERVE, /* expect, note */
+    SCENARIO_STEP_OBSERVE, /* expect, note, show */
     SCENARIO_STEP_SETTLE,
     SCENARIO_STEP_ELECT,
     SCENARIO_STEP_DELIVER_N,
     SCENARIO_STEP_FLOW, /* advance, await, never */
+    SCENARIO_STEP_CONVERGE,
 } scenario_step_kind;
 
 /* A command after blocks and includes have been expanded. */
@@ -33,7 +34,7 @@ typedef struct scenario_step {
 
 size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);
-/* Appends the set-up commands, with the seed and the bugs of the overrides. */
+/* Appends the set-up commands, with the seed, bugs and options of the overrides. */
 void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out);
 /* Appends a line with a command and one quoted text. */
 void scenario_write_quoted(const char *command, const char *text, sim_text *out);
@@ -53,8 +54,14 @@ bool scenario_stepper_open(scenario_stepper *r, size_t index, sim_set *nodes);
 sim_error *scenario_stepper_error(scenario_stepper *r);
 /* Whether the open step has a condition, and it holds now. */
 bool scenario_stepper_is_met(scenario_stepper *r);
+/* One round of an open `converge`, when no message can move.  Fires the heartbeat of *leader,
+ * or sets it to 0 because the step is done.  False: the step fails. */
+bool scenario_stepper_converge(scenario_stepper *r, sim_id *leader);
 /* Ends the open step; done: it did what it says.  False: the run has ended. */
 bool scenario_stepper_close(scenario_stepper *r, bool done);
+/* After a step has ended the run: moves a failed expectation to the outcome's `failures`, so
+ * that the run can go on.  False: it ended for another reason. */
+bool scenario_stepper_keep_going(scenario_stepper *r);
 /* Hashes what the run remembers outside the cluster: names of requests, counts of events. */
 uint64_t scenario_stepper_fingerprint(const scenario_stepper *r);
 

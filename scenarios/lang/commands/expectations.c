@@ -55,18 +55,21 @@ static bool run_expect(lang_run *r, const lang_args *a)
 
 const scenario_command_info lang_expect_commands[] = {
     {.name = "expect",
-     .forms = "expect CONDITION [and CONDITION]…\nexpect not CONDITION",
+     .forms = "expect CONDITION [and|or CONDITION]…\nexpect not CONDITION",
      .summary = "Says what must be true now; the scenario fails when it is not.",
      .text = "The conditions stand below. `not` belongs to the condition after it, up to the "
-             "next `and`. A condition on nodes names one or more of them and says one or more "
+             "next `and` or `or`. `and` binds more tightly than `or`. A condition on nodes "
+             "names one or more of them and says one or more "
              "things of each: `expect n1 n2 follower follows n3`. Of several nodes all must "
              "meet it. `all` is every node, `leader` the leader of the highest term, "
-             "`followers` all that are followers now, `others` those that the line does not "
+             "`followers` all that are followers now, `others` those that its side of `or` "
+             "does not "
              "name. The safety of Raft is checked after every step without being asked.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader term 1 and others follower\n"
                 "expect not n2 leader\n"
+                "expect n2 leader or n1 leader and n2 follower\n"
                 "expect all log \"1@1\"\n",
      .ops = &(const lang_ops){.parse = parse_expect, .run = run_expect, .own_event = true}},
     {0},

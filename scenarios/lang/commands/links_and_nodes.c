@@ -67,12 +67,17 @@ static bool run_isolate(lang_run *r, const lang_args *a)
     return true;
 }
 
-typedef bool link_fn(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
+typedef bool link_fn(sim *t, const sim_filter *f, bool both, sim_error *error);
 
-static bool cut_link(sim *t, sim_id from, sim_id to, bool both, sim_error *error)
+static bool heal_link(sim *t, const sim_filter *f, bool both, sim_error *error)
+{
+    return sim_heal_link(t, f->from, f->to, both, error);
+}
+
+static bool cut_link(sim *t, const sim_filter *f, bool both, sim_error *error)
 {
     (void)error;
-    sim_cut(t, from, to, both);
+    sim_cut(t, f->from, f->to, both);
     return true;
 }
 
@@ -89,7 +94,8 @@ static bool each_link(lang_run *r, const lang_args *a, link_fn *fn)
                 continue;
             done[x] |= sim_one(y);
             links++;
-            if (!fn(r->t, x, y, a->both, &r->error))
+            if (!fn(r->t, &(sim_filter){x, y, a->filter.type, a->filter.id}, a->both,
+                    &r->error))
                 return false;
         }
     return links || lang_refuse(r, "a node has no link to itself");
@@ -129,6 +135,30 @@ void lang_warn_of_half_cut_links(lang_parser *p)
         }
 }
 
+static bool starts_type_or_id(const lang_parser *p, const lang_token *t)
+{
+    const bool may_be_node = lang_node_of(p, t) || (!p->cluster_set && !lang_type_of(p, t));
+    return !t->quoted &&
+           (t->text[0] == '#' ||
+            (!may_be_node && (lang_type_of(p, t) || (t->text[0] >= 'A' && t->text[0] <= 'Z'))));
+}
+
+/* `[LINK] [TYPE] [#ID]`, with at least one part. */
+static bool parse_held_messages(lang_parser *p, lang_args *out)
+{
+    const uint32_t all = p->n;
+    for (uint32_t i = p->at; i < p->n; i++)
+        if (starts_type_or_id(p, &p->tokens[i]))
+            p->n = i;
+    const bool valid = (p->at == p->n && p->n < all) || parse_cut(p, out);
+    p->n = all;
+    if (!valid || !lang_parse_type_and_id(p, &out->filter) || !lang_parse_done(p))
+        return false;
+    return !out->filter.id || !out->both ||
+           lang_mistake(p, &p->tokens[all - 1], "leave the link out",
+                        "one message has only one direction");
+}
+
 /* A link, or of nodes their disks, or what they hear of them. */
 static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
                        lang_node_fn *persisted)
@@ -139,7 +169,7 @@ static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
         out->each = persisted;
     else
         out->effect = p->command->name;
-    return out->each ? lang_parse_several(p, out) : parse_cut(p, out);
+    return out->each ? lang_parse_several(p, out) : parse_held_messages(p, out);
 }
 
 static bool parse_hold(lang_parser *p, lang_args *out)
@@ -154,12 +184,14 @@ static bool parse_release(lang_parser *p, lang_args *out)
 
 static bool run_hold(lang_run *r, const lang_args *a)
 {
-    return each_link(r, a, sim_hold);
+    return r->nodes ? each_link(r, a, sim_hold_messages)
+                    : sim_hold_messages(r->t, &r->filter, false, &r->error);
 }
 
 static bool run_release(lang_run *r, const lang_args *a)
 {
-    return each_link(r, a, sim_release);
+    return r->nodes ? each_link(r, a, sim_release_messages)
+                    : sim_release_messages(r->t, &r->filter, false, &r->error);
 }
 
 static bool parse_heal(lang_parser *p, lang_args *out)
@@ -171,7 +203,7 @@ static bool parse_heal(lang_parser *p, lang_args *out)
 static bool run_heal(lang_run *r, const lang_args *a)
 {
     if (!a->all)
-        return each_link(r, a, sim_heal_link);
+        return each_link(r, a, heal_link);
     sim_heal(r->t);
     return true;
 }
@@ -350,11 +382,14 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 term 0\n",
      .ops = &(const lang_ops){.parse = parse_cut, .run = run_cut}},
     {.name = "hold",
-     .forms = "hold A -> B\nhold A <-> B\nhold disk NODES\nhold persisted NODES",
+     .forms = "hold A -> B [TYPE]\nhold A <-> B [TYPE]\nhold TYPE\nhold #ID\n"
+              "hold disk NODES\nhold persisted NODES",
      .summary = "Keeps what is on a link, what a disk should write, or what a node hears of "
                 "its disk, for later.",
-     .text = "Unlike a cut link, a held one loses nothing: messages wait until `release`. One "
-             "message alone waits with `delay`. A held disk takes writes but does not make "
+     .text = "Unlike a cut link, a held one loses nothing: messages wait until `release`. "
+             "With a type, only those messages wait, including later ones, and other types "
+             "pass them. `#12` holds one message that is in flight. A held disk takes writes "
+             "but does not make "
              "them durable: a crash before `release "
              "disk` or `sync` loses them, and what must not be said before they are durable "
              "is not said. With `hold persisted` writes become durable, and messages that "
@@ -367,13 +402,24 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect message n1 -> n2 RequestVote\n"
                 "release n1 -> n2\n"
+                "hold n1 -> n2 RequestVote\n"
                 "settle\n"
-                "expect n2 vote n1\n",
+                "expect n2 follows n1 and queue 1\n"
+                "release n1 -> n2 RequestVote\n"
+                "hold #1\n"
+                "settle\n"
+                "expect queue 1\n"
+                "release #1\n"
+                "settle\n"
+                "expect queue 0\n",
      .ops = &(const lang_ops){.parse = parse_hold, .run = run_hold}},
     {.name = "release",
-     .forms = "release A -> B\nrelease A <-> B\nrelease disk NODES\nrelease persisted NODES",
+     .forms = "release A -> B [TYPE]\nrelease A <-> B [TYPE]\nrelease TYPE\nrelease #ID\n"
+              "release disk NODES\nrelease persisted NODES",
      .summary = "Ends a hold.",
-     .text = "Messages of the link can move again; the writes of a disk are made durable; the "
+     .text = "It takes the same filter as `hold`. A link without a type ends every hold on it. "
+             "`#12` lets that message go, even if its link or type stays held. The writes of a "
+             "disk are made durable; the "
              "node is told of one write after the other, each time how far its log was durable "
              "with it, which need not be what its log holds now.",
      .example = "cluster 3\n"

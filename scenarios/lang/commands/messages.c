@@ -37,33 +37,82 @@ static bool run_settle(lang_run *r, const lang_args *a)
     return sim_settle(r->t, r->nodes, a->condition ? lang_is_met : NULL, r, &r->error);
 }
 
+typedef bool fault_fn(lang_run *r, const lang_args *a, const sim_filter *f);
+
+static bool is_in_flight(const sim *t, const sim_filter *f)
+{
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
+        if (sim_matches(f, queued.id, queued.message))
+            return true;
+    return false;
+}
+
+/* Applies the fault on each named link.  With `all` or a number, links may have no match. */
+static bool on_links(lang_run *r, const lang_args *a, fault_fn *fault)
+{
+    sim_filter f = r->filter, empty = f;
+    sim_set from = 0, to = 0;
+    bool found = false;
+    if (!f.from)
+        return fault(r, a, &f);
+    if (!lang_resolve_link(r, &(lang_args){.nodes = a->filter.from, .to = a->filter.to}, &from,
+                           &to, &r->refusal))
+        return false;
+    for (f.from = 0; (f.from = sim_next(from, f.from));)
+        for (f.to = 0; (f.to = sim_next(to & ~sim_one(f.from), f.to));) {
+            if ((a->all || f.id) && !is_in_flight(r->t, &f))
+                empty = f;
+            else if (fault(r, a, &f))
+                found = true;
+            else
+                return false;
+        }
+    return found || fault(r, a, &empty); /* that fails, and lists what is in flight */
+}
+
 static bool parse_drop(lang_parser *p, lang_args *out)
 {
     out->all = lang_take_if(p, "all");
-    return lang_parse_filter(p, true, &out->filter) && lang_parse_done(p);
-}
-
-static bool run_drop(lang_run *r, const lang_args *a)
-{
-    return sim_drop_message(r->t, &r->filter, a->all, &r->error);
-}
-
-static bool run_duplicate(lang_run *r, const lang_args *a)
-{
-    return sim_duplicate(r->t, &r->filter, a->all, &r->error);
+    return lang_parse_wide_filter(p, &out->filter) && lang_parse_done(p);
 }
 
 static bool parse_delay(lang_parser *p, lang_args *out)
 {
     out->all = lang_take_if(p, "all");
-    if (!lang_next_is_number(p) && !lang_parse_filter(p, true, &out->filter))
+    if (!lang_next_is_number(p) && !lang_parse_wide_filter(p, &out->filter))
         return false;
     return lang_parse_us(p, "the time", &out->us) && lang_parse_done(p);
 }
 
+static bool drop(lang_run *r, const lang_args *a, const sim_filter *f)
+{
+    return sim_drop_message(r->t, f, a->all, &r->error);
+}
+
+static bool run_drop(lang_run *r, const lang_args *a)
+{
+    return on_links(r, a, drop);
+}
+
+static bool duplicate(lang_run *r, const lang_args *a, const sim_filter *f)
+{
+    return sim_duplicate(r->t, f, a->all, &r->error);
+}
+
+static bool run_duplicate(lang_run *r, const lang_args *a)
+{
+    return on_links(r, a, duplicate);
+}
+
+static bool delay(lang_run *r, const lang_args *a, const sim_filter *f)
+{
+    return sim_delay(r->t, f, a->all, a->us, &r->error);
+}
+
 static bool run_delay(lang_run *r, const lang_args *a)
 {
-    return sim_delay(r->t, &r->filter, a->all, a->us, &r->error);
+    return on_links(r, a, delay);
 }
 
 static bool parse_reorder(lang_parser *p, lang_args *out)
@@ -108,10 +157,15 @@ static bool parse_corrupt(lang_parser *p, lang_args *out)
            lang_parse_number(p, "the entry", 1, UINT64_MAX, &out->number) && lang_parse_done(p);
 }
 
+static bool corrupt(lang_run *r, const lang_args *a, const sim_filter *f)
+{
+    return sim_corrupt(r->t, f, a->all, &r->error);
+}
+
 static bool run_corrupt(lang_run *r, const lang_args *a)
 {
     return r->node ? sim_disk_corrupt(r->t, r->node, a->number, &r->error)
-                   : sim_corrupt(r->t, &r->filter, a->all, &r->error);
+                   : on_links(r, a, corrupt);
 }
 
 /* ---- the table --------------------------------------------------------------------- */
@@ -152,13 +206,17 @@ const scenario_command_info lang_message_commands[] = {
      .forms = "drop [all] [A -> B] [TYPE] [#ID]",
      .summary = "The network loses the oldest message that fits, or with `all` every one.",
      .text = "When no message fits, the scenario fails. The diagram shows the message with a "
-             "cross.",
+             "cross. A and B may be several nodes, also for `delay`, `duplicate` and "
+             "`corrupt`. Without `all`, each of those links must have a message that fits.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "drop n1 -> n3\n"
                 "settle\n"
                 "expect n1 leader\n"
-                "expect n3 vote nobody\n",
+                "expect n3 vote nobody\n"
+                "heartbeat n1\n"
+                "drop all n1 -> n2 n3\n"
+                "expect queue 0\n",
      .ops = &(const lang_ops){.parse = parse_drop, .run = run_drop}},
     {.name = "duplicate",
      .forms = "duplicate [all] [A -> B] [TYPE] [#ID]",

@@ -14,20 +14,22 @@ static bool parse_logs(lang_parser *p, lang_predicate *out)
 static bool same_entry(const lang_run *r, sim_id a, sim_id b, uint64_t index)
 {
     sim_entry one, other;
-    return sim_entry_of(r->t, a, index, &one) && sim_entry_of(r->t, b, index, &other) &&
-           one.term == other.term && one.kind == other.kind && one.checksum == other.checksum;
+    return r->source->entry(r->self, a, index, &one) &&
+           r->source->entry(r->self, b, index, &other) && one.term == other.term &&
+           one.kind == other.kind && one.checksum == other.checksum;
 }
 
 /* Where the logs of two nodes differ; 0: nowhere.  What a snapshot stands for is committed,
  * and so the same in all. */
 static uint64_t difference(const lang_run *r, sim_id a, sim_id b)
 {
-    const sim_view one = *sim_view_of(r->t, a), other = *sim_view_of(r->t, b);
+    const sim_view one = *lang_view(r, a), other = *lang_view(r, b);
     const uint64_t last = one.last.index,
                    first = one.first > other.first ? one.first : other.first;
     if (last != other.last.index)
         return (last < other.last.index ? last : other.last.index) + 1;
-    for (uint64_t i = last; i >= first && i > 0; i--)
+    const uint64_t agreed = r->source->agreed ? r->source->agreed(r->self, a, b) : 0;
+    for (uint64_t i = last; i >= first && i > agreed; i--)
         if (!same_entry(r, a, b, i))
             return i;
     return 0;
@@ -65,8 +67,8 @@ static void show_logs_equal(lang_run *r, const lang_predicate *t, sim_text *out)
     const sim_id ids[] = {sim_next(lang_members(r), 0), other};
     for (uint32_t i = 0; i < 2; i++) {
         sim_entry e;
-        sim_text_format(out, "%s%s ", i ? ", " : "", sim_name(r->t, ids[i]));
-        if (sim_entry_of(r->t, ids[i], index, &e))
+        sim_text_format(out, "%s%s ", i ? ", " : "", lang_name(r, ids[i]));
+        if (r->source->entry(r->self, ids[i], index, &e))
             sim_text_format(out, "has %" PRIu64 "@%" PRIu64, index, e.term);
         else
             sim_text_format(out, "ends before %" PRIu64, index);
@@ -87,7 +89,7 @@ static bool parse_message(lang_parser *p, lang_predicate *out)
 static bool has_message(lang_run *r, const lang_predicate *t)
 {
     sim_queued_message f;
-    for (uint64_t cursor = 0; sim_queue_next(r->t, &cursor, &f);)
+    for (uint64_t cursor = 0; r->source->queue_next(r->self, &cursor, &f);)
         if (lang_in_flight_matches(r, t->match, &f))
             return true;
     return false;
@@ -102,17 +104,16 @@ static void show_field(void *self, const sim_field *f)
 {
     const shower *s = self;
     sim_text_format(s->out, " %s ", f->name);
-    lang_field_show(s->r->t, f, s->out);
+    lang_field_show(s->r, f, s->out);
 }
 
 static void show_in_flight(lang_run *r, const sim_queued_message *f, sim_text *out)
 {
-    const sim_engine *e = sim_engine_of(r->t);
     const sim_message *m = f->message;
-    sim_text_format(out, "message %s -> %s %s term %" PRIu64, sim_name(r->t, m->from),
-                    sim_name(r->t, m->to), e->types[m->type].name, m->term);
+    sim_text_format(out, "message %s -> %s %s term %" PRIu64, lang_name(r, m->from),
+                    lang_name(r, m->to), r->source->message_type(r->self, m), m->term);
     shower s = {r, out};
-    sim_message_describe(e, m, show_field, &s);
+    r->source->message_fields(r->self, m, show_field, &s);
 }
 
 /* The message that comes nearest: the same link and type, or the same link. */
@@ -124,13 +125,13 @@ static void show_message(lang_run *r, const lang_predicate *t, sim_text *out)
     loose[2].message.type = 0;
     for (uint32_t i = 0; i < 3; i++) {
         sim_queued_message f;
-        for (uint64_t cursor = 0; sim_queue_next(r->t, &cursor, &f);)
+        for (uint64_t cursor = 0; r->source->queue_next(r->self, &cursor, &f);)
             if (lang_in_flight_matches(r, &loose[i], &f)) {
                 show_in_flight(r, &f, out);
                 return;
             }
     }
-    uint64_t n = sim_queue_length(r->t);
+    uint64_t n = r->source->queue_length(r->self);
     if (n)
         sim_text_format(out, "no such message among the %" PRIu64 " in flight", n);
     else
@@ -139,13 +140,13 @@ static void show_message(lang_run *r, const lang_predicate *t, sim_text *out)
 
 static bool is_queue(lang_run *r, const lang_predicate *t)
 {
-    return lang_number_is(t, sim_queue_length(r->t));
+    return lang_number_is(t, r->source->queue_length(r->self));
 }
 
 static void show_queue(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     (void)t;
-    sim_text_format(out, "queue %" PRIu64, sim_queue_length(r->t));
+    sim_text_format(out, "queue %" PRIu64, r->source->queue_length(r->self));
 }
 
 /* ---- the table --------------------------------------------------------------------- */
@@ -157,7 +158,8 @@ const scenario_command_info lang_cluster_conditions[] = {
      .text = "Of a crashed node the log on its disk counts. Where a snapshot stands for the "
              "beginning of a log only the rest is compared.",
      .example = "cluster 3\nelect n1\nexpect logs equal\n",
-     .ops = &(const lang_ops){.cluster_parse = parse_logs,
+     .ops = &(const lang_ops){.reads = SIM_STATE_LAST,
+                              .cluster_parse = parse_logs,
                               .cluster_holds = logs_equal,
                               .cluster_actual = show_logs_equal}},
     {.name = "message",
@@ -173,10 +175,11 @@ const scenario_command_info lang_cluster_conditions[] = {
                               .cluster_holds = has_message,
                               .cluster_actual = show_message}},
     {.name = "queue",
-     .forms = "queue [at least] N",
+     .forms = "queue [at least|most] N",
      .summary = "So many messages are in flight.",
      .text = "Those that are held or delayed are among them.",
-     .example = "cluster 3\nexpect queue 0\ntimeout n1\nexpect queue 2\n",
+     .example =
+         "cluster 3\nexpect queue 0\ntimeout n1\nexpect queue 2\nexpect queue at most 5\n",
      .ops = &(const lang_ops){.cluster_parse = lang_parse_value,
                               .cluster_holds = is_queue,
                               .cluster_actual = show_queue}},

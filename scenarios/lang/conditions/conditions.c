@@ -11,6 +11,7 @@ const scenario_group scenario_conditions[] = {
     {"Of the cluster", lang_cluster_conditions},
     {"Of what happened", lang_history_conditions},
     {"Of requests", lang_request_conditions},
+    {"Of replication", lang_replication_conditions},
     {NULL, NULL},
 };
 
@@ -34,7 +35,7 @@ static uint32_t condition_names(bool of_nodes, const char **names, uint32_t max)
 
 static bool no_condition(lang_parser *p, const lang_token *t)
 {
-    static const char *const fillers[] = {"is", "has", "=", "==", "at", "in", "of"};
+    static const char *const fillers[] = {"is", "=", "==", "at", "in", "of"};
     const char *names[64];
     uint32_t n = condition_names(true, names, 64);
     if (lang_looks_like_node(t))
@@ -65,6 +66,22 @@ static bool misplaced_not(lang_parser *p, const lang_token *t)
                         "'not' after a node goes with one node and one condition");
 }
 
+static bool is_available(lang_parser *p, const scenario_command_info *what)
+{
+    const lang_token *t = &p->tokens[p->at - 1];
+    return !p->source || !what->ops->available || what->ops->available(p->source) ||
+           lang_mistake(p, t, "ask for it with 'expect' in a scenario",
+                        "this trace does not record %s", lang_q(p, t));
+}
+
+/* `commit at least 2 commit at most 4` is a range. */
+static bool may_repeat(const lang_parser *p, const lang_predicate *earlier)
+{
+    return earlier->what->ops->repeatable ||
+           ((earlier->at_least || earlier->at_most) && p->at + 1 < p->n &&
+            lang_is_word(&p->tokens[p->at + 1], earlier->at_least ? "most" : "least"));
+}
+
 static bool parse_predicates(lang_parser *p, lang_atom *out)
 {
     lang_predicate predicates[PREDICATES_MAX];
@@ -88,14 +105,14 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
             return no_condition(p, t);
         const scenario_command_info *what = lang_condition_named(t->text, t->len);
         for (uint32_t i = 0; i < n; i++)
-            if (predicates[i].what == what)
+            if (predicates[i].what == what && !may_repeat(p, &predicates[i]))
                 return lang_mistake(p, t, NULL, "%s is said twice of the same nodes",
                                     lang_q(p, t));
         if (n == PREDICATES_MAX)
             return lang_mistake(p, t, "use 'and'", "too many conditions on the same nodes");
         predicates[n] = (lang_predicate){.what = what};
         p->condition = what;
-        if (!what->ops->node_parse(p, &predicates[n++]))
+        if (!is_available(p, what) || !what->ops->node_parse(p, &predicates[n++]))
             return false;
         p->condition = NULL;
     }
@@ -122,7 +139,7 @@ static bool parse_of_cluster(lang_parser *p, const scenario_command_info *what, 
     out->predicates = term;
     out->n = 1;
     p->condition = what;
-    if (!what->ops->cluster_parse(p, term))
+    if (!is_available(p, what) || !what->ops->cluster_parse(p, term))
         return false;
     p->condition = NULL;
     return true;
@@ -135,10 +152,9 @@ static bool leader_is_of_cluster(const lang_parser *p)
     const lang_token *third = p->at + 2 < p->n ? &p->tokens[p->at + 2] : NULL;
     if (!lang_next_is(p, "leader"))
         return false;
-    if (!next || lang_is_word(next, "and") || lang_is_word(next, "within"))
+    if (lang_ends_atom(p, next))
         return true;
-    return (lang_node_of(p, next) || lang_looks_like_node(next)) &&
-           (!third || lang_is_word(third, "and") || lang_is_word(third, "within"));
+    return (lang_node_of(p, next) || lang_looks_like_node(next)) && lang_ends_atom(p, third);
 }
 
 static bool applied_is_of_cluster(const lang_parser *p)
@@ -153,7 +169,7 @@ static bool is_status(const lang_token *t)
     for (uint32_t i = 0; i < SIM_STATUS_COUNT; i++)
         if (lang_is_word(t, sim_status_name((sim_status)i)))
             return true;
-    return lang_is_word(t, "refused");
+    return lang_is_word(t, "refused") || lang_is_word(t, "committed");
 }
 
 /* The first word means nothing that is known. */
@@ -168,14 +184,8 @@ static bool no_subject(lang_parser *p, const lang_token *t)
     if (lang_is_word(t, "eventually"))
         return lang_mistake(p, t, "let time flow: await leader within 2s",
                             "'expect' asks what is true now");
-    if (next && is_status(next)) {
-        for (size_t i = 0; i < p->s->names_n && n < 64; i++)
-            names[n++] = p->s->names[i];
-        return lang_mistake(
-            p, t,
-            lang_hint_nearest(p, t, names, n, "propose NODE \"command\" as NAME makes one"),
-            "no request is called %s up to here", lang_q(p, t));
-    }
+    if (next && is_status(next))
+        return lang_no_request(p, t);
     p->condition = lang_condition_named(t->text, t->len);
     if (p->condition)
         return lang_mistake(p, t, lang_hint_forms(p), "%s is missing before %s",
@@ -212,12 +222,11 @@ static bool parse_subject(lang_parser *p, lang_atom *out)
         t->quoted ? NULL : lang_condition_named(t->text, t->len);
     if (what && what->ops->cluster_parse && !what->ops->not_first)
         return parse_of_cluster(p, what, out, 0);
-    const scenario_command_info *outcome = lang_condition_named("pending", 7);
-    if (!t->quoted && lang_request_find(p, t->text, &request))
-        return parse_of_cluster(p, outcome, out, request);
-    if (p->dry && lang_peek(p) && is_status(lang_peek(p)))
-        return parse_of_cluster(p, outcome, out, 0);
-    return no_subject(p, t);
+    if ((t->quoted || !lang_request_find(p, t->text, &request)) &&
+        !(p->dry && is_status(lang_peek(p))))
+        return no_subject(p, t);
+    const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
+    return parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request);
 }
 
 /* What `no` may stand before: what there is or is not. */
@@ -237,7 +246,9 @@ static bool parse_atom(lang_parser *p, lang_atom *out)
             return lang_mistake(p, &p->tokens[p->at - 1], "write 'not' instead",
                                 "'no' goes with leader, message and event");
     }
-    if (lang_at_end(p))
+    const bool is_request =
+        lang_next_is(p, "or") && p->at + 1 < p->n && is_status(lang_peek(p) + 1);
+    if (lang_at_end(p) && !is_request)
         return lang_mistake(p, lang_peek(p), "write, for instance: expect n1 leader term 1",
                             "a condition is missing here");
     if (!parse_subject(p, out))
@@ -261,6 +272,32 @@ static bool others_are_clear(lang_parser *p, const lang_atom *atoms, uint32_t n)
                         "'others' are those that the line does not name, and it names none");
 }
 
+/* The position after the alternative that begins at `first`. */
+static uint32_t alternative_end(const lang_condition *c, uint32_t first)
+{
+    while (++first < c->n && !c->atoms[first].after_or)
+        ;
+    return first;
+}
+
+/* An alternative without a violation would let any violation pass. */
+static bool check_alternatives(lang_parser *p, lang_condition *c)
+{
+    for (uint32_t first = 0, end; first < c->n; first = end) {
+        bool violation = false;
+        end = alternative_end(c, first);
+        for (uint32_t i = first; i < end; i++)
+            violation |= !c->atoms[i].negated && c->atoms[i].predicates[0].invariant;
+        if (first && violation != c->violation)
+            return lang_mistake(p, &p->tokens[0], "name a violation on each side of 'or'",
+                                "a violation cannot be optional");
+        c->violation = violation;
+        if (!others_are_clear(p, c->atoms + first, end - first))
+            return false;
+    }
+    return true;
+}
+
 const lang_condition *lang_parse_condition(lang_parser *p)
 {
     lang_atom atoms[ATOMS_MAX];
@@ -270,25 +307,23 @@ const lang_condition *lang_parse_condition(lang_parser *p)
             lang_mistake(p, lang_peek(p), "use several lines", "too many conditions in a line");
             return NULL;
         }
-        if (!parse_atom(p, &atoms[n++]))
+        const bool after_or = n && lang_is_word(&p->tokens[p->at - 1], "or");
+        if (!parse_atom(p, &atoms[n]))
             return NULL;
-    } while (lang_take_if(p, "and"));
-    if (!others_are_clear(p, atoms, n))
-        return NULL;
+        atoms[n++].after_or = after_or;
+    } while (lang_take_if(p, "and") || (lang_at_end(p) && lang_take_if(p, "or")));
     lang_condition *c = sim_arena_take(p->arena, sizeof *c);
     lang_atom *kept = sim_arena_take(p->arena, n * sizeof *kept);
     memcpy(kept, atoms, n * sizeof *kept);
     c->atoms = kept;
     c->n = n;
-    for (uint32_t i = 0; i < n; i++)
-        c->violation |= !atoms[i].negated && atoms[i].predicates[0].invariant;
     c->text = lang_join(p->arena, p->tokens + from, p->at - from);
-    return c;
+    return check_alternatives(p, c) ? c : NULL;
 }
 
 /* ---- asking ------------------------------------------------------------------------ */
 
-/* All nodes that the line names itself, for `others`. */
+/* All nodes that an alternative names itself, for `others`. */
 static sim_set named_nodes(const lang_run *r, const lang_condition *c)
 {
     sim_set named = 0;
@@ -327,14 +362,59 @@ static bool atom_is(lang_run *r, const lang_atom *a, sim_set named, sim_id *fail
     return true;
 }
 
+static uint32_t atom_reads(const lang_atom *a)
+{
+    uint32_t reads = 0;
+    for (uint32_t i = 0; i < a->n; i++)
+        reads |= a->predicates[i].what->ops->reads;
+    return reads;
+}
+
+/* The nodes for which a recording lacks a value that the atom reads. */
+static sim_set unknown_nodes(lang_run *r, const lang_atom *a, sim_set named)
+{
+    if (!r->source->unknown)
+        return 0;
+    const lang_predicate *t = &a->predicates[0];
+    const uint32_t reads = atom_reads(a);
+    sim_set set = sim_first_nodes(r->s->config.nodes), unknown = 0;
+    if (a->of_nodes)
+        lang_resolve(r, a->nodes, named, &set, NULL);
+    else if (reads & (SIM_STATE_ROLE | SIM_STATE_COMMIT) && t->what->ops->cluster_holds(r, t))
+        return 0; /* one node proves that there is a leader or a commit */
+    for (sim_id id = 0; (id = sim_next(set, id));)
+        if (r->source->unknown(r->self, id) & reads)
+            unknown |= sim_one(id);
+    r->met_unknown |= unknown != 0;
+    return unknown;
+}
+
+/* Goes through the alternatives; *part starts zeroed.  False after the last. */
+static bool next_alternative(const lang_condition *c, lang_condition *part)
+{
+    const uint32_t first = part->atoms ? (uint32_t)(part->atoms - c->atoms) + part->n : 0;
+    part->atoms = c->atoms + first;
+    part->n = alternative_end(c, first) - first;
+    return first < c->n;
+}
+
+/* NULL: the alternative holds. */
+static const lang_atom *first_failing(lang_run *r, const lang_condition *part)
+{
+    const sim_set named = named_nodes(r, part);
+    sim_id failing;
+    for (const lang_atom *a = part->atoms; a < part->atoms + part->n; a++)
+        if (unknown_nodes(r, a, named) || atom_is(r, a, named, &failing) == a->negated)
+            return a;
+    return NULL;
+}
+
 bool lang_holds(lang_run *r, const lang_condition *c)
 {
-    sim_set named = named_nodes(r, c);
-    sim_id failing;
-    for (uint32_t i = 0; i < c->n; i++)
-        if (atom_is(r, &c->atoms[i], named, &failing) == c->atoms[i].negated)
-            return false;
-    return true;
+    for (lang_condition part = {0}; next_alternative(c, &part);)
+        if (!first_failing(r, &part))
+            return true;
+    return false;
 }
 
 bool lang_is_met(void *run)
@@ -371,6 +451,12 @@ static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *
     bool is = atom_is(r, a, named, &failing);
     if (a->negated)
         sim_text_put(expected, strncmp(a->text, "no ", 3) ? "not " : "");
+    if (unknown_nodes(r, a, named)) {
+        sim_text_put(expected, a->text);
+        lang_put_set(r, unknown_nodes(r, a, named), actual);
+        sim_text_put(actual, " unknown");
+        return;
+    }
     if (!a->of_nodes) {
         sim_text_put(expected, a->text);
         a->predicates[0].what->ops->cluster_actual(r, &a->predicates[0], actual);
@@ -385,27 +471,30 @@ static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *
     }
     if (is || !failing) {
         sim_text_put(expected, a->text);
-        lang_put_set(r->t, set, actual);
+        lang_put_set(r, set, actual);
         show_node(r, a, sim_next(set, 0), actual);
         return;
     }
-    sim_text_format(expected, "%s %s", sim_name(r->t, failing), a->predicates_text);
-    sim_text_put(actual, sim_name(r->t, failing));
+    sim_text_format(expected, "%s %s", lang_name(r, failing), a->predicates_text);
+    sim_text_put(actual, lang_name(r, failing));
     show_node(r, a, failing, actual);
 }
 
 void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim_text *actual)
 {
-    sim_set named = named_nodes(r, c);
-    sim_id failing;
-    for (uint32_t i = 0; i < c->n; i++)
-        if (atom_is(r, &c->atoms[i], named, &failing) == c->atoms[i].negated) {
-            show_atom(r, &c->atoms[i], named, expected, actual);
-            return;
+    for (lang_condition part = {0}; next_alternative(c, &part);) {
+        if (first_failing(r, &part))
+            continue;
+        for (uint32_t i = 0; i < part.n; i++) {
+            sim_text_put(expected, i ? " and " : "");
+            sim_text_put(actual, i ? " and " : "");
+            show_atom(r, &part.atoms[i], named_nodes(r, &part), expected, actual);
         }
-    for (uint32_t i = 0; i < c->n; i++) {
-        sim_text_put(expected, i ? " and " : "");
-        sim_text_put(actual, i ? " and " : "");
-        show_atom(r, &c->atoms[i], named, expected, actual);
+        return;
+    }
+    for (lang_condition part = {0}; next_alternative(c, &part);) {
+        sim_text_put(expected, part.atoms->after_or ? " or " : "");
+        sim_text_put(actual, part.atoms->after_or ? " and " : "");
+        show_atom(r, first_failing(r, &part), named_nodes(r, &part), expected, actual);
     }
 }

@@ -9,12 +9,22 @@
 
 /* The groups, each a file: rows up to one without a name. */
 extern const scenario_command_info lang_node_conditions[], lang_cluster_conditions[],
-    lang_history_conditions[], lang_request_conditions[];
+    lang_history_conditions[], lang_request_conditions[], lang_replication_conditions[];
 
+bool lang_parse_bound(lang_parser *p, lang_predicate *out); /* [at least|most] */
 bool lang_parse_value(lang_parser *p, lang_predicate *out);
 bool lang_number_is(const lang_predicate *t, uint64_t actual);
 /* After what a node is instead of what was expected: whom it follows, when that says more. */
 void lang_add_follows(lang_run *r, const lang_atom *a, sim_id node, sim_text *out);
+
+void lang_put_log(const lang_run *r, sim_id node, sim_text *out); /* log "1@1 2@1" */
+
+/* The newest request of the name at this place.  False: there is none yet. */
+bool lang_request_of(const lang_run *r, uint32_t name, sim_request *out);
+bool lang_has_requests(const scenario_source *source);
+bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; false */
+/* Records which followed requests are in the node's log up to a committed index. */
+void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
 
 /* Warns of counts that are always 0, when the whole file was read. */
 void lang_warn_of_counts(lang_parser *p);
@@ -24,7 +34,7 @@ const lang_condition *lang_parse_condition(lang_parser *p);
 bool lang_holds(lang_run *r, const lang_condition *c);
 bool lang_is_met(void *run); /* what the step waits for: a sim_until_fn */
 /* What is so, in the words of the condition; and what was expected of the first atom that
- * does not hold (the whole condition when all do). */
+ * does not hold, in each alternative (the whole alternative when one holds). */
 void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim_text *actual);
 
 /* Translates `FIELD VALUE` of `expect event` into the fields to match, and returns their

@@ -21,6 +21,29 @@ static void start_section(lang_run *r, uint32_t section)
         r->counters_end++;
 }
 
+void lang_history_init(lang_run *r, sim_arena *arena)
+{
+    r->counts = sim_arena_take(arena, (r->s->counters_n + 1) * sizeof *r->counts);
+    r->commits = sim_arena_take(arena, (r->s->followed_n + 1) * sizeof *r->commits);
+}
+
+bool lang_history_add(lang_run *r, const sim_event *n)
+{
+    bool counted = false;
+    if (n->kind == SIM_EVENT_COMMIT)
+        lang_record_commits(r, n->node, n->state.commit);
+    else if (n->kind == SIM_EVENT_RESPONSE && n->as.request.status == SIM_STATUS_OK)
+        lang_record_commits(r, n->node, n->as.request.point.index); /* of any attempt */
+    for (size_t i = r->counters; i < r->counters_end; i++) {
+        const lang_match *m = r->s->counters[i];
+        if (n->kind == m->kind && lang_event_matches(r, m, n)) {
+            r->counts[i]++;
+            counted = true;
+        }
+    }
+    return counted;
+}
+
 void lang_count(void *run, const sim_event *n)
 {
     lang_run *r = run;
@@ -28,22 +51,23 @@ void lang_count(void *run, const sim_event *n)
         return;
     if (n->section != r->section)
         start_section(r, n->section);
-    for (size_t i = r->counters; i < r->counters_end; i++) {
-        const lang_match *m = r->s->counters[i];
-        if (n->kind == m->kind && lang_event_matches(r, m, n))
-            r->counts[i]++;
-    }
+    /* A sole voter commits a request before the command has returned its number. */
+    const uint32_t name = n->kind == SIM_EVENT_REQUEST && r->step ? r->step->args->request : 0;
+    if (name && n->as.request.name && !strcmp(n->as.request.name, r->s->names[name - 1]) &&
+        n->as.request.id > r->requests[name - 1])
+        r->requests[name - 1] = n->as.request.id;
+    lang_history_add(r, n);
 }
 
 /* ---- messages that were sent ------------------------------------------------------- */
 
-/* `[[at least] N times]`, and the counter's place. */
+/* `[[at least|most] N times]`, and the counter's place. */
 static bool parse_times(lang_parser *p, lang_predicate *out, lang_match *m)
 {
     if (lang_next_is_count(p)) {
         out->given = true;
-        out->at_least = lang_take_if(p, "at") && lang_take_if(p, "least");
-        if (!lang_parse_number(p, "the number of times", 0, UINT64_MAX, &out->number))
+        if (!lang_parse_bound(p, out) ||
+            !lang_parse_number(p, "the number of times", 0, UINT64_MAX, &out->number))
             return false;
         if (!lang_take_if(p, "time") && !lang_need_word(p, "times"))
             return false;
@@ -148,7 +172,8 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
         uint32_t at;
         if (lang_looks_like_node(t)) /* no value is called so */
             return lang_no_node(p, t);
-        if (!lang_choose(p, t, names, &at, "it has:", "an event '%s' has no value",
+        if (!(p->any_fields && sim_event_is_message(m->kind)) &&
+            !lang_choose(p, t, names, &at, "it has:", "an event '%s' has no value",
                          sim_event_kind_name(m->kind)))
             return false;
         if (m->fields_n >= FIELDS_MAX)
@@ -202,7 +227,7 @@ static bool counts_nothing(const lang_condition *c)
     for (uint32_t i = 0; i < c->n; i++) {
         const lang_predicate *t = &c->atoms[i].predicates[0];
         if (t->match && t->match->section && !is_of_script(t->match->kind) &&
-            (t->given && t->number == 0) != c->atoms[i].negated)
+            (t->given && lang_number_is(t, 0)) != c->atoms[i].negated)
             return true;
     }
     return false;
@@ -270,18 +295,23 @@ static bool parse_violation(lang_parser *p, lang_predicate *out)
                         "there is no invariant %s", lang_quote(p->arena, name, strlen(name)));
 }
 
+static bool has_violations(const scenario_source *source)
+{
+    return source->violation;
+}
+
 static bool is_violated(lang_run *r, const lang_predicate *t)
 {
-    const sim_violation_info *v = sim_violation(r->t);
-    return v && same_name(v->invariant, t->invariant, strlen(t->invariant));
+    const char *v = r->source->violation(r->self);
+    return v && same_name(v, t->invariant, strlen(t->invariant));
 }
 
 static void show_violated(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     (void)t;
-    const sim_violation_info *v = sim_violation(r->t);
+    const char *v = r->source->violation(r->self);
     if (v)
-        sim_text_format(out, "violation %s", v->invariant);
+        sim_text_format(out, "violation %s", v);
     else
         sim_text_put(out, "no invariant was violated");
 }
@@ -290,7 +320,7 @@ static void show_violated(lang_run *r, const lang_predicate *t, sim_text *out)
 
 const scenario_command_info lang_history_conditions[] = {
     {.name = "sent",
-     .forms = "sent A -> B TYPE [FIELD VALUE]… [[at least] N times]",
+     .forms = "sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]",
      .summary = "Such a message was sent so often since the section began.",
      .text = "Without a number: at least once. Link or type may be left out. Messages that a "
              "script injected do not count, those that were lost do.",
@@ -302,7 +332,7 @@ const scenario_command_info lang_history_conditions[] = {
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted}},
     {.name = "event",
-     .forms = "event KIND [NODE] [FIELD VALUE]… [[at least] N times]\n"
+     .forms = "event KIND [NODE] [FIELD VALUE]… [[at least|most] N times]\n"
               "no event KIND [NODE] [FIELD VALUE]…",
      .summary = "Such an event is in the trace since the section began.",
      .text = "Without a number: at least once. Kinds and their values are those of the trace; "
@@ -321,7 +351,8 @@ const scenario_command_info lang_history_conditions[] = {
              "up to the line, fails it. The name may be written with _ for blanks.",
      .example = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\n",
-     .ops = &(const lang_ops){.cluster_parse = parse_violation,
+     .ops = &(const lang_ops){.available = has_violations,
+                              .cluster_parse = parse_violation,
                               .cluster_holds = is_violated,
                               .cluster_actual = show_violated}},
     {0},

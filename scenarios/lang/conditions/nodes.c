@@ -8,12 +8,12 @@ enum { LOG_SHOWN_MAX = 40 }; /* entries of a log in a report */
 
 static const sim_view *view(const lang_run *r, sim_id node)
 {
-    return sim_view_of(r->t, node);
+    return lang_view(r, node);
 }
 
 static bool is_crashed(const lang_run *r, sim_id node)
 {
-    return sim_lifecycle_of(r->t, node) == SIM_CRASHED;
+    return r->source->lifecycle(r->self, node) == SIM_CRASHED;
 }
 
 /* ---- one word: what the node is -------------------------------------------------------- */
@@ -44,15 +44,25 @@ static const char *lifecycle(const lang_run *r, sim_id node)
 {
     static const char *const names[] = {
         [SIM_UP] = "up", [SIM_PAUSED] = "paused", [SIM_CRASHED] = "crashed"};
-    return names[sim_lifecycle_of(r->t, node)];
+    return names[r->source->lifecycle(r->self, node)];
 }
 
 /* ---- a number -------------------------------------------------------------------------- */
 
+bool lang_parse_bound(lang_parser *p, lang_predicate *out)
+{
+    if (!lang_take_if(p, "at"))
+        return true;
+    out->at_least = lang_take_if(p, "least");
+    out->at_most = !out->at_least && lang_take_if(p, "most");
+    return out->at_least || out->at_most ||
+           lang_mistake(p, lang_peek(p), lang_hint_forms(p),
+                        "'least' or 'most' must follow 'at'");
+}
+
 bool lang_parse_value(lang_parser *p, lang_predicate *out)
 {
-    out->at_least = lang_take_if(p, "at");
-    if (out->at_least && !lang_need_word(p, "least"))
+    if (!lang_parse_bound(p, out))
         return false;
     if (!lang_peek(p))
         return lang_need(p, "a number") != NULL;
@@ -62,6 +72,8 @@ bool lang_parse_value(lang_parser *p, lang_predicate *out)
 
 bool lang_number_is(const lang_predicate *t, uint64_t actual)
 {
+    if (t->at_most)
+        return actual <= t->number;
     return t->at_least ? actual >= t->number : actual == t->number;
 }
 
@@ -88,7 +100,7 @@ static uint64_t commit(const lang_run *r, sim_id node)
 
 static uint64_t applied(const lang_run *r, sim_id node)
 {
-    return sim_applied(r->t, node);
+    return r->source->applied(r->self, node);
 }
 
 static uint64_t first(const lang_run *r, sim_id node)
@@ -98,17 +110,27 @@ static uint64_t first(const lang_run *r, sim_id node)
 
 static uint64_t durable(const lang_run *r, sim_id node)
 {
-    return sim_durable_last(r->t, node);
+    return r->source->durable(r->self, node);
+}
+
+static bool has_sessions(const scenario_source *source)
+{
+    return source->sessions;
 }
 
 static uint64_t sessions(const lang_run *r, sim_id node)
 {
-    return sim_sessions(r->t, node);
+    return r->source->sessions(r->self, node);
+}
+
+static bool has_role_changes(const scenario_source *source)
+{
+    return source->role_changes;
 }
 
 static uint64_t role_changes(const lang_run *r, sim_id node)
 {
-    return sim_role_changes(r->t, node);
+    return r->source->role_changes(r->self, node);
 }
 
 /* ---- a node ---------------------------------------------------------------------------- */
@@ -141,7 +163,7 @@ static void show_node(lang_run *r, const lang_predicate *t, sim_id node, sim_tex
         sim_text_put(out, "crashed");
     else
         sim_text_format(out, "%s %s", t->what->name,
-                        value ? sim_name(r->t, (sim_id)value) : "nobody");
+                        value ? lang_name(r, (sim_id)value) : "nobody");
 }
 
 static uint64_t vote(const lang_run *r, sim_id node)
@@ -170,7 +192,7 @@ static bool is_follower_of(lang_run *r, const lang_predicate *t, sim_id node)
 static void show_followed(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     if (is_the_followed(r, t, node))
-        sim_text_format(out, "follows %s", sim_name(r->t, node));
+        sim_text_format(out, "follows %s", lang_name(r, node));
     else
         show_node(r, t, node, out);
 }
@@ -187,7 +209,7 @@ void lang_add_follows(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
     }
     const sim_view *v = view(r, node);
     if (other_role && v->role == SIM_FOLLOWER && v->leader && !is_crashed(r, node))
-        sim_text_format(out, " follows %s", sim_name(r->t, v->leader));
+        sim_text_format(out, " follows %s", lang_name(r, v->leader));
 }
 
 /* ---- several nodes --------------------------------------------------------------------- */
@@ -218,7 +240,7 @@ static sim_set set_of(const lang_run *r, lang_nodes nodes)
 static void show_set(const lang_run *r, sim_set set, sim_text *out)
 {
     sim_text_put(out, set ? " " : " nobody");
-    lang_put_set(r->t, set, out);
+    lang_put_set(r, set, out);
 }
 
 static bool is_set(lang_run *r, const lang_predicate *t, sim_id node)
@@ -275,6 +297,8 @@ static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_t
 
 static bool parse_last(lang_parser *p, lang_predicate *out)
 {
+    if (lang_next_is(p, "at"))
+        return lang_parse_value(p, out);
     const lang_token *t = lang_need(p, "the last index");
     if (!t)
         return false;
@@ -292,7 +316,7 @@ static bool is_last(lang_run *r, const lang_predicate *t, sim_id node)
     sim_entry_id last = view(r, node)->last;
     if (t->given)
         return last.index == t->point.index && last.term == t->point.term;
-    return last.index == t->number;
+    return lang_number_is(t, last.index);
 }
 
 static void show_last(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
@@ -342,16 +366,15 @@ static bool is_log(lang_run *r, const lang_predicate *t, sim_id node)
     for (uint64_t i = t->points_n; i > 0; i--) {
         sim_entry e;
         sim_entry_id p = t->points[i - 1];
-        if (v->first + i - 1 != p.index || !sim_entry_of(r->t, node, p.index, &e) ||
+        if (v->first + i - 1 != p.index || !r->source->entry(r->self, node, p.index, &e) ||
             e.term != p.term)
             return false;
     }
     return true;
 }
 
-static void show_log(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+void lang_put_log(const lang_run *r, sim_id node, sim_text *out)
 {
-    (void)t;
     const sim_view *v = view(r, node);
     uint64_t first = v->first, last = v->last.index;
     sim_text_put(out, "log \"");
@@ -366,9 +389,15 @@ static void show_log(lang_run *r, const lang_predicate *t, sim_id node, sim_text
             sim_text_char(out, ' ');
         sim_text_u64(out, i);
         sim_text_char(out, '@');
-        sim_text_u64(out, sim_entry_of(r->t, node, i, &e) ? e.term : 0);
+        sim_text_u64(out, r->source->entry(r->self, node, i, &e) ? e.term : 0);
     }
     sim_text_char(out, '"');
+}
+
+static void show_log(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+{
+    (void)t;
+    lang_put_log(r, node, out);
 }
 
 static bool parse_snapshot(lang_parser *p, lang_predicate *out)
@@ -397,6 +426,11 @@ static void show_snapshot(lang_run *r, const lang_predicate *t, sim_id node, sim
 
 /* ---- the application ------------------------------------------------------------------- */
 
+static bool has_app_show(const scenario_source *source)
+{
+    return source->app_show;
+}
+
 static bool parse_state(lang_parser *p, lang_predicate *out)
 {
     return lang_parse_text(p, "the state", &out->text, NULL);
@@ -405,7 +439,7 @@ static bool parse_state(lang_parser *p, lang_predicate *out)
 static bool is_state(lang_run *r, const lang_predicate *t, sim_id node)
 {
     sim_text_clear(&r->scratch);
-    sim_app_show(r->t, node, &r->scratch);
+    r->source->app_show(r->self, node, &r->scratch);
     return !strcmp(r->scratch.at ? r->scratch.at : "", t->text);
 }
 
@@ -413,7 +447,7 @@ static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_te
 {
     (void)t;
     sim_text_put(out, "state \"");
-    sim_app_show(r->t, node, out);
+    r->source->app_show(r->self, node, out);
     sim_text_char(out, '"');
 }
 
@@ -436,7 +470,7 @@ static void show_leader(lang_run *r, const lang_predicate *t, sim_text *out)
     (void)t;
     sim_id leader = lang_leader(r);
     if (leader)
-        sim_text_format(out, "leader %s", sim_name(r->t, leader));
+        sim_text_format(out, "leader %s", lang_name(r, leader));
     else
         sim_text_put(out, "no leader");
 }
@@ -453,8 +487,10 @@ static bool applied_equal(lang_run *r, const lang_predicate *t)
     const sim_set all = lang_members(r);
     const sim_id first = sim_next(all, 0);
     for (sim_id id = 0; (id = sim_next(all, id));)
-        if (is_crashed(r, id) || sim_applied(r->t, id) != sim_applied(r->t, first) ||
-            sim_app_hash(r->t, id) != sim_app_hash(r->t, first))
+        if (is_crashed(r, id) ||
+            r->source->applied(r->self, id) != r->source->applied(r->self, first) ||
+            (r->source->app_hash &&
+             r->source->app_hash(r->self, id) != r->source->app_hash(r->self, first)))
             return false;
     return true;
 }
@@ -464,15 +500,15 @@ static void show_applied_equal(lang_run *r, const lang_predicate *t, sim_text *o
     const sim_set all = lang_members(r);
     const sim_id first = sim_next(all, 0);
     if (applied_equal(r, t)) {
-        sim_text_format(out, "all applied %" PRIu64, sim_applied(r->t, first));
+        sim_text_format(out, "all applied %" PRIu64, r->source->applied(r->self, first));
         return;
     }
     for (sim_id id = 0; (id = sim_next(all, id));) {
-        sim_text_format(out, "%s%s ", id != first ? ", " : "", sim_name(r->t, id));
+        sim_text_format(out, "%s%s ", id != first ? ", " : "", lang_name(r, id));
         if (is_crashed(r, id))
             sim_text_put(out, "crashed");
         else
-            sim_text_format(out, "applied %" PRIu64, sim_applied(r->t, id));
+            sim_text_format(out, "applied %" PRIu64, r->source->applied(r->self, id));
     }
 }
 
@@ -495,25 +531,25 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The nodes are followers.",
      .text = "A crashed node has no role.",
      .example = "cluster 3\nexpect all follower\n",
-     .ops = &(const lang_ops){WORD(role)}},
+     .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "pre_candidate",
      .forms = "NODES pre_candidate",
      .summary = "They ask whether an election could be won (thesis 9.6).",
      .text = "Only with the option `pre_vote`.",
      .example = "cluster 3\noption pre_vote on\ntimeout n1\nexpect n1 pre_candidate\n",
-     .ops = &(const lang_ops){WORD(role)}},
+     .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "candidate",
      .forms = "NODES candidate",
      .summary = "They stand for election.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 candidate\n",
-     .ops = &(const lang_ops){WORD(role)}},
+     .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "learner",
      .forms = "NODES learner",
      .summary = "They receive the log and count for nothing (thesis 4.2.1).",
      .text = "A spare that is no member yet is a follower that never stands for election.",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n4 learner and not n1 learner\n",
-     .ops = &(const lang_ops){WORD(role)}},
+     .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "leader",
      .forms = "NODES leader\nleader\nleader NODE\nno leader",
      .summary = "They lead; or alone: there is a leader, it is that node, there is none.",
@@ -522,21 +558,22 @@ const scenario_command_info lang_node_conditions[] = {
              "node that is behind others can be asked with `expect n3 leader`.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){WORD(role), .cluster_parse = parse_leader,
-                              .cluster_holds = has_leader, .cluster_actual = show_leader}},
+     .ops =
+         &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE, .cluster_parse = parse_leader,
+                           .cluster_holds = has_leader, .cluster_actual = show_leader}},
     {.name = "term",
-     .forms = "NODES term [at least] N",
+     .forms = "NODES term [at least|most] N",
      .summary = "Their current term.",
      .text = "A crashed node shows what its disk would give it back; the same goes for `vote`, "
              "`last`, `first`, `durable` and `log`.",
      .example = "cluster 3\ntimeout n1\nexpect n1 term 1\nexpect n2 term 0\n",
-     .ops = &(const lang_ops){NUMBER(term)}},
+     .ops = &(const lang_ops){NUMBER(term), .reads = SIM_STATE_TERM}},
     {.name = "vote",
      .forms = "NODES vote NODE\nNODES vote nobody",
      .summary = "Whom they voted for in their term.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 vote n1\nexpect n2 vote nobody\n",
-     .ops = &(const lang_ops){NODE(vote)}},
+     .ops = &(const lang_ops){NODE(vote), .reads = SIM_STATE_VOTE}},
     {.name = "follows",
      .forms = "NODES follows NODE\nNODES follows nobody",
      .summary = "Whom they know as the leader of their term.",
@@ -545,11 +582,12 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\nelect n1\nexpect n2 n3 follows n1\nexpect n1 follows nobody\n"
                 "expect followers follows leader\nexpect all follows n1\n",
      .ops = &(const lang_ops){.value = followed,
+                              .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
                               .node_parse = parse_node,
                               .node_holds = is_follower_of,
                               .node_actual = show_followed}},
     {.name = "commit",
-     .forms = "NODES commit [at least] N",
+     .forms = "NODES commit [at least|most] N",
      .summary = "The highest index that they know to be committed.",
      .text = "Each new leader first appends an entry of its own, which counts, too. It is not "
              "kept on "
@@ -557,10 +595,10 @@ const scenario_command_info lang_node_conditions[] = {
              "several entries: `await` with `at least`, or the number may be stepped over.",
      .example = "cluster 3\nelect n1\nexpect n1 commit 1 and n2 commit 0\n"
                 "propose n1 \"add 1\"\npropose n1 \"add 2\"\n"
-                "await n2 commit at least 2 within 1s\n",
-     .ops = &(const lang_ops){NUMBER(commit)}},
+                "await n2 commit at least 2 within 1s\nexpect all commit at most 3\n",
+     .ops = &(const lang_ops){NUMBER(commit), .reads = SIM_STATE_COMMIT}},
     {.name = "applied",
-     .forms = "NODES applied [at least] N\nall applied equal",
+     .forms = "NODES applied [at least|most] N\nall applied equal",
      .summary = "The highest index that their application has carried out.",
      .text =
          "`all applied equal` holds when no member is crashed, all have applied equally far "
@@ -568,37 +606,39 @@ const scenario_command_info lang_node_conditions[] = {
          "that the leader of the highest term uses; without a leader, all nodes.",
      .example = "cluster 3\nelect n1\nexpect n1 applied 1\nexpect not all applied equal\n"
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
-     .ops = &(const lang_ops){NUMBER(applied), .cluster_parse = parse_equal,
-                              .cluster_holds = applied_equal,
+     .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
+                              .cluster_parse = parse_equal, .cluster_holds = applied_equal,
                               .cluster_actual = show_applied_equal, .not_first = true}},
     {.name = "last",
-     .forms = "NODES last N\nNODES last N@T",
+     .forms = "NODES last [at least|most] N\nNODES last N@T",
      .summary = "The last index of their log, and its term.",
      .text = "0, or 0@0, is the empty log.",
      .example = "cluster 3\nexpect all last 0@0\nelect n1\nexpect all last 1@1\n",
      .ops = &(const lang_ops){.node_parse = parse_last,
+                              .reads = SIM_STATE_LAST,
                               .node_holds = is_last,
                               .node_actual = show_last}},
     {.name = "first",
-     .forms = "NODES first [at least] N",
+     .forms = "NODES first [at least|most] N",
      .summary = "The lowest index that they keep in their log.",
      .text = "It is 1 as long as nothing was compacted, and the one after the snapshot then.",
      .example = "cluster 3\npreset elected n1\nexpect n1 first 1\nsnapshot n1\n"
                 "expect n1 first 2\n",
-     .ops = &(const lang_ops){NUMBER(first)}},
+     .ops = &(const lang_ops){NUMBER(first), .reads = SIM_STATE_SNAPSHOT}},
     {.name = "durable",
-     .forms = "NODES durable [at least] N",
+     .forms = "NODES durable [at least|most] N",
      .summary = "The highest index that is safe on their disks.",
      .text = "Less than `last` while writes are under way or the disk is held.",
      .example = "cluster 3\npreset elected n1\nhold disk n2\npropose n1 \"add 1\"\nsettle\n"
                 "expect n2 last 2 durable 1\n",
-     .ops = &(const lang_ops){NUMBER(durable)}},
+     .ops = &(const lang_ops){NUMBER(durable), .reads = SIM_STATE_DURABLE}},
     {.name = "log",
      .forms = "NODES log \"1@1 2@1 …\"",
      .summary = "Their whole log, index@term from the first on that they keep.",
      .text = "An empty text is an empty log. What a snapshot stands for is not in it.",
      .example = "cluster 3\nexpect all log \"\"\nelect n1\nexpect all log \"1@1\"\n",
      .ops = &(const lang_ops){.node_parse = parse_log,
+                              .reads = SIM_STATE_LAST,
                               .node_holds = is_log,
                               .node_actual = show_log}},
     {.name = "snapshot",
@@ -608,6 +648,7 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\npreset elected n1\nexpect all snapshot 0@0\nsnapshot n2\n"
                 "expect n2 snapshot 1@1 log \"\"\n",
      .ops = &(const lang_ops){.node_parse = parse_snapshot,
+                              .reads = SIM_STATE_SNAPSHOT,
                               .node_holds = is_snapshot,
                               .node_actual = show_snapshot}},
     {.name = "config",
@@ -619,6 +660,7 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\nspare n4\npreset elected n1\nexpect n1 config n1 n2 n3\n"
                 "add n4\nsettle\nexpect n1 config n1 n2 n3 n4\n",
      .ops = &(const lang_ops){.node_parse = parse_members,
+                              .reads = SIM_STATE_CONFIG,
                               .node_holds = is_config,
                               .node_actual = show_config}},
     {.name = "learners",
@@ -626,23 +668,23 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "Who learns without a vote, as far as they know (thesis 4.2.1).",
      .text = "",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n1 config n1 n2 n3 learners n4\n",
-     .ops = &(const lang_ops){SET(learners)}},
+     .ops = &(const lang_ops){SET(learners), .reads = SIM_STATE_CONFIG}},
     {.name = "transferring",
      .forms = "NODES transferring NODE\nNODES transferring nobody",
      .summary = "To whom they are handing leadership over (thesis 3.10).",
      .text = "While that goes on a leader refuses commands.",
      .example = "cluster 3\npreset elected n1\nisolate n2\ntransfer n1 -> n2\n"
                 "expect n1 leader transferring n2\n",
-     .ops = &(const lang_ops){SET(transferring)}},
+     .ops = &(const lang_ops){SET(transferring), .reads = SIM_STATE_TRANSFERRING}},
     {.name = "sessions",
-     .forms = "NODES sessions [at least] N",
+     .forms = "NODES sessions [at least|most] N",
      .summary = "How many clients have an open session in their state (thesis 6.3).",
      .text = "Sessions are made and expire by the log, so nodes that have applied as much "
              "have the same. One that has not been used for so long (`session_ttl`) goes when "
              "the next entry of any session is applied.",
      .example = "cluster 3\npreset elected n1\nrequest alice \"add 1\" as one\nsettle\n"
                 "expect one ok \"1\" and n1 sessions 1\n",
-     .ops = &(const lang_ops){NUMBER(sessions)}},
+     .ops = &(const lang_ops){NUMBER(sessions), .available = has_sessions}},
     {.name = "up",
      .forms = "NODES up",
      .summary = "They run: neither crashed nor paused.",
@@ -667,13 +709,14 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "A crashed node's application is gone until it restarts.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 2\"\nsettle\nexpect n1 state \"2\"\n",
      .ops = &(const lang_ops){.node_parse = parse_state,
+                              .available = has_app_show,
                               .node_holds = is_state,
                               .node_actual = show_state}},
     {.name = "role_changes",
-     .forms = "NODES role_changes [at least] N",
+     .forms = "NODES role_changes [at least|most] N",
      .summary = "How often they changed their role since the scenario began.",
      .text = "",
      .example = "cluster 3\nelect n1\nexpect n1 role_changes 2\nexpect n2 role_changes 0\n",
-     .ops = &(const lang_ops){NUMBER(role_changes)}},
+     .ops = &(const lang_ops){NUMBER(role_changes), .available = has_role_changes}},
     {0},
 };

@@ -66,7 +66,7 @@ static bool was_refused(const sim_request *q, const char *why)
 static bool parse_status(lang_parser *p, lang_predicate *out)
 {
     const lang_token *t = lang_need(p, "what became of the request");
-    const char *names[SIM_STATUS_COUNT + 2] = {[SIM_STATUS_COUNT] = "refused"};
+    const char *names[SIM_STATUS_COUNT + 3] = {[SIM_STATUS_COUNT] = "refused", "committed"};
     uint32_t status;
     for (uint32_t i = 0; i < SIM_STATUS_COUNT; i++)
         names[i] = sim_status_name((sim_status)i);
@@ -85,10 +85,25 @@ static bool parse_status(lang_parser *p, lang_predicate *out)
     return true;
 }
 
-static bool request_of(const lang_run *r, const lang_predicate *t, sim_request *out)
+bool lang_request_of(const lang_run *r, uint32_t name, sim_request *out)
 {
-    uint64_t id = r->requests[t->request];
-    return id && sim_request_of(r->t, id, out);
+    return r->t ? sim_request_of(r->t, r->requests[name], out)
+                : r->source->request(r->self, r->s->names[name], out);
+}
+
+bool lang_has_requests(const scenario_source *source)
+{
+    return source->request;
+}
+
+bool lang_no_request(lang_parser *p, const lang_token *t)
+{
+    enum { CANDIDATES_MAX = 64 };
+    const size_t n = p->s->names_n < CANDIDATES_MAX ? p->s->names_n : CANDIDATES_MAX;
+    return lang_mistake(
+        p, t,
+        lang_hint_nearest(p, t, p->s->names, n, "propose NODE \"command\" as NAME makes one"),
+        "no request is called %s up to here", lang_q(p, t));
 }
 
 static bool is_request(lang_run *r, const lang_predicate *t)
@@ -96,8 +111,8 @@ static bool is_request(lang_run *r, const lang_predicate *t)
     sim_request q;
     sim_set to = 0;
     if (t->status == LANG_REFUSED)
-        return request_of(r, t, &q) && was_refused(&q, t->text);
-    if (!request_of(r, t, &q) || q.status != (sim_status)t->status)
+        return lang_request_of(r, t->request, &q) && was_refused(&q, t->text);
+    if (!lang_request_of(r, t->request, &q) || q.status != (sim_status)t->status)
         return false;
     if (t->text && strcmp(q.answer ? q.answer : "", t->text) != 0)
         return false;
@@ -108,13 +123,13 @@ static void show_request(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     sim_request q;
     sim_text_put(out, r->s->names[t->request]);
-    if (!request_of(r, t, &q)) {
+    if (!lang_request_of(r, t->request, &q)) {
         sim_text_put(out, " was not made");
         return;
     }
     sim_text_format(out, " %s", sim_status_name(q.status));
     if (q.status == SIM_STATUS_REDIRECT && q.leader)
-        sim_text_format(out, " %s", sim_name(r->t, q.leader));
+        sim_text_format(out, " %s", lang_name(r, q.leader));
     else if (q.answer)
         sim_text_format(out, " \"%.*s\"", ANSWER_SHOWN_MAX, q.answer);
 }
@@ -140,6 +155,7 @@ const scenario_command_info lang_request_conditions[] = {
                 "propose n1 \"add 1\" as here\nexpect here pending\nsettle\n"
                 "expect here ok \"1\"\n",
      .ops = &(const lang_ops){.not_first = true,
+                              .available = lang_has_requests,
                               .cluster_parse = parse_status,
                               .cluster_holds = is_request,
                               .cluster_actual = show_request}},

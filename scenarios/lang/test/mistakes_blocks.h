@@ -421,7 +421,7 @@ static const struct mistake of_blocks[] = {
      "5:11+1 a node is missing here | write: drop [all] [A -> B] [TYPE] [#ID]\n"
      "6:9+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "7:16+3 'foo' is no node, type or number of a message | write: expect message [A -> B] [TYPE] [FIELD VALUE]…, or expect no message [A -> B] [TYPE] [FIELD VALUE]…\n"
-     "8:13+3 'foo' is no node, type or number of a message | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least] N times]\n"
+     "8:13+3 'foo' is no node, type or number of a message | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]\n"
      "9:14+2 a node sends nothing to itself\n"
      "10:16+1 a type of message is missing here | write: inject A -> B TYPE [FIELD VALUE]…\n"},
     {"presets twice",

@@ -48,8 +48,7 @@ static const struct mistake of_words[] = {
           "hold n1 -> n2 RequestVote\n"
           "cut RequestVote\n"
           "expect n1 follows RequestVote\n"),
-     "2:15+11 'RequestVote' is a type of message, not a node | write: hold A -> B, or hold A <-> B, or hold disk NODES, or hold persisted NODES; deliver, drop, duplicate and delay take a type of message\n"
-     "3:5+11 'RequestVote' is a type of message, not a node | write: cut A -> B, or cut A <-> B; deliver, drop, duplicate and delay take a type of message\n"
+     "3:5+11 'RequestVote' is a type of message, not a node | write: cut A -> B, or cut A <-> B; deliver, drop, duplicate, delay and hold take a type of message\n"
      "4:19+11 'RequestVote' is a type of message, not a node | write: expect NODES follows NODE, or expect NODES follows nobody\n"},
     {"more than the command takes after its nodes",
      TEXT("cluster 3\n"
@@ -70,7 +69,7 @@ static const struct mistake of_words[] = {
           "expect all logs equal\n"
           "expect n1 queue 0\n"),
      "2:12+4 'logs' is not said of nodes | write: expect logs equal\n"
-     "3:11+5 'queue' is not said of nodes | write: expect queue [at least] N\n"},
+     "3:11+5 'queue' is not said of nodes | write: expect queue [at least|most] N\n"},
     {"a node named twice",
      TEXT("cluster 5\n"
           "crash n1 n2 n1\n"),
@@ -96,7 +95,7 @@ static const struct mistake of_words[] = {
     {"a missing number",
      TEXT("cluster 3\n"
           "expect n1 commit\n"),
-     "2:17+1 a number is missing here | write: expect NODES commit [at least] N\n"},
+     "2:17+1 a number is missing here | write: expect NODES commit [at least|most] N\n"},
     {"a command as other languages have it",
      TEXT("cluster 3\n"
           "stabilize\n"
@@ -105,7 +104,7 @@ static const struct mistake of_words[] = {
           "wait 5s\n"),
      "2:1+9 there is no command 'stabilize' | write: settle [only NODES] [until CONDITION]\n"
      "3:1+12 there is no command 'start_node,1' | write: cluster N, or cluster NAME…\n"
-     "4:1+16 there is no command 'assert_is_leader' | write: expect CONDITION [and CONDITION]…, or expect not CONDITION\n"
+     "4:1+16 there is no command 'assert_is_leader' | write: expect CONDITION [and|or CONDITION]…, or expect not CONDITION\n"
      "5:1+4 there is no command 'wait' | write: advance DURATION\n"},
     {"nodes, messages and conditions as other languages have them",
      TEXT("cluster 3\n"
@@ -124,12 +123,12 @@ static const struct mistake of_words[] = {
      "6:9+3 'deliver' moves one message, or the next N | settle delivers all that can move\n"
      "7:11+2 'is' does not belong here | leave it out: expect n1 leader term 2\n"
      "8:8+10 'expect' asks what is true now | let time flow: await leader within 2s\n"
-     "9:19+1 'least' must stand here, not '3' | write: expect NODES term [at least] N\n"},
+     "9:19+1 'least' or 'most' must follow 'at' | write: expect NODES term [at least|most] N\n"},
     {"the number of a message where a whole link is meant",
      TEXT("cluster 3\n"
-          "hold n1 -> n2 #7\n"
+          "hold n1 <-> n2 #7\n"
           "hold n1 -> n2 # 7\n"),
-     "2:15+2 '#7' does not belong here | write: hold A -> B, or hold A <-> B, or hold disk NODES, or hold persisted NODES\n"},
+     "2:16+2 one message has only one direction | leave the link out\n"},
     {"an unknown command",
      TEXT("cluster 5\n"
           "delivr n1\n"
@@ -278,8 +277,8 @@ static const struct mistake of_words[] = {
           "expect term 3\n"
           "expect applied 3\n"
           "expect pending\n"),
-     "2:8+4 a node is missing before 'term' | write: expect NODES term [at least] N\n"
-     "3:8+7 a node is missing before 'applied' | write: expect NODES applied [at least] N, or expect all applied equal\n"
+     "2:8+4 a node is missing before 'term' | write: expect NODES term [at least|most] N\n"
+     "3:8+7 a node is missing before 'applied' | write: expect NODES applied [at least|most] N, or expect all applied equal\n"
      "4:8+7 the name of a request is missing before 'pending' | write: expect NAME pending, or expect NAME ok [\"answer\"], or expect NAME failed [\"why\"], or expect NAME redirect [NODE], or expect NAME retry, or expect NAME timeout, or expect NAME refused [WHY]\n"},
     {"a request that cannot be called so",
      TEXT("cluster 5\n"
@@ -305,14 +304,14 @@ static const struct mistake of_words[] = {
      TEXT("cluster 5\n"
           "expect event role n1 2\n"
           "expect sent n1 -> n2 RequestVote 2 tims\n"),
-     "2:23+1 'times' is missing here | write: expect event KIND [NODE] [FIELD VALUE]… [[at least] N times], or expect no event KIND [NODE] [FIELD VALUE]…\n"
-     "3:36+4 'times' must stand here, not 'tims' | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least] N times]\n"},
+     "2:23+1 'times' is missing here | write: expect event KIND [NODE] [FIELD VALUE]… [[at least|most] N times], or expect no event KIND [NODE] [FIELD VALUE]…\n"
+     "3:36+4 'times' must stand here, not 'tims' | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]\n"},
     {"a count of what is not named",
      TEXT("cluster 5\n"
           "expect sent leader -> n2 RequestVote\n"
           "expect sent\n"),
      "2:13+6 nodes must be named here, not 'leader' | what was sent is counted as it happens\n"
-     "3:12+1 a message is missing here | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least] N times]\n"},
+     "3:12+1 a message is missing here | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]\n"},
     {"no nodes",
      TEXT("cluster 0\n"
           "crash n1\n"),
@@ -363,7 +362,7 @@ static const struct mistake of_words[] = {
           "expect n1 term 99999999999999999999\n"),
      "2:23+1 the entry must be at least 1, not '0'\n"
      "3:9+1 the number of messages must be at least 1 and at most 1000000, not '0'\n"
-     "4:14+2 'queue' must be a number, not '-1' | write: expect queue [at least] N\n"
+     "4:14+2 'queue' must be a number, not '-1' | write: expect queue [at least|most] N\n"
      "5:16+20 'term' must be at least 0 and at most 18446744073709551615, not '99999999999999999999'\n"},
     {"bad ratios",
      TEXT("cluster 5\n"

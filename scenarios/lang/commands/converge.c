@@ -1,0 +1,141 @@
+/* converge.c - `converge`: heartbeats and deliveries until the followers have caught up. */
+#include "scenarios/lang/commands/commands.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { HEARTBEATS_MAX = 32 };
+
+/* The running leader of the highest term among these nodes, or 0. */
+static sim_id newest_leader(const sim *t, sim_set nodes)
+{
+    sim_id leader = 0;
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (sim_lifecycle_of(t, id) == SIM_UP && sim_view_of(t, id)->role == SIM_LEADER &&
+            (!leader || sim_view_of(t, id)->term > sim_view_of(t, leader)->term))
+            leader = id;
+    return leader;
+}
+
+static sim_set reachable_members(const sim *t, sim_id leader, sim_set nodes)
+{
+    const sim_view *view = sim_view_of(t, leader);
+    sim_set reachable = 0;
+    nodes &= view->voters | view->outgoing | view->learners;
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (id != leader && sim_lifecycle_of(t, id) == SIM_UP && sim_reachable(t, leader, id) &&
+            sim_reachable(t, id, leader))
+            reachable |= sim_one(id);
+    return reachable;
+}
+
+static sim_id first_lagging(const sim *t, sim_id leader, sim_set followers)
+{
+    const sim_view *ahead = sim_view_of(t, leader);
+    for (sim_id id = 0; (id = sim_next(followers, id));) {
+        const sim_view *view = sim_view_of(t, id);
+        if (view->term != ahead->term || view->leader != leader ||
+            view->commit < ahead->commit || view->last.index != ahead->last.index ||
+            view->last.term != ahead->last.term)
+            return id;
+    }
+    return 0;
+}
+
+/* A view as a condition on the node. */
+static char *describe(lang_run *r, sim_id node, sim_id leader, const sim_view *view)
+{
+    sim_text text = {0};
+    sim_text_format(
+        &text, "%s last %" PRIu64 "@%" PRIu64 " commit %" PRIu64 " term %" PRIu64 " follows %s",
+        lang_name(r, node), view->last.index, view->last.term, view->commit, view->term,
+        leader && leader != node ? lang_name(r, leader) : "nobody");
+    return lang_keep(&r->out->arena, &text);
+}
+
+/* The failure becomes a failed expectation, from which the report explains the cause. */
+static bool give_up(lang_run *r, char *expected, char *actual)
+{
+    if (r->tolerant || sim_violation_raise_deferred(r->t))
+        return false;
+    r->out->expected = expected;
+    r->out->actual = actual;
+    lang_tell_expectation(r, "converge", actual, false);
+    return false;
+}
+
+static bool fail_without_leader(lang_run *r)
+{
+    const sim_id paused = lang_leader(r);
+    sim_text expected = {0};
+    sim_text actual = {0};
+    sim_text_put(&expected, paused ? "leader up" : "leader");
+    sim_text_format(&actual, "%s%s", lang_name(r, paused), paused ? " paused" : "no leader");
+    r->error =
+        (sim_error){.text = "converge cannot finish: no leader is running",
+                    .hint = "it starts no election; use 'elect' or 'await leader within 5s'"};
+    return give_up(r, lang_keep(&r->out->arena, &expected), lang_keep(&r->out->arena, &actual));
+}
+
+static bool fail_lagging(lang_run *r, sim_id leader, sim_id follower)
+{
+    const sim_view *behind = lang_view(r, follower);
+    snprintf(r->error.text, sizeof r->error.text,
+             "converge cannot finish: %s is still behind %s after %d heartbeats",
+             lang_name(r, follower), lang_name(r, leader), HEARTBEATS_MAX);
+    return give_up(r, describe(r, follower, leader, lang_view(r, leader)),
+                   describe(r, follower, behind->leader, behind));
+}
+
+bool lang_converge_next(lang_run *r, sim_id *leader)
+{
+    sim_set rest = sim_first_nodes(sim_nodes(r->t));
+    if (!newest_leader(r->t, rest))
+        return fail_without_leader(r);
+    while ((*leader = newest_leader(r->t, rest))) {
+        const sim_set followers = reachable_members(r->t, *leader, rest);
+        const sim_id lagging = first_lagging(r->t, *leader, followers);
+        if (lagging && r->heartbeats >= HEARTBEATS_MAX)
+            return fail_lagging(r, *leader, lagging);
+        /* Even equal logs need one heartbeat, because an acknowledgment may have been lost. */
+        if (lagging || (followers && !sim_has(r->heartbeat_senders, *leader))) {
+            r->heartbeats++;
+            r->heartbeat_senders |= sim_one(*leader);
+            return sim_heartbeat(r->t, *leader, &r->error);
+        }
+        rest &= ~(followers | sim_one(*leader));
+    }
+    return true;
+}
+
+static bool parse_converge(lang_parser *p, lang_args *out)
+{
+    (void)out;
+    return lang_parse_done(p);
+}
+
+static bool run_converge(lang_run *r, const lang_args *a)
+{
+    (void)a;
+    sim_id leader = 0;
+    while (sim_settle(r->t, 0, NULL, NULL, &r->error) && lang_converge_next(r, &leader))
+        if (!leader)
+            return true;
+    return false;
+}
+
+const scenario_command_info lang_converge_commands[] = {
+    {.name = "converge",
+     .forms = "converge",
+     .summary = "Sends heartbeats and delivers until reachable followers have caught up.",
+     .text = "Afterwards they have their leader's term, log and commit index. A member is "
+             "reachable if it is up and neither direction of its link to the leader is cut. A "
+             "held link counts as reachable. In a partition, each side converges to its own "
+             "leader. No election timer fires. The command fails without a leader, or after 32 "
+             "heartbeats, and the report explains why it waits.",
+     .example = "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 5\"\nconverge\n"
+                "expect n1 n2 state \"5\" and n3 state \"0\"\n"
+                "heal\nconverge\nexpect all state \"5\"\n",
+     .ops = &(const lang_ops){.parse = parse_converge, .run = run_converge, .definable = true}},
+    {0},
+};

@@ -1,0 +1,112 @@
+/* condition_query.c - one condition, parsed and evaluated without a scenario file. */
+#include "scenarios/lang/conditions/conditions.h"
+#include "scenarios/lang/parser.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct scenario_query {
+    scenario *scenario; /* has no steps; owns the condition, its counters and its names */
+    const lang_condition *condition;
+    sim_engine engine; /* only its message types are used */
+    lang_run run;
+};
+
+static void add_types(lang_parser *p, const scenario_subject *subject, sim_engine *engine)
+{
+    static const sim_message_value no_values[] = {{0}};
+    *engine = sim_engine_native;
+    sim_message_type *types = sim_arena_take(p->arena, UINT8_MAX * sizeof *types);
+    memcpy(types, engine->types, engine->type_count * sizeof *types);
+    engine->types = types;
+    p->s->config.engine = engine;
+    p->any_fields = subject->types_n > 0;
+    for (uint32_t i = 0; i < subject->types_n && engine->type_count < UINT8_MAX; i++)
+        if (!lang_type_of(p, &(lang_token){.text = subject->types[i]}))
+            types[engine->type_count++] =
+                (sim_message_type){subject->types[i], no_values, sizeof(sim_message)};
+}
+
+static const lang_condition *parse_text(lang_parser *p)
+{
+    lang_lines *lines = &p->s->lines[0];
+    lang_lex(&p->s->files[0], p->arena, p->diags, lines);
+    p->line = lines->n ? &lines->at[0] : p->s->setup_last;
+    p->tokens = p->line->tokens;
+    p->n = p->line->n;
+    p->command = lang_command_named("expect", strlen("expect"));
+    if (lines->n > 1)
+        lang_mistake_line(p, &lines->at[1], NULL, "join them with 'and'",
+                          "a condition has only one line");
+    const lang_condition *condition = p->line->bad ? NULL : lang_parse_condition(p);
+    return condition && lang_parse_done(p) ? condition : NULL;
+}
+
+scenario_query *scenario_query_new(const char *text, const scenario_subject *subject,
+                                   scenario_diagnostics *diags)
+{
+    const uint64_t before = diags->errors;
+    scenario_query *q = sim_alloc(sizeof *q);
+    lang_parser *p = lang_parser_new("condition", text, strlen(text), diags);
+    q->scenario = p->s;
+    p->source = subject->source;
+    p->cluster_set = true;
+    p->s->config.nodes = subject->nodes_n;
+    for (uint32_t i = 0; i < subject->nodes_n; i++)
+        p->names[i + 1] = subject->nodes[i];
+    for (uint32_t i = 0; i < subject->requests_n; i++)
+        lang_request_named(p, subject->requests[i]);
+    add_types(p, subject, &q->engine);
+    q->condition = parse_text(p);
+    free(p);
+    if (!q->condition || diags->errors != before) {
+        scenario_query_free(q);
+        return NULL;
+    }
+    q->run = (lang_run){.s = q->scenario,
+                        .source = subject->source,
+                        .self = subject->self,
+                        .counters_end = q->scenario->counters_n};
+    lang_history_init(&q->run, &q->scenario->arena);
+    return q;
+}
+
+void scenario_query_free(scenario_query *q)
+{
+    if (!q)
+        return;
+    sim_text_free(&q->run.scratch);
+    scenario_free(q->scenario);
+    free(q);
+}
+
+bool scenario_query_observe(scenario_query *q, const sim_event *event)
+{
+    return lang_history_add(&q->run, event);
+}
+
+void scenario_query_reset(scenario_query *q)
+{
+    memset(q->run.counts, 0, q->scenario->counters_n * sizeof *q->run.counts);
+}
+
+bool scenario_query_holds(scenario_query *q)
+{
+    q->run.met_unknown = false;
+    const bool holds = lang_holds(&q->run, q->condition);
+    q->run.met_unknown &= !holds;
+    return holds;
+}
+
+bool scenario_query_is_unknown(const scenario_query *q)
+{
+    return q->run.met_unknown;
+}
+
+void scenario_query_actual(scenario_query *q, sim_text *out)
+{
+    sim_text expected = {0};
+    lang_describe(&q->run, q->condition, &expected, out);
+    sim_text_free(&expected);
+}

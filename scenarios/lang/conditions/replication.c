@@ -1,0 +1,200 @@
+/* replication.c - how far an entry has come, and what a leader knows about it. */
+#include "scenarios/lang/conditions/conditions.h"
+#include "sim/base/memory.h"
+
+#include <inttypes.h>
+
+/* ---- the entry of a request ------------------------------------------------------------ */
+
+static bool follow_request(lang_parser *p, lang_predicate *out)
+{
+    scenario *s = p->s;
+    while (out->followed < s->followed_n && s->followed[out->followed] != out->request)
+        out->followed++;
+    if (out->followed == s->followed_n && !p->dry) {
+        s->followed = sim_grow(s->followed, &s->followed_capacity, s->followed_n + 1,
+                               sizeof *s->followed);
+        s->followed[s->followed_n++] = out->request;
+    }
+    return true;
+}
+
+/* A client's first request initially points to the entry that opens its session. */
+static bool log_holds(const lang_run *r, sim_id node, sim_entry_id id)
+{
+    sim_entry entry;
+    return id.index && r->source->entry(r->self, node, id.index, &entry) &&
+           entry.term == id.term && entry.kind != SIM_ENTRY_SESSION;
+}
+
+static void record_commit(lang_run *r, size_t followed, const sim_request *request, sim_id node,
+                          uint64_t commit)
+{
+    if (r->commits[followed].request != request->id && request->point.index <= commit &&
+        log_holds(r, node, request->point))
+        r->commits[followed] = (lang_commit){request->id, request->point};
+}
+
+void lang_record_commits(lang_run *r, sim_id node, uint64_t commit)
+{
+    sim_request request;
+    for (size_t i = 0; node && i < r->s->followed_n; i++)
+        if (lang_request_of(r, r->s->followed[i], &request))
+            record_commit(r, i, &request, node, commit);
+}
+
+/* Sets *entry to the request's entry, or to 0@0.  Returns whether that is committed. */
+static bool find_entry(lang_run *r, const lang_predicate *t, sim_entry_id *entry)
+{
+    sim_request request;
+    *entry = (sim_entry_id){0};
+    if (!lang_request_of(r, t->request, &request))
+        return false;
+    /* A query may have begun after the commit. */
+    for (uint32_t node = 1; !r->t && node <= r->s->config.nodes; node++)
+        record_commit(r, t->followed, &request, (sim_id)node,
+                      lang_view(r, (sim_id)node)->commit);
+    const lang_commit *commit = &r->commits[t->followed];
+    const bool committed = commit->entry.index && commit->request == request.id;
+    *entry = committed ? commit->entry : request.point;
+    return committed;
+}
+
+static void put_entry(sim_entry_id entry, sim_text *out)
+{
+    if (entry.index)
+        sim_text_format(out, " (%" PRIu64 "@%" PRIu64 ")", entry.index, entry.term);
+    else
+        sim_text_put(out, " (it has no entry)");
+}
+
+static bool is_committed(lang_run *r, const lang_predicate *t)
+{
+    sim_entry_id entry;
+    return find_entry(r, t, &entry);
+}
+
+static void show_committed(lang_run *r, const lang_predicate *t, sim_text *out)
+{
+    sim_entry_id entry;
+    sim_text_format(out, "%s %scommitted", r->s->names[t->request],
+                    find_entry(r, t, &entry) ? "" : "not ");
+    put_entry(entry, out);
+}
+
+static bool parse_has(lang_parser *p, lang_predicate *out)
+{
+    const lang_token *name = lang_need(p, "the name of a request");
+    if (!name)
+        return false;
+    if (!name->quoted && (lang_request_find(p, name->text, &out->request) || p->dry))
+        return follow_request(p, out);
+    if (lang_row_named((const scenario_group[]){{"", lang_node_conditions}, {0}}, name->text,
+                       name->len))
+        return lang_mistake(p, name - 1, "leave it out: expect n1 leader term 2",
+                            "'has' does not belong here");
+    return lang_no_request(p, name);
+}
+
+static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
+{
+    sim_entry_id entry;
+    const bool committed = find_entry(r, t, &entry);
+    return log_holds(r, node, entry) ||
+           (committed && entry.index <= lang_view(r, node)->snapshot.index);
+}
+
+static void show_has(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+{
+    sim_entry_id entry;
+    find_entry(r, t, &entry);
+    sim_text_format(out, "%s %s", has_entry(r, t, node) ? "has" : "lacks",
+                    r->s->names[t->request]);
+    put_entry(entry, out);
+}
+
+/* ---- the leader's view ----------------------------------------------------------------- */
+
+static bool has_match(const scenario_source *source)
+{
+    return source->match;
+}
+
+static bool parse_sees(lang_parser *p, lang_predicate *out)
+{
+    const lang_token *word = &p->tokens[p->at - 1];
+    sim_id follower = 0;
+    if (!lang_parse_node_name(p, &follower))
+        return false;
+    out->node.fixed = sim_one(follower);
+    return lang_need_word(p, "match") && lang_parse_bound(p, out) &&
+           lang_parse_number(p, "the index", 0, UINT64_MAX, &out->number) &&
+           lang_engine_can(p, word, SIM_NEEDS_MATCH);
+}
+
+static bool is_leading(const lang_run *r, sim_id node)
+{
+    return r->source->lifecycle(r->self, node) != SIM_CRASHED &&
+           lang_view(r, node)->role == SIM_LEADER;
+}
+
+static bool sees_match(lang_run *r, const lang_predicate *t, sim_id node)
+{
+    return is_leading(r, node) &&
+           lang_number_is(t, r->source->match(r->self, node, sim_next(t->node.fixed, 0)));
+}
+
+static void show_match(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+{
+    const sim_id follower = sim_next(t->node.fixed, 0);
+    if (is_leading(r, node))
+        sim_text_format(out, "sees %s match %" PRIu64, lang_name(r, follower),
+                        r->source->match(r->self, node, follower));
+    else
+        sim_text_put(out, "is not a leader");
+}
+
+/* ---- the table ------------------------------------------------------------------------- */
+
+const scenario_command_info lang_replication_conditions[] = {
+    {.name = "committed",
+     .forms = "NAME committed",
+     .summary = "Some node has committed the entry of this request.",
+     .text = "This stays true after crashes and snapshots, and the client need not know it. "
+             "Reads and refused requests have no entry. A retry before the commit makes the "
+             "name refer to the new attempt.",
+     .example = "cluster 3\nelect n1\npropose n1 \"add 5\" as five\n"
+                "expect not five committed\nsettle\nexpect five committed\n",
+     .ops = &(const lang_ops){.not_first = true,
+                              .available = lang_has_requests,
+                              .reads = SIM_STATE_COMMIT | SIM_STATE_LAST,
+                              .cluster_parse = follow_request,
+                              .cluster_holds = is_committed,
+                              .cluster_actual = show_committed}},
+    {.name = "has",
+     .forms = "NODES has NAME",
+     .summary = "Their log or snapshot holds the entry of this request.",
+     .text = "The entry need not be durable or committed. For a crashed node, its disk counts.",
+     .example = "cluster 3\nelect n1\nisolate n2\npropose n1 \"add 5\" as five\nconverge\n"
+                "snapshot n3\nexpect n1 n3 has five and not n2 has five\n",
+     .ops = &(const lang_ops){.repeatable = true,
+                              .available = lang_has_requests,
+                              .reads = SIM_STATE_LAST,
+                              .node_parse = parse_has,
+                              .node_holds = has_entry,
+                              .node_actual = show_has}},
+    {.name = "sees",
+     .forms = "NODES sees NODE match [at least|most] N",
+     .summary = "They lead, and know that this node's log matches theirs up to N.",
+     .text = "This is `matchIndex` in the thesis, and 0 for a node that is not a member. The "
+             "scenario is not applicable to an engine that does not expose it.",
+     .example = "cluster 3\nelect n1\npropose n1 \"add 5\"\ndeliver n1 -> n2\n"
+                "expect n2 last 2 and n1 sees n2 match 1\n"
+                "deliver n2 -> n1\nexpect n1 sees n2 match 2\n",
+     .ops = &(const lang_ops){.repeatable = true,
+                              .available = has_match,
+                              .node_parse = parse_sees,
+                              .node_holds = sees_match,
+                              .node_actual = show_match}},
+    {0},
+};
