@@ -147,8 +147,12 @@ static int run_again(const subject *s)
         cmd_message("%s was cut short: it has no footer; what is there is compared", s->path);
     if (!outside_of_trace(s->path, header) || !bugs_of_trace(s->path, header))
         return CMD_USAGE;
-    const scenario_overrides over = {
-        .seed = &header->seed, .bugs = header->bugs, .bugs_n = header->bugs_n};
+    const scenario_overrides over = {.seed = &header->seed,
+                                     .bugs = header->bugs,
+                                     .bugs_n = header->bugs_n,
+                                     .options = header->overrides,
+                                     .options_n = header->overrides_n,
+                                     .keep_going = header->keep_going};
     load l;
     load_name name = {0};
     sim_text_put(&name.file, header->scenario);

@@ -40,11 +40,15 @@ static void header_members(const sim_config *config, sim_arena *arena, trace_hea
     sim_text_free(&text);
 }
 
-static void header_options(const sim_config *config, sim_arena *arena, trace_header *out)
+static void header_options(const sim_config *config, const scenario_overrides *over,
+                           sim_arena *arena, trace_header *out)
 {
     sim_options options = config->options;
     if (!config->options_set)
         sim_options_default(&options);
+    scenario_override_options(over, &options, &(sim_error){0}); /* the run reports an error */
+    out->overrides = over->options;
+    out->overrides_n = over->options_n;
     uint32_t n = 0;
     while (sim_option_table[n].name)
         n++;
@@ -117,10 +121,11 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .nodes = config->names,
         .nodes_n = config->nodes,
         .seed = o->over.seed ? *o->over.seed : config->seed,
+        .keep_going = o->over.keep_going,
     };
     out->cites = scenario_cites(s, &out->cites_n);
     header_members(config, arena, out);
-    header_options(config, arena, out);
+    header_options(config, &o->over, arena, out);
     header_bugs(config, &o->over, arena, out);
     header_source(s, o, arena, out);
 }

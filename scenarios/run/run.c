@@ -65,7 +65,7 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
     sim *cluster = scenario_cluster(s, &over, mistakes);
     if (cluster) {
         sim_violation_await(cluster, o->awaited);
-        scenario_run(s, cluster, o->stop, &out->outcome);
+        scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         finish(&l, sim_digest(cluster), out);
         sim_free(cluster);
     }
@@ -104,6 +104,10 @@ void run_why(const scenario_outcome *outcome, sim_text *out)
         sim_text_format(out, "expected %s, found %s", outcome->expected, outcome->actual);
     else
         sim_text_put(out, outcome->where.text ? outcome->where.text : "");
+    const size_t more = outcome->failures_n - (outcome->ending == SCENARIO_PASSED);
+    if (outcome->failures_n && more)
+        sim_text_format(out, " (and %zu%s failed expectation%s)", more,
+                        more < outcome->failures_n ? " more" : "", sim_plural(more));
 }
 
 /* Of a condition with several parts the outcome has the one that failed, the event has all. */
@@ -114,19 +118,42 @@ static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
     trace_failure_report(r->trace, &asked, colour, out);
 }
 
+uint64_t run_failing_seq(const run *r)
+{
+    if (!r->outcome.failures_n || r->outcome.ending == SCENARIO_PASSED)
+        return trace_failing_seq(r->trace);
+    for (uint64_t seq = r->trace->events_n; seq; seq--)
+        if (r->trace->events[seq - 1].kind == SIM_EVENT_VIOLATION)
+            return seq;
+    return r->trace->events_n;
+}
+
+static void add_failure(const scenario_failure *failure, bool colour, sim_text *out)
+{
+    scenario_diagnostic_show(&failure->where, colour, out);
+    if (failure->expected)
+        sim_text_format(out, "          expected  %s\n          actual    %s\n",
+                        failure->expected, failure->actual ? failure->actual : "");
+}
+
 void run_report(const run *r, bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
     if (q->result == SCENARIO_PASSED)
         return;
     assert(r->trace->events_n == r->trace->footer.events); /* recorded whole */
-    scenario_diagnostic_show(&q->where, colour, out);
-    if (q->expected)
-        sim_text_format(out, "          expected  %s\n          actual    %s\n", q->expected,
-                        q->actual ? q->actual : "");
+    for (size_t i = 0; i < q->failures_n; i++)
+        add_failure(&q->failures[i], colour, out);
+    if (q->ending != SCENARIO_PASSED)
+        add_failure(&(scenario_failure){.where = q->where,
+                                        .expected = q->expected,
+                                        .actual = q->actual},
+                    colour, out);
+    else if (q->failures_n > 1)
+        sim_text_format(out, "\nThe rest of this report is about line %u.\n", q->line);
     if (q->details)
         sim_text_format(out, "\n%s", q->details);
-    const uint64_t seq = trace_failing_seq(r->trace);
+    const uint64_t seq = run_failing_seq(r);
     if (q->expected && q->actual)
         add_reason(r, seq, colour, out);
     else if (seq && trace_is_failure(&r->trace->events[seq - 1]))

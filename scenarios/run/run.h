@@ -51,6 +51,8 @@ void run_why(const scenario_outcome *outcome, sim_text *out);
 /* What a person needs when it did not pass: where and what, the violation with its two facts,
  * and the state of that moment.  Made from the trace: record the whole. */
 void run_report(const run *r, bool colour, sim_text *out);
+/* The event that the report is about. */
+uint64_t run_failing_seq(const run *r);
 
 /* What stands on the first line of the trace.  Strings live in the arena, the scenario, its
  * engine or the options. */

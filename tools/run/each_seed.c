@@ -44,7 +44,7 @@ static bool try_seed(const run_settings *s, load *l, uint64_t seed, seed_tally *
     if (!cluster)
         return false;
     scenario_outcome outcome;
-    scenario_run(l->scenario, cluster, &cmd_interrupted, &outcome);
+    scenario_run_with(l->scenario, cluster, &over, &cmd_interrupted, &outcome);
     if (!cmd_interrupted)
         add_run(tally, seed, &outcome);
     scenario_outcome_free(&outcome);

@@ -118,13 +118,19 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
         sim_text_format(&again, " --seed %" PRIu64, *over->seed);
     for (uint32_t i = 0; !trace_path && i < over->bugs_n; i++)
         sim_text_format(&again, " --bug %s", over->bugs[i]);
+    for (uint32_t i = 0; !trace_path && i < over->options_n; i++)
+        sim_text_format(&again, " --option %s", over->options[i]);
+    if (!trace_path && over->keep_going)
+        sim_text_put(&again, " --keep-going");
     if (!trace_path && s->foreign)
         sim_text_put(&again, s->foreign);
     sim_text_format(&at, "%s --at %" PRIu64, again.at, seq);
     sim_text_format(out, "\n%sWhat next%s\n", s->colour ? "\033[1m" : "",
                     s->colour ? "\033[0m" : "");
-    add_command("replay to it", "replay", path, at.at, out);
-    add_command("step to it", "replay --step", path, at.at, out);
+    if (trace_path || !(over->options_n || over->keep_going)) { /* replay lacks these options */
+        add_command("replay to it", "replay", path, at.at, out);
+        add_command("step to it", "replay --step", path, at.at, out);
+    }
     add_command("draw it", trace_path ? "render" : "run --svg", path, again.at, out);
     sim_text_free(&again);
     sim_text_free(&at);
@@ -166,6 +172,8 @@ static void say_outcome(const run *ran, run_result *out)
     out->expects = ran->outcome.expects;
     out->events = ran->trace->footer.events;
     run_why(&ran->outcome, &out->why);
+    if (ran->outcome.shown.len)
+        sim_text_put(&out->report, ran->outcome.shown.at);
 }
 
 /* How much stands where a foreign engine prints (see jobs.c); less than 0: nowhere. */
@@ -230,8 +238,8 @@ static void report(const run_settings *s, const load_name *name, const run *ran,
                    run_result *out)
 {
     run_report(ran, s->colour, &out->report);
-    add_commands(s, name, out->trace.len > 0 ? out->trace.at : NULL,
-                 trace_failing_seq(ran->trace), &out->report);
+    add_commands(s, name, out->trace.len > 0 ? out->trace.at : NULL, run_failing_seq(ran),
+                 &out->report);
 }
 
 static bool write_outputs(const run_settings *s, const load_name *name, const trace *t,

@@ -79,8 +79,9 @@ uint64_t orders_walk_fingerprint(const orders_walk *w)
 {
     const orders_position *p = w->position;
     const scenario_step *step = current_step(w);
-    const bool settles =
-        p->is_open && (step->kind == SCENARIO_STEP_SETTLE || step->kind == SCENARIO_STEP_ELECT);
+    const bool settles = p->is_open && (step->kind == SCENARIO_STEP_SETTLE ||
+                                        step->kind == SCENARIO_STEP_ELECT ||
+                                        step->kind == SCENARIO_STEP_CONVERGE);
     const bool timer_has_fired = settles && p->stage == SIM_ELECT_JUDGE;
     const sim_fingerprint_scope scope = {
         .details = step->details,
@@ -224,6 +225,21 @@ static bool continue_election(orders_walk *w)
     return !sim_violation(w->cluster) || close_step(w, true);
 }
 
+static bool continue_convergence(orders_walk *w)
+{
+    while (!sim_violation(w->cluster) && !has_deliverable(w)) {
+        sim_id leader = 0;
+        const bool done = scenario_stepper_converge(w->stepper, &leader);
+        if (!done && !sim_violation(w->cluster))
+            return fail_step(w, false);
+        if (!leader)
+            return close_step(w, true);
+        orders_transcript_node(w->transcript, "heartbeat", leader, "");
+        begin_settling(w);
+    }
+    return !sim_violation(w->cluster) || close_step(w, true);
+}
+
 /* Closes the open step unless it has another move to make. */
 static bool continue_step(orders_walk *w)
 {
@@ -235,6 +251,8 @@ static bool continue_step(orders_walk *w)
         return true;
     if (step->kind == SCENARIO_STEP_ELECT)
         return continue_election(w);
+    if (step->kind == SCENARIO_STEP_CONVERGE)
+        return continue_convergence(w);
     if (scenario_stepper_is_met(w->stepper) ||
         (step->kind == SCENARIO_STEP_DELIVER_N && p->delivered == step->amount))
         return close_step(w, true);
@@ -255,6 +273,7 @@ static bool begin_step(orders_walk *w)
     }
     const bool has_choices = step->kind == SCENARIO_STEP_SETTLE ||
                              step->kind == SCENARIO_STEP_ELECT ||
+                             step->kind == SCENARIO_STEP_CONVERGE ||
                              (step->kind != SCENARIO_STEP_ACT && adds_faults(w));
     orders_transcript_step(w->transcript, step, has_choices);
     if (!has_choices)
@@ -265,7 +284,7 @@ static bool begin_step(orders_walk *w)
     p->deadline = step->kind == SCENARIO_STEP_FLOW ? sim_now(w->cluster) + step->amount : 0;
     if (!scenario_stepper_open(w->stepper, p->step, &p->nodes))
         return fail_step(w, false);
-    if (step->kind == SCENARIO_STEP_SETTLE)
+    if (step->kind == SCENARIO_STEP_SETTLE || step->kind == SCENARIO_STEP_CONVERGE)
         begin_settling(w);
     return continue_step(w);
 }
