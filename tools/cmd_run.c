@@ -4,6 +4,7 @@
 #include "tools/io/terminal.h"
 #include "tools/outside.h"
 #include "tools/run/variations.h"
+#include "tools/run/watch.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,9 @@ enum {
     MAX_MEMORY,
     FOUND,
     BUG,
+    OPTION,
+    KEEP_GOING,
+    WATCH,
     JUNIT,
     JUNIT_STRICT,
     TAP,
@@ -51,6 +55,11 @@ static const cmd_option options[] = {
                "with --every-order: write failing orders here (default: found)"},
     [BUG] = {"bug", 0, "NAME",
              "plant this bug besides the scenarios' own; may be given several times"},
+    [OPTION] = {"option", 0, "NAME=VALUE",
+                "override this option of the scenarios; may be given several times"},
+    [KEEP_GOING] = {"keep-going", 'k', NULL,
+                    "continue after a failed expectation, and report all of them"},
+    [WATCH] = {"watch", 'w', NULL, "run again when a scenario or an included file changes"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
     [JUNIT_STRICT] = {"junit-strict", 0, NULL,
                       "with --junit: no file attributes, as Jenkins' xUnit schema requires"},
@@ -86,7 +95,8 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
                      r->verdict == RUN_NOT_APPLICABLE))
         return;
-    if (t->line && !r->why.len && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
+    if (t->line && !r->why.len && !r->report.len &&
+        (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
     printf("%-11s  %s", run_verdict_name(r->verdict), t->list->at[i].short_name.at);
     if (r->verdict == RUN_PASSED && !r->why.len)
@@ -267,8 +277,11 @@ static bool read_variations(const cmd_args *args, run_variations *out)
 /* The exit code that options have which do not go together. */
 static int check_options(const cmd_args *args, const outputs *made)
 {
-    static const int exclusive[][2] = {
-        {SEEDS, SEED}, {SEEDS, EVERY_ORDER}, {SEEDS, GOLDEN}, {EVERY_ORDER, GOLDEN}};
+    static const int exclusive[][2] = {{SEEDS, SEED},
+                                       {SEEDS, EVERY_ORDER},
+                                       {SEEDS, GOLDEN},
+                                       {EVERY_ORDER, GOLDEN},
+                                       {EVERY_ORDER, KEEP_GOING}};
     for (size_t i = 0; i < sizeof exclusive / sizeof *exclusive; i++)
         if (args->value[exclusive[i][0]] && args->value[exclusive[i][1]])
             return cmd_mistake(NULL, "run: --%s cannot be combined with --%s",
@@ -284,6 +297,10 @@ static int check_options(const cmd_args *args, const outputs *made)
         return cmd_mistake(NULL,
                            "run: --no-trace writes nothing: it does not go with an option that "
                            "asks for a diagram or a table");
+    for (int i = 0; args->value[WATCH] && i < args->rest_n; i++)
+        if (strcmp(args->rest[i], "-") == 0)
+            return cmd_mistake("save the scenario in a file",
+                               "run: --watch cannot watch standard input");
     if (args->rest_n == 0)
         return cmd_mistake("for example: wavetank run scenarios",
                            "run: name a scenario or a folder of scenarios");
@@ -301,6 +318,55 @@ static void put_engines(const cmd_args *args, sim_text *out)
     }
 }
 
+static int check_overrides(const scenario_overrides *over)
+{
+    const sim_engine *engine = sim_engine_used();
+    sim_options values;
+    sim_error error = {0};
+    sim_options_default(&values);
+    if (!scenario_override_options(over, &values, &error))
+        return cmd_mistake(error.hint, "run: --option %s", error.text);
+    const char *lack = sim_engine_cannot(engine, sim_options_beyond(&values, engine));
+    return lack ? cmd_mistake("leave that option out",
+                              "run: --option: the engine '%s' cannot %s", engine->name, lack)
+                : CMD_OK;
+}
+
+/* watch: NULL without --watch. */
+static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
+                     run_watch *watch)
+{
+    load_list list = {0};
+    outputs made = {0};
+    outputs_read(&made, options, args);
+    settings.outputs = &made;
+    int code = load_find_overridden(args->rest, args->rest_n, &settings.over, &list);
+    if (args->value[FILTER])
+        filter(&list, args->value[FILTER]);
+    if (watch)
+        run_watch_begin(watch, &list);
+    if (list.n > 0)
+        cmd_worsen(&code, run_list(args, &settings, &list, jobs, &made));
+    else if (code == CMD_OK)
+        code = cmd_mistake(NULL, "run: no scenario has '%s' in its path", args->value[FILTER]);
+    load_list_free(&list);
+    outputs_free(&made);
+    return code;
+}
+
+static int watch_paths(const cmd_args *args, const run_settings *settings, unsigned jobs)
+{
+    run_watch watch = {.paths = args->rest, .paths_n = args->rest_n};
+    const int code = run_paths(args, *settings, jobs, &watch);
+    if (!watch.files.n)
+        return code;
+    while (run_watch_wait(&watch)) {
+        putchar('\n');
+        run_paths(args, *settings, jobs, &watch);
+    }
+    return CMD_INTERRUPTED;
+}
+
 static int action(const cmd_args *args)
 {
     uint64_t seed = 0, jobs = 1;
@@ -316,6 +382,17 @@ static int action(const cmd_args *args)
         return given;
     if (!bugs_given("run", args, BUG, &bugs))
         return CMD_USAGE;
+    const char *overridden[CMD_GIVEN_MAX];
+    const scenario_overrides over = {.seed = args->value[SEED]    ? &seed
+                                             : args->value[SEEDS] ? &variations.first_seed
+                                                                  : NULL,
+                                     .bugs = bugs.names,
+                                     .bugs_n = bugs.n,
+                                     .options = overridden,
+                                     .options_n = cmd_values(args, OPTION, overridden),
+                                     .keep_going = args->value[KEEP_GOING] != NULL};
+    if (check_overrides(&over) != CMD_OK)
+        return CMD_USAGE;
     files_error error;
     feature_registry *features = load_registry_on_demand(args->value[FEATURES], NULL, &error);
     if (!features && args->value[FEATURES])
@@ -323,36 +400,25 @@ static int action(const cmd_args *args)
     if (!features)
         cmd_message("%s; the names of features are not checked", error.text);
 
-    load_list list = {0};
     sim_text engines = {0};
-    int code = load_find(args->rest, args->rest_n, &list);
     put_engines(args, &engines);
-    if (args->value[FILTER])
-        filter(&list, args->value[FILTER]);
-    if (list.n > 0) {
-        run_settings settings = {
-            .out = args->value[NO_TRACE] ? NULL
-                   : args->value[OUT]    ? args->value[OUT]
-                                         : "out",
-            .outputs = &made,
-            .over = {.seed = args->value[SEED] ? &seed : NULL,
-                     .bugs = bugs.names,
-                     .bugs_n = bugs.n},
-            .golden = args->value[GOLDEN],
-            .bless = args->value[BLESS] != NULL,
-            .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
-            .features = features,
-            .foreign = engines.at,
-            .vary = args->value[EVERY_ORDER] ? run_each_order
-                    : args->value[SEEDS]     ? run_each_seed
-                                             : NULL,
-            .variations = &variations,
-        };
-        cmd_worsen(&code, run_list(args, &settings, &list, (unsigned)jobs, &made));
-    } else if (code == CMD_OK) {
-        code = cmd_mistake(NULL, "run: no scenario has '%s' in its path", args->value[FILTER]);
-    }
-    load_list_free(&list);
+    const run_settings settings = {
+        .out = args->value[NO_TRACE] ? NULL
+               : args->value[OUT]    ? args->value[OUT]
+                                     : "out",
+        .over = over,
+        .golden = args->value[GOLDEN],
+        .bless = args->value[BLESS] != NULL,
+        .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
+        .features = features,
+        .foreign = engines.at,
+        .vary = args->value[EVERY_ORDER] ? run_each_order
+                : args->value[SEEDS]     ? run_each_seed
+                                         : NULL,
+        .variations = &variations,
+    };
+    const int code = args->value[WATCH] ? watch_paths(args, &settings, (unsigned)jobs)
+                                        : run_paths(args, settings, (unsigned)jobs, NULL);
     sim_text_free(&engines);
     outputs_free(&made);
     if (features)
@@ -370,12 +436,17 @@ const cmd cmd_run = {
         "A scenario that fails is printed with every node's state, the queue, the last ten "
         "events "
         "and the commands to replay and draw it.\n\n"
-        "The catalogue is found from every folder: scenarios/elections, for example.\n\n"
+        "The catalogue is found from every folder: scenarios/elections, for example. The path "
+        "- reads standard input. A scenario that has 'with' lines runs once for each "
+        "combination, with a name such as x@cluster=5,pre_vote=on.\n\n"
         "Below --out stand, in folders by kind, json/NAME.trace.jsonl (the whole trace) and "
         "metadata/NAME.json; options add tables, csv/NAME.csv and digest_csv/NAME.csv, and "
         "diagrams. "
         "NAME is the scenario's path below the nearest folder that is called "
         "'scenarios', else below the current folder, without '.scenario'.\n\n"
+        "--keep-going continues after a failed expect, await, never, settle until or converge. "
+        "A violation or an impossible command still ends the run. The trace records "
+        "--keep-going and --option, so replay needs neither.\n\n"
         "--seeds lists the failing seeds and reports the first in full. --every-order tries "
         "each order in which settle and elect can deliver, and writes a failing one to "
         "found/NAME.scenario. With --drops or --crashes, only invariants are judged. A search "
@@ -394,6 +465,7 @@ const cmd cmd_run = {
         "wavetank run --junit out/junit.xml scenarios\tfor a CI system\n"
         "wavetank run --golden tests/golden scenarios\tcompare with traces kept before\n"
         "wavetank run --bug vote_twice scenarios\tsee which scenarios notice a broken rule\n"
+        "wavetank run -k --option pre_vote=on scenarios/elections\tsee what pre-vote changes\n"
         "wavetank run --seeds 1..100 scenarios/elections\tsee which seeds fail\n"
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
         "wavetank run --engine ./mine.so scenarios\ta Raft of your own instead (see "

@@ -1,11 +1,80 @@
 /* load.c - scenarios from disk, and the names that they go by (see load.h). */
 #include "tools/load.h"
 
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* ---- combinations ----------------------------------------------------------------- */
+
+static const char *ending_of(const char *path)
+{
+    return path + strlen(path) - (files_ends_in(path, ".scenario") ? strlen(".scenario") : 0);
+}
+
+/* The '@' before the name of a combination, or NULL. */
+static const char *combination_mark(const char *path)
+{
+    const char *mark = strrchr(path, '@');
+    return mark && strchr(mark, '=') && !strchr(mark, '/') ? mark : NULL;
+}
+
+/* The same, unless a file has this very name. */
+static const char *combination_mark_on_disk(const char *path)
+{
+    const char *mark = combination_mark(path);
+    return mark && !files_exists(path) ? mark : NULL;
+}
+
+void load_source_path(const char *path, sim_text *out)
+{
+    const char *mark = combination_mark_on_disk(path);
+    if (mark)
+        sim_text_add(out, path, (size_t)(mark - path));
+    sim_text_put(out, mark ? ending_of(path) : path);
+}
+
+/* A quick test that saves parsing most files twice. */
+static bool may_have_combinations(const char *path)
+{
+    sim_text text = {0};
+    bool found = false;
+    if (load_file(path, SCENARIO_TEXT_MAX, &text, &(files_error){0}) && text.len &&
+        sim_text_decode(&text, &(sim_decode_error){0})) {
+        text.at[sim_spaces_normalize(text.at, text.len)] = '\0';
+        for (const char *line = text.at; line && !found; line = strchr(line, '\n')) {
+            line += strspn(line, "\n\r\t ");
+            found = strncmp(line, "with", strlen("with")) == 0;
+        }
+    }
+    sim_text_free(&text);
+    return found;
+}
+
+/* Lists none if the scenario has mistakes with this engine. */
+static void list_combinations(const char *path, const sim_engine *engine,
+                              const scenario_overrides *over, files_list *out)
+{
+    const sim_engine *used = sim_engine_used();
+    const char *ending = ending_of(path);
+    load l;
+    sim_engine_use(engine);
+    const bool valid = load_scenario(&l, path, NULL);
+    sim_engine_use(used);
+    for (uint32_t i = 0; valid && i < scenario_combinations_n(l.scenario); i++) {
+        sim_text name = {0}, whole = {0};
+        scenario_combination_name(l.scenario, i, over, &name);
+        sim_text_format(&whole, "%.*s%s%s%s", (int)(ending - path), path, name.len ? "@" : "",
+                        name.at, ending);
+        files_list_add(out, whole.at);
+        sim_text_free(&name);
+        sim_text_free(&whole);
+    }
+    load_free(&l);
+}
 
 /* ---- names ------------------------------------------------------------------------ */
 
@@ -67,8 +136,10 @@ bool load_name_of(load_name *n, const char *path, const char *given, files_error
     *n = (load_name){0};
     if (strchr(path, '\033'))
         cmd_print_plain();
-    sim_text absolute = {0};
-    bool good = files_absolute(strcmp(path, "-") ? path : "stdin.scenario", &absolute, error) &&
+    sim_text absolute = {0}, of_stdin = {0};
+    if (path[0] == '-' && (!path[1] || combination_mark_on_disk(path) == path + 1))
+        sim_text_format(&of_stdin, "stdin%s.scenario", path + 1);
+    bool good = files_absolute(of_stdin.len ? of_stdin.at : path, &absolute, error) &&
                 find_root(absolute.at, given, &n->root, error);
     if (good) {
         sim_text_put(&n->path, path);
@@ -81,6 +152,7 @@ bool load_name_of(load_name *n, const char *path, const char *given, files_error
         load_name_free(n);
     }
     sim_text_free(&absolute);
+    sim_text_free(&of_stdin);
     return good;
 }
 
@@ -134,7 +206,24 @@ static int add_found(load_list *out, const char *path, const char *given)
     return CMD_OK;
 }
 
-static int find_under(const char *path, load_list *out)
+static int add_combinations(load_list *out, const char *path, const char *given,
+                            const scenario_overrides *over)
+{
+    files_list paths = {0};
+    if (may_have_combinations(path)) {
+        /* Another engine may lack what only some combinations need. */
+        list_combinations(path, &sim_engine_native, over, &paths);
+        if (!paths.n && sim_engine_used() != &sim_engine_native)
+            list_combinations(path, sim_engine_used(), over, &paths);
+    }
+    int code = paths.n ? CMD_OK : add_found(out, path, given);
+    for (size_t i = 0; i < paths.n; i++)
+        cmd_worsen(&code, add_found(out, paths.at[i], given));
+    files_list_free(&paths);
+    return code;
+}
+
+static int find_under(const char *path, const scenario_overrides *over, load_list *out)
 {
     files_list found = {0};
     files_error error;
@@ -142,7 +231,7 @@ static int find_under(const char *path, load_list *out)
     if (files_ends_in(path, ".jsonl") && files_exists(path) && !files_is_folder(path)) {
         code = cmd_mistake("wavetank replay, render and docs --from take traces",
                            "%s is a trace, not a scenario", path);
-    } else if (strcmp(path, "-") == 0) {
+    } else if (strcmp(path, "-") == 0 || combination_mark_on_disk(path)) {
         files_list_add(&found, path);
     } else if (!files_walk(path, ".scenario", &found, &error)) {
         code = cmd_system_failed(error.text);
@@ -151,7 +240,7 @@ static int find_under(const char *path, load_list *out)
                            path);
     }
     for (size_t i = 0; i < found.n; i++)
-        cmd_worsen(&code, add_found(out, found.at[i], path));
+        cmd_worsen(&code, add_combinations(out, found.at[i], path, over));
     files_list_free(&found);
     return code;
 }
@@ -171,15 +260,28 @@ static bool is_of_catalogue(const char *path, sim_text *out)
     return found;
 }
 
-int load_find(char **paths, int n, load_list *out)
+int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out)
 {
     int code = CMD_OK;
-    sim_text beside = {0};
-    for (int i = 0; i < n; i++)
-        cmd_worsen(&code,
-                   find_under(is_of_catalogue(paths[i], &beside) ? beside.at : paths[i], out));
-    sim_text_free(&beside);
+    for (int i = 0; i < n; i++) {
+        sim_text file = {0}, beside = {0};
+        const char *mark = combination_mark_on_disk(paths[i]);
+        load_source_path(paths[i], &file);
+        const bool is_beside = is_of_catalogue(file.at, &beside);
+        if (is_beside && mark) {
+            beside.len = (size_t)(ending_of(beside.at) - beside.at);
+            sim_text_put(&beside, mark);
+        }
+        cmd_worsen(&code, find_under(is_beside ? beside.at : paths[i], over, out));
+        sim_text_free(&file);
+        sim_text_free(&beside);
+    }
     return code;
+}
+
+int load_find(char **paths, int n, load_list *out)
+{
+    return load_find_overridden(paths, n, NULL, out);
 }
 
 void load_list_free(load_list *list)
@@ -196,6 +298,8 @@ void load_list_free(load_list *list)
 typedef struct reader {
     const trace_header *header; /* the texts stand there; NULL: on disk */
     sim_text resolved, text;
+    const char *mark; /* where the path names a combination, or NULL */
+    files_list *read;
     files_error error;
 } reader;
 
@@ -235,6 +339,8 @@ static bool read_include(void *self, const char *from, const char *path, const c
     if (r->header)
         return read_from_header(r, text, len);
     sim_text_clear(&r->text);
+    if (!files_list_has(r->read, r->resolved.at))
+        files_list_add(r->read, r->resolved.at);
     if (!files_read(r->resolved.at, SCENARIO_TEXT_MAX, &r->text, &r->error))
         return false;
     *text = r->text.at;
@@ -247,7 +353,13 @@ static void parse(load *l, const char *path, const char *text, size_t len, reade
 {
     scenario_loader loader = {read_include, r};
     scenario_features features = load_features(registry);
-    l->scenario = scenario_parse(path, text, len, &loader, &features, &l->diags);
+    sim_text name = {0};
+    if (r->mark)
+        sim_text_add(&name, r->mark + 1, (size_t)(ending_of(r->mark) - r->mark - 1));
+    l->scenario = r->mark ? scenario_parse_combination(path, name.at, text, len, &loader,
+                                                       &features, &l->diags)
+                          : scenario_parse(path, text, len, &loader, &features, &l->diags);
+    sim_text_free(&name);
     sim_text_free(&r->resolved);
     sim_text_free(&r->text);
 }
@@ -255,11 +367,20 @@ static void parse(load *l, const char *path, const char *text, size_t len, reade
 bool load_scenario(load *l, const char *path, feature_registry *registry)
 {
     *l = (load){0};
-    if (!load_file(path, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
-        return false;
-    reader r = {0};
-    parse(l, strcmp(path, "-") ? path : "stdin", l->text.at, l->text.len, &r, registry);
-    return l->diags.errors == 0;
+    reader r = {.mark = combination_mark_on_disk(path), .read = &l->read};
+    sim_text file = {0};
+    load_source_path(path, &file);
+    files_list_add(&l->read, file.at);
+    if (load_file(file.at, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
+        parse(l, file.at, l->text.at, l->text.len, &r, registry);
+    if (r.mark && l->scenario && !l->diags.errors && !scenario_combinations_n(l->scenario)) {
+        load_free(l);
+        snprintf(l->error.text, sizeof l->error.text,
+                 "cannot read %.400s: there is no such file, and %.400s has no 'with' line",
+                 path, file.at);
+    }
+    sim_text_free(&file);
+    return l->scenario && l->diags.errors == 0;
 }
 
 bool load_from_header(load *l, const trace_header *header)
@@ -269,7 +390,7 @@ bool load_from_header(load *l, const trace_header *header)
         snprintf(l->error.text, sizeof l->error.text, "its header holds no scenario");
         return false;
     }
-    reader r = {.header = header};
+    reader r = {.header = header, .mark = combination_mark(header->scenario)};
     const trace_source *s = &header->source[0];
     parse(l, s->path, s->text, s->len, &r, NULL);
     return l->diags.errors == 0;
@@ -311,6 +432,7 @@ void load_free(load *l)
         scenario_free(l->scenario);
     scenario_diagnostics_free(&l->diags);
     sim_text_free(&l->text);
+    files_list_free(&l->read);
     *l = (load){0};
 }
 

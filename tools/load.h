@@ -5,6 +5,9 @@
  * folder above it that is called "scenarios"; else the current folder when the scenario
  * lies in it; else the folder that was named on the command line; else its own.
  *
+ * One combination of the `with` lines of x.scenario has the path x@cluster=5.scenario.  No such
+ * file exists, but the functions below take that path like any other.
+ *
  * Ownership: load_free() and load_registry_free() free all; strings inside live until
  * then. */
 #ifndef TOOLS_LOAD_H
@@ -55,7 +58,7 @@ trace *load_typed_trace(const char *path, int *code);
 trace *load_trace(const char *path, int *code);
 /* The same with a visitor (see trace_reader_new()), and without printing the warning. */
 trace *load_visit_trace(const char *path, trace_visitor *visit, void *self, int *code);
-/* As files_read(), but the latest pipe or "-" can be read again. */
+/* As files_read(), but a pipe or "-" can be read again. */
 bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
 /* By the file's ending; for "-", by its content. */
 bool load_is_scenario(const char *path);
@@ -79,8 +82,11 @@ typedef struct load {
     scenario_diagnostics diags;
     files_error error; /* when scenario is NULL */
     sim_text text;     /* of the file */
+    files_list read;   /* the file and its includes, also those that could not be read */
 } load;
 
+/* Appends the path of the file that holds this scenario or combination. */
+void load_source_path(const char *path, sim_text *out);
 /* Reads and parses.  False when there is anything wrong; load_print_mistakes() says what. */
 bool load_scenario(load *l, const char *path, feature_registry *registry);
 /* The same from a trace's header, which holds every text. */
@@ -96,13 +102,16 @@ void load_free(load *l);
  */
 void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_options *out);
 
-/* Finds every scenario under the paths of a command line, each once, in order.  Tells
- * mistakes itself; the exit code is the worst of them. */
+/* Finds every scenario under the paths of a command line, each once, in order.  Each
+ * combination is listed separately.  Tells mistakes itself; the exit code is the worst of them.
+ */
 typedef struct load_list {
     load_name *at;
     size_t n, capacity;
 } load_list;
 int load_find(char **paths, int n, load_list *out);
+/* The same, but a `with` line that `over` replaces makes no combinations. */
+int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out);
 void load_list_free(load_list *list);
 
 #endif

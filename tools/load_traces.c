@@ -1,5 +1,6 @@
 /* load_traces.c - reads traces from files and from standard input (see load.h). */
 #include "sim/base/input.h"
+#include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/ticker.h"
@@ -70,19 +71,28 @@ void load_describe_origin(const trace_origin *origin, sim_text *out)
 
 bool load_file(const char *path, size_t max, sim_text *out, files_error *error)
 {
-    static sim_text pipe_path, pipe_bytes;
+    static struct kept_pipe {
+        sim_text path, bytes;
+        files_error error;
+    } * pipes;
+    static size_t pipes_n, pipes_capacity;
     struct stat status;
-    if (strcmp(path, "-") != 0 && (stat(path, &status) != 0 || !S_ISFIFO(status.st_mode)))
+    if (strcmp(path, "-") != 0 && (stat(path, &status) != 0 || S_ISREG(status.st_mode)))
         return files_read(path, max, out, error);
-    if (!pipe_path.len || strcmp(pipe_path.at, path) != 0) {
-        sim_text_clear(&pipe_path);
-        sim_text_clear(&pipe_bytes);
-        if (!files_read(path, max, &pipe_bytes, error))
-            return false;
-        sim_text_put(&pipe_path, path);
+    size_t i = 0;
+    while (i < pipes_n && strcmp(pipes[i].path.at, path) != 0)
+        i++;
+    if (i == pipes_n) {
+        pipes = sim_grow(pipes, &pipes_capacity, ++pipes_n, sizeof *pipes);
+        pipes[i] = (struct kept_pipe){0};
+        sim_text_put(&pipes[i].path, path);
+        if (!files_read(path, max, &pipes[i].bytes, &pipes[i].error))
+            sim_text_free(&pipes[i].bytes);
     }
-    sim_text_add(out, pipe_bytes.at, pipe_bytes.len);
-    return true;
+    *error = pipes[i].error;
+    if (!*error->text)
+        sim_text_add(out, pipes[i].bytes.at, pipes[i].bytes.len);
+    return !*error->text;
 }
 
 bool load_is_scenario(const char *path)

@@ -8,4 +8,5 @@ tools_files += files(
   'outputs.c',
   'repeat.c',
   'results.c',
+  'watch.c',
 )

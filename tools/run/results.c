@@ -82,7 +82,10 @@ static void add_case(const run_row *row, bool strict, sim_text *out)
     add_xml(slash ? slash + 1 : name, out);
     if (!strict) {
         sim_text_put(out, "\" file=\"");
-        add_xml(row->name->path.at, out);
+        sim_text file = {0};
+        load_source_path(row->name->path.at, &file);
+        add_xml(file.at, out);
+        sim_text_free(&file);
     }
     sim_text_put(out, "\" time=\"");
     add_seconds(row->result->us, out);
