@@ -102,7 +102,8 @@ def list_all(app, docname, source):
 def lead_to_playground(app, docname, source):
     """tools/docs puts the page to play with beside these; on a code host there is none."""
     if docname in ("index", "reference/pictures"):
-        link = '<p><a class="play" href="playground.html">Play with scenarios in the browser</a></p>'
+        target = "../" * docname.count("/") + "playground.html"
+        link = f'<p><a class="play" href="{target}">Play with scenarios in the browser</a></p>'
         title, rest = source[0].split("\n", 1)
         source[0] = f"{title}\n\n{link}\n\n{rest.lstrip()}"
 
