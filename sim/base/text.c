@@ -61,6 +61,7 @@ void sim_text_vformat(sim_text *t, const char *format, va_list args)
 {
     va_list again;
     va_copy(again, args);
+    assert(format);
     int len = vsnprintf(NULL, 0, format, args);
     assert(len >= 0);
     vsnprintf(room(t, (size_t)len), (size_t)len + 1, format, again);
