@@ -152,7 +152,7 @@ endif
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
-    outside_dep, sim_dep, jansson],
+    outside_dep, sim_dep, libedit, jansson],
   link_depends: released_libraries, build_by_default: is_top, install: is_top)
 
 if not is_top

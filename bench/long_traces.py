@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[1]
+SEARCHES = 5
 SERVERS = ["n1", "n2", "n3"]
 PARTS = [f"{server}.jsonl" for server in SERVERS]
 
@@ -96,6 +97,13 @@ def figures(
         used = measure(program, *command, "out/json/long.trace.jsonl")
         yield f"{label} {events['long']} events: µs per event", used.cpu_s * 1e6 / events["long"]
         yield f"{label}: bytes per event", used.peak_bytes / events["long"]
+    debugger = (program, "replay", "--step", "out/json/long.trace.jsonl")
+    opening = measure(*debugger).cpu_s
+    can_search = b":until" in subprocess.check_output([program, "replay", "--help"])
+    for condition in ("leader n2", "logs equal and n1 term 9", "sent AppendEntries term 9"):
+        keys = f":until {condition}\n" * SEARCHES
+        total = measure(*debugger, keys=keys).cpu_s if can_search else float("nan")
+        yield f":until {condition} / opening", (total - opening) / SEARCHES / opening
     for name, count in events.items():
         yield (
             f"step back at event {count}: ms",

@@ -69,3 +69,16 @@ bool bugs_of_trace(const char *path, const trace_header *header)
     }
     return true;
 }
+
+void bugs_hide(const trace_header *header, sim_text *text)
+{
+    for (uint32_t i = 0; text->len && i < header->bugs_n; i++) {
+        const char *bug = header->bugs[i], *rest = text->at;
+        sim_text hidden = {0};
+        for (const char *at; *bug && (at = strstr(rest, bug)); rest = at + strlen(bug))
+            sim_text_format(&hidden, "%.*s(hidden)", (int)(at - rest), rest);
+        sim_text_put(&hidden, rest);
+        sim_text_free(text);
+        *text = hidden;
+    }
+}

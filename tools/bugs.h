@@ -14,4 +14,7 @@ bool bugs_given(const char *command, const cmd_args *args, int option, bugs_list
 /* Whether every bug that a trace names can be planted by this program; else it was reported. */
 bool bugs_of_trace(const char *path, const trace_header *header);
 
+/* Replaces the names of the trace's planted bugs in a text. */
+void bugs_hide(const trace_header *header, sim_text *text);
+
 #endif

@@ -2,6 +2,7 @@
 #include "tools/bugs.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/replay/branch_run.h"
 #include "tools/replay/compare.h"
 #include "tools/replay/debugger.h"
 #include "tools/ticker.h"
@@ -9,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { AT, STEP, SEED, BUG, FEATURES, ENGINE };
+enum { AT, STEP, SEED, BUG, HIDE_BUG, FEATURES, ENGINE };
 enum { LAST_EVENTS = 10 };
 
 static const cmd_option options[] = {
@@ -19,6 +20,8 @@ static const cmd_option options[] = {
     [SEED] = {"seed", 0, "N", "of a scenario: use this seed instead of its own"},
     [BUG] = {"bug", 0, "NAME",
              "of a scenario: plant this bug besides its own; may be given several times"},
+    [HIDE_BUG] = {"hide-bug", 0, NULL,
+                  "with --step or --at: hide the names of planted bugs, for exercises"},
     [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
@@ -147,12 +150,7 @@ static int run_again(const subject *s)
         cmd_message("%s was cut short: it has no footer; what is there is compared", s->path);
     if (!outside_of_trace(s->path, header) || !bugs_of_trace(s->path, header))
         return CMD_USAGE;
-    const scenario_overrides over = {.seed = &header->seed,
-                                     .bugs = header->bugs,
-                                     .bugs_n = header->bugs_n,
-                                     .options = header->overrides,
-                                     .options_n = header->overrides_n,
-                                     .keep_going = header->keep_going};
+    const scenario_overrides over = branch_run_overrides(header);
     load l;
     load_name name = {0};
     sim_text_put(&name.file, header->scenario);
@@ -172,12 +170,13 @@ static int run_again(const subject *s)
 
 /* ---- looking --------------------------------------------------------------------------- */
 
-static int show_moment(const subject *s, uint64_t seq)
+static int show_moment(const subject *s, uint64_t seq, bool hide_bug)
 {
     sim_text out = {0};
     const trace_header *h = &s->trace->header;
     sim_text_format(&out, "%s\n", *h->title ? h->title : h->scenario);
-    trace_planted_bugs(h, &out);
+    if (!hide_bug)
+        trace_planted_bugs(h, &out);
     if (seq)
         trace_failure_report(s->trace, &s->trace->events[seq - 1], cmd_colour(stdout), &out);
     if (seq && s->trace->events[seq - 1].origin) {
@@ -186,6 +185,8 @@ static int show_moment(const subject *s, uint64_t seq)
         sim_text_char(&out, '\n');
     }
     trace_moment(s->trace, seq, LAST_EVENTS, cmd_colour(stdout), &out);
+    if (hide_bug)
+        bugs_hide(h, &out);
     fputs(out.at, stdout);
     sim_text_free(&out);
     return CMD_OK;
@@ -202,9 +203,10 @@ static int replay(const subject *s, const cmd_args *args)
         return cmd_mistake("save it in a file, or use --at",
                            "replay: --step with - needs a terminal");
     if (args->value[STEP])
-        return debugger_walk(s->trace, seq);
+        return debugger_walk(s->trace, s->path, args->value[AT] && !seq ? 1 : seq,
+                             args->value[HIDE_BUG]);
     if (args->value[AT])
-        return show_moment(s, seq);
+        return show_moment(s, seq, args->value[HIDE_BUG]);
     return run_again(s);
 }
 
@@ -234,8 +236,12 @@ const cmd cmd_replay = {
         "with the trace: the first that differs is shown with what was before it, exit code 1. "
         "A scenario is run first, in memory.\n\n"
         "--at shows every node, the queue and the last events at one point. --step walks "
-        "through the trace in the terminal; press h there for the keys. When standard input is "
-        "no terminal, --step takes the same keys line by line.",
+        "through the trace in the terminal; press h there for the keys. A colon opens a "
+        "command line: go to a condition (:until, :back), stop on one (:break, :watch), ask "
+        "for "
+        "causes (:why), or try an alternative (:do, :resume, :save). Piped input takes the "
+        "same "
+        "keys and commands, one per line.",
     .examples =
         "wavetank replay out/json/partitions/x.trace.jsonl\tdoes it still do the same?\n"
         "wavetank replay --at 40 x.trace.jsonl\tthe state after event 40\n"

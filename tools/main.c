@@ -14,6 +14,7 @@
     X(fuzz)                                                                                    \
     X(shrink)                                                                                  \
     X(replay)                                                                                  \
+    X(diff)                                                                                    \
     X(render)                                                                                  \
     X(page)                                                                                    \
     X(docs)                                                                                    \

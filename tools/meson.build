@@ -6,6 +6,7 @@ tools_files = files(
   'check_trace.c',
   'cmd.c',
   'cmd_check.c',
+  'cmd_diff.c',
   'cmd_docs.c',
   'cmd_explain.c',
   'cmd_features.c',
@@ -28,14 +29,12 @@ tools_files = files(
   'pages/place.c',
   'pages/rst.c',
   'pages/shared.c',
-  'replay/compare.c',
-  'replay/debugger.c',
-  'replay/debugger_view.c',
   'ticker.c',
   'usage.c',
   'web/page.c',
 )
 subdir('io')
+subdir('replay')
 subdir('run')
 subdir('search')
 subdir('web')

@@ -177,7 +177,7 @@ def a_scenario_steps_without_being_written(t):
 def the_screen_is_walked_with_keys(t):
     trace = traced(t, FAILING)
     n = len(t.lines(trace)) - 2
-    s = Screen(t, 24, 80, "replay", "--step", trace)
+    s = Screen(t, 24, 80, "replay", "--step", "--at", "1", trace)
     first = s.wait_for(f"event 1 of {n}")
     check("Two sections" in first, first)
     s.press("n", f"event 2 of {n}")

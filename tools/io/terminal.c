@@ -13,7 +13,7 @@
 /* Signal handlers get no pointer, so what they need is here. */
 static struct termios before;
 static volatile bool is_raw;
-static volatile sig_atomic_t closed, resized, suspended;
+static volatile sig_atomic_t closed, resized, suspended, interrupt_cancels;
 
 static const char enter[] = "\033[?1049h\033[?25l";
 static const char leave[] = "\033[?25h\033[?1049l";
@@ -32,7 +32,7 @@ static void restore(void)
     tcsetattr(STDIN_FILENO, TCSANOW, &before);
 }
 
-static void make_raw(void)
+static void set_raw_mode(void)
 {
     struct termios raw = before;
     raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
@@ -40,6 +40,11 @@ static void make_raw(void)
     raw.c_cc[VMIN] = 1;
     raw.c_cc[VTIME] = 0;
     tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+}
+
+static void make_raw(void)
+{
+    set_raw_mode();
     put(enter, sizeof enter - 1);
     is_raw = true;
 }
@@ -48,8 +53,8 @@ static void make_raw(void)
 
 static void on_close(int number)
 {
-    (void)number;
-    closed = 1;
+    cmd_interrupted = true;
+    closed |= number != SIGINT || !interrupt_cancels;
 }
 static void on_resize(int number)
 {
@@ -166,9 +171,10 @@ void terminal_draw(const sim_text *lines)
         size_t len = at ? strcspn(at, "\n") : 0;
         if (row > 0)
             sim_text_put(&out, "\r\n");
+        sim_text_put(&out, "\033[K"); /* after a full row, it would erase the last column */
         if (len > 0)
             sim_text_add(&out, at, terminal_fitting(at, len, columns));
-        sim_text_put(&out, "\033[0m\033[K");
+        sim_text_put(&out, "\033[0m");
         if (at)
             at += len + (at[len] == '\n');
     }
@@ -182,6 +188,37 @@ void terminal_clear_line(void)
     static const char empty[] = "\r\033[K";
     fflush(stdout);
     put(empty, sizeof empty - 1);
+}
+
+void terminal_begin_line(void)
+{
+    static const char to_bottom[] = "\033[9999;1H\033[K\033[?25h";
+    put(to_bottom, sizeof to_bottom - 1);
+}
+
+void terminal_end_line(void)
+{
+    set_raw_mode();
+    put("\033[?25l", 6);
+}
+
+void terminal_show_above(const char *text)
+{
+    int rows, columns;
+    terminal_size(&rows, &columns);
+    sim_text out = {0};
+    const size_t len = terminal_fitting(text, strlen(text), columns - 1);
+    sim_text_format(&out, "\0337\033[%d;1H\033[K", rows - 1);
+    cmd_clean(text, len, false, &out);
+    sim_text_put(&out, text[len] ? "…\0338" : "\0338");
+    put(out.at, out.len);
+    sim_text_free(&out);
+}
+
+void terminal_interrupt_cancels(bool cancels)
+{
+    interrupt_cancels = cancels;
+    cmd_interrupted = closed;
 }
 
 /* ---- keys -------------------------------------------------------------------------- */
@@ -210,23 +247,23 @@ static int after_escape(void)
         const char *sequence;
         int key;
     } keys[] = {
-        {"[A", KEY_UP},       {"[B", KEY_DOWN},       {"[C", KEY_RIGHT}, {"[D", KEY_LEFT},
-        {"OA", KEY_UP},       {"OB", KEY_DOWN},       {"OC", KEY_RIGHT}, {"OD", KEY_LEFT},
-        {"[5~", KEY_PAGE_UP}, {"[6~", KEY_PAGE_DOWN}, {"[H", KEY_HOME},  {"[F", KEY_END},
-        {"OH", KEY_HOME},     {"OF", KEY_END},        {"[1~", KEY_HOME}, {"[4~", KEY_END},
-        {"[7~", KEY_HOME},    {"[8~", KEY_END},
+        {"[A", KEY_UP},       {"[B", KEY_DOWN},       {"[C", KEY_RIGHT},   {"[D", KEY_LEFT},
+        {"OA", KEY_UP},       {"OB", KEY_DOWN},       {"OC", KEY_RIGHT},   {"OD", KEY_LEFT},
+        {"[5~", KEY_PAGE_UP}, {"[6~", KEY_PAGE_DOWN}, {"[H", KEY_HOME},    {"[F", KEY_END},
+        {"OH", KEY_HOME},     {"OF", KEY_END},        {"[1~", KEY_HOME},   {"[4~", KEY_END},
+        {"[7~", KEY_HOME},    {"[8~", KEY_END},       {"[3~", KEY_DELETE},
     };
     char got[8] = {0};
     for (size_t n = 0; n + 1 < sizeof got; n++) {
         int c = next_byte(50);
         if (c < 0)
-            return KEY_ESCAPE;
+            return n ? KEY_OTHER : KEY_ESCAPE;
         got[n] = (char)c;
         for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
             if (strcmp(got, keys[i].sequence) == 0)
                 return keys[i].key;
     }
-    return KEY_ESCAPE;
+    return KEY_OTHER;
 }
 
 int terminal_key(void)
@@ -236,6 +273,8 @@ int terminal_key(void)
             suspend();
         if (closed)
             return KEY_CLOSED;
+        if (cmd_interrupted)
+            return KEY_ESCAPE;
         if (resized) {
             resized = 0;
             return KEY_RESIZED;

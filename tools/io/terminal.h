@@ -16,6 +16,8 @@ enum terminal_key { /* other keys are their byte */
                     KEY_PAGE_DOWN,
                     KEY_HOME,
                     KEY_END,
+                    KEY_DELETE,
+                    KEY_OTHER, /* an escape sequence without a meaning here */
                     KEY_ESCAPE,
                     KEY_RESIZED, /* draw again */
                     KEY_CLOSED, /* nothing more will come: end of input, SIGINT, SIGTERM, SIGHUP
@@ -36,6 +38,15 @@ void terminal_clear_line(void);
 int terminal_key(void);
 /* A line typed at the bottom after the prompt; false: escape was pressed. */
 bool terminal_ask(const char *prompt, sim_text *answer);
+
+/* Lends the bottom row to a line editor, and takes it back. */
+void terminal_begin_line(void);
+void terminal_end_line(void);
+/* Replaces the row above the bottom row. The cursor stays. */
+void terminal_show_above(const char *text);
+/* While this is on, Ctrl-C does not close the terminal. It sets cmd_interrupted and counts as
+ * Escape. */
+void terminal_interrupt_cancels(bool cancels);
 
 /* The bytes of a line that fit into so many columns; sequences take no room. */
 size_t terminal_fitting(const char *line, size_t len, int columns);

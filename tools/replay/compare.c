@@ -8,7 +8,9 @@ enum { CONTEXT_EVENTS = 3, SNIPPET_BYTES = 60 };
 
 typedef struct comparison {
     bool across_versions;
-    sim_text rows; /* one line for each field that differs */
+    bool ignores_script;
+    bool both_ways; /* a field that either trace lacks counts, but not across versions */
+    sim_text rows;  /* one line for each field that differs */
 } comparison;
 
 /* ---- fields ------------------------------------------------------------------------- */
@@ -54,20 +56,44 @@ static void compare_lists(comparison *c, const char *name, const char *const *a,
         compare_texts(c, name, i < a_n ? a[i] : "", i < b_n ? b[i] : "");
 }
 
+static bool is_compared(const comparison *c, const sim_event_value *table, const char *name)
+{
+    const sim_event_value *row =
+        c->across_versions || c->ignores_script ? sim_value_named(table, name) : NULL;
+    if (row && c->across_versions && row->flags & SIM_VALUE_EXPLAINS)
+        return false;
+    return !row || !c->ignores_script || row->type != SIM_TYPE_EVENTS;
+}
+
+static const trace_value *value_named(const trace_value *values, uint32_t n, const char *name)
+{
+    for (uint32_t i = 0; i < n; i++)
+        if (strcmp(values[i].name, name) == 0)
+            return &values[i];
+    return NULL;
+}
+
 /* Only the stored fields count, so a field that a later version adds is no difference. */
 static void compare_fields(comparison *c, const sim_event_value *table,
                            const trace_value *stored, uint32_t stored_n,
                            const trace_value *fresh, uint32_t fresh_n)
 {
+    const char *prefix = table == sim_state_values ? "state." : "";
+    for (uint32_t i = 0; c->both_ways && !c->across_versions && i < fresh_n; i++)
+        if (!value_named(stored, stored_n, fresh[i].name) &&
+            is_compared(c, table, fresh[i].name))
+            sim_text_format(&c->rows, "    %s%-*s absent, present\n", prefix,
+                            12 - (int)strlen(prefix), fresh[i].name);
     for (uint32_t i = 0; i < stored_n; i++) {
-        const trace_value *a = &stored[i], *b = NULL;
-        const sim_event_value *row = sim_value_named(table, a->name);
-        char name[64];
-        if (c->across_versions && row && row->flags & SIM_VALUE_EXPLAINS)
+        const trace_value *a = &stored[i], *b = value_named(fresh, fresh_n, a->name);
+        const char *name = a->name;
+        char prefixed[64];
+        if (!is_compared(c, table, name) || (!b && c->both_ways && c->across_versions))
             continue;
-        for (uint32_t k = 0; k < fresh_n && !b; k++)
-            b = strcmp(fresh[k].name, a->name) == 0 ? &fresh[k] : NULL;
-        snprintf(name, sizeof name, "%s%s", table == sim_state_values ? "state." : "", a->name);
+        if (*prefix) {
+            snprintf(prefixed, sizeof prefixed, "%s%s", prefix, name);
+            name = prefixed;
+        }
         if (!b || a->kind != b->kind)
             sim_text_format(&c->rows, "    %-12s present, %s\n", name,
                             b ? "of another type" : "absent");
@@ -85,12 +111,16 @@ static void compare_fields(comparison *c, const sim_event_value *table,
 static void compare_events(comparison *c, const trace_event *a, const trace_event *b)
 {
     compare_numbers(c, "at_us", a->at_us, b->at_us);
-    compare_numbers(c, "section", a->section, b->section);
-    compare_numbers(c, "line", a->line, b->line);
-    compare_numbers(c, "cause", a->cause, b->cause);
+    if (!c->ignores_script) {
+        compare_numbers(c, "section", a->section, b->section);
+        compare_numbers(c, "line", a->line, b->line);
+        compare_numbers(c, "cause", a->cause, b->cause);
+    }
     compare_texts(c, "kind", sim_event_kind_name(a->kind), sim_event_kind_name(b->kind));
     compare_texts(c, "node", a->node, b->node);
-    if (a->kind == b->kind)
+    if (a->kind == b->kind && a->kind == SIM_EVENT_VIOLATION && c->ignores_script)
+        compare_texts(c, "invariant", a->as->violation.invariant, b->as->violation.invariant);
+    else if (a->kind == b->kind)
         compare_fields(c, sim_event_values(a->kind), a->values, a->values_n, b->values,
                        b->values_n);
     compare_fields(c, sim_state_values, a->state, a->state_n, b->state, b->state_n);
@@ -131,47 +161,123 @@ static void compare_footers(comparison *c, const trace_footer *a, const trace_fo
                         a->digest, b->digest);
 }
 
+/* ---- events ------------------------------------------------------------------------- */
+
+bool compare_is_of_cluster(const trace_event *e)
+{
+    return e->kind != SIM_EVENT_SECTION && e->kind != SIM_EVENT_COMMAND &&
+           e->kind != SIM_EVENT_EXPECT && (e->kind != SIM_EVENT_NOTE || e->node_id);
+}
+
+uint64_t compare_cluster_count(const trace *t, uint64_t seq)
+{
+    uint64_t count = 0;
+    while (seq)
+        count += compare_is_of_cluster(&t->events[--seq]);
+    return count;
+}
+
+uint64_t compare_cluster_seq(const trace *t, uint64_t count)
+{
+    uint64_t seq = 0;
+    while (count && seq < t->events_n)
+        count -= compare_is_of_cluster(&t->events[seq++]);
+    return seq;
+}
+
+static uint64_t next_compared(const comparison *c, const trace *t, uint64_t seq)
+{
+    for (; seq < t->events_n; seq++)
+        if (!c->ignores_script || compare_is_of_cluster(&t->events[seq]))
+            return seq + 1;
+    return 0;
+}
+
+static compare_position find_parting(comparison *c, const trace *a, const trace *b)
+{
+    compare_position at = {0};
+    sim_arena scratch = {0};
+    c->across_versions = strcmp(a->header.program, b->header.program) != 0;
+    for (;; at.common++) {
+        at.seq[0] = next_compared(c, a, at.seq[0]);
+        at.seq[1] = next_compared(c, b, at.seq[1]);
+        if (!at.seq[0] || !at.seq[1])
+            break;
+        const trace_event was = trace_named(a, &a->events[at.seq[0] - 1], &scratch);
+        const trace_event is = trace_named(b, &b->events[at.seq[1] - 1], &scratch);
+        compare_events(c, &was, &is);
+        sim_arena_clear(&scratch);
+        if (c->rows.len)
+            break;
+    }
+    sim_arena_free(&scratch);
+    return at;
+}
+
+compare_position compare_cluster_events(const trace *a, const trace *b)
+{
+    comparison c = {.ignores_script = true, .both_ways = true};
+    const compare_position at = find_parting(&c, a, b);
+    sim_text_free(&c.rows);
+    return at;
+}
+
 /* ---- the explanation ------------------------------------------------------------------ */
 
-static void add_event(const char *label, const trace *t, uint64_t at, bool colour,
+static void add_event(const char *label, const trace *t, uint64_t seq, bool colour,
                       sim_text *out)
 {
     sim_text_format(out, "  %-11s ", label);
-    if (at < t->events_n)
-        trace_event_line(t, &t->events[at], colour, out);
+    if (seq)
+        trace_event_line(t, &t->events[seq - 1], colour, out);
     else
         sim_text_put(out, "ends here");
     sim_text_char(out, '\n');
+}
+
+static void add_parting(const comparison *c, const compare_side *a, const compare_side *b,
+                        compare_position at, bool colour, sim_text *out)
+{
+    const trace *t = a->trace;
+    const uint64_t seq = at.seq[0] ? at.seq[0] : t->events_n + 1;
+    sim_text_format(
+        out, "%s and %s differ from event %" PRIu64 " on (line %" PRIu64 " of the file)\n",
+        a->name, b->name, seq, at.seq[0] ? t->events[seq - 1].file_line : seq + 1);
+    for (uint64_t i = at.common > CONTEXT_EVENTS ? at.common - CONTEXT_EVENTS : 0;
+         i++ < at.common;)
+        add_event("both", t, c->ignores_script ? compare_cluster_seq(t, i) : i, colour, out);
+    add_event(a->name, t, at.seq[0], colour, out);
+    add_event(b->name, b->trace, at.seq[1], colour, out);
+}
+
+static void add_rows(const comparison *c, const compare_side *a, const compare_side *b,
+                     sim_text *out)
+{
+    if (c->rows.len)
+        sim_text_format(out, "  what differs (%s, %s):\n%s", a->name, b->name, c->rows.at);
+}
+
+compare_position compare_both_ways(const compare_side sides[2], bool ignore_script, bool colour,
+                                   sim_text *out)
+{
+    comparison c = {.ignores_script = ignore_script, .both_ways = true};
+    const compare_position at = find_parting(&c, sides[0].trace, sides[1].trace);
+    if (at.seq[0] || at.seq[1])
+        add_parting(&c, &sides[0], &sides[1], at, colour, out);
+    add_rows(&c, &sides[0], &sides[1], out);
+    sim_text_free(&c.rows);
+    return at;
 }
 
 bool compare_traces(const compare_side *a, const compare_side *b, bool skip_header, bool colour,
                     sim_text *out)
 {
     const trace *stored = a->trace, *fresh = b->trace;
-    comparison c = {.across_versions =
-                        strcmp(stored->header.program, fresh->header.program) != 0};
-    sim_arena scratch = {0};
-    uint64_t at = 0;
-    for (; at < stored->events_n && at < fresh->events_n; at++) {
-        const trace_event was = trace_named(stored, &stored->events[at], &scratch);
-        const trace_event is = trace_named(fresh, &fresh->events[at], &scratch);
-        compare_events(&c, &was, &is);
-        sim_arena_clear(&scratch);
-        if (c.rows.len)
-            break;
-    }
-    sim_arena_free(&scratch);
-    const bool events_differ =
-        at < stored->events_n || (stored->complete && at < fresh->events_n);
+    comparison c = {0};
+    const compare_position at = find_parting(&c, stored, fresh);
+    const bool events_differ = at.seq[0] || (stored->complete && at.seq[1]);
     if (events_differ) {
-        sim_text_format(
-            out, "%s and %s differ from event %" PRIu64 " on (line %" PRIu64 " of the file)\n",
-            a->name, b->name, at + 1,
-            at < stored->events_n ? stored->events[at].file_line : at + 2);
-        for (uint64_t i = at > CONTEXT_EVENTS ? at - CONTEXT_EVENTS : 0; i < at; i++)
-            add_event("both", stored, i, colour, out);
-        add_event(a->name, stored, at, colour, out);
-        add_event(b->name, fresh, at, colour, out);
+        add_parting(&c, a, b, at, colour, out);
     } else {
         if (!skip_header)
             compare_headers(&c, &stored->header, &fresh->header);
@@ -182,8 +288,7 @@ bool compare_traces(const compare_side *a, const compare_side *b, bool skip_head
             sim_text_format(out, "%s and %s differ in the %s\n", a->name, b->name,
                             in_header ? "header" : "footer");
     }
-    if (c.rows.len)
-        sim_text_format(out, "  what differs (%s, %s):\n%s", a->name, b->name, c.rows.at);
+    add_rows(&c, a, b, out);
     const bool same = !events_differ && !c.rows.len;
     sim_text_free(&c.rows);
     return same;

@@ -14,4 +14,23 @@ typedef struct compare_side {
 bool compare_traces(const compare_side *a, const compare_side *b, bool skip_header, bool colour,
                     sim_text *out);
 
+typedef struct compare_position { /* where two traces part */
+    uint64_t common;              /* the number of compared events that agree */
+    uint64_t seq[2]; /* the first differing event of each trace; 0: it has no more events */
+} compare_position;
+
+/* Compares the events of two traces of equal rank; out explains the first difference. With
+ * ignore_script it compares only cluster events, without line and event numbers. */
+compare_position compare_both_ways(const compare_side sides[2], bool ignore_script, bool colour,
+                                   sim_text *out);
+/* The same with ignore_script and without the explanation. */
+compare_position compare_cluster_events(const trace *a, const trace *b);
+
+/* False for the script's own events: sections, commands, notes and expectations. */
+bool compare_is_of_cluster(const trace_event *e);
+/* The number of cluster events up to event seq. */
+uint64_t compare_cluster_count(const trace *t, uint64_t seq);
+/* The inverse: the seq at which that count is reached. */
+uint64_t compare_cluster_seq(const trace *t, uint64_t count);
+
 #endif

@@ -3,11 +3,14 @@
  * The same table of keys serves the terminal and, when standard input is no terminal,
  * lines of commands; the same views are drawn on the screen and printed. */
 #include "tools/replay/debugger.h"
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/options.h"
 #include "tools/cmd.h"
 #include "tools/io/terminal.h"
-#include "tools/replay/debugger_view.h"
+#include "tools/replay/debugger_commands.h"
+#include "tools/replay/line_editor.h"
+#include "tools/replay/log_view.h"
 #include "traces/reason.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -70,7 +73,7 @@ static void failure(debugger *s, const char *a)
     }
     s->seq = trace_failing_seq(s->trace);
     if (!trace_is_failure(event_at(s, s->seq))) /* a command that could not do what it says */
-        say(s, s->trace->footer.why);
+        sim_text_format(&s->answer, "%s\n", s->trace->footer.why);
 }
 
 static void cause(debugger *s, const char *a)
@@ -161,11 +164,32 @@ static void search(debugger *s, const char *argument)
     sim_text_format(&s->message, "'%s' is nowhere", s->wanted.at);
 }
 
-static void show_help(debugger *s, const char *a)
+static void remember_jump(debugger *s, uint64_t from)
+{
+    if (s->seq == from)
+        return;
+    s->jumps = sim_grow(s->jumps, &s->jumps_capacity, s->jumps_n + 1, sizeof *s->jumps);
+    s->jumps[s->jumps_n++] = from;
+}
+
+static void jump_back(debugger *s, const char *a)
 {
     (void)a;
-    s->help = !s->help;
+    if (s->jumps_n)
+        s->seq = s->jumps[--s->jumps_n];
+    else
+        say(s, "there is no jump to return from");
 }
+
+static void run_command(debugger *s, char *line)
+{
+    const uint64_t from = s->seq, steps_n = s->branches.steps_n;
+    debugger_command(s, line);
+    if (s->branches.steps_n == steps_n)
+        remember_jump(s, from);
+}
+
+static void show_help(debugger *s, const char *a);
 static void quit(debugger *s, const char *a)
 {
     (void)a;
@@ -196,6 +220,7 @@ static const struct key {
      "the cause: what led to this event, or made an expectation fail",
      .act = cause},
     {{'v'}, "v", "the effect: the first event that this one led to", .act = effect},
+    {{'o', 'O' & 0x1f}, "o  Ctrl-O", "return from the last jump", .act = jump_back},
     {{'g'}, "g SEQ", "go to an event", .act = go_to, .ask = "go to event: "},
     {{'/'}, "/ TEXT", "search on; empty: the same again", .act = search, .ask = "/"},
     {{KEY_PAGE_DOWN, 'd'}, "d  PgDn", "ten events on", .by = 10},
@@ -221,21 +246,39 @@ static void find(debugger *s, const struct key *k)
 
 static void press(debugger *s, const struct key *k, const char *argument)
 {
+    const uint64_t from = s->seq;
     if (k->act)
         k->act(s, argument);
     else if (k->wanted)
         find(s, k);
     else
         move(s, k->by);
+    if (k->wanted || (k->act && k->act != jump_back))
+        remember_jump(s, from);
 }
 
-static void add_keys(sim_text *out)
+static void show_help(debugger *s, const char *a)
 {
+    (void)a;
+    sim_text *out = &s->answer;
+    s->help = s->only_answers = true;
+    sim_text_put(out, "Keys\n");
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         sim_text_format(out, "  %s", keys[i].shown);
         sim_text_pad(out, 16);
         sim_text_format(out, "%s\n", keys[i].what);
     }
+    sim_text_put(out, "Commands (: opens the command line)\n");
+    debugger_list_commands(out);
+    sim_text_put(out, "Overview\n" OVERVIEW_LEGEND "Logs\n" LOG_VIEW_LEGEND);
+}
+
+static void clear_answer(debugger *s)
+{
+    sim_text_clear(&s->message);
+    sim_text_clear(&s->answer);
+    s->help = s->only_answers = false;
+    s->scrolled = 0;
 }
 
 static const struct key *key_of(int code)
@@ -252,6 +295,10 @@ static const struct key *key_of(int code)
 static void do_line(debugger *s, char *line)
 {
     line[strcspn(line, "\r\n")] = '\0';
+    if (line[strspn(line, " \t")] == ':' || debugger_is_command(line)) {
+        run_command(s, line);
+        return;
+    }
     char code = line[0] ? line[0] : 'n'; /* an empty line is "next" */
     const struct key *k = key_of(code);
     const char *argument = line[0] ? line + 1 : line;
@@ -276,28 +323,65 @@ static int walk_lines(debugger *s)
         debugger_print(s, &out);
         fputs(out.at, stdout);
         fflush(stdout);
-        sim_text_clear(&s->message);
-        s->help = false;
-        if (getline(&line, &capacity, stdin) < 0)
+        clear_answer(s);
+        const ssize_t len = getline(&line, &capacity, stdin);
+        sim_decode_error error;
+        if (len < 0 || cmd_interrupted)
             break;
-        do_line(s, line);
+        if (sim_text_is_foreign(line, (size_t)len, &error)) {
+            cmd_mistake(error.hint, "replay: standard input: %s", error.text);
+            s->mistakes++;
+            break;
+        }
+        do_line(s, line + (strncmp(line, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0));
     }
     free(line);
     sim_text_free(&out);
+    if (cmd_interrupted)
+        return CMD_INTERRUPTED;
     return cmd_flush(s->mistakes > 0 ? CMD_USAGE : CMD_OK);
 }
 
 /* ---- in the terminal ------------------------------------------------------------------- */
 
-static void do_key(debugger *s, int code)
+static void ask_command(debugger *s, line_editor *editor)
+{
+    sim_text line = {0};
+    terminal_interrupt_cancels(true);
+    if (line_editor_read(editor, &line))
+        run_command(s, line.at);
+    terminal_interrupt_cancels(false);
+    sim_text_free(&line);
+}
+
+/* False: the key does not scroll. */
+static bool scroll(debugger *s, int code)
+{
+    int rows, columns;
+    terminal_size(&rows, &columns);
+    if (code == KEY_DOWN || code == KEY_UP)
+        s->scrolled += code == KEY_DOWN ? 1 : -1;
+    else if (code == ' ' || code == KEY_PAGE_DOWN || code == KEY_PAGE_UP)
+        s->scrolled += code == KEY_PAGE_UP ? 2 - rows : rows - 2;
+    else if (code == KEY_HOME || code == KEY_END)
+        s->scrolled = code == KEY_HOME ? 0 : INT32_MAX;
+    else
+        return false;
+    return true;
+}
+
+static void do_key(debugger *s, line_editor *editor, int code)
 {
     const struct key *k = key_of(code);
-    if (code == KEY_RESIZED)
+    if (code == KEY_RESIZED || (s->paging && scroll(s, code)))
         return;
-    if (s->help && code != 'q' && code != KEY_CLOSED) { /* any key puts the help away */
-        s->help = false;
+    clear_answer(s);
+    if (code == ':') {
+        ask_command(s, editor);
         return;
     }
+    if (s->paging && code != KEY_CLOSED) /* any other key closes the page */
+        return;
     if (!k) {
         say(s, "h lists the keys");
         return;
@@ -312,6 +396,7 @@ static void do_key(debugger *s, int code)
 static int walk_screen(debugger *s)
 {
     sim_text out = {0};
+    line_editor editor = {.words = debugger_complete, .self = s};
     int code = CMD_OK;
     while (!s->done) {
         int rows, columns;
@@ -320,28 +405,28 @@ static int walk_screen(debugger *s)
         debugger_screen(s, rows, columns, &out);
         terminal_draw(&out);
         int key = terminal_key();
-        sim_text_clear(&s->message);
         if (key == KEY_CLOSED)
             code = CMD_INTERRUPTED;
-        do_key(s, key);
+        do_key(s, &editor, key);
     }
+    line_editor_free(&editor);
     sim_text_free(&out);
     return code;
 }
 
-int debugger_walk(const trace *t, uint64_t seq)
+int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
 {
     if (t->events_n == 0) {
         cmd_message("replay: the trace has no events");
         return CMD_USAGE;
     }
-    debugger s = {.trace = t, .model = trace_model_new(t), .seq = seq < 1 ? 1 : seq};
-    if (s.seq > t->events_n)
-        s.seq = t->events_n;
-    add_keys(&s.keys);
+    debugger s = {.path = path, .hide_bug = hide_bug, .branches.original = t};
+    debugger_switch_trace(&s, seq ? seq : 1);
     int code;
     if (terminal_open()) {
         s.colour = cmd_colour(stdout);
+        if (!seq && debugger_has_failure(t))
+            failure(&s, "");
         code = walk_screen(&s);
         terminal_close();
     } else {
@@ -350,6 +435,10 @@ int debugger_walk(const trace *t, uint64_t seq)
     trace_model_free(s.model);
     sim_text_free(&s.message);
     sim_text_free(&s.wanted);
-    sim_text_free(&s.keys);
+    sim_text_free(&s.answer);
+    branches_free(&s.branches);
+    sim_arena_free(&s.arena);
+    free(s.stops);
+    free(s.jumps);
     return code;
 }

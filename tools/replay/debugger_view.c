@@ -1,9 +1,14 @@
 /* debugger_view.c - the screen of `replay --step` (see debugger_view.h). */
 #include "tools/replay/debugger_view.h"
+#include "sim/base/memory.h"
+#include "tools/bugs.h"
 #include "tools/io/terminal.h"
 #include "tools/load.h"
+#include "tools/replay/cause_tree.h"
+#include "tools/replay/log_view.h"
 #include "traces/reason.h"
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const char *dim(const debugger *s)
@@ -31,15 +36,66 @@ static const trace_event *current(const debugger *s)
     return &s->trace->events[s->seq - 1];
 }
 
+void debugger_switch_trace(debugger *s, uint64_t seq)
+{
+    trace_model_free(s->model);
+    s->trace = branches_trace(&s->branches);
+    s->model = trace_model_new(s->trace);
+    s->seq = seq;
+    s->jumps_n = 0;
+    s->overview.width = 0;
+}
+
 /* ---- pieces ------------------------------------------------------------------------- */
+
+/* The start of a wrapped line's later rows: the lines of a tree go on, and the text is
+ * indented. */
+static void continue_margin(const char *line, sim_text *margin)
+{
+    const size_t bar = strlen("│");
+    for (;;) {
+        const bool goes_on = !strncmp(line, "│", bar) || !strncmp(line, "├", bar);
+        if (!goes_on && *line != ' ' && strncmp(line, "└", bar) != 0)
+            break;
+        sim_text_put(margin, goes_on ? "│" : " ");
+        line += *line == ' ' ? 1 : bar;
+    }
+    sim_text_put(margin, "  ");
+}
+
+/* Breaks long lines between words. */
+static void add_wrapped(const char *text, int columns, sim_text *out)
+{
+    sim_text margin = {0};
+    sim_text_put(&margin, "");
+    while (*text) {
+        const int room = columns - (int)sim_text_columns(margin.at, margin.len);
+        const size_t len = strcspn(text, "\n");
+        const size_t fits = terminal_fitting(text, len, room > 0 ? room : columns);
+        size_t end = fits;
+        while (fits < len && end > fits / 2 && text[end] != ' ')
+            end--;
+        end = text[end] == ' ' ? end : fits;
+        sim_text_format(out, "%s%.*s\n", room > 0 ? margin.at : "", (int)end, text);
+        if (end == len)
+            sim_text_clear(&margin);
+        else if (!margin.len)
+            continue_margin(text, &margin);
+        text += end + (text[end] == ' ' || text[end] == '\n');
+    }
+    sim_text_free(&margin);
+}
 
 static void add_title(const debugger *s, sim_text *out)
 {
     const trace_event *e = current(s);
-    const char *title = s->trace->header.title;
+    const char *title = s->branches.original->header.title;
+    if (s->branches.top)
+        sim_text_format(out, "[branch, step %u: %s]  ", s->branches.steps_n,
+                        s->branches.top->label.at);
     sim_text_format(out, "%s%s%s", bold(s), *title ? title : s->trace->header.scenario,
                     plain(s));
-    for (uint32_t i = 0; i < s->trace->header.bugs_n; i++)
+    for (uint32_t i = 0; i < s->trace->header.bugs_n && !s->hide_bug; i++)
         sim_text_format(out, "%s%s", i ? " " : "  planted: ", s->trace->header.bugs[i]);
     sim_text_format(out, "\n%sevent %" PRIu64 " of %" PRIu64 ", at ", dim(s), s->seq,
                     s->trace->events_n);
@@ -100,25 +156,26 @@ static void add_cause(const debugger *s, sim_text *out)
                         quorum[i], i + 1 < n ? "" : "\n");
 }
 
-/* The facts of a violation on lines of their own: its event's line may be cut short. */
-static void add_facts(const debugger *s, sim_text *out)
+/* The event, the line of the scenario that it belongs to, and what led to it. A failure is
+ * wrapped, and a violation's facts get lines of their own. */
+static void add_current(const debugger *s, int columns, sim_text *out)
 {
     const trace_event *e = current(s);
-    if (e->kind != SIM_EVENT_VIOLATION)
-        return;
-    sim_text_format(out, "%s  1%s %s\n%s  2%s %s\n", bold(s), plain(s), e->as->violation.one,
-                    bold(s), plain(s), e->as->violation.other);
-}
-
-/* The event, the line of the scenario that it belongs to, and what led to it. */
-static void add_current(const debugger *s, sim_text *out)
-{
+    sim_text lines = {0};
     trace_model_seek(s->model, s->seq);
     add_title(s, out);
     add_source(s, out);
-    add_event(s, s->seq, out);
+    add_event(s, s->seq, &lines);
+    if (e->kind == SIM_EVENT_VIOLATION) {
+        const char *name = strstr(lines.at, e->as->violation.invariant);
+        lines.len = name ? (size_t)(name - lines.at) + strlen(e->as->violation.invariant)
+                         : lines.len - 1;
+        sim_text_format(&lines, "%s\n%s  1%s %s\n%s  2%s %s\n", plain(s), bold(s), plain(s),
+                        e->as->violation.one, bold(s), plain(s), e->as->violation.other);
+    }
+    add_wrapped(lines.at, trace_is_failure(e) ? columns : INT32_MAX, out);
     add_cause(s, out);
-    add_facts(s, out);
+    sim_text_free(&lines);
 }
 
 static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
@@ -134,7 +191,8 @@ static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
     const char *at = lines.at;
     while (at && *at && (int)added < rows) {
         size_t len = strcspn(at, "\n");
-        bool more = (int)added == rows - 1 && at[len] == '\n' && at[len + 1] != '\0';
+        bool more =
+            added > 1 && (int)added == rows - 1 && at[len] == '\n' && at[len + 1] != '\0';
         if (more) {
             sim_text_format(out, "  %sand %u more%s\n", dim(s), n - (added - 1), plain(s));
         } else {
@@ -149,7 +207,7 @@ static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
     return added;
 }
 
-/* Events around the current one, which is marked. */
+/* Events around the current one, which is marked. So are its causes. */
 static void add_around(const debugger *s, int rows, sim_text *out)
 {
     uint64_t n = s->trace->events_n, room = (uint64_t)rows;
@@ -157,10 +215,16 @@ static void add_around(const debugger *s, int rows, sim_text *out)
     uint64_t from = s->seq > before ? s->seq - before : 1;
     if (from + room > n + 1)
         from = n + 1 > room ? n + 1 - room : 1;
+    bool *is_cause = sim_alloc((size_t)room);
+    cause_tree_mark(s->trace, from, s->seq, is_cause);
     for (uint64_t i = from; i <= n && i < from + room; i++) {
-        sim_text_put(out, i == s->seq ? (s->colour ? "\033[7m>\033[0m " : "> ") : "  ");
+        if (i == s->seq)
+            sim_text_put(out, s->colour ? "\033[7m>\033[0m " : "> ");
+        else
+            sim_text_put(out, is_cause[i - from] ? "* " : "  ");
         add_event(s, i, out);
     }
+    free(is_cause);
 }
 
 /* ---- a table that is too wide ---------------------------------------------------------- */
@@ -211,14 +275,15 @@ static int first_shown(const debugger *s, int nodes, int shown)
 }
 
 /* Adds the table of the nodes, as many as fit into the rows; one that is wider than the
- * screen gets one blank between its columns. */
+ * screen gets one blank between its columns. The logs take the remaining width. */
 static void add_table(const debugger *s, int rows, int columns, sim_text *out)
 {
     bool used[TABLE_COLUMNS_MAX] = {false};
     sim_text table = {0};
     size_t len = 0;
     trace_model_table(s->model, s->colour, &table);
-    bool squeeze = mark_places(&table, used) > (size_t)columns;
+    const size_t width = mark_places(&table, used);
+    const bool squeeze = width > (size_t)columns;
     const int nodes = (int)s->trace->header.nodes_n;
     const int shown = nodes + 1 <= rows ? nodes : rows > 3 ? rows - 2 : 1;
     const int first = first_shown(s, nodes, shown);
@@ -237,6 +302,8 @@ static void add_table(const debugger *s, int rows, int columns, sim_text *out)
             from = at += len;
         }
         sim_text_add(out, from, (size_t)(end - from));
+        sim_text_format(out, "%*s", (int)(width - place) + 1, "");
+        log_view_strip(s->model, row, columns - (int)width - 1, out);
         sim_text_char(out, '\n');
     }
     if (shown < nodes)
@@ -262,7 +329,7 @@ static void add_footer(const debugger *s, sim_text *out)
         return;
     }
     sim_text_format(
-        out, "%sn next  p back  N message  s section  %s  c cause  / find  h help  q quit%s",
+        out, "%sn next  p back  %s  c cause  o return  / find  : command  h help  q quit%s",
         dim(s), debugger_has_failure(s->trace) ? "f failure" : "e expect", plain(s));
     if (!s->trace->complete)
         sim_text_format(out, "  %s(the run was cut short)%s", dim(s), plain(s));
@@ -284,43 +351,80 @@ static void cut_at(int lines, sim_text *out)
     out->at[len] = '\0';
 }
 
-void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
+/* Shows an answer that needs the whole screen. */
+static void add_page(debugger *s, const sim_text *answer, int rows, sim_text *out)
 {
-    enum { EVENTS_MIN = 5, QUEUE_MIN = 4, CURRENT_MIN = 4 }; /* its fourth line is the event */
-    if (s->help) {
-        sim_text_format(out, "%sKeys%s\n", bold(s), plain(s));
-        sim_text_put(out, s->keys.at);
-        cut_at(rows - 1, out);
-        fill_to(rows - 1, out);
-        sim_text_format(out, "%sq quits, any other key goes back%s", dim(s), plain(s));
-        return;
-    }
-    add_current(s, out);
-    add_table(s, rows - 1 - EVENTS_MIN - QUEUE_MIN - count_lines(out), columns, out);
-    const int top = rows - 1 - EVENTS_MIN - QUEUE_MIN;
-    cut_at(top > CURRENT_MIN ? top : CURRENT_MIN, out);
-    int left = rows - 1 - count_lines(out);
-    add_queue(s, left - EVENTS_MIN > QUEUE_MIN ? left - EVENTS_MIN : QUEUE_MIN, out);
-    left = rows - 1 - count_lines(out);
-    if (left > 1) {
-        sim_text_format(out, "%sEvents%s\n", bold(s), plain(s));
-        add_around(s, left - 1, out);
-    }
+    const int lines = count_lines(answer), hidden = lines - (rows - 1);
+    s->scrolled = s->scrolled < hidden ? s->scrolled : hidden;
+    s->scrolled = s->scrolled > 0 ? s->scrolled : 0;
+    const char *first = answer->at;
+    for (int i = 0; i < s->scrolled; i++)
+        first = strchr(first, '\n') + 1;
+    sim_text_put(out, first);
     cut_at(rows - 1, out);
     fill_to(rows - 1, out);
-    add_footer(s, out);
+    sim_text_put(out, dim(s));
+    if (hidden > 0)
+        sim_text_format(out, "line %d of %d  space ↓ ↑ scroll  ", s->scrolled + rows - 1,
+                        lines);
+    sim_text_format(out, "q goes back%s", plain(s));
+}
+
+/* Fills the rows below the table with the overview, the queue and the events. */
+static void add_lists(debugger *s, int rows, int columns, sim_text *out)
+{
+    enum { LISTS_MIN = 4 }; /* two headings and two events */
+    if (rows - count_lines(out) > (int)s->trace->header.nodes_n + LISTS_MIN)
+        overview_print(&s->overview, s->trace, s->seq, columns, s->colour, out);
+    add_queue(s, (rows - count_lines(out)) * 2 / 5, out);
+    const int left = rows - count_lines(out);
+    if (left > 1) {
+        sim_text_format(out, "%sEvents%s  %s* cause%s\n", bold(s), plain(s), dim(s), plain(s));
+        add_around(s, left - 1, out);
+    }
+}
+
+void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
+{
+    enum { LIST_ROWS = 9, TABLE_MIN = 8 };
+    sim_text answer = {0};
+    if (s->hide_bug)
+        bugs_hide(&s->trace->header, &s->answer);
+    add_wrapped(trace_or_empty(s->answer.at), columns, &answer);
+    add_current(s, columns, out);
+    const int table_rows = rows - 1 - LIST_ROWS - count_lines(out);
+    add_table(s, table_rows < TABLE_MIN && rows >= 24 ? TABLE_MIN : table_rows, columns, out);
+    const int above_answer = rows - 1 - (answer.len ? count_lines(&answer) + 1 : 0);
+    s->paging = s->help || (answer.len && count_lines(out) > above_answer);
+    if (s->paging) {
+        sim_text_clear(out);
+        add_page(s, &answer, rows, out);
+    } else {
+        add_lists(s, above_answer, columns, out);
+        cut_at(above_answer, out);
+        fill_to(above_answer, out);
+        for (int i = 0; answer.len && i < columns; i++)
+            sim_text_put(out, "─");
+        if (answer.len)
+            sim_text_format(out, "\n%s", answer.at);
+        add_footer(s, out);
+    }
+    if (s->hide_bug)
+        bugs_hide(&s->trace->header, out);
+    sim_text_free(&answer);
 }
 
 void debugger_print(debugger *s, sim_text *out)
 {
     if (s->message.len > 0)
         sim_text_format(out, "%s\n", s->message.at);
-    if (s->help) {
-        sim_text_put(out, s->keys.at);
-        return;
+    sim_text_put(out, trace_or_empty(s->answer.at));
+    if (!s->only_answers) {
+        add_current(s, INT32_MAX, out);
+        trace_model_table(s->model, s->colour, out);
+        add_queue(s, INT32_MAX, out);
     }
-    add_current(s, out);
-    trace_model_table(s->model, s->colour, out);
-    add_queue(s, INT32_MAX, out);
     sim_text_char(out, '\n');
+    if (s->hide_bug)
+        bugs_hide(&s->trace->header, out);
 }

@@ -1,19 +1,34 @@
 /* debugger_view.h - what `replay --step` shows of the place where it stands. */
 #ifndef TOOLS_REPLAY_DEBUGGER_VIEW_H
 #define TOOLS_REPLAY_DEBUGGER_VIEW_H
-#include "traces/trace.h"
+#include "tools/replay/debugger_stops.h"
+#include "tools/replay/overview.h"
 
 typedef struct debugger {
-    const trace *trace;
+    const char *path;   /* of the file being replayed */
+    const trace *trace; /* the current one of the branches */
     trace_model *model;
     uint64_t seq; /* 1..events_n: the moment right after this event */
-    bool colour, help, done;
+    bool colour, done, hide_bug;
     sim_text message; /* for the reader, until the next key */
     sim_text wanted;  /* what was searched for */
     uint32_t mistakes;
-    sim_text keys; /* one a line, for help */
+    sim_text answer;   /* lines from a command or the help, until the next key */
+    bool only_answers; /* piped output omits the unchanged state */
+    bool help;         /* the answer is the help */
+    bool paging;       /* the answer fills the screen; set by debugger_screen() */
+    int scrolled;      /* lines of the answer above the screen */
+    branches branches;
+    debugger_stop *stops;
+    size_t stops_n, stops_capacity;
+    uint64_t *jumps; /* where each jump in this trace began */
+    size_t jumps_n, jumps_capacity;
+    overview overview;
+    sim_arena arena; /* the texts of the stops */
 } debugger;
 
+/* Goes to an event of the branches' current trace, after that has changed. */
+void debugger_switch_trace(debugger *s, uint64_t seq);
 /* A screen of so many rows. */
 void debugger_screen(debugger *s, int rows, int columns, sim_text *out);
 /* The same without a screen: the event, its cause, the nodes, the queue. */

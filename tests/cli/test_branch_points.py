@@ -1,0 +1,102 @@
+"""Properties of the debugger over the catalogue. POINTS=N and SEED=N change the sample."""
+
+import json
+import os
+import random
+import re
+from collections import Counter
+from pathlib import Path
+
+from harness import ROOT, check, main, needs_bugs, test
+
+POINTS = int(os.environ.get("POINTS", "500"))
+SEED = int(os.environ.get("SEED", "1"))
+SCENARIOS = POINTS // 5
+EVENTS_MAX = 3 * POINTS
+NUMBERING = {"seq", "cause", "causes", "line", "section", "one", "other", "one_seq", "other_seq"}
+
+
+def sample_traces(t, rng):
+    """Runs random scenarios of the catalogue, and returns the events of each trace."""
+    needs_bugs(t)
+    paths = sorted(map(str, Path(ROOT, "scenarios").rglob("*.scenario")))
+    t.wavetank("run", "-q", *rng.sample(paths, min(SCENARIOS, len(paths)))).expect(0)
+    traces = sorted(Path(t.path("out/json")).rglob("*.jsonl"))
+    return {str(p): events_of(t, p) for p in traces if p.read_bytes().count(b"\n") <= EVENTS_MAX}
+
+
+def events_of(t, path):
+    return json.loads("[" + ",".join(t.read(path).split("\n")[1:-2]) + "]")
+
+
+def of_cluster(events):
+    """The events that determine every node's state and the queue."""
+    return [
+        {key: value for key, value in event.items() if key not in NUMBERING}
+        for event in events
+        if event["kind"] not in ("section", "command", "expect", "note")
+    ]
+
+
+def end_of_step(events, seq):
+    """An upper bound: the step is over before a second delivery, timer or command begins."""
+    starts = [e["seq"] for e in events[seq:] if e["kind"] in ("deliver", "timer", "command")]
+    if events[seq - 1]["kind"] == "command":
+        starts = starts[1:]
+    return starts[0] - 1 if starts else len(events)
+
+
+@test
+def saved_branches_reproduce_their_state(t):
+    rng = random.Random(SEED)
+    traces = sample_traces(t, rng)
+    points = []
+    for path, count in Counter(rng.choices(list(traces), k=POINTS)).items():
+        events, script = traces[path], ""
+        inputs = [e["seq"] for e in events if e["kind"] in ("deliver", "timer", "command")]
+        violated = any(e["kind"] == "violation" for e in events)
+        for _ in range(count):
+            # The step of a violation cannot be continued.
+            seq = rng.randint(1, max(1, inputs[-1] - 2) if violated else len(events))
+            script += f'g {seq}\n:do note "here"\n:save saved/{len(points)}.scenario\n'
+            if len(points) % 5 == 0:
+                script += f":resume\n:save resumed/{len(points)}.scenario\n:undo\n"
+            script += ":undo\n"
+            points.append((path, seq))
+        t.wavetank("replay", "--step", path, stdin=script).expect(0)
+    t.wavetank("run", "-q", "saved")
+    t.wavetank("run", "-q", "resumed").expect(0)
+    for number, (path, seq) in enumerate(points):
+        events, saved = traces[path], events_of(t, f"out/json/saved/{number}.trace.jsonl")
+        where = f"{path}, event {seq}:\n" + t.read(f"saved/{number}.scenario")
+        notes = [i for i, e in enumerate(saved) if e.get("text") == "here"]
+        check(notes, f"the branch is not reached: {where}")
+        reached, allowed = of_cluster(saved[: notes[0]]), events[: end_of_step(events, seq)]
+        check(len(reached) >= len(of_cluster(events[:seq])), f"too short: {where}")
+        check(reached == of_cluster(allowed)[: len(reached)], f"other events: {where}")
+        expected = [e["condition"] for e in events[:seq] if e["kind"] == "expect"]
+        kept = [e["condition"] for e in saved[: notes[0]] if e["kind"] == "expect"]
+        check(kept == expected, f"other expectations: {where}")
+        # An interrupted `converge` starts again, with a heartbeat of its own.
+        if number % 5 == 0 and all(e.get("text") != "converge" for e in events[:seq]):
+            resumed = events_of(t, f"out/json/resumed/{number}.trace.jsonl")
+            check(of_cluster(resumed) == of_cluster(events), f"resumed otherwise: {where}")
+
+
+@test
+def conditions_on_a_trace_agree_with_the_simulator(t):
+    wrong, asked = [], 0
+    for path, events in sample_traces(t, random.Random(SEED)).items():
+        expects = [e for e in events if e["kind"] == "expect"]
+        script = "".join(f"g {e['seq']}\n:print {e['condition']}\n" for e in expects)
+        out = t.wavetank("replay", "--step", path, stdin=script).expect(0).out
+        answers = re.findall(r"^(?:true|false|unknown): .*", out, re.M)
+        check(len(answers) == len(expects), out)
+        asked += len(answers)
+        for expect, answer in zip(expects, answers):
+            if not answer.startswith("true"):
+                wrong.append(f"{path} #{expect['seq']} {expect['condition']}: {answer}")
+    check(asked > SCENARIOS and not wrong, "\n".join(wrong))
+
+
+main()

@@ -1,0 +1,334 @@
+"""The command line and the screen of replay --step."""
+
+import os
+import re
+from pathlib import Path
+
+from harness import PROGRAM, Skipped, check, golden, main, needs_bugs, test, without_ansi
+from recorded import record
+from screen import Screen
+
+HEALTHY = """scenario "Two leaders"
+cluster 3
+prepare "n1 leads"
+  elect n1
+  propose n1 "add 5" as first   # a comment
+  settle
+  expect first ok
+section "n2 takes over"
+  timeout n2
+  settle
+  expect n2 leader
+"""
+STUCK = """scenario "No majority"
+cluster 3
+partition n1 n2 | n3
+crash n2
+timeout n1
+settle until n1 leader
+expect n3 follows nobody
+"""
+BUGGY = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
+
+
+def traced(t, text, *options, name="a"):
+    t.wavetank("run", "-q", *options, t.write(f"{name}.scenario", text))
+    return f"out/json/{name}.trace.jsonl"
+
+
+def step(t, trace, *lines):
+    return t.wavetank("replay", "--step", trace, stdin="".join(f"{line}\n" for line in lines))
+
+
+def places(result):
+    return [int(seq) for seq in re.findall(r"^event (\d+) of", result.out, re.M)]
+
+
+def transcript(t, name, trace, script, code=0):
+    """Compares a session with its golden file. Of each state, only the event is kept."""
+    lines = [line.strip() for line in script.split("\n")]
+    step(t, trace, *lines).expect(code)
+    out = step(t, trace, *(f":quit now\n{line}" for line in lines)).out
+    text = ""
+    for line, part in zip(lines, out.split("usage: :quit\n\n")[1:]):
+        answer = re.sub(r".*\nevent \d+ of .*\n.*\n(.*\n)(.+\n)*", r"at \1", part)
+        text += f"> {line}\n{answer.rstrip()}\n"
+        if line.split()[0] == ":save" and answer.startswith("saved"):
+            text += re.sub(r"(?m)^(?=.)", "    ", t.read(line.split()[1]))
+    golden(f"debugger/{name}.txt", text)
+
+
+@test
+def conditions_move_both_ways(t):
+    script = """:until n1 leader
+        :until n1 leader
+        :until first committed
+        :until first ok "5"
+        :back n1 state "5"
+        :back leader
+        :back leader
+        :until n1 sees n3 match 2
+        :until sent RequestVote 2 times
+        :back message n1 -> n3 AppendEntries entries "2@1 add 5"
+        :until logs equal
+        o
+        o"""
+    transcript(t, "until", traced(t, HEALTHY), script)
+
+
+@test
+def breakpoints_and_watches_stop(t):
+    script = """:break n1 leader
+        :watch n1 role
+        :watch n3 commit
+        :continue
+        :continue
+        :continue
+        :reverse
+        :delete 2
+        :reverse
+        :delete
+        :continue"""
+    transcript(t, "stops", traced(t, HEALTHY), script)
+
+
+@test
+def every_field_can_be_watched(t):
+    text = 'cluster 3\nelect n1\nrequest ann "add 1"\nsettle\nsnapshot n1\nremove n3\nsettle\n'
+    trace = traced(t, text + "transfer n1 -> n2\nsettle\ncrash n1\n")
+    fields = step(t, trace, ":watch n1").expect(2).out.split("choose from:")[1].split()
+    check(len(fields) > 10, fields)
+    out = step(t, trace, *(f"<\n:delete\n:watch n1 {f}\n:continue" for f in fields)).expect(0).out
+    golden("debugger/watches.txt", "".join(re.findall(r"^watch .* -> .*\n", out, re.M)))
+
+
+@test
+def a_restarted_application_begins_anew(t):
+    trace = traced(t, HEALTHY + "crash n1\nrestart n1\n")
+    step(t, trace, ">", ':print n1 state "0"').expect(0, out="true: ")
+
+
+@test
+def a_moment_is_inspected(t):
+    script = """:until n1 leader
+        :why
+        :log n2
+        :until n2 last 2
+        :print n2 commit 2
+        :print first pending and n1 leader
+        :log n2
+        :queue
+        :until n1 commit 2
+        :why
+        :help"""
+    transcript(t, "inspect", traced(t, HEALTHY), script)
+
+
+@test
+def a_branch_is_extended_resumed_saved_and_undone(t):
+    script = """:until n2 vote n1
+        :do crash n3
+        :do deliver
+        :save short.scenario
+        :resume
+        :undo
+        :do crash n2
+        :resume
+        :undo
+        :undo
+        :undo
+        :undo
+        :undo
+        :until n2 leader
+        :do isolate n1
+        :resume
+        :save whole.scenario"""
+    transcript(t, "branch", traced(t, HEALTHY), script)
+    t.wavetank("run", "short.scenario", "whole.scenario").expect(0)
+
+
+@test
+def a_stuck_run_is_explained_and_fixed(t):
+    script = "f\n:why\n:do heal\n:resume\n:do timeout n1\n:resume\n:save fixed.scenario"
+    transcript(t, "stuck", traced(t, STUCK), script)
+    t.wavetank("run", "fixed.scenario").expect(0)
+
+
+@test
+def a_failed_command_is_tried_again_after_the_branch(t):
+    for failing, remedy in (
+        ("await leader within 1s", "note \"wait\""),
+        ("expect n2 up", "note \"look\""),
+        ("elect n1", "settle"),
+        ("deliver", "timeout n1"),
+        ("deliver 2", "timeout n1"),
+        ("converge", "elect n1"),
+        ("never n1 candidate within 1s", "crash n1"),
+    ):
+        trace = traced(t, f"cluster 3\ncrash n2 n3\n{failing}")
+        lines = ["f", ":save same.scenario", ":do restart n2", f":do {remedy}", ":resume"]
+        step(t, trace, *lines).expect(0, out="\npassed")
+        t.wavetank("run", "same.scenario").expect(1)
+
+
+@test
+def a_mistake_gets_a_hint_and_loses_nothing(t):
+    script = """:resume
+        :until n1 leader
+        :do crash n2
+        :untill n1 leader
+        :crash n3
+        :until
+        :queue n1
+        :until n1 leeder
+        :break frist ok
+        :log n7
+        :watch n1 comit
+        :delete 3
+        :do crsh n3
+        :do crash n2
+        :do cluster 5
+        :save out/json/a.trace.jsonl
+        :print n2 crashed
+        :undo"""
+    trace = traced(t, HEALTHY)
+    transcript(t, "mistakes", trace, script, code=2)
+    step(t, trace, ":save a.scenario/x").expect(2, out="cannot")
+
+
+@test
+def a_recording_answers_as_far_as_it_can(t):
+    events = [("a", "term", {"to": 7}), ("a", "role", {"to": "leader"}), ("b", "crash", {})]
+    script = """:until a leader
+        :print leader a
+        :print a term 7
+        :print c term 0
+        :print queue 0
+        :until a commit 1
+        :print a state "1"
+        :log a
+        :do crash a
+        :save x.scenario"""
+    transcript(t, "recording", record(t, events), script, code=2)
+
+
+@test
+def a_branch_needs_a_faithful_rerun(t):
+    text = t.read(traced(t, HEALTHY))
+    for old, new, reason in (
+        ('"engine":"native"', '"engine":"mine 1"', "--engine"),
+        ("elect n1", "elect n3", "the rerun diverges"),
+        ("elect n1", "elekt n1", "cannot be run"),
+    ):
+        trace = t.write("changed.jsonl", text.replace(old, new, 1))
+        step(t, trace, "g 30", ":do crash n2", "n").expect(2, out=reason, not_out="crashed")
+
+
+@test
+def a_saved_branch_carries_the_settings_of_its_run(t):
+    needs_bugs(t)
+    t.write("parts.inc", 'define write\npropose leader "\\$1"\nadvance 9ms\nend\n')
+    text = 'cluster 3\ninclude "parts.inc"\nawait leader within 2s\nrepeat 2\nwrite\nend\n'
+    trace = traced(t, text, "--seed", "9", "--bug", "vote_twice", "--option", "pre_vote=on")
+    os.remove(t.path("parts.inc"))
+    step(t, trace, ":until n2 last 2", ':do note "x"', ":resume", ':save "b c.scenario"').expect(0)
+    check("bug vote_twice" in t.read("b c.scenario"), t.read("b c.scenario"))
+    t.wavetank("run", "b c.scenario").expect(0)
+    t.wavetank("diff", "--ignore-script", trace, "out/json/b c.trace.jsonl").expect(0)
+
+
+@test
+def a_saved_branch_is_one_combination(t):
+    t.write("a.scenario", "with cluster 3 5\nelect n1\n")
+    step(t, "a@cluster=5.scenario", "g 20", ":do crash n5", ":save b.scenario").expect(0)
+    t.wavetank("run", "b.scenario").expect(0, out="1 passed, 0 failed")
+
+
+@test
+def a_run_that_kept_going_branches_after_its_failure(t):
+    trace = traced(t, "cluster 3\nexpect leader\nelect n1\n", "--keep-going")
+    lines = [":until n1 leader", ":do crash n2", ":print n1 leader and n2 crashed", ":save b"]
+    step(t, trace, *lines).expect(0, out="true: ")
+    check("--keep-going" in t.read("b"), t.read("b"))
+
+
+@test
+def a_violation_is_avoided_only_before_its_step(t):
+    needs_bugs(t)
+    trace = traced(t, BUGGY)
+    step(t, trace, "f", ":do crash n2").expect(2, out="go back")
+    step(t, trace, "/settle", ":do drop all", ":resume").expect(0, out="\npassed")
+    step(t, trace, "/settle", ":do crash n3", ":resume").expect(0, out="\nviolation: ")
+
+
+@test
+def piped_commands_may_come_from_any_editor(t):
+    trace = traced(t, HEALTHY)
+    plain = places(step(t, trace, ":until n1 leader"))
+    for line in ("\ufeff:until n1 leader\r", " : until\u00a0n1\tleader ", "until n1 leader"):
+        check(places(step(t, trace, line, ":quit", "n").expect(0)) == plain, line)
+    step(t, trace, ":\0w\0h\0y\0").expect(2, err="UTF-16")
+
+
+def frame(t, columns, keys, *args):
+    """The screen after the keys."""
+    screen = Screen(t, 24, columns, "replay", "--step", *args)
+    seen = screen.wait_for("q quit")
+    os.write(screen.fd, keys.encode() + b"q")
+    code, rest = screen.end()
+    check(code == 0, rest)
+    lines = without_ansi((seen + rest).split("\x1b[H")[-1]).split("\n")
+    return "".join(line.rstrip() + "\n" for line in lines)
+
+
+@test
+def the_screen_shows_logs_overview_and_causes(t):
+    trace = traced(t, HEALTHY)
+    for columns in (80, 160):
+        golden(f"debugger/screen{columns}.txt", frame(t, columns, ":until n2 last 3\rhq<o", trace))
+
+
+@test
+def a_failed_run_opens_at_its_readable_violation(t):
+    needs_bugs(t)
+    trace = traced(t, BUGGY, name="vote_twice")
+    long_fact = " ".join(f"word{i}" for i in range(30))
+    t.write("long.jsonl", re.sub(r'"one":"[^"]*"', f'"one":"{long_fact}"', t.read(trace)))
+    shown = frame(t, 80, "", "long.jsonl")
+    check(long_fact in " ".join(shown.split()) and "planted: vote_twice" in shown, shown)
+    check("event 2 of" in frame(t, 80, "", "--at", "2", trace), "--at is ignored")
+    check("vote_twice" not in frame(t, 80, "", "--hide-bug", trace), "the bug is named")
+    for mode in (["--step"], ["--at", "3"]):
+        result = t.wavetank("replay", "--hide-bug", *mode, trace, stdin=":do crash n3\n:resume\n")
+        result.expect(0, out="n1", not_out="vote_twice")
+
+
+@test
+def a_long_answer_scrolls(t):
+    trace = traced(t, 'cluster 1\nelect n1\nfor i in 1..40\npropose n1 "add $i"\nend\n')
+    screen = Screen(t, 24, 80, "replay", "--step", trace)
+    screen.wait_for("q quit")
+    screen.press(">:log n1\r", "line 23 of 42")
+    screen.press(" ", "line 42 of 42")
+    screen.press("q", "q quit")
+    screen.press(":log", ":log")
+    screen.press("\x03", "q quit")
+    os.write(screen.fd, b"q")
+    check(screen.end()[0] == 0, "Ctrl-C on the command line has ended the session")
+
+
+@test
+def the_command_line_has_history_and_completion(t):
+    if b"el_gets" not in Path(PROGRAM).read_bytes():
+        raise Skipped("built without libedit")
+    trace = traced(t, HEALTHY)
+    for keys, wanted in (
+        (":unt\tn1 lead\t\r", "n1    leader*"),
+        (":until n1 leader\r:\x1b[A" + "\x1b[D" * 7 + "\x7f2\r", "n2    leader*"),
+        (':do not\t"größer"\r', 'step 1: note "größer"'),
+    ):
+        shown = frame(t, 80, keys, trace)
+        check(wanted in shown, shown)
+
+
+main()

@@ -1,0 +1,127 @@
+/* cmd_diff.c - `wavetank diff`: the first event where two traces part, and both states. */
+#include "tools/cmd.h"
+#include "tools/load.h"
+#include "tools/replay/compare.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { IGNORE_SCRIPT, JSON };
+
+static const cmd_option options[] = {
+    [IGNORE_SCRIPT] = {"ignore-script", 0, NULL,
+                       "skip sections, commands, notes, expectations and line numbers"},
+    [JSON] = {"json", 0, NULL, "print the result as JSON"},
+    {0},
+};
+
+static const char *result_of(const trace *t)
+{
+    return t->complete ? t->footer.result : "cut short";
+}
+
+static json_t *entry_json(sim_entry_id id)
+{
+    return json_sprintf("%" PRIu64 "@%" PRIu64, id.index, id.term);
+}
+
+static json_t *node_json(const trace_node *n)
+{
+    json_t *node = json_pack(
+        "{ss ss sI ss ss sI sI so sI ss so sb sb}", "node", n->name, "role", n->role, "term",
+        (json_int_t)n->term, "vote", n->vote, "leader", n->leader, "commit",
+        (json_int_t)n->commit, "applied", (json_int_t)n->applied, "last", entry_json(n->last),
+        "durable", (json_int_t)n->durable, "config", n->config, "snapshot",
+        entry_json(n->snapshot), "crashed", n->crashed, "paused", n->paused);
+    const uint32_t absent = n->unknown | (n->crashed ? SIM_STATE_ROLE : 0);
+    for (uint32_t bit = 0; sim_state_values[bit].name; bit++)
+        if (absent & 1U << bit)
+            json_object_set_new(node, sim_state_values[bit].name, json_null());
+    return node;
+}
+
+/* seq 0: the trace has no differing event, and the state is that of its end. */
+static json_t *side_json(const trace *t, uint64_t seq)
+{
+    trace_model *model = trace_model_new(t);
+    trace_model_seek(model, seq ? seq : t->events_n);
+    uint32_t nodes_n;
+    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < nodes_n; i++)
+        json_array_append_new(list, node_json(&nodes[i]));
+    sim_text event = {0};
+    if (seq)
+        trace_event_line(t, &t->events[seq - 1], false, &event);
+    json_t *side = json_pack("{ss so ss? so}", "result", result_of(t), "seq",
+                             seq ? json_integer((json_int_t)seq) : json_null(), "event",
+                             event.at, "nodes", list);
+    sim_text_free(&event);
+    trace_model_free(model);
+    return side;
+}
+
+static int report(const compare_side sides[2], const cmd_args *args)
+{
+    const trace *a = sides[0].trace, *b = sides[1].trace;
+    const bool colour = cmd_colour(stdout), ignore_script = args->value[IGNORE_SCRIPT];
+    sim_text out = {0};
+    const compare_position parted = compare_both_ways(sides, ignore_script, colour, &out);
+    const bool events_differ = parted.seq[0] || parted.seq[1];
+    const bool same =
+        !events_differ && (ignore_script || strcmp(result_of(a), result_of(b)) == 0);
+    if (args->value[JSON]) {
+        json_t *root =
+            json_pack("{sb sI so so}", "same", same, "common_events", (json_int_t)parted.common,
+                      "a", side_json(a, parted.seq[0]), "b", side_json(b, parted.seq[1]));
+        json_dumpf(root, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII);
+        fputs("\n", stdout);
+        json_decref(root);
+    } else if (events_differ) {
+        for (int i = 0; i < 2; i++) {
+            const trace *t = sides[i].trace;
+            sim_text_format(&out, "\n%s: %s (%s)", sides[i].name, args->rest[i], result_of(t));
+            trace_moment(t, parted.seq[i] ? parted.seq[i] : t->events_n, 0, colour, &out);
+        }
+        fputs(out.at, stdout);
+    } else {
+        printf("%s and %s have the same %" PRIu64 " event%s\n", args->rest[0], args->rest[1],
+               parted.common, sim_plural(parted.common));
+        if (!same)
+            printf("their results differ: %s, %s\n", result_of(a), result_of(b));
+    }
+    sim_text_free(&out);
+    return same ? CMD_OK : CMD_FAILED;
+}
+
+static int action(const cmd_args *args)
+{
+    if (args->rest_n != 2)
+        return cmd_mistake("for example: wavetank diff good.trace.jsonl bad.trace.jsonl",
+                           "diff: name two traces");
+    int code = CMD_OK;
+    trace *a = load_typed_trace(args->rest[0], &code);
+    trace *b = a ? load_typed_trace(args->rest[1], &code) : NULL;
+    if (b)
+        code = report((const compare_side[]){{"A", a}, {"B", b}}, args);
+    trace_free(a);
+    trace_free(b);
+    return code;
+}
+
+const cmd cmd_diff = {
+    .name = "diff",
+    .summary = "show the first event where two traces part, and both states",
+    .usage = "[OPTIONS] A B",
+    .text =
+        "Compares two traces or recordings event by event, as replay does. The exit code is 0 "
+        "if their events and results are the same, and 1 if they differ. Headers are not "
+        "compared.",
+    .examples = "wavetank diff good.trace.jsonl bad.trace.jsonl\twhere do the runs part?\n"
+                "wavetank diff --ignore-script a.trace.jsonl b.trace.jsonl\tcompare runs of "
+                "different scenarios\n",
+    .options = options,
+    .action = action,
+};

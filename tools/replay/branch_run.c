@@ -1,0 +1,116 @@
+/* branch_run.c - runs scenarios for the debugger, without printing (see branch_run.h). */
+#include "tools/replay/branch_run.h"
+#include "tools/cmd.h"
+#include "tools/load.h"
+#include "tools/replay/compare.h"
+
+#include <string.h>
+
+void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out)
+{
+    sim_text_format(out, "%s\n", mistake->text);
+    if (mistake->source && mistake->caret)
+        sim_text_format(out, "  %s\n  %*s\n", mistake->source, (int)mistake->caret, "^");
+    if (mistake->hint)
+        sim_text_format(out, "  = %s\n", mistake->hint);
+}
+
+static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text *error)
+{
+    out->options.record = TRACE_TYPED;
+    out->options.stop = &cmd_interrupted;
+    if (!mistakes->errors &&
+        run_scenario(out->scenario, &out->options, mistakes, &out->result) &&
+        out->result.outcome.result != SCENARIO_STOPPED)
+        return true;
+    if (error && mistakes->errors)
+        branch_describe_mistake(&mistakes->at[0], error);
+    branch_run_free(out);
+    return false;
+}
+
+bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
+                     branch_run *out, sim_text *error)
+{
+    scenario_diagnostics mistakes = {0};
+    *out = (branch_run){
+        .options = {.awaited = awaited, .over.keep_going = parent->options.over.keep_going}};
+    out->scenario = scenario_parse(parent->result.trace->header.scenario, text, strlen(text),
+                                   NULL, &(scenario_features){0}, &mistakes);
+    const bool has_run = run_parsed(out, &mistakes, error);
+    scenario_diagnostics_free(&mistakes);
+    return has_run;
+}
+
+static bool use_engine(const trace_header *header, sim_text *error)
+{
+    sim_text name = {0};
+    sim_text_format(&name, "%.*s", (int)strcspn(header->engine, " "), header->engine);
+    const sim_engine *engine = sim_engine_find(name.at);
+    sim_text_free(&name);
+    if (engine && sim_engine_use(engine))
+        return true;
+    sim_text_format(error, "this needs the trace's engine '%s'\n  = give it with --engine\n",
+                    header->engine);
+    return false;
+}
+
+scenario_overrides branch_run_overrides(const trace_header *header)
+{
+    return (scenario_overrides){.seed = &header->seed,
+                                .bugs = header->bugs,
+                                .bugs_n = header->bugs_n,
+                                .options = header->overrides,
+                                .options_n = header->overrides_n,
+                                .keep_going = header->keep_going};
+}
+
+bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
+{
+    const trace_header *header = &stored->header;
+    if (trace_is_recording(stored)) {
+        sim_text_put(error,
+                     "this needs the trace's scenario, and a recording has no scenario\n");
+        return false;
+    }
+    if (!use_engine(header, error))
+        return false;
+    load parsed;
+    load_from_header(&parsed, header);
+    *out =
+        (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(header)};
+    parsed.scenario = NULL;
+    if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
+        out->options.awaited = stored->violated;
+    sim_text details = {0};
+    const bool has_run = run_parsed(out, &parsed.diags, &details);
+    const bool same = has_run && compare_traces(&(compare_side){"the trace", stored},
+                                                &(compare_side){"this run", out->result.trace},
+                                                true, false, &details);
+    if (details.len)
+        sim_text_format(error, "%s: %s",
+                        has_run ? "the rerun diverges" : "the trace's scenario cannot be run",
+                        details.at);
+    if (!same)
+        branch_run_free(out);
+    sim_text_free(&details);
+    load_free(&parsed);
+    return same;
+}
+
+sim *branch_run_cluster(const branch_run *source)
+{
+    scenario_diagnostics mistakes = {0};
+    sim *cluster = scenario_cluster(source->scenario, &source->options.over, &mistakes);
+    scenario_diagnostics_free(&mistakes);
+    if (cluster)
+        sim_violation_await(cluster, source->options.awaited);
+    return cluster;
+}
+
+void branch_run_free(branch_run *source)
+{
+    run_free(&source->result);
+    scenario_free(source->scenario);
+    *source = (branch_run){0};
+}

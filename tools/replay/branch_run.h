@@ -1,0 +1,29 @@
+/* branch_run.h - a scenario's text together with its run: the material of branches. */
+#ifndef TOOLS_REPLAY_BRANCH_RUN_H
+#define TOOLS_REPLAY_BRANCH_RUN_H
+#include "scenarios/run/run.h"
+
+typedef struct branch_run {
+    scenario *scenario;
+    run_options options;
+    run result;
+} branch_run; /* zero-initialized is empty */
+
+/* The settings that a run had besides its scenario. They point into the header. */
+scenario_overrides branch_run_overrides(const trace_header *header);
+/* Runs the scenario of a trace again. The trace must outlive *out. False if the scenario or
+ * the engine is missing, or if the rerun differs from the trace; error then explains it. */
+bool branch_run_again(const trace *stored, branch_run *out, sim_text *error);
+/* Parses and runs a variant of the parent. awaited: as in run_options. False if the text has a
+ * mistake or the run was interrupted; error then explains it, unless it is NULL. */
+bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
+                     branch_run *out, sim_text *error);
+/* A new cluster, in the state in which the run began. NULL if the engine fails to start. */
+sim *branch_run_cluster(const branch_run *source);
+/* Frees the run and leaves it empty. */
+void branch_run_free(branch_run *source);
+
+/* Appends a diagnostic about a typed line: its text, the line with a caret, and the hint. */
+void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out);
+
+#endif

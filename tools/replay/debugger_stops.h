@@ -1,0 +1,28 @@
+/* debugger_stops.h - breakpoints and watches, and the search for the event where one stops. */
+#ifndef TOOLS_REPLAY_DEBUGGER_STOPS_H
+#define TOOLS_REPLAY_DEBUGGER_STOPS_H
+#include "tools/replay/branches.h"
+
+typedef struct debugger_stop {
+    const char *condition; /* NULL: it was deleted */
+    /* NULL: it stops where the condition becomes true. Else a label such as "n1 term"; it then
+     * stops where the value that the condition reads changes. */
+    const char *watched;
+    /* A watch of this node's leader, or 0. Unlike `follows`, that can be the node itself. */
+    sim_id leader_of;
+} debugger_stop;
+
+typedef struct stop_hit {
+    uint64_t seq;         /* 0: none */
+    bool met_unknown;     /* a recording left the condition open at some event */
+    sim_text was, is_now; /* the values of a watch */
+} stop_hit;
+
+/* Finds the first or the last stop among the events low to high. False if the condition cannot
+ * be evaluated; error then explains it. The caller frees *hit in both cases. */
+bool debugger_stop_find(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
+                        bool wants_last, stop_hit *hit, sim_text *error);
+/* Frees both values. */
+void stop_hit_free(stop_hit *hit);
+
+#endif

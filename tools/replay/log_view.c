@@ -1,0 +1,80 @@
+/* log_view.c - prints logs as lists and as strips (see log_view.h). */
+#include "tools/replay/log_view.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { STRIP_ENTRIES_MIN = 2, ENTRY_BYTES_MAX = 48 };
+
+static const char *progress_of(const trace_node *node, uint64_t index)
+{
+    if (index <= node->applied)
+        return "applied";
+    if (index <= node->commit)
+        return "committed";
+    if (node->unknown & SIM_STATE_DURABLE)
+        return "appended";
+    return index <= node->durable ? "durable" : "not durable";
+}
+
+static int entry_width(uint64_t index, uint64_t term)
+{
+    return snprintf(NULL, 0, "%" PRIu64 "@%" PRIu64, index, term);
+}
+
+void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
+{
+    uint32_t nodes_n;
+    const trace_node *server = &trace_model_nodes(model, &nodes_n)[node];
+    const sim_entry_id snapshot = server->snapshot, last = server->last;
+    sim_text_format(out, "Log of %s%s\n", server->name, server->crashed ? ", on its disk" : "");
+    if (snapshot.index)
+        sim_text_format(out, "  snapshot up to %" PRIu64 "@%" PRIu64 "\n", snapshot.index,
+                        snapshot.term);
+    if (server->unknown & SIM_STATE_LAST || !last.index) {
+        sim_text_put(out, server->unknown & SIM_STATE_LAST ? "  not recorded\n" : "  empty\n");
+        return;
+    }
+    uint64_t index = last.index, term = 0;
+    while (index > snapshot.index && trace_model_entry(model, node, index, NULL, NULL))
+        index--;
+    if (index > snapshot.index)
+        sim_text_format(out, "  entries up to %" PRIu64 " are not recorded\n", index);
+    const char *text = NULL;
+    while (index++ < last.index && trace_model_entry(model, node, index, &term, &text)) {
+        sim_text_format(out, "  %" PRIu64 "@%" PRIu64, index, term);
+        sim_text_pad(out, 2 + (size_t)entry_width(last.index, last.term));
+        sim_text_format(out, "  %-11s  %s\n", progress_of(server, index), text);
+    }
+}
+
+void log_view_strip(const trace_model *model, int node, int columns, sim_text *out)
+{
+    uint32_t nodes_n;
+    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
+    uint64_t last = 0, term = 0;
+    for (uint32_t i = 0; i < nodes_n; i++) {
+        last = nodes[i].last.index > last ? nodes[i].last.index : last;
+        term = nodes[i].last.term > term ? nodes[i].last.term : term;
+    }
+    const int width = entry_width(last, term) + 2, fitting = (columns - 1) / width;
+    if (!last || fitting < STRIP_ENTRIES_MIN)
+        return;
+    if (node < 0) {
+        sim_text_put(out, "  log");
+        return;
+    }
+    const trace_node *server = &nodes[node];
+    uint64_t index = last > (uint64_t)fitting ? last - (uint64_t)fitting : 0;
+    sim_text_put(out, index && server->last.index ? "…" : " ");
+    while (index++ < server->last.index) {
+        char cell[ENTRY_BYTES_MAX];
+        const bool committed = index <= server->commit;
+        if (trace_model_entry(model, (uint32_t)node, index, &term, NULL))
+            snprintf(cell, sizeof cell, "%s%" PRIu64 "@%" PRIu64 "%s", committed ? " " : "(",
+                     index, term, committed ? "" : ")");
+        else
+            snprintf(cell, sizeof cell, "  %s", index <= server->snapshot.index ? "~" : "?");
+        sim_text_format(out, "%-*s", width, cell);
+    }
+}

@@ -1,0 +1,23 @@
+# The comparison of traces, and the debugger.
+tools_files += files(
+  'branch_point.c',
+  'branch_run.c',
+  'branches.c',
+  'cause_tree.c',
+  'compare.c',
+  'debugger.c',
+  'debugger_commands.c',
+  'debugger_stops.c',
+  'debugger_view.c',
+  'line_editor.c',
+  'log_view.c',
+  'overview.c',
+  'probe.c',
+  'sampled_state.c',
+)
+
+# Without libedit, the debugger's command line has no history and no completion.
+libedit = dependency('libedit', version: '>=3.1', required: false)
+if libedit.found()
+  libedit = declare_dependency(dependencies: libedit, compile_args: '-DWAVETANK_LIBEDIT')
+endif

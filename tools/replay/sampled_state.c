@@ -1,0 +1,125 @@
+/* sampled_state.c - reads the simulator at the events that change a value. */
+#include "tools/replay/sampled_state.h"
+#include "sim/base/memory.h"
+#include "tools/cmd.h"
+
+#include <stdlib.h>
+
+enum { TEXT_MIB_MAX = 256 };
+
+typedef struct sample_list {
+    sample *at;
+    size_t n, capacity;
+    size_t passed; /* the samples up to the latest look-up */
+} sample_list;
+
+struct sampled_state {
+    sample_kind kind;
+    sample_list lists[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1]; /* by node and peer */
+    const sim *cluster;                                      /* during the rerun */
+    sim_arena texts;
+    size_t text_bytes;
+};
+
+static bool is_full(const sampled_state *state)
+{
+    return state->text_bytes >> 20 >= TEXT_MIB_MAX;
+}
+
+static void add_sample(sample_list *list, sample value)
+{
+    if (list->n && !value.text && list->at[list->n - 1].number == value.number)
+        return;
+    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
+    list->at[list->n++] = value;
+}
+
+static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
+{
+    const sim *cluster = state->cluster;
+    sample_list *lists = state->lists[node];
+    if (state->kind == SAMPLE_APP) {
+        sim_text text = {0};
+        sim_text_put(&text, "");
+        sim_app_show(cluster, node, &text);
+        state->text_bytes += text.len;
+        add_sample(lists,
+                   (sample){seq, .text = sim_arena_text(&state->texts, text.at, text.len)});
+        sim_text_free(&text);
+    } else if (state->kind == SAMPLE_SESSIONS) {
+        add_sample(lists, (sample){seq, .number = sim_sessions(cluster, node)});
+    } else if (sim_lifecycle_of(cluster, node) != SIM_CRASHED &&
+               sim_view_of(cluster, node)->role == SIM_LEADER) {
+        for (uint32_t peer = 1; peer <= sim_nodes(cluster); peer++)
+            add_sample(&lists[peer],
+                       (sample){seq, .number = sim_match(cluster, node, (sim_id)peer)});
+    }
+}
+
+static void observe(void *self, const sim_event *e)
+{
+    sampled_state *state = self;
+    const bool changes_app =
+        e->state.changed & SIM_STATE_APPLIED || e->kind == SIM_EVENT_SNAPSHOT;
+    const bool changes_match = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_ROLE ||
+                               e->state.changed & (SIM_STATE_CONFIG | SIM_STATE_DURABLE);
+    sample_list *own = state->lists[e->node];
+    if (e->kind == SIM_EVENT_RESTART && own->n) /* its new application does not exist yet */
+        add_sample(own, (sample){e->seq, .text = own->at[0].text});
+    else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app) && !is_full(state))
+        sample_node(state, e->node, e->seq);
+}
+
+sampled_state *sampled_state_new(const branch_run *source, sample_kind kind, sim_text *error)
+{
+    const sim_engine *engine = scenario_config(source->scenario)->engine;
+    const char *missing =
+        kind == SAMPLE_MATCH ? sim_engine_cannot(engine, SIM_NEEDS_MATCH) : NULL;
+    if (missing) {
+        sim_text_format(error, "the engine '%s' cannot %s\n", engine->name, missing);
+        return NULL;
+    }
+    sampled_state *state = sim_alloc(sizeof *state);
+    sim *cluster = branch_run_cluster(source);
+    bool repeats = false;
+    if (cluster) {
+        state->kind = kind;
+        state->cluster = cluster;
+        for (uint32_t node = 1; node <= sim_nodes(cluster); node++)
+            sample_node(state, (sim_id)node, 0);
+        sim_observe(cluster, (sim_observer){observe, state});
+        scenario_outcome outcome;
+        scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,
+                          &outcome);
+        repeats = sim_digest(cluster) == source->result.trace->footer.digest;
+        sim_free(cluster);
+        scenario_outcome_free(&outcome);
+    }
+    if (repeats && !is_full(state))
+        return state;
+    if (is_full(state))
+        sim_text_format(error, "the applications' states exceed %d MiB\n", TEXT_MIB_MAX);
+    else if (!cmd_interrupted)
+        sim_text_put(error, "the rerun diverges\n");
+    sampled_state_free(state);
+    return NULL;
+}
+
+sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq)
+{
+    sample_list *list = &state->lists[node][peer];
+    while (list->passed < list->n && list->at[list->passed].seq <= seq)
+        list->passed++;
+    return list->passed ? list->at[list->passed - 1] : (sample){0};
+}
+
+void sampled_state_free(sampled_state *state)
+{
+    if (!state)
+        return;
+    for (size_t node = 0; node <= SIM_NODES_MAX; node++)
+        for (size_t peer = 0; peer <= SIM_NODES_MAX; peer++)
+            free(state->lists[node][peer].at);
+    sim_arena_free(&state->texts);
+    free(state);
+}
