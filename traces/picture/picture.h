@@ -26,6 +26,12 @@ typedef enum trace_picture_theme {
     TRACE_PICTURE_DARK,
 } trace_picture_theme;
 
+typedef enum trace_picture_medium {
+    TRACE_PICTURE_SCREEN,
+    TRACE_PICTURE_SLIDE, /* 16:9 pages with text of at least 18 pt */
+    TRACE_PICTURE_PAPER, /* a column of 85 mm with text of at least 7 pt */
+} trace_picture_medium;
+
 enum {
     TRACE_PICTURE_WIDTH = 900, /* pixels */
     TRACE_PICTURE_WIDTH_MIN = 400,
@@ -42,11 +48,20 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
     bool bare;            /* without a style: for a page that has trace_picture_style() once */
     uint64_t *moments;    /* NULL, or one for each event: the data-seq of the moment that shows
                              it is put there, 0 when none does */
+    bool all;             /* events that did not lead to the failure are not pale */
+    trace_picture_medium medium; /* a slide or paper overrides the width */
 } trace_picture_options;
 
 /* One file for each section; the name of a further page has its number behind: "2", "2_2".
  * options: NULL for the usual.  False when a file could not be written. */
 bool trace_export_pictures(const trace *t, const trace_picture_options *options,
+                           trace_files files);
+
+/* Pictures of the whole run: the logs after each section, and roles and commit index over time.
+ * The suffix of a file is its page number. Only slides and papers can have more than one page.
+ * No file is written if the options select no event. */
+bool trace_export_logs(const trace *t, const trace_picture_options *options, trace_files files);
+bool trace_export_timeline(const trace *t, const trace_picture_options *options,
                            trace_files files);
 
 /* The style that all pictures share. */

@@ -122,20 +122,16 @@ uint32_t words_next(const char **at)
 /* In hundredths of the size. */
 static int32_t advance(uint32_t c)
 {
-    static const struct {
-        int32_t width;
-        const char *characters;
-    } ascii[] = {
-        {30, "ijlI'|"},    {34, " .,:;!"}, {42, "frt()[]-/J\""},         {54, "skvxyzcLF?"},
-        {84, "w+<>=~^#&"}, {98, "mMW@%"},  {73, "ABCDEGHKNOPQRSTUVXYZ"},
+    static const uint8_t printable[] = {
+        34, 34, 42, 84, 63, 98, 84, 30, 42, 42, 63, 84, 34, 42, 34, 42, /* from space */
+        63, 63, 63, 63, 63, 63, 63, 63, 63, 63, 34, 34, 84, 84, 84, 54, /* from 0 */
+        98, 73, 73, 73, 73, 73, 54, 73, 73, 30, 42, 73, 54, 98, 73, 73, /* from @ */
+        73, 73, 73, 73, 73, 73, 73, 98, 73, 73, 73, 42, 63, 42, 84, 63, /* from P */
+        63, 63, 63, 54, 63, 63, 42, 63, 63, 30, 30, 54, 30, 98, 63, 63, /* from ` */
+        63, 63, 42, 54, 42, 63, 54, 84, 54, 54, 54, 63, 30, 63, 84, 63, /* from p */
     };
-    if (c < 0x80) {
-        for (size_t i = 0; c && i < sizeof ascii / sizeof *ascii; i++) {
-            if (strchr(ascii[i].characters, (int)c))
-                return ascii[i].width;
-        }
-        return 63;
-    }
+    if (c < 0x80)
+        return c < ' ' ? 63 : printable[c - ' '];
     if (c == 0xB7) /* a middle dot */
         return 34;
     return c < 0x250                   ? 84

@@ -10,6 +10,15 @@
 
 enum { PX = 10 };
 
+static inline int32_t length_min(int32_t a, int32_t b)
+{
+    return a < b ? a : b;
+}
+static inline int32_t length_max(int32_t a, int32_t b)
+{
+    return a > b ? a : b;
+}
+
 typedef enum look {
     LOOK_PLAIN,
     LOOK_DIM,    /* explains what stands beside it */

@@ -1,0 +1,18 @@
+/* cuts.h - the cut links of one moment, as groups of servers and the cuts inside a group. */
+#ifndef TRACES_PICTURE_CUTS_H
+#define TRACES_PICTURE_CUTS_H
+#include "traces/trace.h"
+
+typedef struct server_cuts {
+    sim_set group;  /* all servers that a path of working links joins to it, in any direction */
+    sim_set inside; /* the servers of its group to which its link is cut */
+} server_cuts;
+
+/* An array by server id, in the arena. NULL if no link is cut. */
+const server_cuts *trace_cuts_of(sim_arena *a, const trace_model *model);
+/* "n1 n2 | n3", "n1 → n2 n3, n4 ↔ n5". The cuts must not be NULL. */
+const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts);
+/* "n1 n2". Five or more numbered names in a row become a range: "n1 n3–n64". */
+const char *trace_servers_words(sim_arena *a, const trace *t, sim_set servers);
+
+#endif

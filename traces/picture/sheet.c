@@ -1,0 +1,127 @@
+/* sheet.c - see sheet.h. */
+#include "traces/picture/sheet.h"
+
+int32_t sheet_width(const sheet *s, int32_t usual)
+{
+    const int32_t asked = (int32_t)s->options->width;
+    if (s->options->medium)
+        return s->options->medium == TRACE_PICTURE_SLIDE ? SLIDE_WIDTH : PAPER_WIDTH;
+    return asked ? (s->enlarged ? asked * 2 / 3 : asked) * PX : usual;
+}
+
+int32_t sheet_height_max(const sheet *s)
+{
+    static const int32_t heights[] = {[TRACE_PICTURE_SCREEN] = INT32_MAX,
+                                      [TRACE_PICTURE_SLIDE] = SLIDE_HEIGHT,
+                                      [TRACE_PICTURE_PAPER] = PAPER_HEIGHT};
+    return heights[s->options->medium];
+}
+
+sim_set sheet_servers(const sheet *s)
+{
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    return s->options->nodes & all ? s->options->nodes & all : all;
+}
+
+int32_t sheet_names_width(const sheet *s)
+{
+    int32_t width = 0;
+    for (sim_id id = 0; (id = sim_next(sheet_servers(s), id));)
+        width = length_max(width, words_width(s->t->names[id], 10, true));
+    return length_min(width, s->width / 3);
+}
+
+bool sheet_selects(const sheet *s, const trace_event *e)
+{
+    const trace_picture_options *o = s->options;
+    const uint32_t section = s->t->events[s->t->events_n - 1].section ? e->section : 1;
+    return (!o->section || o->section == section) && e->seq >= o->first &&
+           (!o->last || e->seq <= o->last);
+}
+
+int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int32_t y,
+                        int32_t room, int32_t lines_max)
+{
+    const bool strong = look_is_strong(text.look);
+    int32_t lines = 0;
+    for (const char *rest = text.text; lines < lines_max && *(rest += strspn(rest, " \n"));) {
+        const char *line = ++lines < lines_max ? words_line(a, &rest, room, 10, strong)
+                                               : words_cut(a, rest, room, 10, strong);
+        if (out)
+            svg_text(out, look_class(text.look), x, y + lines * SHEET_LINE - 2 * PX, SVG_START,
+                     line);
+    }
+    return lines * SHEET_LINE;
+}
+
+int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
+{
+    const int32_t room = s->width - 2 * SHEET_EDGE;
+    if (words_width(title, 16, true) > room)
+        return 8 * PX + sheet_paragraph(&s->body, a, (piece){LOOK_STRONG, 0, title}, SHEET_EDGE,
+                                        5 * PX, room, 2);
+    svg_text(&s->body, "h", SHEET_EDGE, 19 * PX, SVG_START, title);
+    return 26 * PX;
+}
+
+static void put_size(const sheet *s, sim_text *o)
+{
+    int32_t width = s->width, height = s->height;
+    const trace_picture_medium medium = s->options->medium;
+    if (medium == TRACE_PICTURE_SLIDE) { /* one row that is too tall shrinks its slide */
+        height = height > SLIDE_HEIGHT ? (height + 8) / 9 * 9 : SLIDE_HEIGHT;
+        width = height / 9 * 16;
+    }
+    sim_text_put(o, " viewBox=\"0 0 ");
+    svg_number(o, width);
+    sim_text_char(o, ' ');
+    svg_number(o, height);
+    if (medium == TRACE_PICTURE_SLIDE) {
+        width = 1280 * PX;
+        height = 720 * PX;
+    } else if (medium == TRACE_PICTURE_PAPER) {
+        width /= 4;
+        height = (height + 3) / 4;
+    } else if (s->enlarged) {
+        width = (width / PX * 3 + 1) / 2 * PX;
+        height = (height / PX * 3 + 1) / 2 * PX;
+    }
+    for (int i = 0; i < 2; i++) {
+        sim_text_put(o, i ? "\" height=\"" : "\" width=\"");
+        svg_number(o, i ? height : width);
+        sim_text_put(o, medium == TRACE_PICTURE_PAPER ? "mm" : "");
+    }
+    sim_text_char(o, '"');
+}
+
+bool sheet_write(sheet *s, trace_files files, const char *suffix)
+{
+    sim_arena arena = {0};
+    sim_text svg = {0};
+    sim_text_put(&svg, "<svg xmlns=\"http://www.w3.org/2000/svg\"");
+    put_size(s, &svg);
+    sim_text_put(&svg, " role=\"img\" xml:space=\"preserve\"");
+    if (s->small)
+        svg_attribute(&svg, "class", "sm");
+    svg_attribute(&svg, "aria-label", words_join(&arena, s->t->header.title, NULL));
+    sim_text_char(&svg, '>');
+    svg_title(&svg, words_join(&arena, s->t->header.title, ": ", s->subject, NULL));
+    if (!s->options->bare) {
+        sim_text_put(&svg, "<style>");
+        trace_picture_style(s->options->theme, &svg);
+        sim_text_put(&svg, "</style>\n");
+    }
+    sim_text_put(&svg, "<rect class=\"bg\" width=\"100%\" height=\"100%\"/>\n");
+    sim_text_put(&svg, trace_or_empty(s->body.at));
+    sim_text_put(&svg, "</svg>\n");
+    trace_sink sink;
+    bool good = files.open(files.self, suffix, &sink);
+    if (good) {
+        good = sink.write(sink.self, svg.at, svg.len);
+        good &= files.close(files.self);
+    }
+    sim_text_free(&svg);
+    sim_text_free(&s->body);
+    sim_arena_free(&arena);
+    return good;
+}

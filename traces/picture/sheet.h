@@ -1,0 +1,49 @@
+/* sheet.h - the SVG document around a picture, and its size on a screen, a slide or paper.
+ *
+ * Slides and papers use no text below 10 pixels. That is 18.2 pt on a slide of 13.33 inches,
+ * and 7.1 pt in a column of 85 mm. Lengths are tenths of a pixel. */
+#ifndef TRACES_PICTURE_SHEET_H
+#define TRACES_PICTURE_SHEET_H
+#include "traces/picture/picture.h"
+#include "traces/picture/svg.h"
+
+enum {
+    SLIDE_WIDTH = 528 * PX,
+    SLIDE_HEIGHT = 297 * PX,
+    PAPER_WIDTH = 340 * PX,
+    PAPER_HEIGHT = 880 * PX, /* 220 mm */
+    SHEET_EDGE = 8 * PX,
+    SHEET_LINE = 12 * PX, /* of text of 10 pixels */
+};
+
+typedef struct sheet {
+    const trace *t;
+    const trace_picture_options *options;
+    const char *subject; /* follows the trace's title in the document's title */
+    int32_t width, height;
+    bool small;    /* ordinary text has 10 pixels instead of 11 */
+    bool enlarged; /* a screen shows it at 150 % */
+    sim_text body;
+} sheet;
+
+/* The width of a slide or a column, else the width that the options ask for, else `usual`. */
+int32_t sheet_width(const sheet *s, int32_t usual);
+/* The height at which a page ends; INT32_MAX on a screen. */
+int32_t sheet_height_max(const sheet *s);
+/* Draws a title of one or two lines at the top. Returns its lower edge. */
+int32_t sheet_title(sheet *s, sim_arena *a, const char *title);
+/* Draws at most lines_max lines of 10 pixels below y; `out` may be NULL. Returns their height.
+ */
+int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int32_t y,
+                        int32_t room, int32_t lines_max);
+/* Writes the document and frees its body. False if the file could not be written. */
+bool sheet_write(sheet *s, trace_files files, const char *suffix);
+
+/* The servers that the options select. */
+sim_set sheet_servers(const sheet *s);
+/* The room for their names, at most a third of the sheet. */
+int32_t sheet_names_width(const sheet *s);
+/* Whether the options select the event. */
+bool sheet_selects(const sheet *s, const trace_event *e);
+
+#endif

@@ -1,0 +1,381 @@
+/* timeline.c - each server's role and commit index over time.
+ *
+ * The run is sampled once for each pixel, so the size of the picture does not depend on its
+ * length. A pixel shows the most notable role within it, which keeps short elections visible.
+ */
+#include "traces/picture/cuts.h"
+#include "traces/picture/sheet.h"
+
+enum {
+    TIMELINE_WIDTH = 660 * PX,
+    BAR = 13 * PX,
+    LANE_MIN = 30 * PX,
+    LANE_MAX = 48 * PX,
+    SPACE = 5 * PX,
+    FOOT = 62 * PX, /* the axis, the failure and the legend */
+};
+
+typedef enum phase { /* from the least to the most notable */
+                     PHASE_UNKNOWN,
+                     PHASE_FOLLOWER,
+                     PHASE_LEARNER,
+                     PHASE_LEADER,
+                     PHASE_CANDIDATE,
+                     PHASE_PAUSED,
+                     PHASE_DOWN,
+                     PHASE_COUNT
+} phase;
+
+static const struct {
+    const char *name, *css;
+    int32_t height;
+} phases[PHASE_COUNT] = {
+    [PHASE_UNKNOWN] = {"unknown", "bg ln", BAR},
+    [PHASE_FOLLOWER] = {"follower", "d", 15},
+    [PHASE_LEARNER] = {"learner", "e", 3 * PX},
+    [PHASE_LEADER] = {"leader", "pl rim", BAR},
+    [PHASE_CANDIDATE] = {"candidate", "pc rim", 7 * PX},
+    [PHASE_PAUSED] = {"paused", "halt", 7 * PX},
+    [PHASE_DOWN] = {"down", "halt", BAR},
+};
+
+typedef struct sample {
+    phase phase;
+    uint64_t term, commit;
+    bool has_commit;
+    bool elected; /* it gets a mark, because a leadership can be shorter than a pixel */
+} sample;
+
+typedef struct pixel {
+    const char *section, *cuts; /* NULL: none */
+} pixel;
+
+typedef struct timeline {
+    sheet sheet;
+    sim_arena arena;
+    const trace_event *first, *last, *failure;
+    bool timed;               /* false: no time passes, so the axis counts events */
+    uint64_t start, span;     /* of the axis */
+    uint64_t lowest, highest; /* commit index */
+    int32_t left, pixels_n;
+    pixel *pixels;
+    sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
+    bool seen[PHASE_COUNT], has_cuts, has_sections, has_commits;
+} timeline;
+
+/* length * part / whole, for part <= whole of any size. */
+static int32_t scaled(int32_t length, uint64_t part, uint64_t whole)
+{
+    for (part = part < whole ? part : whole; whole >> 32; whole >>= 1)
+        part >>= 1;
+    return whole ? (int32_t)((uint64_t)length * part / whole) : 0;
+}
+
+/* The last pixel is left for the final state. */
+static int32_t pixel_of(const timeline *l, const trace_event *e)
+{
+    return scaled(l->pixels_n - 2, (l->timed ? e->at_us : e->seq) - l->start, l->span);
+}
+
+/* ---- sampling ---- */
+
+static sample sample_of(const trace_node *n)
+{
+    static const phase of_role[LOOK_COUNT] = {[LOOK_FOLLOWER] = PHASE_FOLLOWER,
+                                              [LOOK_PRE_CANDIDATE] = PHASE_CANDIDATE,
+                                              [LOOK_CANDIDATE] = PHASE_CANDIDATE,
+                                              [LOOK_LEADER] = PHASE_LEADER,
+                                              [LOOK_LEARNER] = PHASE_LEARNER};
+    sample s = {of_role[look_of_role(n->role)], n->unknown & SIM_STATE_TERM ? 0 : n->term,
+                n->commit, !n->crashed && !(n->unknown & SIM_STATE_COMMIT)};
+    if (n->crashed || n->paused)
+        s.phase = n->crashed ? PHASE_DOWN : PHASE_PAUSED;
+    else if (strcmp(n->role, "unknown") == 0)
+        s.phase = PHASE_UNKNOWN;
+    return s;
+}
+
+static void add_sample(timeline *l, sample *to, const trace_node *n)
+{
+    sample now = sample_of(n);
+    now.elected = to->elected;
+    if (now.phase >= to->phase)
+        *to = now;
+    to->commit = now.commit;
+    to->has_commit = now.has_commit;
+    l->seen[to->phase] = true;
+    l->has_commits |= now.has_commit;
+    l->lowest = now.has_commit && now.commit < l->lowest ? now.commit : l->lowest;
+    l->highest = now.has_commit && now.commit > l->highest ? now.commit : l->highest;
+}
+
+static const char *cuts_now(timeline *l, const trace_model *model)
+{
+    const server_cuts *cuts = trace_cuts_of(&l->arena, model);
+    l->has_cuts |= cuts != NULL;
+    return cuts ? trace_cuts_words(&l->arena, l->sheet.t, cuts) : NULL;
+}
+
+static void take_samples(timeline *l)
+{
+    trace_model *model = trace_model_new(l->sheet.t);
+    trace_model_seek(model, l->first->seq - 1);
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(model, &n);
+    l->pixels = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(pixel));
+    for (sim_id id = 1; id <= n; id++)
+        l->samples[id] = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(sample));
+    pixel now = {.cuts = cuts_now(l, model)};
+    const trace_event *e = l->first;
+    for (int32_t x = 0; x < l->pixels_n; x++) {
+        l->pixels[x] = now;
+        for (sim_id id = 1; id <= n; id++)
+            add_sample(l, &l->samples[id][x], &nodes[id - 1]);
+        for (; e <= l->last && pixel_of(l, e) <= x; e++) {
+            trace_model_step(model);
+            if (e->node_id)
+                add_sample(l, &l->samples[e->node_id][x], &nodes[e->node_id - 1]);
+            if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+                l->samples[e->node_id][x].elected = true;
+            if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
+                now.cuts = cuts_now(l, model);
+            if (e->kind == SIM_EVENT_PARTITION)
+                l->pixels[x].cuts = now.cuts;
+            if (e->kind == SIM_EVENT_SECTION)
+                l->pixels[x].section = now.section = e->as->section.title;
+            l->has_sections |= e->section > 1 && now.section;
+            if (!l->failure && trace_is_failure(e))
+                l->failure = e;
+        }
+    }
+    trace_model_free(model);
+}
+
+/* ---- drawing ---- */
+
+/* A bar over the pixels from..to-1. `hint` is for hovering; `words` stand inside it. */
+static void draw_span(timeline *l, const char *css, int32_t from, int32_t to, int32_t y,
+                      int32_t height, const char *hint, const char *words)
+{
+    sim_text *o = &l->sheet.body;
+    sim_text_put(o, "<g>");
+    svg_title(o, hint);
+    svg_rect(o, css, l->left + from * PX, y + (BAR - height) / 2, (to - from) * PX, height, 0);
+    if (height == BAR && words_width(words, 10, false) <= (to - from - 4) * PX)
+        svg_text(o, "", l->left + (from + 2) * PX, y + 10 * PX, SVG_START, words);
+    sim_text_put(o, "</g>");
+}
+
+static const char *text_at(const timeline *l, int32_t x, bool cuts)
+{
+    return cuts ? l->pixels[x].cuts : l->pixels[x].section;
+}
+
+/* The row of the sections or of the cuts. Returns its height. */
+static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
+{
+    for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
+        const char *text = text_at(l, from, cuts);
+        while (to < l->pixels_n && text_at(l, to, cuts) == text)
+            to++;
+        if (text)
+            draw_span(l, cuts ? "cut" : "bg ln", from, to, y, BAR,
+                      words_join(&l->arena, text, NULL),
+                      words_cut(&l->arena, text, (to - from - 4) * PX, 10, false));
+    }
+    if (cuts)
+        svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "cut");
+    return BAR + SPACE;
+}
+
+static void draw_roles(timeline *l, const sample *samples, int32_t y)
+{
+    sim_arena *a = &l->arena;
+    for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
+        const sample *s = &samples[from];
+        const bool has_term = s->phase == PHASE_LEADER && s->term;
+        while (to < l->pixels_n && samples[to].phase == s->phase &&
+               (!has_term || samples[to].term == s->term))
+            to++;
+        const char *term = words_join(a, "T", words_number(a, s->term), NULL);
+        const char *words =
+            words_join(a, phases[s->phase].name, has_term ? " " : NULL, term, NULL);
+        const bool fits = words_width(words, 10, false) <= (to - from - 4) * PX;
+        draw_span(l, phases[s->phase].css, from, to, y, phases[s->phase].height, words,
+                  fits || !has_term ? words : term);
+    }
+    for (int32_t x = 0; x < l->pixels_n; x++)
+        if (samples[x].elected)
+            svg_rect(&l->sheet.body, "g", l->left + x * PX, y - PX, 2 * PX, BAR + 2 * PX, 0);
+}
+
+static void draw_commits(timeline *l, const sample *samples, int32_t base, int32_t height)
+{
+    sim_text *o = &l->sheet.body;
+    sim_text_put(o, "<path class=\"t1 area\" d=\"");
+    for (int32_t x = 0, previous = -1; x <= l->pixels_n; x++) {
+        const int32_t level =
+            x < l->pixels_n && samples[x].has_commit
+                ? scaled(height, samples[x].commit - l->lowest, l->highest - l->lowest)
+                : -1;
+        if (level == previous)
+            continue;
+        sim_text_char(o, previous < 0 ? 'M' : 'H');
+        svg_number(o, l->left + x * PX);
+        if (previous < 0) {
+            sim_text_char(o, ' ');
+            svg_number(o, base);
+        }
+        sim_text_char(o, 'V');
+        svg_number(o, base - length_max(level, 0));
+        previous = level;
+    }
+    sim_text_put(o, "\"/>");
+    const sample *last = &samples[l->pixels_n - 1];
+    if (last->has_commit)
+        svg_text(o, "a", l->left + l->pixels_n * PX + SPACE, base, SVG_START,
+                 words_number(&l->arena, last->commit));
+}
+
+static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
+{
+    const bool seconds = step >= 500000;
+    sim_text text = {0};
+    sim_text_put(&text, l->timed ? "" : "#");
+    sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
+    const char *words =
+        words_join(&l->arena, text.at, l->timed ? " " : NULL, seconds ? "s" : "ms", NULL);
+    sim_text_free(&text);
+    return words;
+}
+
+static void draw_axis(timeline *l, int32_t top, int32_t y)
+{
+    const uint64_t ticks_max = (uint64_t)length_max(l->pixels_n / 55, 3);
+    uint64_t step = 1;
+    for (int i = 0; l->span / step > ticks_max; i++) /* 1, 2, 5, 10, … */
+        step = i % 3 == 1 ? step / 2 * 5 : step * 2;
+    const uint64_t first = (step - l->start % step) % step;
+    int32_t free_from = 0;
+    for (uint64_t i = 0; first <= l->span && i <= (l->span - first) / step; i++) {
+        const int32_t x = l->left + scaled(l->pixels_n - 2, first + i * step, l->span) * PX;
+        const char *words = tick_words(l, l->start + first + i * step, step);
+        const int32_t half = words_width(words, 10, false) / 2 + PX;
+        svg_line(&l->sheet.body, "ln half", x, top, x, y);
+        if (x - half < free_from || x + half > l->sheet.width)
+            continue;
+        svg_text(&l->sheet.body, "d", x, y + 10 * PX, SVG_MIDDLE, words);
+        free_from = x + half + SPACE;
+    }
+}
+
+static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
+{
+    const trace_event *e = l->failure;
+    const int32_t x = l->left + pixel_of(l, e) * PX;
+    const char *words =
+        e->kind == SIM_EVENT_VIOLATION
+            ? words_join(&l->arena, "Violated: ", e->as->violation.invariant, NULL)
+            : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
+    const bool before = x > l->sheet.width / 2;
+    svg_line(&l->sheet.body, "r", x, top, x, y - SHEET_LINE);
+    svg_cross(&l->sheet.body, x, y + 7 * PX, 6 * PX);
+    svg_text(&l->sheet.body, "r", before ? x - 7 * PX : x + 7 * PX, y + 10 * PX,
+             before ? SVG_END : SVG_START,
+             words_cut(&l->arena, words, (before ? x : l->sheet.width - x) - 2 * SHEET_EDGE, 10,
+                       true));
+    return SHEET_LINE;
+}
+
+/* Returns its lower edge. */
+static int32_t draw_legend(timeline *l, int32_t y)
+{
+    int32_t x = SHEET_EDGE;
+    for (int i = 0; i <= PHASE_COUNT; i++) {
+        const bool role = i < PHASE_COUNT;
+        if (role ? !l->seen[i] : !l->has_commits)
+            continue;
+        const char *words =
+            role ? phases[i].name
+                 : words_join(&l->arena, "commit index ",
+                              words_range(&l->arena, l->lowest, l->highest), NULL);
+        const int32_t width = words_width(words, 10, false) + 26 * PX,
+                      height = role ? phases[i].height : BAR;
+        if (x + width > l->sheet.width) {
+            x = SHEET_EDGE;
+            y += BAR + 2 * PX;
+        }
+        svg_rect(&l->sheet.body, role ? phases[i].css : "t1 area", x, y + (BAR - height) / 2,
+                 14 * PX, height, 0);
+        svg_text(&l->sheet.body, "d", x + 18 * PX, y + 10 * PX, SVG_START, words);
+        x += width;
+    }
+    return y + BAR + SPACE;
+}
+
+/* Draws as many of the servers as fit a page, and returns the others. */
+static sim_set draw_page(timeline *l, sim_set servers)
+{
+    sim_text *o = &l->sheet.body;
+    int32_t y = sheet_title(&l->sheet, &l->arena, l->sheet.t->header.title) + 2 * PX;
+    y += l->has_sections ? draw_periods(l, false, y) : 0;
+    y += l->has_cuts ? draw_periods(l, true, y) : 0;
+    const int32_t top = y, room = sheet_height_max(&l->sheet) - FOOT - top,
+                  n = (int32_t)sim_count(servers);
+    const int32_t lane =
+        length_max(LANE_MIN, length_min(l->has_commits ? LANE_MAX : 0, room / n));
+    const int32_t bottom = top + length_min(n, room / lane) * lane;
+    draw_axis(l, top, bottom);
+    for (sim_id id = 0; y < bottom && (id = sim_next(servers, id)); y += lane) {
+        const int32_t bar = y + lane - BAR - SPACE;
+        servers &= ~sim_one(id);
+        sim_text_put(o, "<g");
+        svg_attribute(o, "data-node", l->sheet.t->names[id]);
+        sim_text_char(o, '>');
+        svg_text(o, "b", SHEET_EDGE, bar + 10 * PX, SVG_START,
+                 words_cut(&l->arena, l->sheet.t->names[id], l->left - SHEET_EDGE - SPACE, 10,
+                           true));
+        draw_roles(l, l->samples[id], bar);
+        draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
+        sim_text_put(o, "</g>\n");
+    }
+    y += SHEET_LINE;
+    y += l->failure ? draw_failure(l, top, y) : 0;
+    l->sheet.height = draw_legend(l, y + SPACE);
+    return servers;
+}
+
+bool trace_export_timeline(const trace *t, const trace_picture_options *options,
+                           trace_files files)
+{
+    static const trace_picture_options usual = {0};
+    timeline l = {
+        .sheet = {t, options ? options : &usual, "timeline", .small = true, .enlarged = true},
+        .lowest = UINT64_MAX};
+    uint64_t commit_max = 0;
+    for (uint64_t i = 0; i < t->events_n; i++) {
+        const trace_event *e = &t->events[i];
+        commit_max = e->delta->commit > commit_max ? e->delta->commit : commit_max;
+        l.last = sheet_selects(&l.sheet, e) ? e : l.last;
+        l.first = l.first ? l.first : l.last;
+    }
+    if (!l.first)
+        return true;
+    l.timed = l.last->at_us > l.first->at_us;
+    l.start = l.timed ? l.first->at_us : l.first->seq;
+    l.span = (l.timed ? l.last->at_us : l.last->seq) - l.start;
+    l.sheet.width = sheet_width(&l.sheet, TIMELINE_WIDTH);
+    l.left = SHEET_EDGE + length_max(sheet_names_width(&l.sheet), 20 * PX) + SPACE;
+    const int32_t right =
+        SPACE + words_width(words_number(&l.arena, commit_max), 10, true) + SHEET_EDGE;
+    l.pixels_n = length_max((l.sheet.width - l.left - right) / PX, 3);
+    take_samples(&l);
+    bool good = true;
+    uint32_t pages = 0;
+    for (sim_set servers = sheet_servers(&l.sheet); servers && good;) {
+        servers = draw_page(&l, servers);
+        good = sheet_write(&l.sheet, files, words_number(&l.arena, ++pages));
+    }
+    sim_arena_free(&l.arena);
+    return good;
+}
