@@ -20,7 +20,7 @@ static const cmd_option options[] = {
     [JAR] = {"jar", 0, "FILE",
              "PlantUML's jar (default: $WAVETANK_PLANTUML_JAR, else Debian's)"},
     [QUIET] = {"quiet", 'q', NULL, "do not print where the files are"},
-    {.more = outputs_options},
+    {.more = outputs_picture_options},
 };
 
 static const cmd_option retired[] = {
@@ -33,7 +33,6 @@ static const cmd_option retired[] = {
 typedef struct render {
     const char *out;
     outputs made;
-    trace_picture_options picture;
     const char *nodes; /* as they were asked for, or NULL */
     files_list names;  /* of the traces, below out */
     int code;
@@ -97,16 +96,16 @@ static void print_what_there_is(const trace *t, const char *path, bool sections)
 }
 
 static void draw_pictures(render *r, const trace *t, const char *path, const char *name,
-                          files_list *written)
+                          const outputs_export *is, files_list *written)
 {
     files_error error;
     const size_t before = written->n;
-    if (!find_nodes(t, path, r->nodes, &r->picture.nodes)) {
+    if (!find_nodes(t, path, r->nodes, &r->made.picture.nodes)) {
         cmd_worsen(&r->code, CMD_USAGE);
-    } else if (!outputs_pictures(r->out, name, t, &r->picture, written, &error)) {
+    } else if (!outputs_write_with(r->out, name, t, is, &r->made.picture, written, &error)) {
         print_unwritten(r, &error);
-    } else if (written->n == before && (r->picture.section || r->picture.first)) {
-        print_what_there_is(t, path, r->picture.section != 0);
+    } else if (written->n == before && (r->made.picture.section || r->made.picture.first)) {
+        print_what_there_is(t, path, r->made.picture.section != 0);
         cmd_worsen(&r->code, CMD_USAGE);
     }
 }
@@ -114,11 +113,11 @@ static void draw_pictures(render *r, const trace *t, const char *path, const cha
 static void write_outputs(render *r, const trace *t, const char *path, const char *name)
 {
     files_error error;
-    const bool in_part = r->picture.section || r->picture.first;
+    const bool in_part = r->made.picture.section || r->made.picture.first;
     for (uint32_t i = 0; i < r->made.n && !cmd_interrupted; i++) {
         const outputs_export *is = r->made.wanted[i];
-        if (is == &outputs_svg)
-            draw_pictures(r, t, path, name, &r->made.written[i]);
+        if (is->draw)
+            draw_pictures(r, t, path, name, is, &r->made.written[i]);
         else if (in_part && is->from == &outputs_svg)
             continue; /* PNG of the other sections stay, as their pictures do */
         else if (!outputs_write(r->out, name, t, is, &r->made.written[i], &error))
@@ -235,11 +234,13 @@ static int action(const cmd_args *args)
                            "render: name a trace, or a folder of traces");
     render r = {.out = args->value[OUT] ? args->value[OUT] : "out",
                 .nodes = args->value[NODES]};
-    if (!read_picture(args, &r.picture))
+    if (!read_picture(args, &r.made.picture) || !outputs_read(&r.made, options, args))
         return CMD_USAGE;
+    if (r.made.picture.medium && r.made.picture.width)
+        return cmd_mistake("--for sets the width",
+                           "render: --for cannot be combined with --width");
     if (args->value[JAR])
         setenv("WAVETANK_PLANTUML_JAR", args->value[JAR], 1);
-    outputs_read(&r.made, options, args);
     read_retired(args, &r.made);
     if (!r.made.n)
         outputs_want(&r.made, &outputs_svg);
@@ -264,10 +265,11 @@ const cmd cmd_render = {
         "Sequence diagrams are texts that can be edited: plantuml/NAME_N.puml and, with "
         "--plantuml-svg, its picture beside it, all drawn by one start of PlantUML; "
         "mermaid/NAME_N.mmd for pages of code hosts, which draw it by themselves.",
-    .examples = "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
-                "wavetank render --png --theme light --section 3 x.trace.jsonl\tone of them, "
-                "for a slide\n"
-                "wavetank render --mermaid out/json\ttexts for a page of a code host\n",
+    .examples =
+        "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
+        "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"
+        "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"
+        "wavetank render --mermaid out/json\ttexts for a page of a code host\n",
     .options = options,
     .action = action,
     .retired = retired,

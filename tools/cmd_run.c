@@ -70,7 +70,7 @@ static const cmd_option options[] = {
     [NO_TRACE] = {"no-trace", 0, NULL, "write nothing below --out"},
     [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
     OUTSIDE_OPTIONS(ENGINE),
-    {.more = outputs_options},
+    {.more = outputs_picture_options},
 };
 
 typedef struct progress {
@@ -373,7 +373,8 @@ static int action(const cmd_args *args)
     bugs_list bugs;
     run_variations variations;
     outputs made = {0};
-    outputs_read(&made, options, args);
+    if (!outputs_read(&made, options, args))
+        return CMD_USAGE;
     if (check_options(args, &made) != CMD_OK || !read_numbers(args, &seed, &jobs) ||
         !read_variations(args, &variations))
         return CMD_USAGE;

@@ -250,8 +250,8 @@ static bool write_outputs(const run_settings *s, const load_name *name, const tr
         outputs_write(s->out, name->short_name.at, t, &outputs_metadata, &written, error);
     files_list_free(&written); /* it is there always: nobody asks where */
     for (uint32_t i = 0; good && is_whole && i < s->outputs->n; i++) {
-        good = outputs_write(s->out, name->short_name.at, t, s->outputs->wanted[i], &written,
-                             error);
+        good = outputs_write_with(s->out, name->short_name.at, t, s->outputs->wanted[i],
+                                  &s->outputs->picture, &written, error);
         for (size_t k = 0; k < written.n; k++) {
             sim_text_char(&out->files, (char)('A' + i));
             sim_text_add(&out->files, written.at[k], strlen(written.at[k]) + 1);

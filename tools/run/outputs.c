@@ -12,18 +12,18 @@ enum { PATHS_SHOWN = 24 };
 
 /* ---- what there is ---------------------------------------------------------------------- */
 
-static bool pictures(const trace *t, trace_files files)
-{
-    return trace_export_pictures(t, NULL, files);
-}
-
 const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata,
                                          .typed = true},
-                     outputs_svg = {"svg", ".svg", .sections = pictures, .typed = true},
+                     outputs_svg = {"svg", ".svg", .draw = trace_export_pictures,
+                                    .typed = true},
+                     outputs_logs = {"logs", ".svg", .draw = trace_export_logs, .paged = true,
+                                     .typed = true},
                      outputs_plantuml = {"plantuml", ".puml", .sections = trace_export_plantuml,
                                          .typed = true};
 static const outputs_export
     png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
+    timeline = {"timeline", ".svg", .draw = trace_export_timeline, .paged = true,
+                .typed = true},
     html = {"html", ".html", .whole = page_of_trace, .typed = true},
     csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
     digest_csv = {"digest_csv", ".csv", .whole = trace_export_digest_csv, .typed = true},
@@ -35,6 +35,10 @@ static const outputs_export
 const cmd_option outputs_options[] = {
     {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
     {"png", 0, NULL, "draw them, and make PNG of them by rsvg-convert", .makes = &png},
+    {"logs", 0, NULL, "draw all logs after each section in one picture",
+     .makes = &outputs_logs},
+    {"timeline", 0, NULL, "draw roles and commit index over time in one picture",
+     .makes = &timeline},
     {"html", 0, NULL, "write a page to step through the run", .makes = &html},
     {"csv", 0, NULL, "write a table of every event", .makes = &csv},
     {"digest-csv", 0, NULL, "write a shorter table: of messages only sends and deliveries",
@@ -47,6 +51,13 @@ const cmd_option outputs_options[] = {
     {"shiviz", 0, NULL, "write a log with vector clocks, for ShiViz", .makes = &shiviz},
     {"chrome", 0, NULL, "write Chrome's trace events, for Perfetto", .makes = &chrome},
     {0},
+};
+
+enum { ALL, FOR };
+const cmd_option outputs_picture_options[] = {
+    [ALL] = {"all", 0, NULL, "do not fade the events that did not lead to the failure"},
+    [FOR] = {"for", 0, "MEDIUM", "size pictures for a slide (16:9) or a paper (85 mm column)"},
+    {.more = outputs_options},
 };
 
 /* ---- what is asked for ------------------------------------------------------------------ */
@@ -67,13 +78,32 @@ void outputs_want(outputs *o, const outputs_export *is)
         o->wanted[o->n++] = is;
 }
 
-void outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
+static bool read_medium(const char *name, trace_picture_medium *medium)
+{
+    *medium = strcmp(name, "slide") == 0   ? TRACE_PICTURE_SLIDE
+              : strcmp(name, "paper") == 0 ? TRACE_PICTURE_PAPER
+                                           : TRACE_PICTURE_SCREEN;
+    if (!*medium)
+        cmd_mistake("it is slide or paper", "--for: there is no '%s'", name);
+    return *medium;
+}
+
+bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
 {
     uint32_t i = 0;
     for (const cmd_option *row = options; row->name; row = cmd_option_next(row), i++) {
-        if (row->makes && args->value[i])
+        if (!args->value[i])
+            continue;
+        if (row->makes)
             outputs_want(o, row->makes);
+        o->picture.all |= row == &outputs_picture_options[ALL];
+        if (row == &outputs_picture_options[FOR] &&
+            !read_medium(args->value[i], &o->picture.medium))
+            return false;
     }
+    if (!o->n && (o->picture.all || o->picture.medium))
+        outputs_want(o, &outputs_svg);
+    return true;
 }
 
 /* Of what was made into something else, that is shown alone. */
@@ -198,7 +228,9 @@ static bool diagram_open(void *self, const char *suffix, trace_sink *sink)
     if (cmd_interrupted) /* no error: who interrupts knows */
         return false;
     sim_text ending = {0};
-    sim_text_format(&ending, "_%s%s", suffix, d->is->ending);
+    if (!d->is->paged || strcmp(suffix, "1") != 0)
+        sim_text_format(&ending, "%s%s", d->is->paged ? ".page" : "_", suffix);
+    sim_text_put(&ending, d->is->ending);
     outputs_path(d->out, d->is->kind, d->name, ending.at, &d->path);
     sim_text_free(&ending);
     bool good = files_stream_open(&d->stream, d->path.at);
@@ -257,28 +289,33 @@ static void remove_old(const char *out, const char *kind, const char *name, cons
     sim_text_free(&path);
 }
 
+static void remove_later_pages(const char *out, const char *name, const outputs_export *is)
+{
+    sim_text path = {0};
+    unsigned number = 2;
+    do {
+        outputs_path(out, is->kind, name, ".page", &path);
+        sim_text_format(&path, "%u%s", number++, is->ending);
+    } while (unlink(path.at) == 0);
+    sim_text_free(&path);
+}
+
 static bool write_sections(const char *out, const char *name, const trace *t,
                            const outputs_export *is, const trace_picture_options *options,
                            files_list *written, files_error *error)
 {
-    if (!options || (!options->section && !options->first))
+    if (is->paged)
+        remove_later_pages(out, name, is);
+    else if (!is->draw || !options || (!options->section && !options->first))
         remove_old(out, is->kind, name, is->ending);
     diagrams d = {.out = out, .name = name, .is = is, .written = written};
     const trace_files files = {diagram_open, diagram_close, &d};
     ticker_start("drawing", name, NULL);
-    const bool good =
-        options ? trace_export_pictures(t, options, files) : is->sections(t, files);
+    const bool good = is->draw ? is->draw(t, options, files) : is->sections(t, files);
     ticker_stop();
     *error = d.error;
     sim_text_free(&d.path);
     return good;
-}
-
-bool outputs_pictures(const char *out, const char *name, const trace *t,
-                      const trace_picture_options *options, files_list *written,
-                      files_error *error)
-{
-    return write_sections(out, name, t, &outputs_svg, options, written, error);
 }
 
 /* ---- all of them ------------------------------------------------------------------------- */
@@ -286,14 +323,21 @@ bool outputs_pictures(const char *out, const char *name, const trace *t,
 bool outputs_write(const char *out, const char *name, const trace *t, const outputs_export *is,
                    files_list *written, files_error *error)
 {
+    return outputs_write_with(out, name, t, is, NULL, written, error);
+}
+
+bool outputs_write_with(const char *out, const char *name, const trace *t,
+                        const outputs_export *is, const trace_picture_options *options,
+                        files_list *written, files_error *error)
+{
     if (is->convert)
         remove_old(out, is->kind, name, is->ending);
     if (is->convert)
         return true; /* its turn comes with outputs_finish() */
     if (!is->typed)
         trace_name_values((trace *)t); /* only adds a view of the same values */
-    if (is->sections)
-        return write_sections(out, name, t, is, NULL, written, error);
+    if (is->sections || is->draw)
+        return write_sections(out, name, t, is, options, written, error);
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);
     bool good = write_whole(path.at, is, t, error);
@@ -315,7 +359,9 @@ void outputs_remove(const char *out, const char *name)
 {
     remove_whole(out, name, &outputs_metadata);
     for (const cmd_option *o = outputs_options; o->name; o++) {
-        if (o->makes->whole)
+        if (o->makes->paged)
+            remove_later_pages(out, name, o->makes);
+        if (o->makes->whole || o->makes->paged)
             remove_whole(out, name, o->makes);
     }
 }

@@ -25,20 +25,26 @@ typedef struct outputs_export {
     int (*convert)(const char *out, const files_list *from, files_list *written);
     const struct outputs_export *from; /* of convert */
     bool typed; /* it looks no value up by name, so TRACE_TYPED is enough */
+    /* Instead of the three above: pictures, which take options. */
+    bool (*draw)(const trace *t, const trace_picture_options *options, trace_files files);
+    bool paged; /* of draw: its files are NAME + ending, NAME.page2 + ending, … */
 } outputs_export;
 
-extern const cmd_option outputs_options[]; /* one for each export; ends with {0} */
-extern const outputs_export outputs_metadata, outputs_svg, outputs_plantuml;
+extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
+extern const cmd_option outputs_picture_options[]; /* --all and --for, then outputs_options */
+extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };
 typedef struct outputs { /* what the command line asks for, and the files that came of it */
     const outputs_export *wanted[OUTPUTS_MAX]; /* each once */
     files_list written[OUTPUTS_MAX];
     uint32_t n;
+    trace_picture_options picture;
 } outputs;
 
-/* Takes it from the command line, by the table that that was read with. */
-void outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
+/* Takes it from the command line, by the table that that was read with. Returns false
+ * after it has reported a mistake. */
+bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
 void outputs_want(outputs *o, const outputs_export *is);
 /* Lets other programs do their part, and prints where all is unless quiet. */
 int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet);
@@ -53,10 +59,10 @@ void outputs_name(const trace *t, const char *path, sim_text *name);
 /* Makes it of a trace and adds the paths to written.  Files of an earlier trace go. */
 bool outputs_write(const char *out, const char *name, const trace *t, const outputs_export *is,
                    files_list *written, files_error *error);
-/* The same for pictures that are not drawn as usual. */
-bool outputs_pictures(const char *out, const char *name, const trace *t,
-                      const trace_picture_options *options, files_list *written,
-                      files_error *error);
+/* The same with options for pictures; NULL: the usual. */
+bool outputs_write_with(const char *out, const char *name, const trace *t,
+                        const outputs_export *is, const trace_picture_options *options,
+                        files_list *written, files_error *error);
 /* Removes what was made of an earlier trace as a whole. */
 void outputs_remove(const char *out, const char *name);
 
