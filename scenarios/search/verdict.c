@@ -167,7 +167,7 @@ static const char *circumstance(const witness *w, const sim_violation_info *viol
 
 void search_add_crash_output(search_verdict *verdict, const char *output)
 {
-    static const char *const signs[] = {"ssert", "panic", "Error", "Exception", "failed at"};
+    static const char *const signs[] = {"ssert", "panic", "Error", "Exception", "the call \""};
     const char *latest = NULL;
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
         for (const char *at = output; (at = strstr(at, signs[i])); at++) {

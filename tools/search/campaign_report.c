@@ -30,7 +30,7 @@ static void add_counts(const campaign *c, sim_text *out)
 {
     const size_t fresh = count_findings(c, false), known = count_findings(c, true);
     sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new finding%s", c->totals.runs,
-                    sim_plural(c->totals.runs), (double)c->elapsed / SEARCH_SECOND, fresh,
+                    sim_plural(c->totals.runs), (double)c->elapsed / 1e6, fresh,
                     sim_plural(fresh));
     if (known)
         sim_text_format(out, ", %zu known", known);
@@ -144,13 +144,13 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
-    print_line(
-        json_pack("{s:s, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind", "summary",
-                  "runs", (json_int_t)t->runs, "commands", (json_int_t)t->commands, "events",
-                  (json_int_t)t->events, "cut_short", (json_int_t)t->cut_short, "seconds",
-                  (double)c->elapsed / SEARCH_SECOND, "new", (int)count_findings(c, false),
-                  "known", (int)count_findings(c, true), "complete", c->complete,
-                  "never_reached", unreached, "missing_shards", missing));
+    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind",
+                         "summary", "runs", (json_int_t)t->runs, "commands",
+                         (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
+                         (json_int_t)t->cut_short, "seconds", (double)c->elapsed / 1e6, "new",
+                         (int)count_findings(c, false), "known", (int)count_findings(c, true),
+                         "complete", c->complete, "never_reached", unreached, "missing_shards",
+                         missing));
 }
 
 typedef struct test_case {

@@ -107,8 +107,9 @@ END_TEST
 static const char *const crashes[][2] = {
     {"wavetank: raft.c:12: step: Assertion `a < 7' failed.\n", " Assertion a failed"},
     {"  Traceback\n      raise KeyError(x)\n  KeyError: 17\n", " KeyError"},
-    {"  n2 failed at the call: index 9 [3]\n    log.panicf (x.go:1)\n",
-     " failed at the call index"},
+    {"  n2 failed at the call \"timer\": index 9 [3]\n    log.panicf (x.go:1)\n",
+     " failed at the call timer index"},
+    {"  assertion `a == b` failed\n  n2 failed at the call 'timer'\n", " assertion a b failed"},
     {"became leader\n", ""},
 };
 
