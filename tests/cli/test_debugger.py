@@ -222,6 +222,7 @@ def a_branch_needs_a_faithful_rerun(t):
     ):
         trace = t.write("changed.jsonl", text.replace(old, new, 1))
         step(t, trace, "g 30", ":do crash n2", "n").expect(2, out=reason, not_out="crashed")
+        step(t, trace, ':print n1 state "0"').expect(2, out=reason, not_out="true")
 
 
 @test

@@ -65,7 +65,7 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .keep_going = header->keep_going};
 }
 
-bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
+bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
 {
     const trace_header *header = &stored->header;
     if (trace_is_recording(stored)) {
@@ -82,19 +82,31 @@ bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
     parsed.scenario = NULL;
     if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
         out->options.awaited = stored->violated;
-    sim_text details = {0};
-    const bool has_run = run_parsed(out, &parsed.diags, &details);
-    const bool same = has_run && compare_traces(&(compare_side){"the trace", stored},
-                                                &(compare_side){"this run", out->result.trace},
-                                                true, false, &details);
-    if (details.len)
-        sim_text_format(error, "%s: %s",
-                        has_run ? "the rerun diverges" : "the trace's scenario cannot be run",
-                        details.at);
-    if (!same)
+    const bool valid = !parsed.diags.errors;
+    if (!valid) {
+        sim_text_put(error, "the trace's scenario cannot be run: ");
+        branch_describe_mistake(&parsed.diags.at[0], error);
         branch_run_free(out);
-    sim_text_free(&details);
+    }
     load_free(&parsed);
+    return valid;
+}
+
+bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
+{
+    scenario_diagnostics mistakes = {0};
+    sim_text difference = {0};
+    const bool same = branch_run_prepare(stored, out, error) &&
+                      run_parsed(out, &mistakes, error) &&
+                      compare_traces(&(compare_side){"the trace", stored},
+                                     &(compare_side){"this run", out->result.trace}, true,
+                                     false, &difference);
+    if (difference.len) {
+        sim_text_format(error, "the rerun diverges: %s", difference.at);
+        branch_run_free(out);
+    }
+    sim_text_free(&difference);
+    scenario_diagnostics_free(&mistakes);
     return same;
 }
 

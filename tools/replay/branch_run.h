@@ -14,6 +14,8 @@ scenario_overrides branch_run_overrides(const trace_header *header);
 /* Runs the scenario of a trace again. The trace must outlive *out. False if the scenario or
  * the engine is missing, or if the rerun differs from the trace; error then explains it. */
 bool branch_run_again(const trace *stored, branch_run *out, sim_text *error);
+/* The first half of that: fills the scenario and the options, and runs nothing. */
+bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error);
 /* Parses and runs a variant of the parent. awaited: as in run_options. False if the text has a
  * mistake or the run was interrupted; error then explains it, unless it is NULL. */
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,

@@ -164,8 +164,7 @@ static void limit_agreement(probe *p, sim_id node, uint64_t index)
 static sample sample_of(probe *p, sample_kind kind, sim_id node, sim_id peer)
 {
     if (!p->samples[kind] && !p->failed) {
-        const branch_run *source = branches_run(p->branches, p->error);
-        p->samples[kind] = source ? sampled_state_new(source, kind, p->error) : NULL;
+        p->samples[kind] = sampled_state_new(p->branches, kind, p->error);
         p->failed = !p->samples[kind];
     }
     if (probe_node(p, node)->crashed || p->failed)

@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { TEXT_MIB_MAX = 256 };
 
@@ -70,7 +71,8 @@ static void observe(void *self, const sim_event *e)
         sample_node(state, e->node, e->seq);
 }
 
-sampled_state *sampled_state_new(const branch_run *source, sample_kind kind, sim_text *error)
+static sampled_state *sample_run(const branch_run *source, uint64_t digest, sample_kind kind,
+                                 sim_text *error)
 {
     const sim_engine *engine = scenario_config(source->scenario)->engine;
     const char *missing =
@@ -91,7 +93,7 @@ sampled_state *sampled_state_new(const branch_run *source, sample_kind kind, sim
         scenario_outcome outcome;
         scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,
                           &outcome);
-        repeats = sim_digest(cluster) == source->result.trace->footer.digest;
+        repeats = sim_digest(cluster) == digest;
         sim_free(cluster);
         scenario_outcome_free(&outcome);
     }
@@ -103,6 +105,23 @@ sampled_state *sampled_state_new(const branch_run *source, sample_kind kind, sim
         sim_text_put(error, "the rerun diverges\n");
     sampled_state_free(state);
     return NULL;
+}
+
+sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
+{
+    const trace *t = branches_trace(b);
+    if (b->top || !t->complete || strcmp(t->header.program, TRACE_PROGRAM_VERSION) != 0) {
+        const branch_run *source = branches_run(b, error);
+        return source ? sample_run(source, source->result.trace->footer.digest, kind, error)
+                      : NULL;
+    }
+    /* The stored digest verifies this run, which is much cheaper than comparing its events. */
+    branch_run source = {0};
+    sampled_state *state = branch_run_prepare(t, &source, error)
+                               ? sample_run(&source, t->footer.digest, kind, error)
+                               : NULL;
+    branch_run_free(&source);
+    return state;
 }
 
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq)

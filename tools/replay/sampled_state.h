@@ -1,7 +1,7 @@
 /* sampled_state.h - values that a trace does not contain, sampled during a rerun. */
 #ifndef TOOLS_REPLAY_SAMPLED_STATE_H
 #define TOOLS_REPLAY_SAMPLED_STATE_H
-#include "tools/replay/branch_run.h"
+#include "tools/replay/branches.h"
 
 typedef enum sample_kind {
     SAMPLE_APP,      /* text: what the application shows */
@@ -18,8 +18,8 @@ typedef struct sample {
 
 typedef struct sampled_state sampled_state;
 
-/* Runs the scenario again. NULL if that fails; error then explains it. */
-sampled_state *sampled_state_new(const branch_run *source, sample_kind kind, sim_text *error);
+/* Reruns the current trace. NULL if that fails; error then explains it. */
+sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error);
 /* The value after event seq, which must not decrease. peer is 0 except for SAMPLE_MATCH. */
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq);
 /* NULL is fine. */
