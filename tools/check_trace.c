@@ -2,8 +2,10 @@
 #include "tools/check_trace.h"
 #include "sim/sim.h"
 #include "tools/cmd.h"
+#include "tools/io/fit.h"
 #include "tools/load.h"
 #include "traces/judge.h"
+#include "traces/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -18,11 +20,32 @@ typedef struct pass {
     uint64_t seq;       /* of the event that shows the violation, or 0 */
     uint32_t file_line; /* of that event */
     sim_text origin;
+    bool failed; /* an expectation */
+    uint64_t now_us, last_index;
+    struct progress {
+        uint64_t commit, commit_us;
+        bool campaigns;
+    } nodes[SIM_NODES_MAX + 1];
 } pass;
+
+static void follow_progress(pass *p, const sim_event *e)
+{
+    struct progress *node = &p->nodes[e->node];
+    p->now_us = e->at;
+    p->failed |= e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed;
+    if (e->kind == SIM_EVENT_ROLE)
+        node->campaigns = e->as.role.to == SIM_CANDIDATE || e->as.role.to == SIM_PRE_CANDIDATE;
+    else if (e->kind == SIM_EVENT_COMMIT)
+        *node = (struct progress){e->as.range.to, e->at, false};
+    else if (e->kind == SIM_EVENT_APPEND && e->as.append.index + e->as.append.n > p->last_index)
+        p->last_index = e->as.append.index + e->as.append.n - 1;
+}
 
 static void visit(void *self, const trace *t, const trace_record *record)
 {
     pass *p = self;
+    if (!p->summary)
+        follow_progress(p, &record->is);
     if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
         p->judging = trace_judge_begin(t, &p->verdict);
     if (!p->seq && p->judging.check &&
@@ -125,15 +148,18 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     if (judged_nothing(&p->verdict))
         load_print_trace_warning(path, &nothing);
     if (p->seq && !expected) {
-        fprintf(stderr, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
-                p->file_line, found->invariant, found->cite, found->one, found->other);
+        sim_text text = {0};
+        sim_text_format(&text, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
+                        p->file_line, found->invariant, found->cite, found->one, found->other);
         if (p->origin.len)
-            fprintf(stderr, "          = recorded at %s\n", p->origin.at);
-        fprintf(
-            stderr,
+            sim_text_format(&text, "          = recorded at %s\n", p->origin.at);
+        sim_text_format(
+            &text,
             "          = wavetank replay --step %s, then f: what led to it; wavetank render "
             "%s: draw it\n",
             path, path);
+        fit_print(text.at, stderr);
+        sim_text_free(&text);
         return CMD_FAILED;
     }
     if (p->seq && !quiet)
@@ -147,6 +173,38 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     return CMD_USAGE;
 }
 
+/* An explanation needs the events in memory. A long recording is read again only if a server
+ * campaigns at its end, or has stopped committing. */
+static bool may_be_stuck(const trace *t, const pass *p)
+{
+    enum { SHORT_EVENTS = 10000 };
+    bool suspect = t->footer.events <= SHORT_EVENTS;
+    for (const struct progress *n = p->nodes + 1; n <= p->nodes + t->header.nodes_n; n++)
+        suspect |= n->campaigns ||
+                   (n->commit < p->last_index && p->now_us - n->commit_us >= TRACE_STUCK_US);
+    return p->failed || (suspect && trace_is_recording(t));
+}
+
+static void explain_end(const char *path, const trace *summary, int *code)
+{
+    enum { EVENTS_MAX = 4 << 20 };
+    if (summary->footer.events > EVENTS_MAX) {
+        printf("%s: may end stuck, but has too many events for an explanation\n", path);
+        return;
+    }
+    trace *t = load_visit_trace(path, NULL, NULL, code);
+    trace_waiting why;
+    if (t && trace_ends_stuck(t, &why)) {
+        sim_text text = {0};
+        sim_text_format(&text, "%s: ends stuck\n", path);
+        trace_waiting_print(&why, cmd_colour(stdout), &text);
+        sim_text_char(&text, '\n');
+        fit_print(text.at, stdout);
+        sim_text_free(&text);
+    }
+    trace_free(t);
+}
+
 int check_trace(const char *path, bool quiet)
 {
     int code = CMD_OK;
@@ -154,6 +212,8 @@ int check_trace(const char *path, bool quiet)
     trace *t = judge_file(path, &p, &code);
     if (t && code == CMD_OK)
         code = report(path, t, &p, quiet);
+    if (t && code == CMD_OK && !quiet && !p.seq && may_be_stuck(t, &p))
+        explain_end(path, t, &code);
     sim_text_free(&p.origin);
     trace_free(t);
     return code;

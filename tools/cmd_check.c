@@ -169,7 +169,8 @@ const cmd cmd_check = {
         "and judged by every invariant, files that end in .md in a folder of 'features' are "
         "read as features; folders are searched for all three. Every mistake is reported. The "
         "exit code is 1 when an invariant is violated, 2 when there are mistakes; a warning "
-        "alone, about what can hardly be meant, leaves it at 0.\n\n"
+        "alone, about what can hardly be meant, leaves it at 0. A trace that ends stuck "
+        "gets the paragraph 'Why it waits'.\n\n"
         "With --engine and no path an engine is tried: everything that it says it can is asked "
         "of it once, and what is wrong with its answers is told in plain words.",
     .examples = "wavetank check scenarios features\tall that is in the tree\n"

@@ -1,5 +1,6 @@
 /* cmd_replay.c - `wavetank replay`: run a trace again, look at a moment, step through. */
 #include "tools/bugs.h"
+#include "tools/io/fit.h"
 #include "tools/load.h"
 #include "tools/outside.h"
 #include "tools/replay/branch_run.h"
@@ -187,7 +188,7 @@ static int show_moment(const subject *s, uint64_t seq, bool hide_bug)
     trace_moment(s->trace, seq, LAST_EVENTS, cmd_colour(stdout), &out);
     if (hide_bug)
         bugs_hide(h, &out);
-    fputs(out.at, stdout);
+    fit_print(out.at, stdout);
     sim_text_free(&out);
     return CMD_OK;
 }

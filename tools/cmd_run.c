@@ -1,6 +1,7 @@
 /* cmd_run.c - `wavetank run`: scenarios in, results, traces and pictures out. */
 #include "sim/base/memory.h"
 #include "tools/bugs.h"
+#include "tools/io/fit.h"
 #include "tools/io/terminal.h"
 #include "tools/outside.h"
 #include "tools/run/variations.h"
@@ -98,13 +99,17 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     if (t->line && !r->why.len && !r->report.len &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
-    printf("%-11s  %s", run_verdict_name(r->verdict), t->list->at[i].short_name.at);
+    sim_text line = {0};
+    sim_text_format(&line, "%-11s  %s", run_verdict_name(r->verdict),
+                    t->list->at[i].short_name.at);
     if (r->verdict == RUN_PASSED && !r->why.len)
-        printf("  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
-               sim_plural(r->expects), r->events, sim_plural(r->events));
+        sim_text_format(&line, "  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
+                        sim_plural(r->expects), r->events, sim_plural(r->events));
     else if (r->why.len > 0)
-        printf("  %s", r->why.at);
-    putchar('\n');
+        sim_text_format(&line, "  %s", r->why.at);
+    sim_text_char(&line, '\n');
+    fit_print(line.at, stdout);
+    sim_text_free(&line);
 }
 
 static void print_position(const progress *t, size_t i)
@@ -132,8 +137,10 @@ static void print_result(void *self, size_t i, const run_result *r)
         return;
     clear_line(t);
     print_verdict(t, i, r);
-    if (r->report.len > 0)
-        printf("%s\n", r->report.at);
+    if (r->report.len > 0) {
+        fit_print(r->report.at, stdout);
+        putchar('\n');
+    }
     fflush(stdout);
     if (r->mistakes.len > 0)
         fputs(r->mistakes.at, stderr);

@@ -13,6 +13,7 @@ enum {
     TRACE_WAITING_LINES_MAX = 4,
     TRACE_WAITING_TEXT_BYTES = 640,
     TRACE_WAITING_EVENTS_MAX = 32,
+    TRACE_STUCK_US = 1000000, /* without progress, after which a recording counts as stuck */
 };
 
 typedef struct trace_waiting_line {

@@ -2,6 +2,7 @@
 #include "scenarios/run/run.h"
 
 #include "sim/base/memory.h"
+#include "traces/waiting.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -136,6 +137,41 @@ static void add_failure(const scenario_failure *failure, bool colour, sim_text *
                         failure->expected, failure->actual ? failure->actual : "");
 }
 
+/* A failed `elect` has waited for a leader, but leaves no expectation in the trace. */
+static void explain_elect(const run *r, bool colour, sim_text *out)
+{
+    const trace *t = r->trace;
+    uint64_t seq = t->events_n;
+    while (seq && t->events[seq - 1].kind != SIM_EVENT_COMMAND)
+        seq--;
+    const char *command = seq ? t->events[seq - 1].as->text.text : "";
+    if (strncmp(command, "elect ", strlen("elect ")) != 0 ||
+        strstr(r->outcome.where.text, "engine"))
+        return;
+    const char *node = command + strlen("elect ");
+    sim_text expected = {0};
+    sim_text_format(&expected, "%s leader", node);
+    trace_waiting why;
+    if (trace_why_waiting(t, t->events_n, expected.at, node, &why) && !why.unknown)
+        trace_waiting_print(&why, colour, out);
+    sim_text_free(&expected);
+}
+
+/* The facts and the citation of a violation follow in a paragraph of their own. */
+static void add_ending(const run *r, bool colour, sim_text *out)
+{
+    const scenario_outcome *q = &r->outcome;
+    scenario_failure ending = {.where = q->where, .expected = q->expected, .actual = q->actual};
+    sim_text text = {0};
+    if (q->result == SCENARIO_VIOLATION && r->trace->violated) {
+        sim_text_format(&text, "%s is violated", r->trace->violated);
+        ending.where.text = text.at;
+        ending.where.hint = NULL;
+    }
+    add_failure(&ending, colour, out);
+    sim_text_free(&text);
+}
+
 void run_report(const run *r, bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
@@ -145,10 +181,7 @@ void run_report(const run *r, bool colour, sim_text *out)
     for (size_t i = 0; i < q->failures_n; i++)
         add_failure(&q->failures[i], colour, out);
     if (q->ending != SCENARIO_PASSED)
-        add_failure(&(scenario_failure){.where = q->where,
-                                        .expected = q->expected,
-                                        .actual = q->actual},
-                    colour, out);
+        add_ending(r, colour, out);
     else if (q->failures_n > 1)
         sim_text_format(out, "\nThe rest of this report is about line %u.\n", q->line);
     if (q->details)
@@ -158,5 +191,7 @@ void run_report(const run *r, bool colour, sim_text *out)
         add_reason(r, seq, colour, out);
     else if (seq && trace_is_failure(&r->trace->events[seq - 1]))
         trace_failure_report(r->trace, &r->trace->events[seq - 1], colour, out);
+    else if (!q->details)
+        explain_elect(r, colour, out);
     trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
 }

@@ -137,9 +137,14 @@ static void append_wording(char *cause, const char *text, const char *stops, con
 static void append_fact(char *cause, const char *fact, const sim *t)
 {
     /* The wording of this fact varies with the number of disks, which is incidental. */
-    if (strstr(fact, "that it takes in a cluster"))
-        fact = strstr(fact, "gave it up") ? "a disk gave it up" : "too few disks hold it";
-    append_wording(cause, fact, "(:", t);
+    if (strstr(fact, " is durable o"))
+        fact = strstr(fact, "discarded it") ? "a disk gave it up" : "too few disks hold it";
+    /* So is the name of a request. */
+    const char *named = strstr(fact, "request '");
+    const char *end = named ? strchr(named + strlen("request '"), '\'') : NULL;
+    if (end)
+        append_wording(cause, fact, "'", t);
+    append_wording(cause, end ? end : fact, "(:", t);
 }
 
 static void begin(search_verdict *v, search_result result, const char *name, const char *detail)

@@ -51,6 +51,11 @@ void sim_check_keep_all(sim_check *c);
  *   a name  The first of this invariant is deferred, and takes the place of a later violation
  *           of another invariant.  The name must live as long as the checker. */
 void sim_check_await(sim_check *c, const char *invariant);
+
+/* Returns the scenario's name of a request, or NULL. number: its serial in the session, or its
+ * id if session is 0. It is called only to describe a violation. */
+typedef const char *sim_request_namer(const void *self, uint64_t session, uint64_t number);
+void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void *self);
 /* Makes the deferred finding the violation; its other_seq is the event that showed it.  Returns
  * the node of that event, or 0 if nothing is deferred or there is a violation already. */
 sim_id sim_check_raise_deferred(sim_check *c);

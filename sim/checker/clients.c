@@ -2,6 +2,24 @@
 #include "sim/checker/inner.h"
 
 #include <inttypes.h>
+#include <stdio.h>
+
+void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void *self)
+{
+    c->namer = namer;
+    c->namer_self = self;
+}
+
+/* The request's name in quotes, or else its number. Valid until the next call. */
+SIM_COLD static const char *label(sim_check *c, uint64_t session, uint64_t number)
+{
+    const char *name = c->namer ? c->namer(c->namer_self, session, number) : NULL;
+    if (name && *name && strlen(name) + sizeof "''" <= sizeof c->label)
+        snprintf(c->label, sizeof c->label, "'%s'", name);
+    else
+        snprintf(c->label, sizeof c->label, "%" PRIu64, number);
+    return c->label;
+}
 
 /* ---- sessions (thesis 6.3) --------------------------------------------------------------- */
 
@@ -11,9 +29,10 @@ static bool differs(sim_check *c, const sim_event *event, const check_index *at)
 {
     static const char *const did[] = {"did not apply", "applied"};
     check_say_one(c, check_seq_of(at->applied),
-                  "%s %s request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64,
+                  "%s %s request %s of session %" PRIu64 " at index %" PRIu64,
                   at->applied ? check_name(c, check_node_of(at->applied)) : "another node",
-                  did[at->effect == EFFECT_TAKEN], event->as.apply.serial,
+                  did[at->effect == EFFECT_TAKEN],
+                  label(c, event->as.apply.session, event->as.apply.serial),
                   event->as.apply.session, event->as.apply.to);
     check_say_other(c, event->seq, "%s %s it there", check_name(c, event->node),
                     did[event->as.apply.took]);
@@ -24,15 +43,14 @@ static bool differs(sim_check *c, const sim_event *event, const check_index *at)
 static bool applied_again(sim_check *c, const sim_event *event, const check_fact *before)
 {
     check_say_one(c, check_seq_of(before->source),
-                  "%s applied request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64,
-                  check_name(c, check_node_of(before->source)), before->a, before->number,
-                  before->b);
-    check_say_other(c, event->seq,
-                    "%s applied request %" PRIu64 " of session %" PRIu64 " at index %" PRIu64
-                    "%s",
-                    check_name(c, event->node), event->as.apply.serial, event->as.apply.session,
-                    event->as.apply.to,
-                    event->as.apply.serial < before->a ? ", after that newer request" : "");
+                  "%s applied request %s of session %" PRIu64 " at index %" PRIu64,
+                  check_name(c, check_node_of(before->source)),
+                  label(c, before->number, before->a), before->number, before->b);
+    check_say_other(
+        c, event->seq, "%s applied request %s of session %" PRIu64 " at index %" PRIu64 "%s",
+        check_name(c, event->node), label(c, event->as.apply.session, event->as.apply.serial),
+        event->as.apply.session, event->as.apply.to,
+        event->as.apply.serial < before->a ? ", after that newer request" : "");
     return check_violated(c, EXACTLY_ONCE);
 }
 
@@ -69,8 +87,8 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
     const bool there = p.index <= c->committed;
     const check_index *at = check_index_at(c, there ? p.index : c->committed);
     const check_source source = at ? at->committed : 0;
-    check_say_one(c, seq, "%s answered request %" PRIu64 " as done by %" PRIu64 "@%" PRIu64,
-                  check_name(c, node), request, p.index, p.term);
+    check_say_one(c, seq, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
+                  check_name(c, node), label(c, 0, request), p.index, p.term);
     if (there && source)
         check_say_other(c, check_seq_of(source), "%s committed %" PRIu64 "@%" PRIu64 " there",
                         check_name(c, check_node_of(source)), p.index, at->entry.term);
@@ -86,12 +104,9 @@ SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request,
                                     const check_index *at, uint64_t seq)
 {
     check_say_one(c, check_seq_of(at->applied),
-                  "the session's request at index %" PRIu64 " took no effect there, nor before",
-                  p.index);
-    check_say_other(c, seq,
-                    "%s answered it, the run's request %" PRIu64 ", as done by %" PRIu64
-                    "@%" PRIu64,
-                    check_name(c, node), request, p.index, p.term);
+                  "the session's request at index %" PRIu64 " was never applied", p.index);
+    check_say_other(c, seq, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
+                    check_name(c, node), label(c, 0, request), p.index, p.term);
     return check_violated(c, ACKNOWLEDGED);
 }
 
@@ -111,14 +126,14 @@ SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began
     const check_index *at = check_index_at(c, began->a);
     if (at && at->committed)
         check_say_one(c, check_seq_of(at->committed),
-                      "%s had committed %" PRIu64 "@%" PRIu64 " when request %" PRIu64
-                      " began to read at event %" PRIu64,
+                      "%s had committed %" PRIu64 "@%" PRIu64
+                      " when request %s began to read at event %" PRIu64,
                       check_name(c, check_node_of(at->committed)), began->a, at->entry.term,
-                      began->number, check_seq_of(began->source));
+                      label(c, 0, began->number), check_seq_of(began->source));
     else
         check_say_one(c, check_seq_of(began->source),
-                      "index %" PRIu64 " was committed when request %" PRIu64 " began to read",
-                      began->a, began->number);
+                      "index %" PRIu64 " was committed when request %s began to read", began->a,
+                      label(c, 0, began->number));
     check_say_other(c, seq, "%s answered it with its state after index %" PRIu64,
                     check_name(c, node), c->at[node].applied);
     return check_violated(c, LINEARIZABLE);

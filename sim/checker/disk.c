@@ -67,29 +67,27 @@ sim_set check_voters_lacking(const sim_check *c, uint64_t index)
 void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t seq,
                        sim_id gave_up)
 {
-    char names[120] = "", why[60] = "";
+    char names[120] = "", why[100] = "";
     size_t len = 0;
-    for (sim_id id = 0; (id = sim_next(holders, id)) && len < sizeof names;)
-        len += (size_t)snprintf(names + len, sizeof names - len, "%s%s", len ? " and " : "",
+    for (sim_id id = 0; (id = sim_next(holders, id)) && len < sizeof names;) {
+        const char *separator = sim_next(holders, id) ? ", " : " and ";
+        len += (size_t)snprintf(names + len, sizeof names - len, "%s%s", len ? separator : "",
                                 check_name(c, id));
+    }
     if (gave_up)
-        snprintf(why, sizeof why, ", since %s gave it up", check_name(c, gave_up));
+        snprintf(why, sizeof why, "after %s discarded it, ", check_name(c, gave_up));
     /* Of the two majorities of joint consensus, one that it lacks. */
     const sim_membership *m = &c->members;
     const bool old = m->outgoing && is_majority(holders, m->voters);
     const sim_set of = old ? m->outgoing : m->voters;
-    const uint32_t n = sim_count(holders);
+    const char *which = old ? " outgoing voters" : " incoming voters";
+    if (!m->outgoing)
+        which = holders & ~of ? " voters" : "";
     const check_index *at = check_index_at(c, index);
-    check_say_other(
-        c, seq,
-        "%s%s %" PRIu64 "@%" PRIu64 ": %u of the %u that it takes in a cluster of %u%s%s",
-        n ? names : "no disk holds",
-        n ? n == 1 ? " alone has on disk" : " alone have on disk" : "", index,
-        at ? at->entry.term : 0, sim_count(holders & of), sim_count(of) / 2 + 1, sim_count(of),
-        !m->outgoing ? ""
-        : old        ? " (the outgoing one)"
-                     : " (the incoming one)",
-        why);
+    check_say_other(c, seq,
+                    "%sentry %" PRIu64 "@%" PRIu64 " is durable %s%s; a quorum is %u of %u%s",
+                    why, index, at ? at->entry.term : 0, holders ? "only on " : "on no node",
+                    names, sim_count(of) / 2 + 1, sim_count(of), which);
 }
 
 /* ---- what a disk gives up --------------------------------------------------------------- */

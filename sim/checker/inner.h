@@ -171,6 +171,9 @@ struct sim_check {
     uint64_t left_out;    /* invariants that are not judged, as bits */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
+    sim_request_namer *namer; /* or NULL */
+    const void *namer_self;
+    char label[72]; /* of a request, while a fact is formatted */
     sim_check_finding finding;
     const char *awaited;         /* see sim_check_await(); NULL: none */
     sim_check_finding *deferred; /* the first early finding of that invariant, or NULL */

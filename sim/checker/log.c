@@ -15,8 +15,8 @@ SIM_COLD static bool logs_differ(sim_check *c, sim_id node, uint64_t index,
                   first->term);
     check_say_other(c, check_seq_of(mine->written), "%s wrote %" PRIu64 "@%" PRIu64 " %s",
                     check_name(c, node), index, mine->term,
-                    first->checksum != mine->checksum ? "with another content"
-                                                      : "behind another entry");
+                    first->checksum != mine->checksum ? "with different content"
+                                                      : "after a different entry");
     return check_violated(c, LOG_MATCHING);
 }
 
@@ -115,8 +115,8 @@ static bool truncates_committed(sim_check *c, sim_id node, uint64_t from, uint64
     check_say_one(c, check_seq_of(n->commit_source),
                   "%s had committed up to %" PRIu64 "@%" PRIu64, check_name(c, node), n->commit,
                   check_term_at(n, n->commit > n->base ? n->commit : n->base));
-    check_say_other(c, seq, "%s cut its log from index %" PRIu64 " on", check_name(c, node),
-                    from);
+    check_say_other(c, seq, "%s truncated its log from index %" PRIu64 " on",
+                    check_name(c, node), from);
     return check_violated(c, COMMITTED_STAYS);
 }
 
@@ -124,8 +124,8 @@ static bool leader_truncates(sim_check *c, sim_id node, uint64_t from, uint64_t 
 {
     const check_node *n = &c->at[node];
     check_say_one(c, n->role_seq, "%s leads term %" PRIu64, check_name(c, node), n->term);
-    check_say_other(c, seq, "%s cut its own log from index %" PRIu64 " on", check_name(c, node),
-                    from);
+    check_say_other(c, seq, "%s truncated its own log from index %" PRIu64 " on",
+                    check_name(c, node), from);
     return check_violated(c, LEADER_APPEND_ONLY);
 }
 

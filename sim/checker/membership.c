@@ -82,16 +82,16 @@ static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
     const uint64_t seq = before->index == n->config.index ? n->config.seq : before->seq;
     if (before->index > c->committed)
         check_say_one(c, seq,
-                      "%s has a change of the configuration at index %" PRIu64 ", and %" PRIu64
+                      "%s has a membership change at index %" PRIu64 ", and %" PRIu64
                       " is the highest index that was committed",
                       check_name(c, node), before->index, c->committed);
     else
         check_say_one(c, seq,
-                      "%s has a change of the configuration, %" PRIu64 "@%" PRIu64
+                      "%s has a membership change, %" PRIu64 "@%" PRIu64
                       ", which is not committed",
                       check_name(c, node), before->index, before->term);
     check_say_other(c, now->seq,
-                    "%s, leading term %" PRIu64 ", began another at index %" PRIu64,
+                    "%s, leading term %" PRIu64 ", began another change at index %" PRIu64,
                     check_name(c, node), n->term, now->index);
     return check_violated(c, ELECTION_SAFETY);
 }
@@ -183,7 +183,7 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
     else
         check_say_one(c, n->log_seq, "no configuration is in the log of %s: it began with %s",
                       check_name(c, node), text[0].at);
-    check_say_other(c, seq, "%s counts by %s", check_name(c, node), text[1].at);
+    check_say_other(c, seq, "%s counts quorums with %s", check_name(c, node), text[1].at);
     sim_text_free(&text[0]);
     sim_text_free(&text[1]);
     return check_violated(c, ELECTION_SAFETY);

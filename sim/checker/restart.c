@@ -58,7 +58,7 @@ static bool holds_still(sim_check *c, sim_id node, uint64_t seq)
                   ", which is committed up to %" PRIu64,
                   check_name(c, node), check_name(c, n->reported_last_to), n->reported_last,
                   c->committed);
-    check_say_other(c, seq, "%s started again with a log that ends at %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, "%s restarted with a log that ends at %" PRIu64 "@%" PRIu64,
                     check_name(c, node), n->last, check_last_term(n));
     return check_violated(c, COMMITTED_STAYS);
 }
@@ -70,7 +70,7 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
         return true;
     check_say_one(c, check_seq_of(n->reported_term_source), "%s told others of term %" PRIu64,
                   check_name(c, node), n->reported_term);
-    check_say_other(c, seq, "%s started again in term %" PRIu64, check_name(c, node), term);
+    check_say_other(c, seq, "%s restarted in term %" PRIu64, check_name(c, node), term);
     return check_violated(c, MONOTONIC_TERM);
 }
 

@@ -126,7 +126,7 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
         check_say_one(c, check_seq_of(n->applied_source), "%s has applied up to index %" PRIu64,
                       check_name(c, node), n->applied);
         check_say_other(c, seq,
-                        "%s took a snapshot of this state and says that it is the one after "
+                        "%s took a snapshot of this state but labeled it "
                         "%" PRIu64 "@%" PRIu64,
                         check_name(c, node), p.index, p.term);
         return check_violated(c, EQUAL_STATE);
@@ -143,16 +143,17 @@ static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
     const check_node *n = &c->at[node];
     check_say_one(c, check_seq_of(n->commit_source), "%s had committed up to index %" PRIu64,
                   check_name(c, node), n->commit);
-    check_say_other(c, seq, "%s put a snapshot up to %" PRIu64 "@%" PRIu64 " in its place",
+    check_say_other(c, seq,
+                    "%s installed a snapshot up to %" PRIu64 "@%" PRIu64 " in its place",
                     check_name(c, node), p.index, p.term);
     return check_violated(c, COMMITTED_STAYS);
 }
 
-/* It keeps entries that stood behind another entry than the snapshot's last. */
+/* It keeps entries that stood after a different entry than the snapshot's last. */
 static bool keeps_others(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     say_log_at(c, node, p.index);
-    check_say_other(c, seq, "%s kept its entries behind a snapshot up to %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, "%s kept its entries after a snapshot up to %" PRIu64 "@%" PRIu64,
                     check_name(c, node), p.index, p.term);
     return check_violated(c, LOG_MATCHING);
 }

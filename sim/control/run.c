@@ -434,6 +434,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     make_streams(t);
     make_nodes(t);
     t->check = sim_check_new(pool, t->nodes, t->names, &t->first);
+    sim_check_name_requests(t->check, sim_request_name, t);
     sim_check_members(t->check, t->engine->members_count);
     sim_check_await(t->check, NULL);
     if (!boot_all(t, c, error)) {

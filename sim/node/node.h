@@ -100,6 +100,8 @@ void sim_storage_release_messages(sim *t, sim_node *n, uint64_t cause);
 uint64_t sim_request_new(sim *t, sim_request_kind kind, const sim_request_args *args,
                          const char *command, size_t len, const char *name);
 sim_record *sim_request_record(const sim *t, uint64_t id);
+/* A sim_request_namer; self is the simulator. */
+const char *sim_request_name(const void *self, uint64_t session, uint64_t number);
 /* False also when no node was given such a ticket. */
 bool sim_request_is_pending(const sim *t, uint64_t id);
 /* An entry that was made from its texts stands there. */

@@ -3,6 +3,7 @@
 #include "sim/node/node.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 #ifndef SIM_REQUEST_CHUNK /* a test has fewer, so that their texts go soon */
@@ -36,6 +37,23 @@ sim_record *sim_request_record(const sim *t, uint64_t id)
     sim_record_chunk *c = chunk_of(t, id);
     assert(c); /* whoever is pending, or has a name, is not forgotten */
     return &c->at[(id - 1) % SIM_REQUEST_CHUNK];
+}
+
+const char *sim_request_name(const void *self, uint64_t session, uint64_t number)
+{
+    const sim *t = self;
+    for (uint64_t id = 1; id <= t->requests_n; id++) {
+        const sim_record *r = chunk_of(t, id) ? sim_request_record(t, id) : NULL;
+        if (!r || !r->name)
+            continue;
+        if (!session && id == number)
+            return r->name;
+        /* A session's entry is "SESSION SERIAL COMMAND". */
+        if (session && r->args && r->args->session == session &&
+            strtoull(r->args->entry + strcspn(r->args->entry, " "), NULL, 10) == number)
+            return r->name;
+    }
+    return NULL;
 }
 
 bool sim_request_is_pending(const sim *t, uint64_t id)

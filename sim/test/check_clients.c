@@ -162,8 +162,8 @@ START_TEST(answered_without_effect)
     apply_request(&w, 1, 1, 2, 5, false);
     answer(&w, 1, 10, SIM_STATUS_OK, (sim_entry_id){5, 1});
     ck_assert(violates(&w, "acknowledged"));
-    ck_assert(says(w.found.one, "the session's request at index 5 took no effect there, nor"));
-    ck_assert(says(w.found.other, "n1 answered it, the run's request 10, as done by 5@1"));
+    ck_assert(says(w.found.one, "the session's request at index 5 was never applied"));
+    ck_assert(says(w.found.other, "n1 acknowledged request 10 as entry 5@1"));
     world_free(&w);
 }
 END_TEST

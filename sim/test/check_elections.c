@@ -153,7 +153,7 @@ START_TEST(term_told_and_forgotten)
     restart(&w, 2, 0, 3, 0);
     ck_assert(violates(&w, "monotonic term"));
     ck_assert(says(w.found.one, "n2 told others of term 4"));
-    ck_assert(says(w.found.other, "n2 started again in term 3"));
+    ck_assert(says(w.found.other, "n2 restarted in term 3"));
     world_free(&w);
 }
 END_TEST

@@ -15,7 +15,7 @@ START_TEST(same_place_another_content)
     put(&w, 2, 1, "x");
     ck_assert(violates(&w, "Log Matching"));
     ck_assert(says(w.found.one, "n1 wrote 2@1 to its log"));
-    ck_assert(says(w.found.other, "n2 wrote 2@1 with another content"));
+    ck_assert(says(w.found.other, "n2 wrote 2@1 with different content"));
     world_free(&w);
 }
 END_TEST
@@ -118,7 +118,7 @@ START_TEST(preset_logs_contradict_each_other)
     preset(&w, 3, other, 2);
     ck_assert(violates(&w, "Log Matching"));
     ck_assert(says(w.found.one, "n1 wrote 2@2"));
-    ck_assert(says(w.found.other, "n3 wrote 2@2 behind another entry"));
+    ck_assert(says(w.found.other, "n3 wrote 2@2 after a different entry"));
     world_free(&w);
 }
 END_TEST
@@ -208,8 +208,8 @@ START_TEST(committed_on_too_few_disks)
     commit(&w, 1, 2);
     ck_assert(violates(&w, "Committed stays"));
     ck_assert(says(w.found.one, "n1 committed 2@1"));
-    ck_assert(says(w.found.other, "n1 and n2 alone have on disk 2@1: 2 of the 3 that it takes "
-                                  "in a cluster of 5"));
+    ck_assert(
+        says(w.found.other, "entry 2@1 is durable only on n1 and n2; a quorum is 3 of 5"));
     world_free(&w);
 }
 END_TEST
@@ -246,7 +246,7 @@ START_TEST(spare_disk_does_not_count)
     lead_with_entries(&w, sim_one(1) | sim_one(4), 1);
     commit(&w, 1, 1);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n1 alone has on disk"));
+    ck_assert(says(w.found.other, "is durable only on n1"));
     world_free(&w);
 }
 END_TEST
@@ -260,8 +260,8 @@ START_TEST(disk_loses_what_was_committed)
     restart(&w, 2, 2, 1, 0);
     ck_assert(violates(&w, "Committed stays"));
     ck_assert(says(w.found.one, "n1 committed 3@1"));
-    ck_assert(says(w.found.other, "n1 alone has on disk 3@1"));
-    ck_assert(says(w.found.other, "since n2 gave it up"));
+    ck_assert(says(w.found.other, "entry 3@1 is durable only on n1"));
+    ck_assert(says(w.found.other, "after n2 discarded it"));
     world_free(&w);
 }
 END_TEST
@@ -322,7 +322,7 @@ START_TEST(node_cuts_what_it_knows_to_be_committed)
     cut(&w, 2, 2);
     ck_assert(violates(&w, "Committed stays"));
     ck_assert(says(w.found.one, "n2 had committed up to 2@1"));
-    ck_assert(says(w.found.other, "n2 cut its log from index 2 on"));
+    ck_assert(says(w.found.other, "n2 truncated its log from index 2 on"));
     world_free(&w);
 }
 END_TEST
@@ -519,7 +519,7 @@ START_TEST(answered_before_committed)
     ck_assert(well(&w));
     answer(&w, 1, 5, SIM_STATUS_OK, (sim_entry_id){3, 1});
     ck_assert(violates(&w, "acknowledged"));
-    ck_assert(says(w.found.one, "n1 answered request 5 as done by 3@1"));
+    ck_assert(says(w.found.one, "n1 acknowledged request 5 as entry 3@1"));
     ck_assert(says(w.found.other, "no node has committed more than index 2"));
     world_free(&w);
 }

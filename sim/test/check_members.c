@@ -23,7 +23,7 @@ START_TEST(learner_does_not_count)
     lead_with_entries(&w, sim_one(1) | sim_one(4), 1);
     commit(&w, 1, 1);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n1 alone has on disk 1@1: 1 of the 2"));
+    ck_assert(says(w.found.other, "entry 1@1 is durable only on n1"));
     world_free(&w);
 }
 END_TEST
@@ -39,7 +39,7 @@ START_TEST(new_voter_counts_at_once)
     const world then = world_save(&w);
     commit(&w, 1, 2); /* two of three, but it takes three of four now */
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "2 of the 3 that it takes in a cluster of 4"));
+    ck_assert(says(w.found.other, "a quorum is 3 of 4"));
     world_restore(&w, &then);
     put(&w, 4, 1, "a");
     put_config(&w, 4, 1, N1234, 0);
@@ -61,7 +61,7 @@ START_TEST(leader_that_leaves_does_not_count)
     const world then = world_save(&w);
     commit(&w, 1, 2);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n2 alone has on disk 2@1: 1 of the 2"));
+    ck_assert(says(w.found.other, "entry 2@1 is durable only on n2"));
     world_restore(&w, &then);
     put_config(&w, 3, 1, N23, 0);
     sync(&w, 3);
@@ -79,8 +79,8 @@ START_TEST(joint_consensus_takes_both_majorities)
         const char *lacks; /* NULL: enough */
     } ways[] = {
         {N124, NULL},
-        {N145, "1 of the 2 that it takes in a cluster of 3 (the outgoing one)"},
-        {N12, "1 of the 2 that it takes in a cluster of 3 (the incoming one)"},
+        {N145, "a quorum is 2 of 3 outgoing voters"},
+        {N12, "a quorum is 2 of 3 incoming voters"},
     };
     for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++) {
         world w = led(5, N123, sim_first_nodes(3));
@@ -152,7 +152,7 @@ START_TEST(configuration_is_used_only_when_committed)
     ck_assert(violates(&w, "Election Safety"));
     ck_assert(says(w.found.one,
                    "the newest configuration in the log of n1, at index 2, is n1 n2 n3 n4"));
-    ck_assert(says(w.found.other, "n1 counts by n1 n2 n3"));
+    ck_assert(says(w.found.other, "n1 counts quorums with n1 n2 n3"));
     ck_assert_uint_eq(w.found.other_seq, w.found.one_seq + 1);
     world_free(&w);
 }
@@ -169,7 +169,7 @@ START_TEST(configuration_survives_its_truncation)
     ck_assert(violates(&w, "Election Safety"));
     ck_assert(
         says(w.found.one, "no configuration is in the log of n2: it began with n1 n2 n3"));
-    ck_assert(says(w.found.other, "n2 counts by n1 n2 n3 n4"));
+    ck_assert(says(w.found.other, "n2 counts quorums with n1 n2 n3 n4"));
     world_restore(&w, &then);
     w.at[2].view.voters = N123;
     show(&w, 2);
@@ -206,7 +206,7 @@ START_TEST(two_nodes_read_an_entry_otherwise)
     ck_assert(violates(&w, "Election Safety"));
     ck_assert(says(w.found.one,
                    "the newest configuration in the log of n2, at index 2, is n1 n2 n3 n4"));
-    ck_assert(says(w.found.other, "n2 counts by n1 n2 n4"));
+    ck_assert(says(w.found.other, "n2 counts quorums with n1 n2 n4"));
     world_free(&w);
 }
 END_TEST
@@ -231,7 +231,7 @@ START_TEST(snapshot_with_an_old_configuration)
     ck_assert(violates(&w, "Election Safety"));
     ck_assert(
         says(w.found.one, "the newest configuration in the log of n3, at index 2, is n1 n2"));
-    ck_assert(says(w.found.other, "n3 counts by n1 n2 n3"));
+    ck_assert(says(w.found.other, "n3 counts quorums with n1 n2 n3"));
     world_free(&w);
 }
 END_TEST
@@ -281,9 +281,9 @@ START_TEST(two_changes_at_once)
     ck_assert(well(&w));
     put_config(&w, 1, 1, N12345, 0);
     ck_assert(violates(&w, "Election Safety"));
-    ck_assert(says(w.found.one, "n1 has a change of the configuration at index 2, and 1 is "
+    ck_assert(says(w.found.one, "n1 has a membership change at index 2, and 1 is "
                                 "the highest index that was committed"));
-    ck_assert(says(w.found.other, "n1, leading term 1, began another at index 4"));
+    ck_assert(says(w.found.other, "n1, leading term 1, began another change at index 4"));
     ck_assert_uint_lt(w.found.one_seq, w.found.other_seq);
     world_free(&w);
 }
@@ -310,8 +310,8 @@ START_TEST(only_pending_changes_of_voters_count)
     ck_assert(well(&w));
     put_members(&w, "n1 n2 n3 n4 n5");
     ck_assert(violates(&w, "Election Safety"));
-    ck_assert(says(w.found.one, "n1 has a change of the configuration at index 3"));
-    ck_assert(says(w.found.other, "began another at index 5"));
+    ck_assert(says(w.found.one, "n1 has a membership change at index 3"));
+    ck_assert(says(w.found.other, "began another change at index 5"));
     world_free(&w);
 }
 END_TEST
@@ -371,7 +371,7 @@ START_TEST(change_left_by_another_leader)
     ck_assert(well(&w));
     put_config(&w, 2, 2, N123, 0);
     ck_assert(violates(&w, "Election Safety"));
-    ck_assert(says(w.found.other, "n2, leading term 2, began another at index 4"));
+    ck_assert(says(w.found.other, "n2, leading term 2, began another change at index 4"));
     world_free(&w);
 }
 END_TEST

@@ -68,7 +68,7 @@ START_TEST(what_follows_a_snapshot_still_counts)
     ck_assert(well(&w));
     cut(&w, 2, 5);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n1 alone has on disk 5@1"));
+    ck_assert(says(w.found.other, "entry 5@1 is durable only on n1"));
     world_free(&w);
 }
 END_TEST
@@ -133,7 +133,7 @@ START_TEST(installed_snapshot_counts_for_nothing_before)
     durable(&w, 3, false, 6); /* the write behind it overtook it */
     commit(&w, 1, 6);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n1 alone has on disk 6@1"));
+    ck_assert(says(w.found.other, "entry 6@1 is durable only on n1"));
     world_free(&w);
 }
 END_TEST
@@ -207,7 +207,7 @@ START_TEST(snapshot_rolls_a_node_back)
     install(&w, 2, 1, 2, false);
     ck_assert(violates(&w, "Committed stays"));
     ck_assert(says(w.found.one, "n2 had committed up to index 3"));
-    ck_assert(says(w.found.other, "n2 put a snapshot up to 2@1 in its place"));
+    ck_assert(says(w.found.other, "n2 installed a snapshot up to 2@1 in its place"));
     world_free(&w);
 }
 END_TEST
@@ -218,7 +218,7 @@ START_TEST(snapshot_drops_entries_behind_it)
     install(&w, 2, 1, 4, false);
     ck_assert(violates(&w, "Committed stays"));
     ck_assert(says(w.found.one, "n1 committed 5@1"));
-    ck_assert(says(w.found.other, "since n2 gave it up"));
+    ck_assert(says(w.found.other, "after n2 discarded it"));
     world_free(&w);
 }
 END_TEST
@@ -265,7 +265,7 @@ START_TEST(entries_are_kept_behind_another_one)
     write_install(&w, 3, 1, 1, true);
     ck_assert(violates(&w, "Log Matching"));
     ck_assert(says(w.found.one, "the log of n3 has 1@2"));
-    ck_assert(says(w.found.other, "n3 kept its entries behind a snapshot up to 1@1"));
+    ck_assert(says(w.found.other, "n3 kept its entries after a snapshot up to 1@1"));
     world_free(&w);
 }
 END_TEST
@@ -308,7 +308,7 @@ START_TEST(restart_from_snapshot_without_its_tail)
     crash(&w, 2);
     restart_behind(&w, 2, 3, 4, 1, 0);
     ck_assert(violates(&w, "Committed stays"));
-    ck_assert(says(w.found.other, "n1 alone has on disk 5@1"));
+    ck_assert(says(w.found.other, "entry 5@1 is durable only on n1"));
     world_free(&w);
 }
 END_TEST

@@ -97,7 +97,7 @@ START_TEST(acknowledged_and_lost)
     ck_assert(says(w.found.one,
                    "n3 told n1 that it holds the log up to index 3, which is committed up to "
                    "3"));
-    ck_assert(says(w.found.other, "n3 started again with a log that ends at 1@1"));
+    ck_assert(says(w.found.other, "n3 restarted with a log that ends at 1@1"));
     world_free(&w);
 }
 END_TEST

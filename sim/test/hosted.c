@@ -71,7 +71,7 @@ static const struct {
 } lies[] = {
     {"monotonic applied: n1 has committed up to index 2; n1 applied up to index 3",
      SIM_DO_COMMIT, commit_too_much},
-    {"Committed stays: n1 had committed up to 1@1; n1 cut its log from index 0 on",
+    {"Committed stays: n1 had committed up to 1@1; n1 truncated its log from index 0 on",
      SIM_DO_COMMIT, truncate_all},
     {"Log Matching: the log of n1 ended at index 1; n1 wrote its next entry at index 3",
      SIM_DO_APPEND, leave_a_gap},

@@ -230,7 +230,7 @@ START_TEST(a_cluster_that_begins_anew_is_judged_by_its_beginning)
     ck_assert_ptr_nonnull(v);
     ck_assert_str_eq(v->invariant, "Log Matching");
     ck_assert_ptr_nonnull(strstr(v->one, "n1 wrote 2@1"));
-    ck_assert_ptr_nonnull(strstr(v->other, "n2 wrote 2@1 with another content"));
+    ck_assert_ptr_nonnull(strstr(v->other, "n2 wrote 2@1 with different content"));
     sim_free(r.t);
 }
 END_TEST

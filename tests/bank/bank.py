@@ -192,13 +192,13 @@ def forgets(t, damage, *story):
 @test
 def a_server_that_does_not_sync_is_found_out(t):
     forgets(t, lose_ten_entries, "Committed stays is violated", "WHO told ",
-            " that it holds the log up to ", "WHO started again with a log that ends at ")
+            " that it holds the log up to ", "WHO restarted with a log that ends at ")
 
 
 @test
 def a_server_that_forgets_its_term_and_vote_is_found_out(t):
     forgets(t, os.remove, "monotonic term is violated", "WHO told others of term ",
-            "WHO started again in term 0")
+            "WHO restarted in term 0")
 
 
 main()

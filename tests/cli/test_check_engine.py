@@ -145,7 +145,7 @@ def what_a_node_has_told_binds_it(t):
                                      "answer['do'] = [a for a in todo if a['do'] != 'save']"))
     t.scenario("a.scenario", "cluster 3\nelect n1\ncrash n2\nrestart n2\n")
     r = t.wavetank("run", "--engine", f"{PYTHON} between.py", "a.scenario")
-    r.expect(1, out="monotonic term is violated: n2 told others of term 1")
+    r.expect(1, out=["monotonic term is violated", "n2 told others of term 1"])
 
 
 @test

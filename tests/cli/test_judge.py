@@ -84,9 +84,9 @@ def a_recording_is_judged_by_what_it_tells(t):
                       1, err=["Election Safety is violated", "a became leader of term 1 (event 11)",
                               "c became leader of term 1 (event 13)"])
     recording(t, ('"1@1 noop","2@1 command', '"1@1 noop","2@1 session')).expect(
-        1, err=["Log Matching is violated", "b wrote 2@1 with another content"])
+        1, err=["Log Matching is violated", "b wrote 2@1 with different content"])
     recording(t, ('["1@1 noop","2@1 command \\"add 5\\""]', '["1@1 noop"]')).expect(
-        1, err=["Committed stays is violated", "a alone has on disk 2@1"])
+        1, err=["Committed stays is violated", "entry 2@1 is durable only on a"])
     recording(t, ('"at":"2@1"', '"at":"3@1"')).expect(
         1, err=["acknowledged is violated", "wavetank replay --step x.trace.jsonl, then f"])
 
@@ -141,12 +141,12 @@ def a_recording_says_from_when_on_members_count(t):
         return t.wavetank("check", "x.trace.jsonl")
 
     checked(begun).expect(1, err=["x.trace.jsonl:9: error: Committed stays is violated",
-                                  "2 of the 3 that it takes in a cluster of 4"])
+                                  "a quorum is 3 of 4"])
     for count in ("durable", "applied"):
         checked(begun, members_count=count).expect(0)
         checked(begun + further, members_count=count).expect(
             1, err=["x.trace.jsonl:13: error: Committed stays is violated",
-                    "2 of the 3 that it takes in a cluster of 4"])
+                    "a quorum is 3 of 4"])
     checked(begun, members_count="later").expect(
         2, err=["'members_count' cannot be 'later'", "known are appended durable applied"])
 

@@ -141,7 +141,7 @@ def a_fact_without_an_event_was_so_from_the_start(t):
     text = t.read("out/json/votes.trace.jsonl")
     t.write("start.trace.jsonl", re.sub(r',"one_seq":\d+', "", text, count=1))
     out = t.wavetank("replay", "--at", "23", "start.trace.jsonl").expect(0).out
-    check("n2 voted for n2 in term 1 (event 14)\n      so from the start" in out, out)
+    check("n2 voted for n2 in term 1 (event 14)\n      true from the start" in out, out)
     check("    > #22 " in out, out)
     t.wavetank("replay", "--step", "start.trace.jsonl", stdin="1\n").expect(
         0, out="it was so from the start")

@@ -345,7 +345,7 @@ START_TEST(commit_by_who_was_a_member_is_found)
     sim_propose(t, A, "add 1", 5, NULL, NULL);
     sim_settle(t, sim_one(A) | sim_one(B), NULL, NULL, NULL);
     const sim_violation_info *v = sim_violation(t);
-    ck_assert(v && strstr(v->other, "2 of the 3 that it takes in a cluster of 4"));
+    ck_assert(v && strstr(v->other, "a quorum is 3 of 4"));
     end_run(t, "Committed stays");
 }
 END_TEST

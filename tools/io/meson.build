@@ -1,6 +1,7 @@
 # Files, the terminal and other programs.
 tools_files += files(
   'files.c',
+  'fit.c',
   'pack.c',
   'plantuml.c',
   'png.c',

@@ -171,7 +171,14 @@ static void say_outcome(const run *ran, run_result *out)
     run_result_set(out, ends[ran->outcome.result].verdict, ends[ran->outcome.result].code);
     out->expects = ran->outcome.expects;
     out->events = ran->trace->footer.events;
-    run_why(&ran->outcome, &out->why);
+    scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
+    sim_text text = {0};
+    if (brief.result == SCENARIO_VIOLATION) {
+        sim_text_add(&text, brief.where.text, strcspn(brief.where.text, ":"));
+        brief.where.text = text.at;
+    }
+    run_why(&brief, &out->why);
+    sim_text_free(&text);
     if (ran->outcome.shown.len)
         sim_text_put(&out->report, ran->outcome.shown.at);
 }

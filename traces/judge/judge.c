@@ -78,8 +78,18 @@ static bool check_recorded(const trace_judging *j, sim_event e, uint32_t unknown
            (e.kind != SIM_EVENT_RESTART || !term_known || sim_check_event(j->check, &implied));
 }
 
+/* No earlier event is kept, so only the request of the current response has a name. */
+static const char *name_in_event(const void *event, uint64_t session, uint64_t number)
+{
+    const sim_event *e = event;
+    return e->kind == SIM_EVENT_RESPONSE && !session && e->as.request.id == number
+               ? e->as.request.name
+               : NULL;
+}
+
 bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown)
 {
+    sim_check_name_requests(j->check, name_in_event, e);
     if (!e->node ||
         (j->t->foreign ? check_recorded(j, *e, unknown) : sim_check_event(j->check, e)))
         return true;

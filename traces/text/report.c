@@ -14,7 +14,13 @@ static void add_events(const trace *t, uint64_t seq, uint32_t events_max, bool c
 {
     uint64_t first = seq > events_max ? seq - events_max + 1 : 1;
     for (uint64_t i = first; i <= seq; i++) {
-        trace_event_line(t, &t->events[i - 1], colour, out);
+        trace_event e = t->events[i - 1];
+        sim_event_data brief = {.violation = {"", "", "", ""}};
+        if (i == seq && e.kind == SIM_EVENT_VIOLATION) { /* its own paragraph has the facts */
+            brief.violation.invariant = e.as->violation.invariant;
+            e.as = &brief;
+        }
+        trace_event_line(t, &e, colour, out);
         sim_text_char(out, '\n');
     }
 }

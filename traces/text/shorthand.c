@@ -68,7 +68,7 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         AS(request.leader), AS(request.point)),
     ROW(EXPECT, "expect {condition}: {verdict}[, {actual}]", "what the scenario expects",
         AS(expect.condition), VERDICT, AS(expect.actual)),
-    ROW(VIOLATION, "VIOLATION of {invariant}[ ({cite})]: {one}; {other}",
+    ROW(VIOLATION, "VIOLATION of {invariant}[ ({cite})][: {one}][; {other}]",
         "an invariant is broken", AS(violation.invariant), AS(violation.cite),
         AS(violation.one), AS(violation.other)),
 };

@@ -91,7 +91,7 @@ static void add_fact(const trace *t, const trace_event *violation, int fact, boo
                     fact ? violation->as->violation.other : violation->as->violation.one,
                     colour ? "\033[0m" : "");
     if (!seq) {
-        sim_text_put(out, "      so from the start: no event led to it\n");
+        sim_text_put(out, "      true from the start: no event led to it\n");
     } else if (fact == 1 && seq == trace_violation_seq(violation, 0)) {
         sim_text_put(out, "      the same event\n");
     } else {
@@ -108,8 +108,12 @@ void trace_violation_report(const trace *t, const trace_event *violation, bool c
     const char *promise = promise_of(invariant);
     sim_text_format(out, "\n%s%s (%s)%s\n", colour ? "\033[1m" : "", invariant,
                     violation->as->violation.cite, colour ? "\033[0m" : "");
-    if (*promise)
-        sim_text_format(out, "  It promises: %s.\n", promise);
+    if (*promise) {
+        sim_text_put(out, "  It promises:");
+        sim_text_wrap(out, promise, 4, strlen("  It promises:"));
+        out->len -= out->at[out->len - 1] == '\n';
+        sim_text_put(out, ".\n");
+    }
     sim_text_put(out, "  These two contradict each other:\n");
     add_fact(t, violation, 0, colour, out);
     add_fact(t, violation, 1, colour, out);

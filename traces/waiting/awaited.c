@@ -5,10 +5,7 @@
 #include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
 
-enum {
-    WORDS_MAX = 256,
-    STUCK_US = 1000000, /* without progress, after which a recording counts as stuck */
-};
+enum { WORDS_MAX = 256 };
 
 /* Splits at blanks outside quotes. Unused places hold "", so looking ahead is safe. */
 static const char **split(inquiry *q, const char *text)
@@ -263,7 +260,7 @@ bool trace_why_waiting(const trace *t, uint64_t seq, const char *expected, const
 
 static bool is_old(const inquiry *q, const trace_event *e)
 {
-    return e && q->now_us - e->at_us >= STUCK_US;
+    return e && q->now_us - e->at_us >= TRACE_STUCK_US;
 }
 
 static bool election_is_stuck(inquiry *q)

@@ -39,7 +39,7 @@ static void read_command(inquiry *q, const trace_event *e)
     const char *text = e->as->text.text, *op = e->as->text.op, *nodes = e->as->text.nodes;
     q->command = e;
     q->timers_run = wait_starts_with(text, "advance") || wait_starts_with(text, "await") ||
-                    wait_starts_with(text, "never") || wait_starts_with(text, "converge");
+                    wait_starts_with(text, "never");
     if (e->as->text.links) {
         sim_set links[SIM_NODES_MAX] = {0};
         trace_parse_links(&q->t->header, e->as->text.links, links);

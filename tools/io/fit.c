@@ -1,0 +1,147 @@
+/* fit.c - see fit.h. */
+#include "tools/io/fit.h"
+#include "tools/io/terminal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { COLUMNS_MIN = 40, COLUMNS_MAX = 10000, HANGING_INDENT = 4 };
+
+/* 0: no limit. */
+static int width_of(FILE *to)
+{
+    const char *variable = getenv("COLUMNS");
+    const long wanted = variable ? strtol(variable, NULL, 10) : 0;
+    int rows, columns = wanted > 0 && wanted < COLUMNS_MAX ? (int)wanted : 0;
+    if (!columns && isatty(to == stdout ? STDOUT_FILENO : STDERR_FILENO))
+        terminal_size(&rows, &columns);
+    return columns && columns < COLUMNS_MIN ? COLUMNS_MIN : columns;
+}
+
+static size_t fitting(const char *line, int columns)
+{
+    return terminal_fitting(line, strcspn(line, "\n"), columns);
+}
+
+static const char *next_line(const char *line)
+{
+    line += strcspn(line, "\n");
+    return line + (*line != '\0');
+}
+
+static const char *after_color(const char *text)
+{
+    return *text == '\033' && strchr(text, 'm') ? strchr(text, 'm') + 1 : text;
+}
+
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(after_color(text), start, strlen(start)) == 0;
+}
+
+/* The blank at which a line breaks; its length if it cannot. A word is never split, nor is a
+ * quoted argument, nor "error: NAME is violated" if it fits on the next line. */
+static size_t break_of(const char *line, size_t len, size_t room, bool command)
+{
+    size_t chosen = 0;
+    bool quoted = false;
+    for (size_t i = strspn(line, " "); i < len && (i <= room || !chosen); i++) {
+        if (command && line[i] == '\'' && (quoted || !i || line[i - 1] != '\\'))
+            quoted = !quoted;
+        if (line[i] != ' ' || quoted || line[i - 1] == ' ')
+            continue;
+        chosen = i;
+        if (starts_with(line + i + 1, "error:"))
+            break;
+    }
+    return chosen ? chosen : len;
+}
+
+static void wrap(const char *line, int width, bool command, FILE *to)
+{
+    const size_t blanks = strspn(line, " ");
+    const int indent = (blanks < COLUMNS_MIN / 2 ? (int)blanks : 0) + HANGING_INDENT;
+    size_t len = strcspn(line, "\n");
+    for (int room = width; terminal_fitting(line, len, room) < len; room = width - indent) {
+        const size_t end = break_of(
+            line, len, terminal_fitting(line, len, command ? room - 2 : room), command);
+        const size_t next = end + strspn(line + end, " ");
+        if (next >= len)
+            break;
+        fprintf(to, "%.*s%s\n%*s", (int)end, line, command ? " \\" : "", indent, "");
+        line += next;
+        len -= next;
+    }
+    fprintf(to, "%.*s\n", (int)len, line);
+}
+
+/* Cells begin after a blank, so their color codes stay with them. */
+static size_t cell_at(const char *row, int column)
+{
+    const size_t blank = fitting(row, column - 1);
+    return blank + (row[blank] == ' ');
+}
+
+/* The column of the next heading; COLUMNS_MAX after the last. */
+static int next_heading(const char *head, int column)
+{
+    for (int i = column + 2; head[i] && head[i] != '\n'; i++)
+        if (head[i] != ' ' && head[i - 1] == ' ' && head[i - 2] == ' ')
+            return i;
+    return COLUMNS_MAX;
+}
+
+/* Prints the columns that do not fit as a further table, with the names again. Returns the end.
+ */
+static const char *split_table(const char *head, int width, FILE *to)
+{
+    const int names = next_heading(head, 2);
+    const char *row = head;
+    sim_text line = {0};
+    for (int from = names, end; from < COLUMNS_MAX; from = end) {
+        const int limit = from + width - names;
+        bool rest_fits = true;
+        for (row = head; *row == ' '; row = next_line(row))
+            rest_fits &= fitting(row, limit) == strcspn(row, "\n");
+        end = rest_fits ? COLUMNS_MAX : next_heading(head, from);
+        while (end < COLUMNS_MAX && next_heading(head, end) - 2 <= limit)
+            end = next_heading(head, end);
+        for (row = head; *row == ' '; row = next_line(row)) {
+            sim_text_clear(&line);
+            sim_text_add(&line, row, cell_at(row, names));
+            sim_text_add(&line, row + cell_at(row, from),
+                         cell_at(row, end) - cell_at(row, from));
+            while (line.len && line.at[line.len - 1] == ' ')
+                line.at[--line.len] = '\0';
+            wrap(line.at, width, false, to);
+        }
+    }
+    sim_text_free(&line);
+    return row;
+}
+
+void fit_print(const char *text, FILE *to)
+{
+    const int width = width_of(to);
+    if (!width) {
+        fputs(text, to);
+        return;
+    }
+    for (bool commands = false; *text;) {
+        const size_t gutter = strspn(text, " 0123456789"), len = strcspn(text, "\n");
+        if (starts_with(text, "  node  ") &&
+            starts_with(text + 6 + strspn(text + 6, " "), "role  ")) {
+            text = split_table(text, width, to);
+            continue;
+        }
+        if (gutter && text[gutter] == '|' &&
+            fitting(text, width) < len) /* source, or its caret */
+            fprintf(to, "%.*s…%s\n", (int)fitting(text, width - 1), text,
+                    memchr(text, '\033', len) ? "\033[0m" : "");
+        else
+            wrap(text, width, commands, to);
+        commands = len && (commands || starts_with(text, "What next"));
+        text = next_line(text);
+    }
+}
