@@ -33,7 +33,7 @@ endif
 # What these pages say to type, and what they say will come.
 foreach page : ['README.md', 'docs/tour.md', 'docs/raft.md', 'docs/bugs.md', 'docs/guide.md',
     'docs/flaky_tests.md', 'docs/every_order.md', 'docs/many_machines.md',
-    'docs/debugger.md', 'docs/reference/pictures.md',
+    'docs/debugger.md', 'docs/waiting.md', 'docs/reference/pictures.md',
     'docs/reference/recordings.md', 'docs/reference/traces.md']
   if planted_bugs or page not in ['README.md', 'docs/bugs.md', 'docs/raft.md']
     test(page, python, args: [files('../tests/tour/follow.py'), wavetank, page], env: cross_env,

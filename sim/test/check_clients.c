@@ -176,8 +176,7 @@ START_TEST(snapshot_of_another_state)
     tell(&w, 1, SIM_EVENT_SNAPSHOT, n);
     ck_assert(violates(&w, "equal state"));
     ck_assert(says(w.found.one, "n1 has applied up to index 3"));
-    ck_assert(says(w.found.other, "n1 took a snapshot of this state and says that it is the "
-                                  "one after 5@1"));
+    ck_assert(says(w.found.other, "n1 took a snapshot of this state but labeled it 5@1"));
     world_free(&w);
 }
 END_TEST

@@ -282,7 +282,7 @@ START_TEST(leader_cuts_its_own_log)
     cut(&w, 1, 3);
     ck_assert(violates(&w, "Leader Append-Only"));
     ck_assert(says(w.found.one, "n1 leads term 1"));
-    ck_assert(says(w.found.other, "cut its own log from index 3 on"));
+    ck_assert(says(w.found.other, "truncated its own log from index 3 on"));
     world_free(&w);
 }
 END_TEST

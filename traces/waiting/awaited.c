@@ -37,7 +37,7 @@ static bool is(const char *word, const char *list)
 
 static bool has_findings(const inquiry *q)
 {
-    return q->sentences_n || q->explained;
+    return q->sentences_n > q->earlier_sentences || q->explained;
 }
 
 /* ---- the cluster ---- */
@@ -103,6 +103,15 @@ static void explain_role(inquiry *q, sim_id id, const char *role)
         wait_for_leadership(q, id);
 }
 
+/* Of a quoted log, such as "1@1 2@1". */
+static uint64_t last_index_in(const char *log)
+{
+    const char *blank = strrchr(log, ' ');
+    uint64_t index = 0;
+    trace_parse_u64(blank ? blank + 1 : log + (*log == '"'), &index);
+    return index;
+}
+
 /* Says nothing if the server has reached or passed what the predicate at `word` asks for. */
 static void explain_predicate(inquiry *q, sim_id id, const char *const *word)
 {
@@ -124,8 +133,10 @@ static void explain_predicate(inquiry *q, sim_id id, const char *const *word)
     if (is(*word, "leader follower candidate pre_candidate")) {
         explain_role(q, id, *word);
     } else if (is(*word, "term") && n->term < number) {
-        (q->leader && wait_node(q, q->leader)->term >= number ? wait_for_contact
-                                                              : wait_for_leadership)(q, id);
+        if (!q->leader)
+            wait_for_leadership(q, id);
+        else if (wait_node(q, q->leader)->term >= number)
+            wait_for_contact(q, id);
     } else if (is(*word, "follows") && named && named != wait_id(q, n->leader)) {
         if (named == q->leader)
             wait_for_contact(q, id);
@@ -134,7 +145,7 @@ static void explain_predicate(inquiry *q, sim_id id, const char *const *word)
     } else if (is(*word, "vote") && named && !*n->vote) {
         if (wait_blame_paths(q, named, sim_one(id), false) && named != q->leader)
             wait_for_leadership(q, named);
-    } else if (is(*word, "log") ||
+    } else if ((is(*word, "log") && (q->leader || last_index_in(word[1]) > n->last.index)) ||
                (is(*word, "last") && number == n->last.index && q->leader)) {
         wait_for_entry(q, id, SIM_STATE_LAST, number);
     } else if (is(*word, "state sessions snapshot first")) {
@@ -151,6 +162,9 @@ static void explain_predicate(inquiry *q, sim_id id, const char *const *word)
             wait_for_entry(q, id, SIM_STATE_LAST, request.index);
         else if (request.attempt)
             wait_for_request(q, request);
+    } else if (is(*word, "sees") && named && id == q->leader && !is(word[4], "most")) {
+        wait_for_entry(q, named, SIM_STATE_LAST, 0);
+        wait_blame_paths(q, id, sim_one(named), true);
     } else if (is(*word, "up")) {
         wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_PAUSED);
     }
@@ -189,7 +203,12 @@ static void explain_atom(inquiry *q, const char *const *word, const char *const 
             explain_predicate(q, subject, word);
     } else if (strcmp(word[0], found[0]) == 0 && !is(found[1], "ok") &&
                (is(word[1], "ok committed") || is(found[1], "pending"))) {
-        const wait_request request = wait_find_request(q, word[0]);
+        wait_request request = wait_find_request(q, word[0]);
+        if (!request.attempt && is(found[1], "pending")) {
+            wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
+                     word[0]);
+            request = wait_find_request(q, NULL);
+        }
         if (request.attempt)
             wait_for_request(q, request);
     }
@@ -211,9 +230,16 @@ static bool explain_condition(inquiry *q, const char *expected, const char *actu
         last && q->command && q->command->line == last->line ? q->command->as->text.text : "";
     if (wait_starts_with(command, "never") && last->kind == SIM_EVENT_EXPECT)
         return true;
-    for (const char **found = split(q, actual); **found; found = next_atom(found))
+    bool explained = false;
+    for (const char **found = split(q, actual); **found; found = next_atom(found)) {
+        q->earlier_sentences = q->sentences_n;
+        q->explained = false;
         for (const char **word = words; **word && !has_findings(q); word = next_atom(word))
             explain_atom(q, word, found);
+        explained |= q->explained;
+    }
+    q->earlier_sentences = 0;
+    q->explained = explained;
     if (has_findings(q))
         return true;
     *waits = *command || (is(words[0], "sent event message") &&

@@ -44,9 +44,6 @@ static void read_command(inquiry *q, const trace_event *e)
         sim_set links[SIM_NODES_MAX] = {0};
         trace_parse_links(&q->t->header, e->as->text.links, links);
         set_links(q, e, links, WAIT_HELD, wait_starts_with(op, "hold"));
-    } else if (wait_starts_with(text, "hold ") && !wait_starts_with(text, "hold disk ") &&
-               !wait_starts_with(text, "hold persisted ")) {
-        q->hold_command = e;
     }
     sim_membership named;
     if (nodes && sim_membership_parse(nodes, strlen(nodes), q->t->names, &named))
@@ -192,10 +189,6 @@ static void read_arrival(inquiry *q, wait_call *call, const trace_event *e)
     if (leg->send != send || (leg->end && leg->end->kind == SIM_EVENT_DELIVER))
         return; /* a copy */
     leg->end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
-    if (e->kind == SIM_EVENT_HOLD && q->hold_command &&
-        (!link->selective_hold ||
-         strstr(q->hold_command->as->text.text, wait_name(q, m->head.to))))
-        link->selective_hold = q->hold_command;
     if (e->kind != SIM_EVENT_DELIVER)
         return;
     if (e->at_us - send->at_us > q->longest_trip_us)

@@ -25,7 +25,7 @@ typedef enum wait_fault {
     WAIT_PAUSED,
     WAIT_SILENT, /* in a recording; the last of the faults that stop a server */
     WAIT_DISK_HELD,
-    WAIT_REPORTS_HELD,
+    WAIT_REPORTS_HELD, /* some engines reply without the report */
     WAIT_DISK_SLOW,
     WAIT_APP_FAILS,
     WAIT_FAULTS
@@ -50,7 +50,6 @@ typedef struct wait_call {
 typedef struct wait_link {
     const trace_event *fault[WAIT_LINK_FAULTS]; /* in force, or NULL */
     const trace_event *old_cut, *healed;
-    const trace_event *selective_hold; /* the command that held one of its messages */
     wait_call *latest[WAIT_TOPICS], *delivered[TRACE_RPC_COUNT];
 } wait_link;
 
@@ -81,7 +80,7 @@ typedef struct inquiry {
     sim_set all, running;
     sim_id leader; /* the running leader of the highest term, or 0 */
     bool timers_run;
-    const trace_event *command, *hold_command, *step_down, *request; /* the latest of each */
+    const trace_event *command, *step_down, *request; /* the latest of each */
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
@@ -92,6 +91,7 @@ typedef struct inquiry {
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
+    uint32_t earlier_sentences; /* about the previous alternatives of an `or` */
     sim_arena arena;
 } inquiry;
 

@@ -16,6 +16,12 @@ bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last)
     return found;
 }
 
+/* One command can cut links with several events. */
+static bool same_command(const trace_event *a, const trace_event *b)
+{
+    return a == b || (a && b && a->cause && a->cause == b->cause);
+}
+
 static bool is_open(const inquiry *q, sim_id from, sim_id to)
 {
     const wait_link *link = &q->servers[from].to[to];
@@ -28,7 +34,7 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
     for (sim_id id = 0; (id = sim_next(peers & q->running, id));) {
         const wait_server *s = &q->servers[id];
         if (is_open(q, caller, id) && is_open(q, id, caller) &&
-            !(writes && (s->fault[WAIT_DISK_HELD] || s->fault[WAIT_REPORTS_HELD])))
+            !(writes && s->fault[WAIT_DISK_HELD]))
             reachable |= sim_one(id);
     }
     return reachable;
@@ -39,7 +45,7 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
     const sim_set reachable = wait_reachable(q, caller, peers, writes);
     wait_blame(q, peers, WAIT_DOWN, WAIT_SILENT);
     if (writes)
-        wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_REPORTS_HELD);
+        wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_DISK_HELD);
     for (sim_id id = 0; (id = sim_next(peers & q->running & ~reachable, id));) {
         q->explained = q->blocked = true;
         for (int fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
@@ -47,7 +53,7 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
                               *back = q->servers[id].to[caller].fault[fault];
             if (out)
                 q->servers[caller].blamed_links[fault] |= sim_one(id);
-            if (back && back != out)
+            if (back && !same_command(back, out))
                 q->servers[id].blamed_links[fault] |= sim_one(caller);
         }
     }
@@ -94,7 +100,7 @@ static sim_set senders_to(const inquiry *q, const sim_set *links, sim_set set)
     return senders;
 }
 
-/* Moves the blamed links of the earliest event into `links`. Returns that event, or NULL. */
+/* Moves the blamed links of the earliest command into `links`. Returns its event, or NULL. */
 static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set *links)
 {
     const trace_event *first = NULL;
@@ -107,7 +113,7 @@ static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set 
     for (sim_id from = 0; (from = sim_next(q->all, from));) {
         wait_server *s = &q->servers[from];
         for (sim_id to = 0; (to = sim_next(s->blamed_links[fault], to));)
-            if (s->to[to].fault[fault] == first) {
+            if (same_command(s->to[to].fault[fault], first)) {
                 links[from] |= sim_one(to);
                 s->blamed_links[fault] &= ~sim_one(to);
                 mutual |= sim_has(links[to], from);
@@ -116,7 +122,8 @@ static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set 
     for (sim_id from = 0;
          mutual && (from = sim_next(q->all, from));) /* for a shorter sentence */
         for (sim_id to = 0; (to = sim_next(links[from], to));)
-            links[to] |= q->servers[to].to[from].fault[fault] == first ? sim_one(from) : 0;
+            links[to] |=
+                same_command(q->servers[to].to[from].fault[fault], first) ? sim_one(from) : 0;
     return first;
 }
 

@@ -123,6 +123,28 @@ static const char *loss(inquiry *q, const wait_link *link, const trace_event *dr
                        wait_place(q, drop));
 }
 
+/* A hold by type or number leaves only its text in the trace. Returns `hold` if none fits. */
+static const trace_event *hold_command(inquiry *q, const trace_event *hold)
+{
+    const trace_envelope *m = trace_envelope_of(hold);
+    const char *number = wait_format(q, "#%" PRIu64, hold->as->message.id);
+    for (uint64_t seq = hold->seq; seq > 0; seq--) {
+        const trace_event *e = &q->t->events[seq - 1];
+        if (e->kind != SIM_EVENT_COMMAND || !wait_starts_with(e->as->text.text, "hold "))
+            continue;
+        const char *last = strrchr(e->as->text.text, ' ') + 1;
+        sim_set links[SIM_NODES_MAX] = {0}, any = 0;
+        trace_parse_links(&q->t->header, e->as->text.text + strlen("hold "), links);
+        for (int i = 0; i < SIM_NODES_MAX; i++)
+            any |= links[i];
+        const bool selected = strcmp(last, m->type) == 0 || strcmp(last, number) == 0;
+        if (any ? sim_has(links[m->head.from - 1], m->head.to) && (selected || wait_id(q, last))
+                : selected)
+            return e;
+    }
+    return hold;
+}
+
 /* A message that is in flight, held or lost. */
 static clause undelivered(inquiry *q, const wait_call *call, fate f)
 {
@@ -136,9 +158,7 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
         rest = wait_format(q, " is delayed until %s (%s)",
                            wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));
     else if (f == HELD)
-        rest =
-            wait_format(q, " is held (%s)",
-                        wait_place(q, link->selective_hold ? link->selective_hold : leg->end));
+        rest = wait_format(q, " is held (%s)", wait_place(q, hold_command(q, leg->end)));
     else if (q->t->foreign)
         rest = " has no recorded delivery";
     else if (q->timers_run)

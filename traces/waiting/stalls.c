@@ -73,10 +73,15 @@ static void explain_step_down(inquiry *q, const trace_event *e)
         why = wait_format(q, ": %s had a higher term", wait_name(q, rival));
         wait_blame_paths(q, e->node_id, sim_one(rival), false);
     }
+    if (!wait_reaches_quorum(q, e->node_id))
+        wait_blame_paths(q, e->node_id, wait_voters(q, e->node_id), true);
     wait_blame(q, sim_one(e->node_id), WAIT_APP_FAILS, WAIT_APP_FAILS);
     wait_cite(q, e);
     if (q->step_downs < UNSTABLE_STEP_DOWNS) {
-        wait_say(q, WAIT_DETAIL, "%s stepped down (%s)%s", e->node, wait_place(q, e), why);
+        wait_say(q, WAIT_DETAIL, "%s stepped down (%s)%s", e->node,
+                 q->timers_run ? wait_format(q, "at %s", wait_time(q, e->at_us))
+                               : wait_place(q, e),
+                 why);
         return;
     }
     wait_say(q, WAIT_DETAIL, "leaders stepped down %" PRIu64 " times, for example %s%s%s",
@@ -102,7 +107,7 @@ static const char *election_result(inquiry *q, sim_id id)
         wait_replies(q, id, peers, WAIT_VOTE, s->first_election->seq - 1, &unasked);
     wait_cite(q, s->election);
     if (unasked || s->elections > 1)
-        wait_blame(q, unasked ? sim_one(id) : peers, WAIT_DISK_SLOW, WAIT_DISK_SLOW);
+        wait_blame(q, unasked ? sim_one(id) : peers, WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
     if (*text || !unasked)
         return text;
     if (!q->t->foreign)
@@ -171,7 +176,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
     for (sim_id id = 0;
          (id = sim_next(able ? started | (q->timers_run ? candidates & ~able : 0) : candidates,
                         id));)
-        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_REPORTS_HELD))
+        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_HELD))
             wait_blame_paths(q, id, wait_voters(q, id), true);
     explain_instability(q);
     explain_candidates(q, able & started);
@@ -280,10 +285,10 @@ void wait_for_step_down(inquiry *q, sim_id id)
     const bool alone = explain_lost_quorum(q, id);
     if (id != q->leader)
         wait_for_contact(q, id);
-    else if (!alone)
+    else if (!alone && q->timers_run)
         wait_say(q, WAIT_DETAIL, "%s has seen no higher term, and its links to a quorum work",
                  wait_name(q, id));
-    else if (!q->timers_run)
+    else if (alone && !q->timers_run)
         say_no_timer(q, "heartbeat", id);
 }
 
@@ -381,7 +386,8 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
                  n->term, n->name);
         return;
     }
-    const bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
+    bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
+    hindered |= wait_blame(q, sim_one(leader), WAIT_REPORTS_HELD, WAIT_REPORTS_HELD);
     if (!lacking && !hindered)
         wait_say(q, WAIT_SUBJECT, "no acknowledgment was lost or refused");
     if (lacking || hindered) {
@@ -489,6 +495,8 @@ void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
     } else {
         return;
     }
+    if (stage == SIM_STATE_APPLIED)
+        wait_blame(q, sim_one(id), WAIT_APP_FAILS, WAIT_APP_FAILS);
     explain_instability(q);
     if (!q->timers_run || wait_reachable(q, q->leader, sim_one(id), false))
         return;
@@ -586,6 +594,9 @@ void wait_for_request(inquiry *q, wait_request r)
     }
     const bool stopped = wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT);
     const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
+    if (wait_seq(q->servers[id].deposed) > r.attempt->seq &&
+        q->step_downs < UNSTABLE_STEP_DOWNS)
+        explain_step_down(q, q->servers[id].deposed);
     if (leads)
         explain_leader(q, id, r);
     else if (!stopped || q->timers_run)

@@ -2,6 +2,7 @@
  * linked without a JSON library, as a web page is. */
 #include "scenarios/run/run.h"
 #include "tests/suite.h"
+#include "traces/waiting.h"
 
 #include <string.h>
 
@@ -35,6 +36,27 @@ START_TEST(a_run_that_passes_has_its_trace_and_no_report)
     ck_assert_str_eq(r.trace->footer.result, "passed");
     ck_assert(r.trace->complete && r.trace->events_n == r.trace->footer.events);
     run_free(&r);
+}
+END_TEST
+
+START_TEST(each_line_of_a_wait_rests_on_earlier_events)
+{
+    static const char text[] = "cluster 3\ncut n1 -> n3\ncrash n2\nawait leader within 1s\n";
+    scenario_diagnostics mistakes = {0};
+    run r;
+    trace_waiting why;
+    ck_assert(run_text("x", text, strlen(text), &(run_options){.record = TRACE_TYPED},
+                       &mistakes, &r));
+    ck_assert(trace_ends_stuck(r.trace, &why) && why.lines_n == 2 && !why.unknown);
+    ck_assert(r.trace->events[why.lines[0].events[0] - 1].kind == SIM_EVENT_CRASH);
+    ck_assert(r.trace->events[why.lines[1].events[0] - 1].kind == SIM_EVENT_PARTITION);
+    for (uint64_t seq = 0; seq < r.trace->events_n; seq++) {
+        ck_assert(trace_why_waiting(r.trace, seq, NULL, NULL, &why));
+        for (const trace_waiting_line *l = why.lines; l < why.lines + why.lines_n; l++)
+            ck_assert(!l->events_n || l->events[l->events_n - 1] <= seq);
+    }
+    run_free(&r);
+    scenario_diagnostics_free(&mistakes);
 }
 END_TEST
 
@@ -83,6 +105,7 @@ int main(void)
 {
     Suite *s = suite_create("run");
     TCase *c = tcase_create("run");
+    tcase_add_test(c, each_line_of_a_wait_rests_on_earlier_events);
     tcase_add_test(c, a_run_that_passes_has_its_trace_and_no_report);
     tcase_add_test(c, a_run_that_fails_says_why_and_shows_the_moment);
     tcase_add_test(c, a_mistake_is_told_and_nothing_runs);

@@ -1,0 +1,161 @@
+"""The paragraph "Why it waits", and the form of reports.
+
+tests/golden/waiting.txt holds the cases: a scenario on one line, then its explanation.
+"""
+
+import json
+import os
+import re
+import shlex
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, Skipped, check, golden, main, needs_bugs, test
+from stuck_runs import paragraph, verify
+
+CASES = dict(
+    re.findall(
+        r"^(\w+): (.*)$", Path(ROOT, "tests/golden/waiting.txt").read_text("utf-8"), re.MULTILINE
+    )
+)
+EXAMPLE = ["n2 is down (line 6).", "n3 does not hear n1 (cut, line 5)."]
+TRACE = "out/json/x.trace.jsonl"
+
+
+def run(t, script, *args, **options):
+    t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    return t.wavetank("run", "x.scenario", *args, **options)
+
+
+@test
+def each_case_has_its_explanation(t):
+    text = ""
+    for name, script in CASES.items():
+        lines = paragraph(run(t, script, "--no-trace").expect(1).out)
+        text += f"{name}: {script}\n" + "".join(f"  {line}\n" for line in lines or ["(no wait)"])
+    golden("waiting.txt", text)
+
+
+@test
+def a_stored_trace_gives_the_same_explanation(t):
+    for name in (
+        "one_way_cut",
+        "undelivered",
+        "held_link_and_disk",
+        "newcomer",
+        "application",
+        "never",
+    ):
+        report = run(t, CASES[name]).out
+        seq = re.search(r"--at (\d+)", report)[1]
+        for command in (["replay", "--at", seq], ["check"]):
+            out = t.wavetank(*command, TRACE).expect(0).out
+            check(paragraph(out) == paragraph(report.split("Nodes after")[0]), out)
+
+
+@test
+def another_engine_gets_the_same_explanation(t):
+    if not os.environ.get("CRAFT"):
+        raise Skipped("built without C-Raft")
+    out = run(t, CASES["one_way_cut"], "--engine", os.environ["CRAFT"]).expect(1).out
+    check(paragraph(out) == EXAMPLE, out)
+
+
+@test
+def the_named_lines_alone_keep_random_runs_stuck(t):
+    check(*verify([PROGRAM, "run"], count=120, seed=24, seconds=3))
+
+
+def check_recorded(t, script, kinds="term vote role append commit send deliver"):
+    """Checks the run as its servers would record it: without faults, causes and disks."""
+    run(t, script)
+    header, *events, _ = map(json.loads, t.lines(TRACE))
+    lines = [{key: header[key] for key in ("format", "nodes")}]
+    hidden = {"section", "line", "cause", "causes", "state", "why", "ignored"}
+    for event in events:
+        if event["kind"] in kinds.split():
+            lines.append({k: v for k, v in event.items() if k not in hidden} | {"seq": len(lines)})
+    t.write("r.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
+    return t.wavetank("check", "r.jsonl")
+
+
+@test
+def check_explains_a_recording_that_ends_stuck(t):
+    write = 'propose n1 "add 1"; advance 2s'
+    for script, wanted in {
+        "crash n2; cut n1 -> n3; advance 3s": ["n2 is silent", "to n3 never arrived"],
+        f"elect n1; crash n2 n3; {write}": ["2@1 is stored only on n1", "n2 and n3 are silent"],
+        f"elect n1; cut n2 n3 -> n1; {write}": "from n2 and n3 never arrived",
+        f"option pre_vote on; elect n1; cut n1 -> n3; {write}": "n3 lacks entry 2@1",
+        "option latency 400ms; advance 5s": "replies take 80",
+        "elect n1; advance 70s; crash n1 n2; advance 3s": "n1 and n2 are silent",
+    }.items():
+        check_recorded(t, "cluster 3; " + script).expect(0, out="Why it waits").expect(
+            0, out=wanted
+        )
+    t.wavetank("check", "--quiet", "r.jsonl").expect(0, not_out="Why it waits")
+
+
+@test
+def a_recording_without_messages_is_explained_as_far_as_it_goes(t):
+    for script, wanted in {
+        "elect n1; crash n1 n2; advance 3s": "n1 and n2 are silent",
+        "timeout n1; timeout n2; timeout n3": "the others had voted for themselves",
+        "isolate all; advance 9s": "The cause is unknown.",
+    }.items():
+        check_recorded(t, "cluster 3; " + script, "term vote role").expect(0, out=wanted)
+
+
+@test
+def a_recording_that_stops_in_the_middle_of_its_work_is_not_stuck(t):
+    for script in (
+        "advance 3s",
+        "timeout n1",
+        'elect n1; advance 3s; propose n1 "add 1"',
+        'elect n1; advance 3s; repeat 9; propose n1 "add 1"; end',
+        'elect n1; crash n3; propose n1 "add 1"; advance 3s',
+        "elect n1; crash n1; await leader within 3s",
+    ):
+        check_recorded(t, "cluster 3; " + script).expect(0, not_out="stuck")
+
+
+def violation(t):
+    return next(e for e in map(json.loads, t.lines(TRACE)) if e.get("kind") == "violation")
+
+
+@test
+def a_violation_is_stated_once_and_names_its_request(t):
+    needs_bugs(t)
+    named = set()
+    for path in sorted(Path(ROOT, "scenarios/bugs").glob("*.scenario")):
+        text, found = re.subn(
+            r'expect violation "(linearizable|exactly once|acknowledged)"',
+            "",
+            path.read_text("utf-8"),
+        )
+        if not found:
+            continue
+        out = t.wavetank("run", t.write("x.scenario", text)).expect(1).out
+        v = violation(t)
+        check(f"error: {v['invariant']} is violated\n" in out, out)
+        check([out.count(v[part]) for part in ("one", "other", "cite")] == [1, 1, 1], out)
+        for name in re.findall(r"request '(\w+)'", v["one"] + v["other"]):
+            check(f" as {name}" in text, out)
+            named.add(v["invariant"])
+    check(named == {"linearizable", "exactly once", "acknowledged"}, named)
+
+
+@test
+def a_report_fits_the_width_and_loses_no_word(t):
+    script = "cluster 5; option pre_vote on; elect n1; cut n1 <-> n3 n4; crash n5; "
+    script += "await n3 leader within 2s"
+    folder = ["--out", "a b"]
+    words = set(run(t, script, *folder).out.split("What next")[0].split())
+    for columns in (50, 80):
+        out = run(t, script, *folder, env={"COLUMNS": str(columns)}).out
+        check(max(map(len, out.splitlines())) <= columns, out)
+        check(set(out.split("What next")[0].split()) == words, out)
+        command = re.search(r"replay to it +wavetank (.*)", out.replace("\\\n", ""))[1]
+        t.wavetank(*shlex.split(command)).expect(0, out="Why it waits")
+
+
+main()
