@@ -96,6 +96,21 @@ def check_explains_a_recording_that_ends_stuck(t):
 
 
 @test
+def a_leader_that_waits_for_its_own_disk_is_named(t):
+    """The built-in core commits without the leader's disk, but etcd does not."""
+    script = 'cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle until n1 commit 2'
+    run(t, script).expect(0)
+    lines = t.lines(TRACE)
+    end = max(i for i, line in enumerate(lines) if '"kind":"commit"' in line)
+    failed = {key: json.loads(lines[end])[key] for key in ("seq", "at_us", "section", "line")}
+    failed |= {"cause": 0, "node": "", "kind": "expect", "passed": "no"}
+    failed |= {"condition": "n1 commit 2", "actual": "n1 commit 1"}
+    t.write(TRACE, "\n".join([*lines[:end], json.dumps(failed), ""]))
+    shown = t.wavetank("replay", "--at", str(end), TRACE)
+    check("n1 cannot write: its disk is held (line 3)." in paragraph(shown.out), shown.story())
+
+
+@test
 def a_recording_without_messages_is_explained_as_far_as_it_goes(t):
     for script, wanted in {
         "elect n1; crash n1 n2; advance 3s": "n1 and n2 are silent",

@@ -111,7 +111,7 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
 
 static const char *loss(inquiry *q, const wait_link *link, const trace_event *drop)
 {
-    if (!drop)
+    if (!drop || (q->t->foreign && !link->healed)) /* `merge` infers drops */
         return " never arrived";
     const sim_drop reason = drop->as->message.drop;
     if (reason == SIM_DROP_CUT && link->healed)

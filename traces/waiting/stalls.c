@@ -55,6 +55,8 @@ static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes,
     if (unasked)
         wait_say(q, WAIT_DETAIL, "%s has sent nothing to %s since then%s", wait_name(q, leader),
                  wait_names(q, unasked), q->timers_run ? wait_option(q, "heartbeat") : "");
+    if (unasked && q->timers_run)
+        wait_blame(q, sim_one(leader), WAIT_DISK_HELD, WAIT_DISK_SLOW);
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);
     if (!q->timers_run && (unasked || (*replies && !in_flight)))
@@ -387,7 +389,9 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
         return;
     }
     bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
-    hindered |= wait_blame(q, sim_one(leader), WAIT_REPORTS_HELD, WAIT_REPORTS_HELD);
+    /* Some engines commit nothing before the leader's own write is done. */
+    hindered |= wait_blame(q, sim_one(leader), WAIT_DISK_HELD,
+                           sim_has(writing, leader) ? WAIT_DISK_SLOW : WAIT_REPORTS_HELD);
     if (!lacking && !hindered)
         wait_say(q, WAIT_SUBJECT, "no acknowledgment was lost or refused");
     if (lacking || hindered) {
