@@ -148,9 +148,13 @@ static const char *take_block(inquiry *q, sim_set *links)
         links[id] &= ~senders;
     if (mutual && sim_count(senders | receivers) == 2)
         return wait_format(q, "%s do not hear each other", wait_names(q, senders | receivers));
-    return wait_format(q, "%s %s not hear %s%s", wait_names(q, receivers),
-                       wait_verb(receivers, "does", "do"), wait_names(q, senders),
-                       mutual ? ", and vice versa" : "");
+    const sim_set fewer = sim_count(senders) <= sim_count(receivers) ? senders : receivers;
+    if (mutual)
+        return wait_format(q, "%s %s cut off from %s", wait_names(q, fewer),
+                           wait_verb(fewer, "is", "are"),
+                           wait_names(q, (senders | receivers) & ~fewer));
+    return wait_format(q, "%s %s not hear %s", wait_names(q, receivers),
+                       wait_verb(receivers, "does", "do"), wait_names(q, senders));
 }
 
 static void say_links(inquiry *q, wait_link_fault fault)
