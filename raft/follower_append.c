@@ -13,7 +13,9 @@ void raft_refuse_append(raft *r, const raft_msg *m, raft_entry_id conflict)
     reply->as.append_reply.prev = m->as.append.prev.index;
     reply->as.append_reply.match = 0;
     reply->as.append_reply.conflict = conflict;
-    reply->as.append_reply.round = m->as.append.round;
+    /* Thesis 6.4: the sender may lead again by now, and its rounds start anew in each term.
+     * Scenario: reads/old_round_confirms_nothing. */
+    reply->as.append_reply.round = m->term == r->term ? m->as.append.round : 0;
     const bool too_short = m->as.append.prev.index > raft_log_last_index(&r->log);
     raft_give_reason(r, m->term < r->term ? RAFT_LATER_TERM
                         : too_short       ? "its log lacks the previous entry"
