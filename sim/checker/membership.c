@@ -40,16 +40,21 @@ static void set(const sim_check *c, check_node *n, const check_config *newest)
 
 void check_config_find(const sim_check *c, check_node *n)
 {
+    /* A lagging node's log can reach below the remembered history.  The terms there are only
+     * guessed, and a newer configuration there may be forgotten. */
+    const bool lags = n->base + 1 < c->history_begin;
     for (size_t i = c->configs_n; i--;) {
         const check_config *it = &c->configs[i];
         if (it->index <= n->base
                 ? it->committed
                 : it->index <= n->last && check_term_at(n, it->index) == it->term) {
             set(c, n, it);
+            n->config.forgotten = lags && it->index < c->history_begin;
             return;
         }
     }
-    set(c, n, &(check_config){.members = c->first, .forgotten = c->configs_forgotten});
+    const bool forgotten = c->configs_forgotten || (lags && c->configs_n);
+    set(c, n, &(check_config){.members = c->first, .forgotten = forgotten});
 }
 
 /* The newest uncommitted entry of the node's log below index that changes the voters. */

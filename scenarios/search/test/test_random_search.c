@@ -91,6 +91,22 @@ static const struct {
     {"durable data torn", ELECTED "torn crash n2\n", VERDICT_PASSED, 3},
     {"clock jump under a lease", "cluster 3\noption lease_reads on\nskew n1 -1s\n",
      VERDICT_PASSED, 3},
+    {"a restart with forgotten terms",
+     "cluster 4\noption snapshot_every 3\npreset elected n1\n"
+     "demote n4 at n1\nsettle\nelect n3\n"
+     "request client_c \"add 1\" as write_c\ntimeout n4\nsettle only n1 n2 n4 until n4 leader\n"
+     "drop all\nstep_down n3\ntimeout n3\n"
+     "timeout n3\nsettle until n3 leader\ndeliver n3 -> n4 AppendEntries\n"
+     "disk n4 fail\nadvance 1s\nrestart n4\n",
+     VERDICT_PASSED, 0},
+    {"a restart with a forgotten membership",
+     "cluster 4\noption snapshot_every 3\npreset elected n3\n"
+     "propose n3 \"add 1\"\npause n4\npropose n3 \"add 1\"\n"
+     "advance 337ms\nreconfigure n2\nadvance 284ms\n"
+     "reconfigure n1 n2\npropose n2 \"add 1\"\ncrash n3\n"
+     "advance 90ms\nresume n4\nsettle\n"
+     "restart n3\n",
+     VERDICT_PASSED, 0},
     {"mistake", ELECTED "crash n7\n", VERDICT_INVALID, 0},
 };
 
