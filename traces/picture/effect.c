@@ -94,14 +94,36 @@ static const char *why_words(const char *why)
     return strcmp(why, "elected by a majority") == 0 ? "majority of votes" : why;
 }
 
-static void say_role(sim_arena *a, const effect *x, pieces *out)
+/* Returns false if the trace does not give the quorum. */
+static bool say_quorum(excerpt *s, const trace_event *e, const char *before, pieces *out)
 {
+    const sim_set quorum = trace_quorum(s->t, e);
+    if (quorum)
+        pieces_add(
+            out, LOOK_DIM,
+            words_join(&s->arena, before, trace_servers_words(&s->arena, s->t, quorum), NULL));
+    return quorum != 0;
+}
+
+static void say_written(sim_arena *a, const sim_event_data *as, pieces *out)
+{
+    const uint32_t last = as->append.n - 1;
+    pieces_add(out, LOOK_PLAIN,
+               words_join(a, "writes ", words_number(a, as->append.index), "@",
+                          words_number(a, as->append.entries[0].term), last ? "…" : NULL,
+                          words_number(a, as->append.index + last), "@",
+                          words_number(a, as->append.entries[last].term), NULL));
+}
+
+static void say_role(excerpt *s, const effect *x, pieces *out)
+{
+    sim_arena *a = &s->arena;
     const char *role = x->again ? "candidate" : sim_role_name(x->e->as->role.to);
     pieces_add(out, look_of_role(role), role_words(a, role));
     pieces_add(out, LOOK_STRONG,
                term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM));
     const char *why = x->again ? x->again : x->e->as->role.why;
-    if (*why)
+    if (!say_quorum(s, x->e, "elected by ", out) && *why)
         pieces_add(out, LOOK_DIM, why_words(why));
 }
 
@@ -188,11 +210,11 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
     const char *how = effect_detail(e);
     switch ((int)e->kind) {
     case SIM_EVENT_ROLE:
-        say_role(a, x, out);
+        say_role(s, x, out);
         break;
     case SIM_EVENT_TERM:
         if (x->again)
-            say_role(a, x, out);
+            say_role(s, x, out);
         else
             pieces_add(out, LOOK_STRONG,
                        words_join(a,
@@ -213,6 +235,15 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
                 ? words_join(a, "commits up to ", words_number(a, x->last->as->range.to), NULL)
                 : words_join(a, "commits ",
                              words_range(a, e->as->range.from, x->last->as->range.to), NULL));
+        say_quorum(s, x->last, "quorum ", out);
+        break;
+    case SIM_EVENT_APPEND: /* this and the next only as facts of a violation */
+        say_written(a, e->as, out);
+        break;
+    case SIM_EVENT_APPLY:
+        pieces_add(out, LOOK_PLAIN,
+                   words_join(a, "applies ", words_range(a, e->as->apply.from, e->as->apply.to),
+                              NULL));
         break;
     case SIM_EVENT_TRUNCATE:
         say_removed(a, x, out);

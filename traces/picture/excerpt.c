@@ -95,37 +95,9 @@ static const log_link *log_appended(excerpt *s, const log_link *log, const sim_e
     return log;
 }
 
-static bool hear_each_other(const trace_node *nodes, sim_id a, sim_id b)
+static bool is_outside(const sim_membership *m, sim_id node)
 {
-    return !sim_has(nodes[a - 1].cut_to, b) && !sim_has(nodes[b - 1].cut_to, a);
-}
-
-static bool is_majority(sim_set some, sim_set of)
-{
-    return sim_count(some & of) * 2 > sim_count(of);
-}
-
-/* Where it stands among the members that its own log names; of joint ones it needs both
- * majorities. */
-static void take_members(excerpt *s, sim_id node)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(s->model, &n);
-    sim_membership m = nodes[node - 1].members;
-    if (!m.voters)
-        m = (sim_membership){.voters = sim_first_nodes(n)};
-    sim_set heard = 0;
-    for (sim_id id = 1; id <= n; id++)
-        heard |= hear_each_other(nodes, node, id) ? sim_one(id) : 0;
-    s->now[node].apart =
-        !is_majority(heard, m.voters) || (m.outgoing && !is_majority(heard, m.outgoing));
-    s->now[node].outside = !sim_has(m.voters | m.outgoing | m.learners, node);
-}
-
-static void take_links(excerpt *s)
-{
-    for (sim_id id = 1; id <= s->t->header.nodes_n; id++)
-        take_members(s, id);
+    return m->voters && !sim_has(m->voters | m->outgoing | m->learners, node);
 }
 
 static void take_node(excerpt *s, sim_id node, const trace_event *e)
@@ -140,6 +112,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     now->down = n->crashed;
     now->paused = n->paused;
     now->term_unknown = n->unknown & SIM_STATE_TERM;
+    now->outside = is_outside(&n->members, node);
     if (!e) /* the start */
         return;
     if (e->kind == SIM_EVENT_APPEND)
@@ -149,22 +122,8 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
              e->delta->changed & SIM_STATE_SNAPSHOT)
         now->log = log_now(s, node - 1U, n->last.index);
-    if (e->delta->changed & SIM_STATE_CONFIG)
-        take_members(s, node);
-}
-
-/* Nodes that reach no majority, and neighbours that hear each other. */
-static void find_regions(const excerpt *s, sim_set *apart, sim_set *joined)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(s->model, &n);
-    *apart = *joined = 0;
-    for (sim_id id = 1; id <= n; id++)
-        *apart |= s->now[id].apart ? sim_one(id) : 0;
-    for (int32_t i = 1; i < s->columns_n; i++) {
-        if (hear_each_other(nodes, s->columns[i].first, s->columns[i - 1].first))
-            *joined |= UINT64_C(1) << i;
-    }
+    if (e->kind == SIM_EVENT_CONFIG)
+        now->config_index = e->as->config.index;
 }
 
 /* ---- columns --------------------------------------------------------------------------- */
@@ -368,19 +327,36 @@ static void mark(const excerpt *s, uint64_t seq, uint32_t bit)
         m->marks |= bit;
 }
 
+/* A slide may not hold the whole explanation, so there each line is a band of its own. */
+static void say_waiting(excerpt *s, const trace_event *e)
+{
+    const uint32_t n = s->focus.waiting.lines_n;
+    for (uint32_t i = 0; i < n;) {
+        moment *m = new_moment(s, MOMENT_WAITING, EVERYWHERE, e);
+        m->waiting_from = i;
+        m->waiting_to = i = s->options.medium == TRACE_PICTURE_SLIDE ? i + 1 : n;
+    }
+}
+
 static moment *read_failure(excerpt *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_VIOLATION) {
         mark(s, e->as->violation.one_seq, 1);
         mark(s, e->as->violation.other_seq, 2);
     }
-    return new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
+    moment *m = new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
+    if (e->seq == s->focus.end)
+        say_waiting(s, e);
+    if (s->focus.facts[1] && trace_violation_seq(e, 1) == s->focus.facts[1] &&
+        strcmp(e->as->violation.invariant, "linearizable") == 0)
+        new_moment(s, MOMENT_CLIENTS, EVERYWHERE, e);
+    return m;
 }
 
 static moment *read_links(excerpt *s, const trace_event *e)
 {
     moment *m = new_moment(s, MOMENT_LINKS, EVERYWHERE, e);
-    find_regions(s, &m->links.apart, &m->links.joined);
+    m->cuts = trace_cuts_of(&s->arena, s->model);
     return m;
 }
 
@@ -429,12 +405,37 @@ static void read_election(excerpt *s, moment *m)
     m->turn = ++s->turn.count;
 }
 
+/* Bit 0: it is the first fact of the violation; bit 1: the second. */
+static uint32_t fact_marks(const excerpt *s, const trace_event *e)
+{
+    return (e->seq == s->focus.facts[0] ? 1U : 0) | (e->seq == s->focus.facts[1] ? 2U : 0);
+}
+
+/* A configuration is shown where it first appears, and where a node returns to an older one. */
+static bool is_new_config(excerpt *s, const trace_event *e, const node_state *before)
+{
+    const trace_event **shown = &s->configs[e->as->config.index % CONFIGS_KEPT];
+    const bool known = *shown && (*shown)->as->config.index == e->as->config.index &&
+                       strcmp((*shown)->as->config.text, e->as->config.text) == 0;
+    *shown = e;
+    return !known || e->as->config.index < before->config_index;
+}
+
+static bool is_told(excerpt *s, const trace_event *e, const node_state *before)
+{
+    if (e->kind == SIM_EVENT_CONFIG)
+        return is_new_config(s, e, before) || fact_marks(s, e);
+    return effect_is_shown(e) ||
+           (fact_marks(s, e) && (e->kind == SIM_EVENT_VOTE || e->kind == SIM_EVENT_APPLY ||
+                                 (e->kind == SIM_EVENT_APPEND && e->as->append.n)));
+}
+
 static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
     moment *cause = moments_of(&s->index, e->cause);
     moment *m = moments_find(&s->index, s->t, e, node);
-    const bool told = effect_is_shown(e);
+    const bool told = is_told(s, e, before);
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
         e->kind != SIM_EVENT_SEND)
         return cause;
@@ -544,7 +545,9 @@ static void begin_view(excerpt *s, uint64_t first)
     memset(&s->turn, 0, sizeof s->turn);
     s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
     memcpy(s->start, s->now, sizeof s->start);
-    find_regions(s, &s->apart, &s->joined);
+    memcpy(s->end, s->now, sizeof s->end);
+    memset(s->configs, 0, sizeof s->configs);
+    s->cuts = trace_cuts_of(&s->arena, s->model);
 }
 
 static void read(excerpt *s, const trace_event *e, bool shown)
@@ -554,8 +557,6 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     trace_model_step(s->model);
     if (node)
         take_node(s, node, e);
-    if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
-        take_links(s);
     if (e->kind == SIM_EVENT_DUPLICATE)
         copy_message(s, e);
     else if (e->kind == SIM_EVENT_HOLD)
@@ -565,7 +566,13 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     if (!shown)
         return;
     s->last = e->seq;
-    moments_put(&s->index, e, read_event(s, e, node, &before));
+    s->end[node] = s->now[node];
+    moment *m = read_event(s, e, node, &before);
+    moments_put(&s->index, e, m);
+    if (m) {
+        m->marks |= fact_marks(s, e);
+        m->led |= trace_focus_has(&s->focus, e->seq);
+    }
 }
 
 static const trace_event *next_event(const excerpt *s)
@@ -582,6 +589,11 @@ static bool is_preparation(const trace_event *e)
 static bool is_shown(const excerpt *s, const trace_event *section)
 {
     const trace_picture_options *o = &s->options;
+    const uint64_t decisive[] = {s->focus.facts[0], s->focus.facts[1], s->focus.end};
+    for (size_t i = 0; i < 3 && !o->section; i++) {
+        if (decisive[i] && s->t->events[decisive[i] - 1].section == section->section)
+            return true;
+    }
     if (section->kind != SIM_EVENT_SECTION && s->sections)
         return false; /* what stands before the first one */
     if (o->section)
@@ -627,6 +639,8 @@ bool excerpt_next(excerpt *s)
         } while ((e = next_event(s)) && e->kind != SIM_EVENT_SECTION);
         if (any)
             say_failure(s);
+        if (any && s->last == s->focus.end && !s->t->first_failure)
+            say_waiting(s, &s->t->events[s->last - 1]);
         if (any && !s->moments.n) /* a section that only looks at what is there */
             say(s, "nothing moves here");
         if (any && !e && !s->t->complete && !trace_is_recording(s->t))
@@ -661,13 +675,14 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
         take_node(s, id, NULL);
-    take_links(s);
+    trace_focus_find(t, &s->focus);
     find_columns(s);
 }
 
 void excerpt_free(excerpt *s)
 {
     trace_model_free(s->model);
+    trace_focus_free(&s->focus);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);
     free(s->messages);

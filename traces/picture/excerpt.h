@@ -5,12 +5,15 @@
 #ifndef TRACES_PICTURE_EXCERPT_H
 #define TRACES_PICTURE_EXCERPT_H
 #include "traces/model/moments.h"
+#include "traces/picture/cuts.h"
+#include "traces/picture/focus.h"
 #include "traces/picture/picture.h"
 #include "traces/picture/words.h"
 
 enum {
     EVERYWHERE = -1,    /* a moment of no column: a line across the page */
     LOG_SHOWN_MAX = 64, /* entries of a log that a picture can show */
+    CONFIGS_KEPT = 8,
 };
 
 /* ---- nodes ----------------------------------------------------------------------------- */
@@ -24,10 +27,10 @@ typedef struct log_link { /* an entry and all before it; never changed, so it ca
 typedef struct node_state {
     const char *role;
     uint64_t term, commit;
+    uint64_t config_index; /* of its latest CONFIG event */
     sim_entry_id snapshot;
     const log_link *log; /* its last entry; NULL: none */
     bool down, paused, term_unknown;
-    bool apart;   /* cut links keep it from every majority of those who vote by its log */
     bool outside; /* by its log it is no member */
 } node_state;
 
@@ -72,8 +75,10 @@ typedef enum moment_kind {
     MOMENT_LOSS,    /* a message dies, or stays on its way */
     MOMENT_FOLD,    /* what repeats itself, in one line across the page */
     MOMENT_LINKS,   /* they are cut, or healed */
-    MOMENT_FAILURE, /* a violation, or an expectation that failed */
+    MOMENT_FAILURE, /* a violation or a failed expectation; all from here on are bands */
     MOMENT_NOTE,    /* what the scenario says to its readers */
+    MOMENT_WAITING, /* why a stuck run waits */
+    MOMENT_CLIENTS, /* the operations of a linearizability violation */
 } moment_kind;
 
 typedef enum fold_kind {
@@ -119,10 +124,10 @@ typedef struct moment {
         const char *told, *told_last;  /* the first and the last answer to a client, or NULL */
         struct moment *all, *all_last; /* by next_folded */
     } fold;
-    struct {            /* of LINKS; the state from here on */
-        sim_set apart;  /* nodes that reach no majority */
-        sim_set joined; /* bit i: column i and the one before it hear each other */
-    } links;
+    const server_cuts *cuts;           /* of LINKS: the state from here on */
+    uint32_t waiting_from, waiting_to; /* of WAITING: its lines of the explanation */
+    bool led;                /* one of its events led to the failure, or the run did not fail */
+    sim_set absent_senders;  /* of its messages that were sent on an earlier page */
     struct moment *shown_in; /* it was folded into this one */
     struct moment *next_folded;
     int32_t row;
@@ -140,6 +145,7 @@ typedef struct excerpt {
     trace_picture_options options;
     sim_arena arena, kept; /* arena: of this section */
     trace_model *model;
+    trace_focus focus;
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */
@@ -150,8 +156,9 @@ typedef struct excerpt {
     uint32_t sections;          /* of the trace */
     const trace_event *section; /* that is read: its first event */
     uint64_t first, last;       /* its events that are shown */
-    node_state start[SIM_NODES_MAX + 1];
-    sim_set apart, joined; /* at its start */
+    node_state start[SIM_NODES_MAX + 1], end[SIM_NODES_MAX + 1];
+    const server_cuts *cuts;                  /* at its start */
+    const trace_event *configs[CONFIGS_KEPT]; /* the latest that it shows, by index */
     moment_index index;
     script_line *script, *script_last; /* waiting for their moment */
     struct {            /* of a loop of the script; what stands behind it counts as one, too */
@@ -164,10 +171,14 @@ typedef struct excerpt {
     moment_list moments;
 } excerpt;
 
-/* Its number; a trace without sections is one. */
+/* Its number: 0 before the first section, 1 in a trace without sections. */
 static inline uint32_t excerpt_section(const excerpt *s)
 {
-    return s->section->section ? s->section->section : 1;
+    return s->section->section || s->sections ? s->section->section : 1;
+}
+static inline bool excerpt_is_pale(const excerpt *s, bool led)
+{
+    return !led && s->focus.led && !s->options.all;
 }
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options);
 void excerpt_free(excerpt *s);
@@ -193,7 +204,9 @@ static inline sim_id message_from(const message *m)
 
 static inline const char *excerpt_title(const excerpt *s)
 {
-    return s->section->kind == SIM_EVENT_SECTION ? s->section->as->section.title : "";
+    return s->section->kind == SIM_EVENT_SECTION ? s->section->as->section.title
+           : s->sections                         ? "Before the first section"
+                                                 : "";
 }
 
 /* ---- folding, rows --------------------------------------------------------------------- */

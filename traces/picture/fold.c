@@ -98,6 +98,7 @@ static void put_into(moment *line, moment *m)
     if (m->shown_in)
         return;
     m->shown_in = line;
+    line->led |= m->led;
     for (const effect *x = m->effects; x; x = x->next) {
         if (x->e->kind == SIM_EVENT_RESPONSE) {
             line->fold.told_last = answer_words(x->e);
@@ -161,24 +162,24 @@ static uint64_t number_of(uint64_t kind, uint64_t column, const char *detail)
     return sim_hash_bytes(sim_hash_mix(kind, column), detail, strlen(detail));
 }
 
-/* In a recording nobody knows beforehand when a server goes, comes or leads: that is what
- * people look for, however often it happens. */
-static bool matters_in_recording(const trace *t, const trace_event *e)
+/* Such an event is never folded in a recording, or if it led to the failure. */
+static bool is_turning_point(const trace_event *e)
 {
-    return trace_is_recording(t) &&
-           (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-            (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER));
+    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
+           (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
 }
 
 /* What a node did for the first time is worth a look; so is an answer that none was before. Who
  * it is that wins does not matter where one election follows the other. */
-static bool shows_new(const trace *t, seen *k, const moment *m, bool elects)
+static bool shows_new(const excerpt *s, seen *k, const moment *m, bool elects)
 {
-    bool is_new = m->marks || m->kind == MOMENT_FAILURE || m->kind == MOMENT_NOTE;
+    const bool is_cause = s->focus.led && m->led;
+    bool is_new =
+        m->marks || m->kind >= MOMENT_FAILURE || (is_cause && m->kind == MOMENT_LINKS);
     for (const effect *x = m->effects; x; x = x->next) {
         if (x->e->kind == SIM_EVENT_SEND)
             continue;
-        is_new |= matters_in_recording(t, x->e);
+        is_new |= (is_cause || trace_is_recording(s->t)) && is_turning_point(x->e);
         const char *detail = effect_detail(x->e);
         const bool anywhere = x->e->kind == SIM_EVENT_COMMIT ||
                               x->e->kind == SIM_EVENT_RESPONSE ||
@@ -246,7 +247,7 @@ static void fold_loops(excerpt *s)
             const moment *m = s->moments.at[end];
             any += !m->shown_in;
             add_answers(m, &to_clients, &to_servers);
-            is_new |= shows_new(s->t, k, m, first->elects);
+            is_new |= shows_new(s, k, m, first->elects);
         }
         repeated.differs |= !is_new && any && to_clients + to_servers != previous;
         previous = any ? to_clients + to_servers : previous;
@@ -391,6 +392,8 @@ static void fold_requests(const excerpt *s, size_t i)
             continue;
         }
         m->shown_in = first;
+        first->led |= m->led;
+        first->marks |= m->marks;
         first->effects->last = m->effects->e;
         first->effects->count++;
         first->after = m->after;
@@ -492,6 +495,7 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->seq = m->seq;
         stub->at_us = m->at_us;
         stub->in_flight = true;
+        stub->led = trace_focus_has(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
         stub->received = stub->received_last = x;
         moments_add(out, stub);
@@ -502,8 +506,9 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
 static void lift_above_failure(moment_list *out)
 {
     moment *lost = out->at[out->n - 1];
-    for (size_t i = out->n - 1; i > 0 && out->at[i - 1]->kind == MOMENT_FAILURE &&
-                                out->at[i - 1]->at_us == lost->at_us;
+    for (size_t i = out->n - 1;
+         i > 0 && out->at[i - 1]->kind >= MOMENT_FAILURE &&
+         out->at[i - 1]->kind != MOMENT_NOTE && out->at[i - 1]->at_us == lost->at_us;
          i--) {
         out->at[i] = out->at[i - 1];
         out->at[i - 1] = lost;

@@ -1,7 +1,7 @@
 /* labels.c - each label gets a side of its lifeline and the first free lines of its row there.
  *
  * A row becomes as high as it needs, so there is always a place, and no two labels overlap. */
-#include "traces/picture/layout.h"
+#include "traces/picture/page.h"
 #include <string.h>
 
 /* ---- columns --------------------------------------------------------------------------- */
@@ -30,8 +30,20 @@ static void find_columns(layout *l)
     for (int32_t i = 0; i < n; i++)
         l->x[i] = MARGIN + outside + lane * i;
     l->width = (l->x[n - 1] + outside + EDGE + PX - 1) / PX * PX;
+    l->margin = MARGIN;
     l->lane = lane;
     l->small = lane < SMALL_BELOW;
+}
+
+/* A slide or a paper has a fixed width, so its labels may have to cross a lifeline. */
+static void find_compact_columns(layout *l)
+{
+    l->compact = l->small = true;
+    l->width = sheet_width(&(sheet){.options = &l->s->options}, 0);
+    l->margin = 16 * PX;
+    l->lane = (l->width - l->margin - EDGE) / l->s->columns_n;
+    for (int32_t i = 0; i < l->s->columns_n; i++)
+        l->x[i] = l->margin + l->lane / 2 + l->lane * i;
 }
 
 int32_t layout_stub(const layout *l)
@@ -43,11 +55,14 @@ int32_t layout_stub(const layout *l)
 
 enum { CROSSED_MAX = 64 }; /* rows; of a longer arrow only the ends are drawn */
 
-static bool is_there(const layout_row *r, const arrow *a)
+/* Returns whether an arrow of the row takes the same way, and now stands for both. */
+static bool merge_arrow(layout_row *r, const arrow *a)
 {
-    for (const arrow *b = r->coming; b; b = b->next_coming) {
-        if (b->from == a->from && b->x0 == a->x0 && b->x1 == a->x1)
+    for (arrow *b = r->coming; b; b = b->next_coming) {
+        if (b->from == a->from && b->x0 == a->x0 && b->x1 == a->x1) {
+            b->led |= a->led;
             return true;
+        }
     }
     return false;
 }
@@ -61,7 +76,7 @@ static void add_crossings(layout *l, const arrow *a)
     }
 }
 
-static void add_arrow(layout *l, const moment *m, const message *x)
+static void add_arrow(layout *l, moment *m, const message *x)
 {
     const excerpt *s = l->s;
     const int32_t from = s->column_of[message_from(x)], to = s->column_of[message_to(x)];
@@ -74,7 +89,8 @@ static void add_arrow(layout *l, const moment *m, const message *x)
         a.x1 += 16 * PX * m->toward;
     a.x0 = here ? l->x[from] : a.x1 + layout_stub(l) * m->toward;
     layout_row *end = &l->rows[a.to];
-    if (is_there(end, &a))
+    a.led = m->led && trace_focus_has(&s->focus, x->send->seq);
+    if (merge_arrow(end, &a))
         return;
     arrow *kept = sim_arena_take(&l->s->arena, sizeof *kept), **last = &end->coming;
     *kept = a;
@@ -92,7 +108,7 @@ static void add_arrow(layout *l, const moment *m, const message *x)
 }
 
 /* What was sent above a line that folds its arrival ends there. */
-static void add_arrows_into(layout *l, const moment *line)
+static void add_arrows_into(layout *l, moment *line)
 {
     for (const moment *m = line->fold.all; m; m = m->next_folded) {
         for (const message *x = m->received; x; x = x->next_received) {
@@ -141,7 +157,7 @@ static void take(layout *l, layout_row *r, int32_t line, int32_t left, int32_t r
     r->lines = line + 1 > r->lines ? line + 1 : r->lines;
 }
 
-static label *add_label(layout *l, moment *m, int32_t side, int32_t line, const piece *at,
+label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line, const piece *at,
                         uint32_t n)
 {
     label *made = sim_arena_take(&l->s->arena, sizeof *made), **end = &m->labels;
@@ -163,6 +179,7 @@ enum {
     COST_SPLIT = 20, /* what a node did at once stands on one side */
     COST_SHADE = 12,
     COST_BREAK = 12,
+    COST_LIFELINE = 40,
     COST_CUT = 1000,
     NO_OTHER_SIDE = 1000000,
 };
@@ -248,19 +265,24 @@ static bool crosses_shade(const layout *l, const moment *m, int32_t side, int32_
     const int32_t next = m->column + side;
     if (width + BESIDE <= l->lane / 2 || next < 0 || next >= l->s->columns_n)
         return false;
-    const sim_set apart = l->rows[m->row].apart;
-    return sim_has(apart, l->s->columns[next].first) !=
-           sim_has(apart, l->s->columns[m->column].first);
+    const server_cuts *cuts = l->rows[m->row].cuts;
+    return cuts &&
+           !sim_has(cuts[l->s->columns[next].first].group, l->s->columns[m->column].first);
 }
 
 static void try_side(layout *l, const moment *m, const pieces *p, int32_t side,
                      const int32_t *below, attempt *out)
 {
     const layout_row *r = &l->rows[m->row];
-    const int32_t x = l->x[m->column], reach = l->lane - 8 * PX;
-    int32_t end = x + side * reach;
-    end = end < MARGIN ? MARGIN : end > l->width - EDGE ? l->width - EDGE : end;
-    wrap(l, p, (end > x ? end - x : x - end) - BESIDE, &out->text);
+    const int32_t x = l->x[m->column], edge = side > 0 ? l->width - EDGE - x : x - l->margin;
+    int32_t reach = l->lane - 8 * PX;
+    wrap(l, p, length_min(reach, edge) - BESIDE, &out->text);
+    while (l->compact && reach < edge &&
+           (out->text.penalty >= COST_CUT || out->text.lines > 4)) {
+        reach += l->lane;
+        wrap(l, p, length_min(reach, edge) - BESIDE, &out->text);
+        out->text.penalty += COST_LIFELINE;
+    }
     const int32_t width = out->text.width;
     out->side = side;
     out->left = side > 0 ? x + BESIDE : x - BESIDE - width;
@@ -287,8 +309,8 @@ static int32_t place_label(layout *l, moment *m, const pieces *p, int32_t prefer
     uint32_t from = 0;
     for (int32_t i = 0; i < best.text.lines; i++) {
         take(l, &l->rows[m->row], best.line + i, best.left, best.right);
-        add_label(l, m, best.side, best.line + i, best.text.all.at + from,
-                  best.text.ends[i] - from);
+        layout_add_label(l, m, best.side, best.line + i, best.text.all.at + from,
+                         best.text.ends[i] - from);
         from = best.text.ends[i];
     }
     below[best.side > 0] = best.line + best.text.lines;
@@ -301,7 +323,11 @@ static void place_message(layout *l, moment *m, int32_t *below)
     if (!m->received)
         return;
     message_words(l->s, m, &p);
-    place_label(l, m, &p, m->toward, m->kind == MOMENT_LOSS ? NO_OTHER_SIDE : COST_SIDE, below);
+    place_label(l, m, &p, m->toward,
+                m->kind != MOMENT_LOSS ? COST_SIDE
+                : l->compact           ? COST_CUT / 2
+                                       : NO_OTHER_SIDE,
+                below);
 }
 
 /* What it did, by choice on the other side: first what has a box, and one line for each, but a
@@ -336,18 +362,18 @@ static void add_script_line(layout *l, moment *m, const char *text, const trace_
 {
     layout_row *r = &l->rows[m->row];
     int32_t line = 0;
-    while (!is_free(r, line, 1, 0, MARGIN - 8 * PX))
+    while (!is_free(r, line, 1, 0, l->margin - 8 * PX))
         line++;
     const piece p = {LOOK_SCRIPT, 0, text};
-    add_label(l, m, 0, line, &p, 1)->script = e;
-    take(l, r, line, 0, MARGIN - 8 * PX);
+    layout_add_label(l, m, 0, line, &p, 1)->script = e;
+    take(l, r, line, 0, l->margin - 8 * PX);
 }
 
 static void place_script(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
     int32_t lines = 0;
-    for (const script_line *x = m->script; x; x = x->next) {
+    for (const script_line *x = m->script; x && !l->compact; x = x->next) {
         const char *text = x->e->as->text.text;
         if (x->count > 1)
             text = words_join(a, words_number(a, x->count), "× ", text, NULL);
@@ -369,74 +395,21 @@ static void place_script(layout *l, moment *m)
     }
 }
 
-/* ---- all across ------------------------------------------------------------------------ */
-
-enum { BAND_LINES_MAX = 4 };
-
-static void add_paragraph(layout *l, moment *m, look as, const char *number, const char *text)
+static void place_ticks(layout *l, moment *m, const script_line *ticks)
 {
-    const int32_t room = l->width - EDGE - MARGIN - 2 * BAND_PADDING - (number ? 14 * PX : 0);
-    layout_row *r = &l->rows[m->row];
-    const char *line;
-    int32_t at = 0;
-    for (int i = 0;
-         i < BAND_LINES_MAX && (line = words_line(&l->s->arena, &text, room, 11, true)); i++) {
-        pieces p = {0};
-        if (number)
-            pieces_add(&p, LOOK_TROUBLE, i ? "  " : number);
-        pieces_add(&p, as, line);
-        while (!is_free(r, at, 1, MARGIN, l->width))
-            at++;
-        add_label(l, m, 1, at, p.at, p.n);
-        take(l, r, at, MARGIN, l->width);
-    }
-}
-
-/* "… (event 12)": it has a number instead, which its moment has, too, if that is shown. */
-static const char *fact_words(const excerpt *s, sim_arena *a, const char *fact, uint64_t seq)
-{
-    const char *event = NULL;
-    for (const char *at = fact; (at = strstr(at, " (event ")); at++)
-        event = at;
-    const char *words = event ? sim_arena_text(a, fact, (size_t)(event - fact)) : fact;
-    return words_join(a, words, moments_of(&s->index, seq) ? NULL : "  (earlier)", NULL);
-}
-
-static void place_failure(layout *l, moment *m)
-{
+    enum { TICKS_MAX = 3 };
     sim_arena *a = &l->s->arena;
-    const trace_event *e = m->head.first;
-    if (m->reason) {
-        add_paragraph(l, m, LOOK_TROUBLE, NULL, "The scenario ends here");
-        add_paragraph(l, m, LOOK_PLAIN, NULL, m->reason);
-        return;
+    uint32_t rest = 0;
+    for (const script_line *x = ticks; x; x = x->next)
+        rest++;
+    for (uint32_t n = 1; m && ticks && n <= (l->compact ? 1 : TICKS_MAX);
+         ticks = ticks->next, n++, rest--) {
+        const char *words = n == TICKS_MAX && rest > 1
+                                ? words_join(a, "✓ ", words_number(a, rest), " more", NULL)
+                                : words_join(a, "✓", l->compact ? NULL : " ",
+                                             ticks->e->as->expect.condition, NULL);
+        add_script_line(l, m, words_cut(a, words, SCRIPT_ROOM, 8, false), ticks->e);
     }
-    if (e->kind == SIM_EVENT_EXPECT) {
-        add_paragraph(l, m, LOOK_TROUBLE, NULL, "Expectation failed");
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Expected:  ", e->as->expect.condition, NULL));
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Actually:  ", e->as->expect.actual, NULL));
-        return;
-    }
-    add_paragraph(l, m, LOOK_TROUBLE, NULL,
-                  words_join(a, "Violated: ", e->as->violation.invariant, "  (",
-                             e->as->violation.cite, ")", NULL));
-    add_paragraph(l, m, LOOK_PLAIN, "1",
-                  fact_words(l->s, a, e->as->violation.one, e->as->violation.one_seq));
-    add_paragraph(l, m, LOOK_PLAIN, "2",
-                  fact_words(l->s, a, e->as->violation.other, e->as->violation.other_seq));
-}
-
-static void place_across(layout *l, moment *m)
-{
-    if (m->kind == MOMENT_FAILURE)
-        place_failure(l, m);
-    else if (m->kind == MOMENT_NOTE)
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      m->reason ? m->reason : m->head.first->as->text.text);
-    else
-        take(l, &l->rows[m->row], 0, MARGIN, l->width);
 }
 
 /* ---- all together ---------------------------------------------------------------------- */
@@ -457,59 +430,103 @@ static void fill_rows(layout *l)
             add_arrow(l, m, x);
         add_arrows_into(l, m);
     }
-    sim_set apart = s->apart, joined = s->joined;
-    for (int32_t i = 0; i < l->rows_n; i++) {
-        for (const moment *m = l->rows[i].moments; m; m = m->next_in_row) {
-            if (m->kind == MOMENT_LINKS) {
-                apart = m->links.apart;
-                joined = m->links.joined;
-            } else if (m->kind == MOMENT_NODE) { /* its members may be others now */
-                const sim_set node = sim_one(m->head.first->node_id);
-                apart = m->after.apart ? apart | node : apart & ~node;
-            }
+    const server_cuts *cuts = s->cuts;
+    for (layout_row *r = l->rows; r < l->rows + l->rows_n; r++)
+        r->cuts = cuts =
+            r->moments && r->moments->kind == MOMENT_LINKS ? r->moments->cuts : cuts;
+}
+
+/* A passed expectation belongs to the lowest row of the events before it. */
+static void add_ticks(layout *l)
+{
+    excerpt *s = l->s;
+    layout_row opening = {0};
+    int32_t row = -1;
+    size_t next = 0;
+    for (const trace_event *e = &s->t->events[s->first - 1]; e < s->t->events + s->last; e++) {
+        for (; next < s->moments.n && s->moments.at[next]->seq < e->seq; next++)
+            row = length_max(row, s->moments.at[next]->row);
+        if (e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed)
+            continue;
+        layout_row *r = row < 0 ? &opening : &l->rows[row];
+        script_line *tick = sim_arena_take(&s->arena, sizeof *tick);
+        tick->e = e;
+        *(r->ticks ? &r->ticks_last->next : &r->ticks) = tick;
+        r->ticks_last = tick;
+    }
+    l->opening_ticks = opening.ticks;
+}
+
+static void place_row(layout *l, layout_row *r)
+{
+    int32_t below[SIM_NODES_MAX][2] = {{0}};
+    r->places = NULL;
+    r->lines = 1;
+    for (moment *m = r->moments; m; m = m->next_in_row) {
+        m->labels = NULL;
+        const uint32_t symbols = m->marks ? sim_count(m->marks) : m->after.down;
+        for (uint32_t i = 0; m->column >= 0 && i < symbols; i++) /* on its lifeline */
+            take(l, r, (int32_t)i, l->x[m->column] - 3 * PX, l->x[m->column] + 3 * PX);
+    }
+    place_ticks(l, r->moments, r == l->rows ? l->opening_ticks : NULL);
+    for (moment *m = r->moments; m; m = m->next_in_row) {
+        if (m->kind != MOMENT_LOSS)
+            place_script(l, m);
+        if (m->column < 0)
+            r->lines = length_max(r->lines, band_place(l, m));
+        else if (m->kind == MOMENT_NODE)
+            place_message(l, m, below[m->column]);
+    }
+    for (moment *m = r->moments; m; m = m->next_in_row) {
+        int32_t own[2] = {0};
+        if (m->kind != MOMENT_LOSS)
+            continue;
+        place_script(l, m);
+        place_message(l, m, own);
+    }
+    for (moment *m = r->moments; m; m = m->next_in_row) {
+        if (m->column >= 0)
+            place_effects(l, m, below[m->column]);
+    }
+    place_ticks(l, r->moments_last, r->ticks);
+    r->height = r->lines * LINE + 2 * PX;
+}
+
+int32_t layout_break(layout *l, int32_t from, int32_t to)
+{
+    int32_t added = 0;
+    for (int32_t i = from; i < to; i++) {
+        for (const arrow *a = l->rows[i].leaving; a; a = a->next_leaving) {
+            if (a->to < to || a->m->near || a->m->column < 0)
+                continue;
+            layout_row *r = &l->rows[a->to];
+            a->m->absent_senders |= sim_one(message_from(a->x));
+            added -= r->height;
+            place_row(l, r);
+            added += r->height;
         }
-        l->rows[i].apart = apart;
-        l->rows[i].joined = joined;
+    }
+    return added;
+}
+
+void layout_stack(layout *l)
+{
+    int32_t y = 0;
+    for (layout_row *r = l->rows; r < l->rows + l->rows_n; r++) {
+        r->top = y + r->above;
+        y = r->top + r->height + GAP;
     }
 }
 
 static void place_rows(layout *l)
 {
-    for (int32_t i = 0; i < l->rows_n; i++) {
-        int32_t below[SIM_NODES_MAX][2] = {{0}};
-        for (moment *m = l->rows[i].moments; m; m = m->next_in_row) {
-            if (m->kind != MOMENT_LOSS)
-                place_script(l, m);
-            if (m->column < 0)
-                place_across(l, m);
-            else if (m->kind == MOMENT_NODE)
-                place_message(l, m, below[m->column]);
-        }
-        for (moment *m = l->rows[i].moments; m; m = m->next_in_row) {
-            int32_t own[2] = {0};
-            if (m->kind != MOMENT_LOSS)
-                continue;
-            place_script(l, m);
-            place_message(l, m, own);
-        }
-        for (moment *m = l->rows[i].moments; m; m = m->next_in_row) {
-            if (m->column >= 0)
-                place_effects(l, m, below[m->column]);
-        }
-    }
-}
-
-static void stack_rows(layout *l)
-{
-    int32_t y = 0, through = 0;
+    int32_t through = 0;
     uint64_t before_us = l->s->moments.n ? l->s->t->events[l->s->first - 1].at_us : 0;
     for (int32_t i = 0; i < l->rows_n; i++) {
         layout_row *r = &l->rows[i];
         r->before_us = before_us;
         r->above = r->at_us - before_us >= SILENCE_US ? 16 * PX : 0;
-        r->top = y += r->above;
-        r->height = (r->lines > 1 ? r->lines : 1) * LINE + 2 * PX;
-        y += r->height + GAP;
+        place_row(l, r);
         before_us = r->at_us;
         r->through = through += r->through;
     }
@@ -525,8 +542,11 @@ void layout_make(layout *l, excerpt *s)
 {
     *l = (layout){.s = s, .rows_n = excerpt_rows(s)};
     l->rows = sim_arena_take(&s->arena, ((size_t)l->rows_n + 1) * sizeof *l->rows);
-    find_columns(l);
+    if (s->options.medium)
+        find_compact_columns(l);
+    else
+        find_columns(l);
     fill_rows(l);
+    add_ticks(l);
     place_rows(l);
-    stack_rows(l);
 }

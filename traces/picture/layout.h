@@ -27,9 +27,10 @@ typedef struct label { /* one line of words beside a lifeline */
 
 typedef struct arrow {
     const message *x;
-    const moment *m;  /* where it ends */
+    moment *m;        /* where it ends */
     int32_t from, to; /* rows; from -1: it comes from an earlier picture */
     int32_t x0, x1;
+    bool led;                                 /* as in a moment */
     struct arrow *next_leaving, *next_coming; /* of the same row */
 } arrow;
 
@@ -48,7 +49,8 @@ typedef struct layout_row {
     int32_t above; /* room for a silence before it */
     int32_t lines;
     uint64_t at_us, before_us;
-    sim_set apart, joined; /* see moment.links */
+    const server_cuts *cuts;         /* in force after it */
+    script_line *ticks, *ticks_last; /* the expectations that passed after it */
     moment *moments, *moments_last;
     arrow *leaving, *coming;
     occupied *places;
@@ -59,15 +61,24 @@ typedef struct layout_row {
 
 typedef struct layout {
     excerpt *s;
-    int32_t width;
-    int32_t x[SIM_NODES_MAX]; /* of the lifelines */
-    int32_t lane;             /* from one to the next */
-    bool small;               /* narrow columns have smaller letters */
+    int32_t width, margin;
+    bool compact; /* for a slide or paper: one size of text, and only ticks in the margin */
+    script_line *opening_ticks; /* the expectations that passed before the first row */
+    int32_t x[SIM_NODES_MAX];   /* of the lifelines */
+    int32_t lane;               /* from one to the next */
+    bool small;                 /* narrow columns have smaller letters */
     layout_row *rows;
     int32_t rows_n;
 } layout;
 
 void layout_make(layout *l, excerpt *s); /* lives in the excerpt's arena */
 int32_t layout_stub(const layout *l); /* how long an arrow is of which one end is not shown */
+/* Ends a page between the rows to - 1 and `to`. Messages that leave the page get their sender's
+ * name where they arrive. Returns the height that this adds to later rows. */
+int32_t layout_break(layout *l, int32_t from, int32_t to);
+/* Sets the top of each row, after the last break. */
+void layout_stack(layout *l);
+label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line, const piece *at,
+                        uint32_t n);
 
 #endif

@@ -153,7 +153,7 @@ static const char *receivers(excerpt *s, const moment *m)
     sim_set told = 0;
     for (const message *x = m->received; x; x = x->next_received)
         told |= sim_one(message_to(x));
-    return words_join(&s->arena, "→ ", names_short(s, names_words(s, told)), NULL);
+    return words_join(&s->arena, "→ ", trace_servers_words(&s->arena, s->t, told), NULL);
 }
 
 typedef struct handling { /* what the network or the script did to some of them */
@@ -192,10 +192,12 @@ void message_words(excerpt *s, const moment *m, pieces *out)
                    words_join(a, receivers(s, m), *reason ? " " : NULL, reason, NULL));
     else if (*reason)
         pieces_add(out, LOOK_DIM, reason);
-    if (s->column_of[message_from(m->received)] < 0)
-        pieces_add(
-            out, LOOK_DIM,
-            words_join(a, "from ", s->t->names[trace_envelope_of(first)->head.from], NULL));
+    sim_set senders = m->absent_senders;
+    for (const message *x = m->received; x; x = x->next_received)
+        senders |= !x->from && message_from(x) ? sim_one(message_from(x)) : 0;
+    if (senders)
+        pieces_add(out, LOOK_DIM,
+                   words_join(a, "from ", trace_servers_words(a, s->t, senders), NULL));
     if (m->ignored)
         pieces_add(out, LOOK_DIM, "ignored");
     if (h.held)

@@ -2,7 +2,7 @@
 #ifndef TRACES_PICTURE_PAGE_H
 #define TRACES_PICTURE_PAGE_H
 #include "traces/picture/layout.h"
-#include "traces/picture/svg.h"
+#include "traces/picture/sheet.h"
 
 typedef struct stroke { /* from one point to another */
     int32_t x0, y0, x1, y1;
@@ -13,18 +13,43 @@ typedef struct page {
     int32_t from, to;       /* rows from .. to - 1 */
     uint32_t number, count; /* of the pages of this section */
     node_state *now;        /* of each column, before the first row; then behind the last */
-    int32_t top, end, height;
+    sheet sheet;
+    bool has_pale, has_failure;
+    uint32_t legend;          /* LOG_SHOWS_ bits */
+    int32_t start, end;       /* of the lifelines */
     int32_t shift;            /* from a row's top to its place on the page */
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
     size_t strokes_n, strokes_capacity, shades_n, shades_capacity;
 } page;
 
-/* Draws it, and moves p->now on to its end. */
-void page_draw(page *p, sim_text *out);
+/* Draws it on p->sheet, and moves p->now on to its end. */
+void page_draw(page *p);
+void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
+void page_draw_tip(sim_text *o, const char *css, const stroke *s);
 
-/* A log as a row of boxes with terms, around x, in so much room.  True: one is a configuration.
- */
-bool log_draw(sim_text *o, sim_arena *a, const node_state *n, int32_t x, int32_t y,
-              int32_t room);
+/* heading.c: all above and below the rows. `first` is each column's state at the top. */
+int32_t heading_height(const layout *l, const node_state *first);
+void heading_draw(page *p, const node_state *first);
+/* The height that is left for rows on a page that begins with this row. */
+int32_t heading_leaves(const layout *l, int32_t row);
+
+/* bands.c: moments across all columns. band_place() returns the number of lines. */
+int32_t band_place(layout *l, moment *m);
+void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y);
+
+/* The next four draw below y and return their height. With o == NULL they only measure. */
+
+/* The links that are cut before a row: in words, and on the lifelines. */
+int32_t partition_caption(const layout *l, sim_text *o, int32_t row, int32_t y);
+int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y);
+/* A MOMENT_LINKS and a MOMENT_CLIENTS. */
+int32_t partition_change(const layout *l, sim_text *o, const moment *m, int32_t y);
+int32_t operations_draw(const layout *l, sim_text *o, int32_t y);
+
+void partition_draw_groups(page *p, sim_text *o);
+
+enum { LOG_SHOWS_ENTRIES = 1, LOG_SHOWS_CONFIG = 2, LOG_SHOWS_EVIDENCE = 4 };
+/* A log as a row of boxes with terms, around x. Returns LOG_SHOWS_ bits. */
+uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, int32_t y);
 
 #endif

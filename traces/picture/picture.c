@@ -5,43 +5,53 @@
 #include "traces/picture/page.h"
 #include <stdlib.h>
 
-static int32_t height_of(const layout *l, int32_t from, int32_t to)
+/* With the gap below each row. */
+static int64_t height_of(const layout *l, int32_t from, int32_t to)
 {
-    return l->rows[to - 1].top + l->rows[to - 1].height - l->rows[from].top;
+    int64_t height = 0;
+    for (int32_t i = from; i < to; i++)
+        height += l->rows[i].above + l->rows[i].height + GAP;
+    return height;
 }
 
 enum { CROSSED_COST = 100 * PX, SILENCE_GAIN = 100 * PX };
 
 /* The row behind this page.  What is left is shared out among as few pages as can be; near
  * the end of its share a page ends where few arrows pass, by choice before a silence. */
-static int32_t next_page(const layout *l, int32_t from)
+static int32_t next_page(const layout *l, int32_t from, int64_t left)
 {
-    if (from >= l->rows_n)
-        return from;
-    const int32_t left = height_of(l, from, l->rows_n);
-    const int32_t pages = (left + PAGE_HEIGHT_MAX - 1) / PAGE_HEIGHT_MAX, share = left / pages;
-    int32_t best = from + 1, least = INT32_MAX;
-    for (int32_t i = from + 1; pages > 1 && i < l->rows_n; i++) {
-        const int32_t over = height_of(l, from, i) - share;
-        if (over < -share / 3)
-            continue;
-        const int32_t cost = (over > 0 ? over : -over) + l->rows[i].through * CROSSED_COST -
-                             (l->rows[i].above ? SILENCE_GAIN : 0);
-        if (share + over > PAGE_HEIGHT_MAX)
-            break;
+    const int64_t room = heading_leaves(l, from) + GAP;
+    if (left <= room)
+        return l->rows_n;
+    const int64_t share = left / ((left + room - 1) / room);
+    int64_t height = 0, least = INT64_MAX;
+    int32_t best = from + 1;
+    for (int32_t i = from + 1; i < l->rows_n && (height += height_of(l, i - 1, i)) <= room;
+         i++) {
+        const int64_t over = height - share;
+        const int64_t cost = over < -share / 3
+                                 ? INT32_MAX - over
+                                 : (over > 0 ? over : -over) +
+                                       (int64_t)l->rows[i].through * CROSSED_COST -
+                                       (l->rows[i].above ? SILENCE_GAIN : 0);
         if (cost < least) {
             best = i;
             least = cost;
         }
     }
-    return pages > 1 ? best : l->rows_n;
+    return best;
 }
 
-static uint32_t count_pages(const layout *l)
+/* Stores the row after each page, and returns the number of pages. */
+static uint32_t find_pages(layout *l, int32_t *ends)
 {
-    uint32_t n = 1;
-    for (int32_t at = 0; (at = next_page(l, at)) < l->rows_n;)
-        n++;
+    int64_t left = height_of(l, 0, l->rows_n);
+    uint32_t n = 0;
+    for (int32_t from = 0; !n || from < l->rows_n; from = ends[n++]) {
+        ends[n] = next_page(l, from, left);
+        left += layout_break(l, from, ends[n]) - height_of(l, from, ends[n]);
+    }
+    layout_stack(l);
     return n;
 }
 
@@ -53,25 +63,7 @@ static void report_moments(const excerpt *s, uint64_t *shown)
     }
 }
 
-static bool write_page(const page *p, const sim_text *svg, trace_files files)
-{
-    sim_text name = {0};
-    trace_sink sink;
-    sim_text_u64(&name, excerpt_section(p->l->s));
-    if (p->number > 1) {
-        sim_text_char(&name, '-');
-        sim_text_u64(&name, p->number);
-    }
-    bool good = files.open(files.self, name.at, &sink);
-    if (good) {
-        good = sink.write(sink.self, svg->at, svg->len);
-        good &= files.close(files.self);
-    }
-    sim_text_free(&name);
-    return good;
-}
-
-static bool draw_section(excerpt *s, trace_files files, sim_text *svg)
+static bool draw_section(excerpt *s, trace_files files)
 {
     layout l;
     node_state now[SIM_NODES_MAX];
@@ -79,16 +71,20 @@ static bool draw_section(excerpt *s, trace_files files, sim_text *svg)
     layout_make(&l, s);
     for (int32_t i = 0; i < s->columns_n; i++)
         now[i] = s->start[s->columns[i].first];
-    page p = {.l = &l, .now = now, .count = count_pages(&l)};
+    sim_arena *a = &s->arena;
+    int32_t *ends = sim_arena_take(a, ((size_t)l.rows_n + 1) * sizeof *ends);
+    page p = {.l = &l, .now = now, .count = find_pages(&l, ends)};
+    p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
     bool good = true;
-    do {
+    while (good && p.number < p.count) {
         p.from = p.to;
-        p.to = next_page(&l, p.from);
-        p.number++;
-        sim_text_clear(svg);
-        page_draw(&p, svg);
-        good = write_page(&p, svg, files);
-    } while (good && p.to < l.rows_n);
+        p.to = ends[p.number++];
+        page_draw(&p);
+        good =
+            sheet_write(&p.sheet, files,
+                        words_join(a, words_number(a, excerpt_section(s)),
+                                   p.number > 1 ? "-" : NULL, words_number(a, p.number), NULL));
+    }
     free(p.strokes);
     free(p.shades);
     if (s->options.moments)
@@ -100,13 +96,11 @@ bool trace_export_pictures(const trace *t, const trace_picture_options *options,
                            trace_files files)
 {
     excerpt *s = sim_alloc(sizeof *s);
-    sim_text svg = {0};
     excerpt_start(s, t, options);
     bool good = true;
     while (good && excerpt_next(s))
-        good = draw_section(s, files, &svg);
+        good = draw_section(s, files);
     excerpt_free(s);
     free(s);
-    sim_text_free(&svg);
     return good;
 }

@@ -53,6 +53,7 @@ static void take_over(moment *to, moment *m)
         to->received_last = m->received_last;
     }
     to->marks |= m->marks;
+    to->led |= m->led;
     to->count++;
     m->shown_in = to;
 }

@@ -180,3 +180,16 @@ void svg_title(sim_text *o, const char *text)
     svg_words(o, text);
     sim_text_put(o, "</title>");
 }
+
+void svg_box(sim_text *o, const char *css, int32_t x, int32_t y, int32_t width,
+             const char *text)
+{
+    svg_rect(o, css, x, y, width, 12 * PX, 2 * PX);
+    svg_text(o, "w", x + width / 2, y + 95, SVG_MIDDLE, text);
+}
+
+void svg_fact(sim_text *o, int32_t x, int32_t y, bool second)
+{
+    svg_rect(o, "ring", x - 7 * PX, y - 7 * PX, 14 * PX, 14 * PX, 7 * PX);
+    svg_text(o, "z", x, y + 4 * PX, SVG_MIDDLE, second ? "2" : "1");
+}

@@ -25,5 +25,10 @@ void svg_text(sim_text *o, const char *css, int32_t x, int32_t y, svg_anchor anc
 void svg_pieces(sim_text *o, int32_t x, int32_t y, svg_anchor anchor, const piece *p,
                 uint32_t n);
 void svg_title(sim_text *o, const char *text); /* shown by a pointer that rests on it */
+/* One line of text in a box. */
+void svg_box(sim_text *o, const char *css, int32_t x, int32_t y, int32_t width,
+             const char *text);
+/* The number of a violation's fact, in a ring around x and y. */
+void svg_fact(sim_text *o, int32_t x, int32_t y, bool second);
 
 #endif

@@ -1,0 +1,182 @@
+/* heading.c - the head and foot of a page: titles, names, logs and the legend. */
+#include "traces/picture/page.h"
+
+enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, LOGS = 32 * PX };
+
+static const char *place_words(const page *p)
+{
+    excerpt *s = p->l->s;
+    sim_arena *a = &s->arena;
+    const char *section = "", *number = "";
+    if (s->sections > 1 && s->section->section)
+        section = words_join(a, "section ", words_number(a, s->section->section), " of ",
+                             words_number(a, s->sections), " · ", NULL);
+    if (p->count > 1)
+        number = words_join(a, "page ", words_number(a, p->number), " of ",
+                            words_number(a, p->count), " · ", NULL);
+    return words_join(a, section, number, "events ",
+                      words_number(a, p->l->rows[p->from].first_seq), "–",
+                      words_number(a, p->l->rows[p->to].first_seq - 1), NULL);
+}
+
+enum { TITLE_PX = 16, NAME_PX = 14, LESS_PX = 11 /* of either, when it is too wide */ };
+
+static void draw_titles(const page *p, sim_text *o)
+{
+    excerpt *s = p->l->s;
+    sim_arena *a = &s->arena;
+    const int32_t right = p->l->width - 12 * PX;
+    const char *place = place_words(p);
+    const char *title = s->t->header.title;
+    const bool fits = words_width(title, TITLE_PX, true) <= right - 12 * PX;
+    svg_text(o, fits ? "h" : "b", 12 * PX, 24 * PX, SVG_START,
+             words_cut(a, title, right - 12 * PX, fits ? TITLE_PX : LESS_PX, true));
+    svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
+             words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false), 11,
+                       false));
+    svg_text(o, "d", right, 42 * PX, SVG_END, place);
+    svg_text(o, "d", 42 * PX, 835, SVG_END, "ms");
+}
+
+/* What a column is called, and how wide that may be. */
+static const char *column_name(const layout *l, int32_t column_at, int32_t *room)
+{
+    const excerpt_column *c = &l->s->columns[column_at];
+    const char *const *names = l->s->t->header.nodes, *name = names[c->first - 1];
+    *room = l->lane - (c->n > 1 && !l->compact ? 40 * PX : 4 * PX);
+    return c->n > 1 ? words_join(&l->s->arena, name, "…", names[c->last - 1], NULL) : name;
+}
+
+/* All names have one size. */
+static int32_t name_size(const layout *l)
+{
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        int32_t room;
+        const char *name = column_name(l, i, &room);
+        if (words_width(name, NAME_PX, true) > room)
+            return LESS_PX;
+    }
+    return NAME_PX;
+}
+
+static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_state *n,
+                      int32_t size_px)
+{
+    const layout *l = p->l;
+    const excerpt_column *c = &l->s->columns[column_at];
+    sim_arena *a = &l->s->arena;
+    int32_t room;
+    const int32_t x = l->x[column_at], y = l->compact ? 42 * PX : 68 * PX;
+    const int32_t role_y = y + (l->compact ? 4 : 6) * PX;
+    const char *name = column_name(l, column_at, &room);
+    name = words_cut(a, name, room, size_px, true);
+    svg_text(o, size_px == NAME_PX ? "n" : "b", x, y, SVG_MIDDLE, name);
+    if (c->n > 1 && !l->compact)
+        svg_text(o, "d", x + words_width(name, size_px, true) / 2 + 6 * PX, y, SVG_START,
+                 words_join(a, "×", words_number(a, c->n), NULL));
+    pieces role = {0};
+    effect_role(a, n, &role);
+    const int32_t box = words_width(role.at[0].text, 10, true) + 8 * PX;
+    const int32_t left = x - (box + words_width(role.at[1].text, 10, false) + 3 * PX) / 2;
+    if (l->compact && 2 * (x - left) > l->lane - 2 * PX) { /* the lifeline shows the role */
+        const char *term =
+            words_cut(a, n->down ? "down" : role.at[1].text, l->lane - 4 * PX, 10, true);
+        const int32_t width = words_width(term, 10, true) + 4 * PX;
+        svg_box(o, look_class(role.at[0].look), x - width / 2, role_y, width, term);
+        return;
+    }
+    svg_box(o, look_class(role.at[0].look), left, role_y, box, role.at[0].text);
+    svg_text(o, "d", left + box + 3 * PX, role_y + 95, SVG_START, role.at[1].text);
+}
+
+static void draw_compact_title(page *p)
+{
+    excerpt *s = p->l->s;
+    sim_arena *a = &s->arena;
+    const char *title =
+        s->sections > 1 && *excerpt_title(s) ? excerpt_title(s) : s->t->header.title;
+    sheet_title(&p->sheet, a,
+                words_join(a, title, p->count > 1 ? " (" : NULL, words_number(a, p->number),
+                           "/", words_number(a, p->count), ")", NULL));
+}
+
+static bool has_logs(const layout *l, const node_state *states)
+{
+    bool any = false;
+    for (int32_t i = 0; i < l->s->columns_n; i++)
+        any |= states[i].log || states[i].snapshot.index || states[i].outside;
+    return any;
+}
+
+/* A slide has room for the logs only once, at its foot. */
+static bool is_slide(const layout *l)
+{
+    return l->s->options.medium == TRACE_PICTURE_SLIDE;
+}
+
+int32_t heading_height(const layout *l, const node_state *first)
+{
+    return (l->compact ? COMPACT_HEAD : HEAD) + (!is_slide(l) && has_logs(l, first) ? LOGS : 0);
+}
+
+int32_t heading_leaves(const layout *l, int32_t row)
+{
+    if (!l->compact)
+        return PAGE_HEIGHT_MAX;
+    return (is_slide(l) ? SLIDE_HEIGHT : PAPER_HEIGHT - LOGS) - COMPACT_HEAD - GAP - LOGS -
+           partition_caption(l, NULL, row, 0) - partition_standing(l, NULL, row, 0);
+}
+
+static void draw_logs(page *p, int32_t y, const node_state *states)
+{
+    if (!p->l->compact)
+        svg_text(&p->sheet.body, "d", MARGIN - 12 * PX, y + 10 * PX, SVG_END, "log (terms)");
+    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+        p->legend |= log_draw(&p->sheet.body, p->l, &states[i], p->l->x[i], y);
+}
+
+static bool ends_with_logs(const page *p, const node_state *first)
+{
+    if (is_slide(p->l))
+        return has_logs(p->l, p->now) && p->end + LOGS <= SLIDE_HEIGHT;
+    bool changed = p->has_failure && has_logs(p->l, p->now);
+    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+        changed |= first[i].log != p->now[i].log || first[i].commit != p->now[i].commit ||
+                   first[i].snapshot.index != p->now[i].snapshot.index;
+    return changed;
+}
+
+static void draw_legend(page *p, int32_t y)
+{
+    const char *const lines[] = {
+        p->legend & LOG_SHOWS_ENTRIES ? "underlined: committed" : NULL,
+        p->legend & LOG_SHOWS_CONFIG ? "dark corner: members" : NULL,
+        p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
+        p->shades_n ? "dashed: sides of a partition" : NULL,
+        p->has_pale ? "pale: no cause of the failure" : NULL,
+    };
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
+        if (lines[i])
+            svg_text(&p->sheet.body, "u d", MARGIN - 12 * PX, y += 9 * PX, SVG_END, lines[i]);
+    p->sheet.height = length_max(p->sheet.height, y) + 8 * PX;
+}
+
+void heading_draw(page *p, const node_state *first)
+{
+    const layout *l = p->l;
+    if (l->compact)
+        draw_compact_title(p);
+    else
+        draw_titles(p, &p->sheet.body);
+    const int32_t names_px = name_size(l);
+    for (int32_t i = 0; i < l->s->columns_n; i++)
+        draw_name(p, &p->sheet.body, i, &first[i], names_px);
+    if (!is_slide(l) && has_logs(l, first))
+        draw_logs(p, heading_height(l, first) - LOGS + 4 * PX, first);
+    const bool logs = ends_with_logs(p, first);
+    if (logs)
+        draw_logs(p, p->end + (l->compact ? 4 : 6) * PX, p->now);
+    p->sheet.height = p->end + (logs ? LOGS : 0);
+    if (!l->compact)
+        draw_legend(p, p->end + (logs ? 18 * PX : 0));
+}
