@@ -1,115 +1,20 @@
-"""Pictures: what holds for each picture of the catalogue, and for traces of people who mean harm.
-
-Where texts stand is computed here anew, from the SVG and from the table of widths that the
-program has (text_widths.c), so that a label that covers another is found wherever it comes from.
-"""
-import functools
+"""Pictures: what holds for each picture of the catalogue, and for traces of people who mean harm."""
 import json
 import os
 import re
-import subprocess
 import xml.etree.ElementTree as ElementTree
 
 from harness import ROOT, check, golden, main, test
-
-SVG = "{http://www.w3.org/2000/svg}"
-SIZES = {"h": 16, "n": 14, "u": 8, "d": 10, "k": 10, "i": 10, "w": 10}
-STRONG = set("vascrgbwhnz")
-ELEMENTS = {SVG + name for name in ("svg", "title", "style", "rect", "path", "g", "text", "tspan")}
-ATTRIBUTES = {"class", "x", "y", "width", "height", "rx", "d", "text-anchor", "viewBox", "role",
-              "aria-label", "data-seq", "data-node", "data-from", "data-id", "data-line",
-              "{http://www.w3.org/XML/1998/namespace}space"}
-
-
-def pictures(folder):
-    for top, folders, files in os.walk(folder):
-        folders.sort()
-        for name in sorted(files):
-            yield os.path.join(top, name)
-
-
-@functools.cache
-def look(classes, small):
-    """Size, and whether it is strong."""
-    names = (classes or "").split()
-    return (min([SIZES[c] for c in names if c in SIZES] or [10 if small else 11]),
-            int(not STRONG.isdisjoint(names)))
-
-
-def letters(text, small):
-    """Pieces (size, strong, words) of a text element."""
-    own = look(text.get("class"), small)
-    pieces = [(*own, text.text or "")]
-    for part in text:
-        pieces.append((*look(part.get("class"), small), part.text or ""))
-        pieces.append((*own, part.tail or ""))
-    return [p for p in pieces if p[2]]
-
-
-def measure(pieces):
-    """Their widths, asked for all at once."""
-    wanted = sorted(set(pieces))
-    asked = "".join("%d %d %s\n" % (size, strong, words.replace("\n", " ")) for size, strong, words in wanted)
-    told = subprocess.run([os.environ["TEXT_WIDTHS"]], input=asked.encode(), capture_output=True,
-                          check=True).stdout.decode().split()
-    return dict(zip(wanted, map(float, told), strict=True))
-
-
-def box(text, pieces, widths):
-    width, size = sum(widths[p] for p in pieces), max([p[0] for p in pieces] or [0])
-    x, y = float(text.get("x")), float(text.get("y"))
-    x -= {"middle": width / 2, "end": width}.get(text.get("text-anchor"), 0)
-    return x, y - size * .75, x + width, y + size * .2, "".join(p[2] for p in pieces)
-
-
-def faults(root, texts, widths):
-    """Texts over each other, and texts beyond the edge."""
-    _, _, right, bottom = map(float, root.get("viewBox").split())
-    seen = sorted((box(text, pieces, widths) for text, pieces in texts), key=lambda b: b[1])
-    for i, a in enumerate(seen):
-        if a[0] < 0 or a[1] < 0 or a[2] > right or a[3] > bottom:
-            yield f"{a[4]!r} is cut off at the edge"
-        for b in seen[i + 1:]:
-            if b[1] >= a[3]:
-                break
-            if a[0] + 1 < b[2] and b[0] + 1 < a[2]:
-                yield f"{a[4]!r} and {b[4]!r} stand over each other"
-
-
-def on_lifelines(root, texts, widths):
-    """What is said of one node, and stands on the lifeline of one."""
-    lifelines = [float(x.get("x")) for x in root.iter(SVG + "text") if x.get("class") == "n"]
-    beside = {x for g in root.iter(SVG + "g") if g.get("data-node") for x in g.iter(SVG + "text")}
-    for text, pieces in texts:
-        left, _, right, _, words = box(text, pieces, widths)
-        if text in beside and text.get("class") != "z" and any(left < x < right for x in lifelines):
-            yield f"{words!r} stands on a lifeline"
-
-
-def look_at(paths):
-    """Parses pictures and says what is wrong with any of them."""
-    roots = {path: ElementTree.parse(path).getroot() for path in paths}
-    texts = {path: [(text, letters(text, root.get("class") == "sm")) for text in root.iter(SVG + "text")]
-             for path, root in roots.items()}
-    widths = measure([p for all_of_one in texts.values() for _, pieces in all_of_one for p in pieces])
-    wrong = []
-    for path, root in roots.items():
-        for find in faults, on_lifelines:
-            wrong += [f"{path}: {fault}" for fault in find(root, texts[path], widths)]
-        for x in root.iter():
-            if x.tag not in ELEMENTS or not ATTRIBUTES.issuperset(x.attrib):
-                wrong.append(f"{path}: there is a {x.tag} with {sorted(x.attrib)}")
-    check(not wrong, f"{len(wrong)} faults\n" + "\n".join(wrong[:40]))
-    return roots
+from svg_checks import SVG, look_at, pictures, words_of
 
 
 @test
 def all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
-    t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(ROOT, "scenarios"))
-    paths = list(pictures(t.path("o/svg")))
+    t.wavetank("run", "--quiet", "--svg", "--logs", "--out", "o", os.path.join(ROOT, "scenarios"))
+    paths = [*pictures(t.path("o/svg")), *pictures(t.path("o/logs"))]
     check(len(paths) > 300, f"only {len(paths)} pictures")
     look_at(paths)
-    t.wavetank("render", "--quiet", "--out", "again", "o/json").expect(0)
+    t.wavetank("render", "--quiet", "--svg", "--logs", "--out", "again", "o/json").expect(0)
     for path in paths:
         other = path.replace(t.path("o"), t.path("again"))
         with open(path, "rb") as one, open(other, "rb") as two:
@@ -121,8 +26,8 @@ def the_options_of_writers_leave_no_text_over_another_either(t):
     t.wavetank("run", "--quiet", "--out", "o", os.path.join(ROOT, "scenarios/partitions")).expect(0)
     for i, options in enumerate((["--width", "400"], ["--width", "1600"], ["--nodes", "n2,n3"],
                                  ["--events", "40..90"], ["--prepare", "--theme", "dark"])):
-        t.wavetank("render", "--quiet", "--out", f"r{i}", *options, "o/json").expect(0)
-        look_at(list(pictures(t.path(f"r{i}/svg"))))
+        t.wavetank("render", "--quiet", "--svg", "--logs", "--timeline", "--out", f"r{i}", *options, "o/json").expect(0)
+        look_at(list(pictures(t.path(f"r{i}"))))
 
 
 KEPT = ["partitions/partitioned_leader_steps_down", "elections/split_vote", "log/figure_3_6",
@@ -153,17 +58,28 @@ def a_disk_that_does_not_report_is_not_one_that_is_held(t):
 
 @test
 def the_readme_opens_with_what_is_drawn_now(t):
-    t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(
-        ROOT, "scenarios/partitions/partitioned_leader_steps_down.scenario")).expect(0)
-    golden("../../docs/partition.svg", t.read("o/svg/partitions/partitioned_leader_steps_down_3.svg"))
+    title = "A leader is cut off, and the other servers elect a new one"
+    words, picture = drawn(t, f"""scenario "{title}"
+cluster 3
+preset elected n3
+section "n3 still accepts a command, but only n1 can commit"
+  partition n1 n2 | n3
+  propose n3 "add 1"
+  timeout n1
+  settle
+  expect n1 leader term 2
+  expect n3 commit 1
+""")
+    check("cut n1 n2 | n3" in words and "elected by n1 n2" in words, words)
+    golden("../../docs/partition.svg", picture)
 
 
 # What repeats itself is told in one line, and what does not is drawn.
 TOLD = {
-    "elections/heartbeat_slower_than_the_timeout_3": ["leader majority of votes T4", "8 more elections, up to T12: commits 3–12"],
+    "elections/heartbeat_slower_than_the_timeout_3": ["T4", "elected by", "8 more elections, up to T12: commits 3–12"],
     "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 41 more × PreVote, no answer from n3"],
     "partitions/flapping_link_2": ["2 times more, with different answers (3 … 6): commits 4–7"],
-    "commands/twenty_commands_while_time_flows_2": ["24 more appends and answers: followers commit 2–13",
+    "commands/twenty_commands_while_time_flows_2-2": ["24 more appends and answers: followers commit 2–13",
                                                     "client told: 40"],
     "commands/sessions_expire_by_the_log_1": ["client told: 4", "client told ×6: 6 … 11"],
     "partitions/half_cut_with_pre_vote_alone_1": ["n1: 4 heartbeats, no answer from n2 n3"],
@@ -172,19 +88,14 @@ TOLD = {
     "commands/disabled_until_mended_3": ["T5→T10 votes n3", "RequestVote ×5 T6–T10 last 3@1"],
     "membership/learner_behind_is_not_promoted_1": ["client asks ×10: add 1 AppendEntries → n4 cut "
                                                     "settle AppendEntries ×10"],
-    "bugs/rolls_back_committed_2": ["n3 had committed up to 2@1  (earlier)"],
+    "bugs/rolls_back_committed_2": ["n3 had committed up to 2@1  (section 1)"],
     "applications/bank_through_a_crash_and_a_partition_3": ["propose n2 \"transfer bob alice 30\" as lost"],
     "log/late_answer_lowers_nothing_2": ["deliver n2 -> n1 AppendEntries Reply"],
     "membership/cluster_grows_from_one_2": ["not a member not a member", "dark corner: members"],
     "snapshots/chunks_3": ["has 200 bytes ignored duplicate"],
     "bugs/change_before_own_term_3": ["AppendEntries cut while held"],
-    "partitions/leader_hears_nobody_4": ["majority of votes T2", "shaded: reaches no majority"],
+    "partitions/leader_hears_nobody_4": ["elected by n2 n3", "still cut"],
 }
-
-
-def words_of(path):
-    root = ElementTree.parse(path).getroot()
-    return " ".join(" ".join("".join(text.itertext()).split()) for text in root.iter(SVG + "text"))
 
 
 def drawn(t, text):
@@ -263,42 +174,6 @@ def what_repeats_itself_is_told_once(t):
             check(" ".join(text.split()) in words, f"{name} does not say {text!r}:\n{words}")
 
 
-# Who reaches no majority of those who vote by the node's own log.
-SHADED = {
-    "partitions/partitioned_leader_steps_down_3": "n3",
-    "membership/reversed_add_2": "n1 n4",
-    "membership/learner_is_promoted_1": "n1 n4",
-    "membership/removed_server_does_not_disrupt_3": "n1 n2",
-    "membership/joint_needs_both_majorities_2": "n1 n2 n3 n4 n5",
-    "bugs/learner_counts_1": "n1 n2 n3 n4 n5",
-    "bugs/joint_new_only_2": "n1 n4 n5",
-}
-
-
-def shades(path):
-    """Of each node that is shaded somewhere: how far down."""
-    root, ends = ElementTree.parse(path).getroot(), {}
-    for name in (x for x in root.iter(SVG + "text") if x.get("class") == "n"):
-        for r in (x for x in root.iter(SVG + "rect") if x.get("class") == "cut"):
-            left, top = float(r.get("x")), float(r.get("y"))
-            if left < float(name.get("x")) < left + float(r.get("width")):
-                ends[name.text] = max(ends.get(name.text, 0), top + float(r.get("height")))
-    return ends
-
-
-@test
-def shade_knows_who_votes(t):
-    for name, nodes in SHADED.items():
-        scenario = name.rsplit("_", 1)[0]
-        t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(ROOT, "scenarios", scenario + ".scenario"))
-        found = " ".join(shades(t.path(f"o/svg/{name}.svg")))
-        check(found == nodes, f"{name}: {found!r} are shaded, not {nodes!r}")
-    # Two of four are no majority; when the leader removes one of the others, they are two of three.
-    drawn(t, "cluster 4\npreset elected n1\npartition n1 n2 | n3 n4\nremove n4\nsettle\n")
-    ends = shades(t.path("o/svg/a_1.svg"))
-    check(ends["n1"] < ends["n2"] < ends["n3"] == ends["n4"], ends)
-
-
 STORY = """cluster 3
 section "n1 is elected"
   elect n1
@@ -321,8 +196,8 @@ def texts_of_a_trace_are_never_markup(t):
                 e[field] = hostile
         e.pop("digest", None) if "result" not in e else None
     t.write("hostile.trace.jsonl", "".join(json.dumps(e) + "\n" for e in lines))
-    t.wavetank("render", "--out", "h", "hostile.trace.jsonl").expect(0)
-    roots = look_at(list(pictures(t.path("h/svg"))))
+    t.wavetank("render", "--svg", "--logs", "--timeline", "--out", "h", "hostile.trace.jsonl").expect(0)
+    roots = look_at(list(pictures(t.path("h"))))
     for root in roots.values():
         check("<script>" in root.get("aria-label"), "the title is lost")
         check("\u202e" not in ElementTree.tostring(root, "unicode"), "a text turns its neighbours")
@@ -353,8 +228,8 @@ def each_page_says_which_events_it_shows(t):
     t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(
         ROOT, "scenarios/applications/queue_each_server_killed_in_turn.scenario")).expect(0)
     words = " ".join(map(words_of, pictures(t.path("o/svg"))))
-    shown = sorted(tuple(map(int, x)) for x in re.findall(r"page (\d) of 3 · events (\d+)–(\d+)", words))
-    check(len(shown) == 3 and shown[0][1] == 1, shown)
+    shown = sorted(tuple(map(int, x)) for x in re.findall(r"page (\d) of 4 · events (\d+)–(\d+)", words))
+    check(len(shown) == 4 and shown[0][1] == 1, shown)
     check(all(b[1] == a[2] + 1 for a, b in zip(shown, shown[1:])), shown)
 
 

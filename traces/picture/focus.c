@@ -24,14 +24,20 @@ sim_set trace_quorum(const trace *t, const trace_event *e)
 
 /* ---- where the search starts ---- */
 
+static uint64_t take_number(const char **at)
+{
+    uint64_t number = 0;
+    while (**at >= '0' && **at <= '9')
+        number = number * 10 + (uint64_t)(*(*at)++ - '0');
+    return number;
+}
+
 /* The first index in a fact: "n1 committed 3@2", "n1 applied up to index 3". */
 static uint64_t named_index(const char *fact)
 {
     for (const char *at = fact; (at = strchr(at, ' ')); at++) {
-        uint64_t number = 0;
         const char *end = at + 1;
-        while (*end >= '0' && *end <= '9')
-            number = number * 10 + (uint64_t)(*end++ - '0');
+        const uint64_t number = take_number(&end);
         if (number && (*end == '@' || (at - fact >= 5 && strncmp(at - 5, "index", 5) == 0)))
             return number;
     }
@@ -74,6 +80,36 @@ static void find_end(const trace *t, trace_focus *f)
         f->end = t->events_n;
 }
 
+/* A stuck leader's election matters if nothing after it explains the wait. */
+static void select_idle_leader(const trace *t, trace_focus *f)
+{
+    for (uint64_t seq = f->end - 1; seq > 0 && !f->led[seq]; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) {
+            f->led[seq] = true;
+            return;
+        }
+    }
+}
+
+/* An explanation cites only the last of the messages that a link keeps repeating. */
+static void select_repeats(const trace *t, trace_focus *f, uint64_t seq)
+{
+    f->led[seq] = true;
+    if (!seq || !sim_event_is_message(t->events[seq - 1].kind))
+        return;
+    const trace_envelope *last = trace_envelope_of(&t->events[seq - 1]);
+    while (--seq) {
+        const trace_event *e = &t->events[seq - 1];
+        const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
+        if (!m || m->head.from != last->head.from || m->head.to != last->head.to)
+            continue;
+        if (strcmp(m->type, last->type) != 0 || m->answer != last->answer || m->rpc == TRACE_RPC_APPEND)
+            return; /* appends also repeat in a healthy run */
+        f->led[seq] = true;
+    }
+}
+
 /* Returns false if no event explains the failure. */
 static bool select_origins(const trace *t, trace_focus *f)
 {
@@ -98,11 +134,17 @@ static bool select_origins(const trace *t, trace_focus *f)
             f->facts[i] = fact;
             f->evidence[i] = named_index(i ? e->as->violation.other : e->as->violation.one);
         }
+        if (f->evidence[1] < f->evidence[0]) /* it only says where a server stopped */
+            f->evidence[1] = 0;
         violated = true;
     }
     for (uint32_t i = 0; i < f->waiting.lines_n; i++)
-        for (uint32_t k = 0; k < f->waiting.lines[i].events_n; k++)
-            any = f->led[f->waiting.lines[i].events[k]] = true;
+        for (uint32_t k = 0; k < f->waiting.lines[i].events_n; k++) {
+ select_repeats(t, f, f->waiting.lines[i].events[k]);
+ any = true;
+}
+    if (f->waiting.lines_n)
+        select_idle_leader(t, f);
     return any;
 }
 
@@ -194,8 +236,10 @@ typedef struct fault_history { /* seqs by server id; 0: none */
     uint64_t started[SIM_NODES_MAX + 1];                /* the restart or resume after it */
     uint64_t disk[SIM_NODES_MAX + 1];                   /* a disk fault in force */
     uint64_t heard[SIM_NODES_MAX + 1];                  /* the latest append from a leader */
-    sim_id leader[SIM_NODES_MAX + 1];                   /* the last leader that it knew */
-    uint64_t first;                                     /* the first selected event */
+    uint64_t missed[SIM_NODES_MAX + 1];   /* the fault that last kept entries from it */
+    uint64_t resigned[SIM_NODES_MAX + 1]; /* the end of its last leadership */
+    sim_id leader[SIM_NODES_MAX + 1];     /* the last leader that it knew */
+    uint64_t first;                       /* the first selected event */
 } fault_history;
 
 static void blame(fault_history *h, uint64_t seq)
@@ -205,6 +249,22 @@ static void blame(fault_history *h, uint64_t seq)
     const uint64_t cause = h->t->events[seq - 1].cause;
     h->led[seq] = true;
     h->led[cause] |= cause && h->t->events[cause - 1].kind == SIM_EVENT_COMMAND;
+}
+
+/* NULL if the event's message carries none. */
+static const trace_value *entries_of(const trace_event *e)
+{
+    const trace_value *entries = trace_own(trace_envelope_of(e), "entries", TRACE_TEXTS);
+    return entries && entries->n ? entries : NULL;
+}
+
+/* The seq of the cut or crash behind a loss, else that of the loss itself. */
+static uint64_t reason_for_loss(const fault_history *h, const trace_event *drop)
+{
+    const sim_message *m = &trace_envelope_of(drop)->head;
+    if (drop->as->message.drop == SIM_DROP_CUT)
+        return h->cut[m->from][m->to];
+    return drop->as->message.drop == SIM_DROP_CRASHED ? h->stopped[m->to] : drop->seq;
 }
 
 static void remember_faults(fault_history *h, const trace_event *e)
@@ -226,6 +286,11 @@ static void remember_faults(fault_history *h, const trace_event *e)
         h->disk[id] = trace_disk_is(e, "ok") || trace_disk_is(e, "released") ? 0 : e->seq;
     } else if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND) {
         h->heard[id] = e->seq;
+    } else if (e->kind == SIM_EVENT_DROP && entries_of(e)) {
+        h->missed[trace_envelope_of(e)->head.to] = reason_for_loss(h, e);
+    } else if (e->kind == SIM_EVENT_ROLE &&
+               (e->as->role.from == SIM_LEADER || e->as->role.to == SIM_LEADER)) {
+        h->resigned[id] = e->as->role.from == SIM_LEADER ? e->seq : 0;
     }
     if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader)
         h->leader[id] = e->delta->leader;
@@ -237,12 +302,15 @@ static void blame_faults(fault_history *h, const trace_event *e)
     const sim_id id = e->node_id, leader = h->leader[id];
     h->first = h->first ? h->first : e->seq;
     if (e->kind == SIM_EVENT_DROP) {
-        const sim_message *m = &trace_envelope_of(e)->head;
-        blame(h, h->cut[m->from][m->to]);
-        blame(h, h->started[m->to] ? 0 : h->stopped[m->to]);
+        blame(h, reason_for_loss(h, e));
         return;
     }
     blame(h, h->disk[id]);
+    if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND &&
+        trace_envelope_of(e)->answer == TRACE_NO)
+        blame(h, h->missed[id]);
+    if (e->kind == SIM_EVENT_TIMER)
+        blame(h, h->resigned[leader]);
     if (h->started[id] >= h->first || h->started[id] > h->heard[id]) {
         blame(h, h->stopped[id]);
         blame(h, h->started[id]);
@@ -254,12 +322,17 @@ static void blame_faults(fault_history *h, const trace_event *e)
     }
 }
 
-/* A lost message matters if a selected step sent it to a server that is selected later. */
-static bool is_missed(const fault_history *h, const trace_event *drop,
+/* A lost or held message that a selected step sent is missed if it carries the evidence, or if its receiver
+ * has a selected event later. */
+static bool is_missed(const trace *t, const trace_focus *f, const trace_event *drop,
                       const server_needs *needs)
 {
-    return h->led[trace_send_of(h->t, drop)->cause] &&
-           needs[trace_envelope_of(drop)->head.to].last > trace_send_of(h->t, drop)->seq;
+    const trace_event *send = trace_send_of(t, drop);
+    const trace_value *entries = entries_of(drop);
+    const char *first = entries ? entries->texts[0] : NULL;
+    return f->led[send->cause] &&
+           (needs[trace_envelope_of(drop)->head.to].last > send->seq ||
+            (first && f->evidence[0] - take_number(&first) < entries->n));
 }
 
 static void select_faults(const trace *t, trace_focus *f, const server_needs *needs)
@@ -269,7 +342,7 @@ static void select_faults(const trace *t, trace_focus *f, const server_needs *ne
     h->led = f->led;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         remember_faults(h, e);
-        if (e->kind == SIM_EVENT_DROP && is_missed(h, e, needs)) {
+        if ((e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD) && is_missed(t, f, e, needs)) {
             blame(h, e->seq);
             blame(h, trace_send_of(t, e)->seq);
         } else if (e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DUPLICATE) {

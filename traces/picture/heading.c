@@ -1,7 +1,7 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
 #include "traces/picture/page.h"
 
-enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, LOGS = 32 * PX };
+enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX };
 
 static const char *place_words(const page *p)
 {
@@ -153,7 +153,7 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOG_SHOWS_CONFIG ? "dark corner: members" : NULL,
         p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
         p->shades_n ? "dashed: sides of a partition" : NULL,
-        p->has_pale ? "pale: no cause of the failure" : NULL,
+        p->has_pale ? "pale: did not lead to the failure" : NULL,
     };
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
         if (lines[i])

@@ -131,8 +131,10 @@ static const char *fields_of(sim_arena *a, const moment *m, const trace_event *f
     if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
         return words_join(a, term, own_words(a, is, " last ", "last", ""), NULL);
     if (is->rpc == TRACE_RPC_APPEND && !is->reply)
-        return words_join(a, term, was_refused(m) ? own_words(a, is, " prev ", "prev", "") : "",
-                          entries_words(a, first, e), NULL);
+        return words_join(
+            a, term, was_refused(m) || m->marks ? own_words(a, is, " prev ", "prev", "") : "",
+            entries_words(a, first, e),
+            m->marks ? own_words(a, is, " commit ", "commit", "") : "", NULL);
     if (is->rpc == TRACE_RPC_APPEND && is->answer == TRACE_NO)
         return words_join(a, term, own_words(a, is, " wants ", "conflict", ""), NULL);
     if (is->rpc == TRACE_RPC_APPEND && trace_own(is, "match", TRACE_NUMBER))

@@ -355,10 +355,12 @@ static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t r
     if (!p->l->compact && (r->at_us / 1000 != r->before_us / 1000 || row_at == p->from))
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, r->at_us / 1000));
     const uint64_t ms = (r->at_us - r->before_us) / 1000;
-    if (r->above)
-        svg_text(o, "d", 8 * PX, y - 11 * PX, SVG_START,
-                 words_join(a, "+", words_number(a, ms < 10000 ? ms : ms / 1000),
-                            ms < 10000 ? " ms" : " s", NULL));
+    if (!r->above)
+        return;
+    const char *silence = words_join(a, "+", words_number(a, ms < 10000 ? ms : ms / 1000), ms < 10000 ? " ms" : " s", NULL);
+    if (p->l->compact)
+        svg_rect(o, "bg q", 6 * PX, y - 21 * PX, words_width(silence, 10, false) + 4 * PX, LINE, 0);
+    svg_text(o, "d", 8 * PX, y - 11 * PX, SVG_START, silence);
 }
 
 static void draw_marks(const page *p, sim_text *o, const moment *m, int32_t y)
@@ -437,6 +439,8 @@ void page_draw(page *p)
         p->end = bottom_of(p, p->to - 1);
     }
     p->end += l->compact ? 8 * PX : 16 * PX;
+    if (l->s->options.medium == TRACE_PICTURE_SLIDE) /* the logs stay in place between slides */
+ p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
 
     partition_draw_groups(p, o);
     draw_lifelines(p, o);

@@ -27,7 +27,7 @@ static const char shapes[] =
     ".new{stroke-width:1.8}.proof{fill:none;stroke-width:1.6}" /* an entry: new; evidence */
     ".halt{stroke-width:.8;stroke-dasharray:2 2}"              /* a stopped server */
     ".rim,.area{stroke-width:.6}"          /* in a timeline: a role; the commit index */
-    ".half{opacity:.55}.pale{opacity:.28}" /* pale: it did not lead to the failure */
+    ".half{opacity:.55}.pale{opacity:.33}" /* pale: it did not lead to the failure */
     ".gone{stroke-width:1.6}";             /* removed from a log */
 
 static const char light[] =
