@@ -2,6 +2,7 @@
 
 Positions come from the SVG, and widths from the program's own table (text_widths.c).
 """
+
 import functools
 import os
 import subprocess
@@ -13,9 +14,25 @@ SVG = "{http://www.w3.org/2000/svg}"
 SIZES = {"h": 16, "n": 14, "u": 8, "d": 10, "k": 10, "i": 10, "w": 10}
 STRONG = set("vascrgbwhnz")
 ELEMENTS = {SVG + name for name in ("svg", "title", "style", "rect", "path", "g", "text", "tspan")}
-ATTRIBUTES = {"class", "x", "y", "width", "height", "rx", "d", "text-anchor", "viewBox", "role",
-              "aria-label", "data-seq", "data-node", "data-from", "data-id", "data-line",
-              "{http://www.w3.org/XML/1998/namespace}space"}
+ATTRIBUTES = {
+    "class",
+    "x",
+    "y",
+    "width",
+    "height",
+    "rx",
+    "d",
+    "text-anchor",
+    "viewBox",
+    "role",
+    "aria-label",
+    "data-seq",
+    "data-node",
+    "data-from",
+    "data-id",
+    "data-line",
+    "{http://www.w3.org/XML/1998/namespace}space",
+}
 
 
 def pictures(folder):
@@ -29,8 +46,10 @@ def pictures(folder):
 def look(classes, small):
     """Size, and whether it is strong."""
     names = (classes or "").split()
-    return (min([SIZES[c] for c in names if c in SIZES] or [10 if small else 11]),
-            int(not STRONG.isdisjoint(names)))
+    return (
+        min([SIZES[c] for c in names if c in SIZES] or [10 if small else 11]),
+        int(not STRONG.isdisjoint(names)),
+    )
 
 
 def letters(text, small):
@@ -46,9 +65,16 @@ def letters(text, small):
 def measure(pieces):
     """Their widths, asked for all at once."""
     wanted = sorted(set(pieces))
-    asked = "".join(f"{size} {strong} {words}".replace("\n", " ") + "\n" for size, strong, words in wanted)
-    told = subprocess.run([os.environ["TEXT_WIDTHS"]], input=asked.encode(), capture_output=True,
-                          check=True).stdout.decode().split()
+    asked = "".join(
+        f"{size} {strong} {words}".replace("\n", " ") + "\n" for size, strong, words in wanted
+    )
+    told = (
+        subprocess.run(
+            [os.environ["TEXT_WIDTHS"]], input=asked.encode(), capture_output=True, check=True
+        )
+        .stdout.decode()
+        .split()
+    )
     return dict(zip(wanted, map(float, told), strict=True))
 
 
@@ -56,7 +82,7 @@ def box(text, pieces, widths):
     width, size = sum(widths[p] for p in pieces), max([p[0] for p in pieces] or [0])
     x, y = float(text.get("x")), float(text.get("y"))
     x -= {"middle": width / 2, "end": width}.get(text.get("text-anchor"), 0)
-    return x, y - size * .75, x + width, y + size * .2, "".join(p[2] for p in pieces)
+    return x, y - size * 0.75, x + width, y + size * 0.2, "".join(p[2] for p in pieces)
 
 
 def faults(root, texts, widths):
@@ -66,7 +92,7 @@ def faults(root, texts, widths):
     for i, a in enumerate(seen):
         if a[0] < 0 or a[1] < 0 or a[2] > right or a[3] > bottom:
             yield f"{a[4]!r} is cut off at the edge"
-        for b in seen[i + 1:]:
+        for b in seen[i + 1 :]:
             if b[1] >= a[3]:
                 break
             if a[0] + 1 < b[2] and b[0] + 1 < a[2]:
@@ -86,9 +112,13 @@ def on_lifelines(root, texts, widths):
 def look_at(paths, compact=False):
     """Parses pictures and says what is wrong with any of them."""
     roots = {path: ElementTree.parse(path).getroot() for path in paths}
-    texts = {path: [(text, letters(text, root.get("class") == "sm")) for text in root.iter(SVG + "text")]
-             for path, root in roots.items()}
-    widths = measure([p for all_of_one in texts.values() for _, pieces in all_of_one for p in pieces])
+    texts = {
+        path: [(text, letters(text, root.get("class") == "sm")) for text in root.iter(SVG + "text")]
+        for path, root in roots.items()
+    }
+    widths = measure(
+        [p for all_of_one in texts.values() for _, pieces in all_of_one for p in pieces]
+    )
     wrong = []
     for path, root in roots.items():
         for find in [faults] if compact else [faults, on_lifelines]:

@@ -1,4 +1,5 @@
 """What pictures show: causes of a failure, partitions, logs, timelines, slides and papers."""
+
 import json
 import os
 import re
@@ -78,18 +79,32 @@ def every_planted_bug_shows_both_facts_or_why_it_waits(t):
     says(t, "svg/bugs/prev_term_ignored_1", "prev 2@2", "writes 3@3")
     check(len(having(load(t, "svg/bugs/prev_term_ignored_1"), "proof")) == 3, "evidence")
     check(len(having(load(t, "logs/bugs/commit_old_term"), "proof")) == 1, "evidence in the strip")
-    for name, cause in (("reply_before_durable_1", "isolate n3"), ("reply_before_durable_1", "disk held"),
-                        ("snapshot_rolls_back_1", "isolate n3"), ("no_noop_2", "elect n2"), ("probe_stuck_2", "snapshot 2@1 installed"),
-                        ("sole_voter_keeps_term_1", "step_down n1"), ("pre_vote_clears_vote_2", "forgets its vote")):
+    for name, cause in (
+        ("reply_before_durable_1", "isolate n3"),
+        ("reply_before_durable_1", "disk held"),
+        ("snapshot_rolls_back_1", "isolate n3"),
+        ("no_noop_2", "elect n2"),
+        ("commit_old_term_4", "crash"),
+        ("probe_stuck_2", "snapshot 2@1 installed"),
+        ("sole_voter_keeps_term_1", "step_down n1"),
+        ("pre_vote_clears_vote_2", "forgets its vote"),
+    ):
         root = load(t, "svg/bugs/" + name)
-        check(cause in texts(root) and all(cause not in texts(g) for g in having(root, "pale")), cause)
+        check(
+            cause in texts(root) and all(cause not in texts(g) for g in having(root, "pale")), cause
+        )
     write, read = having(load(t, "svg/bugs/read_before_own_term_2"), "op")
     check(span(write)[1] < span(read)[0], "the stale read does not begin after the write")
 
 
 @test
 def a_stuck_run_says_why_even_in_its_preparation(t):
-    run_text(t, "--svg", 'cluster 3\nsection "a"\ncrash n2\ncrash n3\nprepare "b"\nawait leader within 2s\n', 1)
+    run_text(
+        t,
+        "--svg",
+        'cluster 3\nsection "a"\ncrash n2\ncrash n3\nprepare "b"\nawait leader within 2s\n',
+        1,
+    )
     check("down" in says(t, "svg/a_2", "Why it waits").split("Why it waits")[1][:200], "no reason")
 
 
@@ -104,8 +119,10 @@ def frames_and_arrows_show_the_cuts_of_earlier_sections(t):
         run_text(t, "--svg", f'cluster 4\nprepare "a"\n{cut}\nsection "b"\nexpect no leader\n')
         root = load(t, "svg/a_2")
         says(t, "svg/a_2", "still cut " + caption)
-        framed = [" ".join(n.text for n in having(root, "n") if left < float(n.get("x")) < right)
-                  for left, right in map(span, having(root, "cut"))]
+        framed = [
+            " ".join(n.text for n in having(root, "n") if left < float(n.get("x")) < right)
+            for left, right in map(span, having(root, "cut"))
+        ]
         check(framed == groups and len(having(root, "y")) == arrows, f"{cut}: {framed}")
 
 
@@ -120,14 +137,29 @@ def the_strip_reads_like_figure_8_of_the_paper(t):
     run_catalogue(t, "--logs", FIGURE)
     root = load(t, "logs/" + FIGURE)
     check(float(root.get("width")) <= 1000 and float(root.get("height")) <= 600, root.attrib)
-    cells = [(" ".join(texts(g)), len(having(g, "new")), len(having(g, "act"))) for g in rows(root, "s1")]
-    check(cells == [("T1 T2 leader T2", 1, 0), ("T1 T2 down T2", 0, 0), ("T1 T2 T4 leader T4", 1, 0), ("T1 T3 T5 T5", 2, 1)], cells)
+    cells = [
+        (" ".join(texts(g)), len(having(g, "new")), len(having(g, "act"))) for g in rows(root, "s1")
+    ]
+    check(
+        cells
+        == [
+            ("T1 T2 leader T2", 1, 0),
+            ("T1 T2 down T2", 0, 0),
+            ("T1 T2 T4 leader T4", 1, 0),
+            ("T1 T3 T5 T5", 2, 1),
+        ],
+        cells,
+    )
 
 
 @test
 def overviews_of_a_long_run_stay_small(t):
-    run_text(t, "--logs --timeline", 'cluster 3\npreset elected n1\nisolate n3\nrepeat 300\npropose n1 "add 1"\n'
-             'advance 60ms\nend\nadvance 1s\nsnapshot n1\nsettle\ncrash n2\nadvance 5s\n')
+    run_text(
+        t,
+        "--logs --timeline",
+        'cluster 3\npreset elected n1\nisolate n3\nrepeat 300\npropose n1 "add 1"\n'
+        "advance 60ms\nend\nadvance 1s\nsnapshot n1\nsettle\ncrash n2\nadvance 5s\n",
+    )
     load(t, "logs/a")
     says(t, "logs/a", "snapshot T1", "301", "…", "cut n1 n2 | n3")
     root = load(t, "timeline/a")
@@ -139,9 +171,11 @@ def overviews_of_a_long_run_stay_small(t):
 
 @test
 def overviews_of_a_recording_invent_no_state(t):
-    lines = [{"format": "wavetank-trace/1", "nodes": ["a", "b"]},
-             {"seq": 1, "at_us": 0, "kind": "role", "node": "a", "from": "candidate", "to": "leader"},
-             {"seq": 2, "at_us": 9000000, "kind": "crash", "node": "a"}]
+    lines = [
+        {"format": "wavetank-trace/1", "nodes": ["a", "b"]},
+        {"seq": 1, "at_us": 0, "kind": "role", "node": "a", "from": "candidate", "to": "leader"},
+        {"seq": 2, "at_us": 9000000, "kind": "crash", "node": "a"},
+    ]
     t.write("r.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
     t.wavetank("render", "--logs", "--timeline", "r.trace.jsonl").expect(0)
     check(texts(rows(load(t, "timeline/r"), "b")[0]) == ["b", "unknown"], says(t, "timeline/r"))
@@ -151,8 +185,15 @@ def overviews_of_a_recording_invent_no_state(t):
 @test
 def slides_and_papers_have_large_text(t):
     needs_bugs(t)
-    names = [FIGURE, "log/figure_3_6", "elections/sixty_four_nodes", "membership/joint_needs_both_majorities",
-             "bugs/late_read_index", "bugs/probe_stuck", "bugs/snapshot_rolls_back"]
+    names = [
+        FIGURE,
+        "log/figure_3_6",
+        "elections/sixty_four_nodes",
+        "membership/joint_needs_both_majorities",
+        "bugs/late_read_index",
+        "bugs/probe_stuck",
+        "bugs/snapshot_rolls_back",
+    ]
     for medium, width_pt, least_pt in ("slide", 960, 18), ("paper", 85 / 25.4 * 72, 7):
         run_catalogue(t, f"--svg --logs --timeline --for {medium}", *names)
         paths = [path for path in pictures(t.path("out")) if path.endswith(".svg")]
@@ -160,7 +201,9 @@ def slides_and_papers_have_large_text(t):
             _, _, width, height = map(float, root.get("viewBox").split())
             size = min(piece[0] for x in root.iter(SVG + "text") for piece in letters(x, True))
             check(size * width_pt / width >= least_pt, f"{path}: {size} px of {width}")
-            check(width * 9 == height * 16 if medium == "slide" else root.get("width") == "85mm", path)
+            check(
+                width * 9 == height * 16 if medium == "slide" else root.get("width") == "85mm", path
+            )
 
 
 @test

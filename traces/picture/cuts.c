@@ -6,7 +6,7 @@ static sim_set group_of(const trace_node *nodes, uint32_t n, sim_id first)
 {
     sim_set group = sim_one(first), visited = 0;
     for (sim_id id; (id = sim_next(group & ~visited, 0)); visited |= sim_one(id))
-        for (sim_id other = 1; other <= n; other++)
+        for (sim_id other = 0; (other = sim_next(sim_first_nodes(n), other));)
             if (!sim_has(nodes[id - 1].cut_to, other) || !sim_has(nodes[other - 1].cut_to, id))
                 group |= sim_one(other);
     return group;
@@ -17,12 +17,12 @@ const server_cuts *trace_cuts_of(sim_arena *a, const trace_model *model)
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(model, &n);
     sim_set any = 0;
-    for (sim_id id = 1; id <= n; id++)
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
         any |= nodes[id - 1].cut_to & ~sim_one(id);
     if (!any)
         return NULL;
     server_cuts *cuts = sim_arena_take(a, (n + 1) * sizeof *cuts);
-    for (sim_id first = 1; first <= n; first++) {
+    for (sim_id first = 0; (first = sim_next(sim_first_nodes(n), first));) {
         const sim_set group = cuts[first].group ? 0 : group_of(nodes, n, first);
         for (sim_id id = 0; (id = sim_next(group, id));)
             cuts[id] = (server_cuts){group, nodes[id - 1].cut_to & group & ~sim_one(id)};
@@ -59,7 +59,7 @@ const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cu
         if (sim_next(cuts[id].group, 0) == id)
             words = words_join(a, words, *words ? " | " : "",
                                trace_servers_words(a, t, cuts[id].group), NULL);
-    for (sim_id id = 1; id <= n; id++) {
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));) {
         sim_set both = 0;
         for (sim_id to = 0; (to = sim_next(cuts[id].inside, to));)
             both |= sim_has(cuts[to].inside, id) ? sim_one(to) : 0;

@@ -104,7 +104,8 @@ static void select_repeats(const trace *t, trace_focus *f, uint64_t seq)
         const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
         if (!m || m->head.from != last->head.from || m->head.to != last->head.to)
             continue;
-        if (strcmp(m->type, last->type) != 0 || m->answer != last->answer || m->rpc == TRACE_RPC_APPEND)
+        if (strcmp(m->type, last->type) != 0 || m->answer != last->answer ||
+            m->rpc == TRACE_RPC_APPEND)
             return; /* appends also repeat in a healthy run */
         f->led[seq] = true;
     }
@@ -140,9 +141,9 @@ static bool select_origins(const trace *t, trace_focus *f)
     }
     for (uint32_t i = 0; i < f->waiting.lines_n; i++)
         for (uint32_t k = 0; k < f->waiting.lines[i].events_n; k++) {
- select_repeats(t, f, f->waiting.lines[i].events[k]);
- any = true;
-}
+            select_repeats(t, f, f->waiting.lines[i].events[k]);
+            any = true;
+        }
     if (f->waiting.lines_n)
         select_idle_leader(t, f);
     return any;
@@ -239,6 +240,7 @@ typedef struct fault_history { /* seqs by server id; 0: none */
     uint64_t missed[SIM_NODES_MAX + 1];   /* the fault that last kept entries from it */
     uint64_t resigned[SIM_NODES_MAX + 1]; /* the end of its last leadership */
     sim_id leader[SIM_NODES_MAX + 1];     /* the last leader that it knew */
+    sim_id elected;                       /* the winner of the last election */
     uint64_t first;                       /* the first selected event */
 } fault_history;
 
@@ -291,15 +293,25 @@ static void remember_faults(fault_history *h, const trace_event *e)
     } else if (e->kind == SIM_EVENT_ROLE &&
                (e->as->role.from == SIM_LEADER || e->as->role.to == SIM_LEADER)) {
         h->resigned[id] = e->as->role.from == SIM_LEADER ? e->seq : 0;
+        h->elected = h->resigned[id] ? h->elected : id;
     }
     if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader)
         h->leader[id] = e->delta->leader;
 }
 
+/* Selects the reason why a server no longer hears from a leader. */
+static void blame_silence(fault_history *h, sim_id leader, sim_id id)
+{
+    blame(h, h->resigned[leader]);
+    blame(h, h->cut[leader][id]);
+    if (!h->started[leader] || h->started[leader] > h->heard[id])
+        blame(h, h->stopped[leader]);
+}
+
 /* Selects the faults that shaped a selected event. */
 static void blame_faults(fault_history *h, const trace_event *e)
 {
-    const sim_id id = e->node_id, leader = h->leader[id];
+    const sim_id id = e->node_id;
     h->first = h->first ? h->first : e->seq;
     if (e->kind == SIM_EVENT_DROP) {
         blame(h, reason_for_loss(h, e));
@@ -309,21 +321,18 @@ static void blame_faults(fault_history *h, const trace_event *e)
     if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND &&
         trace_envelope_of(e)->answer == TRACE_NO)
         blame(h, h->missed[id]);
-    if (e->kind == SIM_EVENT_TIMER)
-        blame(h, h->resigned[leader]);
     if (h->started[id] >= h->first || h->started[id] > h->heard[id]) {
         blame(h, h->stopped[id]);
         blame(h, h->started[id]);
     }
-    if (e->kind == SIM_EVENT_TIMER && leader != id) { /* why the leader fell silent */
-        blame(h, h->cut[leader][id]);
-        if (!h->started[leader] || h->started[leader] > h->heard[id])
-            blame(h, h->stopped[leader]);
+    if (e->kind == SIM_EVENT_TIMER) {
+        blame_silence(h, h->leader[id], id);
+        blame_silence(h, h->elected, id);
     }
 }
 
-/* A lost or held message that a selected step sent is missed if it carries the evidence, or if its receiver
- * has a selected event later. */
+/* A lost or held message that a selected step sent is missed if it carries the evidence, or if
+ * its receiver has a selected event later. */
 static bool is_missed(const trace *t, const trace_focus *f, const trace_event *drop,
                       const server_needs *needs)
 {
@@ -342,7 +351,8 @@ static void select_faults(const trace *t, trace_focus *f, const server_needs *ne
     h->led = f->led;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         remember_faults(h, e);
-        if ((e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD) && is_missed(t, f, e, needs)) {
+        if ((e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD) &&
+            is_missed(t, f, e, needs)) {
             blame(h, e->seq);
             blame(h, trace_send_of(t, e)->seq);
         } else if (e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DUPLICATE) {

@@ -11,7 +11,7 @@ enum {
     LINE = 13 * PX,    /* a line of text */
     GAP = 20 * PX,     /* between rows, for arrows */
     BESIDE = 9 * PX,   /* from a lifeline to its words */
-    LOGS = 32 * PX, /* the height of the row of logs */
+    LOGS = 32 * PX,    /* the height of the row of logs */
     PAGE_HEIGHT_MAX = 1250 * PX,
     BAND_PADDING = 12 * PX,
     SILENCE_US = 20000, /* a longer one is shown */

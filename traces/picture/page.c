@@ -357,9 +357,11 @@ static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t r
     const uint64_t ms = (r->at_us - r->before_us) / 1000;
     if (!r->above)
         return;
-    const char *silence = words_join(a, "+", words_number(a, ms < 10000 ? ms : ms / 1000), ms < 10000 ? " ms" : " s", NULL);
+    const char *silence = words_join(a, "+", words_number(a, ms < 10000 ? ms : ms / 1000),
+                                     ms < 10000 ? " ms" : " s", NULL);
     if (p->l->compact)
-        svg_rect(o, "bg q", 6 * PX, y - 21 * PX, words_width(silence, 10, false) + 4 * PX, LINE, 0);
+        svg_rect(o, "bg q", 6 * PX, y - 21 * PX, words_width(silence, 10, false) + 4 * PX, LINE,
+                 0);
     svg_text(o, "d", 8 * PX, y - 11 * PX, SVG_START, silence);
 }
 
@@ -440,7 +442,7 @@ void page_draw(page *p)
     }
     p->end += l->compact ? 8 * PX : 16 * PX;
     if (l->s->options.medium == TRACE_PICTURE_SLIDE) /* the logs stay in place between slides */
- p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
+        p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
 
     partition_draw_groups(p, o);
     draw_lifelines(p, o);

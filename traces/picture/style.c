@@ -54,7 +54,7 @@ static const char dark[] =
     ".s{fill:#e0a458}path.s{stroke:#e0a458}.c{fill:#56c8cf}.g{fill:#56d364}"
     "path.g{stroke:#56d364}.r{fill:#ff7b72}path.r,.gone{stroke:#ff7b72}.ring{fill:#da3633}"
     ".cut,.bad{fill:#2a1618;stroke:#ff7b72}.cut,.in{fill:#161b22}"
-    ".tick{fill:#56d364}.note{fill:#2b2611;stroke:#8a7420}"
+    ".tick{fill:#56d364}.pale{opacity:.42}.note{fill:#2b2611;stroke:#8a7420}"
     ".new{stroke:#e6edf3}.head{fill:#12261a;stroke:#56d364}.proof{stroke:#ff7b72}"
     ".halt{fill:#0d1117;stroke:#ff7b72}.rim{stroke:#9198a1}.area{stroke:#6cb6ff}"
     ".t0{fill:#30363d}.t1{fill:#16406e}.t2{fill:#71380f}.t3{fill:#24541f}"

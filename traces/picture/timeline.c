@@ -123,13 +123,13 @@ static void take_samples(timeline *l)
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(model, &n);
     l->pixels = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(pixel));
-    for (sim_id id = 1; id <= n; id++)
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
         l->samples[id] = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(sample));
     pixel now = {.cuts = cuts_now(l, model)};
     const trace_event *e = l->first;
     for (int32_t x = 0; x < l->pixels_n; x++) {
         l->pixels[x] = now;
-        for (sim_id id = 1; id <= n; id++)
+        for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
             add_sample(l, &l->samples[id][x], &nodes[id - 1]);
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
