@@ -64,6 +64,16 @@ def the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
 
 
 @test
+def heartbeats_before_the_cause_are_pale(t):
+    text = "cluster 3\npreset elected n1\nadvance 1s\ncrash n1\nadvance 1s\nexpect no leader\n"
+    run_text(t, "--svg", text, 1)
+    root = load(t, "svg/a_1")
+    folds = {words for words in texts(root) if "heartbeats" in words}
+    pale = {words for g in having(root, "pale") for words in texts(g)}
+    check(folds and folds <= pale and "crash" not in pale, f"{folds} {pale}")
+
+
+@test
 def every_planted_bug_shows_both_facts_or_why_it_waits(t):
     needs_bugs(t)
     run_catalogue(t, "--svg --logs", "bugs")

@@ -93,7 +93,7 @@ TOLD = {
     "log/late_answer_lowers_nothing_2": ["deliver n2 -> n1 AppendEntries Reply"],
     "membership/cluster_grows_from_one_2": ["not a member not a member", "dark corner: members"],
     "snapshots/chunks_3": ["has 200 bytes ignored duplicate"],
-    "bugs/change_before_own_term_3": ["AppendEntries from n2 cut while held"],
+    "bugs/change_before_own_term_3": ["AppendEntries cut while held (from n2)"],
     "partitions/leader_hears_nobody_4": ["elected by n2 n3", "still cut"],
 }
 

@@ -219,7 +219,10 @@ static void select_causes(const trace *t, trace_focus *f, server_needs *needs)
         const uint64_t *causes = trace_causes(e, &n);
         for (uint32_t i = 0; i < n; i++)
             f->led[causes[i]] = true;
-        f->led[e->cause] = true;
+        /* A timer's cause is the event that set it. That chain includes every heartbeat. */
+        if (e->cause &&
+            (e->kind != SIM_EVENT_TIMER || t->events[e->cause - 1].kind == SIM_EVENT_COMMAND))
+            f->led[e->cause] = true;
         if (sim_event_is_message(e->kind))
             f->led[trace_send_of(t, e)->seq] = true;
         add_needs(f, e, n > 0, &needs[e->node_id]);

@@ -186,12 +186,6 @@ void message_words(excerpt *s, const moment *m, pieces *out)
     if (m->count > 1 && !m->near)
         name = words_join(a, name, " ×", words_number(a, m->count), NULL);
     pieces_add(out, l, name);
-    sim_set senders = m->absent_senders;
-    for (const message *x = m->received; x; x = x->next_received)
-        senders |= !x->from && message_from(x) ? sim_one(message_from(x)) : 0;
-    if (senders)
-        pieces_add(out, LOOK_DIM,
-                   words_join(a, "from ", trace_servers_words(a, s->t, senders), NULL));
     const char *reason = h.held && m->in_flight ? "" : m->reason;
     if (!lost)
         pieces_add(out, LOOK_DIM, fields_of(a, m, first, last));
@@ -210,4 +204,10 @@ void message_words(excerpt *s, const moment *m, pieces *out)
         pieces_add(out, LOOK_STRONG, "duplicate");
     if (h.forged)
         pieces_add(out, LOOK_TROUBLE, "forged");
+    sim_set senders = m->absent_senders;
+    for (const message *x = m->received; x; x = x->next_received)
+        senders |= !x->from && message_from(x) ? sim_one(message_from(x)) : 0;
+    if (senders)
+        pieces_add(out, LOOK_DIM,
+                   words_join(a, "(from ", trace_servers_words(a, s->t, senders), ")", NULL));
 }
