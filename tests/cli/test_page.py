@@ -517,4 +517,29 @@ def a_phone_shows_all_without_scrolling_aside(t):
     check(b.value("at") > 1, "the buttons do nothing")
 
 
+@test
+def combinations_can_be_chosen_and_show_is_printed(t):
+    b = playground(t, "with cluster 3 5\ntimeout n1\nhold #1\nshow queue\nexpect queue at most 2\n")
+    b.wait(RESULT + " === 'passed'")
+    check("#1 n1 -> n2 RequestVote term 1, held" in b.value("$('report').innerText"), "no output")
+    check(not b.value("!!document.querySelector('#colours .comment')"), "#1 is not a comment")
+    for chosen, result in ("cluster=5", "failed"), ("cluster=3", "passed"), ("", "failed"):
+        b.value(f"$('combination').value = '{chosen}'; $('combination').onchange()")
+        b.wait(f"{RESULT} === '{result}'")
+    check(b.value("$('why').textContent").startswith("cluster=5: line 6"), "the name is missing")
+
+
+@test
+def an_edited_trace_keeps_the_settings_of_its_run(t):
+    b = playground(t, "cluster 3\ntimeout n1\nexpect n1 candidate\nexpect leader\n")
+    t.wavetank("run", "--keep-going", "--option", "pre_vote=on", "a.scenario").expect(1)
+    t.wavetank("page", "--out", "trace.html", "out/json/a.trace.jsonl").expect(0)
+    b.open(t.path("trace.html"))
+    b.wait(RESULT + " === 'failed'")
+    b.wait("commands.length")
+    put_caret(b, 1)
+    b.type(" ")
+    b.wait("/n1 pre_candidate[^]*no leader/.test($('report').textContent)")
+
+
 main()

@@ -9,9 +9,17 @@ const here = path.dirname(fileURLToPath(import.meta.url));
 const open = new Function(fs.readFileSync(path.join(here, 'wasm.js'), 'utf8') + 'return openWavetank;')();
 const wavetank = await open(new WebAssembly.Module(fs.readFileSync(wasm)));
 let failed = 0;
-for (const file of fs.readdirSync(scenarios, { recursive: true }).sort()) {
-    if (!file.endsWith('.scenario')) continue;
-    const trace = wavetank.trace(file, fs.readFileSync(path.join(scenarios, file), 'utf8'));
+function* runs() {
+    for (const file of fs.readdirSync(scenarios, { recursive: true }).sort()) {
+        if (!file.endsWith('.scenario')) continue;
+        const text = fs.readFileSync(path.join(scenarios, file), 'utf8');
+        const { combinations } = wavetank.run({ text, seed: '', bugs: '', eventsMax: 1, width: 0 });
+        if (!combinations) yield [file, text];
+        for (const name of combinations ?? []) yield [file.replace(/\.scenario$/, `@${name}$&`), text, name];
+    }
+}
+for (const [file, text, combination] of runs()) {
+    const trace = wavetank.trace(file, text, combination);
     if (trace === null) {
         console.log(`${file} does not pass`);
         failed++;

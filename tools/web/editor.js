@@ -3,7 +3,7 @@
 
 // ---- the editor: a text area over the same text in colours --------------------------------------
 
-const TOKEN = /"""|"(?:[^"\\]|\\.)*"?|#.*|[A-Za-z_][\w.]*|\d[\w.%@]*|\s+|./gu;
+const TOKEN = /"""|"(?:[^"\\]|\\.)*"?|(?<=^\s*(?:deliver|drop|duplicate|delay|corrupt|hold|release)\s.*)#(?=\d+(?:\s|$))|#.*|[A-Za-z_][\w.]*|\d[\w.%@]*|\s+|./gu;
 let typed = 0; // when the key was pressed that waits for its picture
 
 function colour() {
@@ -39,7 +39,7 @@ function colour() {
     light(lineAtHand);
 }
 function kindOf(token, first) {
-    if (token[0] === '#') return 'comment';
+    if (token[0] === '#' && token !== '#') return 'comment';
     if (/^\d/.test(token)) return 'number';
     if (/^n\d+$/.test(token) || shown?.nodes.includes(token)) return 'name';
     const css = words.get(token) ?? '';

@@ -96,11 +96,12 @@ function run() {
     if (!module) return;
     clearTimeout(pausing);
     const text = $('text').value;
-    const seed = /^\s*seed\s/m.test(text) ? '' : (subject.seed ?? '');
+    const seed = /^\s*(with\s+)?seed\s/m.test(text) ? '' : (subject.seed ?? '');
     const bugs = [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
     const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
     const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
-    waiting = { id: ++id, text, seed, bugs, eventsMax, width: widthOfPictures() };
+    const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
+    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, width: widthOfPictures() };
     runNext();
 }
 // On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
@@ -137,9 +138,11 @@ let documents = []; // { path, title, text }, and all that is known of its run w
 let subject = {}; // the one at hand
 let shown = null; // the run that the pictures show
 let marks = new Map(); // of lines: what stands behind them
+let combination = ''; // of the `with` lines; '': all, up to the first that fails
 
 function open(chosen) {
     subject = chosen;
+    combination = /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
     $('text').value = subject.text;
     $('text').readOnly = !module;
     marks = new Map();
@@ -187,8 +190,10 @@ function show(answer, fromStart) {
             'bad',
         );
     else sayResult(run);
+    showCombinations(answer);
     $('report').textContent = answer.report ?? '';
     $('reported').hidden = !answer.report;
+    if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
     colour();
     if (run) showRun(run, fromStart);
     const start = typed;
@@ -200,6 +205,18 @@ function show(answer, fromStart) {
             if (start) performance.measure('from key to picture', { start });
         }),
     );
+}
+function showCombinations(answer) {
+    const names = [...new Set(answer.combinations ?? [])];
+    const select = $('combination');
+    select.hidden = names.length < 2;
+    select.replaceChildren(new Option(`all ${names.length} combinations`, ''), ...names.map(name => new Option(name)));
+    select.value = names.includes(combination) ? combination : '';
+    select.onchange = () => {
+        combination = select.value;
+        run();
+    };
+    if (!select.hidden && !select.value) $('why').prepend(`${answer.combination}: `);
 }
 // Lines of which an expectation held.
 const heldLines = ({ events }) => new Set(events.line.filter((_, i) => events.weight[i] === HELD));
@@ -329,7 +346,7 @@ async function openAddress() {
     const stored = documents[history.state] ?? documents[0];
     if (!location.hash.startsWith('#s=') || !module) return open(stored);
     const text = await textOfLink(location.hash).catch(() => BROKEN_LINK);
-    open({ text, seed: stored.seed, bugs: stored.bugs });
+    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going });
 }
 const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
 

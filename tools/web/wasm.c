@@ -1,7 +1,7 @@
 /* wasm.c - Wavetank for a web page: what page.js calls, compiled to WebAssembly.
  *
  *     char *text = page_room(bytes);          // the page writes the scenario there
- *     page_run(text, bytes, "", "", 20000, 0); // its own seed and bugs; at most 20,000 events
+ *     page_run(text, bytes, "", "", "", "", false, 20000, 0); // at most 20,000 events
  *     page_answer(), page_answer_bytes()      // JSON
  *     page_free(text);
  *
@@ -83,6 +83,8 @@ static void put_mistakes(trace_out *o, const scenario_diagnostics *mistakes)
 static void put_report(trace_out *o, const run *r)
 {
     sim_text report = {0};
+    if (r->outcome.shown.len)
+        sim_text_put(&report, r->outcome.shown.at);
     if (r->outcome.result != SCENARIO_STOPPED)
         run_report(r, false, &report);
     put_text(o, "report", report.at);
@@ -100,32 +102,84 @@ static uint32_t split(char *names, const char *at[BUGS_MAX])
     return n;
 }
 
+static bool run_combination(const scenario *all, const char *name, const run_options *options,
+                            scenario_diagnostics *mistakes, run *out)
+{
+    uint32_t files_n;
+    const scenario_file *file = scenario_files(all, &files_n);
+    scenario *s = scenario_parse_combination(file->path, name, file->text, file->len, NULL,
+                                             NULL, mistakes);
+    const bool ran = !mistakes->errors && run_scenario(s, options, mistakes, out);
+    scenario_free(s);
+    return ran;
+}
+
+/* Writes the names of the combinations, and runs the chosen one.  If there is none of that
+ * name, it runs them in order, up to the first that fails. */
+static bool run_combinations(trace_out *o, const scenario *all, const char *chosen,
+                             const run_options *options, scenario_diagnostics *mistakes,
+                             run *out)
+{
+    const char *names[SCENARIO_COMBINATIONS_MAX];
+    const uint32_t n = scenario_combinations_n(all);
+    uint32_t at = 0, last = n - 1;
+    sim_arena arena = {0};
+    for (uint32_t i = 0; i < n; i++) {
+        sim_text name = {0};
+        scenario_combination_name(all, i, &options->over, &name);
+        names[i] = sim_arena_text(&arena, name.at, name.len);
+        if (strcmp(name.at, chosen) == 0)
+            at = last = i;
+        sim_text_free(&name);
+    }
+    bool ran;
+    for (; (ran = run_combination(all, names[at], options, mistakes, out)) &&
+           out->outcome.result == SCENARIO_PASSED && at < last;
+         at++)
+        run_free(out);
+    trace_out_put(o, "\"combinations\":");
+    trace_out_json_texts(o, names, n);
+    put_text(o, "combination", names[at]);
+    trace_out_char(o, ',');
+    sim_arena_free(&arena);
+    return ran;
+}
+
 /* The mistakes of a scenario, or what came of it and all that the page shows of its run.
  * seed: a number, or ""
  * for the scenario's own; bugs: what is planted besides its own; width: of the pictures. */
 EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bugs,
-       uint32_t events_max, uint32_t width)
+       const char *combination, char *overrides, bool keep_going, uint32_t events_max,
+       uint32_t width)
 {
     run r;
     scenario_diagnostics mistakes = {0};
     limit l = {.events_max = events_max};
     const sim_observer counter = {count, &l};
     const uint64_t number = strtoull(seed, NULL, 10);
-    const char *names[BUGS_MAX];
+    const char *names[BUGS_MAX], *overridden[BUGS_MAX];
     const uint32_t names_n = split(bugs, names);
     const run_options options = {
         .over = {.seed = *seed ? &number : NULL,
                  .observers = &counter,
                  .observers_n = 1,
                  .bugs = names,
-                 .bugs_n = names_n},
+                 .bugs_n = names_n,
+                 .options = overridden,
+                 .options_n = split(overrides, overridden),
+                 .keep_going = keep_going},
         .record = TRACE_TYPED,
         .stop = &l.reached,
     };
     const trace_sink sink = start_answer();
-    const bool ran = run_text(path, text, len, &options, &mistakes, &r);
     trace_out *o = trace_out_new(sink);
     trace_out_char(o, '{');
+    scenario *s = scenario_parse(path, text, len, NULL, NULL, &mistakes);
+    const bool ran =
+        !mistakes.errors && (scenario_combinations_n(s)
+                                 ? run_combinations(o, s, combination, &options, &mistakes, &r)
+                                 : run_scenario(s, &options, &mistakes, &r));
+    scenario_free(s);
     put_mistakes(o, &mistakes);
     if (ran) {
         put_report(o, &r);
@@ -141,12 +195,16 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
 }
 
 /* The trace as `wavetank run` writes it; name: of the scenario, as it stands there. */
-EXPORT(bool, page_trace, const char *name, const char *text, size_t len)
+EXPORT(bool, page_trace, const char *name, const char *combination, const char *text,
+       size_t len)
 {
     run r;
     scenario_diagnostics mistakes = {0};
     const run_options options = {.write = start_answer()};
-    const bool ran = run_text(name, text, len, &options, &mistakes, &r);
+    scenario *s =
+        scenario_parse_combination(name, combination, text, len, NULL, NULL, &mistakes);
+    const bool ran = !mistakes.errors && run_scenario(s, &options, &mistakes, &r);
+    scenario_free(s);
     const bool good = ran && r.outcome.result == SCENARIO_PASSED;
     if (ran)
         run_free(&r);

@@ -39,14 +39,16 @@ async function openWavetank(module) {
     const answer = () =>
         decoder.decode(new Uint8Array(memory.buffer, c.page_answer(), c.page_answer_bytes()));
     return {
-        run({ text, seed, bugs, eventsMax, width }) {
-            withTexts([text, seed, bugs], (at, len, seedAt, _, bugsAt) =>
-                c.page_run(at, len, seedAt, bugsAt, eventsMax, width),
+        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, eventsMax, width }) {
+            withTexts([text, seed, bugs, combination, overrides], (at, len, ...rest) =>
+                c.page_run(at, len, ...rest.filter((_, i) => i % 2 === 0), keepGoing, eventsMax, width),
             );
             return JSON.parse(answer());
         },
-        trace: (name, text) =>
-            withTexts([name, text], (path, _, at, len) => c.page_trace(path, at, len)) ? answer() : null,
+        trace: (name, text, combination = '') =>
+            withTexts([text, name, combination], (at, len, path, _, chosen) => c.page_trace(path, chosen, at, len))
+                ? answer()
+                : null,
         help: word => (withTexts([word], at => c.page_help(at)) ? answer() : ''),
         words() {
             c.page_words();

@@ -270,6 +270,10 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     trace_out_put(o, "\",");
     put_texts(o, "nodes", t->header.nodes, t->header.nodes_n);
     put_texts(o, "bugs", t->header.bugs, t->header.bugs_n);
+    if (t->header.overrides_n)
+        put_texts(o, "overrides", t->header.overrides, t->header.overrides_n);
+    if (t->header.keep_going)
+        trace_out_put(o, "\"keep_going\":true,");
     const bool good = put_pictures(o, t, width, moments);
     put_events(o, t, moments);
     put_nodes(o, t);
