@@ -82,7 +82,9 @@ def lead_to_pages(app, docname, source):
         if os.path.isdir(os.path.join(TREE, path)) or path.endswith("/README.md"):
             return link[1]
         if re.match(r"scenarios/.*\.scenario$", path):
-            return f"[{link[1]}]({up}{path[:-len('.scenario')]}.rst)"
+            name = path[:-len(".scenario")]
+            combinations = [doc for doc in app.env.found_docs if doc.startswith(name + "@")]
+            return f"[{link[1]}]({up}{min(combinations, default=name)}.rst)"
         return f"[{link[1]}]({up}code/{path}.rst)"
 
     source[0] = re.sub(r"\[([^][]+)\]\(((?:\.\./)+[\w./]+)\)", page, source[0])

@@ -36,10 +36,13 @@ static int add_scenarios(feature_registry *registry, char *folder)
     int code = load_find(&folder, 1, &list);
     for (size_t i = 0; i < list.n; i++) {
         load l;
-        if (load_scenario(&l, list.at[i].path.at, NULL))
+        if (load_scenario(&l, list.at[i].path.at, NULL)) {
+            if (*scenario_combination(l.scenario)) /* all combinations count as their file */
+                *strrchr(list.at[i].short_name.at, '@') = '\0';
             add_scenario(registry, &list.at[i], l.scenario);
-        else
+        } else {
             cmd_worsen(&code, load_print_mistakes(&l));
+        }
         load_free(&l);
     }
     load_list_free(&list);

@@ -76,6 +76,18 @@ static void list_combinations(const char *path, const sim_engine *engine,
     load_free(&l);
 }
 
+void load_combinations(const char *path, const scenario_overrides *over, files_list *out)
+{
+    if (may_have_combinations(path)) {
+        /* Another engine may lack what only some combinations need. */
+        list_combinations(path, &sim_engine_native, over, out);
+        if (!out->n && sim_engine_used() != &sim_engine_native)
+            list_combinations(path, sim_engine_used(), over, out);
+    }
+    if (!out->n)
+        files_list_add(out, path);
+}
+
 /* ---- names ------------------------------------------------------------------------ */
 
 /* The nearest folder of an absolute path that is called "scenarios"; 0: there is none. */
@@ -210,13 +222,8 @@ static int add_combinations(load_list *out, const char *path, const char *given,
                             const scenario_overrides *over)
 {
     files_list paths = {0};
-    if (may_have_combinations(path)) {
-        /* Another engine may lack what only some combinations need. */
-        list_combinations(path, &sim_engine_native, over, &paths);
-        if (!paths.n && sim_engine_used() != &sim_engine_native)
-            list_combinations(path, sim_engine_used(), over, &paths);
-    }
-    int code = paths.n ? CMD_OK : add_found(out, path, given);
+    int code = CMD_OK;
+    load_combinations(path, over, &paths);
     for (size_t i = 0; i < paths.n; i++)
         cmd_worsen(&code, add_found(out, paths.at[i], given));
     files_list_free(&paths);

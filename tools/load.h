@@ -85,6 +85,8 @@ typedef struct load {
     files_list read;   /* the file and its includes, also those that could not be read */
 } load;
 
+/* Fills an empty list with the paths of the scenario's combinations, or with its own path. */
+void load_combinations(const char *path, const scenario_overrides *over, files_list *out);
 /* Appends the path of the file that holds this scenario or combination. */
 void load_source_path(const char *path, sim_text *out);
 /* Reads and parses.  False when there is anything wrong; load_print_mistakes() says what. */

@@ -86,7 +86,10 @@ def show_prints_conditions_and_draws_notes(t):
     r.expect(0, out=['n1 log "1@1 2@1" commit 1', "n1 -> n2 AppendEntries term 1, held"])
     lines = re.findall(r"^    (n\d .*)", r.out, re.M)
     check(len(lines) == 6, r.story())
-    check("n3 crashed term 1" in next(Path(t.folder).rglob("*.svg")).read_text(), "the picture lacks the note")
+    check(
+        "n3 crashed term 1" in next(Path(t.folder).rglob("*.svg")).read_text(),
+        "the picture lacks the note",
+    )
     passes(t, start + "; ".join("expect " + line for line in lines))
 
 
@@ -133,11 +136,28 @@ def one_of_several_violations_can_be_expected(t):
 
 @test
 def new_words_are_still_names(t):
-    for word in ("or", "most", "has", "sees", "match", "committed", "nodes", "with", "show", "converge"):
-        run(t, f"cluster a {word} c; elect {word}; expect a {word} term 1 vote {word} and leader "
-            f"{word} and c config a {word} c; hold a -> c {word}").expect(0)
-        run(t, f'define {word} n; propose $n "add 1" as {word}; end; cluster 1; elect n1; '
-            f"{word} n1; expect {word} ok and not {word} failed").expect(0)
+    for word in (
+        "or",
+        "most",
+        "has",
+        "sees",
+        "match",
+        "committed",
+        "nodes",
+        "with",
+        "show",
+        "converge",
+    ):
+        run(
+            t,
+            f"cluster a {word} c; elect {word}; expect a {word} term 1 vote {word} and leader "
+            f"{word} and c config a {word} c; hold a -> c {word}",
+        ).expect(0)
+        run(
+            t,
+            f'define {word} n; propose $n "add 1" as {word}; end; cluster 1; elect n1; '
+            f"{word} n1; expect {word} ok and not {word} failed",
+        ).expect(0)
     run(t, "cluster A B PreVote; hold A -> B PreVote; timeout A; settle; expect queue 2").expect(0)
 
 

@@ -40,6 +40,10 @@ def other_subcommands_take_combinations(t):
     t.wavetank("run", "--every-order", "x.scenario").expect(1, out="3 passed, 1 failed")
     t.wavetank("run", f"found/{FAILING}.scenario").expect(1, out="0 passed, 1 failed")
     t.wavetank("replay", "--at", "1", FAILING + ".scenario").expect(0, out="n5")
+    t.wavetank("shrink", "x.scenario").expect(1)
+    t.wavetank("run", "found/x-shrunk.scenario").expect(1, out="n1 pre_candidate")
+    t.write("held.scenario", "with cluster 3 5\nelect n1\nhold AppendEntries\nconverge\n")
+    t.wavetank("fuzz", "held.scenario", "--seeds", "1..50").expect(0)
     t.wavetank("docs", "x.scenario").expect(1)
     check(all(t.exists(f"out/rst/{name}.rst") for name in NAMES), "a page is missing")
 
@@ -74,14 +78,21 @@ def an_option_is_overridden_and_recorded(t):
     t.write("x.scenario", STORY)
     t.wavetank("run", "--option", "pre_vote=off", "x.scenario").expect(0, out="2 passed")
     check(header(t, "x@cluster=5")["options"]["pre_vote"] == "off", "the override is lost")
-    for wrong, hint in [("pre_vote", "NAME=VALUE"), ("prevote=on", "'pre_vote'"), ("pre_vote=2", "on or off")]:
+    for wrong, hint in [
+        ("pre_vote", "NAME=VALUE"),
+        ("prevote=on", "'pre_vote'"),
+        ("pre_vote=2", "on or off"),
+    ]:
         t.wavetank("run", "--option", wrong, "x.scenario").expect(2, err=hint)
 
 
 @test
 def keep_going_reports_every_failure(t):
-    t.write("x.scenario", "cluster 3\nexpect leader\nconverge\nnever leader within 1s\n"
-            "await n1 term 9 within 1s\nexpect leader\n")
+    t.write(
+        "x.scenario",
+        "cluster 3\nexpect leader\nconverge\nnever leader within 1s\n"
+        "await n1 term 9 within 1s\nexpect leader\n",
+    )
     places = [f"x.scenario:{line}:" for line in range(2, 7)]
     t.wavetank("run", "x.scenario").expect(1, not_out=places[1:])
     r = t.wavetank("run", "--keep-going", "x.scenario")
@@ -106,8 +117,14 @@ def keep_going_reaches_a_later_violation(t):
 def watch_runs_again_after_each_change(t):
     t.wavetank("run", "--watch", "-").expect(2, err="standard input")
     t.write("s/x.scenario", 'include "../a.inc"\ncluster 3\nact\nexpect leader\n')
-    with subprocess.Popen([PROGRAM, "run", "--watch", "s"], cwd=t.folder, env=t.environment(),
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+    with subprocess.Popen(
+        [PROGRAM, "run", "--watch", "s"],
+        cwd=t.folder,
+        env=t.environment(),
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    ) as process:
 
         def expect_round(summary):
             output = ""

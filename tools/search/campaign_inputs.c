@@ -79,8 +79,8 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
                : CMD_OK;
 }
 
-int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
-                        search_verdict *verdict)
+static int judge_combination(const campaign *c, const char *path, sim_text *text,
+                             search_verdict *verdict)
 {
     sim_text flat = {0};
     const int code = read_flat(path, c->searches, &flat);
@@ -88,6 +88,23 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
     return text->len ? judge(c, path, text->at, verdict) : code;
+}
+
+/* Of several combinations, takes the first that fails. */
+int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
+                        search_verdict *verdict)
+{
+    files_list paths = {0};
+    int code = CMD_OK;
+    load_combinations(path, NULL, &paths);
+    *verdict = (search_verdict){.result = VERDICT_PASSED};
+    for (size_t i = 0; i < paths.n && code == CMD_OK && verdict->result == VERDICT_PASSED;
+         i++) {
+        sim_text_clear(text);
+        code = judge_combination(c, paths.at[i], text, verdict);
+    }
+    files_list_free(&paths);
+    return code;
 }
 
 int campaign_read_known(campaign *c, const char *folder)
@@ -127,7 +144,7 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
             out->setup_end = out->text.len;
         }
         if (i < lines.n &&
-            !search_line_is(lines.at[i], "bug engine tolerant expect note section"))
+            !search_line_is(lines.at[i], "bug engine tolerant expect note show section"))
             search_lines_copy(&lines, i, i + 1, &out->text);
     }
     search_verdict verdict;

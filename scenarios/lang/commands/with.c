@@ -166,7 +166,8 @@ const scenario_command_info lang_with_commands[] = {
      .text = "It takes the place of the `cluster`, `option`, `seed` or `app` line. Each "
              "combination has its own name, trace and result. To select one combination of "
              "`x.scenario`, give the path `x@cluster=5,pre_vote=on.scenario` to any "
-             "subcommand. `run --option` replaces the `with` line of that option.",
+             "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
+             "first. `run --option` replaces the `with` line of that option.",
      .example = "with cluster 3 5\nwith pre_vote on off\nelect n1\nexpect all follows n1\n",
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_with, .definable = true}},
     {0},
