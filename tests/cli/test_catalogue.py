@@ -64,7 +64,8 @@ def it_runs_quickly_and_every_trace_replays(t):
     traces = []
     for folder, _, files in os.walk(t.path("out/json")):
         traces += [os.path.join(folder, f) for f in files]
-    check(len(traces) == len(scenarios()), f"{len(traces)} traces")
+    stories = {trace.split("@cluster=")[0] for trace in traces}
+    check(len(stories) == len(scenarios()), f"{len(traces)} traces")
     for trace in traces[::7]:
         t.wavetank("replay", trace).expect(0, out="the same again")
 
