@@ -163,6 +163,7 @@ if not is_top
   subdir_done()
 endif
 subdir('tools/install')
+subdir('tools/editors')
 
 # C-Raft as a plug-in, build/craft.so, where Debian's libraft-dev is installed.
 craft_dep = dependency('raft', required: false)

@@ -3,18 +3,21 @@
 #include "scenarios/lang/scenario.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
+#include "tools/editors/highlighting.h"
 #include "traces/trace.h"
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { REFERENCE, COMPLETION, MAN, COMMANDS };
+enum { REFERENCE, COMPLETION, MAN, COMMANDS, VIM, TEXTMATE };
 
 static const cmd_option options[] = {
     [REFERENCE] = {"reference", 0, NULL, "the reference of the language, in Markdown"},
     [COMPLETION] = {"completion", 0, NULL, "completion for bash"},
     [MAN] = {"man", 0, NULL, "the manual page: wavetank help --man | man -l -"},
     [COMMANDS] = {"commands", 0, NULL, "the reference of the subcommands, in Markdown"},
+    [VIM] = {"vim", 0, NULL, "the syntax of scenarios for Vim (see docs/editors.md)"},
+    [TEXTMATE] = {"textmate", 0, NULL, "the same as a TextMate grammar, for VS Code"},
     {0},
 };
 
@@ -303,6 +306,10 @@ static int action(const cmd_args *args)
         add_man(args->all, &out);
     else if (args->value[COMMANDS])
         add_commands_reference(args->all, &out);
+    else if (args->value[VIM])
+        highlighting_vim(&out);
+    else if (args->value[TEXTMATE])
+        highlighting_textmate(&out);
     else if (args->rest_n == 0)
         add_overview(args->all, &out);
     else

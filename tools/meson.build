@@ -18,6 +18,7 @@ tools_files = files(
   'cmd_replay.c',
   'cmd_run.c',
   'cmd_version.c',
+  'editors/highlighting.c',
   'load.c',
   'load_features.c',
   'load_traces.c',

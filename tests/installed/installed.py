@@ -21,6 +21,9 @@ section "n1 leads"
 """
 WANTED = {"bin/wavetank", "share/man/man1/wavetank.1", "share/pkgconfig/wavetank.pc",
           "share/bash-completion/completions/wavetank"}
+WANTED |= {f"share/wavetank/editors/vim/{kind}/wavetank.vim" for kind in ("syntax", "ftdetect", "ftplugin")}
+WANTED |= {f"share/wavetank/editors/vscode/{name}.json"
+           for name in ("package", "language-configuration", "wavetank.tmLanguage")}
 HEADERS = {f"include/wavetank/sim/{h}.h"
            for h in ("engine", "outbox", "types", "base/arena", "base/hints", "base/pool")}
 

@@ -1,0 +1,1 @@
+autocmd BufNewFile,BufRead *.scenario setlocal filetype=wavetank
