@@ -14,7 +14,7 @@ report(lang_parser *p, lang_place place, const char *hint, const char *format, v
 {
     sim_text t = {0};
     sim_text_vformat(&t, format, args);
-    lang_report(p->diags, place, hint, t.at);
+    lang_report(p->diags, place, !hint && p->hints_forms ? lang_hint_forms(p) : hint, t.at);
     sim_text_free(&t);
 }
 

@@ -28,6 +28,7 @@ struct lang_parser {
     uint32_t n, at;
     const scenario_command_info *command;
     const scenario_command_info *condition; /* that is being read, or NULL */
+    bool hints_forms; /* a mistake in this line without a hint of its own gets the forms */
     bool dry; /* a definition that nobody calls: its mistakes are reported, it does nothing */
     /* What was set up so far */
     const char **names; /* of the nodes, by id; [0] is "", a NULL follows the last */

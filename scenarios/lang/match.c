@@ -94,6 +94,7 @@ bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out)
 
 bool lang_parse_wide_filter(lang_parser *p, lang_filter *out)
 {
+    p->hints_forms = true;
     return parse_filter(p, true, parse_nodes_before_type, out);
 }
 

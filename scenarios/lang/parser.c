@@ -96,8 +96,9 @@ void lang_parse_line(lang_parser *p)
     if (p->dry && p->command->ops->phase != LANG_ACT)
         return;
     lang_args args = {.each = p->command->ops->each, .needs = p->command->ops->needs};
-    if (!in_phase(p) || !p->command->ops->parse(p, &args) ||
-        !lang_engine_can(p, tokens, args.needs))
+    const bool parsed = in_phase(p) && p->command->ops->parse(p, &args);
+    p->hints_forms = false;
+    if (!parsed || !lang_engine_can(p, tokens, args.needs))
         return;
     if (!p->dry && p->command->ops->phase == LANG_ACT)
         add_step(p, &args);

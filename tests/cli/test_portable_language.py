@@ -65,7 +65,7 @@ def converge_reaches_what_can_be_reached(t):
         "converge; expect n2 has five and n5 commit 2; heal; converge; expect all follows n3",
     )
     stuck = ELECTED + "hold n1 -> n3; " + FIVE + "converge"
-    run(t, stuck).expect(1, out=["n3 is still behind n1 after 32 heartbeats", "held"])
+    run(t, stuck).expect(1, out=["after 32 heartbeats", "Why it waits", "(held, line 3)"])
     run(t, "cluster 3; converge").expect(1, out="no leader is running")
     run(t, "cluster 3; tolerant; converge").expect(0)
 
@@ -167,6 +167,9 @@ def misuse_gets_position_and_hint(t):
         ("hold n1 -> n2 RequestVot", 15, "did you mean 'RequestVote'"),
         ("release", 8, "write: release"),
         ("drop all n1 -> n2 n9", 19, "the cluster is"),
+        ("drop all n1 -> n2 n2", 19, "write: drop"),
+        ("hold #0", 6, "write: hold"),
+        ("expect n1 sees all match 1", 16, "write: expect NODES sees"),
         ("converge n1", 10, "write: converge"),
         ("show n1", 8, "write: show"),
         ("show node", 6, "did you mean 'nodes'"),

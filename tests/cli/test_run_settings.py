@@ -3,8 +3,9 @@
 import json
 import signal
 import subprocess
+import sys
 
-from harness import PROGRAM, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, check, main, needs_bugs, test
 
 STORY = "with cluster 3 5\nwith pre_vote on off\ntimeout n1\nexpect queue 2 or n1 candidate\n"
 NAMES = [f"x@cluster={n},pre_vote={switch}" for n in (3, 5) for switch in ("on", "off")]
@@ -57,6 +58,7 @@ def mistakes_in_any_combination_stop_all(t):
         ("cluster 3\nwith prevote on", "2:6", "did you mean 'pre_vote'"),
         ("cluster 3\nwith cluster 5", "2:6", "second 'cluster'"),
         ("with cluster 3 3", "1:16", "listed twice"),
+        ("with cluster 3 99", "1:16", "at most 64"),
         ("with cluster a b", "1:14", "not a number"),
         ("with cluster", "1:13", "a value is missing"),
         (f"with cluster {many}\nwith seed {many}", "2:1", "400 combinations, and the limit is 256"),
@@ -65,6 +67,15 @@ def mistakes_in_any_combination_stop_all(t):
         for command in ("check", "run"):
             r = t.wavetank(command, "x.scenario").expect(2, err=[f":{place}:", message, "= "])
             check(r.err.count("error:") == 1 and not t.exists("out"), r.story())
+
+
+@test
+def only_what_an_engine_lacks_is_not_applicable(t):
+    engine = f"{sys.executable} -B {ROOT}/sim/engines/new/python/main.py"
+    t.write("x.scenario", "cluster 3\nwith pre_vote on off\nelect n1\nconverge\n")
+    t.write("y.scenario", "cluster 3\nelect n1\nexpect n1 sees n2 match 1\n")
+    r = t.wavetank("run", "--engine", engine, ".")
+    r.expect(0, out=["1 passed, 0 failed, 2 not applicable", "a leader's view"])
 
 
 @test

@@ -152,6 +152,7 @@ static bool parse_held_messages(lang_parser *p, lang_args *out)
             p->n = i;
     const bool valid = (p->at == p->n && p->n < all) || parse_cut(p, out);
     p->n = all;
+    p->hints_forms = true;
     if (!valid || !lang_parse_type_and_id(p, &out->filter) || !lang_parse_done(p))
         return false;
     return !out->filter.id || !out->both ||

@@ -10,6 +10,7 @@ static bool parse_show(lang_parser *p, lang_args *out)
 {
     static const char *const words[] = {[SHOW_NODES] = "nodes", [SHOW_QUEUE] = "queue", NULL};
     const lang_token *first = lang_peek(p);
+    p->hints_forms = true;
     if (!first)
         return lang_need(p, "what to show") != NULL;
     const bool all_nodes =

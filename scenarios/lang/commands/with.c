@@ -112,6 +112,7 @@ static bool parse_with(lang_parser *p, lang_args *out)
         return false;
     if (!lang_peek(p))
         return lang_need(p, "a value") != NULL;
+    p->hints_forms = true;
     lang_axis axis = {.name = settings[row], .n = p->n - p->at};
     return add_axis(p, &axis) && parse_chosen(p, row >= OWN_COMMANDS, axis.chosen, out);
 }

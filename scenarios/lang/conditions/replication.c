@@ -124,6 +124,7 @@ static bool parse_sees(lang_parser *p, lang_predicate *out)
 {
     const lang_token *word = &p->tokens[p->at - 1];
     sim_id follower = 0;
+    p->hints_forms = true;
     if (!lang_parse_node_name(p, &follower))
         return false;
     out->node.fixed = sim_one(follower);
