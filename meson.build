@@ -150,9 +150,10 @@ if is_top and not meson.is_cross_build()
 endif
 
 # The program stands at build/wavetank; scripts, tests and people rely on that.
+wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
+  outside_dep, sim_dep, libedit, jansson]
 wavetank = executable('wavetank', tools_files, include_directories: root,
-  dependencies: [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
-    outside_dep, sim_dep, libedit, jansson],
+  dependencies: wavetank_deps,
   link_depends: released_libraries, build_by_default: is_top, install: is_top)
 
 if not is_top

@@ -61,7 +61,7 @@ if not fuzz
       '@OUTPUT1@'])
   wavetank_added = executable('wavetank-additions', added, include_directories: root,
     objects: wavetank.extract_all_objects(recursive: false), build_by_default: false,
-    dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, outside_dep, sim_dep, jansson])
+    dependencies: wavetank_deps)
   test('additions to the language', python, args: [additions, 'try', wavetank_added,
     files('extending.md')], protocol: 'tap', env: cross_env, suite: 'docs')
 endif

@@ -42,8 +42,8 @@ START_TEST(an_election_is_told_from_cause_to_effect)
         "15 <14 n2 disk op durable write 1 term 1 vote n1\n"
         "16 <15 n2 send id 2 from n2 to n1 type RequestVoteReply term 1 granted yes\n"
         "17 <16 n1 deliver id 2 from n2 to n1 type RequestVoteReply\n"
-        "18 <17 n1 role from candidate to leader why elected by a majority | role leader "
-        "leader n1\n"
+        "18 <17 n1 role from candidate to leader why elected by a majority causes 5 17 "
+        "| role leader leader n1\n"
         "19 <17 n1 append index 1 entries 1 | last 1@1\n"
         "20 <17 n1 send id 3 from n1 to n2 type AppendEntries term 1 prev 0@0 commit 0 entries "
         "1\n"
@@ -57,7 +57,7 @@ START_TEST(an_election_is_told_from_cause_to_effect)
         "1 "
         "conflict 0@0\n"
         "28 <27 n1 deliver id 4 from n2 to n1 type AppendEntriesReply\n"
-        "29 <28 n1 commit from 1 to 1 | commit 1\n"
+        "29 <28 n1 commit from 1 to 1 causes 22 28 | commit 1\n"
         "30 <29 n1 apply from 1 to 1 hashes 1 | applied 1\n"
         "31 <0 note text done\n"
         "32 <0 expect condition n1 leader actual n1 leader passed yes\n"
@@ -83,7 +83,7 @@ START_TEST(an_election_is_told_from_cause_to_effect)
                      "prev 1 match 2 "
                      "conflict 0@0\n"
                      "46 <45 n1 deliver id 6 from n2 to n1 type AppendEntriesReply\n"
-                     "47 <46 n1 commit from 2 to 2 | commit 2\n"
+                     "47 <46 n1 commit from 2 to 2 causes 38 46 | commit 2\n"
                      "48 <47 n1 apply from 2 to 2 hashes 1 | applied 2\n"
                      "49 <48 n1 response id 1 name five status ok answer 5 at 2@1\n");
     sim_text_free(&d.text);

@@ -190,7 +190,7 @@ def a_wrong_answer_is_told_in_plain_words(t):
 def a_program_may_claim_what_it_likes(t):
     two_scenarios(t, answer('{"commit": 9007199254740992, "members": {"voters": ["n1"]}}'))
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
-        1, out="the log of n1 ends at index 0; n1 committed up to index 9007199254740992")
+        1, out=["the log of n1 ends at index 0", "n1 committed up to index 9007199254740992"])
 
 
 @test
