@@ -77,6 +77,7 @@ static const cmd_option options[] = {
 typedef struct progress {
     const load_list *list;
     bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
+    bool bless;            /* the report of a passed run says how its golden trace changed */
     size_t done;
     int code;
     size_t counts[RUN_VERDICT_COUNT];
@@ -137,7 +138,7 @@ static void print_result(void *self, size_t i, const run_result *r)
         return;
     clear_line(t);
     print_verdict(t, i, r);
-    if (r->report.len > 0) {
+    if (r->report.len > 0 && (!t->quiet || t->bless || r->verdict != RUN_PASSED)) {
         fit_print(r->report.at, stdout);
         putchar('\n');
     }
@@ -228,6 +229,7 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
     progress t = {.list = list,
                   .quiet = args->value[QUIET] != NULL,
                   .tap = args->value[TAP] != NULL,
+                  .bless = s->bless,
                   .line = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !args->value[TAP] &&
                           !args->value[QUIET]};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);

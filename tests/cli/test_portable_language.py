@@ -91,6 +91,7 @@ def show_prints_conditions_and_draws_notes(t):
         "the picture lacks the note",
     )
     passes(t, start + "; ".join("expect " + line for line in lines))
+    run(t, start + "show nodes", "-q").expect(0, not_out="n3 crashed")
 
 
 @test
