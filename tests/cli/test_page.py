@@ -10,6 +10,8 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
+import xml.etree.ElementTree as xml
 
 import browser
 from harness import PROGRAM, ROOT, Skipped, check, main, test
@@ -430,6 +432,213 @@ def of_a_long_run_only_what_is_seen_is_there(t):
     b.press("Home", "End")
     check(b.value("shown.events.words.length") > 8000, "the run is short")
     check(b.value("document.querySelectorAll('#list .event').length") < 100, "it has all rows")
+
+
+# ---- the ring and the menus ---------------------------------------------------------------------
+
+AT_REST = "shown && shownText === $('text').value && !playing && !document.getAnimations().length"
+
+
+def ring(t, text=None):
+    b = playground(t, text)
+    b.call("Emulation.setEmulatedMedia",
+           features=[{"name": "prefers-reduced-motion", "value": "reduce"}])
+    b.click("#tab_ring")
+    return b
+
+
+def act(b, target, *labels):
+    """Clicks a button or a part of the ring, and then these items of its menus."""
+    b.click(target if target[0] in "#[" else f"[data-part='{target}']")
+    for label in labels:
+        b.click(f"#menu [data-label^='{label}']")
+    b.wait(AT_REST)
+
+
+def labels(b, selector):
+    return b.value(f"[...document.querySelectorAll('#ring {selector}')].map(x => x.ariaLabel)")
+
+
+def downloaded(t, b, label, ending):
+    folder = tempfile.mkdtemp(dir=t.folder)
+    b.call("Page.setDownloadBehavior", behavior="allow", downloadPath=folder)
+    act(b, "#export", label)
+    for _ in range(browser.PATIENCE_S * 20):
+        names = os.listdir(folder)
+        if len(names) == 1 and names[0].endswith(ending):
+            return os.path.join(folder, names[0])
+        time.sleep(0.05)
+    raise TimeoutError(f"no download: {names} {b.problems}")
+
+
+@test
+def clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
+    b = ring(t, ELECTS)
+    act(b, "#new", "5 servers")
+    b.wait("shown?.nodes.length == 5")
+    act(b, "server 0", "timeout")
+    check(labels(b, ".message") == [f"#{i} RequestVote n1 -> n{i + 1}" for i in range(1, 5)],
+          labels(b, ".message"))
+    act(b, "message 4", "drop")
+    act(b, "[data-write=settle]")
+    act(b, "server 0", "partition", "add n2", "partition")
+    check(len(labels(b, ".severed")) == 6, labels(b, ".severed"))
+    act(b, "server 0", "propose")
+    act(b, "server 2", "timeout")
+    act(b, "[data-write=settle]")
+    act(b, "server 0", "expect")
+    act(b, "server 2", "expect")
+    act(b, "link 0 2", "heal n3 -> n1")
+    check("link n1 -> n3, cut" in labels(b, ".severed"), labels(b, ".severed"))
+    act(b, "server 2", "heartbeat")
+    act(b, "[data-write=settle]")
+    act(b, "server 0", "expect")
+    shutil.copy(downloaded(t, b, "Download the scenario", ".scenario"), t.path("played.scenario"))
+    check(t.lines("played.scenario")[1:] == [
+        "cluster 5", "timeout n1", "drop #4", "settle", "partition n1 n2 | n3 n4 n5",
+        'propose n1 "add 1"', "timeout n3", "settle", "expect n1 leader term 1 commit 1",
+        "expect n3 leader term 2 commit 2", "heal n3 -> n1", "heartbeat n3", "settle",
+        "expect n1 follower term 2 commit 2"], t.read("played.scenario"))
+    t.wavetank("run", "--html", "played.scenario").expect(0)
+    run, = data_of(t.read("out/html/played.html"))["documents"]
+    check(run["events"] == b.value("shown.events"), "the command line runs it differently")
+    check(not b.problems, b.problems)
+
+
+@test
+def the_ring_works_by_keys(t):
+    b = ring(t, "cluster 3\n")
+    for keys in (["r", "Tab", "Enter", "Enter"], ["Tab"] * 3 + ["Enter", "ArrowDown", "Enter"],
+                 ["Tab", "Tab", "Enter", "h", "Enter"], ["Enter", "r", "Enter"],
+                 ["Enter", "Escape"], ["Enter", "Enter"], ["u"]):
+        b.press(*keys)
+        b.wait(AT_REST)
+    text = b.value("$('text').value")
+    check(text.endswith("\ntimeout n2\ncut n1 -> n3\nhold #1\nrelease #1\n"), text)
+    b.press("?")
+    check(b.value("$('keys').open"), "? does not list the keys")
+    b.press("Escape", "l")
+    check(b.value("!$('keys').open && !$('view_logs').hidden"), "l does not show the logs")
+    check(not b.problems, b.problems)
+
+
+@test
+def the_ring_and_the_logs_follow_the_slider(t):
+    b = ring(t, ELECTS)
+    place = "document.querySelector('[data-part=\"message 2\"] circle').cy.baseVal.value"
+    b.value("go(traffic.messages[1].sent)")
+    start = b.value(place)
+    b.value("$('slider').focus()")
+    b.press("ArrowRight")
+    check(b.value(place) > start, "the message does not move")
+    b.click("#tab_logs")
+    check(b.value("$('logs').querySelectorAll('.slot').length") == 0, "entries before the election")
+    b.value("go(traffic.messages.at(-1).sent)")
+    b.click("#play")
+    b.wait("at == shown.events.words.length && !playing")
+    check(b.value("$('logs').querySelectorAll('.slot').length") == 3, "not one entry in each log")
+
+
+@test
+def actions_in_the_ring_go_where_they_take_effect(t):
+    b = ring(t, ELECTS + "expect n3 crashed\n")
+    act(b, "server 2", "crash")
+    b.value("go(traffic.messages[2].sent)")
+    act(b, "message 3", "drop")
+    text = b.value("$('text').value")
+    check(text.endswith("timeout n1\ndeliver #1\ndrop #3\nsettle\nexpect n1 leader\ncrash n3\n"
+                        "expect n3 crashed\n") and b.value(RESULT) == "passed", text)
+
+
+@test
+def a_menu_exports_each_view_and_diagram(t):
+    b = ring(t, 'cluster 3\nsection "One"\nelect n1\nsection "Two"\nisolate n1\nelect n2\n')
+    t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
+    for view, words in ("ring", ["leader"]), ("logs", ["noop"]), ("diagram", ["One", "Two", "fill:"]):
+        b.click(f"#tab_{view}")
+        text = "".join(xml.parse(downloaded(t, b, "Download as SVG", ".svg")).getroot().itertext())
+        check(all(word in text for word in words), f"{view}: {text}")
+    b.value("navigator.clipboard.writeText = async text => { window.copied = text; }")
+    act(b, "#export", "Copy as PlantUML")
+    check(b.value("copied") == t.read("out/plantuml/a_2.puml"), b.value("copied"))
+    b.press("Home")
+    act(b, "#export", "Copy as Mermaid")
+    check(b.value("copied") == t.read("out/mermaid/a_1.mmd"), b.value("copied"))
+    check(not b.problems, b.problems)
+
+
+@test
+def a_menu_plants_and_removes_a_bug(t):
+    b = playground(t, 'about """\nTwo candidates.\n"""\ncluster 3\ntimeout n1\ntimeout n2\nsettle\n')
+    act(b, "#plant", "vote_twice")
+    check("cluster 3\nbug vote_twice\n" in b.value("$('text').value"), b.value("$('text').value"))
+    check(b.value(RESULT) == "violation", b.value(RESULT))
+    act(b, "#plant", "vote_twice")
+    check(b.value(RESULT) == "passed", b.value(RESULT))
+
+
+@test
+def an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
+    b = ring(t)
+    stale = b.value("$('documents').focus(); $('documents').value = 1; $('documents').onchange()"
+                    f".then(() => {RESULT} + $('ring').textContent + $('pictures').textContent)")
+    check(stale == "", f"the previous run stays under the new title: {stale}")
+    b.wait(RESULT + " == 'not solved yet'")
+    check(b.value("$('goal').innerText").strip() == "Goal: Make n2 the leader.", b.value("$('goal').innerText"))
+    check(b.value("!document.querySelector('.bad') && !failureBehind(0)"), "it looks like a failure")
+    b.press(*"timeout ")
+    b.value("$('documents').focus()")
+    b.press(*"n2")
+    b.wait(AT_REST)
+    act(b, "[data-write=settle]")
+    check(b.value(RESULT) == "solved", b.value("$('text').value"))
+    b.click("#next")
+    b.wait(f"subject === documents[2] && {RESULT} == 'not solved yet' && $('next').hidden")
+    check(not b.problems, b.problems)
+
+
+@test
+def a_half_typed_word_is_flagged_when_the_caret_leaves(t):
+    b = playground(t, ELECTS)
+    put_caret(b, 6)
+    b.value("$('text').addEventListener('input', () => clearTimeout(typingTimer))")  # no pause
+    b.type("partit")
+    b.wait("$('why').textContent == 'typing…'")
+    check(b.value("!document.querySelector('.wrong, .bad, .old')"), "it is flagged at once")
+    b.press("ArrowUp")
+    b.wait(RESULT + " == 'mistakes'")
+
+
+@test
+def help_is_wrapped_once(t):
+    b = playground(t, ELECTS)
+    put_caret(b, 5)
+    b.wait("$('help').textContent.startsWith('expect - ')")
+    _, forms, prose, *_ = b.value("$('help').textContent").split("\n\n")
+    check("\n" in forms and "\n" not in prose and len(prose) > 200, (forms, prose))
+
+
+@test
+def filters_conditions_and_combinations_run_in_the_ring(t):
+    b = ring(t, "with cluster 3 5\nhold n1 -> n2 RequestVote\ntimeout n1\nsettle\n"
+             'release n1 -> n2 RequestVote\npropose n1 "add 5" as five\ndrop all n1 -> n2 n3\n'
+             "converge\nshow n1 log\nexpect n1 commit at most 3\nexpect n2 leader or n1 leader\n"
+             "expect five committed and n3 has five\nexpect n1 sees n2 match 2\n")
+    check(b.value(RESULT) == "passed" and len(labels(b, ".server")) == 5, b.value("$('why').textContent"))
+    check("2@1" in b.value("$('report').textContent"), b.value("$('report').textContent"))
+    b.value("$('combination').value = 'cluster=3'; $('combination').onchange()")
+    b.wait("document.querySelectorAll('.server').length == 3")
+
+
+@test
+def a_phone_shows_a_legible_picture_first(t):
+    b = playground(t, ELECTS.replace("3", "5"))
+    b.size(390, 844, narrow=True)
+    b.open(t.path("page.html"))
+    b.wait("!!document.querySelector('.picture svg')")
+    top, scale = b.value("(x => [x.getBoundingClientRect().top, x.getScreenCTM().a])"
+                         "(document.querySelector('.picture svg'))")
+    check(top < 200 and scale > 0.95, (top, scale))
 
 
 # ---- for everyone -------------------------------------------------------------------------------

@@ -66,6 +66,7 @@ function revealLine(line) {
         edit.scrollTop = row.offsetTop - edit.clientHeight * 0.4;
 }
 function followCaret() {
+    if (withheld && caret().line !== typingLine) stopTyping();
     light(caret().line);
     help();
     if (!shown) return;
@@ -90,7 +91,7 @@ function putCaret(line) {
 const GAP = /^([^]*^ *# your lines.*\n)[^]*?(^ *# end of your lines[^]*)$/m;
 let gap = null; // { before, behind }: the texts around it
 let lastGood = '';
-let bugNames = [];
+let knownBugs = []; // [name, summary]
 
 function findGap() {
     const [, before, behind] = GAP.exec($('text').value) ?? [];
@@ -109,8 +110,26 @@ function keepGiven() {
     }
     lastGood = text.value;
 }
+// The line that ends the gap.
+const goalLine = () => (gap ? $('text').value.slice(0, -gap.behind.length).split('\n').length : Infinity);
+
+// The goal is the last paragraph of the first comment, or else the expectations behind the gap.
+function showGoal(solved) {
+    $('goal').hidden = !gap;
+    if (!gap) return;
+    const comment = /(^ *#(?! your lines).*\n)+/m.exec(gap.before)?.[0] ?? '';
+    const paragraphs = comment.replace(/^ *#( hidden bug.*| )?/gm, '').trim().split(/\n\n+/);
+    const here = documents.findIndex(d => d.text.startsWith(gap.before));
+    const next = here < 0 ? -1 : documents.findIndex((d, i) => i > here && d.text.includes('# your lines'));
+    $('goal_state').textContent = solved ? '✓ Solved:' : 'Goal:';
+    $('goal_state').className = solved ? 'good' : 'goal';
+    $('goal_text').textContent = paragraphs.at(-1) || gap.behind.match(/expect .*/g)?.join('; ');
+    $('next').hidden = !solved || next < 0;
+    $('next').textContent = `Next: ${documents[next]?.title}`;
+    $('next').onclick = () => choose(next, true);
+}
 // "hidden bug 17" plants one without saying which.
-const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m => bugNames[m[1] - 1] ?? '');
+const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m => knownBugs[m[1] - 1]?.[0] ?? '');
 
 // ---- help ---------------------------------------------------------------------------------------
 
@@ -135,8 +154,10 @@ function help() {
     if (wanted.length) worker.postMessage({ help: wanted });
     else showCommands();
 }
+// Help arrives wrapped for a terminal. Forms and examples, indented by four, keep their lines.
+const unwrap = text => text.replace(/(?<=^( {8}|)\S.{45,})\n(?: {8})?(?=\S)/gm, ' ');
 function showHelp(text) {
-    if (text) $('help').replaceChildren(make('pre', '', text));
+    if (text) $('help').replaceChildren(make('pre', '', unwrap(text)));
     else showCommands();
     $('help').scrollTop = 0;
     revealLine(lineAtHand); // it has less room now
@@ -159,12 +180,47 @@ function insert(text) {
     $('text').focus();
     document.execCommand('insertText', false, text); // old, but the only way that can be undone
 }
-function edited() {
+
+// ---- changes, by keys and by actions ------------------------------------------------------------
+
+const TYPING_MS = 1500; // a mistake in the line being typed is shown after this pause
+let typingLine = 0;
+let typingTimer;
+let withheld = null; // the answer that has such a mistake
+let earlierTexts = []; // before each action since the last key
+
+function startTyping() {
+    clearTimeout(typingTimer);
+    typingTimer = setTimeout(stopTyping, TYPING_MS);
+    typingLine = caret().line;
+    marks.delete(typingLine);
+    earlierTexts = [];
+    edited();
+}
+function stopTyping() {
+    typingLine = 0;
+    if (withheld) show(withheld);
+}
+function replaceText(text) {
+    earlierTexts.push($('text').value);
+    setText(text);
+}
+function setText(text) {
+    $('text').value = text;
+    typingLine = 0;
+    edited(run);
+}
+function undo() {
+    if (earlierTexts.length) setText(earlierTexts.pop());
+    else notify('There is no action to undo.');
+}
+function edited(rerun = runSoon) {
+    withheld = null;
     typed ||= performance.now();
     keepGiven();
     if ($('text').value.split('\n').length !== $('colours').children.length) marks = new Map();
     light(caret().line);
     colour();
-    runSoon();
+    rerun();
     keepSoon();
 }

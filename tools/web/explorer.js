@@ -20,7 +20,7 @@ function makeBox(svg) {
     const [, width, height] = /viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg);
     const at = make('div', 'picture');
     at.style.aspectRatio = `${width} / ${height}`;
-    at.style.minWidth = width * 0.68 + 'px'; // smaller, its texts could not be read
+    at.style.setProperty('--width', width + 'px');
     return { at, svg, height, first: +(/<g data-seq="(\d+)"/.exec(svg)?.[1] ?? 0), parts: null };
 }
 function mount(box) {
@@ -35,6 +35,7 @@ function mount(box) {
     paint(box);
 }
 function mountVisible() {
+    if (view !== 'diagram') return;
     const places = boxes.map(box => box.at.getBoundingClientRect()); // first, for each change costs a layout
     boxes.forEach((box, i) => {
         const near = places[i].bottom > -innerHeight / 2 && places[i].top < 1.5 * innerHeight;
@@ -72,6 +73,7 @@ function paintAll() {
     for (const box of boxes) if (box.parts) paint(box);
 }
 function reveal(moment) {
+    if (view !== 'diagram') return;
     const place = placeOf(boxes, box => box.first, moment);
     const has = b =>
         b &&
@@ -86,12 +88,8 @@ function reveal(moment) {
     const scale = picture.height / box.height;
     const top = picture.top + y * scale;
     const bottom = top + height * scale;
-    const alone = $('main').scrollHeight > $('main').clientHeight; // else the whole page scrolls
-    if (!alone && document.activeElement === $('text')) return;
-    const from = alone ? $('main').offsetTop : 0;
-    const to = $('steps').offsetTop;
-    if (top < from + 20 || bottom > to - 20)
-        (alone ? $('main') : document.scrollingElement).scrollTop += top - from - (to - from) * 0.35;
+    const { top: from, bottom: to } = $('main').getBoundingClientRect();
+    if (top < from + 20 || bottom > to - 20) $('main').scrollTop += top - from - (to - from) * 0.35;
 }
 
 // ---- any moment of the run ----------------------------------------------------------------------
@@ -113,9 +111,17 @@ const nodeOf = seq => shown.nodes[shown.events.node[seq - 1] - 1] ?? '';
 const failureBehind = seq =>
     shown.events.weight.indexOf(FAILURE, seq) + 1 || shown.events.weight.indexOf(FAILURE) + 1;
 
+function clearRun() {
+    stopPlaying();
+    shown = null;
+    layPictures([]);
+    for (const name of ['ring', 'logs', 'nodes', 'now', 'position', 'list']) $(name).replaceChildren();
+}
 function showRun(run, fromStart) {
     const hadMore = $('main').scrollTop;
     shown = run;
+    traffic = new Traffic(run.traffic);
+    stopPlaying();
     only = null;
     back = [];
     const { line, moment, words } = run.events;
@@ -159,6 +165,7 @@ function placeOf(list, numberOf, number) {
 const stateOf = (node, seq) => states[node][placeOf(states[node], state => state.seq, seq)];
 function go(seq, remember) {
     if (!shown?.events.words.length) return;
+    stopPlaying();
     if (remember) back.push(at);
     at = Math.max(1, Math.min(shown.events.words.length, seq));
     const line = shown.events.line[at - 1];
@@ -180,6 +187,7 @@ function showMoment() {
     $('now').className = weight[at - 1] === FAILURE ? 'failed' : '';
     $('to_cause').setAttribute('aria-disabled', !cause[at - 1]); // a line of the scenario has none
     showNodes();
+    drawView();
     showList(true);
 }
 function showNodes() {
@@ -279,11 +287,53 @@ function emptyList() {
     rows = new Map();
     $('list').replaceChildren(room);
 }
+
+// ---- views of the moment, and playing -----------------------------------------------------------
+
+let view = 'diagram';
+let traffic = null;
+let playing = 0; // the timer
+const serversAt = seq => shown.nodes.map((name, i) => ({ name, ...stateOf(i, seq) }));
+
 function chooseTab(name) {
-    for (const tab of ['scenario', 'events']) {
-        $(tab).hidden = tab !== name;
-        $('tab_' + tab).setAttribute('aria-selected', tab === name);
-        $('tab_' + tab).tabIndex = tab === name ? 0 : -1;
+    const chosen = $('tab_' + name);
+    if (chosen.hidden) return;
+    for (const tab of chosen.parentNode.children) {
+        $(tab.getAttribute('aria-controls')).hidden = tab !== chosen;
+        tab.setAttribute('aria-selected', tab === chosen);
+        tab.tabIndex = tab === chosen ? 0 : -1;
     }
-    showList(true);
+    if (!$('view_' + name)) return showList(true);
+    view = name;
+    if (!shown) return;
+    drawView();
+    mountVisible();
+    reveal(shown.events.moment[at - 1]);
+}
+function drawView() {
+    if (view === 'ring') drawRing($('ring'), serversAt(at), traffic, at);
+    if (view === 'logs') drawLogs($('logs'), serversAt(at));
+}
+// Steps through the messages and changes after `from`, and skips some if `stepsMax` requires it.
+function play(from, to, stepsMax = Infinity) {
+    const moves = new Set(traffic.messages.flatMap(message => [message.sent, message.end]));
+    const stops = listed.filter(seq => seq > from && seq < to && (moves.has(seq) || shown.events.weight[seq - 1]));
+    const stride = Math.max(1, Math.ceil(stops.length / stepsMax));
+    const advance = i => {
+        go(stops[i] ?? to);
+        if (i >= stops.length) return;
+        playing = setTimeout(advance, 220, i + stride);
+        $('play').textContent = 'pause';
+    };
+    advance(0);
+}
+function stopPlaying() {
+    clearTimeout(playing);
+    if (playing) $('play').textContent = 'play';
+    playing = 0;
+}
+function togglePlaying() {
+    const last = shown.events.words.length;
+    if (playing) stopPlaying();
+    else play(at < last ? at : 0, last);
 }

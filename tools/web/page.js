@@ -3,7 +3,8 @@
 // Everything that is known about a run comes from trace_export_page() in C, either stored in the
 // page or made anew by the worker; here it is looked up and shown.  Texts of a scenario or a trace
 // become textContent; only the pictures are markup, and their texts were escaped where they were
-// drawn.  template.py puts the texts WORKER and WELCOME, editor.js and explorer.js before this.
+// drawn.  template.py puts the texts WORKER and WELCOME, the modules, editor.js and explorer.js
+// before this.
 
 const EVENTS_MAX = 50000; // a run that does not end by itself ends here; the catalogue's have 11,000
 const PATIENCE_MS = 10000; // for one that makes no events either
@@ -101,7 +102,7 @@ function run() {
     const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
     const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
     const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
-    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, width: widthOfPictures() };
+    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, goalLine: goalLine(), width: widthOfPictures() };
     runNext();
 }
 // On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
@@ -118,12 +119,12 @@ function runNext() {
         PATIENCE_MS,
     );
 }
-function learn({ names, commands: rows }) {
+function learn({ names, bugs, commands: rows }) {
     if (commands.length) return; // a worker that took over
     const css = { command: 'command', bug: 'bug' };
     words = new Map(names.map(([kind, name]) => [name, css[kind] ?? 'word']));
     for (const [, name] of rows) words.set(name, 'command');
-    bugNames = names.filter(([kind]) => kind === 'bug').map(([, name]) => name);
+    knownBugs = bugs;
     const describes = ([group]) => group === rows[0][0]; // a beginner looks for the others
     commands = [...rows.filter(row => !describes(row)), ...rows.filter(describes)];
     helped = null;
@@ -137,6 +138,7 @@ function learn({ names, commands: rows }) {
 let documents = []; // { path, title, text }, and all that is known of its run when that is stored
 let subject = {}; // the one at hand
 let shown = null; // the run that the pictures show
+let shownText = ''; // the scenario of that run
 let marks = new Map(); // of lines: what stands behind them
 let combination = ''; // of the `with` lines; '': all, up to the first that fails
 
@@ -146,7 +148,17 @@ function open(chosen) {
     $('text').value = subject.text;
     $('text').readOnly = !module;
     marks = new Map();
+    id++; // an answer that is on its way belongs to the previous scenario
+    withheld = playFrom = null;
+    typingLine = 0;
+    earlierTexts = [];
+    say('', 'running…', '');
+    clearRun();
     findGap();
+    showGoal(false);
+    $('reported').hidden = $('combination').hidden = true;
+    $('moves').hidden = !module || !subject.text;
+    $('plant').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
     $('text').setSelectionRange(start, start);
     lineAtHand = caret().line;
@@ -155,7 +167,7 @@ function open(chosen) {
     chooseTab(subject.text ? 'scenario' : 'events');
     $('tab_scenario').hidden = !subject.text;
     $('main').scrollTop = $('edit').scrollTop = 0;
-    if (subject.events) show({ mistakes: [], run: subject }, true);
+    if (subject.events) show({ mistakes: [], run: subject, text: $('text').value }, true);
     else run();
     help();
 }
@@ -168,8 +180,11 @@ function say(result, why, css) {
 // What the command line says by `wavetank help` stands below the scenario here.
 const hintHere = hint => hint.replace(/'wavetank help \w+' lists/, 'the help below lists');
 function show(answer, fromStart) {
-    const { mistakes, run } = answer;
+    const { mistakes, run, unmet } = answer;
     const errors = mistakes.filter(m => !m.warning);
+    withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
+    if (withheld) return say('', 'typing…', '');
+    if (run) shownText = answer.text;
     marks = new Map();
     for (const m of mistakes)
         mark(m.line, {
@@ -182,6 +197,7 @@ function show(answer, fromStart) {
         for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
         const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
         if (line) marks.set(+line, [{ css: 'bad', text: why }]);
+        if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
     }
     if (errors.length)
         say(
@@ -189,13 +205,17 @@ function show(answer, fromStart) {
             `${plural(errors.length, 'mistake')}: line ${errors[0].line}: ${errors[0].text}`,
             'bad',
         );
+    else if (unmet) say('not solved yet', unmet.why, 'goal');
     else sayResult(run);
+    showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
     $('report').textContent = answer.report ?? '';
     $('reported').hidden = !answer.report;
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
     colour();
     if (run) showRun(run, fromStart);
+    if (run && playFrom !== null) playAction();
+    playFrom = null;
     const start = typed;
     typed = 0;
     requestAnimationFrame(() =>
@@ -235,6 +255,102 @@ function mark(line, m) {
     marks.set(line, [...(marks.get(line) ?? []), m]);
 }
 
+// ---- actions: the ring and the menus ------------------------------------------------------------
+
+let playFrom = null; // the last event before the action whose run is awaited
+let noticeTimer;
+const showMenu = (anchor, menu) => openMenu($('menu'), anchor.getBoundingClientRect(), menu);
+
+function notify(text) {
+    $('notice').textContent = text;
+    clearTimeout(noticeTimer);
+    noticeTimer = setTimeout(() => ($('notice').textContent = ''), 2500);
+}
+// New lines go to the end of the scenario or of the gap, or before a line that stops the run.
+function stage() {
+    const text = $('text').value;
+    const lines = shown.events.line;
+    const isEditable = line => !gap || (line >= gap.before.split('\n').length && line <= goalLine());
+    const before = line => (traffic.commands.find(seq => lines[seq - 1] === line) ?? lines.length + 1) - 1;
+    const end = (gap ? text.slice(0, -gap.behind.length) : text).trimEnd().split('\n').length + 1;
+    const stop = traffic.violation ? lines[failureBehind(0) - 1] : +/^line (\d+)/.exec(shown.why)?.[1];
+    const line = stop < end && isEditable(stop) ? stop : end;
+    const at = before(line === end ? lines.find(later => later >= end) : line);
+    const write = (added, where) => {
+        playFrom = where === line ? at : before(where);
+        replaceText(insertLines(text, where, added));
+        notify(`Line ${where}: ${added.replaceAll('\n', '; ')}`);
+    };
+    return { text, line, at, lines, servers: serversAt(at), traffic, isEditable, write, go };
+}
+function playAction() {
+    const to = shown.result === 'passed' && !traffic.violation ? stage().at : at;
+    if (matchMedia('(prefers-reduced-motion: reduce)').matches) go(to);
+    else play(playFrom, to, 12);
+}
+// Says why if the answer is no.
+function canAct() {
+    if ($('moves').hidden) notify('This is a stored run. It cannot be changed here.');
+    else if (!shown || shownText !== $('text').value) notify('The scenario has a mistake, or is still running.');
+    else return true;
+    return false;
+}
+function offerActions(element) {
+    if (!element || !canAct()) return;
+    const { part } = element.dataset;
+    const anchor = element.getBoundingClientRect();
+    const now = stage();
+    const menu = menuOf(now, part);
+    stopPlaying();
+    if (!part.startsWith('message')) go(now.at);
+    if (shown.result !== 'passed' || traffic.violation) menu.note ||= `The action goes before line ${now.line}.`;
+    focusPart($('ring'), part); // the dialog returns the focus there
+    openMenu($('menu'), anchor, menu);
+}
+function offerBugs() {
+    const text = $('text').value;
+    const items = knownBugs.map(([label, summary]) => ({
+        label,
+        hint: bugLine(label).test(text) ? '✓ planted; choose it again to remove it' : summary,
+        act: () => replaceText(toggleBug(text, label)),
+    }));
+    showMenu($('plant'), { title: 'Plant a bug', items });
+}
+function offerClusters() {
+    const start = async size => {
+        await leave(-1);
+        open({ text: `scenario "My scenario"\ncluster ${size}\n` });
+        keep();
+    };
+    const items = [3, 4, 5, 7].map(size => ({ label: `${size} servers`, act: () => start(size) }));
+    showMenu($('new'), { title: 'New scenario', items });
+}
+function offerExports() {
+    if (!shown) return notify('There is no run to export.');
+    const name = shown.title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
+    const section = traffic.sectionAt(at);
+    const svg = () => (view === 'diagram' ? stackPictures(shown.pictures, pictureStyle) : standalone($(view)));
+    const copy = async (text, ending) => {
+        try {
+            await navigator.clipboard.writeText(text);
+            notify('Copied');
+        } catch {
+            download(`${name}_${section}.${ending}`, text);
+            notify('The clipboard is not available, so the diagram was downloaded.');
+        }
+    };
+    const copying = (format, text, ending) =>
+        text && { label: `Copy as ${format}`, hint: `section ${section}, at the slider`, act: () => copy(text, ending) };
+    const text = $('text').value;
+    const items = [
+        { label: 'Download as SVG', hint: `the ${view}`, act: () => download(`${name}.svg`, svg()) },
+        copying('PlantUML', shown.plantuml[section], 'puml'),
+        copying('Mermaid', shown.mermaid[section], 'mmd'),
+        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, text) },
+    ];
+    showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
+}
+
 // ---- keys and clicks ----------------------------------------------------------------------------
 
 function step(by, wanted = () => true) {
@@ -257,39 +373,75 @@ const keys = {
     b: () => back.length && go(back.pop()),
     f: () => failureBehind(at) && go(failureBehind(at), true),
     0: () => only !== null && filter(only),
+    ' ': togglePlaying,
+};
+function enter(tab, name) {
+    chooseTab(tab);
+    if (name === 'ring') focusPart($('ring'), 'server 0');
+    else $(name).focus();
+}
+// These work without events.
+const pageKeys = {
+    '?': () => $('keys').showModal(),
+    d: () => enter('diagram', 'main'),
+    r: () => enter('ring', 'ring'),
+    l: () => enter('logs', 'main'),
+    v: () => enter('events', 'list'),
+    e: () => enter('scenario', 'text'),
+    u: undo,
 };
 function press(key) {
-    if (!shown?.events.words.length) return false;
-    if (keys[key]) keys[key]();
+    if (pageKeys[key]) pageKeys[key]();
+    else if (!shown?.events.words.length) return false;
+    else if (keys[key]) keys[key]();
     else if (/^[1-9]$/.test(key) && shown.nodes[key - 1]) filter(shown.nodes[key - 1]);
     else return false;
     return true;
 }
+let browsing = false; // arrows move through the closed list of scenarios, which keeps the focus
+function keyDown(e) {
+    const { target, key } = e;
+    if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector('dialog[open]')) return;
+    if (target === $('text')) {
+        if (key === 'Escape') $('main').focus();
+    } else if (target.tagName === 'SELECT' && key !== '?') {
+        browsing = /^(Arrow|Page|Home|End)/.test(key);
+        if (module && /^\S$/.test(key)) enter('scenario', 'text'); // a letter would choose another scenario
+    } else if (target.role === 'tab' && /^Arrow(Left|Right)$/.test(key)) {
+        const tabs = [...target.parentNode.children].filter(tab => !tab.hidden);
+        const other = tabs.at((tabs.indexOf(target) + (key === 'ArrowLeft' ? -1 : 1)) % tabs.length);
+        other.click();
+        other.focus();
+    } else if (target.dataset.part && (key === 'Enter' || key === ' ')) {
+        e.preventDefault();
+        offerActions(target);
+    } else {
+        const isNative = key === ' ' ? target.matches('button, summary') : target === $('slider') && key.length > 1;
+        if (!isNative && press(key)) e.preventDefault();
+    }
+}
 function listen() {
-    $('text').addEventListener('input', edited);
+    $('text').addEventListener('input', startTyping);
+    $('text').addEventListener('blur', stopTyping);
     document.addEventListener('selectionchange', () => document.activeElement === $('text') && followCaret());
-    document.addEventListener('keydown', e => {
-        if (e.target === $('text')) {
-            if (e.key === 'Escape') $('main').focus();
-        } else if (e.target.role === 'tab' && /^Arrow(Left|Right)$/.test(e.key)) {
-            const other = e.target === $('tab_events') ? 'scenario' : 'events';
-            if (!$('tab_' + other).hidden) {
-                chooseTab(other);
-                $('tab_' + other).focus();
-            }
-        } else if (
-            !['SELECT', 'INPUT'].includes(e.target.tagName) &&
-            !e.ctrlKey &&
-            !e.metaKey &&
-            !e.altKey &&
-            press(e.key)
-        ) {
-            e.preventDefault();
-        }
-    });
+    document.addEventListener('keydown', keyDown);
+    $('ring').onpointerdown = stopPlaying; // a redrawing before the release would lose the click
+    $('ring').onclick = e => offerActions(e.target.closest('[data-part]'));
+    for (const button of document.querySelectorAll('[data-write]'))
+        button.onclick = () => {
+            if (!canAct()) return;
+            const { write, line } = stage();
+            write(button.dataset.write, line);
+        };
+    $('undo').onclick = undo;
+    $('new').onclick = offerClusters;
+    $('plant').onclick = offerBugs;
+    $('export').onclick = offerExports;
+    $('show_keys').onclick = pageKeys['?'];
+    $('keys').onclick = () => $('keys').close();
     for (const button of document.querySelectorAll('[data-key]'))
         button.onclick = () => press(button.dataset.key);
-    for (const tab of ['scenario', 'events']) $('tab_' + tab).onclick = () => chooseTab(tab);
+    for (const tab of document.querySelectorAll('[role=tab]')) tab.onclick = () => chooseTab(tab.id.slice(4));
     $('slider').oninput = () => go(+$('slider').value);
     $('list').addEventListener('scroll', () => showList());
     $('main').addEventListener('scroll', mountVisible);
@@ -307,12 +459,8 @@ function listen() {
         const at = line || (g && shown.events.line[g.dataset.seq - 1]);
         if (at) putCaret(at);
     };
-    $('documents').onchange = async () => {
-        const chosen = +$('documents').value;
-        if ($('text').value !== subject.text) await keep();
-        history.pushState(chosen, '', location.pathname + location.search);
-        open(documents[chosen]);
-    };
+    $('documents').onpointerdown = () => (browsing = false);
+    $('documents').onchange = () => choose(+$('documents').value, !browsing);
     $('share').onclick = async () => {
         await keep();
         try {
@@ -342,8 +490,19 @@ async function keep() {
     const link = await linkOf($('text').value);
     if (written === subject) history.replaceState(history.state ?? 0, '', link);
 }
+async function leave(next) {
+    if ($('text').value !== subject.text) await keep();
+    history.pushState(next, '', location.pathname + location.search);
+}
+async function choose(next, focus) {
+    await leave(next);
+    open(documents[next]);
+    // On a touch screen the focus would bring up a keyboard that hides the goal.
+    if (gap && focus && !matchMedia('(pointer: coarse)').matches) $('text').focus({ preventScroll: true });
+}
 async function openAddress() {
-    const stored = documents[history.state] ?? documents[0];
+    const isNew = history.state < 0 && location.hash; // it inherits no seed and no bugs
+    const stored = isNew ? { text: '' } : (documents[history.state] ?? documents[0]);
     if (!location.hash.startsWith('#s=') || !module) return open(stored);
     const text = await textOfLink(location.hash).catch(() => BROKEN_LINK);
     open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going });
@@ -353,10 +512,12 @@ const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choo
 // ---- light and dark -----------------------------------------------------------------------------
 
 const sheet = new CSSStyleSheet();
+let pictureStyle = '';
 const darkWanted = matchMedia('(prefers-color-scheme: dark)');
 function theme(styles, name) {
     document.documentElement.dataset.theme = name;
-    sheet.replaceSync(styles[name]);
+    pictureStyle = styles[name];
+    sheet.replaceSync(pictureStyle);
 }
 
 // The list on top shows what is open: one of its own, or what was made of it.
@@ -401,5 +562,6 @@ function fillDocuments() {
     $('share').hidden = !module;
     fillDocuments();
     listen();
+    chooseTab(view);
     await openAddress();
 })().catch(problem => say('cannot start', `this browser lacks something: ${problem}`, 'bad'));

@@ -4,14 +4,24 @@ import base64
 import hashlib
 import json
 import os
+import re
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+MODULES = ("traffic", "ring", "menu", "actions", "downloads")
 
 
 def read(name):
     with open(os.path.join(HERE, name), encoding="utf-8") as f:
         return f.read()
+
+
+def module(name):
+    """An ES module as part of one script: its exports become global, the rest stays private."""
+    text = read(name)
+    names = ", ".join(re.findall(r"^export \w+ (\w+)", text, re.M))
+    body = re.sub(r"^export |^import .*\n|^ */\*\*(?s:.*?)\*/\n", "", text, flags=re.M)
+    return f"const {{ {names} }} = (() => {{\n{body}return {{ {names} }};\n}})();\n"
 
 
 def hash_of(text):
@@ -32,6 +42,7 @@ def main():
     worker = read("wasm.js") + read("worker.js")
     script = (f"'use strict';\nconst WORKER = {json.dumps(worker)};\n"
               f"const WELCOME = {json.dumps(read('welcome.scenario'))};\n"
+              + "".join(module(f"{name}.mjs") for name in MODULES)
               + read("editor.js") + read("explorer.js") + read("page.js"))
     assert "</script" not in script and "<!--" not in script
     style = read("page.css")

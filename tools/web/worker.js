@@ -1,16 +1,29 @@
 // worker.js - runs one scenario at a time, so that the page never waits; the page ends it when a
 // run takes too long.  Stands behind wasm.js.
 let opened;
+
+// An exercise that misses its goal has not failed: it is shown up to the first unmet line.
+function runToGoal(wavetank, job) {
+    const answer = wavetank.run(job);
+    const [, line, why] = /^line (\d+): ([^]*)/.exec(answer.run?.why ?? '') ?? [];
+    if (!(line >= job.goalLine) || answer.run.result === 'violation') return answer;
+    const text = job.text.split('\n', line - 1).join('\n');
+    const shorter = wavetank.run({ ...job, text, combination: answer.combination });
+    return { ...answer, ...(shorter.run && { run: shorter.run, report: shorter.report }), unmet: { line: +line, why } };
+}
 onmessage = async ({ data }) => {
     if (data.module) opened = openWavetank(data.module);
     const wavetank = await opened;
     if (data.module) {
-        postMessage({ words: wavetank.words() });
+        const words = wavetank.words();
+        const summary = name => / - ([^]*?)\n\n/.exec(wavetank.help(name))?.[1];
+        words.bugs = words.names.filter(([kind]) => kind === 'bug').map(([, name]) => [name, summary(name)]);
+        postMessage({ words });
     } else if (data.help) {
         postMessage({ help: data.help.map(word => wavetank.help(word)).find(text => text) ?? '' });
     } else {
         try {
-            postMessage({ id: data.id, answer: wavetank.run(data) });
+            postMessage({ id: data.id, answer: { ...runToGoal(wavetank, data), text: data.text } });
         } catch (problem) {
             // a trap: the page starts another
             postMessage({ id: data.id, trap: String(problem) });

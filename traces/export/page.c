@@ -81,6 +81,28 @@ static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t 
     return good;
 }
 
+static bool open_diagram(void *self, const char *suffix, trace_sink *sink)
+{
+    pictures *p = self;
+    trace_out_put(p->o, p->any ? "," : "");
+    trace_out_json_text(p->o, suffix);
+    trace_out_char(p->o, ':');
+    p->any = false; /* no comma between key and value */
+    return open_picture(self, suffix, sink);
+}
+
+/* An object with the text of each section, by its number. */
+static bool put_diagrams(trace_out *o, const trace *t, const char *key,
+                         bool (*write)(const trace *, trace_files))
+{
+    pictures p = {.o = o};
+    trace_out_json_text(o, key);
+    trace_out_put(o, ":{");
+    const bool good = write(t, (trace_files){open_diagram, close_picture, &p});
+    trace_out_put(o, "},");
+    return good;
+}
+
 /* ---- events --------------------------------------------------------------------------- */
 
 /* What a reader who looks for something looks for, as explorer.js knows it. */
@@ -222,6 +244,75 @@ static void put_nodes(trace_out *o, const trace *t)
     trace_model_free(m);
 }
 
+/* ---- traffic: rows [seq, kind, values…] for tools/web/traffic.mjs ----------------------- */
+
+/* Ends the previous row. */
+static void next_row(trace_out *o, const trace_event *e, const char *kind)
+{
+    trace_out_put(o, "],[");
+    put_number(o, e->seq);
+    trace_out_json_text(o, kind);
+    trace_out_char(o, ',');
+}
+
+static void put_sent(trace_out *o, const trace_event *e, uint64_t id)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (!m->head.from || !m->head.to)
+        return;
+    next_row(o, e, "send");
+    put_number(o, id);
+    put_number(o, m->head.from - 1U);
+    put_number(o, m->head.to - 1U);
+    trace_out_json_text(o, m->type);
+    trace_out_put(o, m->reply ? ",true" : ",false");
+}
+
+/* One text for each sender, with a 1 for each receiver that it cannot reach. */
+static void put_links(trace_out *o, trace_model *m, const trace_event *e)
+{
+    uint32_t n;
+    trace_model_seek(m, e->seq);
+    const trace_node *nodes = trace_model_nodes(m, &n);
+    next_row(o, e, "links");
+    trace_out_put(o, "[\"");
+    for (uint32_t from = 0; from < n; from++) {
+        trace_out_put(o, from ? "\",\"" : "");
+        for (uint32_t to = 0; to < n; to++)
+            trace_out_char(o, sim_has(nodes[from].cut_to, (sim_id)(to + 1)) ? '1' : '0');
+    }
+    trace_out_put(o, "\"]");
+}
+
+static void put_traffic(trace_out *o, const trace *t)
+{
+    trace_model *m = trace_model_new(t);
+    trace_out_put(o, "\"traffic\":[[0,\"section\",0");
+    for (uint64_t i = 0; i < t->events_n; i++) {
+        const trace_event *e = &t->events[i];
+        if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DUPLICATE) {
+            put_sent(o, e, e->kind == SIM_EVENT_SEND ? e->as->message.id : e->as->message.copy);
+        } else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP) {
+            next_row(o, e, e->kind == SIM_EVENT_DROP ? "drop" : "deliver");
+            trace_out_json_u64(o, e->as->message.id);
+        } else if (e->kind == SIM_EVENT_HOLD &&
+                   (e->as->message.released || !e->as->message.due)) {
+            next_row(o, e, e->as->message.released ? "release" : "hold");
+            trace_out_json_u64(o, e->as->message.id);
+        } else if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL) {
+            put_links(o, m, e);
+        } else if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_COMMAND) {
+            next_row(o, e, e->kind == SIM_EVENT_SECTION ? "section" : "command");
+            trace_out_json_u64(o, e->section);
+        } else if (e->kind == SIM_EVENT_VIOLATION) {
+            next_row(o, e, "violation");
+            trace_out_json_text(o, e->as->violation.invariant);
+        }
+    }
+    trace_out_put(o, "]],");
+    trace_model_free(m);
+}
+
 /* ---- the scenario ---------------------------------------------------------------------- */
 
 /* Each line that includes a file becomes a comment. */
@@ -273,8 +364,11 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     if (t->header.overrides_n)
         put_texts(o, "overrides", t->header.overrides, t->header.overrides_n);
     if (t->header.keep_going)
-        trace_out_put(o, "\"keep_going\":true,");
-    const bool good = put_pictures(o, t, width, moments);
+        trace_out_put(o, ",\"keep_going\":true");
+    const bool good = put_pictures(o, t, width, moments) &&
+                      put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
+                      put_diagrams(o, t, "mermaid", trace_export_mermaid);
+    put_traffic(o, t);
     put_events(o, t, moments);
     put_nodes(o, t);
     trace_out_put(o, "\"format\":1}");
