@@ -50,7 +50,40 @@ def a_section_of_each_kind():
         "partitions/partitioned_leader_steps_down.scenario",
         "log/full_disk_stops_the_server.scenario",
         "elections/heartbeats_prevent_elections.scenario",
+        "bugs/vote_twice.scenario",
         "snapshots/chunks.scenario")]
+
+
+def both_dialects(t, text, code, section):
+    t.scenario("a.scenario", text)
+    t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(code)
+    return t.read(f"out/plantuml/a_{section}.puml"), t.read(f"out/mermaid/a_{section}.mmd")
+
+
+@test
+def they_show_standing_partitions_leaders_and_expectations(t):
+    for text in both_dialects(t, 'cluster 3\nsection "A"\nelect n1\nisolate n1\nsection "B"\n'
+                              "elect n2\nexpect n2 leader\ncrash n1\n", 0, 2):
+        places = [text.index(part) for part in (
+            "\nactivate n1", "still cut: n1 | n2 n3", "quorum: n2 n3\nactivate n2", "✓ n2 leader",
+            "crash\ndeactivate n1")]
+        check(places == sorted(places) and "●" not in text, text)
+
+
+@test
+def they_mark_the_causes_of_a_failure(t):
+    texts = both_dialects(t, "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\n"
+                          "deliver n2 -> n3\nsettle\n", 1, 1)
+    for text in texts:
+        check(text.count("①") == text.count("②") == 2 and ": ● RequestVote" in text, text)
+    pale = [line for line in texts[0].splitlines() if "-[#" in line]
+    check(pale and not any("●" in line for line in pale), texts[0])
+
+
+@test
+def they_say_why_a_run_is_stuck(t):
+    for text in both_dialects(t, "cluster 3\ncrash n2 n3\ntimeout n1\nsettle until n1 leader\n", 1, 1):
+        check("n2" in text.partition("Why it waits")[2], text)
 
 
 @test

@@ -4,6 +4,8 @@
  * One walk over the events writes an arrow for each message that arrives, a cross for each that
  * does not, and notes.  PlantUML and Mermaid understand nearly the same lines; where they
  * differ, the dialects below say how.  The words are those of the debugger (shorthand.h). */
+#include "traces/picture/cuts.h"
+#include "traces/picture/focus.h"
 #include "traces/shorthand.h"
 
 #include <ctype.h>
@@ -22,15 +24,20 @@ enum {
 
 /* ---- dialects ------------------------------------------------------------------------ */
 
+typedef enum tone { PLAIN, PALE, PASSED, FAILED, LINKS, TONES } tone;
+
 typedef struct dialect {
     const char *begin, *end;
     const char *line_break;
-    const char *title;  /* NULL: it would cut off a long one, so the title is a note */
-    const char *quote;  /* around the label of a participant */
-    const char *cross;  /* the head of an arrow that does not arrive */
-    const char *failed; /* the colour of a note about a failure */
-    const char *marks;  /* characters that it would not show as they are */
+    const char *title;        /* NULL: it would cut off a long one, so the title is a note */
+    const char *quote;        /* around the label of a participant */
+    const char *cross;        /* the head of an arrow that does not arrive */
+    const char *notes[TONES]; /* the colour of a note; NULL: the usual */
+    const char *leader;       /* the colour of a leader's bar */
+    const char *pale_arrow, *pale_text; /* for what did not lead to the failure */
+    const char *marks;                  /* characters that it would not show as they are */
     void (*put_mark)(sim_text *out, unsigned char c);
+    bool closes_bars; /* it draws a bar only if the bar ends */
 } dialect;
 
 static void put_plantuml_mark(sim_text *out, unsigned char c)
@@ -44,13 +51,23 @@ static void put_mermaid_mark(sim_text *out, unsigned char c)
 }
 
 static const dialect plantuml = {
-    .begin = "@startuml\nhide footbox\nskinparam ParticipantPadding 20",
+    .begin =
+        "@startuml\nhide footbox\nskinparam ParticipantPadding 20\n"
+        "skinparam ArrowColor #1F2328\nskinparam NoteBackgroundColor #FFF8D6\n"
+        "skinparam NoteBorderColor #AAB6C3\nskinparam SequenceLifeLineBorderColor #59636E\n"
+        "skinparam ParticipantBorderColor #59636E\nskinparam Shadowing false",
     .end = "@enduml\n",
     .line_break = "\\n",
     .title = "\ntitle ",
     .quote = "\"",
     .cross = ">x",
-    .failed = " #FDECEA",
+    .notes = {[PALE] = " #FFFFFF",
+              [PASSED] = " #E6F6EA",
+              [FAILED] = " #FDECEA",
+              [LINKS] = " #DDE3EA"},
+    .leader = " #8FDBA3",
+    .pale_arrow = "[#AAB6C3]",
+    .pale_text = "<color:#8C959F>",
     .marks = "<>~\\%$&/",
     .put_mark = put_plantuml_mark,
 };
@@ -61,9 +78,12 @@ static const dialect mermaid = {
     .title = NULL,
     .quote = "",
     .cross = "x",
-    .failed = "",
+    .leader = "",
+    .pale_arrow = "",
+    .pale_text = "",
     .marks = "<:#;&\\",
     .put_mark = put_mermaid_mark,
+    .closes_bars = true,
 };
 
 typedef struct diagram {
@@ -71,6 +91,10 @@ typedef struct diagram {
     const dialect *is;
     sim_text out, words; /* words: what is said next, before it is escaped */
     int note_of;         /* whose note the last line is; NOBODY: it is none, or everybody's */
+    tone tone;           /* of the last line */
+    trace_model *model;
+    trace_focus focus;
+    sim_set leaders; /* whose bar is open */
 } diagram;
 
 /* ---- text ---------------------------------------------------------------------------- */
@@ -121,6 +145,7 @@ static void put_text(diagram *d, const char *s)
             *s == ' ' && on_line > LINE_COLUMNS && strnlen(s, REST_BYTES) == REST_BYTES;
         if (*s == '\n' || is_full) {
             sim_text_put(&d->out, d->is->line_break);
+            sim_text_put(&d->out, d->tone == PALE ? d->is->pale_text : "");
             on_line = 0;
         } else if (unsafe) {
             sim_text_char(&d->out, ' ');
@@ -136,6 +161,7 @@ static void put_text(diagram *d, const char *s)
 /* Says what is in d->words, and empties them. */
 static void put_words(diagram *d)
 {
+    sim_text_put(&d->out, d->tone == PALE ? d->is->pale_text : "");
     put_text(d, d->words.at);
     sim_text_clear(&d->words);
 }
@@ -157,10 +183,10 @@ static void put_node(diagram *d, int node)
 /* ---- lines: each begins with its own newline, so that a note can go on ------------------ */
 
 /* NOBODY: over all nodes.  What is said of one node at a stretch is one note. */
-static void put_note(diagram *d, int node, bool failed)
+static void put_note(diagram *d, int node, tone shade)
 {
     int last = (int)d->t->header.nodes_n - 1;
-    if (node != NOBODY && node == d->note_of) {
+    if ((node != NOBODY || shade == PASSED) && node == d->note_of && shade == d->tone) {
         sim_text_put(&d->out, d->is->line_break);
     } else {
         sim_text_put(&d->out, "\nnote over ");
@@ -169,11 +195,67 @@ static void put_note(diagram *d, int node, bool failed)
             sim_text_put(&d->out, ", ");
             put_node(d, last);
         }
-        sim_text_put(&d->out, failed ? d->is->failed : "");
+        sim_text_put(&d->out, d->is->notes[shade] ? d->is->notes[shade] : "");
         sim_text_put(&d->out, " : ");
     }
     d->note_of = node;
+    d->tone = shade;
     put_words(d);
+}
+
+/* Begins the words of an event with its part in the failure: a fact's number, or a dot. */
+static tone mark_cause(diagram *d, const trace_event *e)
+{
+    if (!trace_focus_has(&d->focus, e->seq))
+        return PALE;
+    sim_text_put(&d->words, e->seq == d->focus.facts[0] ? "① " : "");
+    sim_text_put(&d->words, e->seq == d->focus.facts[1] ? "② " : "");
+    sim_text_put(&d->words, d->focus.led && !d->words.len ? "● " : "");
+    return PLAIN;
+}
+
+static void put_arrow(diagram *d, int from, int to, bool dashed, bool lost)
+{
+    sim_text_char(&d->out, '\n');
+    put_node(d, from);
+    sim_text_format(&d->out, " -%s%s%s ", d->tone == PALE ? d->is->pale_arrow : "",
+                    dashed ? "-" : "", lost ? d->is->cross : ">>");
+    put_node(d, to);
+    sim_text_put(&d->out, " : ");
+    put_words(d);
+    d->note_of = NOBODY;
+}
+
+/* Opens or closes the bar on a leader's lifeline. */
+static void toggle_leader(diagram *d, sim_id id)
+{
+    d->leaders ^= sim_one(id);
+    const bool leads = sim_has(d->leaders, id);
+    sim_text_put(&d->out, leads ? "\nactivate " : "\ndeactivate ");
+    put_node(d, id - 1);
+    sim_text_put(&d->out, leads ? d->is->leader : "");
+}
+
+/* Whether the bar differs from the node's role after this event. */
+static bool leader_changes(diagram *d, sim_id id, uint64_t seq)
+{
+    uint32_t n;
+    trace_model_seek(d->model, seq);
+    const trace_node *node = &trace_model_nodes(d->model, &n)[id - 1];
+    return (!node->crashed && strcmp(node->role, "leader") == 0) != sim_has(d->leaders, id);
+}
+
+/* The links that are cut after this event, if any. */
+static void put_cuts(diagram *d, uint64_t seq)
+{
+    sim_arena arena = {0};
+    trace_model_seek(d->model, seq);
+    const server_cuts *cuts = trace_cuts_of(&arena, d->model);
+    if (cuts) {
+        sim_text_format(&d->words, "still cut: %s", trace_cuts_words(&arena, d->t, cuts));
+        put_note(d, NOBODY, LINKS);
+    }
+    sim_arena_free(&arena);
 }
 
 static void put_message(diagram *d, const trace_event *e)
@@ -181,16 +263,10 @@ static void put_message(diagram *d, const trace_event *e)
     const trace_event *send = trace_send_of(d->t, e);
     const trace_envelope *m = trace_envelope_of(e);
     const int from = m->head.from - 1, to = m->head.to - 1;
-    const bool lost = e->kind == SIM_EVENT_DROP, answer = m->reply;
+    const bool lost = e->kind == SIM_EVENT_DROP;
     if (from == NOBODY || to == NOBODY)
         return;
-    sim_text_char(&d->out, '\n');
-    put_node(d, from);
-    sim_text_put(&d->out, answer ? " --" : " -");
-    sim_text_put(&d->out, lost ? d->is->cross : ">>");
-    sim_text_char(&d->out, ' ');
-    put_node(d, to);
-    sim_text_put(&d->out, " : ");
+    d->tone = mark_cause(d, e);
     trace_message_words(send, &d->words);
     if (send->as->message.forged)
         sim_text_put(&d->words, " (forged)");
@@ -198,8 +274,7 @@ static void put_message(diagram *d, const trace_event *e)
         sim_text_format(&d->words, "\nlost: %s", sim_drop_name(e->as->message.drop));
     else if (e->as->message.ignored)
         sim_text_format(&d->words, "\nignored: %s", e->as->message.ignored);
-    put_words(d);
-    d->note_of = NOBODY;
+    put_arrow(d, from, to, m->reply, lost);
 }
 
 /* ---- events -------------------------------------------------------------------------- */
@@ -211,22 +286,59 @@ static bool is_shown(const trace_event *e)
         [SIM_EVENT_SEND] = true,    [SIM_EVENT_APPEND] = true,  [SIM_EVENT_APPLY] = true};
     if (e->kind == SIM_EVENT_DISK) /* what goes well is not worth a note */
         return !trace_disk_is(e, "submitted") && !trace_disk_is(e, "durable");
-    if (e->kind == SIM_EVENT_EXPECT)
-        return trace_is_failure(e);
     return !hidden[e->kind];
+}
+
+static void put_change(diagram *d, const trace_event *e)
+{
+    const int node = e->node_id - 1;
+    const tone shade = mark_cause(d, e);
+    const sim_set quorum = trace_quorum(d->t, e);
+    trace_event_words(d->t, e, &d->words);
+    if (quorum) {
+        sim_arena arena = {0};
+        sim_text_format(&d->words, "\nquorum: %s", trace_servers_words(&arena, d->t, quorum));
+        sim_arena_free(&arena);
+    }
+    const bool changes_role =
+        e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART;
+    if (changes_role && e->node_id && leader_changes(d, e->node_id, e->seq)) {
+        d->tone = shade; /* PlantUML begins and ends a bar only at an arrow */
+        put_arrow(d, node, node, false, false);
+        toggle_leader(d, e->node_id);
+    } else {
+        put_note(d, node, shade);
+    }
+    if (e->kind == SIM_EVENT_HEAL)
+        put_cuts(d, e->seq);
+}
+
+static void put_failure(diagram *d, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_VIOLATION &&
+        (e->seq == d->focus.end || e->as->violation.one_seq == d->focus.facts[0]))
+        sim_text_format(&d->words, "VIOLATION of %s (%s):\n① %s\n② %s",
+                        e->as->violation.invariant, e->as->violation.cite, e->as->violation.one,
+                        e->as->violation.other);
+    else
+        trace_event_words(d->t, e, &d->words);
+    put_note(d, NOBODY, FAILED);
 }
 
 static void put_event(diagram *d, const trace_event *e)
 {
-    bool failed = e->kind == SIM_EVENT_EXPECT || e->kind == SIM_EVENT_VIOLATION;
     if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP) {
         put_message(d, e);
-    } else if (is_shown(e)) {
-        if (e->kind == SIM_EVENT_NOTE)
-            sim_text_put(&d->words, e->as->text.text);
-        else
-            trace_event_words(d->t, e, &d->words);
-        put_note(d, failed ? NOBODY : e->node_id - 1, failed);
+    } else if (trace_is_failure(e)) {
+        put_failure(d, e);
+    } else if (e->kind == SIM_EVENT_EXPECT) {
+        sim_text_format(&d->words, "✓ %s", e->as->expect.condition);
+        put_note(d, NOBODY, PASSED);
+    } else if (e->kind == SIM_EVENT_NOTE) {
+        sim_text_put(&d->words, e->as->text.text);
+        put_note(d, e->node_id - 1, PLAIN);
+    } else if (is_shown(e) || e->seq == d->focus.facts[0] || e->seq == d->focus.facts[1]) {
+        put_change(d, e);
     }
 }
 
@@ -291,11 +403,12 @@ static void put_title(diagram *d, const char *section)
         sim_text_format(&d->words, "\n%s", section);
     for (uint32_t i = 0; i < h->bugs_n; i++)
         sim_text_format(&d->words, "%s%s", i ? " " : "\nplanted: ", h->bugs[i]);
+    sim_text_put(&d->words, d->focus.led ? "\n● led to the failure" : "");
     if (d->is->title) {
         sim_text_put(&d->out, d->is->title);
         put_words(d);
     } else {
-        put_note(d, NOBODY, false);
+        put_note(d, NOBODY, PLAIN);
     }
 }
 
@@ -319,7 +432,16 @@ static void put_nodes(diagram *d, const trace_node *nodes, uint32_t n)
 static void say_to_all(diagram *d, const char *words)
 {
     sim_text_put(&d->words, words);
-    put_note(d, NOBODY, true);
+    put_note(d, NOBODY, FAILED);
+}
+
+static void put_waiting(diagram *d)
+{
+    for (uint32_t i = 0; i < d->focus.waiting.lines_n; i++) {
+        sim_text_format(&d->words, "%s%s", i ? "" : "Why it waits:\n",
+                        d->focus.waiting.lines[i].text);
+        put_note(d, NOBODY, FAILED);
+    }
 }
 
 static void put_events(diagram *d, const span *s)
@@ -338,7 +460,7 @@ static void put_events(diagram *d, const span *s)
         sim_text_format(&d->words,
                         "left out: %" PRIu64 " heartbeats and answers that changed nothing",
                         left_out);
-        put_note(d, NOBODY, false);
+        put_note(d, NOBODY, PLAIN);
     }
     if (i < s->end)
         say_to_all(d, "the section goes on: the diagram ends here, the trace does not");
@@ -346,12 +468,18 @@ static void put_events(diagram *d, const span *s)
         say_to_all(d, "the run was cut short here");
     else if (i == t->events_n && !failed && *t->footer.why)
         say_to_all(d, t->footer.why); /* a command could not do what it says */
+    const uint64_t end = d->focus.end;
+    if (end > i && end <= s->end && trace_is_failure(&t->events[end - 1]))
+        put_failure(d, &t->events[end - 1]);
+    if (end > s->first && end <= s->end)
+        put_waiting(d);
 }
 
 static bool export_all(const trace *t, const dialect *is, trace_files files)
 {
-    diagram d = {.t = t, .is = is};
     trace_model *m = trace_model_new(t);
+    diagram d = {.t = t, .is = is, .model = m};
+    trace_focus_find(t, &d.focus);
     bool good = true;
     for (span s = {.end = first_of_sections(t)}; good && s.end < t->events_n;) {
         uint32_t n;
@@ -360,11 +488,22 @@ static bool export_all(const trace *t, const dialect *is, trace_files files)
         trace_model_seek(m, s.first);
         const trace_node *nodes = trace_model_nodes(m, &n);
         d.note_of = NOBODY;
+        d.tone = PLAIN;
         sim_text_clear(&d.out);
         sim_text_put(&d.out, d.is->begin);
         put_nodes(&d, nodes, n);
         put_title(&d, s.title);
+        for (sim_id id = 1; id <= n; id++) {
+            if (leader_changes(&d, id, s.first))
+                toggle_leader(&d, id);
+        }
+        put_cuts(&d, s.first);
         put_events(&d, &s);
+        for (sim_id id = 1; is->closes_bars && id <= n; id++) {
+            if (sim_has(d.leaders, id))
+                toggle_leader(&d, id);
+        }
+        d.leaders = 0;
         sim_text_char(&d.out, '\n');
         sim_text_put(&d.out, d.is->end);
         uint32_t section = t->events[s.end - 1].section;
@@ -376,6 +515,7 @@ static bool export_all(const trace *t, const dialect *is, trace_files files)
             good = files.close(files.self) && good;
         }
     }
+    trace_focus_free(&d.focus);
     trace_model_free(m);
     sim_text_free(&d.out);
     sim_text_free(&d.words);
