@@ -91,7 +91,7 @@ function drawLinks(svg, servers, centers, isCut) {
             const d = pathOf(along(a, b, SERVER_RADIUS), along(b, a, SERVER_RADIUS));
             add(group, 'path', { d, class: 'reach' });
             add(group, 'path', { d, class: 'wire' });
-            if (oneWay) add(group, 'path', { d: pathOf(along(a, b, 52, 7), along(a, b, 39), along(a, b, 52, -7)), class: 'head' });
+            if (oneWay) add(group, 'path', { d: pathOf(along(a, b, 52, 7), along(a, b, 39), along(a, b, 52, -7)), class: 'open_end' });
         }
     }
 }
