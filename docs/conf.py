@@ -21,12 +21,10 @@ exclude_patterns = ["examples"]
 myst_heading_anchors = 3
 smartquotes = False
 highlight_language = "scenario"
-html_theme = "basic"
-html_style = "site.css"
+html_theme = "furo"
+html_css_files = ["site.css"]
 html_static_path = ["site.css"]
 html_title = "Wavetank"
-html_sidebars = {"**": ["searchbox.html", "globaltoc.html"]}
-html_theme_options = {"globaltoc_maxdepth": 1}
 html_copy_source = False
 html_show_sourcelink = False
 html_show_copyright = False
@@ -103,7 +101,7 @@ def list_all(app, docname, source):
 
 def lead_to_playground(app, docname, source):
     """tools/docs puts the page to play with beside these; on a code host there is none."""
-    if docname in ("index", "reference/pictures"):
+    if docname in ("index", "web_page"):
         target = "../" * docname.count("/") + "playground.html"
         link = f'<p><a class="play" href="{target}">Play with scenarios in the browser</a></p>'
         title, rest = source[0].split("\n", 1)
@@ -130,12 +128,21 @@ def shape(app, doctree):
         image.setdefault("width", "100%")
 
 
-def keep_titles(app, env):
-    """Beside each page stand the titles of all.  Their headings would be copied for it each time, and
-    left out: a quarter of all work."""
-    for contents in env.tocs.values():
-        for page in contents:
-            del page[1:]
+NAVIGATION = {}
+
+
+def share_navigation(app, pagename, template, context, doctree):
+    """Pages that the sidebar does not list share one sidebar per folder. Resolving it for each
+    scenario would take a quarter of the build."""
+    resolve, folder = context["toctree"], os.path.dirname(pagename)
+
+    def shared(**options):
+        if folder not in NAVIGATION:
+            NAVIGATION[folder] = resolve(**options)
+        return NAVIGATION[folder]
+
+    if not any(pagename in listed for listed in app.env.toctree_includes.values()):
+        context["toctree"] = shared
 
 
 def setup(app):
@@ -146,4 +153,4 @@ def setup(app):
     app.connect("source-read", lead_to_playground)
     app.connect("source-read", open_exercises)
     app.connect("doctree-read", shape)
-    app.connect("env-updated", keep_titles)
+    app.connect("html-page-context", share_navigation, priority=400)  # before Furo

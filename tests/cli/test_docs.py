@@ -129,6 +129,17 @@ def a_recording_of_another_program_becomes_a_page(t):
 
 
 @test
+def a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
+    t.write("scenarios/a.scenario", 'scenario "A"\nabout "First sentence. Second sentence."\n'
+            'cluster 3\npreset elected n1\nsection "S"\nelect n2\n')
+    make(t)
+    page = t.read("o/rst/a.rst")
+    places = [page.index(part) for part in ("First sentence", "logs/a.svg", "svg/a_1.svg",
+                                            "Second sentence", ":k:`cluster`")]
+    check(places == sorted(places) and page.count("svg/a_1.svg") == 1, page)
+
+
+@test
 def pages_go_where_another_project_wants_them(t):
     write_two(t)
     t.write("project/index.rst", "Their project\n=============\n\n:doc:`raft/splits/split`\n")

@@ -20,6 +20,7 @@ python3-junitparser    module:junitparser        python3-junitparser -          
 python3-myst-parser    module:myst_parser        python3-myst-parser py3-myst-parser   python-myst-parser   -
 python3-pandas         module:pandas             python3-pandas      py3-pandas        python-pandas        -
 python3-sphinx         command:sphinx-build      python3-sphinx      py3-sphinx        python-sphinx        sphinx-doc
+furo                   module:furo               python3-furo        -                 python-sphinx-furo   -
 clang                  command:clang             clang               clang             clang                llvm
 clang-format           command:clang-format      clang-tools-extra   clang-extra-tools clang                clang-format
 clang-tidy             command:clang-tidy        clang-tools-extra   clang-extra-tools clang                llvm

@@ -1,5 +1,5 @@
-/* page.c - the page of one run: what it shows, its source, and each section with its features,
- * its picture and its condensed table. */
+/* page.c - the page of one run: one sentence, the strip of logs, each section with its picture,
+ * features and condensed table, and then the description and the source. */
 #include "tools/io/pack.h"
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
@@ -76,28 +76,45 @@ static void put_section_features(page *p, const trace_event *section)
 
 /* ---- pictures ---------------------------------------------------------------------------- */
 
-/* Those that stand there: a long section has several, one that only prepares has none. */
-static void put_pictures(page *p, uint32_t section, const char *title)
+/* False if the file does not exist below OUT. With a width, the image links to its file. */
+static bool put_image(page *p, const char *file, const char *css, const char *title)
 {
-    sim_text file = {0}, path = {0};
-    for (uint32_t number = 1;; number++) {
+    sim_text path = {0};
+    files_join(&path, use->out, file);
+    const bool exists = files_exists(path.at);
+    sim_text_free(&path);
+    if (!exists)
+        return false;
+    sim_text_put(&p->out, ".. image:: ../");
+    rst_path(&p->out, p->place, file);
+    sim_text_format(&p->out, "\n   :width: 100%%\n   :class: %s\n   :alt: ", css);
+    rst_line(&p->out, title);
+    sim_text_put(&p->out, "\n\n");
+    return true;
+}
+
+static void put_strip(page *p)
+{
+    sim_text file = {0};
+    sim_text_format(&file, "logs/%s.svg", p->place);
+    (void)put_image(p, file.at, "strip", "The logs after each section");
+    sim_text_free(&file);
+}
+
+/* Those that stand there: a long section has several, one that only prepares has none. */
+static bool put_pictures(page *p, uint32_t section, const char *title)
+{
+    sim_text file = {0};
+    uint32_t number = 0;
+    do {
         sim_text_clear(&file);
         sim_text_format(&file, "svg/%s_%" PRIu32, p->place, section);
-        if (number > 1)
+        if (++number > 1)
             sim_text_format(&file, "-%" PRIu32, number);
         sim_text_put(&file, ".svg");
-        sim_text_clear(&path);
-        files_join(&path, use->out, file.at);
-        if (!files_exists(path.at))
-            break;
-        sim_text_put(&p->out, ".. image:: ../");
-        rst_path(&p->out, p->place, file.at);
-        sim_text_put(&p->out, "\n   :width: 100%\n   :alt: "); /* so it leads to itself alone */
-        rst_line(&p->out, title);
-        sim_text_put(&p->out, "\n\n");
-    }
+    } while (put_image(p, file.at, "sequence", title));
     sim_text_free(&file);
-    sim_text_free(&path);
+    return number > 1;
 }
 
 /* ---- the condensed table ----------------------------------------------------------------- */
@@ -279,20 +296,33 @@ static void put_playground(page *p)
     sim_text_free(&packed);
 }
 
-static void put_head(page *p)
+/* Returns the part of the description that it leaves out. */
+static const char *put_head(page *p)
 {
     const trace_header *h = &p->t->header;
     sim_text_put(&p->out, ":orphan:\n\n");
     rst_roles(&p->out);
     rst_heading(&p->out, *h->title ? h->title : p->place, '=');
-    rst_text(&p->out, h->about);
+    const char *rest = rst_first_sentence(&p->out, h->about);
+    sim_text_put(&p->out, "\n\n");
+    put_result(p);
+    put_strip(p);
+    return rest;
+}
+
+static void put_scenario(page *p, bool with_description)
+{
+    const trace_header *h = &p->t->header;
+    if (with_description || h->cites_n || h->source_n)
+        rst_heading(&p->out, "The scenario", '-');
+    if (with_description)
+        rst_text(&p->out, h->about);
     sim_text_char(&p->out, '\n');
     for (uint32_t i = 0; i < h->cites_n; i++) {
         sim_text_put(&p->out, i ? "; " : "Source: ");
         rst_line(&p->out, h->cites[i]);
     }
     sim_text_put(&p->out, h->cites_n ? ".\n\n" : "");
-    put_result(p);
     if (!h->source_n)
         return;
     rst_scenario(&p->out, h->source[0].text, h->source[0].len);
@@ -313,12 +343,18 @@ static void put_sections(page *p)
         const trace_event *e = &t->events[i];
         for (end = i + 1; end < t->events_n && t->events[end].kind != SIM_EVENT_SECTION; end++)
             ;
-        const char *title = e->kind == SIM_EVENT_SECTION ? e->as->section.title : "The run";
+        const char *title = e->kind == SIM_EVENT_SECTION ? e->as->section.title
+                            : end < t->events_n          ? "Preparation"
+                                                         : "The run";
         rst_heading(&p->out, title, '-');
-        if (e->kind == SIM_EVENT_SECTION)
-            put_section_features(p, e);
-        put_pictures(p, e->section ? e->section : 1, title);
+        const bool drawn =
+            put_pictures(p, e->section || end < t->events_n ? e->section : 1, title);
+        if (!drawn) /* a preparation must not push the first picture down */
+            rst_fold_begin(&p->out, "Steps");
+        put_section_features(p, e);
         put_table(p, i + 1, end);
+        if (!drawn)
+            rst_fold_end(&p->out);
     }
 }
 
@@ -330,11 +366,12 @@ static bool write_page(const trace *t, trace_sink sink)
     else
         outputs_name(t, "", &place);
     page p = {.t = t, .place = place.at, .model = trace_model_new(t)};
-    put_head(&p);
+    const char *rest = put_head(&p);
     put_sections(&p);
     sim_text_put(&p.out, "The letters of the tables: ");
     rst_link(&p.out, p.place, "legend", "legend");
-    sim_text_put(&p.out, ".\n");
+    sim_text_put(&p.out, ".\n\n");
+    put_scenario(&p, *rest);
     const bool good = sink.write(sink.self, p.out.at, p.out.len);
     trace_model_free(p.model);
     sim_text_free(&p.out);

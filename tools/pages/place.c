@@ -79,7 +79,7 @@ static void place_picture(placer *p, const char *to, const char *path, size_t le
     const char *slash = strrchr(to, '/');
     sim_text_add(&name, to, slash ? (size_t)(slash - to) + 1 : 0);
     const size_t begin = name.len;
-    sim_text_put(&name, picture + strlen("svg/"));
+    sim_text_put(&name, picture + (strncmp(picture, "svg/", 4) == 0 ? 4 : 0));
     for (char *c = name.at + begin; *c; c++)
         *c = *c == '/' ? '-' : *c;
     if (files_read(from.at, 64 << 20, &bytes, &error))

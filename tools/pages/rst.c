@@ -119,6 +119,19 @@ void rst_cell(sim_text *out, const char *markup, bool first)
     sim_text_char(out, '"');
 }
 
+const char *rst_first_sentence(sim_text *out, const char *s)
+{
+    sim_text first = {0};
+    const char *end = strstr(s, ". "), *line = strstr(s, ".\n"), *paragraph = strstr(s, "\n\n");
+    end = line && (!end || line < end) ? line : end;
+    end = end ? end + 1 : s + strlen(s);
+    end = paragraph && paragraph < end ? paragraph : end;
+    sim_text_add(&first, s, (size_t)(end - s));
+    rst_line(out, first.at);
+    sim_text_free(&first);
+    return end + strspn(end, " \n");
+}
+
 void rst_fold_begin(sim_text *out, const char *summary)
 {
     sim_text_format(out, ".. raw:: html\n\n   <details><summary>%s</summary>\n\n", summary);

@@ -124,19 +124,6 @@ static bool find_picture(const maker *m, const pages_run *r, sim_text *file)
     return found;
 }
 
-/* The first sentence, or the first line. */
-static void put_first_sentence(sim_text *out, const char *s)
-{
-    sim_text first = {0};
-    const char *end = strstr(s, ". "), *line = strstr(s, ".\n"), *paragraph = strstr(s, "\n\n");
-    end = line && (!end || line < end) ? line : end;
-    end = end ? end + 1 : s + strlen(s);
-    end = paragraph && paragraph < end ? paragraph : end;
-    sim_text_add(&first, s, (size_t)(end - s));
-    rst_line(out, first.at);
-    sim_text_free(&first);
-}
-
 /* A row begins with a small picture; a click on it shows it whole. */
 static void put_picture(maker *m, const pages_run *r)
 {
@@ -161,7 +148,7 @@ static void put_run(maker *m, const pages_run *r)
     if (strcmp(result, "passed") != 0)
         sim_text_format(&m->out, " **(%s)**", result);
     sim_text_put(&m->out, "\n\n       ");
-    put_first_sentence(&m->out, text_of(r->metadata, "about"));
+    (void)rst_first_sentence(&m->out, text_of(r->metadata, "about"));
     sim_text_put(&m->out, "\n\n");
 }
 
