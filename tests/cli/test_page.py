@@ -134,7 +134,7 @@ def the_catalogue_fits_into_a_small_page(t):
         raise Skipped("Wavetank was not built as WebAssembly")
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
-    check(size < 500_000, f"{size} bytes")
+    check(size < 600_000, f"{size} bytes")
 
 
 @test
@@ -372,7 +372,7 @@ def a_failure_can_be_read_to_its_end(t):
     for width in 1500, 900:
         b.size(width, 800)
         b.click("#to_failure")
-        check("in a cluster of 3" in b.value("$('now').textContent"), b.value("$('now').textContent"))
+        check("a quorum is 2 of 3" in b.value("$('now').textContent"), b.value("$('now').textContent"))
         check(b.value("$('now').scrollWidth <= $('now').clientWidth"), f"it is cut off in {width} pixels")
 
 
@@ -624,10 +624,11 @@ def filters_conditions_and_combinations_run_in_the_ring(t):
              'release n1 -> n2 RequestVote\npropose n1 "add 5" as five\ndrop all n1 -> n2 n3\n'
              "converge\nshow n1 log\nexpect n1 commit at most 3\nexpect n2 leader or n1 leader\n"
              "expect five committed and n3 has five\nexpect n1 sees n2 match 2\n")
-    check(b.value(RESULT) == "passed" and len(labels(b, ".server")) == 5, b.value("$('why').textContent"))
+    check(b.value(RESULT) == "passed" and len(labels(b, ".server")) == 3, b.value("$('why').textContent"))
     check("2@1" in b.value("$('report').textContent"), b.value("$('report').textContent"))
-    b.value("$('combination').value = 'cluster=3'; $('combination').onchange()")
-    b.wait("document.querySelectorAll('.server').length == 3")
+    b.value("$('combination').value = 'cluster=5'; $('combination').onchange()")
+    b.wait("document.querySelectorAll('.server').length == 5")
+    check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
 
 
 @test

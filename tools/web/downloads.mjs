@@ -13,7 +13,11 @@ export function stackPictures(pictures, style) {
     let [width, height] = [0, 0];
     const parts = pictures.map(picture => {
         const [, wide, high] = (/viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(picture) ?? []).map(Number);
-        const part = picture.replace(/^[^]*?<svg /, `<svg y="${height}" `);
+        const part = picture.replace(
+            /^[^]*?<svg ([^>]*)/,
+            (_, attributes) =>
+                `<svg y="${height}" width="${wide}" height="${high}" ${attributes.replace(/\b(width|height)="[\d.]+\w*"/g, '')}`,
+        );
         width = Math.max(width, wide);
         height += high;
         return part;

@@ -24,7 +24,7 @@ if clang.found() and fs.is_file(wasi / 'crt1-reactor.o')
       run_files, files('wasm.c'), preserve_path_from: meson.project_source_root()),
     command: [clang, wasm_target, '-mexec-model=reactor', '-nostdlib', wasi / 'crt1-reactor.o',
       '@INPUT@', '-L' + wasi, '-lc', builtins, '-o', '@OUTPUT@',
-      '-Wl,--no-entry,--gc-sections,--strip-all',
+      '-Wl,--no-entry,--gc-sections,--strip-all,--compress-relocations',
       # The stack of 64 KiB that is usual would overflow into data, in silence.
       '-Wl,--stack-first,-z,stack-size=1048576,--max-memory=1073741824'])
 endif

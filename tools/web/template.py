@@ -13,7 +13,9 @@ MODULES = ("traffic", "ring", "menu", "actions", "downloads")
 
 def read(name):
     with open(os.path.join(HERE, name), encoding="utf-8") as f:
-        return f.read()
+        text = f.read()
+    # Indentation and comment lines would be a fifth of the script. No literal spans lines.
+    return re.sub(r"^ *(//.*\n)?", "", text, flags=re.M) if name.endswith("js") else text
 
 
 def module(name):

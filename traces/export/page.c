@@ -13,7 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ENTRIES_SHOWN = 12 }; /* of a log, the last */
+enum { ENTRIES_SHOWN = 12 };    /* of a log, the last */
+enum { PHONE_WIDTH_MAX = 480 }; /* up to here, pictures have the narrow layout of a paper */
 
 /* ---- pieces of JSON ------------------------------------------------------------------- */
 
@@ -71,11 +72,15 @@ static bool close_picture(void *self)
 static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t *moments)
 {
     pictures p = {.o = o};
+    const bool phone = width && width <= PHONE_WIDTH_MAX;
     trace_out_put(o, "\"pictures\":[");
     const bool good = trace_export_pictures(
         t,
-        &(trace_picture_options){
-            .width = width, .bare = true, .moments = moments, .prepare = true},
+        &(trace_picture_options){.width = width,
+                                 .medium = phone ? TRACE_PICTURE_PAPER : TRACE_PICTURE_SCREEN,
+                                 .bare = true,
+                                 .moments = moments,
+                                 .prepare = true},
         (trace_files){open_picture, close_picture, &p});
     trace_out_put(o, "],");
     return good;
@@ -364,7 +369,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     if (t->header.overrides_n)
         put_texts(o, "overrides", t->header.overrides, t->header.overrides_n);
     if (t->header.keep_going)
-        trace_out_put(o, ",\"keep_going\":true");
+        trace_out_put(o, "\"keep_going\":true,");
     const bool good = put_pictures(o, t, width, moments) &&
                       put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
                       put_diagrams(o, t, "mermaid", trace_export_mermaid);
