@@ -5,6 +5,7 @@ import gc
 import os
 import re
 import zlib
+from pathlib import Path
 
 from docutils import nodes
 from pygments.lexer import RegexLexer, words
@@ -145,6 +146,21 @@ def share_navigation(app, pagename, template, context, doctree):
         context["toctree"] = shared
 
 
+def repair_debian_furo(app, error):
+    """Debian 12 ships Furo with an unbundled script, an import that needs Debian's web server, and
+    no automatic dark mode. Other builds of the theme stay as they are."""
+    if error or app.builder.name != "html":
+        return
+    script, style = (Path(app.outdir, "_static", name) for name in ("scripts/furo.js", "styles/furo.css"))
+    script.write_text(re.sub(r'^import Gumshoe from "(.*)";', lambda m: (script.parent / m[1]).read_text("utf-8"),
+                             script.read_text("utf-8")), "utf-8")
+    css = re.sub(r"@import url\(/javascript/.*?\);", "body { margin: 0; }", style.read_text("utf-8"))
+    dark = re.search(r'body\[data-theme="dark"\] (\{.*?\})', css, re.S)
+    if dark and "prefers-color-scheme" not in css:
+        css += f'@media screen and (prefers-color-scheme: dark) {{ body:not([data-theme="light"]) {dark[1]} }}'
+    style.write_text(css, "utf-8")
+
+
 def setup(app):
     app.add_lexer("scenario", ScenarioLexer)
     app.connect("source-read", include_readme)
@@ -154,3 +170,4 @@ def setup(app):
     app.connect("source-read", open_exercises)
     app.connect("doctree-read", shape)
     app.connect("html-page-context", share_navigation, priority=400)  # before Furo
+    app.connect("build-finished", repair_debian_furo)
