@@ -187,6 +187,13 @@ def a_wrong_answer_is_told_in_plain_words(t):
 
 
 @test
+def a_program_may_give_the_reason_of_a_refusal(t):
+    two_scenarios(t, answer('{"do": [{"do": "send", "to": "n2", "type": "Hello", "why": "a witness"}]}'))
+    t.scenario("c.scenario", 'cluster 3\ntimeout n1\nexpect event send n1 why "a witness"\n')
+    t.wavetank("run", "--engine", ENGINE, "c.scenario").expect(0, out="1 passed")
+
+
+@test
 def a_program_may_claim_what_it_likes(t):
     two_scenarios(t, answer('{"commit": 9007199254740992, "members": {"voters": ["n1"]}}'))
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
