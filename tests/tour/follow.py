@@ -91,7 +91,7 @@ def must_show(output, shown, what):
 def type_in(command, shown):
     needs(command)
     code, output = paste(command)
-    fails = re.search(r"^failed|: error:", shown, re.M)
+    fails = re.search(r"^failed|^found |: error:", shown, re.M)
     assert bool(code) == bool(fails), f"{command}\nexit code {code}\n{output}"
     must_show(output, shown, command)
 
