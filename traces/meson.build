@@ -34,6 +34,7 @@ trace_data_files = files(
   'picture/rows.c',
   'picture/sheet.c',
   'picture/strip.c',
+  'picture/strokes.c',
   'picture/style.c',
   'picture/svg.c',
   'picture/timeline.c',

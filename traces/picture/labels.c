@@ -157,18 +157,6 @@ static void take(layout *l, layout_row *r, int32_t line, int32_t left, int32_t r
     r->lines = line + 1 > r->lines ? line + 1 : r->lines;
 }
 
-label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line, const piece *at,
-                        uint32_t n)
-{
-    label *made = sim_arena_take(&l->s->arena, sizeof *made), **end = &m->labels;
-    piece *kept = sim_arena_take(&l->s->arena, n * sizeof *kept);
-    memcpy(kept, at, n * sizeof *kept);
-    *made = (label){.side = side, .line = line, .at = kept, .n = n};
-    while (*end)
-        end = &(*end)->next;
-    return *end = made;
-}
-
 /* ---- lines ----------------------------------------------------------------------------- */
 
 enum { LINES_MAX = 8, WHOLE_MAX = 12 /* bytes; so short a text is not broken */ };

@@ -4,6 +4,7 @@
 #ifndef TRACES_PICTURE_LAYOUT_H
 #define TRACES_PICTURE_LAYOUT_H
 #include "traces/picture/excerpt.h"
+#include <string.h>
 
 enum {
     MARGIN = 158 * PX, /* at the left: time and script */
@@ -79,7 +80,17 @@ int32_t layout_stub(const layout *l); /* how long an arrow is of which one end i
 int32_t layout_break(layout *l, int32_t from, int32_t to);
 /* Sets the top of each row, after the last break. */
 void layout_stack(layout *l);
-label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line, const piece *at,
-                        uint32_t n);
+
+static inline label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line,
+                                      const piece *at, uint32_t n)
+{
+    label *made = sim_arena_take(&l->s->arena, sizeof *made), **end = &m->labels;
+    piece *kept = sim_arena_take(&l->s->arena, n * sizeof *kept);
+    memcpy(kept, at, n * sizeof *kept);
+    *made = (label){.side = side, .line = line, .at = kept, .n = n};
+    while (*end)
+        end = &(*end)->next;
+    return *end = made;
+}
 
 #endif

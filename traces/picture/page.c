@@ -15,13 +15,6 @@ static int32_t bottom_of(const page *p, int32_t row)
     return y_of(p, row) + p->l->rows[row].height;
 }
 
-void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
-{
-    p->strokes =
-        sim_grow(p->strokes, &p->strokes_capacity, p->strokes_n + 1, sizeof *p->strokes);
-    p->strokes[p->strokes_n++] = (stroke){x0, y0, x1, y1};
-}
-
 /* ---- lifelines ------------------------------------------------------------------------- */
 
 static const char *bar_of(const node_state *n)
@@ -102,41 +95,7 @@ static void draw_lifelines(page *p, sim_text *o)
 
 /* ---- arrows ---------------------------------------------------------------------------- */
 
-enum { STUB_LENGTH = 40 * PX, TIP = 8 * PX, TIP_HALF = 35 };
-
-static int32_t distance(int32_t dx, int32_t dy)
-{
-    const uint64_t square = (uint64_t)((int64_t)dx * dx + (int64_t)dy * dy);
-    uint64_t root = 0;
-    for (uint64_t bit = UINT64_C(1) << 31; bit; bit >>= 1) {
-        if ((root | bit) * (root | bit) <= square)
-            root |= bit;
-    }
-    return root ? (int32_t)root : 1;
-}
-
-static int32_t part(int32_t whole, int32_t of, int32_t by)
-{
-    return (int32_t)((int64_t)whole * of / by);
-}
-
-void page_draw_tip(sim_text *o, const char *css, const stroke *s)
-{
-    const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = distance(dx, dy);
-    const int32_t x = s->x1 - part(dx, TIP, n), y = s->y1 - part(dy, TIP, n);
-    const int32_t over = part(dx, TIP_HALF, n), aside = part(dy, TIP_HALF, n);
-    sim_text_put(o, "<path");
-    svg_attribute(o, "class", css);
-    sim_text_put(o, " d=\"");
-    const int32_t at[3][2] = {{x - aside, y + over}, {s->x1, s->y1}, {x + aside, y - over}};
-    for (int i = 0; i < 3; i++) {
-        sim_text_char(o, i ? 'L' : 'M');
-        svg_number(o, at[i][0]);
-        sim_text_char(o, ' ');
-        svg_number(o, at[i][1]);
-    }
-    sim_text_put(o, "\"/>");
-}
+enum { STUB_LENGTH = 40 * PX };
 
 /* All fields, for a pointer that rests on the arrow. */
 static void draw_hint(const page *p, sim_text *o, const message *x)
@@ -167,13 +126,13 @@ static stroke stroke_of(const page *p, const arrow *a)
     s.y1 = y_of(p, a->to) - (loss ? 4 * PX : PX);
     s.y0 = here ? bottom_of(p, a->from) : s.y1 - 12 * PX;
     if (a->to >= p->to) {
-        const int32_t n = distance(s.x1 - s.x0, s.y1 - s.y0);
+        const int32_t n = stroke_length(s.x1 - s.x0, s.y1 - s.y0);
         if (n > STUB_LENGTH) {
-            s.x1 = s.x0 + part(s.x1 - s.x0, STUB_LENGTH, n);
-            s.y1 = s.y0 + part(s.y1 - s.y0, STUB_LENGTH, n);
+            s.x1 = s.x0 + stroke_part(s.x1 - s.x0, STUB_LENGTH, n);
+            s.y1 = s.y0 + stroke_part(s.y1 - s.y0, STUB_LENGTH, n);
         }
         if (s.y1 > p->end) {
-            s.x1 = s.x0 + part(s.x1 - s.x0, p->end - s.y0, s.y1 - s.y0);
+            s.x1 = s.x0 + stroke_part(s.x1 - s.x0, p->end - s.y0, s.y1 - s.y0);
             s.y1 = p->end;
         }
     } else if (!here && a->from >= 0) {
@@ -197,12 +156,12 @@ static bool is_faint(const page *p, const arrow *a)
 static void draw_line(const page *p, sim_text *o, const char *css, const stroke *s, bool faint)
 {
     sim_arena *a = &p->l->s->arena;
-    const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = distance(dx, dy);
+    const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);
     if (!faint || n <= 3 * STUB_LENGTH) {
         svg_line(o, css, s->x0, s->y0, s->x1, s->y1);
         return;
     }
-    const int32_t x = part(dx, STUB_LENGTH, n), y = part(dy, STUB_LENGTH, n);
+    const int32_t x = stroke_part(dx, STUB_LENGTH, n), y = stroke_part(dy, STUB_LENGTH, n);
     svg_line(o, css, s->x0, s->y0, s->x0 + x, s->y0 + y);
     svg_line(o, words_join(a, css, " far", NULL), s->x0 + x, s->y0 + y, s->x1 - x, s->y1 - y);
     svg_line(o, css, s->x1 - x, s->y1 - y, s->x1, s->y1);
@@ -270,8 +229,8 @@ static void draw_ground(const page *p, sim_text *o, int32_t x, int32_t y, int32_
         if (low <= top || high >= bottom || low == high)
             continue;
         const int32_t from = top > high ? top : high, to = bottom < low ? bottom : low;
-        const int32_t a = s->x0 + part(s->x1 - s->x0, from - s->y0, s->y1 - s->y0);
-        const int32_t b = s->x0 + part(s->x1 - s->x0, to - s->y0, s->y1 - s->y0);
+        const int32_t a = s->x0 + stroke_part(s->x1 - s->x0, from - s->y0, s->y1 - s->y0);
+        const int32_t b = s->x0 + stroke_part(s->x1 - s->x0, to - s->y0, s->y1 - s->y0);
         const int32_t first = a < b ? a : b, last = a < b ? b : a;
         if (last <= x || first >= x + width)
             continue;

@@ -24,6 +24,10 @@ typedef struct page {
 
 /* Draws it on p->sheet, and moves p->now on to its end. */
 void page_draw(page *p);
+
+/* strokes.c */
+int32_t stroke_length(int32_t dx, int32_t dy);              /* at least 1 */
+int32_t stroke_part(int32_t whole, int32_t of, int32_t by); /* whole * of / by */
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
 void page_draw_tip(sim_text *o, const char *css, const stroke *s);
 

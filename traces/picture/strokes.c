@@ -1,0 +1,46 @@
+/* strokes.c - straight lines of a page and their arrowheads, for messages and for cut links. */
+#include "sim/base/memory.h"
+#include "traces/picture/page.h"
+
+void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
+{
+    p->strokes =
+        sim_grow(p->strokes, &p->strokes_capacity, p->strokes_n + 1, sizeof *p->strokes);
+    p->strokes[p->strokes_n++] = (stroke){x0, y0, x1, y1};
+}
+
+enum { TIP = 8 * PX, TIP_HALF = 35 };
+
+int32_t stroke_length(int32_t dx, int32_t dy)
+{
+    const uint64_t square = (uint64_t)((int64_t)dx * dx + (int64_t)dy * dy);
+    uint64_t root = 0;
+    for (uint64_t bit = UINT64_C(1) << 31; bit; bit >>= 1) {
+        if ((root | bit) * (root | bit) <= square)
+            root |= bit;
+    }
+    return root ? (int32_t)root : 1;
+}
+
+int32_t stroke_part(int32_t whole, int32_t of, int32_t by)
+{
+    return (int32_t)((int64_t)whole * of / by);
+}
+
+void page_draw_tip(sim_text *o, const char *css, const stroke *s)
+{
+    const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);
+    const int32_t x = s->x1 - stroke_part(dx, TIP, n), y = s->y1 - stroke_part(dy, TIP, n);
+    const int32_t over = stroke_part(dx, TIP_HALF, n), aside = stroke_part(dy, TIP_HALF, n);
+    sim_text_put(o, "<path");
+    svg_attribute(o, "class", css);
+    sim_text_put(o, " d=\"");
+    const int32_t at[3][2] = {{x - aside, y + over}, {s->x1, s->y1}, {x + aside, y - over}};
+    for (int i = 0; i < 3; i++) {
+        sim_text_char(o, i ? 'L' : 'M');
+        svg_number(o, at[i][0]);
+        sim_text_char(o, ' ');
+        svg_number(o, at[i][1]);
+    }
+    sim_text_put(o, "\"/>");
+}
