@@ -2,6 +2,7 @@
 #include "sim/checker/inner.h"
 #include "sim/sim.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -66,6 +67,7 @@ static void say(char *to, size_t bytes, uint64_t seq, const char *format, va_lis
     __attribute__((format(printf, 4, 0)));
 static void say(char *to, size_t bytes, uint64_t seq, const char *format, va_list args)
 {
+    assert(format);
     vsnprintf(to, bytes, format, args);
     const size_t len = strlen(to);
     if (seq)

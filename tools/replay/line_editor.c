@@ -25,6 +25,20 @@ void line_editor_free(line_editor *editor)
 
 enum { HISTORY_LINES = 500, CONTROL = 0x1f };
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+/* libedit never frees the two names that EL_ADDFN copies. This program does not call wcsdup. */
+const char *__lsan_default_suppressions(void)
+{
+    return "leak:wcsdup";
+}
+
+const char *__lsan_default_options(void)
+{
+    return "print_suppressions=0";
+}
+#endif
+
 static char *prompt(EditLine *libedit)
 {
     (void)libedit;
