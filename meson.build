@@ -27,7 +27,9 @@ fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
 # The core and the simulator run millions of events a second: they are compiled for speed, and
 # joined to one piece, so that the border between the two can be inlined across.
 is_fast = get_option('buildtype') in ['debugoptimized', 'release']
-fast_options = is_fast ? ['optimization=3'] : []
+fast_options = is_fast and get_option('b_sanitize') == 'none' ? ['optimization=3'] : []
+# Optimizing a unit test takes far longer than running it.  The libraries under test stay optimized.
+test_options = ['optimization=0']
 is_one = (is_fast and cc.get_id() == 'gcc' and not fuzz and not meson.is_cross_build() and
   is_top and host_machine.system() == 'linux' and
   get_option('b_sanitize') == 'none' and not get_option('b_coverage') and get_option('b_pgo') == 'off')

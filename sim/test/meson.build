@@ -5,7 +5,7 @@ if check.found()
     'include_directories': root, 'link_with': sim_files_lib, 'dependencies': check}
   foreach t : run_command(find_tests, '*.c', check: true).stdout().split()
     test('sim ' + t.replace('_', ' '),
-      executable('sim-test-' + t.replace('_', '-'), t + '.c',
+      executable('sim-test-' + t.replace('_', '-'), t + '.c', override_options: test_options,
         kwargs: t == 'check_twins' ? twins : plain),
       protocol: 'tap', env: tap, suite: 'sim')
   endforeach

@@ -82,8 +82,8 @@ def the_one_that_differs_is_named(folder):
 
 
 def a_run_that_fails_is_named(folder):
-    code, out = Stage(folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3-sanitizers")
-    expect(code, out, 1, "FAILED    gcc-O3-sanitizers", "the catalogue does not pass",
+    code, out = Stage(folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O0-sanitizers")
+    expect(code, out, 1, "FAILED    gcc-O0-sanitizers", "the catalogue does not pass",
            "6 builds give the same traces, 1 do not")
 
 
@@ -105,7 +105,7 @@ def a_compiler_without_sanitizers_is_used_without(folder):
 def equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(folder):
     stage = Stage(folder, ("gcc", "clang"))
     code, out = stage.run("--quick")
-    expect(code, out, 0, "first     gcc-O0", "the same  clang-O3-sanitizers",
+    expect(code, out, 0, "first     gcc-O0", "the same  clang-O0-sanitizers",
            "the same  webassembly", "7 builds give the same traces, 0 do not")
     assert "left out" not in out and "apt-get" not in out, out
     expect(*stage.run("--quick"), 0, "7 builds give the same traces")
