@@ -81,7 +81,8 @@ def a_restart_on_an_uncommitted_snapshot_is_contrasted_with_the_commit_index(t):
 def a_long_membership_is_reduced_to_the_difference(t):
     needs_bugs(t)
     run(t, "cluster 64\nbug config_at_commit_only\nelect n1\nremove n64\n").expect(
-        1, out=["in which n64 is no voter", "counts quorums with a membership in which n64 is a voter"]
+        1,
+        out=["in which n64 is no voter", "counts quorums with a membership in which n64 is a voter"]
     )
 
 
