@@ -82,7 +82,7 @@ def released_words_for_disk_events_keep_their_meaning(t):
 def a_server_that_stays_behind_after_heal_suggests_a_heartbeat(t):
     start = ["cluster 3", "preset elected n1", "isolate n1", "elect n2", "heal", "settle"]
     run(t, *start, "expect n1 follower").expect(1, out="heartbeat n2")
-    run(t, *start, "heartbeat n2", "settle", "expect n1 leader").expect(1, not_out="is behind")
+    run(t, *start, "heartbeat n2", "settle", "expect n1 leader").expect(1, not_out="`heartbeat")
 
 
 main()

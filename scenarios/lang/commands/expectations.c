@@ -1,40 +1,11 @@
 /* expectations.c - what a scenario says must be true. */
 #include "scenarios/lang/commands/commands.h"
 
-#include <stdio.h>
-
 static bool parse_expect(lang_parser *p, lang_args *out)
 {
     out->condition = lang_parse_condition(p);
     out->ends = out->condition && out->condition->violation;
     return out->condition && lang_parse_done(p);
-}
-
-/* `settle` fires no timer, so after `heal` a server stays behind until the next heartbeat. */
-static void hint_heartbeat(lang_run *r)
-{
-    const sim_id leader = lang_leader(r);
-    if (!leader || sim_queue_length(r->t) > 0)
-        return;
-    sim_set named = 0; /* the nodes that the condition is about */
-    for (uint32_t i = 0; i < r->awaited->n; i++) {
-        const lang_atom *atom = &r->awaited->atoms[i];
-        named |= atom->of_nodes && !(atom->nodes.words & ~LANG_LEADER) ? atom->nodes.fixed
-                                                                       : UINT64_MAX;
-    }
-    const sim_view *ahead = sim_view_of(r->t, leader);
-    for (sim_id id = 0; (id = sim_next(named & (ahead->voters | ahead->learners), id));) {
-        const sim_view *v = sim_view_of(r->t, id);
-        if (sim_lifecycle_of(r->t, id) == SIM_UP && sim_reachable(r->t, leader, id) &&
-            (v->term < ahead->term || v->commit < ahead->commit ||
-             v->last.index < ahead->last.index)) {
-            snprintf(r->error.hint, sizeof r->error.hint,
-                     "%s is behind the leader, and no message is in flight; try 'heartbeat %s' "
-                     "and 'settle'",
-                     sim_name(r->t, id), sim_name(r->t, leader));
-            return;
-        }
-    }
 }
 
 static bool run_expect(lang_run *r, const lang_args *a)
@@ -46,8 +17,6 @@ static bool run_expect(lang_run *r, const lang_args *a)
     lang_tell_expectation(r, a->condition->text, actual.at ? actual.at : "", holds);
     sim_text_free(&expected);
     sim_text_free(&actual);
-    if (!holds)
-        hint_heartbeat(r);
     return holds;
 }
 
