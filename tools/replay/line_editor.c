@@ -93,7 +93,9 @@ static unsigned char complete(EditLine *libedit, int key)
     size_t common = SIZE_MAX; /* bytes of the first match, with its blanks */
     for (const char *word = words.at; *word; word = strchr(word, '\n') + 1) {
         sim_text_clear(&spaced);
-        sim_text_format(&spaced, " %.*s ", (int)strcspn(word, "\n"), word);
+        sim_text_char(&spaced, ' ');
+        sim_text_add(&spaced, word, strcspn(word, "\n"));
+        sim_text_char(&spaced, ' ');
         if (strncmp(word, typed, typed_len) != 0 || strstr(matches.at, spaced.at))
             continue;
         sim_text_put(&matches, spaced.at + 1);
