@@ -37,13 +37,14 @@ def main() -> int:
     states = [int(n) for n in re.findall(r"holds in every order: (\d+) states", done.stdout)]
     failing = re.findall(r"^failed +(\S+)", done.stdout, re.MULTILINE)
     incomplete = re.findall(r"^no progress +(\S+)", done.stdout, re.MULTILINE)
+    runs = len(states) + len(failing) + len(incomplete)  # `with` makes several of one file
     print(f"{len(failing)} fail in some order:", *failing, sep="\n  ")
     print(f"{len(incomplete)} reach a limit:", *incomplete, sep="\n  ")
-    print(f"{len(states)} of {len(paths)} hold in every order; {seconds:.1f} s of CPU time in all")
+    print(f"{len(states)} of {runs} hold in every order; {seconds:.1f} s of CPU time in all")
     print(f"states: {sum(states)}, median {statistics.median(states or [0]):.0f}")
     if options:
         return 0
-    met = len(states) * 226 >= len(paths) * 205 and seconds <= 60
+    met = len(states) * 226 >= max(runs, len(paths)) * 205 and seconds <= 60
     print("the target is met" if met else "the target is MISSED")
     return 0 if met else 1
 
