@@ -44,8 +44,9 @@ static int compare_planned(const void *left, const void *right)
 
 static void fold_plan(hasher *h)
 {
-    if (h->plan)
-        qsort(h->plan, h->plan_n, sizeof *h->plan, compare_planned);
+    if (!h->plan)
+        return;
+    qsort(h->plan, h->plan_n, sizeof *h->plan, compare_planned);
     for (size_t i = 0; i < h->plan_n; i++)
         SIM_FOLD(&h->hash, h->plan[i].due, h->plan[i].identity);
     free(h->plan);

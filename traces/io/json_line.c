@@ -47,7 +47,7 @@ static bool is_ordinary(const sim_json *parent, int depth)
     for (const sim_json *v = parent->first; v; v = v->next) {
         if (v->kind == SIM_JSON_OTHER || (v->first && !is_ordinary(v, depth + 1)))
             return false;
-        if (!v->name)
+        if (parent->kind != SIM_JSON_OBJECT)
             continue;
         const uint64_t bit = UINT64_C(1) << (*v->name ? (v->name[0] * 7 + v->name[1]) & 63 : 0);
         for (const sim_json *other = parent->first; initials & bit && other != v;

@@ -2,6 +2,7 @@
  * clause. */
 #include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
+#include <assert.h>
 
 enum {
     CALLS_MAX = 32,    /* the latest calls to a peer that are examined */
@@ -79,6 +80,7 @@ static clause verbs(inquiry *q, const char *singular, const char *plural, const 
 static clause refusal(inquiry *q, const wait_call *call, bool answered)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
+    assert(call->reply.send || call->request.end);
     const char *why = call->reply.send ? call->reply.send->as->message.why
                                        : call->request.end->as->message.ignored;
     const trace_value *offered = trace_own(m, "last", TRACE_TEXT);
@@ -152,6 +154,7 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
     const trace_envelope *m = trace_envelope_of(leg->send);
     const wait_link *link = &q->servers[m->head.from].to[m->head.to];
     const char *rest = " is in flight; try `settle`";
+    assert(f != HELD || leg->end);
     if (f == LOST)
         rest = loss(q, link, leg->end);
     else if (f == HELD && leg->end->as->message.due)
