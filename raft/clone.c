@@ -55,8 +55,7 @@ raft *raft_clone(const raft *from)
 
     /* Without a keep function, the original frees the payloads of configuration entries. */
     r->kept = NULL;
-    assert(r->log.at || r->log.n == 0);
-    for (uint64_t i = 0; !r->config.keep && i < r->log.n; i++) {
+    for (uint64_t i = 0; !r->config.keep && r->log.at && i < r->log.n; i++) {
         raft_entry *entry = &r->log.at[i];
         if (entry->kind == RAFT_ENTRY_CONFIG && entry->bytes == RAFT_CONFIGURATION_BYTES)
             entry->data = raft_keep(r, entry->data);

@@ -302,7 +302,7 @@ trace_model *trace_model_new(const trace *t)
 {
     trace_model *m = sim_alloc(sizeof *m);
     m->t = t;
-    for (sim_id id = 1; id <= t->header.nodes_n; id++) {
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
         trace_node *n = &m->now.nodes[id - 1];
         *n = (trace_node){
             t->names[id],         "follower", "", "", trace_or_empty(t->header.members),
