@@ -70,9 +70,8 @@ def each_package_manager_gets_the_line_for_what_is_missing(t):
 @test
 def a_missing_optional_package_is_named_and_the_script_continues(t):
     prepare(t, dnf="")
-    command = "source tools/common.sh; need meson libedit-dev valgrind"
-    script(t, "-c", command, NO_LIBRARY="libedit").expect(
-        0, out="dnf install libedit-devel valgrind\n")
+    command = "source tools/common.sh; need meson zlib1g-dev valgrind"
+    script(t, "-c", command, NO_LIBRARY="zlib").expect(0, out="dnf install zlib-devel valgrind\n")
 
 
 @test

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# cross_build.sh - configures the tree for another C library.  Debian's binary of jansson needs
-# glibc, so it is compiled from Debian's source package.
+# cross_build.sh - configures the tree for another C library.  Debian's binaries of jansson, PCRE2
+# and zlib need glibc, so these are compiled from Debian's source packages.
 source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
 
 download_sources() { # FOLDER
@@ -10,7 +10,7 @@ download_sources() { # FOLDER
         "$(debian_mirror) bookworm main" >"$1/sources.list"
     local apt=(apt-get -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=-
         -o "Dir::State::Lists=$1/apt" -o "Dir::Cache=$1/apt")
-    (cd "$1" && quietly "${apt[@]}" update && quietly "${apt[@]}" source jansson)
+    (cd "$1" && quietly "${apt[@]}" update && quietly "${apt[@]}" source jansson pcre2 zlib)
 }
 
 build_libraries() { # TRIPLET PREFIX
@@ -22,6 +22,13 @@ build_libraries() { # TRIPLET PREFIX
     cd "$sources"/jansson-*/ || exit
     quietly autoreconf --install
     quietly ./configure "${options[@]}"
+    quietly make install
+    cd "$sources"/pcre2-*/ || exit
+    quietly ./configure "${options[@]}"
+    quietly make install-libLTLIBRARIES install-nodist_includeHEADERS install-pkgconfigDATA
+    cd "$sources"/zlib-*/ || exit
+    # zlib 1.2 takes TARGET_OS_MAC for Mac OS 9, and hides fdopen unless it is a macro.
+    CFLAGS="$CFLAGS -Dfdopen=fdopen" quietly ./configure --prefix="$2" --static
     quietly make install
 }
 

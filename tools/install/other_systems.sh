@@ -10,6 +10,8 @@ libc6-dev              header:stdio.h            glibc-devel         musl-dev   
 pkg-config             command:pkg-config        pkgconf-pkg-config  pkgconf           pkgconf              pkgconf
 libjansson-dev         library:jansson           jansson-devel       jansson-dev       jansson              jansson
 libedit-dev            library:libedit           libedit-devel       libedit-dev       libedit              libedit
+libpcre2-dev           library:libpcre2-8        pcre2-devel         pcre2-dev         pcre2                pcre2
+zlib1g-dev             library:zlib              zlib-devel          zlib-dev          zlib                 zlib
 check                  library:check             check-devel         check-dev         check                check
 libraft-dev            library:raft              raft-devel          raft-dev          raft                 -
 g++                    command:c++               gcc-c++             g++               gcc                  gcc

@@ -8,7 +8,7 @@ name: fuzz
 env:
   BUILD: |
     sudo apt-get update
-    sudo apt-get install -y meson pkg-config libjansson-dev
+    sudo apt-get install -y meson pkg-config libjansson-dev libpcre2-dev zlib1g-dev
     meson setup build wavetank
     ninja -C build wavetank
 
