@@ -47,7 +47,8 @@ import wavetank.Wavetank;
  */
 final class Main implements Server, Transport, RaftStore, StateMachine {
     public static void main(String[] args) {
-        About about = new About("microraft", "0.9").alwaysGuardsLeader().alwaysChecksQuorum()
+        About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
+                .reset().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "lease_read", "change", "learners", "pre_vote", "check_quorum");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
