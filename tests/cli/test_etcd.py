@@ -97,4 +97,17 @@ expect one ok "1"
     t.wavetank("run", "--engine", engine, "after.scenario", "before.scenario").expect(0)
 
 
+@test
+def each_server_writes_the_librarys_log_with_simulated_time(t):
+    t.scenario("logs.scenario",
+               "cluster 3\noption election_timeout 200ms..200ms\nelect n1\ncrash n1\nadvance 5ms\nrestart n1\n")
+    t.wavetank("run", "--engine", build(), "logs.scenario",
+               env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
+    check(sorted(os.listdir(t.path("logs"))) == ["n1.log", "n2.log", "n3.log"], "one file each")
+    lines = t.lines("logs/n1.log")
+    for line in ("raft2000/01/01 00:00:00.200000 INFO: 1 became leader at term 1",
+                 "raft2000/01/01 00:00:00.205000 INFO: 1 became follower at term 1"):
+        check(lines.count(line) == 1, "\n".join(lines))
+
+
 main()

@@ -7,9 +7,7 @@ package main
 
 import (
 	"encoding/binary"
-	"log"
 	"math"
-	"os"
 	"runtime/debug"
 
 	"engine/wavetank"
@@ -84,7 +82,7 @@ func start(n *wavetank.Node) *server {
 	}
 	rn, err := raft.NewRawNode(&raft.Config{
 		ID: n.ID(n.Name), Storage: storage{s.disk, s}, Applied: s.applied,
-		Logger:       quiet{&raft.DefaultLogger{Logger: log.New(os.Stderr, "", 0)}},
+		Logger:       newLogger(n),
 		ElectionTick: ticksPerElection, HeartbeatTick: ticksPerHeartbeat,
 		AsyncStorageWrites: true, MaxSizePerMsg: batchBytes(n),
 		MaxInflightMsgs:  int(n.Limits["pipeline_max"]),
@@ -341,15 +339,3 @@ func (s *server) tell(responses []*pb.Message) {
 		_ = s.raft.Step(m)
 	}
 }
-
-// quiet is the library's log: nobody reads it but where it gives up.
-type quiet struct{ *raft.DefaultLogger }
-
-func (quiet) Debug(...any)            {}
-func (quiet) Debugf(string, ...any)   {}
-func (quiet) Info(...any)             {}
-func (quiet) Infof(string, ...any)    {}
-func (quiet) Warning(...any)          {}
-func (quiet) Warningf(string, ...any) {}
-func (quiet) Error(...any)            {}
-func (quiet) Errorf(string, ...any)   {}
