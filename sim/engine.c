@@ -64,7 +64,13 @@ static bool can(const sim_engine *e, sim_need need)
     case SIM_NEEDS_SNAPSHOT:
         return e->snapshot;
     case SIM_NEEDS_PRE_VOTE:
-        return !(e->lacks & SIM_LACKS_PRE_VOTE);
+        return e->always_pre_vote || !(e->lacks & SIM_LACKS_PRE_VOTE);
+    case SIM_NEEDS_NO_PRE_VOTE:
+        return !e->always_pre_vote;
+    case SIM_NEEDS_ASYNC_WRITES:
+        return !e->synchronous_writes;
+    case SIM_NEEDS_UNORDERED:
+        return !e->ordered_links;
     case SIM_NEEDS_CHECK_QUORUM:
         return e->always_checks_quorum || !(e->lacks & SIM_LACKS_CHECK_QUORUM);
     case SIM_NEEDS_FORGED:

@@ -313,6 +313,20 @@ typedef struct sim_engine {
     sim_catch_up (*catch_up)(const void *self);
     /* A leader's matchIndex for another member of its configuration. */
     uint64_t (*match)(const void *self, sim_id follower);
+
+    /* Each write is durable before the next action that is no write, so a leader may count its
+     * own entry in the call that appends it.  persisted() still follows. */
+    bool synchronous_writes;
+    /* A link may lose messages, but it never reorders or duplicates them, as with TCP. */
+    bool ordered_links;
+    /* Its servers use pre-vote whatever the option says (thesis 9.6). */
+    bool always_pre_vote;
+    /* Like receive(), on a busy server: the next call brings another message, so the engine may
+     * postpone its actions and their effect on inspect().  NULL: receive() is called. */
+    void (*receive_more)(void *self, sim_us now, const sim_message *m);
+    /* A clean shutdown.  All earlier writes are durable and confirmed.  The writes and messages
+     * of this call are completed, and only free() follows. */
+    void (*shutdown)(void *self, sim_us now);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;
@@ -351,7 +365,10 @@ const sim_engine *sim_engine_used(void);
     X(NO_GUARD, "vote while it hears a leader")                                                \
     X(NO_CHECK_QUORUM, "lead without hearing a majority")                                      \
     X(DEMOTE, "make a voter a learner")                                                        \
-    X(MATCH, "expose a leader's view of its followers")
+    X(MATCH, "expose a leader's view of its followers")                                        \
+    X(NO_PRE_VOTE, "start an election without pre-vote")                                       \
+    X(ASYNC_WRITES, "go on while a write is pending")                                          \
+    X(UNORDERED, "take messages out of order or twice")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

@@ -179,15 +179,50 @@ static void add_exchanges(const outside_child *c, sim_text *out)
     }
 }
 
+/* With the build tag `faketime`, Go starts each write with a header: "\0\0PB", 8 bytes of time
+ * and 4 of length.  Removes these headers and all other NUL bytes; returns the new length. */
+static size_t keep_text(char *bytes, size_t n)
+{
+    enum { HEADER_BYTES = 16 };
+    size_t kept = 0;
+    for (size_t i = 0; i < n; i++) {
+        if (n - i >= HEADER_BYTES && memcmp(bytes + i, "\0\0PB", 4) == 0)
+            i += HEADER_BYTES - 1;
+        else if (bytes[i])
+            bytes[kept++] = bytes[i];
+    }
+    return kept;
+}
+
+/* Go states the cause of a crash first, and long stacks follow.  NULL: there is no such line. */
+static char *find_panic(char *text)
+{
+    char *found = NULL;
+    for (char *line = text; *line; line += strspn(line, "\n")) {
+        if (strncmp(line, "panic: ", 7) == 0 || strncmp(line, "fatal error: ", 13) == 0)
+            found = line;
+        line += strcspn(line, "\n");
+    }
+    return found;
+}
+
 void outside_child_errors(const outside_child *c, size_t most, sim_text *out)
 {
-    char bytes[ERROR_BYTES + 1];
-    const size_t n = most < ERROR_BYTES ? most : ERROR_BYTES;
-    const off_t end = lseek(c->errors, 0, SEEK_END), from = end > (off_t)n ? end - (off_t)n : 0;
-    const ssize_t got = pread(c->errors, bytes, n, from);
-    bytes[got > 0 ? got : 0] = '\0';
-    const char *newline = from ? strchr(bytes, '\n') : NULL; /* whole lines, if there are any */
-    sim_text_lines(out, newline && newline[1] ? newline + 1 : bytes, "  ");
+    enum { RAW_BYTES = 1 << 20 }; /* the headers can be many times longer than the text */
+    char *text = sim_alloc(RAW_BYTES + 1);
+    const off_t end = lseek(c->errors, 0, SEEK_END);
+    const ssize_t got = pread(c->errors, text, RAW_BYTES, end > RAW_BYTES ? end - RAW_BYTES : 0);
+    const size_t n = keep_text(text, got > 0 ? (size_t)got : 0);
+    text[n] = '\0';
+    char *tail = text + (n > most ? n - most : 0);
+    char *newline = tail > text ? strchr(tail, '\n') : NULL; /* whole lines, if there are any */
+    if (newline && newline[1])
+        tail = newline + 1;
+    char *panic = find_panic(text);
+    if (panic && panic < tail && strlen(panic) > most)
+        panic[most] = '\0';
+    sim_text_lines(out, panic && panic < tail ? panic : tail, "  ");
+    free(text);
 }
 
 static void add_errors(const outside_child *c, sim_text *out)

@@ -31,6 +31,8 @@ static const struct {
     {"inflight_bytes_max", 0, SIM_LACKS_INFLIGHT_BYTES_MAX},
     {"log_max", 0, SIM_LACKS_LOG_MAX},
     {"catch_up_rounds", 0, SIM_LACKS_CATCH_UP_ROUNDS},
+    {"busy", offsetof(sim_engine, receive_more), 0},
+    {"shutdown", offsetof(sim_engine, shutdown), 0},
 };
 enum { ABILITIES = sizeof abilities / sizeof *abilities };
 
@@ -102,6 +104,9 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->members_count = (sim_members_count)one_of(c, a, "members_count", counts);
     e->always_guards_leader = outside_yes(c, a, "always_guards_leader");
     e->always_checks_quorum = outside_yes(c, a, "always_checks_quorum");
+    e->synchronous_writes = outside_yes(c, a, "synchronous_writes");
+    e->ordered_links = outside_yes(c, a, "ordered_links");
+    e->always_pre_vote = outside_yes(c, a, "always_pre_vote");
     e->unrepeatable =
         sim_json_get(a, "deterministic")->kind && !outside_yes(c, a, "deterministic");
     if (sim_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))

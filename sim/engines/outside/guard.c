@@ -244,6 +244,16 @@ PASS_ON(installed,
         last, bytes, n)
 PASS_ON(app_failed, (void *self, sim_us now), now)
 PASS_ON(app_mended, (void *self, sim_us now), now)
+PASS_ON(receive_more, (void *self, sim_us now, const sim_message *m), now, m)
+PASS_ON(shutdown, (void *self, sim_us now), now)
+
+static uint64_t watched_match(const void *self, sim_id follower)
+{
+    server *s = (server *)self;
+    volatile uint64_t match = 0;
+    WATCH(s, match, match = s->real->match(s->self, follower));
+    return match;
+}
 
 static const sim_actions *watched_outbox(void *self)
 {
@@ -319,6 +329,9 @@ const sim_engine *outside_guard(const sim_engine *real)
     WRAP(app_failed);
     WRAP(app_mended);
     WRAP(catch_up);
+    WRAP(match);
+    WRAP(receive_more);
+    WRAP(shutdown);
 #undef WRAP
     begin_to_watch();
     return e;

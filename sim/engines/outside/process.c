@@ -43,6 +43,14 @@ static void process_receive(void *self, sim_us now, const sim_message *m)
     outside_ask(n);
 }
 
+static void process_receive_more(void *self, sim_us now, const sim_message *m)
+{
+    outside_node *n = self;
+    outside_put_yes(begin(n, now, "receive", 0), ",\"more\":", true);
+    outside_put_message(n->cluster, m);
+    outside_ask(n);
+}
+
 static void process_timer(void *self, sim_us now, sim_timer timer)
 {
     sim_text *to = begin(self, now, "timer", 0);
@@ -92,6 +100,12 @@ static void process_campaign(void *self, sim_us now, bool anyway)
 static void process_step_down(void *self, sim_us now)
 {
     begin(self, now, "step_down", 0);
+    outside_ask(self);
+}
+
+static void process_shutdown(void *self, sim_us now)
+{
+    begin(self, now, "shutdown", 0);
     outside_ask(self);
 }
 
@@ -375,6 +389,8 @@ const sim_engine outside_process_functions = {
     .membership_of = process_membership_of,
     .message_claim = outside_claim,
     .message_reason = outside_reason,
+    .receive_more = process_receive_more,
+    .shutdown = process_shutdown,
 };
 
 bool outside_is_process(const sim_engine *engine)

@@ -125,11 +125,14 @@ class About:
     no_op: a leader begins its term with an entry of its own; if not, Wavetank proposes one.
     always_guards_leader: a node that hears a leader never votes for another (thesis 4.2.3).
     always_checks_quorum: a leader that hears no majority steps down (thesis 6.2).
+    synchronous_writes: each write is durable before the next action of the same answer.
+    ordered_links: a link may lose messages, but never reorders or duplicates them, as with TCP.
+    always_pre_vote: pre-vote (thesis 9.6) cannot be switched off.
     reset: all state is in the servers, so one process can serve many runs of a search.
     can: "learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
     "inflight_bytes_max", "log_max", "catch_up_rounds".  What your Server has functions for is known
-    without that.
+    without that.  With "busy", answer() is called only after the last message of a busy server.
     deterministic: the same calls give the same answers.  Wavetank holds it to that.
     """
 
@@ -143,6 +146,9 @@ class About:
     deterministic: bool = True
     can: Tuple[str, ...] = ()
     reset: bool = False
+    synchronous_writes: bool = False
+    ordered_links: bool = False
+    always_pre_vote: bool = False
 
 
 # ---- what you write ------------------------------------------------------------------
@@ -162,6 +168,7 @@ class Server(abc.ABC):
                                             add_voter, add_learner, promote, demote, remove: who;
                                             reconfigure: members; leave (joint consensus)
         snapshot(last, data, members)       the application was saved; the log up to there may go
+        shutdown()                          a clean shutdown; the last answer may write and send
     """
 
     @abc.abstractmethod
@@ -255,7 +262,7 @@ class Answer:
 # ---- lines of JSON -------------------------------------------------------------------
 
 PROTOCOL = 1
-OPTIONAL = ("campaign", "step_down", "transfer", "change", "read", "snapshot")
+OPTIONAL = ("campaign", "step_down", "transfer", "change", "read", "snapshot", "shutdown")
 REQUESTS = ("propose", "transfer", "read", "change")  # are refused; all else is ignored
 
 
@@ -398,7 +405,8 @@ def run(about: About, server: Callable[[Node], Server]) -> None:
                 if what == "start":
                     servers[node] = server(_node(call))
                 refusal = _ask(servers[node], call, about)
-                servers[node].answer(answer)
+                if not ("busy" in about.can and call.get("more")):
+                    servers[node].answer(answer)
                 if refusal:
                     answer.fields["refused" if what in REQUESTS else "ignored"] = refusal
             print(_line(answer.fields), file=answers, flush=True)

@@ -23,6 +23,7 @@ type call struct {
 	Members                                              Members
 	Nodes                                                []string
 	Lease                                                bool
+	More                                                 any // a message may have a value of this name
 	PreVote                                              bool `json:"pre_vote"`
 	CheckQuorum                                          bool `json:"check_quorum"`
 	LeaseReads                                           bool `json:"lease_reads"`

@@ -132,6 +132,11 @@ func (r *runner[S]) answer(line []byte) []byte {
 		clear(r.servers)
 		return a.end(nil)
 	case "stop":
+		if s := r.servers[c.Node]; s != nil {
+			if stopper, ok := any(s.S).(Stopper); ok {
+				stopper.Stop()
+			}
+		}
 		delete(r.servers, c.Node)
 		return a.end(nil)
 	}
@@ -146,7 +151,9 @@ func (r *runner[S]) answer(line []byte) []byte {
 	if err := r.hand(s.S, c, line); err != nil {
 		a.nothing(c.Call, err)
 	}
-	s.S.Answer(a)
+	if c.More != true || !slices.Contains(r.about.Can, "busy") {
+		s.S.Answer(a)
+	}
 	return a.end(&s.node)
 }
 
@@ -177,6 +184,8 @@ func (r *runner[S]) hand(s any, c *call, line []byte) error {
 		return s.(Campaigner).Campaign()
 	case "step_down":
 		return s.(StepDowner).StepDown()
+	case "shutdown":
+		return s.(Shutdowner).Shutdown()
 	case "transfer":
 		return s.(Transferrer).Transfer(c.To)
 	case "read":
@@ -196,7 +205,7 @@ func (r *runner[S]) can() []string {
 	s := any(none)
 	can := append([]string{}, r.about.Can...)
 	add := func(name string, does bool) {
-		if does {
+		if does && !slices.Contains(can, name) {
 			can = append(can, name)
 		}
 	}
@@ -212,6 +221,8 @@ func (r *runner[S]) can() []string {
 	add("change", does)
 	_, does = s.(Snapshotter)
 	add("snapshot", does)
+	_, does = s.(Shutdowner)
+	add("shutdown", does)
 	return can
 }
 
@@ -260,6 +271,9 @@ func (r *runner[S]) greeting() []byte {
 		"deterministic": !about.Unrepeatable, "can": r.can(), "members_count": count,
 		"always_guards_leader": about.AlwaysGuardsLeader, "no_op": !about.NoNoop,
 		"always_checks_quorum": about.AlwaysChecksQuorum,
+		"synchronous_writes":   about.SynchronousWrites,
+		"ordered_links":        about.OrderedLinks,
+		"always_pre_vote":      about.AlwaysPreVote,
 		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),
 	})

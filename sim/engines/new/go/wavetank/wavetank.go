@@ -53,6 +53,10 @@ type (
 	}
 	// Snapshotter hears that the application was saved up to last: the log below may go.
 	Snapshotter interface{ Snapshot(s *Snapshot) error }
+	// Shutdowner shuts down cleanly. Its last answer may still write and send.
+	Shutdowner interface{ Shutdown() error }
+	// Stopper ends its goroutines when the node is dropped. It can no longer write or send.
+	Stopper interface{ Stop() }
 	// Clock counts the time itself: it is told what the node's clock shows before every call.
 	Clock interface{ Pass(now time.Duration) }
 )
@@ -69,6 +73,7 @@ type About struct {
 	// What its functions do not show: "learners", "demote", "joint", "pre_vote", "check_quorum",
 	// "lease_read", "forged"; "disruption_guard", and the limits that it keeps: "batch_max",
 	// "batch_bytes_max", "pipeline_max", "inflight_bytes_max", "log_max", "catch_up_rounds".
+	// With "busy", [Server.Answer] is called only after the last message of a busy server.
 	Can []string
 	// The same calls may give other answers the next time: something in it is left to chance.
 	Unrepeatable bool
@@ -80,6 +85,12 @@ type About struct {
 	NoNoop bool
 	// All state is in the servers, so one process can serve many runs of a search.
 	Reset bool
+	// Each write is durable before the next action of the same answer.
+	SynchronousWrites bool
+	// A link may lose messages, but never reorders or duplicates them, as with TCP.
+	OrderedLinks bool
+	// Pre-vote (thesis 9.6) cannot be switched off.
+	AlwaysPreVote bool
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

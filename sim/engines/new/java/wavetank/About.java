@@ -43,7 +43,8 @@ public final class About {
      * What else your {@link Server} does: campaign, step_down, transfer, change, read, snapshot; and
      * learners, joint, pre_vote, check_quorum, lease_read, forged, disruption_guard. And the limits
      * that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
-     * catch_up_rounds.
+     * catch_up_rounds. With shutdown, {@link Server#shutdown} is called. With busy, {@link
+     * Server#answer} is called only after the last message of a busy server.
      */
     public About can(String... words) {
         can.addAll(List.of(words));
@@ -77,6 +78,24 @@ public final class About {
     /** A leader that hears no majority steps down (thesis 6.2), and that cannot be switched off. */
     public About alwaysChecksQuorum() {
         fields.put("always_checks_quorum", true);
+        return this;
+    }
+
+    /** Each write is durable before the next action of the same answer. */
+    public About synchronousWrites() {
+        fields.put("synchronous_writes", true);
+        return this;
+    }
+
+    /** A link may lose messages, but never reorders or duplicates them, as with TCP. */
+    public About orderedLinks() {
+        fields.put("ordered_links", true);
+        return this;
+    }
+
+    /** Pre-vote (thesis 9.6) cannot be switched off. */
+    public About alwaysPreVote() {
+        fields.put("always_pre_vote", true);
         return this;
     }
 

@@ -36,6 +36,11 @@ public interface Server {
         throw new UnsupportedOperationException("step_down");
     }
 
+    /** Shuts down cleanly. The last answer may still write and send. */
+    default void shutdown() {
+        throw new UnsupportedOperationException("shutdown");
+    }
+
     /** Hands leadership over; to "": whoever is furthest. */
     default void transfer(String to) {
         throw new UnsupportedOperationException("transfer");

@@ -93,7 +93,9 @@ public final class Wavetank {
                 }
                 default -> {
                     ask(servers.get(node), call, answer);
-                    servers.get(node).answer(answer);
+                    if (!(about.can.contains("busy") && call.yes("more"))) {
+                        servers.get(node).answer(answer);
+                    }
                 }
             }
         } catch (RuntimeException | Error error) {
@@ -118,6 +120,7 @@ public final class Wavetank {
                 }
                 case "campaign" -> server.campaign();
                 case "step_down" -> server.stepDown();
+                case "shutdown" -> server.shutdown();
                 case "snapshot" -> server.snapshot(call.snapshot());
                 default -> {
                     refusal = "refused";

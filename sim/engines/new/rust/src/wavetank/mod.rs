@@ -155,7 +155,8 @@ pub struct About {
     /// What else your `Server` does: campaign, step_down, transfer, change, read, snapshot; and
     /// learners, joint, pre_vote, check_quorum, lease_read, forged, disruption_guard.  And the
     /// limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
-    /// catch_up_rounds.
+    /// catch_up_rounds.  With shutdown, `Server::shutdown` is called.  With busy, `Server::answer`
+    /// is called only after the last message of a busy server.
     pub can: &'static [&'static str],
     /// A change of members counts once its entry is "appended", "durable" or "applied".
     pub members_count: &'static str,
@@ -169,6 +170,12 @@ pub struct About {
     pub deterministic: bool,
     /// All state is in the servers, so one process can serve many runs of a search.
     pub reset: bool,
+    /// Each write is durable before the next action of the same answer.
+    pub synchronous_writes: bool,
+    /// A link may lose messages, but never reorders or duplicates them, as with TCP.
+    pub ordered_links: bool,
+    /// Pre-vote (thesis 9.6) cannot be switched off.
+    pub always_pre_vote: bool,
 }
 
 impl Default for About {
@@ -184,6 +191,9 @@ impl Default for About {
             always_checks_quorum: false,
             deterministic: true,
             reset: false,
+            synchronous_writes: false,
+            ordered_links: false,
+            always_pre_vote: false,
         }
     }
 }
@@ -222,6 +232,10 @@ pub trait Server {
     }
     /// Stops leading.
     fn step_down(&mut self) -> Done {
+        cannot()
+    }
+    /// Shuts down cleanly.  The last answer may still write and send.
+    fn shutdown(&mut self) -> Done {
         cannot()
     }
     /// Hands leadership over; to "": whoever is furthest.

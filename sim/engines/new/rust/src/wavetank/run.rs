@@ -77,7 +77,9 @@ fn answer<S: Server>(about: &About, servers: &mut HashMap<String, S>, call: &Jso
     let server = servers.get_mut(&node).expect("a node that has started");
     let done = if what == "start" { Ok(()) } else { ask(server, what, call) };
     let mut answer = Answer::default();
-    server.answer(&mut answer);
+    if !(about.can.contains(&"busy") && call.get("more").yes()) {
+        server.answer(&mut answer);
+    }
     let mut all = answer.state;
     all.push(("do".into(), Json::List(answer.actions)));
     if let Err(why) = done {
@@ -108,6 +110,7 @@ fn ask<S: Server>(server: &mut S, what: &str, call: &Json) -> Done {
         "propose" => server.propose(call.get("data").text().into()),
         "campaign" => server.campaign(),
         "step_down" => server.step_down(),
+        "shutdown" => server.shutdown(),
         "transfer" => server.transfer(call.get("to").text()),
         "read" => server.read(ticket, call.get("lease").yes()),
         "change" => server.change(
@@ -135,6 +138,9 @@ fn greet(about: &About) -> Json {
         ("always_guards_leader", about.always_guards_leader.into()),
         ("always_checks_quorum", about.always_checks_quorum.into()),
         ("deterministic", about.deterministic.into()),
+        ("synchronous_writes", about.synchronous_writes.into()),
+        ("ordered_links", about.ordered_links.into()),
+        ("always_pre_vote", about.always_pre_vote.into()),
         ("reset", about.reset.into()),
         ("messages", object(about.messages.iter().map(|&(name, of)| (name, values(of))))),
     ])
