@@ -5,6 +5,7 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "traces/judge.h"
+#include "traces/origin.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -17,10 +18,10 @@ typedef struct pass {
     const trace *summary; /* from the first pass; NULL during that one */
     trace_judging judging;
     trace_judgement verdict;
-    uint64_t seq;       /* of the event that shows the violation, or 0 */
-    uint32_t file_line; /* of that event */
-    sim_text origin;
-    bool failed; /* an expectation */
+    uint64_t seq;        /* of the event that shows the violation, or 0 */
+    uint32_t file_line;  /* of that event */
+    sim_text origins[2]; /* of the first fact, and of that event */
+    bool failed;         /* an expectation */
     uint64_t now_us, last_index;
     struct progress {
         uint64_t commit, commit_us;
@@ -49,11 +50,14 @@ static void visit(void *self, const trace *t, const trace_record *record)
     if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
         p->judging = trace_judge_begin(t, &p->verdict);
     if (!p->seq && p->judging.check &&
-        !trace_judge_event(&p->judging, &record->is, record->unknown))
+        !trace_judge_event(&p->judging, &record->is, record->unknown, &record->origin))
         p->seq = record->is.seq;
     if (p->seq == record->is.seq) {
         p->file_line = record->file_line;
-        load_describe_origin(&record->origin, &p->origin);
+        sim_text_clear(&p->origins[1]);
+        trace_origin_quote(t, &record->origin, &p->origins[1]);
+    } else if (p->seq && p->verdict.found.one_seq == record->is.seq) {
+        trace_origin_quote(t, &record->origin, &p->origins[0]);
     }
 }
 
@@ -77,7 +81,8 @@ static trace *judge_file(const char *path, pass *p, int *code)
         p->judging = trace_judge_begin(t, &p->verdict);
         trace_free(read_once(path, p, code));
     }
-    if (t && p->seq && !p->file_line) /* a deferred finding: look for its line */
+    if (t && p->seq &&
+        (!p->file_line || t->imported)) /* look for the lines of earlier events */
         trace_free(read_once(path, p, code));
     return t;
 }
@@ -103,6 +108,27 @@ static void print_not_judged(const char *path, const trace_judgement *j, size_t 
         if (lacks_the_same(j, i, first))
             printf(", %s", sim_invariants[i].name);
     printf(", because `%.*s` is missing\n", j->lacks[first].len, j->lacks[first].need);
+}
+
+static void print_unsupported(const char *path, const trace_judgement *j)
+{
+    sim_text lists[2] = {0}, text = {0};
+    for (size_t i = 0; sim_invariants[i].name; i++) {
+        sim_text *list = &lists[j->lacks[i].need != NULL];
+        sim_text_format(list, "%s%s", list->len ? ", " : "", sim_invariants[i].name);
+    }
+    sim_text_format(&text, "%s: judged as far as the logs name terms: %s\n", path, lists[0].at);
+    sim_text_format(&text, "%s: not judged: %s, because logs do not show entries\n", path,
+                    lists[1].at);
+    if (j->changed_votes)
+        sim_text_format(&text,
+                        "%s: not judged: %" PRIu64 " vote%s that changed after a restart, "
+                        "because no log shows that the first vote arrived\n",
+                        path, j->changed_votes, sim_plural(j->changed_votes));
+    fit_print(text.at, stdout);
+    sim_text_free(&lists[0]);
+    sim_text_free(&lists[1]);
+    sim_text_free(&text);
 }
 
 /* What a recording lacks is said once, and nothing is guessed in its place. */
@@ -143,7 +169,9 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     const sim_check_finding *found = &p->verdict.found;
     const bool expected = t->footer.violations && strcmp(t->footer.result, "passed") == 0;
     load_print_trace_warning(path, &t->warning);
-    if (!quiet)
+    if (!quiet && t->imported)
+        print_unsupported(path, &p->verdict);
+    else if (!quiet)
         print_lacks(path, t, &p->verdict);
     if (judged_nothing(&p->verdict))
         load_print_trace_warning(path, &nothing);
@@ -151,8 +179,12 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         sim_text text = {0};
         sim_text_format(&text, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
                         p->file_line, found->invariant, found->cite, found->one, found->other);
-        if (p->origin.len)
-            sim_text_format(&text, "          = recorded at %s\n", p->origin.at);
+        for (int i = 0; i < 2; i++)
+            if (p->origins[i].len)
+                sim_text_format(&text, "          = recorded at %s\n", p->origins[i].at);
+        if (p->verdict.indirect)
+            sim_text_put(&text, "          = indirect: this rests on another server's report; "
+                                "compare the accused servers' own logs\n");
         sim_text_format(
             &text,
             "          = wavetank replay --step %s, then f: what led to it; wavetank render "
@@ -178,7 +210,7 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
 static bool may_be_stuck(const trace *t, const pass *p)
 {
     enum { SHORT_EVENTS = 10000 };
-    bool suspect = t->footer.events <= SHORT_EVENTS;
+    bool suspect = t->imported || t->footer.events <= SHORT_EVENTS;
     for (const struct progress *n = p->nodes + 1; n <= p->nodes + t->header.nodes_n; n++)
         suspect |= n->campaigns ||
                    (n->commit < p->last_index && p->now_us - n->commit_us >= TRACE_STUCK_US);
@@ -214,7 +246,8 @@ int check_trace(const char *path, bool quiet)
         code = report(path, t, &p, quiet);
     if (t && code == CMD_OK && !quiet && !p.seq && may_be_stuck(t, &p))
         explain_end(path, t, &code);
-    sim_text_free(&p.origin);
+    sim_text_free(&p.origins[0]);
+    sim_text_free(&p.origins[1]);
     trace_free(t);
     return code;
 }

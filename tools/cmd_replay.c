@@ -7,6 +7,7 @@
 #include "tools/replay/compare.h"
 #include "tools/replay/debugger.h"
 #include "tools/ticker.h"
+#include "traces/origin.h"
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
@@ -182,7 +183,7 @@ static int show_moment(const subject *s, uint64_t seq, bool hide_bug)
         trace_failure_report(s->trace, &s->trace->events[seq - 1], cmd_colour(stdout), &out);
     if (seq && s->trace->events[seq - 1].origin) {
         sim_text_put(&out, "recorded at ");
-        load_describe_origin(s->trace->events[seq - 1].origin, &out);
+        trace_origin_quote(s->trace, s->trace->events[seq - 1].origin, &out);
         sim_text_char(&out, '\n');
     }
     trace_moment(s->trace, seq, LAST_EVENTS, cmd_colour(stdout), &out);

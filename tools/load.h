@@ -64,8 +64,6 @@ bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
 bool load_is_scenario(const char *path);
 void load_print_trace_warning(const char *path,
                               const trace_error *warning); /* if it has a text */
-/* "n1.log:17, 2025-12-24 09:53:20.000005 UTC", as far as it is known. NULL adds nothing. */
-void load_describe_origin(const trace_origin *origin, sim_text *out);
 /* Adds the traces of a command line; a folder stands for all below it.  Returns the exit code.
  */
 int load_find_traces(const char *const *paths, size_t n, files_list *out);

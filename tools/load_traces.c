@@ -9,7 +9,6 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 
 enum { PIECE_BYTES = 1 << 16 };
 
@@ -49,22 +48,6 @@ void load_print_trace_warning(const char *path, const trace_error *warning)
 {
     if (warning->text[0])
         print_diagnostic(path, "warning", warning);
-}
-
-void load_describe_origin(const trace_origin *origin, sim_text *out)
-{
-    if (!origin)
-        return;
-    const char *source = trace_or_empty(origin->source);
-    const time_t seconds = (time_t)(origin->wall_us / 1000000);
-    struct tm utc;
-    char date[64];
-    sim_text_add(out, source, strcspn(source, "\r\n"));
-    /* A clock that shows a year before 2000 counts from something else, such as a boot. */
-    if (gmtime_r(&seconds, &utc) && utc.tm_year >= 100 &&
-        strftime(date, sizeof date, "%F %T", &utc))
-        sim_text_format(out, "%s%s.%06" PRIu64 " UTC", *source ? ", " : "", date,
-                        origin->wall_us % 1000000);
 }
 
 /* ---- whole files ------------------------------------------------------------------------ */

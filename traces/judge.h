@@ -19,6 +19,9 @@ typedef struct trace_judgement {
         const char *need;
         int len;
     } lacks[64];
+    /* Of a recording that was imported from logs: */
+    bool indirect;          /* a fact of the violation is another server's report */
+    uint64_t changed_votes; /* after a restart; no log shows that the first vote arrived */
 } trace_judgement;
 
 /* False: an invariant is violated. */
@@ -30,12 +33,14 @@ typedef struct trace_judging {
     sim_pool *pool;
     sim_check *check;
     trace_judgement *out;
+    struct testimony *testimony; /* replaces `check` for an imported recording */
 } trace_judging;
 trace_judging trace_judge_begin(const trace *t, trace_judgement *out);
-/* unknown: as in trace_record. False: the event shows the violation in out->found. */
-bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown);
-/* Frees the checkers. If a deferred finding becomes the violation, returns its event; else 0.
- */
+/* unknown, origin: as in trace_record. False: the event shows the violation. */
+bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown,
+                       const trace_origin *origin);
+/* Completes the judgement and frees the checkers. If a deferred finding becomes the violation,
+ * returns its event; else 0. */
 uint64_t trace_judge_end(const trace_judging *j);
 
 /* A recording says what happened, and not that it must not: the first violation becomes an

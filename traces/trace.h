@@ -36,6 +36,8 @@ typedef struct trace_source {
     size_t len;
 } trace_source;
 
+typedef enum trace_date { TRACE_DATE_FULL, TRACE_DATE_NO_YEAR, TRACE_DATE_NONE } trace_date;
+
 /* The first line.  Paths are relative to the scenario root; no machine is named. */
 typedef struct trace_header {
     const char *format, *program, *scenario, *title, *about;
@@ -57,6 +59,11 @@ typedef struct trace_header {
     const char *const *overrides; /* "NAME=VALUE" of `run --option` */
     uint32_t overrides_n;
     bool keep_going; /* failed expectations did not end the run */
+    /* The rest describes a recording that was imported from logs. */
+    const char *const *logs; /* the nodes whose own log was read */
+    uint32_t logs_n;
+    const char *zone; /* in which times are shown: "+01:00" or "unknown"; NULL: UTC */
+    trace_date date;
 } trace_header;
 
 /* The last line. */
@@ -117,6 +124,10 @@ typedef struct trace_envelope { /* a message, shared by all events about it */
 typedef struct trace_origin { /* of a recorded event */
     uint64_t wall_us;         /* since 1970; 0: unknown */
     const char *source;       /* "file:line", or "" */
+    /* The rest comes from an import of logs. */
+    const char *quote; /* the message of the log line, or "" */
+    sim_id witness;    /* only this node's log shows the event; 0: the node's own log does */
+    bool term_unknown; /* the node may have entered a term that it has not logged */
 } trace_origin;
 
 enum { /* the values of a node that a recording may leave open */
@@ -179,6 +190,8 @@ typedef struct trace {
     sim_set new_nodes, known_logs; /* nodes that begin in term 0; nodes with a known log end */
     uint64_t older_entries; /* the entries up to this index are older than the recording */
     uint64_t unanswered;    /* replies that do not give their answer */
+    bool imported;          /* from logs, which omit most messages and all entries */
+    sim_set logged;         /* header.logs */
 } trace;
 
 enum { /* of one line of the file; the header holds the scenario's whole text */

@@ -11,6 +11,7 @@
 
 enum {
     TRACE_WAITING_LINES_MAX = 4,
+    TRACE_WAITING_LOGGED_MAX = 12, /* lines about logs, where each has a long citation */
     TRACE_WAITING_TEXT_BYTES = 640,
     TRACE_WAITING_EVENTS_MAX = 32,
     TRACE_STUCK_US = 1000000, /* without progress, after which a recording counts as stuck */
@@ -23,7 +24,7 @@ typedef struct trace_waiting_line {
 } trace_waiting_line;
 
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
-    trace_waiting_line lines[TRACE_WAITING_LINES_MAX];
+    trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
     bool unknown; /* no cause was found, and the last line says so */
 } trace_waiting;

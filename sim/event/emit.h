@@ -186,6 +186,8 @@ static inline void sim_event_begin(sim_event *n, sim_event_kind kind, sim_id nod
         n->as.role.causes_n = 0;
     else if (kind == SIM_EVENT_COMMIT)
         n->as.range.causes_n = 0;
+    else if (kind == SIM_EVENT_NOTE)
+        memset(&n->as.text, 0, sizeof n->as.text);
 }
 
 /* Adds the optional fields that only observers see (annotate.c). */

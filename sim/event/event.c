@@ -30,6 +30,7 @@ const char *sim_status_name(sim_status status)
 
 #define SIM_NAME(name, text) text,
 static const char *const roles[] = {SIM_ROLES(SIM_NAME) NULL};
+static const char *const observations[] = {SIM_OBSERVATIONS(SIM_NAME) NULL};
 static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
 #undef SIM_NAME
 static const char *const timers[] = {"election", "heartbeat", NULL};
@@ -58,6 +59,7 @@ static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_a
 #define EXPLAINS .flags = SIM_VALUE_EXPLAINS
 #define USUAL(...) .usual = (const char *const[]){__VA_ARGS__, NULL}
 #define EXTRA    .flags = SIM_VALUE_EXTRA
+#define LOGGED   .flags = SIM_VALUE_EXTRA | SIM_VALUE_LOGGED
 #define KIND(kind, member, meaning, ...) \
     [SIM_EVENT_##kind] = {SIZE(sim_event, as.member), meaning, {__VA_ARGS__}}
 #define MESSAGE(...) \
@@ -77,7 +79,10 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         VALUE("uses", TEXTS, section.uses, "features used", COUNT(section.uses_n), IMPLIED),
         VALUE("tests", TEXTS, section.tests, "features tested", COUNT(section.tests_n), IMPLIED)),
     KIND(NOTE, text, "A remark.",
-        VALUE("text", TEXT, text.text, "the remark", EXPLAINS)),
+        VALUE("text", TEXT, text.text, "the remark", EXPLAINS),
+        MAY("observed", WORD, text.observed, "what the node has logged", .words = observations, LOGGED),
+        MAY("peer", NODE, text.peer, "the node that the observation is about", LOGGED),
+        MAY("term", NUMBER, text.term, "the term of an observed leader", LOGGED)),
     KIND(COMMAND, text, "The scenario runs a command, which is the cause of its effects.",
         VALUE("text", TEXT, text.text, "the command as a scenario would write it"),
         MAY("op", TEXT, text.op, "an effect that has no event", .usual = command_ops, EXTRA),

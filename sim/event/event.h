@@ -73,6 +73,22 @@ typedef enum sim_drop { SIM_DROPS(SIM_NAME) SIM_DROP_COUNT } sim_drop;
 typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
 #undef SIM_NAME
 
+/* What a note says in a recording that was imported from logs. Obstacles begin at UNREACHABLE. */
+#define SIM_OBSERVATIONS(X)                                                                    \
+    X(NOTHING, "nothing")                                                                      \
+    X(LEADER, "leader")                                                                        \
+    X(NO_LEADER, "no_leader")                                                                  \
+    X(REACHABLE, "reachable")                                                                  \
+    X(UNREACHABLE, "unreachable")                                                              \
+    X(REFUSED, "refused")                                                                      \
+    X(NO_QUORUM, "no_quorum")                                                                  \
+    X(SLOW_DISK, "slow_disk")                                                                  \
+    X(NOT_MEMBER, "not_member")                                                                \
+    X(PROBLEM, "problem")
+#define SIM_NAME(name, text) SIM_OBSERVED_##name,
+typedef enum sim_observation { SIM_OBSERVATIONS(SIM_NAME) SIM_OBSERVED_COUNT } sim_observation;
+#undef SIM_NAME
+
 /* Which of a node's visible values an event changed. */
 enum {
     SIM_STATE_ROLE = 1 << 0,
@@ -118,6 +134,10 @@ typedef union sim_event_data {
         const char *op;    /* "hold", "release", "fail_app", "mend_app" */
         const char *links; /* hold, release: "n1 -> n2", as in PARTITION */
         const char *nodes; /* fail_app, mend_app: "n1 n2" */
+        /* A NOTE of an imported recording; zero in all others. */
+        sim_observation observed;
+        sim_id peer;
+        uint64_t term;
     } text;
     struct {
         sim_timer timer;
@@ -291,6 +311,7 @@ enum {                             /* flags of a value */
        SIM_VALUE_IMPLIED = 1 << 0, /* a recording may omit it: it follows from earlier events */
        SIM_VALUE_EXPLAINS = 1 << 1, /* wording for people, which another version may change */
        SIM_VALUE_EXTRA = 1 << 2,    /* in neither the digest nor the CSV tables */
+       SIM_VALUE_LOGGED = 1 << 3,   /* only a recording that was imported from logs has it */
 };
 
 typedef struct sim_event_value {

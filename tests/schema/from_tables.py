@@ -65,7 +65,8 @@ def schema(tables, recording):
     def record(rows, **more):
         return {"type": "object",
                 "required": [row["name"] for row in rows if is_required(row, recording)],
-                "properties": {row["name"]: value(row) for row in rows}, **more}
+                "properties": {row["name"]: value(row) for row in rows
+                               if recording or not row["logged"]}, **more}
 
     header, source, footer, state = (record(tables[name], additionalProperties=False)
                                      for name in ("header", "source", "footer", "state"))
@@ -119,21 +120,31 @@ def label(row):
     return f"[{row['name']}]" if row["optional"] else row["name"]
 
 
+def usual(rows):
+    return [row for row in rows if not row["logged"]]
+
+
 def markdown(tables, name):
     kinds = tables["kinds"].items()
     if name == "kinds":
         rows = [("kind", "fields", "meaning")]
-        rows += [(f"`{kind}`", " ".join(map(label, it["rows"])), it["meaning"])
+        rows += [(f"`{kind}`", " ".join(map(label, usual(it["rows"]))), it["meaning"])
                  for kind, it in kinds]
     elif name == "recorded":
         rows = [("kind", "required fields", "derived if omitted")]
         rows += [(f"`{kind}`", " ".join(r["name"] for r in it["rows"] if is_required(r, True)),
                   " ".join(r["name"] for r in it["rows"] if r["implied"])) for kind, it in kinds]
+    elif name == "logged":
+        places = {"header": tables["header"], "any event": tables["common"],
+                  "`note`": tables["kinds"]["note"]["rows"]}
+        rows = [("in", "field", "meaning")]
+        rows += [(place, f"`{row['name']}`", meaning(row))
+                 for place, fields in places.items() for row in fields if row["logged"]]
     elif name == "wording":
         return ", ".join(f"`{kind}.{row['name']}`" for kind, it in kinds
                          for row in it["rows"] if row["explains"]) + ".\n"
     else:
-        rows = [("field", "meaning"), *((label(row), meaning(row)) for row in tables[name])]
+        rows = [("field", "meaning"), *((label(row), meaning(row)) for row in usual(tables[name]))]
     rows.insert(1, ["---"] * len(rows[0]))
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 

@@ -6,6 +6,7 @@
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
+#include "traces/origin.h"
 #include "traces/reason.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -120,7 +121,7 @@ static void add_source(const debugger *s, sim_text *out)
 {
     uint32_t line = current(s)->line;
     if (line == 0 || s->trace->header.source_n == 0) {
-        load_describe_origin(current(s)->origin, out);
+        trace_origin_quote(s->trace, current(s)->origin, out);
         sim_text_char(out, '\n');
         return;
     }

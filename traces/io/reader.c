@@ -93,6 +93,8 @@ static bool read_event(trace_reader *p, sim_json *line)
         trace_refuse(p, "name it as 'node'", "an event without a node is not judged");
         trace_only_warn(p);
     }
+    for (uint32_t i = 0; p->t->imported && e->kind == SIM_EVENT_SECTION && i <= SIM_NODES_MAX; i++)
+        p->nodes[i].now = (sim_state){0}; /* another cluster begins */
     if (p->t->foreign && e->node)
         recording_complete(p, &record);
     trace_footer_count(&p->counts, e);

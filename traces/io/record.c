@@ -251,7 +251,10 @@ static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *
     *given = 0;
     for (const sim_event_value *row = rows; row->name; row++) {
         /* A message's own field may have the name of a newer optional field. */
-        if (row->flags & SIM_VALUE_EXTRA && row->type <= SIM_TYPE_TEXT &&
+        if (row->flags & SIM_VALUE_LOGGED && !p->t->imported)
+            continue;
+        if ((row->flags & (SIM_VALUE_EXTRA | SIM_VALUE_LOGGED)) == SIM_VALUE_EXTRA &&
+            row->type <= SIM_TYPE_TEXT &&
             ((!kind && !p->t->foreign) || sim_json_get(object, row->name)->kind !=
                                               (row->type ? SIM_JSON_TEXT : SIM_JSON_NUMBER)))
             continue;
@@ -321,6 +324,9 @@ static bool check_names(trace_reader *p, const trace_header *h)
         if ((uint32_t)trace_node_index(h, name, strlen(name)) != i)
             return trace_refuse(p, "", "two nodes are named '%s'", trace_quote(p, name));
     }
+    for (uint32_t i = 0; i < h->logs_n; i++)
+        if (trace_node_index(h, h->logs[i], strlen(h->logs[i])) < 0)
+            return trace_refuse(p, "", "there is no node '%s'", trace_quote(p, h->logs[i]));
     if (h->bugs && !h->bugs_n)
         return trace_refuse(p, "", "'bugs' is left out when there are none");
     for (uint32_t i = 0; i < h->bugs_n; i++)
@@ -338,6 +344,7 @@ bool trace_record_header(trace_reader *p, sim_json *line)
     const sim_json *options = trace_take(line, "options"), *files = trace_take(line, "source");
     trace_header h = {0};
     p->t->foreign = !files;
+    p->t->imported = !files && sim_json_get(line, "logs")->name;
     if (!check_format(p, line))
         return false;
     if (trace_take(line, "node"))

@@ -87,8 +87,15 @@ void recording_complete(trace_reader *p, trace_record *record)
     trace *t = p->t;
     sim_event *e = &record->is;
     recorded_node *n = &p->nodes[e->node];
+    /* A log does not say what a crash has taken, or how far the entries have grown. */
+    if (t->imported && e->kind == SIM_EVENT_RESTART)
+        n->now = (sim_state){0};
+    if (record->origin.term_unknown && e->kind != SIM_EVENT_SEND) {
+        n->now.changed &= ~(uint32_t)(SIM_STATE_TERM | SIM_STATE_VOTE);
+        n->now.term = 0;
+    }
     /* Only a node that begins its life is in term 0, or enters term 1. */
-    if (!(n->now.changed & SIM_STATE_TERM) &&
+    if (!t->imported && !(n->now.changed & SIM_STATE_TERM) &&
         (e->kind == SIM_EVENT_TERM
              ? e->as.term.to == 1 || (GIVEN(p, TERM, is.as.term.from) && !e->as.term.from)
              : e->state.changed & SIM_STATE_TERM && !e->state.term)) {
@@ -101,7 +108,8 @@ void recording_complete(trace_reader *p, trace_record *record)
     sim_state s = {0};
     if (e->kind == SIM_EVENT_SEND) {
         record->message.term_unknown =
-            unknown & SIM_STATE_TERM && !GIVEN(p, SEND, message.head.term);
+            record->origin.term_unknown ||
+            (unknown & SIM_STATE_TERM && !GIVEN(p, SEND, message.head.term));
     } else if (e->kind == SIM_EVENT_ROLE) {
         s = (sim_state){SIM_STATE_ROLE, e->as.role.to, .leader = e->node};
         s.changed |= s.role == SIM_LEADER ? SIM_STATE_LEADER : 0;
@@ -132,6 +140,8 @@ void recording_complete(trace_reader *p, trace_record *record)
         told = GIVEN(p, COMMIT, is.as.range.from) || s.commit == 1 ? SIM_STATE_COMMIT : 0;
     } else if (e->kind == SIM_EVENT_APPLY) {
         s = (sim_state){SIM_STATE_APPLIED, .applied = e->as.apply.to};
+    } else if (t->imported) {
+        s = (sim_state){e->kind == SIM_EVENT_RESTART ? SIM_STATE_ROLE : 0, .role = SIM_FOLLOWER};
     } else if (e->kind == SIM_EVENT_RESTART || trace_opens(e->kind, unknown, &e->state)) {
         s = starting_state(n, e);
         if (unknown & SIM_STATE_LAST && s.last.index > t->older_entries)

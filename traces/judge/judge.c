@@ -5,6 +5,7 @@
 #include "sim/checker/invariants.h"
 #include "sim/checker/midlife.h"
 #include "sim/sim.h"
+#include "traces/judge/testimony.h"
 #include "traces/model/data.h"
 
 #include <stdio.h>
@@ -12,6 +13,8 @@
 /* need: as in invariants.h, "apply" or "apply.hashes". Of `append`, all must be there. */
 static bool has(const trace *t, const char *need, size_t len)
 {
+    if (t->imported) /* an observed leader needs neither event */
+        return strncmp(need, "term", len) == 0 || strncmp(need, "role", len) == 0;
     for (sim_event_kind kind = 0; kind < SIM_EVENT_COUNT; kind++) {
         const sim_event_value *rows = sim_event_values(kind);
         for (uint32_t i = 0; t->has[kind] >> i; i++) {
@@ -50,7 +53,7 @@ trace_judging trace_judge_begin(const trace *t, trace_judgement *out)
         sim_check_without(c, SIM_EVENT_DISK);
     if (trace_is_recording(t) && !t->header.members_count && !t->has[SIM_EVENT_CONFIG])
         sim_check_without(c, SIM_EVENT_CONFIG);
-    return (trace_judging){t, pool, c, out};
+    return (trace_judging){t, pool, c, out, t->imported ? testimony_new(pool, t) : NULL};
 }
 
 /* A recorded event may imply others, and proves nothing about a term that is unknown. */
@@ -87,8 +90,11 @@ static const char *name_in_event(const void *event, uint64_t session, uint64_t n
                : NULL;
 }
 
-bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown)
+bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown,
+                       const trace_origin *origin)
 {
+    if (j->testimony)
+        return testimony_hear(j->testimony, e, unknown, origin);
     sim_check_name_requests(j->check, name_in_event, e);
     if (!e->node ||
         (j->t->foreign ? check_recorded(j, *e, unknown) : sim_check_event(j->check, e)))
@@ -99,9 +105,15 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
 
 uint64_t trace_judge_end(const trace_judging *j)
 {
-    const bool deferred = sim_check_raise_deferred(j->check);
+    bool deferred = sim_check_raise_deferred(j->check);
     if (deferred)
         j->out->found = *sim_check_violation(j->check);
+    if (j->testimony) {
+        const testimony_verdict *verdict = testimony_result(j->testimony);
+        j->out->found = verdict->found;
+        j->out->changed_votes = verdict->changed_votes;
+        deferred = j->out->indirect = verdict->indirect;
+    }
     sim_pool_free(j->pool);
     return deferred ? j->out->found.other_seq : 0;
 }
@@ -111,7 +123,7 @@ bool trace_judge(const trace *t, trace_judgement *out)
     const trace_judging j = trace_judge_begin(t, out);
     for (uint64_t i = 0; i < t->events_n && !out->at; i++) {
         const sim_event event = trace_sim_event(&t->events[i]);
-        if (!trace_judge_event(&j, &event, t->events[i].unknown))
+        if (!trace_judge_event(&j, &event, t->events[i].unknown, t->events[i].origin))
             out->at = &t->events[i];
     }
     const uint64_t deferred = trace_judge_end(&j);
@@ -130,6 +142,8 @@ void trace_mark_violation(trace *t)
         {at.seq + 1, at.seq, at.at_us, SIM_EVENT_VIOLATION, at.node_id, at.section, at.line,
          .as.violation = {f->invariant, f->cite, f->one, f->other, f->one_seq, f->other_seq}},
         .file_line = at.file_line};
+    if (t->imported)
+        record.origin = (trace_origin){at.origin->wall_us, .source = at.origin->source};
     trace_insert(t, &record);
     if (at.values)
         trace_name_values(t);

@@ -162,6 +162,20 @@ static const trace_envelope *keep_envelope(trace *t, const trace_envelope *from,
     return kept;
 }
 
+static const trace_origin *keep_origin(trace *t, const trace_origin *from)
+{
+    if (!t->imported && !from->wall_us && !*trace_or_empty(from->source))
+        return NULL;
+    trace_origin kept;
+    memset(&kept, 0, sizeof kept); /* with the padding, which share() compares */
+    kept.wall_us = from->wall_us;
+    kept.source = keep_text(t, from->source);
+    kept.quote = keep_text(t, from->quote);
+    kept.witness = from->witness;
+    kept.term_unknown = from->term_unknown;
+    return share(t, &kept, sizeof kept, false);
+}
+
 static void keep_event(trace *t, const trace_record *record)
 {
     static const sim_state unchanged;
@@ -187,7 +201,6 @@ static void keep_event(trace *t, const trace_record *record)
         trace_parse_links(&t->header, kept.as.links.text, to);
         kept.as.links.to = share(t, to, t->header.nodes_n * sizeof *to, false);
     }
-    const trace_origin origin = {record->origin.wall_us, keep_text(t, record->origin.source)};
     t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
                          sizeof *t->events);
     t->events[t->events_n++] = (trace_event){
@@ -204,8 +217,7 @@ static void keep_event(trace *t, const trace_record *record)
         .as = share(t, &kept.as, sim_event_table[from->kind].bytes, false),
         .delta =
             kept.state.changed ? share(t, &kept.state, sizeof kept.state, false) : &unchanged,
-        .origin =
-            origin.wall_us || *origin.source ? share(t, &origin, sizeof origin, false) : NULL};
+        .origin = keep_origin(t, &record->origin)};
     if (trace_is_failure(&t->events[t->events_n - 1]) &&
         (!t->first_failure || from->seq < t->first_failure))
         t->first_failure = from->seq;
@@ -245,6 +257,8 @@ void trace_set_header(trace *t, const trace_header *from)
     h->options = options;
     h->source = source;
     memcpy(t->names + 1, h->nodes, h->nodes_n * sizeof *h->nodes);
+    for (uint32_t i = 0; i < h->logs_n; i++)
+        t->logged |= sim_one((sim_id)(trace_node_of(t, h->logs[i]) + 1));
     t->members = members_of(t, h->members);
     if (!h->members)
         t->members.voters = sim_first_nodes(h->nodes_n);

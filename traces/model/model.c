@@ -222,6 +222,35 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
                      n->durable - s->disk.last);
 }
 
+static void forget(trace_node *n, uint32_t values)
+{
+    n->unknown |= values;
+    n->role = values & SIM_STATE_ROLE ? "unknown" : n->role;
+    n->leader = values & SIM_STATE_LEADER ? "" : n->leader;
+}
+
+/* A log reports only some changes, so a value that may have changed silently is unknown. */
+static void forget_unlogged(const trace *t, cluster *c, const trace_event *e)
+{
+    const uint32_t of_term = SIM_STATE_TERM | SIM_STATE_VOTE | SIM_STATE_LEADER;
+    for (uint32_t i = 0; e->kind == SIM_EVENT_SECTION && i < t->header.nodes_n; i++) {
+        forget(&c->nodes[i], SIM_STATE_ROLE | of_term); /* another cluster begins */
+        c->nodes[i].crashed = false;
+    }
+    if (!e->node_id)
+        return;
+    trace_node *n = &c->nodes[e->node_id - 1];
+    forget(n, SIM_STATE_COMMIT | SIM_STATE_APPLIED | SIM_STATE_LAST | SIM_STATE_DURABLE);
+    forget(n, *n->vote ? 0 : SIM_STATE_VOTE);
+    if (e->kind == SIM_EVENT_RESTART || (e->unknown | n->changed) & SIM_STATE_TERM)
+        forget(n, of_term & ~n->changed & ~(e->kind == SIM_EVENT_NOTE ? SIM_STATE_LEADER : 0U));
+    if (e->kind == SIM_EVENT_ROLE && (e->as->role.to != SIM_FOLLOWER || n->leader == n->name))
+        forget(n, SIM_STATE_LEADER & ~n->changed);
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n) & ~t->logged, id));)
+        if (c->nodes[id - 1].term < e->delta->term)
+            forget(&c->nodes[id - 1], SIM_STATE_ROLE | of_term);
+}
+
 bool trace_model_step(trace_model *m)
 {
     cluster *c = &m->now;
@@ -241,6 +270,8 @@ bool trace_model_step(trace_model *m)
         c->nodes[i].cut_to &= ~e->as->links.to[i];
     if (e->node_id)
         apply_to_node(m, &c->nodes[e->node_id - 1], &c->stored[e->node_id - 1], e);
+    if (m->t->imported)
+        forget_unlogged(m->t, c, e);
     return true;
 }
 
@@ -309,6 +340,7 @@ trace_model *trace_model_new(const trace *t)
             .members = t->members};
         if (t->foreign)
             n->unknown = TRACE_MAY_BE_UNKNOWN & ~(sim_has(t->new_nodes, id) ? t->told : 0);
+        n->unknown |= t->imported ? SIM_STATE_LEADER : 0;
         if (sim_has(t->members.learners, id))
             n->role = "learner";
         else if (n->unknown & SIM_STATE_ROLE)
@@ -316,6 +348,7 @@ trace_model *trace_model_new(const trace *t)
         m->now.stored[id - 1].vote = "";
     }
     for (const trace_event *e = t->events; t->events_n && e < t->events + t->events_n &&
+                                           !t->imported &&
                                            trace_opens(e->kind, e->unknown, e->delta);
          e++) {
         apply_state(t, &m->now.nodes[e->node_id - 1], e->delta);

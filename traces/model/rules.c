@@ -3,6 +3,7 @@
 #include "sim/options.h"
 
 static const char *const results[] = {"passed", "failed", "violation", "error", NULL};
+static const char *const dates[] = {"full", "no_year", "none", NULL};
 static const char *const yes_first[] = {"yes", "no", NULL};
 
 /* clang-format off */
@@ -12,6 +13,7 @@ static const char *const yes_first[] = {"yes", "no", NULL};
 #define IF(member)    .when = offsetof(OWNER, member), .when_bytes = sizeof((OWNER){0}.member)
 #define COUNT(member) .beside = offsetof(OWNER, member)
 #define IMPLIED       .flags = SIM_VALUE_IMPLIED
+#define LOGGED        .flags = SIM_VALUE_LOGGED
 
 #define OWNER trace_header
 const sim_event_value trace_header_rows[] = {
@@ -33,6 +35,9 @@ const sim_event_value trace_header_rows[] = {
     FIELD(bugs, TEXTS, "the planted bugs", COUNT(bugs_n), IF(bugs_n)),
     FIELD(overrides, TEXTS, "each NAME=VALUE of `run --option`", COUNT(overrides_n), IF(overrides_n)),
     FIELD(keep_going, YESNO, "failed expectations did not end the run", IF(keep_going)),
+    FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
+    FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
+    FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),
     {0}};
 #undef OWNER
 #define OWNER trace_source
@@ -65,6 +70,11 @@ const sim_event_value trace_common_rows[] = {
         IF(origin.wall_us), .flags = SIM_VALUE_EXTRA),
     ROW("source", TEXT, origin.source, "recordings: the file:line that the event comes from",
         IF(origin.source), .flags = SIM_VALUE_EXTRA),
+    ROW("quote", TEXT, origin.quote, "the message of the log line", IF(origin.quote), LOGGED),
+    ROW("witness", NODE, origin.witness, "the other node whose log is the only evidence",
+        IF(origin.witness), LOGGED),
+    ROW("term_known", WORD, origin.term_unknown, "no: the node may be in a term that it has not logged",
+        .words = yes_first, IF(origin.term_unknown), LOGGED),
     {0}};
 /* clang-format on */
 

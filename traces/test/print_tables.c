@@ -24,10 +24,11 @@ static json_t *rows_of(const sim_event_value *row)
     json_t *list = json_array();
     for (; row->name; row++)
         json_array_append_new(
-            list, json_pack("{ss ss si sb sb sb so so ss}", "name", row->name, "type",
+            list, json_pack("{ss ss si sb sb sb sb so so ss}", "name", row->name, "type",
                             types[row->type], "bytes", row->bytes, "optional", row->when_bytes,
                             "implied", row->flags & SIM_VALUE_IMPLIED, "explains",
-                            row->flags & SIM_VALUE_EXPLAINS, "words", words_of(row->words),
+                            row->flags & SIM_VALUE_EXPLAINS, "logged",
+                            row->flags & SIM_VALUE_LOGGED, "words", words_of(row->words),
                             "usual", words_of(row->usual), "meaning", row->meaning));
     return list;
 }

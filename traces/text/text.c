@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/model/data.h"
+#include "traces/origin.h"
 #include "traces/shorthand.h"
 
 #include <inttypes.h>
@@ -112,6 +113,8 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     sim_text_put(out, shade);
     trace_event_words(t, e, out);
     put_delta(t, e, out);
+    if (trace_witness(e))
+        sim_text_format(out, " (reported by %s)", t->names[trace_witness(e)]);
     if (*shade)
         sim_text_put(out, plain);
 }
@@ -156,6 +159,8 @@ static void put_config(const trace *t, const trace_node *n, sim_text *out)
 {
     if (*n->config || t->header.members)
         sim_text_put(out, n->config);
+    else if (t->imported)
+        sim_text_char(out, '?');
     else
         put_names(t, sim_first_nodes(t->header.nodes_n), out);
 }
@@ -193,7 +198,10 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
         put_config(t, n, out);
         break;
     case LIFECYCLE:
-        sim_text_put(out, n->crashed ? "crashed" : n->paused ? "paused" : "up");
+        if (t->imported) /* a killed server logs nothing */
+            sim_text_put(out, n->crashed ? "down" : "");
+        else
+            sim_text_put(out, n->crashed ? "crashed" : n->paused ? "paused" : "up");
         break;
     case LINKS:
         put_names(t, n->cut_to, out);

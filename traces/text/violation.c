@@ -2,6 +2,7 @@
  * promises, and for each of the two facts that contradict each other the event that caused it,
  * how the script came there, and what it led to on its node. */
 #include "sim/sim.h"
+#include "traces/origin.h"
 #include "traces/reason.h"
 #include "traces/waiting.h"
 
@@ -97,6 +98,11 @@ static void add_fact(const trace *t, const trace_event *violation, int fact, boo
     } else {
         add_causes(t, seq, colour, out);
         add_event(t, seq, "    > ", colour, out);
+        if (t->imported) {
+            sim_text_put(out, "      ");
+            trace_origin_quote(t, event_of(t, seq)->origin, out);
+            sim_text_char(out, '\n');
+        }
         add_effects(t, seq, violation->seq, colour, out);
     }
 }

@@ -275,7 +275,9 @@ bool trace_why_waiting(const trace *t, uint64_t seq, const char *expected, const
     }
     inquiry *q = wait_open(t, seq);
     bool waits = false, certain = true;
-    if (expected)
+    if (t->imported)
+        waits = wait_for_logged_leader(q);
+    else if (expected)
         certain = explain_condition(q, expected, trace_or_empty(actual), &waits);
     else
         explain_cluster(q);
@@ -337,6 +339,8 @@ static bool leader_is_stuck(inquiry *q)
 bool trace_ends_stuck(const trace *t, trace_waiting *out)
 {
     *out = (trace_waiting){0};
+    if (t->imported)
+        return trace_why_waiting(t, t->events_n, NULL, NULL, out);
     if (t->first_failure)
         return t->events[t->first_failure - 1].kind == SIM_EVENT_EXPECT &&
                trace_why_waiting(t, t->first_failure, NULL, NULL, out);

@@ -7,6 +7,7 @@
  *     stalls.c      knows who calls whom for an election, an entry or a request
  *     obstacles.c   names the faults that the scenario has put between them
  *     replies.c     says what became of the calls on a path without such a fault
+ *     logged.c      replaces the last three for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
@@ -177,6 +178,11 @@ void wait_say_obstacles(inquiry *q);
  * without such a call. */
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
                          uint64_t since, sim_set *unasked);
+
+/* ---- logged.c ---- */
+
+/* False: there is a leader, or the logs do not show that one is missing. */
+bool wait_for_logged_leader(inquiry *q);
 
 /* ---- sentences.c ---- */
 

@@ -1,4 +1,5 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
+#include "traces/origin.h"
 #include "traces/waiting/inquiry.h"
 
 enum { NAMES_MAX = 8 };
@@ -81,9 +82,13 @@ const char *wait_place(inquiry *q, const trace_event *e)
     wait_cite(q, e);
     if (e->line)
         return wait_format(q, "line %u", e->line);
-    if (e->origin && *e->origin->source)
+    if (!e->origin || !*e->origin->source)
+        return wait_format(q, "at %s", wait_time(q, e->at_us));
+    if (!q->t->imported)
         return e->origin->source;
-    return wait_format(q, "at %s", wait_time(q, e->at_us));
+    sim_text text = {0};
+    trace_origin_text(q->t, e->origin, &text);
+    return keep(q, &text);
 }
 
 const char *wait_places(inquiry *q)
@@ -195,7 +200,8 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 
 void wait_pack(inquiry *q, trace_waiting *out)
 {
-    while (q->sentences_n > TRACE_WAITING_LINES_MAX)
+    while (q->sentences_n >
+           (q->t->imported ? TRACE_WAITING_LOGGED_MAX : TRACE_WAITING_LINES_MAX))
         join_shortest(q);
     out->lines_n = q->sentences_n;
     memcpy(out->lines, q->sentences, q->sentences_n * sizeof *out->lines);

@@ -1,0 +1,202 @@
+/* leaderships.c - see traces/leaderships.h. */
+#include "traces/leaderships.h"
+
+#include "sim/base/memory.h"
+#include "traces/origin.h"
+
+enum { RECENT_MAX = 1024 }; /* leaderships that a late report is compared with */
+
+typedef struct server_history {
+    uint64_t term;           /* 0: unknown */
+    size_t leadership;       /* 1 + the position of its latest one, or 0 */
+    const trace_event *seen; /* its latest own event */
+    const trace_event *left; /* since this event it does not follow the newest leader */
+    bool only_campaigned;    /* so it may return to that leader without a word */
+} server_history;
+
+typedef struct succession {
+    trace_leadership *all;
+    size_t n, capacity, newest; /* newest: 1 + a position, or 0 */
+    size_t first;               /* the position at which the current cluster begins */
+    uint32_t nodes_n;
+    sim_set voters;
+    server_history servers[SIM_NODES_MAX + 1];
+} succession;
+
+static trace_leadership *at(const succession *s, size_t place)
+{
+    return place ? &s->all[place - 1] : NULL;
+}
+
+static void end(const succession *s, trace_leadership *l, trace_ending reason,
+                const trace_event *e)
+{
+    if (!l || l->ended)
+        return;
+    l->reason = reason;
+    l->ended = e;
+    l->last_seen = s->servers[l->leader].seen;
+}
+
+/* The leader is lost at the first desertion after which neither the leader nor a remaining
+ * follower has logged anything. */
+static void end_if_silent(const succession *s)
+{
+    uint64_t alive = 0;
+    const trace_event *first = NULL;
+    for (const server_history *h = s->servers + 1; h <= s->servers + s->nodes_n; h++)
+        if (!h->left && h->seen && h->seen->kind != SIM_EVENT_CRASH && h->seen->seq > alive)
+            alive = h->seen->seq;
+    for (const server_history *h = s->servers + 1; h <= s->servers + s->nodes_n; h++)
+        if (h->left && h->left->seq > alive && (!first || h->left < first))
+            first = h->left;
+    if (first)
+        end(s, at(s, s->newest), TRACE_LOST_BY_FOLLOWERS, first);
+}
+
+static bool majority_remains(const succession *s)
+{
+    uint32_t remaining = 0;
+    for (sim_id id = 0; (id = sim_next(s->voters, id));)
+        remaining += !s->servers[id].left;
+    return 2 * remaining > sim_count(s->voters);
+}
+
+static void read_follower(succession *s, trace_leadership *l, const trace_event *e)
+{
+    server_history *h = &s->servers[e->node_id];
+    const bool is_role = e->kind == SIM_EVENT_ROLE;
+    const bool campaigns =
+        is_role && (e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_PRE_CANDIDATE);
+    const bool has_left = (l->term && h->term > l->term) ||
+                          (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
+                           (!e->as->text.peer || e->as->text.peer == l->leader));
+    if (campaigns || has_left) {
+        h->only_campaigned = !has_left && (!h->left || h->only_campaigned);
+        h->left = h->left ? h->left : e;
+        if (!majority_remains(s)) {
+            end_if_silent(s);
+            end(s, l, TRACE_LOST_BY_FOLLOWERS, e);
+        }
+    } else if (is_role && e->as->role.to == SIM_FOLLOWER && h->only_campaigned) {
+        h->left = NULL;
+    }
+}
+
+static void read_leader(succession *s, trace_leadership *l, const trace_event *e)
+{
+    trace_ending reason = TRACE_STILL_LEADS;
+    if (e->kind == SIM_EVENT_CRASH)
+        reason = TRACE_STOPPED;
+    else if (e->kind == SIM_EVENT_RESTART)
+        reason = TRACE_RESTARTED;
+    else if (l->term && e->delta->term > l->term)
+        reason = TRACE_SAW_NEWER_TERM;
+    else if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_LEADER &&
+             (!l->indirect || e->as->role.to == SIM_FOLLOWER))
+        reason = TRACE_STEPPED_DOWN;
+    if (!reason)
+        return;
+    if (reason == TRACE_RESTARTED && l == at(s, s->newest))
+        end_if_silent(s);
+    end(s, l, reason, e);
+    l->resigned = e;
+}
+
+/* The leadership that a further statement is about, or NULL if it is a new one. */
+static trace_leadership *find(const succession *s, sim_id leader, uint64_t term, bool indirect)
+{
+    trace_leadership *latest = at(s, s->servers[leader].leadership);
+    if (latest && !(term && latest->term) && latest == at(s, s->newest) &&
+        (!latest->resigned || (indirect && !term && s->servers[leader].seen)))
+        return latest;
+    for (size_t i = s->n; term && i > s->first && s->n - i < RECENT_MAX; i--) {
+        trace_leadership *l = at(s, i);
+        if (l->leader == leader && l->term == term)
+            return indirect || l->indirect || !l->resigned ? l : NULL;
+    }
+    return NULL;
+}
+
+static void begin(succession *s, trace_leadership added)
+{
+    s->all = sim_grow(s->all, &s->capacity, s->n + 1, sizeof *s->all);
+    s->all[s->n++] = added;
+    s->servers[added.leader].leadership = s->n;
+    const trace_leadership *newest = at(s, s->newest);
+    if (newest && !newest->ended && added.term && added.term < newest->term) {
+        end(s, at(s, s->n), TRACE_REPLACED, added.began);
+        return;
+    }
+    if (newest && (!added.term || added.term != newest->term)) { /* else both lead */
+        end_if_silent(s);
+        for (size_t i = s->n - 1; i && s->n - i < RECENT_MAX; i--)
+            end(s, at(s, i), TRACE_REPLACED, added.began);
+    }
+    s->newest = s->n;
+    for (uint32_t id = 1; id <= s->nodes_n; id++)
+        s->servers[id].left = NULL;
+}
+
+static void read_claim(succession *s, const trace_event *e, sim_id leader, uint64_t term)
+{
+    const bool indirect = leader != e->node_id || trace_witness(e);
+    trace_leadership *l = find(s, leader, term, indirect);
+    if (!l) {
+        begin(s, (trace_leadership){leader, term, indirect, .began = e});
+        return;
+    }
+    l->term = l->term ? l->term : term;
+    const bool is_newest = l == at(s, s->newest);
+    if (l->indirect && !indirect && is_newest)
+        *l = (trace_leadership){leader, l->term, .began = e};
+    l->indirect &= indirect;
+    if (!is_newest)
+        return;
+    s->servers[e->node_id].left = NULL;
+    if (l->reason == TRACE_LOST_BY_FOLLOWERS && !l->resigned && majority_remains(s))
+        *l = (trace_leadership){leader, l->term, l->indirect, .began = l->began};
+}
+
+static void read_event(succession *s, const trace_event *e)
+{
+    server_history *h = &s->servers[e->node_id];
+    if (e->delta->changed & SIM_STATE_TERM || (e->origin && e->origin->term_unknown))
+        h->term = e->delta->term;
+    if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
+        s->voters = e->as->config.now.voters;
+    trace_leadership *own = at(s, h->leadership), *newest = at(s, s->newest);
+    if (own && !own->resigned)
+        read_leader(s, own, e);
+    if (newest && newest->leader != e->node_id)
+        read_follower(s, newest, e);
+    if (e->delta->changed & SIM_STATE_ROLE && e->delta->role == SIM_LEADER)
+        read_claim(s, e, e->node_id, h->term);
+    else if (trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer)
+        read_claim(s, e, e->as->text.peer, e->as->text.term);
+    if (!trace_witness(e) && e->kind != SIM_EVENT_DROP)
+        h->seen = e;
+}
+
+static void end_cluster(succession *s, const trace *t, const trace_event *last)
+{
+    end_if_silent(s);
+    for (; s->first < s->n; s->first++)
+        end(s, &s->all[s->first], TRACE_CLUSTER_ENDED, last);
+    s->newest = 0;
+    s->voters = t->members.voters;
+    memset(s->servers, 0, sizeof s->servers);
+}
+
+trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n)
+{
+    succession s = {.nodes_n = t->header.nodes_n, .voters = t->members.voters};
+    for (uint64_t i = 0; i < seq; i++)
+        if (i && t->imported && t->events[i].kind == SIM_EVENT_SECTION)
+            end_cluster(&s, t, &t->events[i - 1]);
+        else if (t->events[i].node_id && t->events[i].kind != SIM_EVENT_VIOLATION)
+            read_event(&s, &t->events[i]);
+    end_if_silent(&s);
+    *n = s.n;
+    return s.all;
+}

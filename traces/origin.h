@@ -1,0 +1,28 @@
+/* origin.h - where a recorded event comes from: its line, its wall-clock time, its witness. */
+#ifndef TRACES_ORIGIN_H
+#define TRACES_ORIGIN_H
+#include "traces/trace.h"
+
+/* The server whose log is the only evidence of another server's event, or 0. */
+static inline sim_id trace_witness(const trace_event *e)
+{
+    return e->origin && e->origin->witness != e->node_id ? e->origin->witness : 0;
+}
+
+static inline bool trace_observes(const trace_event *e, sim_observation what)
+{
+    return e->kind == SIM_EVENT_NOTE && e->as->text.observed == what;
+}
+
+/* The same moment on a clock in the header's time zone. */
+uint64_t trace_local_us(const trace *t, uint64_t wall_us);
+/* Appends a local time in a format of strftime(). */
+void trace_local_text(uint64_t local_us, const char *format, sim_text *out);
+/* Appends "2025-12-24 09:53:20.125 UTC", without the parts that the logs did not give. */
+void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out);
+/* Appends "n1.log:17, 2025-12-24 09:53:20.125 UTC", as far as it is known. NULL is fine. */
+void trace_origin_text(const trace *t, const trace_origin *origin, sim_text *out);
+/* The same, followed by the text of the log line. */
+void trace_origin_quote(const trace *t, const trace_origin *origin, sim_text *out);
+
+#endif
