@@ -1,0 +1,84 @@
+package main
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+const inFlightMax = 1024 // stands for "unlimited"
+
+// A pipeline sends AppendEntries to one peer without waiting, and returns the results in order.
+type pipeline struct {
+	transport *transport
+	to        raft.ServerID
+	inFlight  chan pipelinedCall
+	results   chan raft.AppendFuture
+	ended     chan struct{} // closed by forward
+	closed    chan struct{}
+}
+
+// AppendEntriesPipeline treats pipeline_max as the library's TCP transport treats MaxRPCsInFlight.
+func (t *transport) AppendEntriesPipeline(to raft.ServerID,
+	_ raft.ServerAddress) (raft.AppendPipeline, error) {
+	limit := min(cmp.Or(t.node.Limits["pipeline_max"], inFlightMax), inFlightMax)
+	if limit < 2 {
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
+	// Two calls are outside the channel: forward waits for one, and the sender blocks with one.
+	p := &pipeline{transport: t, to: to, inFlight: make(chan pipelinedCall, limit-2),
+		results: make(chan raft.AppendFuture), ended: make(chan struct{}), closed: make(chan struct{})}
+	go p.forward()
+	return p, nil
+}
+
+// forward passes on the results up to the first failure, after which the library reads no more.
+func (p *pipeline) forward() {
+	defer close(p.ended)
+	for c := range p.inFlight {
+		failed := c.Error() != nil || !c.Response().Success
+		select {
+		case p.results <- c:
+		case <-p.closed:
+			return
+		}
+		if failed {
+			return
+		}
+	}
+}
+
+func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest,
+	reply *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	c := pipelinedCall{p.transport.begin(p.to, request, reply, nil), time.Now()}
+	select {
+	case p.inFlight <- c:
+		return c, nil
+	case <-p.ended:
+		return nil, raft.ErrPipelineShutdown
+	}
+}
+
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.results }
+
+func (p *pipeline) Close() error {
+	close(p.closed)
+	close(p.inFlight)
+	return nil
+}
+
+type pipelinedCall struct {
+	*call
+	start time.Time
+}
+
+func (c pipelinedCall) Start() time.Time { return c.start }
+
+func (c pipelinedCall) Request() *raft.AppendEntriesRequest {
+	return c.request.(*raft.AppendEntriesRequest)
+}
+
+func (c pipelinedCall) Response() *raft.AppendEntriesResponse {
+	return c.reply.(*raft.AppendEntriesResponse)
+}
