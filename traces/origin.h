@@ -3,6 +3,8 @@
 #define TRACES_ORIGIN_H
 #include "traces/trace.h"
 
+#define TRACE_INDIRECT "indirect: reported by" /* marks a fact of a violation */
+
 /* The server whose log is the only evidence of another server's event, or 0. */
 static inline sim_id trace_witness(const trace_event *e)
 {
@@ -14,10 +16,18 @@ static inline bool trace_observes(const trace_event *e, sim_observation what)
     return e->kind == SIM_EVENT_NOTE && e->as->text.observed == what;
 }
 
+/* No log says what became of this event's message, so it does not count as in flight. */
+static inline bool trace_fate_unknown(const trace *t, const trace_event *e)
+{
+    return t->imported && !trace_envelope_of(e)->ends;
+}
+
 /* The same moment on a clock in the header's time zone. */
 uint64_t trace_local_us(const trace *t, uint64_t wall_us);
 /* Appends a local time in a format of strftime(). */
 void trace_local_text(uint64_t local_us, const char *format, sim_text *out);
+/* Appends "09:53:20.125". */
+void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out);
 /* Appends "2025-12-24 09:53:20.125 UTC", without the parts that the logs did not give. */
 void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out);
 /* Appends "n1.log:17, 2025-12-24 09:53:20.125 UTC", as far as it is known. NULL is fine. */

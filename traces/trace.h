@@ -119,6 +119,7 @@ typedef struct trace_envelope { /* a message, shared by all events about it */
     uint8_t rpc;    /* trace_rpc, of a request and of its reply */
     uint8_t answer; /* its `granted`, `ok` or `done`: TRACE_UNSAID, TRACE_NO or TRACE_YES */
     bool reply, term_unknown;
+    bool ends; /* some event delivers or drops it */
 } trace_envelope;
 
 typedef struct trace_origin { /* of a recorded event */

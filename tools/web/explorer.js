@@ -178,12 +178,14 @@ function go(seq, remember) {
 }
 const ms = us => (us / 1000).toFixed(us % 1000 ? 1 : 0) + ' ms';
 function showMoment() {
-    const { at_us, cause, weight, words } = shown.events;
+    const { at_us, cause, weight, words, origins } = shown.events;
     const text = words[at - 1] ?? '';
     $('slider').value = at;
     $('position').textContent = `event ${at} of ${words.length}`;
     $('now').replaceChildren(make('b', '', text && `${ms(at_us[at - 1])}  ${nodeOf(at)}`), ' ' + text);
     $('now').title = text;
+    $('origin').hidden = !origins;
+    $('origin').textContent = origins?.[at - 1] ?? '';
     $('now').className = weight[at - 1] === FAILURE ? 'failed' : '';
     $('to_cause').setAttribute('aria-disabled', !cause[at - 1]); // a line of the scenario has none
     showNodes();

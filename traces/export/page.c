@@ -5,6 +5,7 @@
  * puts it into a page that it writes; the same code in WebAssembly gives it to a page that runs
  * a scenario by itself. */
 #include "sim/base/memory.h"
+#include "traces/origin.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
 #include "traces/reason.h"
@@ -152,6 +153,14 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
         trace_out_put(o, i ? "," : "");
         trace_out_json_text(o, words.at);
     }
+    for (uint64_t i = 0; t->imported && i < t->events_n; i++) {
+        sim_text_clear(&words);
+        if (trace_witness(&t->events[i]))
+            sim_text_format(&words, "reported by %s: ", t->names[trace_witness(&t->events[i])]);
+        trace_origin_quote(t, t->events[i].origin, &words);
+        trace_out_put(o, i ? "," : "],\"origins\":[");
+        trace_out_json_text(o, words.at);
+    }
     trace_out_put(o, "]},");
     sim_text_free(&words);
 }
@@ -221,7 +230,7 @@ static bool touches_log(const trace_event *e)
 
 static void put_nodes(trace_out *o, const trace *t)
 {
-    uint32_t n;
+    uint32_t n = 0, unknown[SIM_NODES_MAX] = {0};
     trace_model *m = trace_model_new(t);
     trace_out_put(o, "\"states\":[");
     for (uint32_t i = 0; i < t->header.nodes_n; i++) {
@@ -235,6 +244,14 @@ static void put_nodes(trace_out *o, const trace *t)
         const trace_event *e = &t->events[trace_model_seq(m) - 1];
         const bool log = touches_log(e);
         const int node = e->node_id - 1;
+        for (uint32_t i = 0; t->imported && i < n; i++) { /* values may have become unknown */
+            const uint32_t now = trace_model_nodes(m, &n)[i].unknown;
+            if (now & ~unknown[i] && (int)i != node) {
+                trace_out_char(o, ',');
+                put_node(o, m, i, false, 0);
+            }
+            unknown[i] = now;
+        }
         if (node < 0 || !(log || e->delta->changed & SIM_STATE_RAFT ||
                           e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME))
             continue;
@@ -295,6 +312,8 @@ static void put_traffic(trace_out *o, const trace *t)
     trace_out_put(o, "\"traffic\":[[0,\"section\",0");
     for (uint64_t i = 0; i < t->events_n; i++) {
         const trace_event *e = &t->events[i];
+        if (e->kind == SIM_EVENT_SEND && trace_fate_unknown(t, e))
+            continue;
         if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DUPLICATE) {
             put_sent(o, e, e->kind == SIM_EVENT_SEND ? e->as->message.id : e->as->message.copy);
         } else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP) {

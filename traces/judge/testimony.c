@@ -4,6 +4,7 @@
 #include "sim/base/hash.h"
 #include "sim/checker/invariants.h"
 #include "sim/sim.h"
+#include "traces/origin.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,7 +97,7 @@ static void describe(const testimony *all, fact f, char *out, size_t bytes)
         sim_text_format(&text, "voted for %s in", all->names[f.said.choice]);
     sim_text_format(&text, " term %" PRIu64, f.said.term);
     if (f.said.witness)
-        sim_text_format(&text, " (indirect: reported by %s)", all->names[f.said.witness]);
+        sim_text_format(&text, " (" TRACE_INDIRECT " %s)", all->names[f.said.witness]);
     (void)snprintf(out, bytes, "%s (event %" PRIu64 ")", text.at, f.said.seq);
     sim_text_free(&text);
 }

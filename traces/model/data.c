@@ -275,6 +275,8 @@ void trace_add(trace *t, trace_record *record, bool keep)
         const trace_envelope *message = trace_find_envelope(t, e->as.message.id);
         e->as.message.message =
             &(message ? message : keep_envelope(t, &record->message, false))->head;
+        if (message && (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP))
+            ((trace_envelope *)message)->ends = true;
         if (e->kind == SIM_EVENT_DUPLICATE)
             add_message(t->index, e->as.message.copy, message);
     }

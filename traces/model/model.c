@@ -7,7 +7,7 @@
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
 #include "traces/model/log.h"
-#include "traces/trace.h"
+#include "traces/origin.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -262,7 +262,7 @@ bool trace_model_step(trace_model *m)
     for (size_t i = 0; c->at_us < c->last_due_us && c->at_us != e->at_us && i < c->queue_n; i++)
         c->queue[i].held = c->queue[i].link_held || c->queue[i].due_us > e->at_us;
     c->at_us = e->at_us;
-    if (sim_event_is_message(e->kind))
+    if (sim_event_is_message(e->kind) && !trace_fate_unknown(m->t, e))
         apply_message(m->t, c, e);
     for (uint32_t i = 0; e->kind == SIM_EVENT_PARTITION && i < m->t->header.nodes_n; i++)
         c->nodes[i].cut_to |= e->as->links.to[i];

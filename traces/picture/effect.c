@@ -2,6 +2,7 @@
  *
  * An effect keeps the event itself; words are made when they are placed, so that what is told
  * at once can be joined before. */
+#include "traces/origin.h"
 #include "traces/picture/excerpt.h"
 #include <string.h>
 
@@ -55,6 +56,7 @@ bool effect_is_shown(const trace_event *e)
     case SIM_EVENT_RESTART:
     case SIM_EVENT_PAUSE:
     case SIM_EVENT_RESUME:
+    case SIM_EVENT_NOTE:
         return true;
     case SIM_EVENT_VOTE: /* a candidate's own vote goes without saying */
         return e->as->vote.candidate != e->node_id;
@@ -200,6 +202,8 @@ const char *effect_detail(const trace_event *e)
         return e->kind == SIM_EVENT_DISK ? e->as->disk.op : e->as->snapshot.op;
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         return trace_or_empty(e->as->lifecycle.how);
+    if (e->kind == SIM_EVENT_NOTE)
+        return e->as->text.text;
     return e->kind == SIM_EVENT_REQUEST ? e->node : "";
 }
 
@@ -272,7 +276,10 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
                    disks[disk_row(e)].words);
         break;
     case SIM_EVENT_CRASH:
-        pieces_add(out, LOOK_TROUBLE, words_join(a, "crash", *how ? ": " : "", how, NULL));
+        pieces_add(out, LOOK_TROUBLE,
+                   strcmp(how, "shutdown") == 0
+                       ? how
+                       : words_join(a, "crash", *how ? ": " : "", how, NULL));
         break;
     case SIM_EVENT_RESTART:
         pieces_add(out, LOOK_STRONG, "restart");
@@ -292,7 +299,13 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
     case SIM_EVENT_SEND: /* that waited for the disk */
         pieces_add(out, LOOK_DIM, "is on disk");
         break;
+    case SIM_EVENT_NOTE: /* from a log */
+        pieces_add(out, e->as->text.observed >= SIM_OBSERVED_UNREACHABLE ? LOOK_TROUBLE : LOOK_DIM,
+                   words_join(a, e->as->text.text, NULL));
+        break;
     }
+    if (trace_witness(e) && !x->next)
+        pieces_add(out, LOOK_DIM, words_join(a, "says ", s->t->names[trace_witness(e)], NULL));
 }
 
 /* ---- the same, and at once ------------------------------------------------------------- */

@@ -371,7 +371,7 @@ static bool replaces(const trace_event *e, const trace_event *before)
 }
 
 static void add_effect(moment *m, const trace_event *e, const node_state *before,
-                       const node_state *after, sim_arena *a)
+                       const node_state *after, excerpt *s)
 {
     effect **at = &m->effects;
     m->effects_last = NULL;
@@ -381,11 +381,11 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
         else
             at = &(m->effects_last = *at)->next;
     }
-    effect *x = sim_arena_take(a, sizeof *x);
+    effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
     /* One that heard of the term becomes a follower. */
     if (e->kind == SIM_EVENT_TERM && strcmp(before->role, "candidate") == 0 &&
-        m->head.first->kind != SIM_EVENT_DELIVER)
+        m->head.first->kind != SIM_EVENT_DELIVER && !s->t->imported)
         x->again =
             m->head.first->kind == SIM_EVENT_TIMER ? "election timeout again" : "stands again";
     if (m->effects_last)
@@ -439,7 +439,8 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
         e->kind != SIM_EVENT_SEND)
         return cause;
-    const bool waited = !m && cause && e->kind == SIM_EVENT_SEND; /* for a slow disk */
+    const bool waited = /* for a slow disk */
+        !m && cause && e->kind == SIM_EVENT_SEND && !s->t->imported;
     if (!m) {
         m = new_moment(s, MOMENT_NODE, s->column_of[node], e);
         m->head.node = node;
@@ -448,7 +449,7 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
                                                     : NULL;
     }
     if (told || waited)
-        add_effect(m, e, before, &s->now[node], &s->arena);
+        add_effect(m, e, before, &s->now[node], s);
     if (e->kind == SIM_EVENT_ROLE && m->head.first->kind == SIM_EVENT_TIMER &&
         e->as->role.to != SIM_FOLLOWER)
         read_election(s, m);
@@ -511,6 +512,8 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
         read_script(s, e);
         return NULL;
     case SIM_EVENT_NOTE:
+        if (s->t->imported && node)
+            break;
         return new_moment(s, MOMENT_NOTE, EVERYWHERE, e);
     case SIM_EVENT_PARTITION:
     case SIM_EVENT_HEAL:
@@ -555,6 +558,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     const sim_id node = e->node_id;
     const node_state before = s->now[node];
     trace_model_step(s->model);
+    for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
+        take_node(s, id, NULL); /* its state may have become unknown */
     if (node)
         take_node(s, node, e);
     if (e->kind == SIM_EVENT_DUPLICATE)

@@ -5,6 +5,7 @@
  * bring nothing new, and the chunks of a snapshot. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/origin.h"
 #include "traces/picture/excerpt.h"
 #include <stdlib.h>
 #include <string.h>
@@ -497,6 +498,8 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->in_flight = true;
         stub->led = trace_focus_has(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
+        if (trace_fate_unknown(s->t, x->send))
+            stub->reason = "fate unknown";
         stub->received = stub->received_last = x;
         moments_add(out, stub);
     }

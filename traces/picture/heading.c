@@ -1,4 +1,5 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
+#include "traces/origin.h"
 #include "traces/picture/page.h"
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX };
@@ -35,7 +36,15 @@ static void draw_titles(const page *p, sim_text *o)
              words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false), 11,
                        false));
     svg_text(o, "d", right, 42 * PX, SVG_END, place);
-    svg_text(o, "d", 42 * PX, 835, SVG_END, "ms");
+    const uint64_t first = p->from < p->to ? p->l->rows[p->from].first_seq : s->first;
+    if (!s->t->imported) {
+        svg_text(o, "d", 42 * PX, 835, SVG_END, "ms");
+    } else if (first <= s->t->events_n && s->t->events[first - 1].origin->wall_us) {
+        sim_text time = {0};
+        trace_wall_text(s->t, s->t->events[first - 1].origin->wall_us, &time);
+        svg_text(o, "u d", 8 * PX, 835, SVG_START, time.at);
+        sim_text_free(&time);
+    }
 }
 
 /* What a column is called, and how wide that may be. */

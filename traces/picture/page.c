@@ -1,6 +1,7 @@
 /* page.c - rows become pixels.
  *
  * From the back to the front: shade, lifelines, arrows, words. */
+#include "traces/origin.h"
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
 #include <string.h>
@@ -307,11 +308,29 @@ static void draw_script_line(const page *p, sim_text *o, const moment *m, const 
 
 /* ---- moments --------------------------------------------------------------------------- */
 
+/* A log's wall clock and file:line take the place of a run's time and script. */
+static void draw_origin(excerpt *s, sim_text *o, const trace_origin *origin, int32_t y)
+{
+    enum { SOURCE_X = 70 * PX };
+    sim_text time = {0};
+    trace_time_text(s->t, origin->wall_us, &time);
+    if (origin->wall_us)
+        svg_text(o, "u d", 8 * PX, y, SVG_START, time.at);
+    sim_text_free(&time);
+    const char *whole = words_join(&s->arena, origin->source, NULL), *end = whole;
+    while (words_width(end, 8, false) > MARGIN - SOURCE_X - 10 * PX)
+        words_next(&end);
+    svg_text(o, "u d", SOURCE_X, y, SVG_START,
+             words_join(&s->arena, end == whole ? "" : "…", end, NULL));
+}
+
 static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t row_at,
                       int32_t y)
 {
     sim_arena *a = &p->l->s->arena;
-    if (!p->l->compact && (r->at_us / 1000 != r->before_us / 1000 || row_at == p->from))
+    if (!p->l->compact && p->l->s->t->imported && r->moments)
+        draw_origin(p->l->s, o, p->l->s->t->events[r->moments->seq - 1].origin, y + 11 * PX);
+    else if (!p->l->compact && (r->at_us / 1000 != r->before_us / 1000 || row_at == p->from))
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, r->at_us / 1000));
     const uint64_t ms = (r->at_us - r->before_us) / 1000;
     if (!r->above)
@@ -355,6 +374,12 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     if (m->column >= 0)
         svg_attribute(o, "data-node", names_words(s, s->columns[m->column].nodes));
     sim_text_char(o, '>');
+    if (s->t->imported) {
+        sim_text quote = {0};
+        trace_origin_quote(s->t, s->t->events[m->seq - 1].origin, &quote);
+        svg_title(o, trace_or_empty(quote.at));
+        sim_text_free(&quote);
+    }
     for (const label *line = m->labels; line; line = line->next) {
         if (!line->side)
             draw_script_line(p, o, m, line, y + line->line * LINE);

@@ -3,8 +3,12 @@
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
+#include "traces/leaderships.h"
+#include "traces/origin.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
+
+#include <stdlib.h>
 
 enum {
     TIMELINE_WIDTH = 660 * PX,
@@ -19,6 +23,7 @@ typedef enum phase { /* from the least to the most notable */
                      PHASE_UNKNOWN,
                      PHASE_FOLLOWER,
                      PHASE_LEARNER,
+                     PHASE_LOST, /* by its own log it still leads */
                      PHASE_LEADER,
                      PHASE_CANDIDATE,
                      PHASE_PAUSED,
@@ -33,6 +38,7 @@ static const struct {
     [PHASE_UNKNOWN] = {"unknown", "bg ln", BAR},
     [PHASE_FOLLOWER] = {"follower", "d", 15},
     [PHASE_LEARNER] = {"learner", "e", 3 * PX},
+    [PHASE_LOST] = {"lost leader", "pf rim", BAR},
     [PHASE_LEADER] = {"leader", "pl rim", BAR},
     [PHASE_CANDIDATE] = {"candidate", "pc rim", 7 * PX},
     [PHASE_PAUSED] = {"paused", "halt", 7 * PX},
@@ -48,6 +54,8 @@ typedef struct sample {
 
 typedef struct pixel {
     const char *section, *cuts; /* NULL: none */
+    uint64_t leaderless;        /* its share of the axis without a leader */
+    const trace_event *outage;  /* the beginning of such a period, or NULL */
 } pixel;
 
 typedef struct timeline {
@@ -61,6 +69,10 @@ typedef struct timeline {
     pixel *pixels;
     sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
     bool seen[PHASE_COUNT], has_cuts, has_sections, has_commits;
+    /* The rest is for a recording that was imported from logs. */
+    uint64_t wall_start; /* 0: the axis has no wall clock */
+    sim_set *lost;       /* by seq: the leaders whose leadership ends at that event */
+    sim_set deposed;     /* at the event that is being sampled */
 } timeline;
 
 /* length * part / whole, for part <= whole of any size. */
@@ -71,10 +83,80 @@ static int32_t scaled(int32_t length, uint64_t part, uint64_t whole)
     return whole ? (int32_t)((uint64_t)length * part / whole) : 0;
 }
 
+static uint64_t position_of(const timeline *l, const trace_event *e)
+{
+    return (l->timed ? e->at_us : e->seq) - l->start;
+}
+
 /* The last pixel is left for the final state. */
 static int32_t pixel_of(const timeline *l, const trace_event *e)
 {
-    return scaled(l->pixels_n - 2, (l->timed ? e->at_us : e->seq) - l->start, l->span);
+    return scaled(l->pixels_n - 2, position_of(l, e), l->span);
+}
+
+static uint64_t pixel_span(const timeline *l)
+{
+    return l->span / (uint64_t)(l->pixels_n - 2) + 1;
+}
+
+/* ---- imported logs ---- */
+
+/* until NULL: it lasts to the end. */
+static void add_outage(timeline *l, const trace_event *since, const trace_event *until)
+{
+    const trace_event *from = since > l->first ? since : l->first;
+    const trace_event *to = until && until < l->last ? until : l->last;
+    if (from > to || since == until)
+        return;
+    const int32_t first = pixel_of(l, from), last = pixel_of(l, to) + !until;
+    const uint64_t length = position_of(l, to) - position_of(l, from);
+    for (int32_t x = first; x <= last; x++) {
+        l->pixels[x].outage = since;
+        l->pixels[x].leaderless += until ? length : pixel_span(l);
+    }
+}
+
+static void find_outages(timeline *l)
+{
+    const trace *t = l->sheet.t;
+    size_t n;
+    trace_leadership *all = trace_leaderships(t, &n);
+    l->lost = sim_arena_take(&l->arena, ((size_t)t->events_n + 1) * sizeof *l->lost);
+    const trace_event *since = t->events, *end = t->events + t->events_n;
+    while (since < end && since->delta->role != SIM_CANDIDATE &&
+           since->delta->role != SIM_PRE_CANDIDATE &&
+           !trace_observes(since, SIM_OBSERVED_NO_LEADER))
+        since++; /* until then, the logs may just not name the leader */
+    for (size_t i = 0; i < n; i++) {
+        add_outage(l, since, all[i].began);
+        if (all[i].ended)
+            l->lost[all[i].ended->seq] |= sim_one(all[i].leader);
+        const trace_event *ended = all[i].ended ? all[i].ended : end;
+        since = !i || ended > since ? ended : since;
+    }
+    add_outage(l, since, NULL);
+    free(all);
+}
+
+static void follow_deposed(timeline *l, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_ROLE)
+        l->deposed &= ~sim_one(e->node_id);
+    l->deposed |= l->lost ? l->lost[e->seq] : 0;
+}
+
+/* By the clock that most events have (Boyer and Moore's majority vote). */
+static uint64_t wall_clock_at_start(const timeline *l)
+{
+    uint64_t winner = 0, lead = 0;
+    for (const trace_event *e = l->first; e <= l->last; e++) {
+        if (e->origin->wall_us <= position_of(l, e))
+            continue;
+        const uint64_t start = e->origin->wall_us - position_of(l, e);
+        winner = lead ? winner : start;
+        lead = start == winner ? lead + 1 : lead - 1;
+    }
+    return winner;
 }
 
 /* ---- sampling ---- */
@@ -95,9 +177,11 @@ static sample sample_of(const trace_node *n)
     return s;
 }
 
-static void add_sample(timeline *l, sample *to, const trace_node *n)
+static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *nodes)
 {
-    sample now = sample_of(n);
+    sample now = sample_of(&nodes[id - 1]), *to = &l->samples[id][x];
+    if (now.phase == PHASE_LEADER && sim_has(l->deposed, id))
+        now.phase = PHASE_LOST;
     now.elected = to->elected;
     if (now.phase >= to->phase)
         *to = now;
@@ -122,19 +206,22 @@ static void take_samples(timeline *l)
     trace_model_seek(model, l->first->seq - 1);
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(model, &n);
-    l->pixels = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(pixel));
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
         l->samples[id] = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(sample));
     pixel now = {.cuts = cuts_now(l, model)};
-    const trace_event *e = l->first;
+    const trace_event *e = l->sheet.t->events;
+    while (e < l->first)
+        follow_deposed(l, e++);
     for (int32_t x = 0; x < l->pixels_n; x++) {
-        l->pixels[x] = now;
+        l->pixels[x].section = now.section;
+        l->pixels[x].cuts = now.cuts;
         for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
-            add_sample(l, &l->samples[id][x], &nodes[id - 1]);
+            add_sample(l, id, x, nodes);
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
+            follow_deposed(l, e);
             if (e->node_id)
-                add_sample(l, &l->samples[e->node_id][x], &nodes[e->node_id - 1]);
+                add_sample(l, e->node_id, x, nodes);
             if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
                 l->samples[e->node_id][x].elected = true;
             if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
@@ -188,6 +275,40 @@ static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
     return BAR + SPACE;
 }
 
+/* A bar's height is the share of its time without a leader. Returns the row's height. */
+static int32_t draw_outages(timeline *l, int32_t y)
+{
+    sim_text hint = {0};
+    for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
+        const pixel *p = &l->pixels[from];
+        while (to < l->pixels_n && l->pixels[to].outage == p->outage)
+            to++;
+        if (!p->outage)
+            continue;
+        sim_text_clear(&hint);
+        sim_text_put(&hint, "no leader since ");
+        trace_origin_text(l->sheet.t, p->outage->origin, &hint);
+        draw_span(l, "ring", from, to, y,
+                  3 * PX + scaled(BAR - 4 * PX, p->leaderless, pixel_span(l)), hint.at, "");
+    }
+    sim_text_free(&hint);
+    svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "no leader");
+    return BAR + SPACE;
+}
+
+static int32_t draw_period_of_logs(timeline *l, int32_t y)
+{
+    sim_text text = {0};
+    trace_wall_text(l->sheet.t, l->wall_start, &text);
+    sim_text_put(&text, " to ");
+    trace_wall_text(l->sheet.t, l->wall_start + l->span, &text);
+    const int32_t height =
+        sheet_paragraph(&l->sheet.body, &l->arena, (piece){LOOK_DIM, 0, text.at}, SHEET_EDGE,
+                        y - SPACE, l->sheet.width - 2 * SHEET_EDGE, 2);
+    sim_text_free(&text);
+    return height;
+}
+
 static void draw_roles(timeline *l, const sample *samples, int32_t y)
 {
     sim_arena *a = &l->arena;
@@ -237,8 +358,43 @@ static void draw_commits(timeline *l, const sample *samples, int32_t base, int32
                  words_number(&l->arena, last->commit));
 }
 
+enum { SECOND_US = 1000000, MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
+
+static const char *clock_words(timeline *l, uint64_t local_us, uint64_t step)
+{
+    const bool midnight =
+        local_us / SECOND_US % DAY == 0 && l->sheet.t->header.date != TRACE_DATE_NONE;
+    const char *coarse = midnight ? "%b %d" : "%H:%M";
+    sim_text text = {0};
+    trace_local_text(local_us, step / SECOND_US >= MINUTE ? coarse : "%T", &text);
+    if (step < SECOND_US)
+        sim_text_format(&text, ".%03u", (unsigned)(local_us / 1000 % 1000));
+    const char *words = words_join(&l->arena, text.at, NULL);
+    sim_text_free(&text);
+    return words;
+}
+
+static uint64_t tick_step(const timeline *l)
+{
+    static const uint64_t clock_steps[] = {15,   30,   60,   120,   300,   600,  900,
+                                           1800, 3600, 7200, 10800, 21600, 43200};
+    const uint64_t ticks_max = (uint64_t)length_max(l->pixels_n / 55, 3);
+    uint64_t step = l->wall_start ? 1000 : 1;
+    if (l->wall_start && l->span / SECOND_US / 10 > ticks_max) {
+        for (size_t i = 0; i < sizeof clock_steps / sizeof *clock_steps; i++)
+            if (l->span / SECOND_US / clock_steps[i] <= ticks_max)
+                return clock_steps[i] * SECOND_US;
+        step = (uint64_t)DAY * SECOND_US;
+    }
+    for (int i = 0; l->span / step > ticks_max; i++) /* 1, 2, 5, 10, … */
+        step = i % 3 == 1 ? step / 2 * 5 : step * 2;
+    return step;
+}
+
 static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
 {
+    if (l->wall_start)
+        return clock_words(l, value, step);
     const bool seconds = step >= 500000;
     sim_text text = {0};
     sim_text_put(&text, l->timed ? "" : "#");
@@ -251,15 +407,12 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
 
 static void draw_axis(timeline *l, int32_t top, int32_t y)
 {
-    const uint64_t ticks_max = (uint64_t)length_max(l->pixels_n / 55, 3);
-    uint64_t step = 1;
-    for (int i = 0; l->span / step > ticks_max; i++) /* 1, 2, 5, 10, … */
-        step = i % 3 == 1 ? step / 2 * 5 : step * 2;
-    const uint64_t first = (step - l->start % step) % step;
+    const uint64_t start = l->wall_start ? trace_local_us(l->sheet.t, l->wall_start) : l->start;
+    const uint64_t step = tick_step(l), first = (step - start % step) % step;
     int32_t free_from = 0;
     for (uint64_t i = 0; first <= l->span && i <= (l->span - first) / step; i++) {
         const int32_t x = l->left + scaled(l->pixels_n - 2, first + i * step, l->span) * PX;
-        const char *words = tick_words(l, l->start + first + i * step, step);
+        const char *words = tick_words(l, start + first + i * step, step);
         const int32_t half = words_width(words, 10, false) / 2 + PX;
         svg_line(&l->sheet.body, "ln half", x, top, x, y);
         if (x - half < free_from || x + half > l->sheet.width)
@@ -269,14 +422,20 @@ static void draw_axis(timeline *l, int32_t top, int32_t y)
     }
 }
 
+static bool is_indirect(const trace_event *violation)
+{
+    return strstr(violation->as->violation.one, TRACE_INDIRECT) ||
+           strstr(violation->as->violation.other, TRACE_INDIRECT);
+}
+
 static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
 {
     const trace_event *e = l->failure;
     const int32_t x = l->left + pixel_of(l, e) * PX;
-    const char *words =
-        e->kind == SIM_EVENT_VIOLATION
-            ? words_join(&l->arena, "Violated: ", e->as->violation.invariant, NULL)
-            : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
+    const char *words = e->kind == SIM_EVENT_VIOLATION
+                            ? words_join(&l->arena, "Violated: ", e->as->violation.invariant,
+                                         is_indirect(e) ? " (indirect)" : "", NULL)
+                            : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
     const bool before = x > l->sheet.width / 2;
     svg_line(&l->sheet.body, "r", x, top, x, y - SHEET_LINE);
     svg_cross(&l->sheet.body, x, y + 7 * PX, 6 * PX);
@@ -318,8 +477,10 @@ static sim_set draw_page(timeline *l, sim_set servers)
 {
     sim_text *o = &l->sheet.body;
     int32_t y = sheet_title(&l->sheet, &l->arena, l->sheet.t->header.title) + 2 * PX;
+    y += l->wall_start ? draw_period_of_logs(l, y) : 0;
     y += l->has_sections ? draw_periods(l, false, y) : 0;
     y += l->has_cuts ? draw_periods(l, true, y) : 0;
+    y += l->lost ? draw_outages(l, y) : 0;
     const int32_t top = y, room = sheet_height_max(&l->sheet) - FOOT - top,
                   n = (int32_t)sim_count(servers);
     const int32_t lane =
@@ -365,10 +526,16 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
     l.start = l.timed ? l.first->at_us : l.first->seq;
     l.span = (l.timed ? l.last->at_us : l.last->seq) - l.start;
     l.sheet.width = sheet_width(&l.sheet, TIMELINE_WIDTH);
-    l.left = SHEET_EDGE + length_max(sheet_names_width(&l.sheet), 20 * PX) + SPACE;
+    l.left = SHEET_EDGE +
+             length_max(sheet_names_width(&l.sheet), (t->imported ? 56 : 20) * PX) + SPACE;
     const int32_t right =
         SPACE + words_width(words_number(&l.arena, commit_max), 10, true) + SHEET_EDGE;
     l.pixels_n = length_max((l.sheet.width - l.left - right) / PX, 3);
+    l.pixels = sim_arena_take(&l.arena, (size_t)l.pixels_n * sizeof(pixel));
+    if (t->imported) {
+        find_outages(&l);
+        l.wall_start = l.timed ? wall_clock_at_start(&l) : 0;
+    }
     take_samples(&l);
     bool good = true;
     uint32_t pages = 0;

@@ -38,18 +38,23 @@ static void put_printable(const char *text, sim_text *out)
     }
 }
 
-void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out)
+void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out)
 {
-    static const char *const formats[] = {[TRACE_DATE_FULL] = "%F %T",
-                                          [TRACE_DATE_NO_YEAR] = "%b %d %T",
-                                          [TRACE_DATE_NONE] = "%T"};
-    const char *zone = t->header.zone ? t->header.zone : "UTC";
     const unsigned fraction = (unsigned)(wall_us % SECOND_US);
-    trace_local_text(trace_local_us(t, wall_us), formats[t->header.date], out);
+    trace_local_text(trace_local_us(t, wall_us), "%T", out);
     if (!t->imported)
         sim_text_format(out, ".%06u", fraction);
     else if (fraction)
         sim_text_format(out, ".%03u", fraction / 1000);
+}
+
+void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out)
+{
+    static const char *const dates[] = {
+        [TRACE_DATE_FULL] = "%F ", [TRACE_DATE_NO_YEAR] = "%b %d ", [TRACE_DATE_NONE] = ""};
+    const char *zone = t->header.zone ? t->header.zone : "UTC";
+    trace_local_text(trace_local_us(t, wall_us), dates[t->header.date], out);
+    trace_time_text(t, wall_us, out);
     if (strcmp(zone, "unknown") != 0) {
         sim_text_char(out, ' ');
         put_printable(zone, out);

@@ -103,8 +103,11 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     sim_text_format(out, "#%" PRIu64, e->seq);
     pad(out, from, SEQ_COLUMNS);
     from = out->len;
-    sim_text_us(out, e->at_us);
-    pad(out, from, TIME_COLUMNS);
+    if (t->imported && e->origin->wall_us)
+        trace_time_text(t, e->origin->wall_us, out);
+    else
+        sim_text_us(out, e->at_us);
+    pad(out, from, TIME_COLUMNS + (t->imported ? 2 : 0));
     if (colour)
         sim_text_put(out, plain);
     from = out->len;
@@ -303,5 +306,6 @@ void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
         sim_text_char(out, '\n');
     }
     if (!n)
-        sim_text_put(out, "  nothing is in flight\n");
+        sim_text_put(out, trace_model_trace(m)->imported ? "  the logs show nothing in flight\n"
+                                                         : "  nothing is in flight\n");
 }

@@ -1,0 +1,178 @@
+"""What check, render, replay and page make of a recording that comes from logs."""
+import os
+import re
+import xml.etree.ElementTree as ET
+
+from harness import check, main, test
+from recorded import jsonl, lines_of, message, picture_words
+
+EVENING_US = 1766613600 * 10**6  # 2025-12-24 22:00:00 UTC
+
+
+def logged(t, events, logs="abc", seconds=1, **header):
+    lines = lines_of(events)
+    lines[0].update(logs=list(logs), **header)
+    for line in lines[1:]:
+        at_us = line["seq"] * seconds * 10**6
+        line.update(at_us=at_us, wall_us=EVENING_US + at_us,
+                    source=f"{line.get('witness', line['node'])}.log:{line['seq']}")
+    return t.write("x.trace.jsonl", jsonl(lines))
+
+
+def becomes(node, role, term, **more):
+    return [(node, "term", {"to": term, **more}), (node, "role", {"to": role, **more})]
+
+
+def observes(node, what, text="a remark", **fields):
+    return [(node, "note", {"text": text, "observed": what, **fields})]
+
+
+def votes(node, candidate, term):
+    return [(node, "vote", {"candidate": candidate, "term": term})]
+
+
+def starts(node, term, **more):
+    return [(node, "restart", {"state": {"term": term}, **more})]
+
+
+TWO_REPORTS = observes("c", "leader", peer="a", term=5) + observes("c", "leader", peer="b", term=5)
+TWO_LEADERS = becomes("a", "leader", 5) + becomes("b", "leader", 5)
+CAMPAIGNS = [event for term in (6, 7, 8) for event in becomes("c", "candidate", term)]
+
+
+@test
+def a_third_servers_report_is_an_indirect_violation_in_every_output(t):
+    path = logged(t, TWO_REPORTS, logs="c")
+    fact = "b became leader of term 5 (indirect: reported by c)"
+    t.wavetank("check", path).expect(1, err=[
+        "Election Safety is violated", fact, "c.log:1, 2025-12-24 22:00:01 UTC", "c.log:2"])
+    t.wavetank("replay", path, "--at", "3").expect(0, out=[fact, "c.log:1"])
+    check(fact in picture_words(t, path), "the picture does not say indirect")
+    check("Election Safety (indirect)" in timeline(t, path), "nor does the timeline")
+
+
+@test
+def the_servers_own_lines_make_it_direct(t):
+    t.wavetank("check", logged(t, TWO_REPORTS + TWO_LEADERS)).expect(
+        1, err=["a.log:4", "b.log:6"], not_err="indirect")
+
+
+@test
+def two_leaders_are_found_a_thousand_terms_apart(t):
+    between = [event for term in range(6, 1006) for event in becomes("c", "leader", term)]
+    t.wavetank("check", logged(t, TWO_LEADERS[:2] + between + TWO_LEADERS[2:])).expect(
+        1, err="b became leader of term 5")
+
+
+@test
+def gaps_in_logs_are_no_violation(t):
+    first = becomes("a", "leader", 5)
+    for events in (
+            first + first + observes("b", "leader", peer="a", term=5),
+            first + becomes("b", "follower", 5) + [
+                ("b", "role", {"to": "leader", "term_known": "no"})],
+            first + observes("c", "leader", peer="b"),
+            first + starts("b", 0, how="wiped") + becomes("b", "leader", 5),
+            first + [("", "section", {"title": "Next"})] + becomes("a", "follower", 1)
+            + becomes("b", "leader", 5),
+            becomes("a", "candidate", 6) + starts("a", 5),
+            becomes("a", "follower", 9, witness="b") + first):
+        t.wavetank("check", logged(t, events)).expect(
+            0, out="not judged: Leader Append-Only, Log Matching")
+
+
+@test
+def a_vote_binds_after_a_restart_only_if_it_arrived(t):
+    first, second = votes("c", "a", 5), votes("c", "b", 5)
+    arrived = message(1, "c", "a", "RequestVoteReply", term=5, granted="yes")
+    t.wavetank("check", logged(t, first + second)).expect(1, err="c voted for b in term 5")
+    t.wavetank("check", logged(t, first + starts("c", 4) + second)).expect(
+        0, out="1 vote that changed after a restart")
+    t.wavetank("check", logged(t, first + arrived + starts("c", 5) + second)).expect(
+        1, err="c voted for a in term 5 (indirect: reported by a)")
+    t.wavetank("check", logged(t, first + arrived + starts("c", 4))).expect(
+        1, err=["monotonic term", "c restarted in term 4"])
+
+
+@test
+def the_term_of_a_running_server_must_not_fall(t):
+    events = becomes("a", "follower", 5) + becomes("a", "follower", 4)
+    t.wavetank("check", logged(t, events)).expect(1, err="a is in term 4")
+
+
+@test
+def a_leader_whose_log_just_ends_is_lost(t):
+    events = (becomes("a", "leader", 5) + [("b", "crash", {})] + CAMPAIGNS
+              + observes("c", "unreachable", "cannot reach a: timeout", peer="a"))
+    t.wavetank("check", logged(t, events, members="a b c", zone="+01:00")).expect(0, out=[
+        "no leader after a (c.log:4, 2025-12-24 23:00:04 +01:00)", "c started 3 elections",
+        "a quorum is 2 of 3", "a is silent", "b is down (b.log:3",
+        "cannot reach a: timeout (c.log:10"])
+
+
+@test
+def one_isolated_follower_does_not_end_a_leadership(t):
+    events = becomes("a", "leader", 5) + CAMPAIGNS + observes("a", "unreachable", peer="c")
+    t.wavetank("check", logged(t, events)).expect(0, not_out="Why it waits")
+
+
+@test
+def one_log_does_not_give_a_quorum_or_a_cause(t):
+    events = (observes("c", "unreachable", "solved", peer="a")
+              + observes("c", "reachable", peer="a") + CAMPAIGNS)
+    t.wavetank("check", logged(t, events, logs="c", date="no_year", zone="unknown")).expect(
+        0, out=["c.log:8, Dec 24 22:00:08)", "logs of a and b", "The cause is unknown"],
+        not_out=["quorum", "solved", "silent"])
+
+
+@test
+def what_may_have_changed_silently_is_unknown(t):
+    events = ([("c", "restart", {"state": {"term": 5, "last": "9@5", "commit": 9}})]
+              + becomes("a", "leader", 5, witness="c") + becomes("c", "candidate", 6)
+              + message(1, "c", "a", "RequestVote")[:1])
+    path = logged(t, events, logs="c")
+    out = t.wavetank("replay", path, "--at", "6").expect(
+        0, out=["(reported by c)", "show nothing in flight"]).out
+    check(re.search(r"a +unknown( +\?){7}\n", out), out)
+    check(re.search(r"c +candidate +6( +\?){6}\n", out), out)
+    words = picture_words(t, path)
+    check(all(part in words for part in ("fate unknown", "says c", "22:00:05 c.log:5")), words)
+
+
+def timeline(t, path):
+    t.wavetank("render", "--timeline", path, "--out", "line").expect(0)
+    files = [os.path.join(folder, name) for folder, _, names in os.walk(t.path("line"))
+             for name in names]
+    check(len(files) == 1, files)
+    return "|".join(ET.parse(files[0]).getroot().itertext())
+
+
+@test
+def a_night_is_one_timeline_with_a_wall_clock(t):
+    events = [event for term in range(1, 401) for role in ("candidate", "leader", "follower")
+              for event in becomes("abc"[term % 3], role, term)]
+    words = timeline(t, logged(t, events, seconds=12))
+    for part in ("|23:00|Dec 25|01:00|", "no leader since b.log:6, 2025-12-24 22:01:12 UTC"):
+        check(part in words, f"{part} is missing")
+
+
+@test
+def the_text_of_a_log_stays_text(t):
+    odd = "</script><b>&\x1b[2J\u202e"
+    path = logged(t, CAMPAIGNS + observes("c", "problem", odd, quote=odd))
+    for command in (["check", path], ["replay", path, "--at", "7"]):
+        t.wavetank(*command).expect(0, out="</script><b>&", not_out=["\x1b", "\u202e"])
+    check("</script><b>&" in picture_words(t, path), "the picture lacks the text")
+    ET.parse(t.path("out/svg/x_1.svg"))
+    t.wavetank("page", path, "--out", "x.html").expect(0)
+    page = t.read("x.html")
+    check("</script><b>" not in page, "the page has the text as markup")
+
+
+@test
+def another_recordings_message_may_have_fields_of_the_same_names(t):
+    t.write("x.trace.jsonl", jsonl(lines_of(message(1, "a", "b", "Ping", witness=7, quote="q"))))
+    t.wavetank("replay", "x.trace.jsonl", "--at", "1").expect(0, out=["witness 7", "quote"])
+
+
+main()
