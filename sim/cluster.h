@@ -120,6 +120,8 @@ typedef struct sim_node {
     uint64_t notify_pending;      /* 0: it knows of all that is not in the ring */
     bool notify_pending_snapshot; /* one of them is a snapshot from another node */
     bool notify_held;             /* until the script releases them */
+    bool noop_held;               /* the substitute no-op waits for a release */
+    bool noop_withheld;           /* the no-op of its last term as leader is still missing */
     /* As in the events so far. */
     uint64_t reported_term;
     sim_id reported_vote, reported_leader;
@@ -238,6 +240,8 @@ struct sim {
     uint64_t place;   /* section and line, as every event folds them into the digest */
     uint32_t nodes, section, line, observers_n;
     bool timed;
+    bool hosted;        /* the engine is not the built-in one */
+    bool ordered_links; /* as the engine declares */
     const sim_engine *engine;
     const sim_app *app;
     sim_options options;

@@ -131,6 +131,10 @@ typedef enum sim_action_kind {
                         * says how, the others are for the report */
 } sim_action_kind;
 
+/* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
+ * the library does not support, and ends as not applicable. */
+#define SIM_UNSUPPORTED "unsupported: "
+
 typedef struct sim_action {
     sim_action_kind kind;
     bool after_writes;
@@ -288,8 +292,8 @@ typedef struct sim_engine {
     void (*forget)(void *shared, uint64_t first, uint64_t last);
     void (*app_failed)(void *self, sim_us now); /* a leader steps aside, until it is mended */
     void (*app_mended)(void *self, sim_us now);
-    /* What a CONFIG entry, whose bytes are a text for people here, says; false: it is none.
-     * NULL: its log has no such entries. */
+    /* The membership that a CONFIG entry sets; its bytes are free text for people.  False or
+     * NULL: unknown, so the checkers rely on what SIM_DO_MEMBERSHIP reports. */
     bool (*membership_of)(const sim_entry *e, sim_membership *out);
     /* Makes the CONFIG entry that says so; NULL: a script cannot forge one. */
     void (*config_entry)(sim_arena *arena, const char *const *names, const sim_membership *m,
@@ -321,6 +325,9 @@ typedef struct sim_engine {
     bool ordered_links;
     /* Its servers use pre-vote whatever the option says (thesis 9.6). */
     bool always_pre_vote;
+    /* Half of an even number of voters can commit an entry.  That is safe as long as elections
+     * need a majority, because the two sets overlap (flexible quorums). */
+    bool commits_with_half;
     /* Like receive(), on a busy server: the next call brings another message, so the engine may
      * postpone its actions and their effect on inspect().  NULL: receive() is called. */
     void (*receive_more)(void *self, sim_us now, const sim_message *m);

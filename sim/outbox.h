@@ -155,6 +155,13 @@ static inline void sim_outbox_save(sim_outbox *o, uint64_t term, sim_id vote)
     o->saved = o->writes + 1;
 }
 
+/* Reports the term that the library has in memory, saved or not.  Call it before
+ * sim_outbox_end(). */
+static inline void sim_outbox_term(sim_outbox *o, uint64_t term)
+{
+    o->view.term = term;
+}
+
 /* Writes entries from index on; what stood there and behind goes. */
 static inline void sim_outbox_append(sim_outbox *o, uint64_t index, const sim_entry *entries,
                                      uint32_t n)

@@ -98,6 +98,7 @@ typedef struct sim_error {
     char text[512];   /* one line: what is wrong */
     char hint[512];   /* what the reader could do about it; may be empty */
     bool no_progress; /* a limit was reached: exit code 3 */
+    bool not_applicable; /* a delivery would break the order that the engine's links keep */
 } sim_error;
 
 /* Boots every node.  NULL with *error set when the options or presets contradict each
@@ -154,6 +155,9 @@ typedef struct sim_filter {
 bool sim_deliver(sim *t, const sim_filter *f, sim_error *error);
 /* Delivers the next n messages. */
 bool sim_deliver_n(sim *t, uint64_t n, sim_error *error);
+/* A busy server: the node receives every intact message that can reach it now, oldest first,
+ * before any of its writes completes.  See sim_engine.receive_more. */
+bool sim_busy(sim *t, sim_id node, sim_error *error);
 /* Delivers, oldest first, until nothing can move.  Writes that were on their way to a disk
  * when timed mode ended are durable first, but on a disk that is held.  only: just
  * messages from and to these nodes (0: all).  until: stop as soon as it says so, asked
@@ -206,9 +210,19 @@ bool sim_release_messages(sim *t, const sim_filter *f, bool both, sim_error *err
 bool sim_pause(sim *t, sim_id node, sim_error *error);
 bool sim_resume(sim *t, sim_id node, sim_error *error);
 bool sim_crash(sim *t, sim_id node, bool torn, sim_error *error);
+/* A clean shutdown: the node completes its writes, even on a held disk, and sends what waited
+ * for them.  Then it is SIM_CRASHED until sim_restart(). */
+bool sim_shutdown(sim *t, sim_id node, sim_error *error);
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error);
 bool sim_reachable(const sim *t, sim_id from, sim_id to); /* the link is not cut */
 bool sim_is_held(const sim *t, sim_id from, sim_id to); /* the link, or some of its messages */
+
+/* Withholds the no-op that a new leader gets if its engine has SIM_LACKS_NO_OP, also across
+ * restarts.  A node that still leads at the release gets it then.  Other engines are not
+ * affected. */
+bool sim_noop_hold(sim *t, sim_id node, sim_error *error);
+bool sim_noop_release(sim *t, sim_id node, sim_error *error);
+bool sim_noop_is_held(const sim *t, sim_id node);
 
 /* ---- disks --------------------------------------------------------------------- */
 
@@ -383,6 +397,8 @@ bool sim_violation_raise_deferred(sim *t);
 /* NULL, or what the engine said when it broke, which stops the cluster as a violation does: a
  * line that says how, and perhaps others that help to find out why. */
 const char *sim_failure(const sim *t);
+/* The reason, if that failure is SIM_UNSUPPORTED and so no fault of the engine; else NULL. */
+const char *sim_unsupported(const sim *t);
 
 /* The invariants by name, for help and for `expect violation`; ends with a NULL name. */
 typedef struct sim_invariant_info {

@@ -184,6 +184,8 @@ static bool try_timeout(trial *a)
            expect(a, v->role != SIM_FOLLOWER,
                   "after `timer election` n1 is in term %" PRIu64 ", and still a follower",
                   v->term) &&
+           expect(a, !a->engine->always_pre_vote || !v->term,
+                  "the engine declares always_pre_vote, but n1 enters a new term at once") &&
            expect(a, sim_queue_length(a->t) >= 2,
                   "after `timer election` n1 is %s, and has asked %s for a vote",
                   sim_role_name(v->role),
@@ -220,16 +222,24 @@ static bool try_votes(trial *a)
                   v->last.index, v->commit);
 }
 
+/* The node asks for votes.  If it must pass a pre-vote first, n2 supports it. */
+static bool stand(trial *a, sim_id id)
+{
+    return sim_timeout(a->t, id, &a->error) &&
+           (view(a, id)->role != SIM_PRE_CANDIDATE ||
+            (sim_deliver(a->t, &(sim_filter){.from = id, .to = 2}, &a->error) &&
+             sim_deliver(a->t, &(sim_filter){.from = 2, .to = id}, &a->error)));
+}
+
 /* n2 has voted for n1 when n3 asks it in the same term.  The checkers see a second vote. */
 static bool two_candidates(trial *a, bool crash)
 {
     const sim_filter request = {.from = 1, .to = 2};
     if (!boot(a, NULL) ||
         !expect(a,
-                sim_timeout(a->t, 1, &a->error) && sim_deliver(a->t, &request, &a->error) &&
+                stand(a, 1) && stand(a, 3) && sim_deliver(a->t, &request, &a->error) &&
                     (!crash || (sim_crash(a->t, 2, false, &a->error) &&
-                                sim_restart(a->t, 2, false, &a->error))) &&
-                    sim_timeout(a->t, 3, &a->error),
+                                sim_restart(a->t, 2, false, &a->error))),
                 "%s", a->error.text))
         return false;
     return settle(a);
@@ -494,6 +504,32 @@ static bool try_check_quorum(trial *a)
                   "n1 has heard nobody for two seconds with check_quorum, and leads on");
 }
 
+static bool try_busy(trial *a)
+{
+    if (!lead(a))
+        return false;
+    sim_propose(a->t, 1, "add 5", 5, NULL, NULL);
+    sim_propose(a->t, 1, "add 2", 5, NULL, NULL);
+    sim_heartbeat(a->t, 1, NULL);
+    return expect(a, sim_busy(a->t, 2, &a->error), "%s", a->error.text) &&
+           expect(a, sim_busy(a->t, 1, &a->error),
+                  "n2 does not reply after its last message, which came without `more`") &&
+           heartbeat(a, 1) && shows(a, 2, "7");
+}
+
+static bool try_shutdown(trial *a)
+{
+    if (!lead(a) || !propose(a, 1, "add 5"))
+        return false;
+    for (sim_id id = 1; id <= 3; id++)
+        sim_shutdown(a->t, id, NULL);
+    if (!settle(a))
+        return false;
+    for (sim_id id = 1; id <= 3; id++)
+        sim_restart(a->t, id, false, NULL);
+    return elect(a, 1, 2) && shows(a, 1, "5") && shows(a, 3, "5");
+}
+
 /* ---- in time -------------------------------------------------------------------------------
  */
 
@@ -592,6 +628,10 @@ static const struct {
     {"pre_vote", "n1 asks before it stands", try_pre_vote, false, 0, SIM_LACKS_PRE_VOTE},
     {"check_quorum", "n1 leads no more when it is cut off", try_check_quorum, false, 0,
      SIM_LACKS_CHECK_QUORUM},
+    {"busy", "n2 receives several messages before it acts", try_busy, false,
+     OFFERED(receive_more), 0},
+    {"shutdown", "all nodes shut down cleanly and keep their data", try_shutdown, false,
+     OFFERED(shutdown), 0},
     {"time", "14 seconds with crashes and partitions", try_time, false, 0, 0},
     {"deterministic", "the same run again takes the same course", try_again, false, 0, 0},
 };
@@ -602,7 +642,9 @@ static bool is_offered(const sim_engine *e, size_t i)
     void (*function)(void) = NULL;
     if (trials[i].function)
         memcpy(&function, (const char *)e + trials[i].function, sizeof function);
-    return (!trials[i].function || function) && !(e->lacks & trials[i].lacks) &&
+    const uint32_t lacks = e->lacks & ~(e->always_pre_vote ? SIM_LACKS_PRE_VOTE : 0U);
+    return (!trials[i].function || function) && !(lacks & trials[i].lacks) &&
+           (trials[i].try != try_slow_disk || !e->synchronous_writes) &&
            (trials[i].try != try_again || !e->unrepeatable);
 }
 
@@ -619,11 +661,18 @@ static void tell(const char *result, size_t i, const char *says)
     sim_text_free(&line);
 }
 
-static bool play(const sim_engine *e, size_t i, bool quiet)
+typedef enum trial_result { RIGHT, WRONG, NOT_OFFERED } trial_result;
+
+static trial_result play(const sim_engine *e, size_t i, bool quiet)
 {
     trial a = {.engine = e};
-    const bool good = trials[i].try(&a);
-    if (!good) {
+    const bool offered = is_offered(e, i);
+    trial_result result = offered && trials[i].try(&a) ? RIGHT : WRONG;
+    if (!offered || (a.t && sim_unsupported(a.t))) {
+        result = NOT_OFFERED;
+        if (!quiet)
+            tell("-", i, offered ? sim_unsupported(a.t) : "not offered");
+    } else if (result == WRONG) {
         tell("wrong", i, a.wrong.at);
         if (!strchr(a.wrong.at, '\n')) /* else the engine itself has failed */
             printf("%*sexpected: %s\n", SAYS_COLUMN, "", trials[i].says);
@@ -631,7 +680,7 @@ static bool play(const sim_engine *e, size_t i, bool quiet)
         tell("ok", i, trials[i].says);
     sim_free(a.t);
     sim_text_free(&a.wrong);
-    return good;
+    return result;
 }
 
 int check_engine(const sim_engine *e, bool quiet)
@@ -639,16 +688,11 @@ int check_engine(const sim_engine *e, bool quiet)
     size_t right = 0, wrong = 0, left_out = 0;
     bool goes_on = true;
     for (size_t i = 0; i < TRIALS && goes_on && !cmd_interrupted; i++) {
-        if (!is_offered(e, i)) {
-            left_out++;
-            if (!quiet)
-                tell("-", i, "not offered");
-            continue;
-        }
-        const bool good = play(e, i, quiet);
-        right += good;
-        wrong += !good;
-        goes_on = good || !trials[i].is_basic;
+        const trial_result result = play(e, i, quiet);
+        right += result == RIGHT;
+        wrong += result == WRONG;
+        left_out += result == NOT_OFFERED;
+        goes_on = result != WRONG || !trials[i].is_basic;
     }
     if (!quiet)
         printf("%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", e->name,

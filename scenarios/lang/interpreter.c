@@ -117,8 +117,11 @@ static bool goes_on(lang_run *r, bool done)
     const sim_error *error = &r->error;
     if (r->refusal && !v)
         return fail(r, SCENARIO_FAILED, NULL, r->refusal);
-    if (sim_failure(r->t))
-        return engine_failed(r, sim_failure(r->t));
+    if (sim_failure(r->t)) {
+        const char *unsupported = sim_unsupported(r->t);
+        r->out->not_applicable = unsupported != NULL;
+        return engine_failed(r, unsupported ? unsupported : sim_failure(r->t));
+    }
     if (v)
         return !was_expected(r) && fail(r, SCENARIO_VIOLATION, v->cite,
                                         lang_format(&r->out->arena, "%s is violated: %s; %s",
@@ -129,6 +132,7 @@ static bool goes_on(lang_run *r, bool done)
         return true;
     if (r->awaited)
         report_condition(r);
+    r->out->not_applicable = error->not_applicable;
     return fail(r, error->no_progress ? SCENARIO_NO_PROGRESS : SCENARIO_FAILED, error->hint,
                 *error->text ? error->text : "the expectation does not hold");
 }

@@ -182,6 +182,7 @@ typedef struct scenario_outcome {
     scenario_failure *failures;
     size_t failures_n, failures_capacity;
     sim_text shown; /* the output of `show` */
+    bool not_applicable; /* it ended at something that the engine cannot do; see `where` */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between

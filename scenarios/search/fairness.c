@@ -39,7 +39,7 @@ static bool is_healthy(const sim *t, sim_id id)
 {
     return sim_lifecycle_of(t, id) == SIM_UP && !sim_disk_is_held(t, id) &&
            !sim_persisted_is_held(t, id) && sim_disk_mode_of(t, id) == SIM_DISK_OK &&
-           !sim_app_is_failing(t, id);
+           !sim_app_is_failing(t, id) && !sim_noop_is_held(t, id);
 }
 
 static bool is_majority(sim_set nodes, sim_set voters)
@@ -252,8 +252,8 @@ static bool heartbeat_is_legal(const sim *t, const search_move *m)
 bool search_is_fair(const sim *cluster, const search_move *move)
 {
     const search_verb verb = move->verb;
-    if (verb == MOVE_INJECT)
-        return heartbeat_is_legal(cluster, move);
+    if (verb == MOVE_INJECT) /* it stands for a heartbeat that was overtaken */
+        return !sim_engine_of(cluster)->ordered_links && heartbeat_is_legal(cluster, move);
     if (verb == MOVE_TORN_CRASH) /* without a pending write, it would damage durable data */
         return sim_durable_last(cluster, move->node) <
                sim_view_of(cluster, move->node)->last.index;

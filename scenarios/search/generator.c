@@ -17,6 +17,8 @@ void search_draw_mix(search_generator *g, bool timed)
         const uint32_t usual = info->weight[timed], dice = search_below(g, 512);
         const bool supported =
             (!info->need || !sim_engine_cannot(engine, info->need)) &&
+            ((verb != MOVE_HOLD_NOOP && verb != MOVE_RELEASE_NOOP) ||
+             engine->lacks & SIM_LACKS_NO_OP) &&
             (verb != MOVE_LEASE_READ || sim_options_of(t)->lease_reads == SIM_ON);
         /* Half of the verbs that are not drawn at random are still open to tactics. */
         const uint32_t share = usual && usual < ESSENTIAL ? dice % 4 : 3;

@@ -196,6 +196,7 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_DELIVER: return sim_deliver(t, &message, NULL);
     case MOVE_DROP: return sim_drop_message(t, &message, false, NULL);
     case MOVE_DROP_ALL: return sim_drop_message(t, &message, true, NULL);
+    case MOVE_BUSY: return sim_busy(t, node, NULL);
     case MOVE_DUPLICATE: return sim_duplicate(t, &message, false, NULL);
     case MOVE_REORDER: return sim_reorder(t, node, other, NULL);
     case MOVE_DELAY: return sim_delay(t, &message, false, (sim_us)m->amount, NULL);
@@ -207,6 +208,7 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_HEAL: sim_heal(t); return true;
     case MOVE_CRASH: return sim_crash(t, node, false, NULL);
     case MOVE_TORN_CRASH: return sim_crash(t, node, true, NULL);
+    case MOVE_SHUTDOWN: return sim_shutdown(t, node, NULL);
     case MOVE_RESTART: return sim_restart(t, node, false, NULL);
     case MOVE_PAUSE: return sim_pause(t, node, NULL);
     case MOVE_RESUME: return sim_resume(t, node, NULL);
@@ -214,6 +216,8 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_RELEASE_DISK: return sim_disk_release(t, node, NULL);
     case MOVE_HOLD_PERSISTED: return sim_persisted_hold(t, node, NULL);
     case MOVE_RELEASE_PERSISTED: return sim_persisted_release(t, node, NULL);
+    case MOVE_HOLD_NOOP: return sim_noop_hold(t, node, NULL);
+    case MOVE_RELEASE_NOOP: return sim_noop_release(t, node, NULL);
     case MOVE_SLOW_DISK: return set_disk(t, m, SIM_DISK_SLOW);
     case MOVE_FAIL_DISK: return set_disk(t, m, SIM_DISK_FAIL);
     case MOVE_FILL_DISK: return set_disk(t, m, SIM_DISK_FULL);

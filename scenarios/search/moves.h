@@ -23,8 +23,9 @@
     X(DELIVER, "deliver %m", NOTHING, 30, 0) \
     X(DROP, "drop %m", NOTHING, 3, 3) \
     X(DROP_ALL, "drop all", NOTHING, 1, 0) \
-    X(DUPLICATE, "duplicate %m", NOTHING, 3, 3) \
-    X(REORDER, "reorder %n -> %o", NOTHING, 1, 1) \
+    X(BUSY, "busy %n", NOTHING, 3, 2) \
+    X(DUPLICATE, "duplicate %m", UNORDERED, 3, 3) \
+    X(REORDER, "reorder %n -> %o", UNORDERED, 1, 1) \
     X(DELAY, "delay %m %t", NOTHING, 1, 3) \
     X(HOLD, "hold %n -> %o", NOTHING, 3, 2) \
     X(RELEASE, "release %n -> %o", NOTHING, 4, 4) \
@@ -34,14 +35,17 @@
     X(HEAL, "heal", NOTHING, 4, 4) \
     X(CRASH, "crash %n", NOTHING, 3, 3) \
     X(TORN_CRASH, "torn crash %n", NOTHING, 1, 1) \
+    X(SHUTDOWN, "shutdown %n", NOTHING, 1, 1) \
     X(RESTART, "restart %n", NOTHING, 5, 8) \
     X(PAUSE, "pause %n", NOTHING, 1, 1) \
     X(RESUME, "resume %n", NOTHING, 4, 4) \
-    X(HOLD_DISK, "hold disk %n", NOTHING, 2, 1) \
-    X(RELEASE_DISK, "release disk %n", NOTHING, 4, 4) \
-    X(HOLD_PERSISTED, "hold persisted %n", NOTHING, 1, 1) \
-    X(RELEASE_PERSISTED, "release persisted %n", NOTHING, 4, 4) \
-    X(SLOW_DISK, "disk %n slow %t", NOTHING, 0, 1) \
+    X(HOLD_DISK, "hold disk %n", ASYNC_WRITES, 2, 1) \
+    X(RELEASE_DISK, "release disk %n", ASYNC_WRITES, 4, 4) \
+    X(HOLD_PERSISTED, "hold persisted %n", ASYNC_WRITES, 1, 1) \
+    X(RELEASE_PERSISTED, "release persisted %n", ASYNC_WRITES, 4, 4) \
+    X(HOLD_NOOP, "hold noop %n", NOTHING, 1, 1) \
+    X(RELEASE_NOOP, "release noop %n", NOTHING, 4, 4) \
+    X(SLOW_DISK, "disk %n slow %t", ASYNC_WRITES, 0, 1) \
     X(FAIL_DISK, "disk %n fail", NOTHING, 1, 1) \
     X(FILL_DISK, "disk %n full", NOTHING, 1, 1) \
     X(MEND_DISK, "disk %n ok", NOTHING, 4, 4) \

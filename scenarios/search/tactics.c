@@ -48,6 +48,7 @@ static void settle_among(search_generator *g, sim_set nodes)
 /* Stops at the moment of victory, before the new leader's first messages arrive. */
 static bool elect(search_generator *g, sim_id id, sim_set voters)
 {
+    maybe(g, 2, MOVE_HOLD_NOOP, id, 0);
     for (int tries = 0; tries < 3 && view(g, id)->role != SIM_LEADER; tries++) {
         if (!step(g, MOVE_TIMEOUT, id, 0))
             return false;
@@ -70,7 +71,8 @@ static sim_id find_leader(search_generator *g)
 
 static void reboot(search_generator *g, sim_id id)
 {
-    if (maybe(g, 4, MOVE_TORN_CRASH, id, 0) || step(g, MOVE_CRASH, id, 0))
+    if (maybe(g, 4, MOVE_TORN_CRASH, id, 0) || maybe(g, 6, MOVE_SHUTDOWN, id, 0) ||
+        step(g, MOVE_CRASH, id, 0))
         step(g, MOVE_RESTART, id, 0);
 }
 
@@ -80,7 +82,8 @@ static void exchange(search_generator *g, sim_id a, sim_id b)
     for (uint32_t rounds = 1 + search_below(g, 4); rounds; rounds--) {
         maybe(g, 12, MOVE_DUPLICATE, a, b);
         maybe(g, 12, MOVE_DROP, a, b);
-        step(g, MOVE_DELIVER, a, b);
+        if (!maybe(g, 8, MOVE_BUSY, b, 0))
+            step(g, MOVE_DELIVER, a, b);
         maybe(g, 12, MOVE_DUPLICATE, b, a);
         step(g, MOVE_DELIVER, b, a);
     }
@@ -114,6 +117,8 @@ static void heal_all(search_generator *g)
             search_add_verb(g, MOVE_RELEASE_DISK, id, 0);
         if (sim_persisted_is_held(t, id))
             search_add_verb(g, MOVE_RELEASE_PERSISTED, id, 0);
+        if (sim_noop_is_held(t, id))
+            search_add_verb(g, MOVE_RELEASE_NOOP, id, 0);
         for (sim_id other = 1; other <= g->nodes; other++)
             if (other != id && sim_is_held(t, id, other))
                 search_add_verb(g, MOVE_RELEASE, id, other);
@@ -149,13 +154,22 @@ static void short_reign(search_generator *g)
         step(g, MOVE_DROP_ALL, 0, 0);
 }
 
+/* With pre-vote, a timeout alone requests no vote. */
+static void become_candidate(search_generator *g, sim_id id)
+{
+    step(g, MOVE_TIMEOUT, id, 0);
+    for (sim_id other = 1; other <= g->nodes && view(g, id)->role == SIM_PRE_CANDIDATE; other++)
+        if (view(g, other)->role != SIM_CANDIDATE && step(g, MOVE_DELIVER, id, other))
+            step(g, MOVE_DELIVER, other, id);
+}
+
 /* Two candidates compete.  The rival's requests may arrive much later. */
 static void contested_election(search_generator *g)
 {
     const sim_id first = search_any_node(g), rival = another_node(g, first);
     const sim_id voter = another_node(g, rival);
-    step(g, MOVE_TIMEOUT, first, 0);
-    step(g, MOVE_TIMEOUT, rival, 0);
+    become_candidate(g, first);
+    become_candidate(g, rival);
     maybe(g, 2, MOVE_HOLD, rival, voter);
     exchange(g, first, voter);
     if (search_one_in(g, 3))
@@ -234,6 +248,17 @@ static void slow_storage(search_generator *g)
     step(g, MOVE_RELEASE_DISK, id, 0);
 }
 
+/* Messages pile up for a node, perhaps from several leaders, and it takes them all at once. */
+static void busy_server(search_generator *g)
+{
+    const sim_id id = search_any_node(g);
+    step(g, MOVE_PAUSE, id, 0);
+    give_work(g, find_leader(g));
+    (search_one_in(g, 2) ? short_reign : lagging_follower)(g);
+    step(g, MOVE_RESUME, id, 0);
+    step(g, MOVE_BUSY, id, 0);
+}
+
 static void calm(search_generator *g)
 {
     heal_all(g);
@@ -294,7 +319,7 @@ void search_generate(search_generator *g)
         random_moves,  random_moves,   random_moves,     short_reign,
         short_reign,   short_reign,    lagging_follower, contested_election,
         old_heartbeat, deposed_leader, lagging_follower, slow_storage,
-        calm,
+        calm,          busy_server,
     };
     static const search_verb work[] = {
         MOVE_PROPOSE, MOVE_PROPOSE,     MOVE_REMOVE,   MOVE_REMOVE, MOVE_ADD,

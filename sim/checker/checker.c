@@ -38,6 +38,17 @@ void sim_check_members(sim_check *c, sim_members_count count)
     c->members_from_events = count != SIM_MEMBERS_FROM_APPEND;
 }
 
+void sim_check_read_configs(sim_check *c, sim_config_reader *reader, const void *self)
+{
+    c->config_reader = reader;
+    c->config_reader_self = self;
+}
+
+void sim_check_allow_half(sim_check *c, bool allowed)
+{
+    c->commits_with_half = allowed;
+}
+
 void sim_check_leave_out(sim_check *c, size_t invariant)
 {
     assert(invariant < INVARIANT_COUNT);

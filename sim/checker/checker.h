@@ -35,6 +35,13 @@ const sim_check_finding *sim_check_violation(const sim_check *c);
 /* Who is a member on a node: unless its log says so from append on, its `config` events alone.
  */
 void sim_check_members(sim_check *c, sim_members_count count);
+/* Gives the membership that a configuration entry of the current event sets.  False: unknown,
+ * as for an entry that holds only a difference. */
+typedef bool sim_config_reader(const void *self, const sim_entry *entry, sim_membership *out);
+/* Without a reader, an entry's bytes are its membership in the notation of traces. */
+void sim_check_read_configs(sim_check *c, sim_config_reader *reader, const void *self);
+/* See sim_engine.commits_with_half. */
+void sim_check_allow_half(sim_check *c, bool allowed);
 /* For recordings that lack events: this one of sim_invariants is not judged. */
 void sim_check_leave_out(sim_check *c, size_t invariant);
 /* No events of this kind come.  Without `disk` an entry counts as durable when it is in the

@@ -8,16 +8,21 @@
 
 /* ---- majorities ------------------------------------------------------------------------- */
 
-static bool is_majority(sim_set set, sim_set of)
+static uint32_t quorum_size(const sim_check *c, sim_set voters)
 {
-    return sim_count(set & of) > sim_count(of) / 2;
+    return (sim_count(voters) + 2 - c->commits_with_half) / 2;
+}
+
+static bool is_majority(const sim_check *c, sim_set set, sim_set of)
+{
+    return sim_count(set & of) >= quorum_size(c, of);
 }
 
 /* Joint consensus: of the old and of the new (thesis 4.3). */
 bool check_is_quorum(const sim_check *c, sim_set set)
 {
-    return is_majority(set, c->members.voters) &&
-           (!c->members.outgoing || is_majority(set, c->members.outgoing));
+    return is_majority(c, set, c->members.voters) &&
+           (!c->members.outgoing || is_majority(c, set, c->members.outgoing));
 }
 
 /* Whether a log that ended there had the committed entry at index. */
@@ -51,7 +56,7 @@ bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders)
         if (++found >= quorum && (!c->members.outgoing || check_is_quorum(c, *holders)))
             return true;
     }
-    return false;
+    return c->commits_with_half && check_is_quorum(c, *holders);
 }
 
 sim_set check_voters_lacking(const sim_check *c, uint64_t index)
@@ -78,7 +83,7 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
         snprintf(why, sizeof why, "after %s discarded it, ", check_name(c, gave_up));
     /* Of the two majorities of joint consensus, one that it lacks. */
     const sim_membership *m = &c->members;
-    const bool old = m->outgoing && is_majority(holders, m->voters);
+    const bool old = m->outgoing && is_majority(c, holders, m->voters);
     const sim_set of = old ? m->outgoing : m->voters;
     const char *which = old ? " outgoing voters" : " incoming voters";
     if (!m->outgoing)
@@ -87,7 +92,7 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     check_say_other(c, seq,
                     "%sentry %" PRIu64 "@%" PRIu64 " is durable %s%s; a quorum is %u of %u%s",
                     why, index, at ? at->entry.term : 0, holders ? "only on " : "on no node",
-                    names, sim_count(of) / 2 + 1, sim_count(of), which);
+                    names, quorum_size(c, of), sim_count(of), which);
 }
 
 /* ---- what a disk gives up --------------------------------------------------------------- */

@@ -98,7 +98,7 @@ typedef struct check_config { /* an entry that says who is a member */
     sim_membership members;
     bool committed;
     bool changes_voters; /* compared with the configuration before it in the log */
-    bool forgotten;      /* of a node: it was, so what the node says is taken for true */
+    bool forgotten;      /* or never known, so what the node reports is taken for true */
 } check_config;
 
 typedef struct check_node {
@@ -171,6 +171,9 @@ struct sim_check {
     uint64_t left_out;    /* invariants that are not judged, as bits */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
+    bool commits_with_half;
+    sim_config_reader *config_reader; /* or NULL */
+    const void *config_reader_self;
     sim_request_namer *namer; /* or NULL */
     const void *namer_self;
     char label[72]; /* of a request, while a fact is formatted */

@@ -49,7 +49,7 @@ void check_config_find(const sim_check *c, check_node *n)
                 ? it->committed
                 : it->index <= n->last && check_term_at(n, it->index) == it->term) {
             set(c, n, it);
-            n->config.forgotten = lags && it->index < c->history_begin;
+            n->config.forgotten |= lags && it->index < c->history_begin;
             return;
         }
     }
@@ -107,13 +107,15 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
     check_node *n = &c->at[node];
     check_config now = {.index = index, .term = e->term, .seq = seq};
     const bool is_readable =
-        sim_membership_parse((const char *)e->data, e->bytes, c->names, &now.members);
-    if (!is_readable && !c->members_from_events)
-        return true; /* it says nothing that could be counted by */
+        c->config_reader
+            ? c->config_reader(c->config_reader_self, e, &now.members)
+            : sim_membership_parse((const char *)e->data, e->bytes, c->names, &now.members);
+    now.forgotten = !is_readable;
     const sim_membership *before =
         n->config.forgotten ? &n->active_members : &n->config.members;
-    now.changes_voters = !is_readable || now.members.voters != before->voters ||
-                         now.members.outgoing != before->outgoing;
+    now.changes_voters = is_readable ? now.members.voters != before->voters ||
+                                           now.members.outgoing != before->outgoing
+                                     : c->members_from_events;
     if (!is_one_change(c, node, &now))
         return false;
     check_config *known = find(c, index, e->term);

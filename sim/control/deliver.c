@@ -138,16 +138,29 @@ static uint32_t find_movable(const sim *t, uint32_t slot, const sim_filter *f)
     return slot;
 }
 
+SIM_COLD static bool fail_overtaking(const sim *t, uint32_t slot, sim_error *error)
+{
+    sim_text ahead = {0};
+    put_message(t, sim_message_ahead(t, &t->network.slots[slot]), &ahead);
+    sim_can(t, SIM_NEEDS_UNORDERED, error);
+    sim_hint(error, "deliver or drop%s first", ahead.at);
+    sim_text_free(&ahead);
+    if (error)
+        error->not_applicable = true;
+    return false;
+}
+
 bool sim_deliver(sim *t, const sim_filter *f, sim_error *error)
 {
     if (!sim_may_move(t, error))
         return false;
     const uint32_t oldest = sim_network_oldest(&t->network);
     uint32_t slot = find_movable(t, oldest, f);
-    if (!slot) {
-        uint32_t stuck = find(t, oldest, f);
-        return stuck ? fail_stuck(t, stuck, error) : fail_none(t, f, error);
-    }
+    const uint32_t meant = slot ? slot : find(t, oldest, f);
+    if (t->ordered_links && meant && sim_message_ahead(t, &t->network.slots[meant]))
+        return fail_overtaking(t, meant, error);
+    if (!slot)
+        return meant ? fail_stuck(t, meant, error) : fail_none(t, f, error);
     sim_input_message(t, slot);
     return sim_finish(t, error);
 }

@@ -53,7 +53,8 @@ static void duplicate(sim *t, uint32_t slot, sim_us delay)
 
 bool sim_duplicate(sim *t, const sim_filter *f, bool all, sim_error *error)
 {
-    return for_messages(t, f, all, duplicate, 0, error);
+    return sim_can(t, SIM_NEEDS_UNORDERED, error) &&
+           for_messages(t, f, all, duplicate, 0, error);
 }
 
 static void delay_by(sim *t, uint32_t slot, sim_us delay)
@@ -88,7 +89,7 @@ bool sim_corrupt(sim *t, const sim_filter *f, bool all, sim_error *error)
  * new order. */
 bool sim_reorder(sim *t, sim_id from, sim_id to, sim_error *error)
 {
-    if (!sim_may_move(t, error))
+    if (!sim_may_move(t, error) || !sim_can(t, SIM_NEEDS_UNORDERED, error))
         return false;
     const sim_filter link = {.from = from, .to = to};
     const uint32_t oldest = sim_find_message(t, &link, error);

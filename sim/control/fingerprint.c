@@ -187,7 +187,8 @@ static void fold_node(hasher *h, const sim_node *n)
 {
     SIM_FOLD(&h->hash, n->lifecycle, n->view.last.index, n->applied, n->notify_pending != 0,
              n->notify_pending_snapshot, n->notify_held, n->transfer, n->installing,
-             n->snapshot_at, n->app_fails, n->app_retriable, n->app_stuck,
+             n->snapshot_at, n->app_fails, n->app_retriable, n->app_stuck, n->noop_held,
+             n->noop_withheld,
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
     if (n->engine)
         SIM_FOLD(&h->hash, sim_app_hash(h->t, n->id),

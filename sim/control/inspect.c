@@ -168,6 +168,17 @@ sim_disk_mode sim_disk_mode_of(const sim *t, sim_id node)
     return (sim_disk_mode)sim_node_at(t, node)->disk.mode;
 }
 
+const char *sim_unsupported(const sim *t)
+{
+    const size_t len = strlen(SIM_UNSUPPORTED);
+    return t->failure && strncmp(t->failure, SIM_UNSUPPORTED, len) == 0 ? t->failure + len : NULL;
+}
+
+bool sim_noop_is_held(const sim *t, sim_id node)
+{
+    return sim_node_at(t, node)->noop_held;
+}
+
 bool sim_persisted_is_held(const sim *t, sim_id node)
 {
     assert(sim_is_node(t, node));
@@ -206,7 +217,8 @@ bool sim_queue_next(const sim *t, uint64_t *cursor, sim_queued_message *out)
                                 .message = m,
                                 .sent = f->sent,
                                 .due = f->due,
-                                .held = f->held != 0,
+                                .held = f->held ||
+                                        (t->ordered_links && sim_message_is_blocked(t, f)),
                                 .delayed = f->until > t->now,
                                 .paused = sim_lifecycle_of(t, m->to) == SIM_PAUSED,
                                 .corrupt = f->corrupt};

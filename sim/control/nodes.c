@@ -264,6 +264,15 @@ bool sim_crash(sim *t, sim_id node, bool torn, sim_error *error)
     return sim_finish(t, error);
 }
 
+bool sim_shutdown(sim *t, sim_id node, sim_error *error)
+{
+    sim_node *n = running(t, node, error);
+    if (!n)
+        return false;
+    sim_input_shutdown(t, n, t->command);
+    return sim_finish(t, error);
+}
+
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
 {
     sim_node *n = movable(t, node, error);
@@ -310,12 +319,68 @@ bool sim_resume(sim *t, sim_id node, sim_error *error)
     return sim_finish(t, error);
 }
 
+/* ---- busy servers and withheld no-ops ---------------------------------------------- */
+
+/* The next intact message that the node could receive now, after the given slot; 0: none. */
+static uint32_t next_for(const sim *t, sim_id node, uint32_t slot)
+{
+    while ((slot = t->network.slots[slot].younger)) {
+        const sim_in_flight *f = &t->network.slots[slot];
+        if (f->message->to == node && f->message->from != node && !f->corrupt &&
+            sim_can_move(t, f))
+            break;
+    }
+    return slot;
+}
+
+bool sim_busy(sim *t, sim_id node, sim_error *error)
+{
+    const sim_node *n = running(t, node, error);
+    if (!n)
+        return false;
+    uint32_t slot = next_for(t, node, 0);
+    if (!slot) {
+        sim_fail(error, "no message can reach %s now", t->names[node]);
+        sim_hint(error, "'busy' takes the messages that are already in flight");
+        return false;
+    }
+    while (slot && n->lifecycle == SIM_UP && !t->violation.invariant) {
+        const uint32_t next = next_for(t, node, slot);
+        (next ? sim_input_message_more : sim_input_message)(t, slot);
+        slot = next;
+    }
+    return sim_finish(t, error);
+}
+
+static bool set_noop_held(sim *t, sim_id node, bool held, sim_error *error)
+{
+    sim_node *n = movable(t, node, error);
+    if (!n)
+        return false;
+    if (n->noop_held == held)
+        return sim_fail(error, "the no-op of %s is %s", t->names[node],
+                        held ? "held already" : "not held");
+    n->noop_held = held;
+    sim_input_withheld_noop(t, n, t->command);
+    return sim_finish(t, error);
+}
+
+bool sim_noop_hold(sim *t, sim_id node, sim_error *error)
+{
+    return set_noop_held(t, node, true, error);
+}
+
+bool sim_noop_release(sim *t, sim_id node, sim_error *error)
+{
+    return set_noop_held(t, node, false, error);
+}
+
 /* ---- disks ------------------------------------------------------------------------- */
 
 bool sim_disk_hold(sim *t, sim_id node, sim_error *error)
 {
     sim_node *n = movable(t, node, error);
-    if (!n)
+    if (!n || !sim_can(t, SIM_NEEDS_ASYNC_WRITES, error))
         return false;
     if (n->disk.held)
         return sim_fail(error, "the disk of %s is held already", t->names[node]);
@@ -400,7 +465,7 @@ static void emit_persisted(sim *t, sim_id node, const char *op)
 bool sim_persisted_hold(sim *t, sim_id node, sim_error *error)
 {
     sim_node *n = movable(t, node, error);
-    if (!n)
+    if (!n || !sim_can(t, SIM_NEEDS_ASYNC_WRITES, error))
         return false;
     if (n->notify_held)
         return sim_fail(error, "what %s hears of its disk is held already", t->names[node]);

@@ -398,6 +398,11 @@ static bool engine_suffices(const sim *t, const sim_config *c, sim_error *error)
            (!c->learners || sim_can(t, SIM_NEEDS_LEARNERS, error));
 }
 
+static bool read_config(const void *engine, const sim_entry *entry, sim_membership *out)
+{
+    return sim_engine_membership(engine, entry, out);
+}
+
 sim *sim_new(const sim_config *c, sim_error *error)
 {
     assert(c->nodes >= 1 && c->nodes <= SIM_NODES_MAX && c->observers_n <= SIM_OBSERVERS_MAX);
@@ -411,6 +416,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->first.learners = c->learners & ~c->spares;
     t->first.voters = sim_first_nodes(c->nodes) & ~c->spares & ~c->learners;
     t->engine = c->engine ? c->engine : &sim_engine_native;
+    t->hosted = t->engine != &sim_engine_native;
+    t->ordered_links = t->engine->ordered_links;
     t->app = c->app ? c->app : sim_app_find("counter");
     const char *wrong = NULL;
     if (c->options_set) {
@@ -436,6 +443,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->check = sim_check_new(pool, t->nodes, t->names, &t->first);
     sim_check_name_requests(t->check, sim_request_name, t);
     sim_check_members(t->check, t->engine->members_count);
+    sim_check_read_configs(t->check, read_config, t->engine);
+    sim_check_allow_half(t->check, t->engine->commits_with_half);
     sim_check_await(t->check, NULL);
     if (!boot_all(t, c, error)) {
         sim_free(t);

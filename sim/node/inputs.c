@@ -92,6 +92,13 @@ static void app_failed(sim *t, sim_node *n, uint64_t cause)
  * the library leaves that to its user, who is the cluster, it gives the leader one. */
 static void begin_term(sim *t, sim_node *n, uint64_t cause)
 {
+    if (n->view.role != SIM_LEADER)
+        return;
+    n->noop_withheld = n->noop_held;
+    if (n->noop_held) {
+        sim_remark_on(t, n->id, "the substitute no-op is withheld", cause);
+        return;
+    }
     const sim_entry noop = {.kind = SIM_ENTRY_NOOP,
                             .checksum = sim_entry_checksum(SIM_ENTRY_NOOP, NULL, 0)};
     t->engine->propose(n->engine, sim_clock_now(t, n), 0, &noop);
@@ -113,7 +120,7 @@ SIM_NOINLINE static bool do_deferred(sim *t, sim_node *n)
         complete_write(t, n);
     else if (is_due(n, SIM_DUE_NO_OP))
         begin_term(t, n, n->cause);
-    else if (is_due(n, SIM_DUE_SNAPSHOT))
+    else if (is_due(n, SIM_DUE_SNAPSHOT) && !n->installing)
         take_snapshot(t, n, n->cause);
     else if (is_due(n, SIM_DUE_APP_FAILED))
         app_failed(t, n, n->cause);
@@ -168,6 +175,20 @@ void sim_input_disk(sim *t, sim_node *n, bool writes)
 
 /* ---- messages and timers ----------------------------------------------------------- */
 
+SIM_INLINE void receive(sim *t, sim_node *to, uint32_t slot, bool more)
+{
+    assert(to->lifecycle == SIM_UP);
+    const sim_in_flight f = sim_network_take(&t->network, slot);
+    (more ? t->engine->receive_more : t->engine->receive)(to->engine, sim_clock_now(t, to),
+                                                          f.message);
+    sim_event event;
+    sim_event_begin(&event, SIM_EVENT_DELIVER, to->id, f.event_seq);
+    event.as.message.id = f.id;
+    event.as.message.message = f.message;
+    sim_carry_out(t, to, &event, 0);
+    sim_message_free(t->pool, f.message);
+}
+
 void sim_input_message(sim *t, uint32_t slot)
 {
     const sim_in_flight *waiting = &t->network.slots[slot];
@@ -178,16 +199,17 @@ void sim_input_message(sim *t, uint32_t slot)
         sim_lose(t, slot, why, waiting->event_seq);
         return;
     }
-    assert(to->lifecycle == SIM_UP);
-    const sim_in_flight f = sim_network_take(&t->network, slot);
-    t->engine->receive(to->engine, sim_clock_now(t, to), f.message);
-    sim_event event;
-    sim_event_begin(&event, SIM_EVENT_DELIVER, to->id, f.event_seq);
-    event.as.message.id = f.id;
-    event.as.message.message = f.message;
-    sim_carry_out(t, to, &event, 0);
-    sim_message_free(t->pool, f.message);
+    receive(t, to, slot, false);
     run(t, to);
+}
+
+void sim_input_message_more(sim *t, uint32_t slot)
+{
+    sim_node *to = sim_node_at(t, t->network.slots[slot].message->to);
+    t->events++;
+    receive(t, to, slot, t->engine->receive_more != NULL);
+    if (t->engine->synchronous_writes && !t->engine->receive_more)
+        run(t, to);
 }
 
 /* A node that is no member has no leader that would answer its requests. */
@@ -334,6 +356,34 @@ void sim_input_start(sim *t, sim_node *n, uint64_t cause)
     run(t, n);
 }
 
+void sim_input_shutdown(sim *t, sim_node *n, uint64_t cause)
+{
+    const bool notify_held = n->notify_held;
+    n->notify_held = false;
+    sim_input_disk(t, n, true);
+    n->notify_held = notify_held;
+    if (t->engine->shutdown && n->lifecycle == SIM_UP && !t->violation.invariant) {
+        t->engine->shutdown(n->engine, sim_clock_now(t, n));
+        sim_carry_out(t, n, NULL, cause);
+    }
+    while (n->lifecycle != SIM_CRASHED && !t->violation.invariant) {
+        if (sim_disk_busy(&n->disk))
+            complete_write(t, n);
+        else
+            sim_node_stop(t, n, "shutdown", false, cause);
+    }
+    n->due = 0;
+}
+
+void sim_input_withheld_noop(sim *t, sim_node *n, uint64_t cause)
+{
+    if (!n->noop_withheld || n->noop_held)
+        return;
+    n->cause = cause;
+    n->due |= SIM_DUE_NO_OP;
+    run(t, n);
+}
+
 /* What is committed and waited until the node, or its application, went on. */
 static void catch_up(sim *t, sim_node *n, uint64_t cause)
 {
@@ -352,6 +402,7 @@ void sim_input_resume(sim *t, sim_node *n, const char *how, uint64_t cause)
         n->notify_pending = seq;
     sim_input_disk(t, n, false);
     catch_up(t, n, seq);
+    sim_input_withheld_noop(t, n, seq);
     while (n->inbox.first != n->inbox.last && n->lifecycle == SIM_UP && !t->violation.invariant)
         give(t, n, *SIM_RING_AT(&n->inbox, n->inbox.first++), seq);
 }

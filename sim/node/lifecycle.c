@@ -9,9 +9,10 @@
 static sim_engine_config engine_config(sim *t, const sim_node *n)
 {
     const sim_options *o = &t->options;
+    const bool pre_vote = o->pre_vote == SIM_ON || t->engine->always_pre_vote;
     bool guard = o->disruption_guard == SIM_ON;
     if (o->disruption_guard == SIM_AUTO)
-        guard = o->pre_vote == SIM_ON || o->check_quorum == SIM_ON || o->lease_reads == SIM_ON;
+        guard = pre_vote || o->check_quorum == SIM_ON || o->lease_reads == SIM_ON;
     return (sim_engine_config){
         .id = n->id,
         .first = t->first,
@@ -21,7 +22,7 @@ static sim_engine_config engine_config(sim *t, const sim_node *n)
         .batch_max = (uint32_t)o->batch_max,
         .batch_bytes_max = (uint32_t)o->batch_bytes_max,
         .pipeline_max = (uint32_t)o->pipeline_max,
-        .pre_vote = o->pre_vote == SIM_ON,
+        .pre_vote = pre_vote,
         .check_quorum = o->check_quorum == SIM_ON,
         .disruption_guard = guard,
         .inflight_bytes_max = (uint32_t)o->inflight_bytes_max,

@@ -36,6 +36,10 @@ void sim_clock_change(sim *t, sim_node *n, int64_t skew, int64_t ppm);
 /* A message leaves for the network. */
 void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged);
 void sim_lose(sim *t, uint32_t slot, sim_drop why, uint64_t cause);
+/* On ordered links, the message that must arrive right before this one; else NULL. */
+const sim_in_flight *sim_message_ahead(const sim *t, const sim_in_flight *f);
+/* It waits behind a held or delayed message of its ordered link. */
+SIM_COLD bool sim_message_is_blocked(const sim *t, const sim_in_flight *f);
 /* It may be handed over now: no hold, no pause, no delay. */
 bool sim_can_move(const sim *t, const sim_in_flight *f);
 /* Plans a message anew; in timed mode with a record in the schedule. */
@@ -89,6 +93,7 @@ static inline bool sim_notifications_left(const sim_node *n)
 void sim_storage_submit(sim *t, sim_node *n, uint64_t cause);
 /* The first write that is not durable is now; *seq: the event of that.  Or it fails: why. */
 const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq);
+bool sim_storage_will_fail(const sim_node *n);
 bool sim_storage_due(sim *t, const sim_scheduled *e);
 void sim_storage_schedule(sim *t, sim_node *n);
 /* What waited for the disk leaves. */
@@ -249,6 +254,8 @@ const char *sim_carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause);
 void sim_input_start(sim *t, sim_node *n, uint64_t cause);
 /* A message arrives, or meets a crashed node. */
 void sim_input_message(sim *t, uint32_t slot);
+/* The same on a busy node, which gets another message next. */
+void sim_input_message_more(sim *t, uint32_t slot);
 void sim_input_timer(sim *t, sim_node *n, sim_timer timer, uint64_t cause);
 /* The first write that is not durable is now. */
 void sim_input_write(sim *t, sim_node *n);
@@ -261,6 +268,10 @@ void sim_input_request(sim *t, uint64_t id, sim_id node, uint64_t cause);
 /* Returns why it does not stand for election, or NULL. */
 const char *sim_input_campaign(sim *t, sim_node *n, bool anyway, uint64_t cause);
 void sim_input_step_down(sim *t, sim_node *n, uint64_t cause);
+/* The node completes its writes, sends what waited for them, and stops. */
+void sim_input_shutdown(sim *t, sim_node *n, uint64_t cause);
+/* A running leader gets the substitute no-op that was withheld, if it is released by now. */
+void sim_input_withheld_noop(sim *t, sim_node *n, uint64_t cause);
 /* It goes on after a pause, or with an application that works again. */
 void sim_input_resume(sim *t, sim_node *n, const char *how, uint64_t cause);
 void sim_input_app_mended(sim *t, sim_node *n, uint64_t cause);

@@ -32,23 +32,28 @@ static void add_leader(sim_node *n, sim_event *event)
 
 /* ---- writes ------------------------------------------------------------------------ */
 
+SIM_INLINE void emit_term(step *s, uint64_t term)
+{
+    sim_node *n = s->n;
+    sim_event event;
+    begin_event(s, &event, SIM_EVENT_TERM);
+    event.as.term.from = n->reported_term;
+    event.as.term.to = term;
+    event.state.changed = SIM_STATE_TERM;
+    event.state.term = n->reported_term = term;
+    if (n->reported_vote) { /* a new term starts without one */
+        event.state.changed |= SIM_STATE_VOTE;
+        event.state.vote = n->reported_vote = 0;
+    }
+    sim_emit(s->t, &event);
+}
+
 static void do_hard_state(step *s, const sim_action *a)
 {
     sim_node *n = s->n;
     sim_disk_put_hard_state(&n->disk, a->term, a->vote, a->index);
-    if (a->term != n->reported_term) {
-        sim_event event;
-        begin_event(s, &event, SIM_EVENT_TERM);
-        event.as.term.from = n->reported_term;
-        event.as.term.to = a->term;
-        event.state.changed = SIM_STATE_TERM;
-        event.state.term = n->reported_term = a->term;
-        if (n->reported_vote) { /* a new term starts without one */
-            event.state.changed |= SIM_STATE_VOTE;
-            event.state.vote = n->reported_vote = 0;
-        }
-        sim_emit(s->t, &event);
-    }
+    if (a->term != n->reported_term)
+        emit_term(s, a->term);
     if (a->vote != n->reported_vote) {
         sim_event event;
         begin_event(s, &event, SIM_EVENT_VOTE);
@@ -213,7 +218,7 @@ static void do_membership(step *s, const sim_action *a)
     sim_emit(s->t, &event);
 }
 
-static void do_action(step *s, const sim_action *a)
+SIM_INLINE void do_action(step *s, const sim_action *a)
 {
     switch (a->kind) {
     case SIM_DO_HARD_STATE:
@@ -287,6 +292,19 @@ static uint64_t emit_call(sim *t, sim_node *n, sim_event *wrap, const sim_action
     return sim_emit(t, wrap);
 }
 
+SIM_INLINE void end_step(sim *t, sim_node *n, const sim_actions *todo, uint64_t cause)
+{
+    if (n->truncated.first != n->truncated.last)
+        sim_request_replaced(t, n, 0, NULL, 0, cause);
+    if (!n->view.leader && n->in_progress.first != n->in_progress.last)
+        sim_reads_without_leader(t, n, cause);
+    if (n->disk.is_open)
+        sim_storage_submit(t, n, cause);
+    if (todo->writes && !t->timed && !n->disk.held)
+        n->due |= SIM_DUE_DISK; /* in manual mode a write is durable at once */
+    n->cause = cause;
+}
+
 SIM_NOINLINE static void carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause,
                                    const sim_actions *todo)
 {
@@ -302,15 +320,96 @@ SIM_NOINLINE static void carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_
             break;
         do_action(&s, &todo->at[i]);
     }
-    if (n->truncated.first != n->truncated.last)
-        sim_request_replaced(t, n, 0, NULL, 0, s.cause);
-    if (!n->view.leader && n->in_progress.first != n->in_progress.last)
-        sim_reads_without_leader(t, n, s.cause);
-    if (n->disk.is_open)
-        sim_storage_submit(t, n, s.cause);
-    if (todo->writes && !t->timed && !n->disk.held)
-        n->due |= SIM_DUE_DISK; /* in manual mode a write is durable at once */
-    n->cause = s.cause;
+    end_step(t, n, todo, s.cause);
+}
+
+/* ---- steps of other libraries ------------------------------------------------------ */
+
+/* The first action of this kind, from the given one on; or NULL. */
+static const sim_action *find_action(const sim_actions *todo, uint32_t from, sim_action_kind kind)
+{
+    while (from < todo->n && todo->at[from].kind != kind)
+        from++;
+    return from < todo->n ? &todo->at[from] : NULL;
+}
+
+/* Terms usually get their event when they are saved.  This one has fallen in memory. */
+static void emit_fallen_term(step *s, uint64_t before)
+{
+    if (before > s->n->reported_term)
+        emit_term(s, before);
+    emit_term(s, s->n->view.term);
+}
+
+/* A synchronous engine has counted its own disk for the commit at `at`, so its writes become
+ * durable first.  False: the disk fails, and the library's call would never have returned. */
+static bool complete_writes(step *s, const sim_actions *todo, uint32_t at)
+{
+    sim_disk *disk = &s->n->disk;
+    if (disk->is_open) {
+        /* The commit may be by a configuration among these writes, which is reported later. */
+        const sim_action *members = find_action(todo, at, SIM_DO_MEMBERSHIP);
+        if (members && members->index <= s->last &&
+            s->t->engine->members_count != SIM_MEMBERS_FROM_APPLY)
+            do_membership(s, members);
+        sim_storage_submit(s->t, s->n, s->cause);
+    }
+    uint64_t seq;
+    while (!s->t->violation.invariant && sim_disk_busy(disk) && !sim_storage_will_fail(s->n))
+        sim_storage_complete(s->t, s->n, &seq);
+    return !sim_disk_busy(disk);
+}
+
+/* The view shows the end of the step.  A busy server's log goes on after a snapshot that it
+ * installs, so the snapshot's event needs the view of that moment. */
+static void install_midway(step *s, const sim_action *a)
+{
+    const sim_view at_end = s->n->view;
+    s->n->view.last = a->point;
+    s->n->view.commit = s->last = a->point.index;
+    sim_snapshot_install(s->t, s->n, a, s->cause);
+    s->n->view = at_end;
+}
+
+static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
+{
+    sim_action a = todo->at[at];
+    if (s->t->engine->synchronous_writes) {
+        if (a.kind == SIM_DO_SEND)
+            a.after_writes = true;
+        if ((a.kind == SIM_DO_COMMIT || a.kind == SIM_DO_DONE) && !complete_writes(s, todo, at)) {
+            s->n->view.commit = s->commit;
+            return;
+        }
+    }
+    if (a.kind == SIM_DO_SNAPSHOT_INSTALL && !a.keeps_log &&
+        (find_action(todo, at, SIM_DO_APPEND) || find_action(todo, at + 1, a.kind)))
+        install_midway(s, &a);
+    else
+        do_action(s, &a);
+}
+
+/* Like carry_out(), with the cases that the built-in core never produces and does not pay for. */
+SIM_NOINLINE static void carry_out_hosted(sim *t, sim_node *n, sim_event *wrap, uint64_t cause,
+                                          const sim_actions *todo)
+{
+    step s = {.t = t, .n = n, .last = n->view.last.index, .commit = n->view.commit};
+    const uint64_t term = n->view.term;
+    t->engine->inspect(n->engine, &n->view);
+    s.cause = wrap ? emit_call(t, n, wrap, todo) : cause;
+    if (n->view.term < term && !find_action(todo, 0, SIM_DO_FAILED))
+        emit_fallen_term(&s, term);
+    for (uint32_t i = 0; i <= todo->n && !t->violation.invariant; i++) {
+        if (i == todo->writes)
+            end_writes(&s);
+        if (i < todo->n && !t->violation.invariant)
+            do_hosted_action(&s, todo, i);
+    }
+    if (t->violation.invariant)
+        return;
+    end_step(t, n, todo, s.cause);
+    if (todo->writes && t->engine->synchronous_writes)
+        n->due |= SIM_DUE_DISK;
 }
 
 const char *sim_carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause)
@@ -318,6 +417,6 @@ const char *sim_carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause)
     const sim_actions *todo = t->engine->outbox(n->engine);
     const char *ignored = todo->ignored;
     if (todo->n || wrap) /* else nothing that can be seen has changed */
-        carry_out(t, n, wrap, cause, todo);
+        (t->hosted ? carry_out_hosted : carry_out)(t, n, wrap, cause, todo);
     return ignored;
 }

@@ -46,6 +46,11 @@ static const char *why_fails(const sim_disk *d, const sim_write *w)
     return d->mode == SIM_DISK_FULL && (w->n || w->snapshot_data) ? "disk full" : NULL;
 }
 
+bool sim_storage_will_fail(const sim_node *n)
+{
+    return why_fails(&n->disk, sim_disk_first(&n->disk)) != NULL;
+}
+
 const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
 {
     sim_disk *d = &n->disk;

@@ -30,10 +30,30 @@ void sim_emit_release(sim *t, const sim_in_flight *f, uint64_t cause)
     sim_emit(t, &n);
 }
 
+const sim_in_flight *sim_message_ahead(const sim *t, const sim_in_flight *f)
+{
+    const sim_message *m = f->message;
+    while (t->ordered_links && f->older) {
+        f = &t->network.slots[f->older];
+        if (f->message->from == m->from && f->message->to == m->to)
+            return f;
+    }
+    return NULL;
+}
+
+bool sim_message_is_blocked(const sim *t, const sim_in_flight *f)
+{
+    while ((f = sim_message_ahead(t, f)))
+        if (f->held || f->until > t->now)
+            return true;
+    return false;
+}
+
 bool sim_can_move(const sim *t, const sim_in_flight *f)
 {
     const sim_message *m = f->message;
-    return !f->held && f->until <= t->now && sim_node_at(t, m->to)->lifecycle != SIM_PAUSED;
+    return !f->held && f->until <= t->now && sim_node_at(t, m->to)->lifecycle != SIM_PAUSED &&
+           !(t->ordered_links && sim_message_is_blocked(t, f));
 }
 
 /* In timed mode a message without a record is one that somebody holds back. */
@@ -60,6 +80,22 @@ void sim_messages_schedule(sim *t)
         queue_message(t, slot);
 }
 
+/* Plans a message for right after the one ahead of it.  False: it is the first of its link. */
+SIM_COLD static bool wait_for_turn(sim *t, uint32_t slot)
+{
+    sim_in_flight *f = &t->network.slots[slot];
+    const sim_in_flight *ahead = sim_message_ahead(t, f);
+    if (!ahead)
+        return false;
+    f->queued = false;
+    if (ahead->queued) {
+        f->due = ahead->due;
+        f->seq = ++t->sequence;
+        queue_message(t, slot);
+    }
+    return true;
+}
+
 bool sim_message_due(sim *t, const sim_scheduled *e)
 {
     sim_in_flight *f = &t->network.slots[e->who];
@@ -70,6 +106,8 @@ bool sim_message_due(sim *t, const sim_scheduled *e)
         f->queued = false;
         return false;
     }
+    if (t->ordered_links && wait_for_turn(t, e->who))
+        return false;
     if (t->now < e->at)
         t->now = e->at;
     return true;

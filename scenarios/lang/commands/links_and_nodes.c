@@ -155,32 +155,49 @@ static bool parse_held_messages(lang_parser *p, lang_args *out)
     p->hints_forms = true;
     if (!valid || !lang_parse_type_and_id(p, &out->filter) || !lang_parse_done(p))
         return false;
+    if (out->filter.type || out->filter.id) /* other messages are meant to pass */
+        out->needs = SIM_NEEDS_UNORDERED;
     return !out->filter.id || !out->both ||
            lang_mistake(p, &p->tokens[all - 1], "leave the link out",
                         "one message has only one direction");
 }
 
+/* Tells `hold noop n1` from the link of a node that is named noop. */
+static bool has_arrow(const lang_parser *p)
+{
+    for (uint32_t i = p->at; i < p->n; i++)
+        if (strstr(p->tokens[i].text, "->"))
+            return true;
+    return false;
+}
+
 /* A link, or of nodes their disks, or what they hear of them. */
 static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
-                       lang_node_fn *persisted)
+                       lang_node_fn *persisted, lang_node_fn *noop)
 {
+    if (lang_next_is(p, "noop") && !has_arrow(p)) {
+        out->each = noop;
+        return lang_need_word(p, "noop") && lang_parse_several(p, out);
+    }
     if (lang_take_if(p, "disk"))
         out->each = disk;
     else if (lang_take_if(p, "persisted"))
         out->each = persisted;
     else
         out->effect = p->command->name;
+    if (out->each)
+        out->needs = SIM_NEEDS_ASYNC_WRITES;
     return out->each ? lang_parse_several(p, out) : parse_held_messages(p, out);
 }
 
 static bool parse_hold(lang_parser *p, lang_args *out)
 {
-    return parse_held(p, out, sim_disk_hold, sim_persisted_hold);
+    return parse_held(p, out, sim_disk_hold, sim_persisted_hold, sim_noop_hold);
 }
 
 static bool parse_release(lang_parser *p, lang_args *out)
 {
-    return parse_held(p, out, sim_disk_release, sim_persisted_release);
+    return parse_held(p, out, sim_disk_release, sim_persisted_release, sim_noop_release);
 }
 
 static bool run_hold(lang_run *r, const lang_args *a)
@@ -255,6 +272,8 @@ static bool parse_disk(lang_parser *p, lang_args *out)
     if (!t || !lang_choose(p, t, modes, &mode, NULL, "a disk cannot be"))
         return false;
     out->mode = (uint8_t)mode;
+    if (mode == SIM_DISK_SLOW)
+        out->needs = SIM_NEEDS_ASYNC_WRITES;
     return (mode != SIM_DISK_SLOW || lang_parse_us(p, "the time", &out->us)) &&
            lang_parse_done(p);
 }
@@ -384,7 +403,7 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = parse_cut, .run = run_cut}},
     {.name = "hold",
      .forms = "hold A -> B [TYPE]\nhold A <-> B [TYPE]\nhold TYPE\nhold #ID\n"
-              "hold disk NODES\nhold persisted NODES",
+              "hold disk NODES\nhold persisted NODES\nhold noop NODES",
      .summary = "Keeps what is on a link, what a disk should write, or what a node hears of "
                 "its disk, for later.",
      .text = "Unlike a cut link, a held one loses nothing: messages wait until `release`. "
@@ -396,7 +415,9 @@ const scenario_command_info lang_link_commands[] = {
              "is not said. With `hold persisted` writes become durable, and messages that "
              "waited for them leave, but the node itself is not told: a leader does not count "
              "itself, a snapshot that arrived is not taken over. A crash forgets what was not "
-             "told, and the node finds it on its disk.",
+             "told, and the node finds it on its disk. `hold noop` withholds the no-op that "
+             "Wavetank proposes for a new leader whose library appends none. It has no effect "
+             "on other engines.",
      .example = "cluster 3\n"
                 "hold n1 -> n2\n"
                 "timeout n1\n"
@@ -416,13 +437,14 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = parse_hold, .run = run_hold}},
     {.name = "release",
      .forms = "release A -> B [TYPE]\nrelease A <-> B [TYPE]\nrelease TYPE\nrelease #ID\n"
-              "release disk NODES\nrelease persisted NODES",
+              "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
      .text = "It takes the same filter as `hold`. A link without a type ends every hold on it. "
              "`#12` lets that message go, even if its link or type stays held. The writes of a "
              "disk are made durable; the "
              "node is told of one write after the other, each time how far its log was durable "
-             "with it, which need not be what its log holds now.",
+             "with it, which need not be what its log holds now. A node that still leads gets "
+             "its withheld no-op.",
      .example = "cluster 3\n"
                 "hold disk n2\n"
                 "timeout n1\n"
@@ -491,6 +513,23 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = lang_parse_several,
                               .each = crash,
                               .from = 1 << SIM_UP | 1 << SIM_PAUSED}},
+    {.name = "shutdown",
+     .forms = "shutdown NODES",
+     .summary = "Stops nodes cleanly: unlike a crash, it loses no write.",
+     .text = "Pending writes complete, even on a held disk, and the messages that waited for "
+             "them leave. An engine with the capability `shutdown` then runs its library's "
+             "shutdown code. The node counts as `crashed` until `restart`.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "hold disk n1\n"
+                "propose n1 \"add 1\"\n"
+                "shutdown n1\n"
+                "restart n1\n"
+                "expect n1 last 2\n",
+     .ops = &(const lang_ops){.parse = lang_parse_several,
+                              .each = sim_shutdown,
+                              .from = 1 << SIM_UP,
+                              .definable = true}},
     {.name = "restart",
      .forms = "restart NODES [wiped]",
      .summary = "Boots crashed nodes from their disks, or with `wiped` from empty ones.",

@@ -202,6 +202,21 @@ const scenario_command_info lang_message_commands[] = {
                 "settle\n"
                 "expect all last 1\n",
      .ops = &(const lang_ops){.parse = parse_settle, .run = run_settle}},
+    {.name = "busy",
+     .forms = "busy NODES",
+     .summary = "Each node receives all its waiting messages before it acts.",
+     .text = "The node takes every message that can reach it now, oldest first. Its writes "
+             "complete only after the last one, and so do the replies that wait for them. An "
+             "engine with the capability `busy` also postpones its other output. When no "
+             "message can reach the node, the scenario fails.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "propose n1 \"add 1\"\n"
+                "propose n1 \"add 2\"\n"
+                "busy n2\n"
+                "expect n2 last 3 durable 3\n",
+     .ops =
+         &(const lang_ops){.parse = lang_parse_several, .each = sim_busy, .definable = true}},
     {.name = "drop",
      .forms = "drop [all] [A -> B] [TYPE] [#ID]",
      .summary = "The network loses the oldest message that fits, or with `all` every one.",
@@ -228,7 +243,9 @@ const scenario_command_info lang_message_commands[] = {
                 "expect queue 3\n"
                 "settle\n"
                 "expect n1 leader term 1\n",
-     .ops = &(const lang_ops){.parse = parse_drop, .run = run_duplicate}},
+     .ops = &(const lang_ops){.parse = parse_drop,
+                              .run = run_duplicate,
+                              .needs = SIM_NEEDS_UNORDERED}},
     {.name = "delay",
      .forms = "delay [all] [A -> B] [TYPE] [#ID] DURATION",
      .summary = "Keeps a message from moving for so long from now on.",
@@ -256,7 +273,9 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect all last 3 commit 3\n",
-     .ops = &(const lang_ops){.parse = parse_reorder, .run = run_reorder}},
+     .ops = &(const lang_ops){.parse = parse_reorder,
+                              .run = run_reorder,
+                              .needs = SIM_NEEDS_UNORDERED}},
     {.name = "inject",
      .forms = "inject A -> B TYPE [FIELD VALUE]…",
      .summary = "Puts a forged message into the queue, as if A had sent it to B.",

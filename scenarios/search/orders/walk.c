@@ -129,7 +129,8 @@ static void add_crashes(const orders_walk *w, bool time_flows, orders_moves *out
         if (sim_lifecycle_of(t, id) == SIM_CRASHED || (!p->crashes && !sim_has(p->stalled, id)))
             continue;
         /* While time flows, writes are under way without any stall. */
-        if (p->crashes && !time_flows && !sim_disk_is_held(t, id))
+        if (p->crashes && !time_flows && !sim_disk_is_held(t, id) &&
+            !sim_engine_of(t)->synchronous_writes)
             add_move(out, ORDERS_STALL, id);
         if (p->just_stalled)
             continue;

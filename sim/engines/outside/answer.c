@@ -145,8 +145,9 @@ sim_membership outside_members_at(const outside_node *n, uint64_t index)
     if (n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY)
         return members_now(n);
     for (; index >= n->out.view.first; index--)
-        if (place(n, index)->change && place(n, index)->change->has_members)
-            return place(n, index)->change->members;
+        if (place(n, index)->change)
+            return place(n, index)->change->has_members ? place(n, index)->change->members
+                                                        : members_now(n);
     return n->base_members;
 }
 
@@ -504,12 +505,24 @@ static void check_answer(outside_node *n, const sim_json *a)
                             names[node ? node : n->config.id]);
 }
 
+static void add_unsupported(outside_node *n, const char *what)
+{
+    sim_text text = {0};
+    sim_text_format(&text, SIM_UNSUPPORTED "the engine '%s' cannot %s", n->config.engine->name,
+                    what);
+    sim_outbox_failed(&n->out, sim_arena_text(&n->step, text.at, text.len));
+    sim_text_free(&text);
+}
+
 void outside_ask(outside_node *n)
 {
     const sim_view before = n->out.view;
     sim_text_put(&n->cluster->line, "}\n");
     const sim_json *answer = outside_ask_line(n->child, &n->cluster->line, &n->step);
-    if (answer) {
+    const char *unsupported = answer ? outside_text(n->child, answer, "unsupported", NULL) : "";
+    if (*unsupported) {
+        add_unsupported(n, unsupported);
+    } else if (answer) {
         check_answer(n, answer);
         read_answer(n, answer);
     }

@@ -107,6 +107,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->synchronous_writes = outside_yes(c, a, "synchronous_writes");
     e->ordered_links = outside_yes(c, a, "ordered_links");
     e->always_pre_vote = outside_yes(c, a, "always_pre_vote");
+    e->commits_with_half = outside_yes(c, a, "commits_with_half");
     e->unrepeatable =
         sim_json_get(a, "deterministic")->kind && !outside_yes(c, a, "deterministic");
     if (sim_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))

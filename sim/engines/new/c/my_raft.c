@@ -143,6 +143,7 @@ static void end(server *s)
         sim_outbox_timer(&s->out, SIM_TIMER_HEARTBEAT, s->config.heartbeat,
                          s->config.heartbeat);
     }
+    sim_outbox_term(&s->out, s->raft->term);
     sim_outbox_end(&s->out, role, (sim_id)s->raft->leader, s->raft->commit);
 }
 

@@ -128,6 +128,7 @@ class About:
     synchronous_writes: each write is durable before the next action of the same answer.
     ordered_links: a link may lose messages, but never reorders or duplicates them, as with TCP.
     always_pre_vote: pre-vote (thesis 9.6) cannot be switched off.
+    commits_with_half: half of an even number of voters can commit an entry.
     reset: all state is in the servers, so one process can serve many runs of a search.
     can: "learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
@@ -149,6 +150,7 @@ class About:
     synchronous_writes: bool = False
     ordered_links: bool = False
     always_pre_vote: bool = False
+    commits_with_half: bool = False
 
 
 # ---- what you write ------------------------------------------------------------------
@@ -257,6 +259,10 @@ class Answer:
     def done(self, ticket: int) -> None:
         """A change of members has come to its end."""
         self._do("done", ticket=ticket)
+
+    def unsupported(self, what: str) -> None:
+        """Ends the run as not applicable: the library cannot do `what`, such as "run alone"."""
+        self.fields["unsupported"] = what
 
 
 # ---- lines of JSON -------------------------------------------------------------------

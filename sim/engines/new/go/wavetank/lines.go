@@ -224,6 +224,8 @@ func read[T any](name string, text json.RawMessage) (out T) {
 
 // Answer collects what a server says after a call. The actions are carried out in their order.
 type Answer struct {
+	ending []byte // the field that ends the run, or nil
+
 	types       map[string]*messageType
 	state       State
 	told        bool
@@ -232,6 +234,7 @@ type Answer struct {
 }
 
 func (a *Answer) begin() {
+	a.ending = nil
 	a.told, a.text, a.todo, a.why = false, a.text[:0], a.todo[:0], ""
 }
 
@@ -247,6 +250,9 @@ func (a *Answer) end(n *Node) []byte {
 	b := append(a.text, '{')
 	if n != nil && a.told {
 		b = a.state.changes(b, n)
+	}
+	if a.ending != nil {
+		b = append(append(b, a.ending...), ',')
 	}
 	if a.why != "" {
 		b = append(quoted(append(b, a.why...), a.reason), ',')
@@ -454,3 +460,9 @@ func (m *Members) equal(o *Members) bool {
 	return slices.Equal(m.Voters, o.Voters) && slices.Equal(m.Outgoing, o.Outgoing) &&
 		slices.Equal(m.Learners, o.Learners) && m.ManualLeave == o.ManualLeave
 }
+
+// Unsupported ends the run as not applicable: the library cannot do what, such as "run alone".
+func (a *Answer) Unsupported(what string) { a.ending = quoted([]byte(`"unsupported":`), what) }
+
+// Failed ends the run with a fault of the library. Lines after the first are details.
+func (a *Answer) Failed(text string) { a.ending = quoted([]byte(`"failed":`), text) }

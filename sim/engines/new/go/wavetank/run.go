@@ -274,6 +274,7 @@ func (r *runner[S]) greeting() []byte {
 		"synchronous_writes":   about.SynchronousWrites,
 		"ordered_links":        about.OrderedLinks,
 		"always_pre_vote":      about.AlwaysPreVote,
+		"commits_with_half":    about.CommitsWithHalf,
 		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),
 	})

@@ -91,6 +91,8 @@ type About struct {
 	OrderedLinks bool
 	// Pre-vote (thesis 9.6) cannot be switched off.
 	AlwaysPreVote bool
+	// Half of an even number of voters can commit an entry.
+	CommitsWithHalf bool
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

@@ -10,6 +10,7 @@ public final class About {
     final Map<String, Map<String, String>> messages = new LinkedHashMap<>();
     final List<String> can = new ArrayList<>();
     final Map<String, Object> fields = new LinkedHashMap<>();
+    Runnable forgetRun = () -> {};
 
     /** name: one word, by which scenarios know it. */
     public About(String name, String version) {
@@ -75,6 +76,12 @@ public final class About {
         return this;
     }
 
+    /** The same for an adapter with state outside the servers, which forget clears after each run. */
+    public About reset(Runnable forget) {
+        forgetRun = forget;
+        return reset();
+    }
+
     /** A leader that hears no majority steps down (thesis 6.2), and that cannot be switched off. */
     public About alwaysChecksQuorum() {
         fields.put("always_checks_quorum", true);
@@ -96,6 +103,12 @@ public final class About {
     /** Pre-vote (thesis 9.6) cannot be switched off. */
     public About alwaysPreVote() {
         fields.put("always_pre_vote", true);
+        return this;
+    }
+
+    /** Half of an even number of voters can commit an entry. */
+    public About commitsWithHalf() {
+        fields.put("commits_with_half", true);
         return this;
     }
 

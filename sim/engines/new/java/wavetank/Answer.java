@@ -46,6 +46,11 @@ public final class Answer {
         fields.put("transferring", to);
     }
 
+    /** Ends the run as not applicable: the library cannot do `what`, such as "run alone". */
+    public void unsupported(String what) {
+        fields.put("unsupported", what);
+    }
+
     /** Writes term and vote. */
     public void save(long term, String vote) {
         Map<String, Object> action = add("save");

@@ -86,7 +86,10 @@ public final class Wavetank {
                     return about.greeting();
                 }
                 case "stop" -> servers.remove(node);
-                case "reset" -> servers.clear();
+                case "reset" -> {
+                    servers.clear();
+                    about.forgetRun.run();
+                }
                 case "start" -> {
                     servers.put(node, start.apply(call.node()));
                     servers.get(node).answer(answer);

@@ -176,6 +176,8 @@ pub struct About {
     pub ordered_links: bool,
     /// Pre-vote (thesis 9.6) cannot be switched off.
     pub always_pre_vote: bool,
+    /// Half of an even number of voters can commit an entry.
+    pub commits_with_half: bool,
 }
 
 impl Default for About {
@@ -194,6 +196,7 @@ impl Default for About {
             synchronous_writes: false,
             ordered_links: false,
             always_pre_vote: false,
+            commits_with_half: false,
         }
     }
 }
@@ -284,6 +287,10 @@ impl Answer {
     /// The members in force, if they can change.
     pub fn members(&mut self, members: Members) {
         self.state.extend(fields([("members", members.into())]));
+    }
+    /// Ends the run as not applicable: the library cannot do `what`, such as "run alone".
+    pub fn unsupported(&mut self, what: &str) {
+        self.state.extend(fields([("unsupported", what.into())]));
     }
     /// Writes term and vote to the disk.
     pub fn save(&mut self, term: u64, vote: &str) {
