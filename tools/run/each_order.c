@@ -41,6 +41,10 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     plain.vary = NULL;
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
     run_one(&plain, found, out);
+    if (out->verdict == RUN_NOT_APPLICABLE) {
+        remove(found->path.at);
+        return;
+    }
     if (out->verdict == RUN_PASSED) {
         run_result_set(out, RUN_FAILED, CMD_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");

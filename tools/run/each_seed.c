@@ -18,6 +18,8 @@ typedef struct seed_tally {
 
 static void add_run(seed_tally *tally, uint64_t seed, const scenario_outcome *outcome)
 {
+    if (outcome->not_applicable && !outcome->failures_n)
+        return;
     tally->runs++;
     tally->expects += outcome->expects;
     if (outcome->result == SCENARIO_PASSED)
