@@ -18,10 +18,19 @@ static const sim_engine *find(const char *what, sim_error *error)
     const sim_engine *known = sim_engine_find(what);
     const char *near = known ? NULL : nearest(what);
     if (near)
-        return outside_fail(error, near, "there is no engine '%s'", what);
+        return outside_fail(error, cmd_hint_near(near, NULL), "there is no engine '%s'", what);
     return known                        ? known
            : files_ends_in(what, ".so") ? outside_plugin(what, error)
                                         : outside_process(what, error);
+}
+
+const sim_engine *outside_use(const char *what, sim_error *error)
+{
+    const sim_engine *e = find(what, error);
+    if (e && !sim_engine_use(e))
+        return outside_fail(error, "a scenario finds it by its name: give it another",
+                            "%s: there is an engine '%s' already", what, e->name);
+    return e;
 }
 
 static int read_settings(const char *command, const cmd_args *args, int option)
@@ -46,11 +55,7 @@ int outside_given(const char *command, const cmd_args *args, int option)
     const uint32_t n = cmd_values(args, option, given);
     for (uint32_t i = 0; i < n; i++) {
         sim_error error = {0};
-        const sim_engine *e = find(given[i], &error);
-        if (e && !sim_engine_use(e))
-            e = outside_fail(&error, "a scenario finds it by its name: give it another",
-                             "%s: there is an engine '%s' already", given[i], e->name);
-        if (!e)
+        if (!outside_use(given[i], &error))
             return cmd_mistake(error.hint[0] ? error.hint : NULL, "%s: --engine: %s", command,
                                error.text);
     }

@@ -2,6 +2,7 @@
  * a scenario, a trace or a link: those know the names that were given. */
 #ifndef TOOLS_OUTSIDE_H
 #define TOOLS_OUTSIDE_H
+#include "sim/sim.h"
 #include "tools/cmd.h"
 #include "traces/trace.h"
 
@@ -24,6 +25,8 @@
     }
 /* clang-format on */
 
+/* Finds, loads or starts one engine, and makes it the one in use.  NULL: *error says why not. */
+const sim_engine *outside_use(const char *what, sim_error *error);
 /* Makes known all that were given, option being the place of the first row; the last one is the
  * engine of whatever names none.  CMD_OK, or how to end: something was wrong, and reported. */
 int outside_given(const char *command, const cmd_args *args, int option);

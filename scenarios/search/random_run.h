@@ -31,8 +31,9 @@ typedef struct search_run {
     uint64_t seed, events;
     size_t start_bytes; /* how much of its starting scenario it uses */
     uint32_t nodes, voters;
-    bool learners;    /* the other nodes are learners, not spares */
-    uint32_t options; /* a bit for each row of the table of options */
+    bool learners;        /* the other nodes are learners, not spares */
+    uint32_t options;     /* a bit for each row of the table of options */
+    bool violated, stuck; /* how it failed; neither: the engine broke */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
 } search_run;

@@ -66,7 +66,10 @@ static bool has_budget(const shrinker *s)
 
 static void judge(shrinker *s, bool without_bugs, search_verdict *out)
 {
-    const search_trial trial = {s->candidate.at, s->job->bugs, without_bugs, s->events_max};
+    const search_trial trial = {.text = s->candidate.at,
+                                .bugs = s->job->bugs,
+                                .without_bugs = without_bugs,
+                                .events_max = s->events_max};
     s->job->judge(&trial, out);
     s->spent += out->result == VERDICT_HANG ? s->job->effort / HANGS_MAX
                                             : out->events + EVENTS_PER_TRIAL;

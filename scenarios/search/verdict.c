@@ -17,6 +17,8 @@ typedef struct witness {
     search_lines lines;
     sim *cluster;
     bool stop;
+    bool deviated; /* an expectation has failed */
+    search_excuse lease_excuse;
     search_move probe;  /* the latest fair one */
     uint32_t probe_end; /* its last line */
     uint64_t probe_request;
@@ -36,23 +38,43 @@ static bool ends_with(const char *text, const char *word)
     return last && strcmp(last + 1, word) == 0;
 }
 
-static bool is_fair(const sim *t, const char *line, const char *command)
+static search_excuse excuse_of(const sim *t, const char *line, const char *command)
 {
     if (search_line_is(line, "inject torn")) {
         search_move move = {.verb = *command == 'i' ? MOVE_INJECT : MOVE_TORN_CRASH};
-        return search_move_read(line, t, &move) && search_is_fair(t, &move);
+        if (search_move_read(line, t, &move) && search_is_fair(t, &move))
+            return EXCUSE_NONE;
+        return move.verb == MOVE_INJECT ? EXCUSE_FORGERY : EXCUSE_DISK;
     }
-    if (search_line_is(line, "skew drift"))
-        return search_is_fair(t, &(search_move){.verb = MOVE_DRIFT});
-    return strncmp(command, "corrupt disk ", 13) != 0 && !ends_with(command, "wiped") &&
-           !ends_with(command, "anyway");
+    if (search_line_is(line, "skew drift") &&
+        !search_is_fair(t, &(search_move){.verb = MOVE_DRIFT}))
+        return EXCUSE_CLOCK;
+    if (strncmp(command, "corrupt disk ", 13) == 0 ||
+        (search_line_is(line, "restart") && ends_with(command, "wiped")))
+        return EXCUSE_DISK;
+    return search_line_is(line, "campaign") && ends_with(command, "anyway") ? EXCUSE_CAMPAIGN
+                                                                            : EXCUSE_NONE;
+}
+
+static void note_deviation(witness *w)
+{
+    search_verdict *v = w->verdict;
+    if (!w->deviated && !v->unfair_line) {
+        v->must_write = search_is_fair(w->cluster, &(search_move){.verb = MOVE_PROBE_WRITE});
+        v->must_catch_up =
+            search_is_fair(w->cluster, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
+    }
+    w->deviated = true;
 }
 
 static void before_command(witness *w, const sim_event *e)
 {
     const char *line = w->lines.at[e->line - 1];
-    if (!w->verdict->unfair_line && !is_fair(w->cluster, line, e->as.text.text))
+    const search_excuse excuse = excuse_of(w->cluster, line, e->as.text.text);
+    if (excuse && !w->verdict->unfair_line)
         w->verdict->unfair_line = e->line;
+    if (excuse)
+        *(excuse < EXCUSE_CLOCK ? &w->verdict->excuse : &w->lease_excuse) = excuse;
     for (search_verb verb = MOVE_PROBE_WRITE; verb < MOVE_COUNT; verb++) {
         search_move probe = {.verb = verb};
         const uint32_t lines = search_move_read(line, w->cluster, &probe);
@@ -92,6 +114,8 @@ static void observe(void *self, const sim_event *e)
     else if (e->kind == SIM_EVENT_REQUEST && e->as.request.name &&
              strcmp(e->as.request.name, "probe") == 0)
         w->probe_request = e->as.request.id;
+    else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed)
+        note_deviation(w);
     else if (e->kind == SIM_EVENT_VIOLATION)
         w->culprit = e->node;
     else if (e->kind == SIM_EVENT_NOTE && v->skipped_n < SEARCH_SKIPPED_MAX &&
@@ -102,8 +126,7 @@ static void observe(void *self, const sim_event *e)
 
 /* ---- causes ------------------------------------------------------------------------------ */
 
-/* Appends the first line of `text`, as far as it fits.  Unprintable characters become '?'. */
-static void append(char *to, const char *text)
+void search_append_line(char *to, const char *text)
 {
     size_t used = strlen(to);
     for (size_t left = strcspn(text, "\n"); left && used + 5 < SEARCH_CAUSE_BYTES;) {
@@ -129,7 +152,7 @@ static void append_wording(char *cause, const char *text, const char *stops, con
         snprintf(word, sizeof word, " %.*s", (int)len, text);
         if (len && !has_digit && !(t && sim_node_named(t, text, len)) &&
             strcmp(word, " learners") != 0)
-            append(cause, word);
+            search_append_line(cause, word);
         text += len;
     }
 }
@@ -154,14 +177,19 @@ static void begin(search_verdict *v, search_result result, const char *name, con
     snprintf(v->cause, sizeof v->cause, "%s:", v->title);
 }
 
+static bool is_about_leases(const sim *t, const sim_violation_info *violation)
+{
+    return strcmp(violation->invariant, "linearizable") == 0 &&
+           sim_options_of(t)->lease_reads == SIM_ON;
+}
+
 /* Different bugs can lead to the same two facts.  A node that contradicts itself across a
  * restart has lost state, for example, while one that does so without has a logic error. */
 static const char *circumstance(const witness *w, const sim_violation_info *violation)
 {
     const sim *t = w->cluster;
     const sim_id id = w->culprit;
-    if (strcmp(violation->invariant, "linearizable") == 0 &&
-        sim_options_of(t)->lease_reads == SIM_ON)
+    if (is_about_leases(t, violation))
         return w->forgot_lease ? ", with a lease forgotten in a restart" : ", with leases";
     const sim_id first = sim_node_named(t, violation->one, strcspn(violation->one, " "));
     return id && first == id && violation->one_seq &&
@@ -172,7 +200,8 @@ static const char *circumstance(const witness *w, const sim_violation_info *viol
 
 void search_add_crash_output(search_verdict *verdict, const char *output)
 {
-    static const char *const signs[] = {"ssert", "panic", "Error", "Exception", "the call \""};
+    static const char *const signs[] = {"ssert", "panic",     "fatal error",
+                                        "Error", "Exception", "the call \""};
     const char *latest = NULL;
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
         for (const char *at = output; (at = strstr(at, signs[i])); at++) {
@@ -186,8 +215,8 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
     }
     if (!latest)
         return;
-    append(verdict->message, ": ");
-    append(verdict->message, latest);
+    search_append_line(verdict->message, ": ");
+    search_append_line(verdict->message, latest);
     /* A C assertion begins with the names of the program and the file, which can change. */
     const char *assertion = strstr(latest, "Assertion ");
     append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
@@ -196,7 +225,7 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
 static void describe_crash(const sim *t, search_verdict *v)
 {
     const char *text = sim_failure(t), *output = strstr(text, "Its standard error:");
-    append(v->message, text);
+    search_append_line(v->message, text);
     if (strstr(v->message, "has not answered for") || strstr(v->message, "did not return from"))
         begin(v, VERDICT_HANG, "engine hang", "");
     else
@@ -210,24 +239,31 @@ static void describe_crash(const sim *t, search_verdict *v)
  * shrink to a cluster in which nothing happens. */
 static void describe_unmet(const sim *t, const scenario_outcome *outcome, search_verdict *v)
 {
-    begin(v, VERDICT_UNMET, outcome->expected ? "failed expectation" : "failed command", "");
-    if (outcome->expected) {
-        append(v->message, "expected ");
-        append(v->message, outcome->expected);
-        append(v->message, ", found ");
+    const scenario_failure ending = {.where = outcome->where,
+                                     .line = outcome->line,
+                                     .expected = outcome->expected,
+                                     .actual = outcome->actual};
+    const scenario_failure *first = outcome->failures_n ? outcome->failures : &ending;
+    begin(v, VERDICT_UNMET, first->expected ? "failed expectation" : "failed command", "");
+    v->line = first->line;
+    v->endless = outcome->result == SCENARIO_NO_PROGRESS;
+    if (first->expected) {
+        search_append_line(v->message, "expected ");
+        search_append_line(v->message, first->expected);
+        search_append_line(v->message, ", found ");
     }
-    append(v->message, outcome->expected ? outcome->actual : outcome->where.text);
-    append(v->cause, search_is_healed(t) ? " healed: " : " under faults: ");
-    append(v->cause, v->message);
+    search_append_line(v->message, first->expected ? first->actual : first->where.text);
+    search_append_line(v->cause, search_is_healed(t) ? " healed: " : " under faults: ");
+    search_append_line(v->cause, v->message);
 }
 
-static void describe(const witness *w, const scenario_outcome *outcome)
+static void describe(witness *w, const scenario_outcome *outcome)
 {
     const sim *t = w->cluster;
     search_verdict *v = w->verdict;
     const sim_violation_info *violation = sim_violation(t);
     const bool probe_failed =
-        outcome->result == SCENARIO_FAILED && w->probe_end && outcome->line == w->probe_end;
+        outcome->ending == SCENARIO_FAILED && w->probe_end && outcome->line == w->probe_end;
     const char *stuck = probe_failed
                             ? search_stuck_reason(t, &w->probe, w->probe_term, w->probe_request)
                             : NULL;
@@ -235,21 +271,29 @@ static void describe(const witness *w, const scenario_outcome *outcome)
     v->line = outcome->line;
     if (outcome->result == SCENARIO_PASSED) {
         v->result = VERDICT_PASSED;
+    } else if (outcome->not_applicable && outcome->failures_n) {
+        describe_unmet(t, outcome, v);
+    } else if (outcome->not_applicable) {
+        v->result = VERDICT_NOT_APPLICABLE;
+        search_append_line(v->message, outcome->where.text);
     } else if (sim_failure(t)) {
         describe_crash(t, v);
-    } else if (violation) {
+    } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
+        if (!v->excuse && is_about_leases(t, violation))
+            v->excuse = sim_options_of(t)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
         begin(v, VERDICT_VIOLATION, violation->invariant, circumstance(w, violation));
         append_fact(v->cause, violation->one, t);
-        append(v->cause, ";");
+        search_append_line(v->cause, ";");
         append_fact(v->cause, violation->other, t);
-        append(v->message, violation->one);
-        append(v->message, "; ");
-        append(v->message, violation->other);
+        search_append_line(v->message, violation->one);
+        search_append_line(v->message, "; ");
+        search_append_line(v->message, violation->other);
     } else if (stuck) {
         begin(v, VERDICT_STUCK, "no progress", "");
         append_wording(v->cause, stuck, "", NULL);
-        append(v->message, stuck);
+        search_append_line(v->message, stuck);
     } else if (outcome->result != SCENARIO_STOPPED) {
+        note_deviation(w);
         describe_unmet(t, outcome, v);
     }
 }
@@ -281,13 +325,14 @@ void search_judge(const search_trial *trial, search_verdict *out)
         scenario_outcome outcome;
         search_lines_split(&w.lines, trial->text);
         sim_observe(w.cluster, (sim_observer){observe, &w});
-        scenario_run(s, w.cluster, &w.stop, &outcome);
+        scenario_run_with(s, w.cluster, &(scenario_overrides){.keep_going = trial->keep_going},
+                          &w.stop, &outcome);
         describe(&w, &outcome);
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
         free(w.lines.at);
     } else if (mistakes.n) {
-        append(out->message, mistakes.at[0].text);
+        search_append_line(out->message, mistakes.at[0].text);
     }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);

@@ -11,10 +11,12 @@ typedef struct search_trial {
     const char *const *bugs; /* to plant besides its own, NULL-terminated; or NULL */
     bool without_bugs;       /* plant none, not even its own */
     uint64_t events_max;     /* 0: no limit */
+    bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
 } search_trial;
 
 typedef enum search_result {
-    VERDICT_INVALID, /* the text has mistakes, or passed events_max */
+    VERDICT_INVALID,        /* the text has mistakes, or passed events_max */
+    VERDICT_NOT_APPLICABLE, /* it reached something that the engine cannot do */
     VERDICT_PASSED,
     VERDICT_UNMET, /* an expectation or a command of the scenario failed */
     /* The rest are findings. */
@@ -23,6 +25,15 @@ typedef enum search_result {
     VERDICT_CRASH,
     VERDICT_HANG,
 } search_result;
+
+/* Faults outside Raft's model.  The last two can only make a lease read stale. */
+typedef enum search_excuse {
+    EXCUSE_NONE,
+    EXCUSE_DISK,     /* durable data was wiped, corrupted or torn */
+    EXCUSE_FORGERY,  /* a message that no correct node would send */
+    EXCUSE_CLOCK,    /* skew or drift */
+    EXCUSE_CAMPAIGN, /* `campaign anyway` */
+} search_excuse;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SKIPPED_MAX = 64 };
 
@@ -35,6 +46,10 @@ typedef struct search_verdict {
     uint64_t events;
     uint32_t line;        /* of the failure, or 0 */
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
+    search_excuse excuse; /* an earlier fault that can explain this failure */
+    /* For VERDICT_UNMET, at its line: */
+    bool endless;                   /* the command passed its limit of events */
+    bool must_write, must_catch_up; /* these probes would be fair */
     uint32_t skipped_n;
     uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
 } search_verdict;
@@ -43,6 +58,9 @@ typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
 /* Runs the trial in this process, on the engine of sim_engine_used(). */
 search_judge_fn search_judge;
 
+/* Appends the first line of `text` to a cause or message, as far as SEARCH_CAUSE_BYTES allow.
+ * Unprintable characters become '?'. */
+void search_append_line(char *to, const char *text);
 /* Adds the assertion or exception in a crashed engine's output to the message and the cause. */
 void search_add_crash_output(search_verdict *verdict, const char *output);
 

@@ -81,6 +81,8 @@ typedef struct run_row {
 /* strict: without the attribute `file`, which the schema of Jenkins' xUnit plugin forbids. */
 void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out);
 void results_tap(const run_row *rows, size_t n, sim_text *out);
+/* Appends text, or NULL, for XML or HTML.  What XML 1.0 cannot hold becomes '?'. */
+void results_escape(const char *s, sim_text *out);
 
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */
 

@@ -5,8 +5,7 @@
 
 /* ---- JUnit ------------------------------------------------------------------------ */
 
-/* Text inside XML; what XML 1.0 cannot hold becomes '?'. */
-static void add_xml(const char *s, sim_text *out)
+void results_escape(const char *s, sim_text *out)
 {
     sim_text clean = {0};
     cmd_clean(s ? s : "", s ? strlen(s) : 0, false, &clean);
@@ -54,17 +53,17 @@ static void add_body(const run_result *r, sim_text *out)
         sim_text reason = {0};
         add_reason(r, &reason);
         sim_text_put(out, "    <skipped message=\"");
-        add_xml(reason.at, out);
+        results_escape(reason.at, out);
         sim_text_put(out, "\"/>\n");
         sim_text_free(&reason);
         return;
     }
     const char *tag = is_failure(r) ? "failure" : "error";
     sim_text_format(out, "    <%s type=\"%s\" message=\"", tag, run_verdict_name(r->verdict));
-    add_xml(r->why.at, out);
+    results_escape(r->why.at, out);
     sim_text_put(out, "\">");
-    add_xml(r->report.at, out);
-    add_xml(r->mistakes.at, out);
+    results_escape(r->report.at, out);
+    results_escape(r->mistakes.at, out);
     sim_text_format(out, "</%s>\n", tag);
 }
 
@@ -76,15 +75,15 @@ static void add_case(const run_row *row, bool strict, sim_text *out)
     sim_text_put(&folder, slash ? "" : "scenarios");
     if (slash)
         sim_text_add(&folder, name, (size_t)(slash - name));
-    add_xml(folder.at, out);
+    results_escape(folder.at, out);
     sim_text_free(&folder);
     sim_text_put(out, "\" name=\"");
-    add_xml(slash ? slash + 1 : name, out);
+    results_escape(slash ? slash + 1 : name, out);
     if (!strict) {
         sim_text_put(out, "\" file=\"");
         sim_text file = {0};
         load_source_path(row->name->path.at, &file);
-        add_xml(file.at, out);
+        results_escape(file.at, out);
         sim_text_free(&file);
     }
     sim_text_put(out, "\" time=\"");

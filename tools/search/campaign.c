@@ -143,7 +143,7 @@ static void receive(crew *all, worker *w)
     campaign_example *e = example_of(all, w);
     worker_message message;
     sim_text text = {0};
-    if (!worker_receive(w->channel, &message, &text)) {
+    if (!worker_receive(w->channel, &message, sizeof message, &text)) {
         recover(all, w);
     } else if (message.kind == WORKER_FOUND) {
         w->crashes += message.verdict.result == VERDICT_CRASH;
@@ -220,7 +220,8 @@ static void assign(crew *all, worker *w)
     }
     const worker_message task = {.kind = e ? WORKER_SHRINK : WORKER_SEARCH,
                                  .isolate = e && e->isolate};
-    worker_send(w->channel, &task, e ? e->text.at : ""); /* receive() notices a failure */
+    /* receive() notices a failure. */
+    worker_send(w->channel, &task, sizeof task, e ? e->text.at : "");
 }
 
 /* Returns false when no work is left.  A search task is always awaited, even after the time has

@@ -74,6 +74,9 @@ int campaign_read_known(campaign *c, const char *folder);
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
 campaign_finding *campaign_finding_of(campaign *c, const char *cause, const char *title);
+/* Appends "FOLDER/election_safety-1a2b3c.scenario".  A cause always has the same name. */
+void campaign_finding_path(const char *folder, const char *title, const char *cause,
+                           sim_text *out);
 /* Returns NULL if the finding has this seed already, or enough lower ones. */
 campaign_example *campaign_add_example(campaign_finding *f, uint64_t seed, const char *text,
                                        const char *message);

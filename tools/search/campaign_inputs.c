@@ -74,7 +74,8 @@ static int read_flat(const char *path, bool optional, sim_text *out)
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
     worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
-    return verdict->result == VERDICT_INVALID
+    return verdict->result == VERDICT_INVALID ||
+                   (verdict->result == VERDICT_NOT_APPLICABLE && !c->searches)
                ? cmd_mistake(NULL, "%s: %s", path, verdict->message)
                : CMD_OK;
 }
@@ -98,7 +99,7 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
     int code = CMD_OK;
     load_combinations(path, NULL, &paths);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
-    for (size_t i = 0; i < paths.n && code == CMD_OK && verdict->result == VERDICT_PASSED;
+    for (size_t i = 0; i < paths.n && code == CMD_OK && verdict->result <= VERDICT_PASSED;
          i++) {
         sim_text_clear(text);
         code = judge_combination(c, paths.at[i], text, verdict);

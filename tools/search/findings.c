@@ -10,17 +10,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* "election_safety-1a2b3c.scenario": the same cause has the same name in every search. */
-static void name_file(const campaign *c, campaign_finding *f)
+void campaign_finding_path(const char *folder, const char *title, const char *cause,
+                           sim_text *out)
 {
     sim_text name = {0};
-    for (const char *at = f->title.at; *at && *at != ','; at++) {
+    for (const char *at = title; *at && *at != ','; at++) {
         const unsigned char letter = (unsigned char)*at;
         sim_text_char(&name, (char)(isalnum(letter) ? tolower(letter) : '_'));
     }
     sim_text_format(&name, "-%06" PRIx64 ".scenario",
-                    sim_hash_bytes(0, f->cause.at, f->cause.len) >> 40);
-    files_join(&f->path, c->folder, name.at);
+                    sim_hash_bytes(0, cause, strlen(cause)) >> 40);
+    files_join(out, folder, name.at);
     sim_text_free(&name);
 }
 
@@ -35,7 +35,7 @@ campaign_finding *campaign_finding_of(campaign *c, const char *cause, const char
     *f = (campaign_finding){.examples_max = 1};
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
-    name_file(c, f);
+    campaign_finding_path(c->folder, title, cause, &f->path);
     return f;
 }
 

@@ -35,11 +35,11 @@ static bool read_fully(int channel, void *to, size_t len)
     return true;
 }
 
-bool worker_send(int channel, const worker_message *message, const char *text)
+bool worker_send(int channel, const void *message, size_t bytes, const char *text)
 {
     const size_t len = strlen(text);
     sim_text packet = {0};
-    sim_text_add(&packet, (const char *)message, sizeof *message);
+    sim_text_add(&packet, message, bytes);
     sim_text_add(&packet, (const char *)&len, sizeof len);
     sim_text_add(&packet, text, len);
     const bool sent = cmd_write(channel, packet.at, packet.len);
@@ -47,9 +47,9 @@ bool worker_send(int channel, const worker_message *message, const char *text)
     return sent;
 }
 
-bool worker_receive(int channel, worker_message *message, sim_text *text)
+bool worker_receive(int channel, void *message, size_t bytes, sim_text *text)
 {
-    if (!read_fully(channel, message, sizeof *message) ||
+    if (!read_fully(channel, message, bytes) ||
         !read_fully(channel, &text->len, sizeof text->len))
         return false;
     text->at = sim_grow(text->at, &text->capacity, text->len + 1, 1);
@@ -100,7 +100,7 @@ static void judge_here(const search_trial *trial, search_verdict *out)
         add_output(STDERR_FILENO, out);
 }
 
-static void describe_death(int status, search_verdict *out)
+void worker_describe_death(int status, search_verdict *out)
 {
     *out = (search_verdict){.result = VERDICT_CRASH, .title = "engine failure", .events = 200};
     const bool signaled = WIFSIGNALED(status);
@@ -128,7 +128,7 @@ void worker_judge_isolated(const search_trial *trial, search_verdict *out)
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         ;
     if (!answered) {
-        describe_death(status, out);
+        worker_describe_death(status, out);
         add_output(output, out);
     }
     close(ends[0]);
@@ -146,7 +146,7 @@ bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed)
 
 static void reply(int channel, const worker_message *message, const char *text)
 {
-    if (!worker_send(channel, message, text))
+    if (!worker_send(channel, message, sizeof *message, text))
         _exit(CMD_OK);
 }
 
@@ -215,7 +215,7 @@ _Noreturn void worker_serve(const campaign *c, worker_board *board, size_t slot,
         out_of_resources();
     become_child(output);
     outside_reuse(true);
-    while (worker_receive(channel, &task, &text)) {
+    while (worker_receive(channel, &task, sizeof task, &text)) {
         if (task.kind == WORKER_SEARCH)
             search(c, board, &board->slots[slot], channel);
         else

@@ -24,9 +24,9 @@ typedef struct worker_message {
     search_verdict verdict;
 } worker_message;
 
-/* Both return false if the other process has ended. */
-bool worker_send(int channel, const worker_message *message, const char *text);
-bool worker_receive(int channel, worker_message *message, sim_text *text);
+/* Exchange a struct of plain data and a text.  False: the other process has ended. */
+bool worker_send(int channel, const void *message, size_t bytes, const char *text);
+bool worker_receive(int channel, void *message, size_t bytes, sim_text *text);
 
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
@@ -44,5 +44,7 @@ bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
 _Noreturn void worker_serve(const campaign *c, worker_board *board, size_t slot, int channel);
 /* Like search_judge() in a new process.  The death of that process is a VERDICT_CRASH. */
 search_judge_fn worker_judge_isolated;
+/* Makes the verdict for a process that the engine has ended.  `status` is from waitpid(). */
+void worker_describe_death(int status, search_verdict *out);
 
 #endif
