@@ -1,0 +1,283 @@
+/* cmd_conformance.c - `wavetank conformance`: what is unsafe in a Raft, and what only differs.
+ */
+#include "scenarios/lang/stepper.h"
+#include "sim/base/memory.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/bugs.h"
+#include "tools/conformance/conformance.h"
+#include "tools/io/terminal.h"
+#include "tools/load.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { OUT, HTML, JUNIT, JSON, JOBS, SCENARIOS, SEEDS, BUG, TIMEOUT };
+enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
+
+static const cmd_option options[] = {
+    [OUT] = {"out", 'o', "DIR", "write the page and shrunk scenarios here (default: out)"},
+    [HTML] = {"html", 0, "FILE", "write the page here (default: OUT/conformance.html)"},
+    [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
+    [JSON] = {"json", 0, NULL, "print the results as one JSON object"},
+    [JOBS] = {"jobs", 'j', "N", "runs at a time (default: one for each core)"},
+    [SCENARIOS] = {"scenarios", 0, "PATH",
+                   "run these instead of the catalogue; may be given several times"},
+    [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
+    [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
+    [TIMEOUT] = {"engine-timeout", 0, "N",
+                 "seconds that an engine has for an answer (default: 10)"},
+    {0},
+};
+
+/* ---- options ----------------------------------------------------------------------------- */
+
+static int read_seeds(conformance *c, const char *text)
+{
+    uint64_t last = SEEDS_USUAL;
+    if (text && strcmp(text, "none") == 0)
+        return CMD_OK;
+    if (text && !cmd_range("seeds", text, &c->first_seed, &last))
+        return CMD_USAGE;
+    if (last - c->first_seed >= SEEDS_MAX)
+        return cmd_mistake("wavetank fuzz makes longer searches",
+                           "conformance: --seeds takes at most %d seeds", SEEDS_MAX);
+    c->seeds_n = (size_t)(last - c->first_seed) + 1;
+    return CMD_OK;
+}
+
+static int read_engines(conformance *c, const cmd_args *args)
+{
+    bugs_list bugs;
+    bool has_native = false;
+    if (!args->rest_n)
+        return cmd_mistake(
+            "for example: wavetank conformance native ./mine.so \"python3 main.py\"",
+            "conformance: name at least one engine");
+    c->engines = sim_alloc((size_t)args->rest_n * sizeof *c->engines);
+    for (int i = 0; i < args->rest_n; i++) {
+        conformance_engine *e = &c->engines[c->engines_n++];
+        e->command = args->rest[i];
+        sim_text_put(&e->name, e->command);
+        sim_text_put(&e->version, "");
+        has_native |= conformance_is_native(e);
+    }
+    if (!bugs_given("conformance", args, BUG, &bugs))
+        return CMD_USAGE;
+    if (bugs.n && !has_native)
+        return cmd_mistake("for example: wavetank conformance native --bug vote_twice",
+                           "conformance: --bug needs the engine 'native'");
+    memcpy(c->bugs, bugs.names, bugs.n * sizeof *bugs.names);
+    return CMD_OK;
+}
+
+static int read_options(conformance *c, const cmd_args *args)
+{
+    const char *jobs = args->value[JOBS], *timeout = args->value[TIMEOUT];
+    if ((jobs && !cmd_number("jobs", jobs, 1, JOBS_MAX, &c->jobs)) ||
+        (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &c->timeout_s)) ||
+        read_seeds(c, args->value[SEEDS]) != CMD_OK)
+        return CMD_USAGE;
+    return read_engines(c, args);
+}
+
+/* ---- scenarios --------------------------------------------------------------------------- */
+
+static void add_features(const scenario *s, files_list *features)
+{
+    uint32_t sections_n;
+    const scenario_section *sections = scenario_sections(s, &sections_n);
+    for (uint32_t i = 0; i < sections_n; i++) {
+        for (uint32_t k = 0; k < sections[i].tests_n; k++) {
+            sim_text primary = {0};
+            sim_text_add(&primary, sections[i].tests[k], strcspn(sections[i].tests[k], "."));
+            if (!files_list_has(features, primary.at))
+                files_list_add(features, primary.at);
+            sim_text_free(&primary);
+        }
+    }
+}
+
+/* `wavetank run` finds "scenarios/…" from every folder, unless another file has that path. */
+static void name_scenario(const load_name *name, const char *catalogue, sim_text *out)
+{
+    sim_text here = {0}, source = {0};
+    files_join(out, "scenarios", name->file.at);
+    load_source_path(out->at, &source);
+    files_absolute("scenarios", &here, &(files_error){0});
+    const bool shadowed =
+        files_exists(source.at) && here.len && strcmp(here.at, catalogue) != 0;
+    if (shadowed || strcmp(name->root.at, catalogue) != 0) {
+        sim_text_clear(out);
+        sim_text_put(out, name->path.at);
+    }
+    sim_text_free(&here);
+    sim_text_free(&source);
+}
+
+static int add_scenario(conformance *c, const load_name *name, const char *catalogue)
+{
+    load file;
+    const bool valid = load_scenario(&file, name->path.at, NULL);
+    const int code = valid ? CMD_OK : load_print_mistakes(&file);
+    if (valid) {
+        conformance_scenario *s = &c->scenarios[c->scenarios_n++];
+        sim_text_put(&s->path, name->path.at);
+        name_scenario(name, catalogue, &s->name);
+        s->commands = (uint32_t)scenario_steps_n(file.scenario);
+        add_features(file.scenario, &s->features);
+        add_features(file.scenario, &c->features);
+    }
+    load_free(&file);
+    return code;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static int read_scenarios(conformance *c, const cmd_args *args)
+{
+    const char *paths[CMD_GIVEN_MAX];
+    const int given = (int)cmd_values(args, SCENARIOS, paths);
+    sim_text catalogue = {0};
+    load_list list = {0};
+    sim_text_put(&catalogue, "");
+    const bool found =
+        load_beside_program("scenarios", "share/wavetank/scenarios", ".scenario", &catalogue);
+    int code;
+    if (given)
+        code = load_find((char **)paths, given, &list);
+    else if (found)
+        code = load_find(&catalogue.at, 1, &list);
+    else
+        code = cmd_system_failed("the catalogue is not beside the program; give --scenarios");
+    c->scenarios = sim_alloc((list.n + 1) * sizeof *c->scenarios);
+    for (size_t i = 0; i < list.n; i++)
+        if (given || strncmp(list.at[i].file.at, "bugs/", strlen("bugs/")) != 0)
+            cmd_worsen(&code, add_scenario(c, &list.at[i], catalogue.at));
+    if (c->features.n)
+        qsort(c->features.at, c->features.n, sizeof *c->features.at, compare_names);
+    load_list_free(&list);
+    sim_text_free(&catalogue);
+    return code;
+}
+
+/* ---- reporting --------------------------------------------------------------------------- */
+
+static void drop_unfinished(conformance *c)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < c->engines_n; i++) {
+        if (c->engines[i].finished)
+            c->engines[kept++] = c->engines[i];
+        else
+            conformance_engine_free(c, &c->engines[i]);
+    }
+    if (kept < c->engines_n)
+        cmd_message("interrupted after %zu of %zu engine%s", kept, c->engines_n,
+                    sim_plural(c->engines_n));
+    c->engines_n = kept;
+}
+
+static void choose_label(const conformance *c, conformance_engine *e)
+{
+    e->label = e->name.at;
+    for (size_t i = 0; i < c->engines_n; i++)
+        if (&c->engines[i] != e && strcmp(c->engines[i].name.at, e->name.at) == 0)
+            e->label = e->command;
+    if (strchr(e->command, '\033') || strchr(e->name.at, '\033') ||
+        strchr(e->version.at, '\033'))
+        cmd_print_plain();
+}
+
+static int write_report(const conformance *c, void (*make)(const conformance *, sim_text *),
+                        const char *path)
+{
+    sim_text text = {0};
+    files_error error;
+    make(c, &text);
+    const bool written = files_write(path, text.at, text.len, &error);
+    sim_text_free(&text);
+    return written ? CMD_OK : cmd_system_failed(error.text);
+}
+
+static int report(conformance *c, const cmd_args *args)
+{
+    bool failed = false;
+    for (size_t i = 0; i < c->engines_n; i++) {
+        choose_label(c, &c->engines[i]);
+        failed |= conformance_fails(&c->engines[i]);
+    }
+    (args->value[JSON] ? conformance_print_json : conformance_print)(c);
+    sim_text usual = {0};
+    files_join(&usual, c->out, "conformance.html");
+    const char *page = args->value[HTML] ? args->value[HTML] : usual.at;
+    int code = write_report(c, conformance_html, page);
+    if (code == CMD_OK && !args->value[JSON])
+        printf("\nThe page with pictures is %s\n", page);
+    if (args->value[JUNIT])
+        cmd_worsen(&code, write_report(c, conformance_junit, args->value[JUNIT]));
+    cmd_worsen(&code, failed ? CMD_FAILED : CMD_OK);
+    sim_text_free(&usual);
+    return code;
+}
+
+static void free_all(conformance *c)
+{
+    for (size_t i = 0; i < c->engines_n; i++)
+        conformance_engine_free(c, &c->engines[i]);
+    for (size_t i = 0; i < c->scenarios_n; i++) {
+        sim_text_free(&c->scenarios[i].path);
+        sim_text_free(&c->scenarios[i].name);
+        files_list_free(&c->scenarios[i].features);
+    }
+    files_list_free(&c->features);
+    free(c->scenarios);
+    free(c->engines);
+}
+
+static int action(const cmd_args *args)
+{
+    conformance c = {
+        .out = args->value[OUT] ? args->value[OUT] : "out",
+        .first_seed = 1,
+        .jobs = os_cores(),
+        .timeout_s = OUTSIDE_TIMEOUT_S,
+    };
+    int code = read_options(&c, args);
+    if (code == CMD_OK)
+        code = read_scenarios(&c, args);
+    if (code == CMD_OK) {
+        const bool live = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !args->value[JSON];
+        code = conformance_dispatch(&c, live);
+        drop_unfinished(&c);
+        if (c.engines_n)
+            cmd_worsen(&code, report(&c, args));
+    }
+    free_all(&c);
+    return cmd_interrupted ? CMD_INTERRUPTED : code;
+}
+
+const cmd cmd_conformance = {
+    .name = "conformance",
+    .summary = "find what is unsafe in a Raft, and what only differs",
+    .usage = "[OPTIONS] ENGINE…",
+    .text =
+        "Runs the catalogue past failed expectations, and a fixed range of random runs, on "
+        "each ENGINE: 'native', a plug-in ./mine.so, or a command in quotes. Engines run "
+        "with your permissions and without a sandbox.\n\n"
+        "A scenario is safe if no invariant is violated and the engine does not crash. It "
+        "is as expected if all its expectations hold. Failures are grouped by cause, in the "
+        "classes safety, crash, stuck and differs. Each cause comes with its shortest "
+        "scenario and the command that replays it. A failure after a fault outside Raft's "
+        "model, such as a wiped disk, only differs.\n\n"
+        "The exit code is 1 if there is a cause of any class but differs. An engine that "
+        "does not start, hangs or dies costs only its own results. See docs/conformance.md.",
+    .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
+                "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two engines\n"
+                "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n",
+    .options = options,
+    .action = action,
+};

@@ -1,0 +1,176 @@
+/* causes.c - counts an engine's runs, groups them by cause, and saves generated scenarios. */
+#include "scenarios/search/flat_text.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+#include "tools/conformance/conformance.h"
+#include "tools/search/campaign.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The remaining runs are given up at these counts. */
+enum {
+    HANGS_AHEAD_MAX = 3, /* more hangs than completed runs */
+    HANGS_MAX = 20,
+    STUCK_SEEDS_MAX = 50, /* each takes a minute of simulated time */
+};
+enum { FOLDER_NAME_MAX = 40 };
+
+bool conformance_count_runs(const conformance *c, conformance_engine *e)
+{
+    while (e->counted < c->scenarios_n + c->seeds_n && e->hangs < HANGS_MAX &&
+           e->hangs < e->completed + HANGS_AHEAD_MAX && e->stuck_seeds < STUCK_SEEDS_MAX) {
+        const conformance_result *result = &e->runs[e->counted].result;
+        if (result->grade == CLASS_NOT_RUN)
+            return true;
+        /* A mere difference never ends the examination, which would then count as passed. */
+        e->hangs += result->hung && result->grade > CLASS_DIFFERS;
+        e->completed += !result->hung && result->grade != CLASS_NOT_APPLICABLE;
+        e->stuck_seeds += result->grade == CLASS_STUCK && e->counted >= c->scenarios_n;
+        e->counted++;
+    }
+    return false;
+}
+
+conformance_cause *conformance_cause_of(conformance_engine *e, const conformance_result *result,
+                                        size_t run)
+{
+    for (size_t i = 0; i < e->causes_n; i++)
+        if (conformance_same_cause(&e->causes[i].result, result))
+            return &e->causes[i];
+    e->causes = sim_grow(e->causes, &e->causes_capacity, e->causes_n + 1, sizeof *e->causes);
+    e->causes[e->causes_n] = (conformance_cause){.result = *result, .first = run};
+    return &e->causes[e->causes_n++];
+}
+
+static void offer_scenario(conformance_cause *cause, const conformance_scenario *s,
+                           const conformance_result *result)
+{
+    if (!cause->shortest || s->commands < cause->commands) {
+        cause->shortest = s->name.at;
+        cause->path = s->path.at;
+        cause->commands = s->commands;
+        cause->result = *result;
+    }
+}
+
+static int compare_urgency(const void *one, const void *other)
+{
+    const conformance_cause *a = one, *b = other;
+    const size_t a_runs = a->scenarios_n + a->seeds_n, b_runs = b->scenarios_n + b->seeds_n;
+    if (a->result.grade != b->result.grade)
+        return a->result.grade > b->result.grade ? -1 : 1;
+    if (a->result.excused != b->result.excused)
+        return a->result.excused ? -1 : 1;
+    if (a_runs != b_runs)
+        return a_runs > b_runs ? -1 : 1;
+    return (a->first > b->first) - (a->first < b->first);
+}
+
+void conformance_group(const conformance *c, conformance_engine *e)
+{
+    for (size_t i = 0; i < e->counted; i++) {
+        const conformance_run *run = &e->runs[i];
+        if (run->result.grade < CLASS_DIFFERS)
+            continue;
+        conformance_cause *cause = conformance_cause_of(e, &run->result, i);
+        ++*(i < c->scenarios_n ? &cause->scenarios_n : &cause->seeds_n);
+        if (!run->script.len && i < c->scenarios_n)
+            offer_scenario(cause, &c->scenarios[i], &run->result);
+        if (run->script.len && (!cause->script.len || run->script.len < cause->script.len)) {
+            sim_text_clear(&cause->script);
+            sim_text_put(&cause->script, run->script.at);
+        }
+    }
+    if (e->causes_n)
+        qsort(e->causes, e->causes_n, sizeof *e->causes, compare_urgency);
+}
+
+/* "OUT/conformance/etcd-1a2b3c".  The hash separates engines of the same name. */
+static void put_folder(const conformance *c, const conformance_engine *e, sim_text *out)
+{
+    files_join(out, c->out, "conformance/");
+    for (size_t i = 0; i < e->name.len && i < FOLDER_NAME_MAX; i++)
+        sim_text_add(out, isalnum((unsigned char)e->name.at[i]) ? &e->name.at[i] : "_", 1);
+    uint64_t hash = sim_hash_bytes(0, e->command, strlen(e->command));
+    for (const char *const *bug = c->bugs; *bug; bug++)
+        hash = sim_hash_bytes(hash, *bug, strlen(*bug));
+    sim_text_format(out, "-%06" PRIx64, hash >> 40);
+}
+
+int conformance_save(const conformance *c, const conformance_engine *e,
+                     conformance_cause *cause, const conformance_result *result)
+{
+    sim_text folder = {0}, file = {0};
+    files_error error;
+    put_folder(c, e, &folder);
+    campaign_finding_path(folder.at, result->title, result->key, &cause->saved);
+    sim_text_format(&file, "# %s\nscenario \"%s\"\n%s", result->message, result->title,
+                    cause->script.at);
+    const bool written = files_write(cause->saved.at, file.at, file.len, &error);
+    sim_text_free(&folder);
+    sim_text_free(&file);
+    if (!written) {
+        sim_text_free(&cause->saved);
+        return cmd_system_failed(error.text);
+    }
+    const conformance_scenario saved = {.path = cause->saved,
+                                        .name = cause->saved,
+                                        .commands = search_count_commands(cause->script.at)};
+    offer_scenario(cause, &saved, result);
+    return CMD_OK;
+}
+
+conformance_counts conformance_count(const conformance *c, const conformance_engine *e,
+                                     const char *feature)
+{
+    conformance_counts n = {0};
+    for (size_t i = 0; i < c->scenarios_n; i++) {
+        if (feature && !files_list_has(&c->scenarios[i].features, feature))
+            continue;
+        const conformance_class grade =
+            i < e->counted ? e->runs[i].result.grade : CLASS_NOT_RUN;
+        n.of[grade]++;
+        n.ran += grade >= CLASS_AS_EXPECTED;
+        n.excused += grade == CLASS_DIFFERS && e->runs[i].result.excused;
+        n.worst = grade > n.worst ? grade : n.worst;
+    }
+    n.safe = n.ran - n.of[CLASS_SAFETY] - n.of[CLASS_CRASH] - n.excused;
+    return n;
+}
+
+size_t conformance_causes_in(const conformance_engine *e, conformance_class grade)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < e->causes_n; i++)
+        n += e->causes[i].result.grade == grade;
+    return n;
+}
+
+bool conformance_fails(const conformance_engine *e)
+{
+    return e->causes_n && e->causes->result.grade > CLASS_DIFFERS;
+}
+
+bool conformance_is_native(const conformance_engine *e)
+{
+    return strcmp(e->command, sim_engine_native.name) == 0;
+}
+
+void conformance_engine_free(const conformance *c, conformance_engine *e)
+{
+    for (size_t i = 0; e->runs && i < c->scenarios_n + c->seeds_n; i++)
+        sim_text_free(&e->runs[i].script);
+    for (size_t i = 0; i < e->causes_n; i++) {
+        sim_text_free(&e->causes[i].script);
+        sim_text_free(&e->causes[i].saved);
+        sim_text_free(&e->causes[i].report);
+        sim_text_free(&e->causes[i].pictures);
+    }
+    sim_text_free(&e->name);
+    sim_text_free(&e->version);
+    free(e->runs);
+    free(e->causes);
+}

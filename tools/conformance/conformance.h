@@ -1,0 +1,179 @@
+/* conformance.h - the parts of `wavetank conformance` (docs/conformance.md).
+ *
+ *     dispatcher.c  hands tasks to child processes; the main process never loads an engine
+ *     examiner.c    a child: runs scenarios and seeds, shrinks and draws
+ *     classify.c    names the class and the cause of one run
+ *     causes.c      counts an engine's runs and groups them by cause
+ *     report_*.c    the outputs
+ *
+ * Runs are numbered: first the scenarios, then the seeds.  They are counted in that order, so
+ * the result does not depend on the number of jobs. */
+#ifndef TOOLS_CONFORMANCE_CONFORMANCE_H
+#define TOOLS_CONFORMANCE_CONFORMANCE_H
+#include "scenarios/search/verdict.h"
+#include "tools/cmd.h"
+#include "tools/io/files.h"
+
+/* In rising order of urgency. */
+typedef enum conformance_class {
+    CLASS_NOT_RUN,
+    CLASS_NOT_APPLICABLE,
+    CLASS_AS_EXPECTED,
+    CLASS_DIFFERS, /* this and the rest have a cause */
+    CLASS_STUCK,   /* this and the rest make the exit code 1 */
+    CLASS_CRASH,
+    CLASS_SAFETY,
+    CLASS_COUNT
+} conformance_class;
+extern const char *const conformance_class_names[CLASS_COUNT];
+
+/* Plain data, so that processes can exchange it. */
+typedef struct conformance_result {
+    conformance_class grade;
+    bool excused;                     /* a violation or crash after a fault outside the model */
+    bool hung;                        /* it used up a timeout or a limit of events */
+    char title[128];                  /* the same for all runs of a cause */
+    char key[SEARCH_CAUSE_BYTES];     /* runs with equal keys have one cause */
+    char message[SEARCH_CAUSE_BYTES]; /* what happened in this run */
+} conformance_result;
+
+typedef struct conformance_run {
+    conformance_result result;
+    sim_text script; /* a generated scenario that shows the failure, or empty */
+} conformance_run;
+
+typedef struct conformance_cause {
+    conformance_result result; /* of its shortest scenario */
+    size_t first;              /* the number of its first run */
+    size_t scenarios_n, seeds_n;
+    const char *shortest; /* the name of that scenario; NULL: there is none */
+    const char *path;     /* where that scenario is read from */
+    uint32_t commands;    /* its length */
+    sim_text script;      /* the shortest generated scenario, or empty */
+    sim_text saved;       /* the file of `script` */
+    sim_text report, pictures;
+    bool unconfirmed; /* its replay ended differently */
+} conformance_cause;
+
+typedef struct conformance_engine {
+    const char *command; /* as it was given */
+    sim_text name, version;
+    const char *label;     /* the name; the command if several engines have that name */
+    conformance_run *runs; /* NULL: it did not start */
+    size_t counted;        /* runs before this one count; the rest were given up */
+    size_t hangs, completed, stuck_seeds; /* among the counted runs */
+    conformance_cause *causes;            /* the most urgent first */
+    size_t causes_n, causes_capacity;
+    bool finished;
+} conformance_engine;
+
+typedef struct conformance_scenario {
+    sim_text path;
+    sim_text name;       /* a path for `wavetank run` that is the same on every machine */
+    files_list features; /* the primary features that it tests */
+    uint32_t commands;
+} conformance_scenario;
+
+typedef struct conformance {
+    conformance_engine *engines;
+    conformance_scenario *scenarios;
+    size_t engines_n, scenarios_n, seeds_n;
+    files_list features; /* of all scenarios, sorted */
+    uint64_t first_seed, jobs, timeout_s;
+    const char *bugs[CMD_GIVEN_MAX + 1]; /* for `native`, NULL-terminated */
+    const char *out;
+} conformance;
+
+/* ---- dispatcher.c ------------------------------------------------------------------------ */
+
+/* Examines all engines, unless it is interrupted.  `live` shows a line of progress.  Returns
+ * CMD_OK or CMD_SYSTEM. */
+int conformance_dispatch(conformance *c, bool live);
+
+/* ---- examiner.c -------------------------------------------------------------------------- */
+
+/* A task comes with one text.  Its answer is a result and two texts. */
+typedef enum conformance_task_kind {
+    TASK_START,  /* answers with the name and the version */
+    TASK_RUN,    /* answers with a script, or none */
+    TASK_SHRINK, /* takes a script, and answers with a shorter one */
+    TASK_REPLAY, /* takes a path, and answers with the report and the pictures */
+    TASK_KINDS
+} conformance_task_kind;
+
+typedef struct conformance_task {
+    conformance_task_kind kind;
+    size_t index;             /* of the run or the cause */
+    conformance_result cause; /* for the last two kinds */
+} conformance_task;
+
+/* Call this after fork().  It carries out tasks until the channel is closed. */
+_Noreturn void conformance_serve(const conformance *c, const char *command, int channel);
+
+/* ---- classify.c -------------------------------------------------------------------------- */
+
+#define CONFORMANCE_NO_START "the engine does not start"
+
+/* Whether two results have one cause. */
+bool conformance_same_cause(const conformance_result *a, const conformance_result *b);
+/* Whether a replay must go past failed expectations to reach this result. */
+bool conformance_keeps_going(const conformance_result *result);
+/* Makes a result whose key is its title.  The message becomes one printable line. */
+conformance_result conformance_result_of(conformance_class grade, const char *title,
+                                         const char *message);
+/* Classifies the verdict of the flat scenario `text`. */
+conformance_result conformance_classify(const search_verdict *verdict, const char *text);
+
+/* ---- causes.c ---------------------------------------------------------------------------- */
+
+typedef struct conformance_counts {
+    size_t of[CLASS_COUNT];
+    size_t ran, safe, excused;
+    conformance_class worst;
+} conformance_counts;
+
+/* Counts the runs that have arrived without a gap.  Returns whether more runs are wanted. */
+bool conformance_count_runs(const conformance *c, conformance_engine *e);
+/* Returns the engine's cause for a result, and adds it if it is new. */
+conformance_cause *conformance_cause_of(conformance_engine *e, const conformance_result *result,
+                                        size_t run);
+/* Groups the counted runs into causes, and sorts these. */
+void conformance_group(const conformance *c, conformance_engine *e);
+/* Writes the cause's script, which has this result, below c->out.  Returns an exit code. */
+int conformance_save(const conformance *c, const conformance_engine *e,
+                     conformance_cause *cause, const conformance_result *result);
+/* Counts the scenarios that test a feature, or all if it is NULL. */
+conformance_counts conformance_count(const conformance *c, const conformance_engine *e,
+                                     const char *feature);
+/* Counts the engine's causes of a class. */
+size_t conformance_causes_in(const conformance_engine *e, conformance_class grade);
+/* Whether the engine has a cause that is more than a difference. */
+bool conformance_fails(const conformance_engine *e);
+/* Whether it is Wavetank's own core. */
+bool conformance_is_native(const conformance_engine *e);
+/* Frees what the engine owns. */
+void conformance_engine_free(const conformance *c, conformance_engine *e);
+
+/* ---- report_terminal.c, with the sentences that all reports share ------------------------ */
+
+/* Appends "Election Safety: n3 voted for …". */
+void conformance_summary(const conformance_cause *cause, sim_text *out);
+/* Appends "3 scenarios, 12 random runs". */
+void conformance_frequency(const conformance_cause *cause, sim_text *out);
+/* Appends the shell command that reproduces the cause. */
+void conformance_replay_command(const conformance *c, const conformance_engine *e,
+                                const conformance_cause *cause, sim_text *out);
+/* Appends a paragraph on what was tested and what was not. */
+void conformance_extent(const conformance *c, const conformance_engine *e, sim_text *out);
+/* Prints the causes and the tables. */
+void conformance_print(const conformance *c);
+
+/* ---- report_data.c, report_html.c -------------------------------------------------------- */
+
+/* Prints one JSON object. */
+void conformance_print_json(const conformance *c);
+/* Each appends a whole document. */
+void conformance_junit(const conformance *c, sim_text *out);
+void conformance_html(const conformance *c, sim_text *out);
+
+#endif

@@ -1,0 +1,298 @@
+/* examiner.c - a child process that carries out the tasks of one engine.
+ *
+ * A program is reset between runs.  A plug-in gets a new process for each run, so that its
+ * static variables and its damage to memory cannot reach the next one. */
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/shrinker.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/conformance/conformance.h"
+#include "tools/load.h"
+#include "tools/outside.h"
+#include "tools/search/search_worker.h"
+#include "traces/picture/picture.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+    /* The budget for shrinking one cause, and what a program is charged, in events. */
+    SHRINK_EFFORT = 200000,
+    TRIAL_COST = 200,
+    RESTART_COST = 3000,
+    PICTURE_EVENTS = 80, /* that are drawn before a failure */
+};
+
+typedef struct examiner {
+    const conformance *c;
+    search_space space;
+    struct seed_record {
+        search_run run;
+        search_ending ending;
+    } * seed; /* shared memory, which outlives a plug-in's process */
+    /* The answer to the current task. */
+    conformance_result result;
+    sim_text text, extra;
+} examiner;
+
+static bool is_plugin(void)
+{
+    return sim_engine_used() != &sim_engine_native && !outside_is_process(sim_engine_used());
+}
+
+static void judge(const search_trial *trial, search_verdict *out)
+{
+    (is_plugin() ? worker_judge_isolated : search_judge)(trial, out);
+    if (outside_is_process(sim_engine_used()))
+        out->events += out->result == VERDICT_CRASH ? RESTART_COST : TRIAL_COST;
+}
+
+/* Makes the script the answer if it shows more than a difference. */
+static bool try_script(examiner *x, const char *script)
+{
+    search_verdict verdict;
+    judge(&(search_trial){.text = script, .bugs = x->space.bugs}, &verdict);
+    if (verdict.result < VERDICT_VIOLATION)
+        return false;
+    x->result = conformance_classify(&verdict, script);
+    sim_text_clear(&x->text);
+    sim_text_put(&x->text, script);
+    return true;
+}
+
+/* ---- scenarios --------------------------------------------------------------------------- */
+
+/* A failed expectation does not show that the engine is stuck.  This repeats the scenario up to
+ * that line, and then gives the cluster ample time for a write. */
+static void probe_progress(examiner *x, const scenario *s, const char *flat,
+                           const search_verdict *deviation)
+{
+    search_lines lines = {0};
+    sim_text script = {0};
+    search_lines_split(&lines, flat);
+    for (size_t i = 0; i < lines.n; i++)
+        if (i + 1 < deviation->line
+                ? !search_line_is(lines.at[i], "expect note show")
+                : i + 1 > deviation->line && search_line_is_setup(lines.at[i]))
+            search_lines_copy(&lines, i, i + 1, &script);
+    search_move_write(&(search_move){.verb = MOVE_PROBE_WRITE}, scenario_config(s), &script);
+    if (deviation->must_catch_up)
+        search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
+                          &script);
+    try_script(x, script.at);
+    sim_text_free(&script);
+    free(lines.at);
+}
+
+static void examine_scenario(examiner *x, const char *path)
+{
+    load file;
+    if (load_scenario(&file, path, NULL)) {
+        sim_text flat = {0};
+        search_verdict verdict;
+        scenario_flatten(file.scenario, &flat);
+        judge(&(search_trial){.text = flat.at, .bugs = x->space.bugs, .keep_going = true},
+              &verdict);
+        x->result = conformance_classify(&verdict, flat.at);
+        if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless)
+            probe_progress(x, file.scenario, flat.at, &verdict);
+        sim_text_free(&flat);
+    } else { /* it has no mistake with the native engine */
+        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "",
+                                          file.diags.n ? file.diags.at->text : file.error.text);
+    }
+    load_free(&file);
+}
+
+/* ---- random runs ------------------------------------------------------------------------- */
+
+static search_ending play_seed(examiner *x, uint64_t seed)
+{
+    x->seed->ending = SEARCH_FAILED;
+    const pid_t child = is_plugin() ? fork() : -1;
+    if (child <= 0)
+        x->seed->ending = search_run_seed(&x->space, seed, NULL, &x->seed->run);
+    if (child == 0)
+        _exit(CMD_OK);
+    while (child > 0 && waitpid(child, NULL, 0) < 0 && errno == EINTR)
+        ;
+    return x->seed->ending;
+}
+
+static void report_unrepeatable(examiner *x, const char *script)
+{
+    const search_run *played = &x->seed->run;
+    const conformance_class broken = played->stuck ? CLASS_STUCK : CLASS_CRASH;
+    x->result = conformance_result_of(
+        played->violated ? CLASS_SAFETY : broken, "not repeatable",
+        "a random run failed only once; the engine may use a clock, its own random numbers, or "
+        "state from an earlier run");
+    search_append_line(x->result.key, conformance_class_names[x->result.grade]);
+    sim_text_put(&x->text, script);
+}
+
+static void examine_seed(examiner *x, uint64_t seed)
+{
+    if (play_seed(x, seed) != SEARCH_FAILED)
+        return;
+    sim_text script = {0};
+    search_run_write(&x->space, &x->seed->run, &script);
+    if (!try_script(x, script.at))
+        report_unrepeatable(x, script.at);
+    /* Drifting clocks are no excuse if the run also fails without them. */
+    char *drift = x->result.excused ? strstr(script.at, "option clock_drift ") : NULL;
+    if (drift) {
+        const char *rest = drift + strcspn(drift, "\n") + 1;
+        memmove(drift, rest, strlen(rest) + 1);
+        try_script(x, script.at);
+    }
+    sim_text_free(&script);
+}
+
+/* ---- shrinking --------------------------------------------------------------------------- */
+
+static void keep_improvement(void *self, const char *text, const search_verdict *verdict,
+                             uint64_t cost)
+{
+    (void)cost;
+    examiner *x = self;
+    const conformance_result result = conformance_classify(verdict, text);
+    if (strcmp(result.key, x->result.key) != 0)
+        return;
+    if (!result.hung) /* that message names the shortened timeout */
+        x->result = result;
+    sim_text_clear(&x->text);
+    sim_text_put(&x->text, text);
+}
+
+static void shrink_script(examiner *x, const char *script)
+{
+    if (x->result.hung)
+        outside_set(NULL, 1, NULL);
+    search_shrink(&(search_shrink_job){
+        .text = script,
+        .bugs = x->space.bugs,
+        .judge = judge,
+        .effort = SHRINK_EFFORT,
+        .improved = keep_improvement,
+        .self = x,
+    });
+    outside_set(NULL, (int)x->c->timeout_s, NULL);
+}
+
+/* ---- replaying --------------------------------------------------------------------------- */
+
+static bool open_picture(void *pictures, const char *suffix, trace_sink *sink)
+{
+    (void)suffix;
+    *sink = trace_text_sink(pictures);
+    return true;
+}
+
+static bool close_picture(void *pictures)
+{
+    (void)pictures;
+    return true;
+}
+
+static void draw_failure(const run *ran, sim_text *out)
+{
+    const uint64_t last = run_failing_seq(ran);
+    const trace_picture_options options = {
+        .first = last > PICTURE_EVENTS ? last - PICTURE_EVENTS : 0,
+        .last = last,
+        .prepare = true,
+        .bare = true,
+    };
+    trace_export_pictures(ran->trace, &options,
+                          (trace_files){open_picture, close_picture, out});
+}
+
+static bool confirms(const scenario_outcome *outcome, conformance_class grade)
+{
+    if (grade == CLASS_SAFETY)
+        return outcome->ending == SCENARIO_VIOLATION;
+    return outcome->ending != SCENARIO_PASSED;
+}
+
+/* Does what the printed command does.  The result becomes CLASS_AS_EXPECTED if the failure does
+ * not recur. */
+static void replay(examiner *x, const char *path)
+{
+    run_options options = {
+        .over = {.bugs = x->space.bugs, .keep_going = conformance_keeps_going(&x->result)},
+        .record = TRACE_TYPED,
+    };
+    while (x->space.bugs && x->space.bugs[options.over.bugs_n])
+        options.over.bugs_n++;
+    load file;
+    run ran;
+    bool confirmed = false;
+    outside_reuse(false);
+    if (load_scenario(&file, path, NULL) &&
+        run_scenario(file.scenario, &options, &file.diags, &ran)) {
+        confirmed = confirms(&ran.outcome, x->result.grade);
+        if (confirmed) {
+            run_report(&ran, false, &x->text);
+            draw_failure(&ran, &x->extra);
+        }
+        run_free(&ran);
+    }
+    if (!confirmed)
+        x->result.grade = CLASS_AS_EXPECTED;
+    load_free(&file);
+}
+
+/* ---- serving ----------------------------------------------------------------------------- */
+
+static void carry_out(examiner *x, const conformance_task *task, const char *text)
+{
+    const conformance *c = x->c;
+    const sim_engine *engine = sim_engine_used();
+    x->result =
+        task->kind > TASK_RUN ? task->cause : (conformance_result){.grade = CLASS_AS_EXPECTED};
+    if (task->kind == TASK_START) {
+        const char *version =
+            engine == &sim_engine_native ? TRACE_PROGRAM_VERSION : engine->version;
+        sim_text_put(&x->text, engine->name);
+        sim_text_put(&x->extra, version ? version : "");
+    } else if (task->kind == TASK_SHRINK) {
+        shrink_script(x, text);
+    } else if (task->kind == TASK_REPLAY) {
+        replay(x, text);
+    } else if (task->index < c->scenarios_n) {
+        examine_scenario(x, c->scenarios[task->index].path.at);
+    } else {
+        examine_seed(x, c->first_seed + (task->index - c->scenarios_n));
+    }
+}
+
+_Noreturn void conformance_serve(const conformance *c, const char *command, int channel)
+{
+    examiner x = {.c = c, .seed = os_shared_memory(sizeof *x.seed)};
+    if (!x.seed)
+        exit(CMD_SYSTEM);
+    sim_error error = {0};
+    sim_text text = {0};
+    outside_set(NULL, (int)c->timeout_s, NULL);
+    const sim_engine *engine = outside_use(command, &error);
+    if (!engine) {
+        sim_text_format(&text, "%s\n%s", error.text, error.hint);
+        x.result = conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, text.at);
+    }
+    x.space.bugs = engine == &sim_engine_native ? c->bugs : NULL;
+    outside_reuse(true);
+    for (conformance_task task; worker_receive(channel, &task, sizeof task, &text);) {
+        if (engine)
+            carry_out(&x, &task, text.at);
+        worker_send(channel, &x.result, sizeof x.result, x.text.len ? x.text.at : "");
+        worker_send(channel, "", 0, x.extra.len ? x.extra.at : "");
+        sim_text_free(&x.text);
+        sim_text_free(&x.extra);
+    }
+    outside_reuse(false);
+    sim_text_free(&text);
+    exit(CMD_OK);
+}

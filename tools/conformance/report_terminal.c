@@ -1,0 +1,210 @@
+/* report_terminal.c - the result in words: each engine's causes, then two tables. */
+#include "sim/engines/outside/outside.h"
+#include "tools/conformance/conformance.h"
+#include "tools/io/fit.h"
+#include "tools/io/terminal.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { CELL_COLUMNS = 11, GAP = 3, PIPE_COLUMNS = 120 };
+
+/* ---- sentences --------------------------------------------------------------------------- */
+
+void conformance_summary(const conformance_cause *cause, sim_text *out)
+{
+    sim_text_format(out, "%s: %s%s", cause->result.title, cause->result.message,
+                    cause->unconfirmed ? " (it did not recur in a replay)" : "");
+}
+
+void conformance_frequency(const conformance_cause *cause, sim_text *out)
+{
+    const size_t scenarios = cause->scenarios_n, seeds = cause->seeds_n;
+    if (scenarios || !seeds)
+        sim_text_format(out, "%zu scenario%s%s", scenarios, sim_plural(scenarios),
+                        seeds ? ", " : "");
+    if (seeds)
+        sim_text_format(out, "%zu random run%s", seeds, sim_plural(seeds));
+}
+
+void conformance_replay_command(const conformance *c, const conformance_engine *e,
+                                const conformance_cause *cause, sim_text *out)
+{
+    /* A cause lacks a file if its job was killed, or if the file could not be written. */
+    const char *file = cause->shortest;
+    if (!file && e->runs && cause->first < c->scenarios_n)
+        file = c->scenarios[cause->first].name.at;
+    const uint64_t seed = c->first_seed + (cause->first - c->scenarios_n);
+    cmd_shell_word(os_program_name(), out);
+    if (file)
+        sim_text_put(out, conformance_keeps_going(&cause->result) ? " run -k" : " run");
+    else if (e->runs)
+        sim_text_format(out, " fuzz --seeds %" PRIu64 "..%" PRIu64, seed, seed);
+    else
+        sim_text_put(out, " check");
+    if (conformance_is_native(e)) {
+        for (const char *const *bug = c->bugs; *bug; bug++)
+            sim_text_format(out, " --bug %s", *bug);
+    } else {
+        sim_text_put(out, " --engine ");
+        cmd_shell_word(e->command, out);
+        if (c->timeout_s != OUTSIDE_TIMEOUT_S)
+            sim_text_format(out, " --engine-timeout %" PRIu64, c->timeout_s);
+    }
+    if (file) {
+        sim_text_char(out, ' ');
+        cmd_shell_word(file, out);
+    }
+}
+
+void conformance_extent(const conformance *c, const conformance_engine *e, sim_text *out)
+{
+    if (!e->runs) {
+        sim_text_put(out, "Nothing was run.");
+        return;
+    }
+    const conformance_counts n = conformance_count(c, e, NULL);
+    const size_t left = c->scenarios_n + c->seeds_n - e->counted;
+    const size_t seeds = left < c->seeds_n ? c->seeds_n - left : 0;
+    for (const char *const *bug = c->bugs; *bug && conformance_is_native(e); bug++)
+        sim_text_format(out, "The bug %s is planted. ", *bug);
+    sim_text_format(out, "%zu scenario%s and %zu random run%s gave %zu cause%s.", n.ran,
+                    sim_plural(n.ran), seeds, sim_plural(seeds), e->causes_n,
+                    sim_plural(e->causes_n));
+    if (n.excused)
+        sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
+                        sim_plural(n.excused));
+    if (left)
+        sim_text_format(out, " The engine hangs or is stuck so often that %zu run%s left out.",
+                        left, left == 1 ? " was" : "s were");
+}
+
+/* ---- causes ------------------------------------------------------------------------------ */
+
+static const char *style(const char *sequence)
+{
+    return cmd_colour(stdout) ? sequence : "";
+}
+
+static const char *color_of(conformance_class grade)
+{
+    return style(grade > CLASS_DIFFERS ? "\033[31m" : "");
+}
+
+static void print_paragraph(sim_text *text)
+{
+    sim_text_char(text, '\n');
+    fit_print(text->at, stdout);
+    sim_text_clear(text);
+}
+
+static void print_causes(const conformance *c, const conformance_engine *e)
+{
+    sim_text text = {0};
+    sim_text_format(&text, "%s%s%s%s%s\n", style("\033[1m"), e->label,
+                    e->version.len ? " " : "", e->version.at, style("\033[0m"));
+    conformance_extent(c, e, &text);
+    print_paragraph(&text);
+    for (size_t i = 0; i < e->causes_n; i++) {
+        const conformance_cause *cause = &e->causes[i];
+        const conformance_result *result = &cause->result;
+        sim_text_format(&text, "\n%s%-7s%s  %s", color_of(result->grade),
+                        conformance_class_names[result->grade], style("\033[0m"),
+                        result->title);
+        if (e->runs) {
+            sim_text_put(&text, " (");
+            conformance_frequency(cause, &text);
+            sim_text_put(&text, cause->unconfirmed ? "; it did not recur in a replay)" : ")");
+        }
+        sim_text_format(&text, "\n  %s", result->message);
+        print_paragraph(&text);
+        conformance_replay_command(c, e, cause, &text);
+        printf("  %s\n", text.at); /* unwrapped, so that it can be copied */
+        sim_text_clear(&text);
+    }
+    putchar('\n');
+    sim_text_free(&text);
+}
+
+/* ---- tables ------------------------------------------------------------------------------ */
+
+static int width_of(const char *text, int at_least)
+{
+    const int width = (int)sim_text_columns(text, strlen(text));
+    return width > at_least ? width : at_least;
+}
+
+static int column_of(const conformance_engine *e)
+{
+    return GAP + width_of(e->label, CELL_COLUMNS);
+}
+
+static void print_feature_rows(const conformance *c, size_t from, size_t to, int margin)
+{
+    printf("%-*s", margin, "feature");
+    for (const conformance_engine *e = &c->engines[from]; e < &c->engines[to]; e++)
+        printf("%*s%s", column_of(e) - width_of(e->label, 0), "", e->label);
+    for (size_t i = 0; i < c->features.n; i++) {
+        printf("\n%-*s", margin, c->features.at[i]);
+        for (const conformance_engine *e = &c->engines[from]; e < &c->engines[to]; e++) {
+            const conformance_counts n = conformance_count(c, e, c->features.at[i]);
+            char cell[64] = "-";
+            if (n.ran)
+                snprintf(cell, sizeof cell, "%zu/%zu/%zu", n.of[CLASS_AS_EXPECTED], n.safe,
+                         n.ran);
+            printf("%s%*s%s", color_of(n.worst), column_of(e), cell, style("\033[0m"));
+        }
+    }
+    printf("\n\n");
+}
+
+/* Engines that do not fit beside each other continue in another block. */
+static void print_features(const conformance *c)
+{
+    int margin = width_of("feature", 0), rows, columns = PIPE_COLUMNS;
+    if (isatty(STDOUT_FILENO))
+        terminal_size(&rows, &columns);
+    for (size_t i = 0; i < c->features.n; i++)
+        margin = width_of(c->features.at[i], margin);
+    printf("%sScenarios by feature: as expected/safe/run%s\n", style("\033[1m"),
+           style("\033[0m"));
+    for (size_t from = 0, to = 0; from < c->engines_n; from = to) {
+        int used = margin + column_of(&c->engines[to++]);
+        while (to < c->engines_n && used + column_of(&c->engines[to]) <= columns)
+            used += column_of(&c->engines[to++]);
+        print_feature_rows(c, from, to, margin);
+    }
+}
+
+static void print_totals(const conformance *c)
+{
+    int margin = width_of("engine", 0);
+    for (size_t i = 0; i < c->engines_n; i++)
+        margin = width_of(c->engines[i].label, margin);
+    printf("%s%*s  %-31s%s%s\n", style("\033[1m"), margin, "", "Scenarios", "Causes",
+           style("\033[0m"));
+    printf("%-*s  run  safe  as expected  n/a    safety  crash  stuck  differs\n", margin,
+           "engine");
+    for (size_t i = 0; i < c->engines_n; i++) {
+        const conformance_engine *e = &c->engines[i];
+        const conformance_counts n = conformance_count(c, e, NULL);
+        printf("%s%*s%5zu%6zu%13zu%5zu  ", e->label, margin - width_of(e->label, 0), "", n.ran,
+               n.safe, n.of[CLASS_AS_EXPECTED], n.of[CLASS_NOT_APPLICABLE]);
+        for (conformance_class grade = CLASS_SAFETY; grade >= CLASS_DIFFERS; grade--) {
+            const size_t causes = conformance_causes_in(e, grade);
+            printf("  %s%*zu%s", causes ? color_of(grade) : "",
+                   width_of(conformance_class_names[grade], 0), causes, style("\033[0m"));
+        }
+        putchar('\n');
+    }
+}
+
+void conformance_print(const conformance *c)
+{
+    for (size_t i = 0; i < c->engines_n; i++)
+        print_causes(c, &c->engines[i]);
+    if (c->features.n)
+        print_features(c);
+    print_totals(c);
+}
