@@ -13,6 +13,7 @@
     X(run)                                                                                     \
     X(fuzz)                                                                                    \
     X(shrink)                                                                                  \
+    X(conformance)                                                                             \
     X(replay)                                                                                  \
     X(diff)                                                                                    \
     X(render)                                                                                  \

@@ -34,6 +34,7 @@ tools_files = files(
   'usage.c',
   'web/page.c',
 )
+subdir('conformance')
 subdir('io')
 subdir('replay')
 subdir('run')
