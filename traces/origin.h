@@ -24,8 +24,13 @@ static inline bool trace_fate_unknown(const trace *t, const trace_event *e)
 
 /* The same moment on a clock in the header's time zone. */
 uint64_t trace_local_us(const trace *t, uint64_t wall_us);
-/* Appends a local time in a format of strftime(). */
-void trace_local_text(uint64_t local_us, const char *format, sim_text *out);
+typedef enum trace_clock_part {
+    TRACE_YEAR_AND_DAY, /* 2025-12-24 */
+    TRACE_DAY,          /* Dec 24 */
+    TRACE_MINUTES,      /* 09:53 */
+    TRACE_SECONDS,      /* 09:53:20 */
+} trace_clock_part;
+void trace_local_text(uint64_t local_us, trace_clock_part part, sim_text *out);
 /* Appends "09:53:20.125". */
 void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out);
 /* Appends "2025-12-24 09:53:20.125 UTC", without the parts that the logs did not give. */

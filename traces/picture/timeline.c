@@ -364,9 +364,9 @@ static const char *clock_words(timeline *l, uint64_t local_us, uint64_t step)
 {
     const bool midnight =
         local_us / SECOND_US % DAY == 0 && l->sheet.t->header.date != TRACE_DATE_NONE;
-    const char *coarse = midnight ? "%b %d" : "%H:%M";
+    const trace_clock_part coarse = midnight ? TRACE_DAY : TRACE_MINUTES;
     sim_text text = {0};
-    trace_local_text(local_us, step / SECOND_US >= MINUTE ? coarse : "%T", &text);
+    trace_local_text(local_us, step / SECOND_US >= MINUTE ? coarse : TRACE_SECONDS, &text);
     if (step < SECOND_US)
         sim_text_format(&text, ".%03u", (unsigned)(local_us / 1000 % 1000));
     const char *words = words_join(&l->arena, text.at, NULL);

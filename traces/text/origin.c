@@ -2,9 +2,13 @@
 #include "traces/origin.h"
 
 #include <stdlib.h>
-#include <time.h>
 
-enum { SECOND_US = 1000000, YEAR_2000_SECONDS = 946684800 };
+enum {
+    SECOND_US = 1000000,
+    DAY_SECONDS = 86400,
+    DAYS_TO_1970 = 719468,
+    YEAR_2000_SECONDS = 946684800
+};
 
 uint64_t trace_local_us(const trace *t, uint64_t wall_us)
 {
@@ -16,14 +20,26 @@ uint64_t trace_local_us(const trace *t, uint64_t wall_us)
     return zone[0] == '+' ? wall_us + offset : wall_us - offset;
 }
 
-#pragma GCC diagnostic ignored "-Wformat-nonliteral"
-void trace_local_text(uint64_t local_us, const char *format, sim_text *out)
+void trace_local_text(uint64_t local_us, trace_clock_part part, sim_text *out)
 {
-    const time_t seconds = (time_t)(local_us / SECOND_US);
-    struct tm parts;
-    char text[64] = "";
-    const bool valid = gmtime_r(&seconds, &parts) != NULL;
-    sim_text_add(out, text, valid ? strftime(text, sizeof text, format, &parts) : 0);
+    static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    const unsigned second = (unsigned)(local_us / SECOND_US % DAY_SECONDS);
+    if (part == TRACE_MINUTES || part == TRACE_SECONDS) {
+        sim_text_format(out, "%02u:%02u", second / 3600, second / 60 % 60);
+        if (part == TRACE_SECONDS)
+            sim_text_format(out, ":%02u", second % 60);
+        return;
+    }
+    /* Years begin in March here, so that a leap day comes last. 400 years have 146,097 days. */
+    const unsigned quarters =
+        4 * (unsigned)(local_us / SECOND_US / DAY_SECONDS + DAYS_TO_1970) + 3;
+    const unsigned in_century = quarters % 146097 | 3, fifths = in_century % 1461 / 4 * 5 + 2;
+    const unsigned month = (fifths / 153 + 2) % 12, day = fifths % 153 / 5 + 1;
+    const unsigned year = quarters / 146097 * 100 + in_century / 1461 + (month < 2);
+    if (part == TRACE_YEAR_AND_DAY)
+        sim_text_format(out, "%u-%02u-%02u", year, month + 1, day);
+    else
+        sim_text_format(out, "%.3s %02u", &months[(size_t)3 * month], day);
 }
 
 static void put_printable(const char *text, sim_text *out)
@@ -41,7 +57,7 @@ static void put_printable(const char *text, sim_text *out)
 void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out)
 {
     const unsigned fraction = (unsigned)(wall_us % SECOND_US);
-    trace_local_text(trace_local_us(t, wall_us), "%T", out);
+    trace_local_text(trace_local_us(t, wall_us), TRACE_SECONDS, out);
     if (!t->imported)
         sim_text_format(out, ".%06u", fraction);
     else if (fraction)
@@ -50,10 +66,13 @@ void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out)
 
 void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out)
 {
-    static const char *const dates[] = {
-        [TRACE_DATE_FULL] = "%F ", [TRACE_DATE_NO_YEAR] = "%b %d ", [TRACE_DATE_NONE] = ""};
     const char *zone = t->header.zone ? t->header.zone : "UTC";
-    trace_local_text(trace_local_us(t, wall_us), dates[t->header.date], out);
+    if (t->header.date != TRACE_DATE_NONE) {
+        trace_local_text(trace_local_us(t, wall_us),
+                         t->header.date == TRACE_DATE_FULL ? TRACE_YEAR_AND_DAY : TRACE_DAY,
+                         out);
+        sim_text_char(out, ' ');
+    }
     trace_time_text(t, wall_us, out);
     if (strcmp(zone, "unknown") != 0) {
         sim_text_char(out, ' ');
