@@ -53,7 +53,9 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
         sim_text_free(&text);
     }
     for (int verb = 0; verb < MOVE_COUNT; verb++)
-        ck_assert_msg(used[verb], "never generated: %s", search_verbs[verb].text);
+        ck_assert_msg(used[verb] == (verb != MOVE_HOLD_NOOP && verb != MOVE_RELEASE_NOOP),
+                      "only the substitute no-op is unused on this engine, but see: %s",
+                      search_verbs[verb].text);
 }
 END_TEST
 

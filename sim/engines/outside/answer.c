@@ -425,7 +425,7 @@ static bool same_members(const sim_view *a, const sim_view *b)
     return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners;
 }
 
-/* At its start a node says who is a member, and is what it says. */
+/* At its start a node says who is a member.  A sole voter may lead already. */
 static void read_answer(outside_node *n, const sim_json *a)
 {
     const bool starts = strcmp(n->call, "start") == 0;
@@ -436,7 +436,7 @@ static void read_answer(outside_node *n, const sim_json *a)
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
     const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
-    if (starts)
+    if (starts && (now.role == SIM_FOLLOWER || now.role == SIM_LEARNER))
         v->role = now.role;
     if (starts || !same_members(&before, &now)) {
         n->out.members = &members;
