@@ -45,7 +45,8 @@ bool sim_membership_parse(const char *s, size_t len, const char *const *names,
     sim_set *into = &out->voters;
     *out = (sim_membership){0};
     for (size_t at = 0, word; at < len; at += word) {
-        at += strspn(s + at, " ");
+        while (at < len && s[at] == ' ')
+            at++;
         for (word = 0; at + word < len && s[at + word] != ' ';)
             word++;
         if (word == 0)

@@ -64,6 +64,7 @@ typedef struct trace_header {
     uint32_t logs_n;
     const char *zone; /* in which times are shown: "+01:00" or "unknown"; NULL: UTC */
     trace_date date;
+    bool commits_with_half; /* see sim_engine */
 } trace_header;
 
 /* The last line. */

@@ -116,6 +116,7 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .about = scenario_about(s),
         .engine = header_engine(config->engine, arena),
         .members_count = config->engine->members_count,
+        .commits_with_half = config->engine->commits_with_half,
         .unrepeatable = config->engine->unrepeatable,
         .app = config->app ? config->app->name : "counter",
         .nodes = config->names,

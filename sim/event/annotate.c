@@ -4,6 +4,7 @@
  * observers pays nothing for them. Quorums follow from the claims of delivered messages, which
  * works for every engine. */
 #include "sim/event/emit.h"
+#include "sim/membership.h"
 
 /* The event by which a server learned of a vote, or of entries on a disk. */
 typedef struct support {
@@ -17,6 +18,7 @@ typedef struct sim_annotations {
     uint64_t led_term;   /* the last term in which it was elected */
     sim_id transferring; /* as last reported */
     sim_catch_up catch_up;
+    sim_arena members; /* of its latest append */
 } sim_annotations;
 
 static sim_annotations *annotations_of(sim *t, sim_node *node)
@@ -27,6 +29,7 @@ static sim_annotations *annotations_of(sim *t, sim_node *node)
         a->votes = sim_pool_alloc(t->pool, 2 * ids * sizeof *a->votes);
         a->acks = a->votes + ids;
         a->causes = sim_pool_alloc(t->pool, ids * sizeof *a->causes);
+        a->members.pool = t->pool;
     }
     return node->annotations;
 }
@@ -90,6 +93,41 @@ static void add_waits(const sim *t, const sim_node *node, sim_event *event)
     }
 }
 
+/* Whether a reader of the entry's text would find what the engine says of its membership. */
+static bool text_is_membership(const sim *t, const sim_entry *entry)
+{
+    sim_membership real;
+    sim_membership read;
+    const bool readable =
+        sim_membership_parse((const char *)entry->data, entry->bytes, t->names, &read);
+    if (!sim_engine_membership(t->engine, entry, &real))
+        return !readable;
+    read.manual_leave = real.manual_leave;
+    return readable && sim_membership_equal(&read, &real);
+}
+
+/* The text of a configuration entry is free, so a stored trace needs the membership, too. */
+static void add_members(sim *t, sim_arena *arena, sim_event *event)
+{
+    const sim_entry *entries = event->as.append.entries;
+    const uint32_t n = event->as.append.n;
+    bool needed = false;
+    for (uint32_t i = 0; i < n; i++)
+        needed |= entries[i].kind == SIM_ENTRY_CONFIG && !text_is_membership(t, &entries[i]);
+    event->as.append.members_n = needed ? n : 0;
+    if (!needed)
+        return;
+    sim_arena_clear(arena);
+    const char **members = sim_arena_take(arena, n * sizeof *members);
+    for (uint32_t i = 0; i < n; i++) {
+        sim_membership m;
+        const char *text =
+            sim_engine_membership(t->engine, &entries[i], &m) ? sim_config_text(t, &m) : "";
+        members[i] = sim_arena_text(arena, text, strlen(text));
+    }
+    event->as.append.members = members;
+}
+
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node)
@@ -99,6 +137,8 @@ void sim_annotate(sim *t, sim_event *event)
     if (event->kind == SIM_EVENT_SEND && t->engine->message_reason &&
         !event->as.message.forged) {
         event->as.message.why = t->engine->message_reason(event->as.message.message);
+    } else if (event->kind == SIM_EVENT_APPEND) {
+        add_members(t, &a->members, event);
     } else if (event->kind == SIM_EVENT_DELIVER) {
         remember_message(t, a, event);
     } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {

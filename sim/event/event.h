@@ -173,6 +173,10 @@ typedef union sim_event_data {
         const sim_entry *entries;
         uint32_t n;
         const char *const *texts; /* only in a trace: each entry as `command "add 1"` */
+        /* The membership that each entry sets; "": none or unknown.  members_n is 0 if the
+         * entries' own texts say the same. */
+        const char *const *members;
+        uint32_t members_n;
     } append;
     struct { /* TRUNCATE: from index on; n entries went */
         uint64_t index, n;

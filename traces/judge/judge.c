@@ -4,6 +4,7 @@
 
 #include "sim/checker/invariants.h"
 #include "sim/checker/midlife.h"
+#include "sim/membership.h"
 #include "sim/sim.h"
 #include "traces/judge/testimony.h"
 #include "traces/model/data.h"
@@ -33,6 +34,7 @@ trace_judging trace_judge_begin(const trace *t, trace_judgement *out)
     sim_check *c = sim_check_new(pool, t->header.nodes_n, t->names, &t->members);
     *out = (trace_judgement){.by_logs = t->without_disks};
     sim_check_members(c, t->header.members_count);
+    sim_check_allow_half(c, t->header.commits_with_half);
     if (t->violated || trace_is_recording(t)) /* a run may have passed an early finding */
         sim_check_await(c, t->violated);
     sim_check_begin_after(c, t->older_entries);
@@ -90,11 +92,28 @@ static const char *name_in_event(const void *event, uint64_t session, uint64_t n
                : NULL;
 }
 
+typedef struct stored_append {
+    const trace *t;
+    const sim_event *event;
+} stored_append;
+
+static bool read_members(const void *self, const sim_entry *entry, sim_membership *out)
+{
+    const stored_append *append = self;
+    const sim_event_data *as = &append->event->as;
+    const size_t i = (size_t)(entry - as->append.entries);
+    const char *text = i < as->append.members_n ? as->append.members[i] : "";
+    return sim_membership_parse(text, strlen(text), append->t->names, out);
+}
+
 bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown,
                        const trace_origin *origin)
 {
     if (j->testimony)
         return testimony_hear(j->testimony, e, unknown, origin);
+    const stored_append append = {j->t, e};
+    if (e->kind == SIM_EVENT_APPEND)
+        sim_check_read_configs(j->check, e->as.append.members_n ? read_members : NULL, &append);
     sim_check_name_requests(j->check, name_in_event, e);
     if (!e->node ||
         (j->t->foreign ? check_recorded(j, *e, unknown) : sim_check_event(j->check, e)))

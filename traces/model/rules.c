@@ -35,6 +35,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(bugs, TEXTS, "the planted bugs", COUNT(bugs_n), IF(bugs_n)),
     FIELD(overrides, TEXTS, "each NAME=VALUE of `run --option`", COUNT(overrides_n), IF(overrides_n)),
     FIELD(keep_going, YESNO, "failed expectations did not end the run", IF(keep_going)),
+    FIELD(commits_with_half, YESNO, "half of an even number of voters can commit",
+          IF(commits_with_half)),
     FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),
