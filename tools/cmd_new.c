@@ -1,15 +1,22 @@
 /* cmd_new.c - `wavetank new`: a commented scenario to start from, or a Raft of your own. */
 #include "sim/os/os.h"
 #include "tools/cmd.h"
+#include "tools/lab/lab_solution.h"
 #include "tools/load.h"
 #include <ctype.h>
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
-enum { ENGINE };
+enum { ENGINE, FROM, FIELD };
 
 static const cmd_option options[] = {
     [ENGINE] = {"engine", 0, "LANGUAGE",
-                "write a folder with a Raft of your own: c, go, java, python or rust"},
+                "write a folder with a Raft of your own: c, go, java, python, rust or lab"},
+    [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
+    [FIELD] = {"field", 0, "ROLE=NAME",
+               "for lab: an unusual name, such as votedFor=ballot; repeatable"},
     {0},
 };
 
@@ -20,6 +27,12 @@ static void print_word(const char *before, const char *word)
     cmd_shell_word(word, &quoted);
     printf("%s%s", before, quoted.at);
     sim_text_free(&quoted);
+}
+
+static int refuse_overwriting(const char *path)
+{
+    return cmd_mistake("give another name, or remove it first",
+                       "new: %s exists and is not overwritten", path);
 }
 
 /* ---- a scenario ----------------------------------------------------------------------- */
@@ -97,8 +110,7 @@ static int write_scenario(const char *name)
         code = cmd_mistake("for example: wavetank new scenarios/partitions/my_case",
                            "new: '%s' is no name for a file", name);
     } else if (files_exists(path.at)) {
-        code = cmd_mistake("give another name, or remove it first",
-                           "new: %s exists and is not overwritten", path.at);
+        code = refuse_overwriting(path.at);
     } else if (!files_write(path.at, text.at, text.len, &error)) {
         code = cmd_system_failed(error.text);
     } else {
@@ -142,8 +154,7 @@ static void print_next(const char *path, const char *readme)
     static const char typed[] = "    ", own[] = "    wavetank ";
     sim_text program = {0};
     files_error error;
-    if (!strchr(os_program_name(), '/') ||
-        !files_absolute(os_program_name(), &program, &error))
+    if (!strchr(os_program_name(), '/') || !files_absolute(os_program_name(), &program, &error))
         sim_text_put(&program, "wavetank");
     printf("wrote %s\nnext:\n", path);
     print_word("    cd ", path);
@@ -179,27 +190,44 @@ static bool copy(const char *from, const char *to, const placeholder *placeholde
     return good;
 }
 
+/* Copies a file, or all files below a folder. */
+static bool copy_tree(const char *from, const char *path, const placeholder *placeholders,
+                      sim_text *readme, files_error *error)
+{
+    files_list found = {0};
+    sim_text to = {0};
+    bool good = files_walk(from, "", &found, error);
+    for (size_t i = 0; good && i < found.n; i++) {
+        sim_text_clear(&to);
+        sim_text_put(&to, path);
+        fill(found.at[i] + strlen(from), placeholders, &to);
+        good = copy(found.at[i], to.at, placeholders, readme, error);
+    }
+    files_list_free(&found);
+    sim_text_free(&to);
+    return good;
+}
+
+static int report_missing_templates(void)
+{
+    cmd_mistake("install it with `meson install`, or link to it instead of copying it",
+                "new: the folder share/wavetank is missing beside %s", os_program_path());
+    return CMD_SYSTEM;
+}
+
 /* The folder of the language, and the scenario that stands beside it for all. */
 static int copy_all(const char *from, const char *path, const placeholder *placeholders)
 {
     files_error error;
-    files_list found = {0};
     sim_text to = {0}, readme = {0}, first = {0};
     sim_text_format(&first, "%s/../first.scenario", from);
     sim_text_format(&to, "%s/first.scenario", path);
     bool good = copy(first.at, to.at, placeholders, &readme, &error) &&
-                files_walk(from, "", &found, &error);
-    for (size_t i = 0; good && i < found.n; i++) {
-        sim_text_clear(&to);
-        sim_text_format(&to, "%s/", path);
-        fill(found.at[i] + strlen(from) + 1, placeholders, &to);
-        good = copy(found.at[i], to.at, placeholders, &readme, &error);
-    }
+                copy_tree(from, path, placeholders, &readme, &error);
     if (good)
         print_next(path, readme.at);
     else
         cmd_message("%s", error.text);
-    files_list_free(&found);
     sim_text_free(&to);
     sim_text_free(&readme);
     sim_text_free(&first);
@@ -226,17 +254,14 @@ static int write_engine(const char *language, const char *path)
         cmd_mistake("it names files and functions: small letters, digits and _",
                     "new: '%s' is no name for an engine", name);
     } else if (files_exists(path)) {
-        cmd_mistake("give another name, or remove it first",
-                    "new: %s exists and is not overwritten", path);
+        refuse_overwriting(path);
     } else if (!load_beside_program("sim/engines/new", "share/wavetank/engines/new", NULL,
                                     &from)) {
-        cmd_mistake("install it with `meson install`, or link to it instead of copying it",
-                    "new: the folder share/wavetank is missing beside %s", os_program_path());
-        code = CMD_SYSTEM;
+        code = report_missing_templates();
     } else if (strchr(language, '/') ||
                !load_beside_program(place.at, installed.at, "README.md", &from)) {
         cmd_mistake(
-            "there is: c, go, java, python, rust; any other speaks the protocol by itself "
+            "there is: c, go, java, python, rust, lab; any other speaks the protocol by itself "
             "(docs/engine_protocol.md)",
             "new: no engine to start from in '%s'", language);
     } else if (!load_beside_program(header + 1, "include/wavetank/sim/engine.h", NULL,
@@ -256,6 +281,80 @@ static int write_engine(const char *language, const char *path)
     return code;
 }
 
+/* ---- a student's lab ----------------------------------------------------------------------
+ */
+
+static const char lab_example[] = "for example: wavetank new --engine lab --from 6.5840 anna";
+
+/* The adapter gets its own copy of the Go kit, so that it builds wherever it is. */
+static int copy_lab(const char *adapter, const char *path, const lab_solution *solution)
+{
+    static const placeholder placeholders[] = {{"../new/go", "./kit"}, {0}};
+    static const struct {
+        const char *from, *to;
+    } parts[] = {{"", ""},
+                 {"/../new/go/go.mod", "/kit/go.mod"},
+                 {"/../new/go/wavetank", "/kit/wavetank"}};
+    files_error error;
+    sim_text from = {0}, to = {0}, settings = {0}, readme = {0};
+    if (!lab_solution_settings(solution, &settings))
+        return cmd_mistake("rename the folder", "new: the path %s is not UTF-8",
+                           solution->from);
+    sim_text_format(&to, "%s/lab.json", path);
+    bool good = files_write(to.at, settings.at, settings.len, &error);
+    for (size_t i = 0; good && i < sizeof parts / sizeof *parts; i++) {
+        sim_text_clear(&from);
+        sim_text_clear(&to);
+        sim_text_format(&from, "%s%s", adapter, parts[i].from);
+        sim_text_format(&to, "%s%s", path, parts[i].to);
+        good = copy_tree(from.at, to.at, placeholders, &readme, &error);
+    }
+    if (good)
+        print_next(path, readme.at);
+    sim_text_free(&from);
+    sim_text_free(&to);
+    sim_text_free(&settings);
+    sim_text_free(&readme);
+    return good ? CMD_OK : cmd_system_failed(error.text);
+}
+
+/* Students' account names are accepted as they are. */
+static bool is_lab_name(const char *s)
+{
+    bool good = isalnum((unsigned char)*s) && strcmp(s, "native") != 0;
+    for (; good && *s; s++)
+        good = isalnum((unsigned char)*s) || strchr("_-.", *s);
+    return good;
+}
+
+static int write_lab(const cmd_args *args, const char *path)
+{
+    const char *slash = strrchr(path, '/'), *from = args->value[FROM];
+    lab_solution solution = {.name = slash ? slash + 1 : path};
+    solution.fields_n = cmd_values(args, FIELD, solution.fields);
+    if (!from)
+        return cmd_mistake(lab_example, "new: --engine lab needs --from PATH");
+    if (!is_lab_name(solution.name))
+        return cmd_mistake(
+            "use ASCII letters, digits, _, - and .; 'native' is the built-in core",
+            "new: '%s' is no name for an engine", solution.name);
+    if (files_exists(path))
+        return refuse_overwriting(path);
+    char absolute[PATH_MAX];
+    if (!(solution.from = realpath(from, absolute)))
+        return cmd_mistake("--from takes the repository, its src, or the folder raft or raft1",
+                           "new: cannot read %s: %s", from, strerror(errno));
+    sim_text adapter = {0};
+    int code =
+        load_beside_program("sim/engines/lab", "share/wavetank/engines/lab", NULL, &adapter)
+            ? lab_solution_inspect(&solution, adapter.at)
+            : report_missing_templates();
+    if (code == CMD_OK)
+        code = copy_lab(adapter.at, path, &solution);
+    sim_text_free(&adapter);
+    return code;
+}
+
 /* ---- the command ------------------------------------------------------------------------ */
 
 static int action(const cmd_args *args)
@@ -264,11 +363,14 @@ static int action(const cmd_args *args)
         return cmd_mistake("for example: wavetank new scenarios/partitions/my_case",
                            "new: give one name");
     char *name = args->rest[0];
+    const bool is_lab = args->value[ENGINE] && strcmp(args->value[ENGINE], "lab") == 0;
+    if (!is_lab && (args->value[FROM] || args->value[FIELD]))
+        return cmd_mistake(lab_example, "new: --from and --field need --engine lab");
     if (!args->value[ENGINE])
         return write_scenario(name);
     for (size_t len = strlen(name); len > 1 && name[len - 1] == '/';)
         name[--len] = '\0'; /* as the shell completes a folder */
-    return write_engine(args->value[ENGINE], name);
+    return is_lab ? write_lab(args, name) : write_engine(args->value[ENGINE], name);
 }
 
 const cmd cmd_new = {
@@ -280,9 +382,14 @@ const cmd cmd_new = {
             "With --engine it writes a folder NAME that runs at once: a small Raft in that "
             "language "
             "and the glue between it and Wavetank, for you to put your own library there "
-            "(docs/engines.md).",
-    .examples = "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
-                "wavetank new --engine c mine\ta Raft of your own in C\n",
+            "(docs/engines.md).\n\n"
+            "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
+            "and prints the commands that build and judge it. The solution's files are only "
+            "read. Judging runs the student's code with your permissions (docs/lab.md).",
+    .examples =
+        "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
+        "wavetank new --engine c mine\ta Raft of your own in C\n"
+        "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n",
     .options = options,
     .action = action,
 };

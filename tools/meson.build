@@ -19,6 +19,7 @@ tools_files = files(
   'cmd_run.c',
   'cmd_version.c',
   'editors/highlighting.c',
+  'lab/lab_solution.c',
   'load.c',
   'load_features.c',
   'load_traces.c',

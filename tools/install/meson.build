@@ -9,6 +9,7 @@ install_subdir(top / 'scenarios', install_dir: data,
   exclude_directories: ['lang', 'run', 'search'], exclude_files: 'meson.build')
 install_subdir(top / 'sim/engines/new', install_dir: data / 'engines',
   exclude_directories: ['java/classes', 'python/__pycache__', 'rust/target'])
+install_subdir(top / 'sim/engines/lab', install_dir: data / 'engines')
 install_subdir(top / 'docs/exercises', install_dir: data,
   exclude_files: ['README.md', 'solutions.md'])
 # The WebAssembly module exists only if ./tools/page or ./tools/package has built it.
