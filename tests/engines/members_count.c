@@ -247,8 +247,8 @@ static bool keep(void *self, const char *bytes, size_t len)
     return true;
 }
 
-/* Five nodes, of which three are members: D comes as the fourth.  A leads. */
-static sim *begun(const sim_engine *engine)
+/* Five nodes, of which three are members.  A leads. */
+static sim *elected(const sim_engine *engine)
 {
     static const char *const nodes[] = {"n1", "n2", "n3", "n4", "n5"};
     static const trace_source source = {"x.scenario", "", 0};
@@ -274,6 +274,13 @@ static sim *begun(const sim_engine *engine)
     sim *t = sim_new(&config, NULL);
     ck_assert_ptr_nonnull(t);
     DO(sim_elect(t, A, &e));
+    return t;
+}
+
+/* D comes as the fourth. */
+static sim *begun(const sim_engine *engine)
+{
+    sim *t = elected(engine);
     change_to(t, A, SIM_CHANGE_ADD_VOTER, D);
     return t;
 }
@@ -370,6 +377,61 @@ START_TEST(two_leaders_are_found)
 }
 END_TEST
 
+/* ---- configuration entries are free text ------------------------------------------------ */
+
+static sim_set voters_of_entry; /* what membership_of() says; 0: unknown */
+static const char *text_of_entry;
+
+static bool structured_membership(const sim_entry *entry, sim_membership *out)
+{
+    (void)entry;
+    *out = (sim_membership){.voters = voters_of_entry};
+    return voters_of_entry != 0;
+}
+
+/* Appends an entry with that text, and counts by four voters from then on. */
+static void change_with_text(void *self, sim_us now, uint64_t ticket, sim_change what,
+                             sim_id who, const sim_membership *wanted)
+{
+    server *s = self;
+    (void)now, (void)ticket, (void)what, (void)who, (void)wanted;
+    sim_entry entry = {.term = s->out.view.term,
+                       .kind = SIM_ENTRY_CONFIG,
+                       .data = (const uint8_t *)text_of_entry,
+                       .bytes = (uint32_t)strlen(text_of_entry)};
+    entry.checksum = sim_entry_checksum(entry.kind, entry.data, entry.bytes);
+    sim_outbox_begin(&s->out);
+    sim_outbox_append(&s->out, s->out.view.last.index + 1, &entry, 1);
+    sim_outbox_members(&s->out, &(sim_membership){.voters = sim_first_nodes(D)},
+                       s->out.view.last.index);
+}
+
+static const struct {
+    const char *text;
+    sim_set voters;
+    const char *violated;
+} free_texts[] = {
+    {"add server 4", 0xf, "none"},
+    {"n4", 0xf, "none"}, /* looks like a membership */
+    {"add server 4", 0, "none"},
+    {"n4", 0, "none"},
+    {"n1 n2 n3 n4", 0x1f, "Election Safety"}, /* the text hides that n5 is not counted */
+};
+
+START_TEST(run_and_trace_are_judged_by_the_structured_membership)
+{
+    sim_engine engine = wavetank_engine;
+    engine.change = change_with_text;
+    engine.membership_of = structured_membership;
+    text_of_entry = free_texts[_i].text;
+    voters_of_entry = free_texts[_i].voters;
+    sim *t = elected(&engine);
+    sim_change_members(t, A, SIM_CHANGE_ADD_VOTER, D, NULL, NULL, NULL);
+    ck_assert_uint_eq(sim_view_of(t, A)->last.index, 2);
+    end_run(t, free_texts[_i].violated);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("members count");
@@ -377,6 +439,8 @@ int main(void)
     tcase_add_loop_test(t, members_change_and_nobody_is_accused, 0, 2);
     tcase_add_loop_test(t, commit_by_who_was_a_member_is_found, 0, 2);
     tcase_add_loop_test(t, two_leaders_are_found, 0, 2);
+    tcase_add_loop_test(t, run_and_trace_are_judged_by_the_structured_membership, 0,
+                        sizeof free_texts / sizeof *free_texts);
     suite_add_tcase(suite, t);
     return suite_main(suite);
 }

@@ -1,0 +1,174 @@
+"""Libraries that differ from the built-in core: no false accusation, and no hidden bug."""
+
+import json
+import shlex
+import struct
+import sys
+
+from harness import ROOT, check, main, test
+
+ELECTED = "cluster 3\nelect n1\n"
+PROPOSE = 'propose n1 "add 1"\n'
+SYNCHRONOUS = "counts_itself_at_once synchronous_writes"
+TRACE = "out/traces/x.trace.jsonl"
+
+
+def engine(variants):
+    script = f"{ROOT}/tests/engines/variant_engine.py"
+    return ["--engine", shlex.join([sys.executable, "-S", script, *variants.split()])]
+
+
+def run(t, variants, text, *options):
+    return t.wavetank("run", *engine(variants), *options, t.scenario("x.scenario", text))
+
+
+def fuzz(t, variants, seeds):
+    """Returns the scenario of each finding."""
+    result = t.wavetank("fuzz", *engine(variants), "--json", "-j", "1", "--seeds", seeds)
+    *findings, summary = map(json.loads, result.out.splitlines())
+    check(summary["complete"] and all(f["shrunk"] for f in findings), result.story())
+    return [t.read(f["file"]) for f in findings]
+
+
+@test
+def a_synchronous_leader_commits_in_the_call_that_appends(t):
+    text = f"cluster 1\nawait leader within 1s\n{PROPOSE}expect n1 commit 2 durable 2\n"
+    run(t, "counts_itself_at_once", text).expect(1, out="is durable on no node")
+    text += f"disk n1 full\n{PROPOSE}expect n1 crashed last 2\nexpect event commit 2 times\n"
+    run(t, SYNCHRONOUS, text).expect(0, out="1 passed")
+    t.wavetank("check", TRACE).expect(0)
+
+
+@test
+def ordered_links_keep_order_under_random_latency(t):
+    text = f"cluster 3\noption latency 1ms..40ms\nelect n1\nrepeat 30\n{PROPOSE}advance 3ms\nend\n"
+    text += "advance 200ms\nexpect all commit 31\n"
+    run(t, "needs_order", text).expect(1, out="overtaken")
+    run(t, "needs_order ordered_links", text).expect(0, out="1 passed")
+
+
+@test
+def a_delayed_message_holds_up_its_ordered_link(t):
+    text = f"{ELECTED}{PROPOSE}delay n1 -> n2 20ms\n{PROPOSE}settle\nadvance 10ms\n"
+    text += "expect n2 last 1 and n3 last 3\nadvance 20ms\nexpect n2 last 3\n"
+    run(t, "ordered_links", text).expect(0, out="1 passed")
+
+
+@test
+def scenarios_that_contradict_a_declaration_are_not_applicable(t):
+    cases = {
+        "go on while a write is pending": [
+            "hold disk n1",
+            "hold persisted n1",
+            "disk n1 slow 1s",
+            "option disk_latency 1s",
+        ],
+        "take messages out of order or twice": [
+            "reorder n1 -> n2",
+            "duplicate",
+            "hold RequestVote",
+            "timeout n1\ntimeout n1\ndeliver #3",
+        ],
+        "start an election without pre-vote": ["option pre_vote off"],
+    }
+    for i, lines in enumerate(line for group in cases.values() for line in group):
+        t.scenario(f"all/{i}.scenario", f"cluster 3\n{lines}\n")
+    t.scenario("all/on.scenario", "cluster 3\noption pre_vote on\n")
+    t.scenario("all/alone.scenario", "cluster 1\n")
+    declared = engine("synchronous_writes ordered_links always_pre_vote needs_peers")
+    result = t.wavetank("run", *declared, "all")
+    result.expect(0, out=["1 passed", "10 not applicable", "cannot run alone"])
+    for reason, group in cases.items():
+        check(result.out.count(f"cannot {reason}") == len(group), result.story())
+
+
+@test
+def searches_respect_the_declarations(t):
+    variants = f"{SYNCHRONOUS} needs_order ordered_links busy no_noop"
+    findings = fuzz(t, variants, "1..60")
+    check(not findings, findings)
+    text = f"cluster 1\nelect n1\n{PROPOSE}"
+    run(t, variants, text, "--every-order", "--crashes", "1").expect(0)
+
+
+@test
+def half_of_four_voters_commit_only_if_that_is_declared(t):
+    text = f"cluster 4\nelect n1\nisolate n3 n4\n{PROPOSE}settle\nexpect n1 commit 2\n"
+    run(t, "counts_half", text).expect(1, out="a quorum is 3 of 4")
+    run(t, "counts_half commits_with_half", text).expect(0, out="1 passed")
+    t.wavetank("check", TRACE).expect(0)
+
+
+@test
+def fuzz_finds_the_bug_of_a_busy_server(t):
+    text = f"{ELECTED}{PROPOSE}{PROPOSE}settle\n"
+    run(t, "busy saves_last_append_only", text).expect(0, out="1 passed")
+    findings = fuzz(t, "busy saves_last_append_only", "1..60")
+    check(findings and all("busy n" in f for f in findings), findings)
+
+
+@test
+def a_clean_shutdown_completes_the_last_answer(t):
+    text = f"{ELECTED}hold disk n1\nshutdown n1\nexpect queue 2\nexpect event crash how shutdown\n"
+    text += "disk n2 fail\nshutdown n2\nexpect event disk n2 op failed\n"
+    run(t, "", text).expect(0, out="1 passed")
+
+
+@test
+def fuzz_finds_the_bug_of_a_clean_shutdown(t):
+    findings = fuzz(t, "shutdown_clears_term", "1..30")
+    check(findings and all("shutdown n" in f for f in findings), findings)
+
+
+@test
+def a_withheld_noop_follows_its_release(t):
+    text = "cluster 3\nhold noop all\nelect n1\nelect n2\nrelease noop n1\nexpect all last 0\n"
+    text += "pause n2\nrelease noop n2\nexpect n2 last 0\nresume n2\nsettle\nexpect n2 commit 1\n"
+    run(t, "no_noop", text).expect(0, out="1 passed")
+
+
+@test
+def fuzz_finds_a_bug_that_the_substitute_noop_hides(t):
+    findings = fuzz(t, "no_noop commits_old_terms", "1..200")
+    check(any("hold noop" in f and "counting replicas" in f for f in findings), findings)
+
+
+@test
+def the_new_words_stay_free_for_nodes_and_definitions(t):
+    text = "cluster noop b\ndefine busy\nhold noop -> b\nend\ndefine shutdown\ntimeout noop\nend\n"
+    text += "busy\nshutdown\nsettle\nexpect queue 1\n"
+    t.wavetank("run", t.scenario("x.scenario", text)).expect(0)
+
+
+@test
+def a_term_that_falls_only_in_memory_is_a_violation(t):
+    text = "cluster 3\ntimeout n1\ntimeout n2\ntimeout n2\ndeliver n1 -> n2\n"
+    for variants in ("adopts_old_terms", "adopts_old_terms never_saves_term"):
+        run(t, variants, text).expect(1, out=["n2 was in term 2", "n2 is in term 1"])
+
+
+@test
+def a_sole_voter_may_lead_at_its_start(t):
+    run(t, "leads_at_start no_noop", "cluster 1\nexpect n1 leader commit 1\n").expect(0)
+
+
+@test
+def check_tries_what_is_declared(t):
+    t.wavetank("check", *engine(f"busy {SYNCHRONOUS} ordered_links")).expect(
+        0, out=["ok      busy", "ok      shutdown", "-       slow disk"]
+    )
+    t.wavetank("check", *engine("always_pre_vote")).expect(1, out="declares always_pre_vote")
+
+
+@test
+def a_panic_under_faketime_is_shown_in_spite_of_long_stacks(t):
+    writes = [b"panic: ", b"index out of range", b"\n", *[b"\tmain.go:1\n"] * 1000]
+    t.write("panic", b"".join(b"\0\0PB" + struct.pack(">QI", 10, len(w)) + w for w in writes))
+    greeting = json.dumps({"protocol": 1, "name": "go", "messages": {"Ping": {}}})
+    t.write("go.sh", f"read call; echo '{greeting}'; read call; cat panic >&2; exit 2\n")
+    t.wavetank("run", "--engine", "sh go.sh", t.scenario("x.scenario", "cluster 1\n")).expect(
+        1, out="panic: index out of range\n", not_out="is empty"
+    )
+
+
+main()

@@ -1,0 +1,86 @@
+"""The Python template with the habits and bugs of real libraries.
+
+Each argument is a variant that this file looks for, or a declaration of the greeting.
+"""
+
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/new/python"))
+
+import main
+import raft
+import wavetank
+
+VARIANTS = set(sys.argv[1:])
+DECLARATIONS = {"synchronous_writes", "ordered_links", "always_pre_vote", "commits_with_half"}
+
+
+class Library(raft.Raft):
+    def propose(self, data):
+        if not data and "no_noop" in VARIANTS:
+            self.replicate()
+            return
+        super().propose(data)
+        if "counts_itself_at_once" in VARIANTS:
+            self.on_saved(self._last(), self.term)
+
+    def _count_matches(self):
+        self.match[self.name] = self.saved
+        place = (len(self.voters) - ("counts_half" in VARIANTS)) // 2
+        index = sorted(self.match.values(), reverse=True)[place]
+        if self.log[index].term == self.term or "commits_old_terms" in VARIANTS:
+            self.commit = max(self.commit, index)
+
+    def _append(self, index, entries):
+        super()._append(index, entries)
+        if "saves_last_append_only" in VARIANTS:
+            self.ready.save_from = index
+
+
+class Server(main.Server):
+    def __init__(self, node):
+        super().__init__(node)
+        self.node = node
+        self.newest = {}  # the term and commit index of each leader's last AppendEntries
+        assert node.pre_vote or "always_pre_vote" not in VARIANTS
+        if "leads_at_start" in VARIANTS:
+            self.raft.campaign()
+            self.raft.on_saved(0, 0)
+
+    def receive(self, message):
+        received = main.pickle.loads(message.raw)
+        if "needs_order" in VARIANTS and message.type == "AppendEntries":
+            position = (received.term, received.commit)
+            assert position >= self.newest.get(message.sender, position), "overtaken"
+            self.newest[message.sender] = position
+        if "adopts_old_terms" in VARIANTS and received.term < self.raft.term:
+            self.raft.term = received.term
+        super().receive(message)
+
+    def shutdown(self):
+        if "shutdown_clears_term" in VARIANTS:
+            self.raft.term, self.raft.vote = 0, ""
+        self.raft.ready.save_state = True
+        self.raft.heartbeat()
+
+    def answer(self, answer):
+        if "never_saves_term" in VARIANTS:
+            self.raft.ready.save_state = False
+        if "needs_peers" in VARIANTS and len(self.node.nodes) == 1:
+            answer.unsupported("run alone")
+        super().answer(answer)
+
+
+if __name__ == "__main__":
+    raft.Raft = Library
+    about = wavetank.About(
+        "variant",
+        "1",
+        main.MESSAGES,
+        reset=True,
+        no_op="no_noop" not in VARIANTS,
+        can=tuple(VARIANTS & {"busy"}),
+        **dict.fromkeys(VARIANTS & DECLARATIONS, True),
+    )
+    wavetank.run(about, Server)
