@@ -371,6 +371,15 @@ static void install_midway(step *s, const sim_action *a)
     s->n->view = at_end;
 }
 
+/* A request must have its place before the entry is applied, or it would get no answer. */
+static void accept_before_commit(step *s, const sim_actions *todo, uint32_t at)
+{
+    for (const sim_action *a = &todo->at[at]; a < todo->at + todo->n; a++)
+        if (a->kind == SIM_DO_ACCEPT && a->point.index > s->commit &&
+            a->point.index <= todo->at[at].index)
+            sim_request_accepted(s->t, s->n, a->ticket, a->point);
+}
+
 static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
 {
     sim_action a = todo->at[at];
@@ -381,6 +390,10 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
             s->n->view.commit = s->commit;
             return;
         }
+        if (a.kind == SIM_DO_COMMIT)
+            accept_before_commit(s, todo, at);
+        if (a.kind == SIM_DO_ACCEPT && a.point.index <= s->commit)
+            return;
     }
     if (a.kind == SIM_DO_SNAPSHOT_INSTALL && !a.keeps_log &&
         (find_action(todo, at, SIM_DO_APPEND) || find_action(todo, at + 1, a.kind)))
