@@ -9,8 +9,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/new/python"))
 
 import main
-import raft
 import wavetank
+
+import raft
 
 VARIANTS = set(sys.argv[1:])
 DECLARATIONS = {"synchronous_writes", "ordered_links", "always_pre_vote", "commits_with_half"}
