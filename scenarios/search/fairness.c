@@ -174,12 +174,14 @@ static bool probe_is_fair(const sim *t, const search_move *m)
     return m->verb == MOVE_PROBE_READ || transfer_must_succeed(t, m->node, m->other);
 }
 
-/* While a new server catches up, the pending change is not yet visible in the log. */
-static bool yielded_to_change(const sim *t, uint64_t id)
+/* While a new server catches up, the pending change is not yet visible in the log.  Other
+ * libraries may also abort a transfer, for example after a lost message (thesis 3.10). */
+static bool may_abort_transfer(const sim *t, uint64_t id)
 {
     sim_request request;
     return sim_request_of(t, id, &request) && request.answer &&
-           strcmp(request.answer, "change_in_progress") == 0;
+           (sim_engine_of(t) != &sim_engine_native ||
+            strcmp(request.answer, "change_in_progress") == 0);
 }
 
 /* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
@@ -229,7 +231,7 @@ const char *search_stuck_reason(const sim *cluster, const search_move *probe, ui
     if (probe->verb == MOVE_PROBE_READ)
         return still_leads ? "a read is never answered" : NULL;
     if (probe->verb == MOVE_PROBE_TRANSFER)
-        return yielded_to_change(cluster, request) ? NULL : "a leadership transfer fails";
+        return may_abort_transfer(cluster, request) ? NULL : "a leadership transfer fails";
     if (!has_leader)
         return "no leader is elected";
     return probe->verb == MOVE_PROBE_WRITE ? "a write is never answered"

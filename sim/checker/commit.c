@@ -122,6 +122,15 @@ static bool is_held_by(sim_check *c, const sim_membership *members, uint64_t ind
     return holds;
 }
 
+/* A sole voter may commit this entry alone, because it is part of every majority of two. */
+static bool adds_second_voter(const check_node *n, uint64_t index)
+{
+    const sim_membership *before = &n->previous_members, *now = &n->active_members;
+    return index == n->config.index && !before->outgoing && !now->outgoing &&
+           sim_count(before->voters) == 1 && sim_count(now->voters) == 2 &&
+           before->voters & now->voters;
+}
+
 /* Where members count from apply, what is committed along with a change, and behind it, may
  * have been so by those who counted before it.  Such a leader may also announce a commit before
  * it reports or applies it.  A follower is then the first to show the commit, and may already
@@ -130,7 +139,7 @@ SIM_COLD static bool held_by_previous_members(sim_check *c, const check_node *n,
                                               uint64_t seq)
 {
     if (!c->members_from_events)
-        return false;
+        return adds_second_voter(n, to) && is_held_by(c, &n->previous_members, to);
     if (seq == n->active_since + 1 && is_held_by(c, &n->previous_members, to))
         return true;
     const check_fact *elected = check_facts_place(c, &c->leaders, n->term);

@@ -50,6 +50,20 @@ START_TEST(new_voter_counts_at_once)
 }
 END_TEST
 
+START_TEST(sole_voter_commits_only_the_second_voter_alone)
+{
+    world w = led(2, sim_one(1), sim_one(1));
+    put_config(&w, 1, 1, N12, 0);
+    put(&w, 1, 1, "a");
+    sync(&w, 1);
+    commit(&w, 1, 2);
+    ck_assert(well(&w));
+    commit(&w, 1, 3);
+    ck_assert(violates(&w, "Committed stays"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(leader_that_leaves_does_not_count)
 {
     world w = led(3, N123, N123);
@@ -383,6 +397,7 @@ static Suite *suite(void)
     suite_add_tcase(s, t);
     tcase_add_test(t, learner_does_not_count);
     tcase_add_test(t, new_voter_counts_at_once);
+    tcase_add_test(t, sole_voter_commits_only_the_second_voter_alone);
     tcase_add_test(t, leader_that_leaves_does_not_count);
     tcase_add_test(t, joint_consensus_takes_both_majorities);
     tcase_add_test(t, commit_and_change_in_one_step);

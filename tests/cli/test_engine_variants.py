@@ -153,6 +153,12 @@ def a_sole_voter_may_lead_at_its_start(t):
 
 
 @test
+def a_read_can_fail_in_a_later_call(t):
+    text = f'{ELECTED}read n1 "get" as r\nexpect r pending\nelect n2\nexpect r failed\n'
+    run(t, "slow_reads", text).expect(0, out="1 passed")
+
+
+@test
 def check_tries_what_is_declared(t):
     t.wavetank("check", *engine(f"busy {SYNCHRONOUS} ordered_links")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]

@@ -73,6 +73,21 @@ class Server(main.Server):
         super().answer(answer)
 
 
+class SlowReader(Server):
+    """Keeps a read waiting until it loses its leadership."""
+
+    ticket = 0
+
+    def read(self, ticket, _lease):
+        self.ticket = ticket
+
+    def answer(self, answer):
+        super().answer(answer)
+        if self.ticket and self.raft.role != "leader":
+            answer.refuse(self.ticket, "not_leader")
+            self.ticket = 0
+
+
 if __name__ == "__main__":
     raft.Raft = Library
     about = wavetank.About(
@@ -84,4 +99,4 @@ if __name__ == "__main__":
         can=tuple(VARIANTS & {"busy"}),
         **dict.fromkeys(VARIANTS & DECLARATIONS, True),
     )
-    wavetank.run(about, Server)
+    wavetank.run(about, SlowReader if "slow_reads" in VARIANTS else Server)

@@ -261,6 +261,14 @@ static void ready(outside_node *n, const sim_json *a)
     r->index = outside_number(n->child, a, "index");
 }
 
+static void refuse(outside_node *n, const sim_json *a)
+{
+    const uint64_t ticket = outside_number(n->child, a, "ticket");
+    const char *why = outside_keep(n->cluster, outside_text(n->child, a, "why", NULL));
+    if (ticket) /* 0 is the substitute no-op, which no client waits for */
+        sim_outbox_refuse(&n->out, ticket, why, 0);
+}
+
 static void done(outside_node *n, const sim_json *a)
 {
     sim_outbox_add(&n->out, SIM_DO_DONE)->ticket = outside_number(n->child, a, "ticket");
@@ -280,6 +288,7 @@ static const struct {
     {"compact", compact, false, {0}},
     {"ready", ready, false, {"ticket", "index"}},
     {"done", done, false, {"ticket"}},
+    {"refuse", refuse, false, {"ticket", "why"}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 

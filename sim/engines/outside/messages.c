@@ -203,7 +203,7 @@ static sim_claim claim_of(const outside_node *n, const sim_message_type *t, cons
     if (strcmp(t->name, "RequestVoteReply") == 0 && is_yes(t, m, "granted") &&
         !is_yes(t, m, "pre_vote"))
         return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->m.head.to};
-    if (strcmp(t->name, "AppendEntriesReply") == 0 && is_yes(t, m, "ok") && match)
+    if (strcmp(t->name, "AppendEntriesReply") == 0 && is_yes(t, m, "ok") && match && *match)
         return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = *match};
     return (sim_claim){.kind = SIM_CLAIM_FUTURE,
                        .first = n->out.view.first,

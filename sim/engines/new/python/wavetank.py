@@ -260,6 +260,10 @@ class Answer:
         """A change of members has come to its end."""
         self._do("done", ticket=ticket)
 
+    def refuse(self, ticket: int, why: str) -> None:
+        """Fails the read or change of an earlier call, for example after a lost leadership."""
+        self._do("refuse", ticket=ticket, why=why)
+
     def unsupported(self, what: str) -> None:
         """Ends the run as not applicable: the library cannot do `what`, such as "run alone"."""
         self.fields["unsupported"] = what

@@ -389,6 +389,12 @@ func (a *Answer) Done(ticket uint64) {
 	a.todo = append(b, '}', ',')
 }
 
+// Refuse fails the read or change of an earlier call, for example after a lost leadership.
+func (a *Answer) Refuse(ticket uint64, why error) {
+	b := strconv.AppendUint(append(a.todo, `{"do":"refuse","ticket":`...), ticket, 10)
+	a.todo = append(quoted(append(b, `,"why":`...), why.Error()), '}', ',')
+}
+
 /* ---- values as text ---- */
 
 func put(b []byte, value any) []byte {

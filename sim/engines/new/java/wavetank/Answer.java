@@ -144,6 +144,13 @@ public final class Answer {
         action.put("index", index);
     }
 
+    /** Fails the read or change of an earlier call, for example after a lost leadership. */
+    public void refuse(long ticket, String why) {
+        Map<String, Object> action = add("refuse");
+        action.put("ticket", ticket);
+        action.put("why", why);
+    }
+
     /** A change of members has come to its end. */
     public void done(long ticket) {
         add("done").put("ticket", ticket);

@@ -351,6 +351,10 @@ impl Answer {
     pub fn ready(&mut self, ticket: u64, index: u64) {
         self.act("ready", [("ticket", ticket.into()), ("index", index.into())]);
     }
+    /// Fails the read or change of an earlier call, for example after a lost leadership.
+    pub fn refuse(&mut self, ticket: u64, why: &str) {
+        self.act("refuse", [("ticket", ticket.into()), ("why", why.into())]);
+    }
     /// A change of members has come to its end.
     pub fn done(&mut self, ticket: u64) {
         self.act("done", [("ticket", ticket.into())]);
