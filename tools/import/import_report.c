@@ -1,0 +1,273 @@
+/* import_report.c - the report of `wavetank import` for people. */
+#include "tools/import/import_summary.h"
+#include "traces/origin.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum {
+    LISTED_MAX = 20, /* leaderships; of more, only the first and the last are listed */
+    LISTED_FIRST = 3,
+    LISTED_LAST = 5,
+    LONGEST_GAPS = 3,
+    SHIFT_SHOWN_US = 10000,
+};
+
+static void put_heading(const char *heading, bool colour, sim_text *out)
+{
+    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
+                    colour ? "\033[0m" : "");
+}
+
+static void put_duration(uint64_t us, sim_text *out)
+{
+    const uint64_t seconds = us / 1000000;
+    if (seconds >= 3600)
+        sim_text_format(out, "%" PRIu64 "h %" PRIu64 "min", seconds / 3600, seconds / 60 % 60);
+    else if (seconds >= 60)
+        sim_text_format(out, "%" PRIu64 "min %" PRIu64 "s", seconds / 60, seconds % 60);
+    else
+        sim_text_us(out, us < 1000 ? us : us - us % 1000);
+}
+
+static uint64_t wall_of(const trace_event *e)
+{
+    return e->origin ? e->origin->wall_us : 0;
+}
+
+/* Appends the words and the time between two events, if the logs show it. */
+static void put_span(const char *words, const trace_event *from, const trace_event *until,
+                     sim_text *out)
+{
+    if (!wall_of(from) || !wall_of(until))
+        return;
+    sim_text_put(out, words);
+    if (until->at_us > from->at_us)
+        put_duration(until->at_us - from->at_us, out);
+    else
+        sim_text_put(out, wall_of(from) % 1000000 ? "less than 1ms" : "less than 1s");
+}
+
+static void put_citation(const trace *t, const trace_event *e, sim_text *out)
+{
+    sim_text_put(out, " (");
+    trace_origin_text(t, e->origin, out);
+    sim_text_put(out, ")\n");
+}
+
+static void put_overview(const import_summary *s, sim_text *out)
+{
+    const log_result *r = s->result;
+    const trace_event *first = s->t->events, *last = first + s->t->events_n - 1;
+    sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s as ", r->lines,
+                    sim_plural(r->lines), r->files_n, sim_plural(r->files_n));
+    import_put_plain(r->format->name, out);
+    sim_text_format(out, ": %" PRIu64 " used, %" PRIu64 " not understood", r->tally.used,
+                    r->tally.not_understood);
+    if (r->too_long)
+        sim_text_format(out, ", %" PRIu64 " too long", r->too_long);
+    sim_text_put(out, ".\nWrote ");
+    import_put_plain(s->path, out);
+    sim_text_format(out, ": %" PRIu64 " event%s", s->t->events_n, sim_plural(s->t->events_n));
+    if (wall_of(first) && wall_of(last)) {
+        sim_text_put(out, " from ");
+        trace_wall_text(s->t, wall_of(first), out);
+        sim_text_put(out, " to ");
+        trace_wall_text(s->t, wall_of(last), out);
+    }
+    sim_text_put(out, ".\n");
+}
+
+static void put_server(const log_server *server, sim_text *out)
+{
+    sim_text_format(out, "  %s", server->name);
+    for (uint32_t i = 0; i < server->aliases_n; i++) {
+        if (strcmp(server->aliases[i], server->name) == 0)
+            continue;
+        sim_text_put(out, " = ");
+        import_put_plain(server->aliases[i], out);
+    }
+    sim_text_put(out, server->file ? ", in " : ", known only from the logs of others");
+    import_put_plain(trace_or_empty(server->file), out);
+    if (llabs(server->clock_shift_us) >= SHIFT_SHOWN_US) {
+        sim_text_put(out, "; its clock seems to be ");
+        put_duration((uint64_t)llabs(server->clock_shift_us), out);
+        sim_text_put(out, server->clock_shift_us > 0 ? " behind" : " ahead");
+    }
+    sim_text_char(out, '\n');
+}
+
+static void put_leadership(const trace *t, const trace_leadership *l, sim_text *out)
+{
+    const trace_event *began = l->began, *last = &t->events[t->events_n - 1];
+    const char *name = t->names[l->leader];
+    const bool elected =
+        began->kind == SIM_EVENT_ROLE && !l->indirect && !*trace_or_empty(began->as->role.why);
+    sim_text_format(out, "  %s %s leader of ", name, elected ? "became" : "was");
+    if (l->term)
+        sim_text_format(out, "term %" PRIu64, l->term);
+    else
+        sim_text_put(out, "an unknown term");
+    if (l->indirect)
+        sim_text_format(out, ", indirect: reported by %s",
+                        trace_witness(began) ? t->names[trace_witness(began)] : began->node);
+    put_citation(t, began, out);
+    if (!l->ended) {
+        sim_text_put(out, "    still leads at the last Raft line");
+        put_citation(t, last, out);
+        return;
+    }
+    sim_text_put(out, "    ended");
+    if (elected)
+        put_span(" after ", began, l->ended, out);
+    sim_text_put(out, ": ");
+    import_put_ending(t, l, out);
+    put_citation(t, l->ended, out);
+    if (l->resigned && l->resigned > l->ended && !trace_witness(l->resigned)) {
+        const char *verb = l->resigned->kind == SIM_EVENT_CRASH ? "stopped" : "stepped down";
+        sim_text_format(out, "    %s %s later", name,
+                        l->resigned->kind == SIM_EVENT_RESTART ? "restarted" : verb);
+        put_citation(t, l->resigned, out);
+    }
+}
+
+static void put_gap(const trace *t, const import_gap *gap, sim_text *out)
+{
+    sim_text_put(out, "  no leader");
+    if (!gap->open || import_gap_us(gap))
+        put_span(" for ", gap->from, gap->until, out);
+    sim_text_put(out, gap->open ? " until the logs end" : "");
+    put_citation(t, gap->from, out);
+}
+
+static void put_leaderships(const import_summary *s, bool all, sim_text *out)
+{
+    const size_t n = s->leaderships_n;
+    const trace_event *section = s->t->events;
+    if (!n)
+        sim_text_put(out, "  These lines show no leader.\n");
+    for (size_t i = 0, gap = 0; i <= n; i++) {
+        const bool listed = all || n <= LISTED_MAX || i < LISTED_FIRST || i >= n - LISTED_LAST;
+        for (; gap < s->gaps_n && s->gaps[gap].before == i; gap++)
+            if (listed &&
+                (!s->gaps[gap].from->section || i == n || s->gaps[gap].from < section))
+                put_gap(s->t, &s->gaps[gap], out);
+        if (!listed && i == LISTED_FIRST)
+            sim_text_format(
+                out, "  … %zu more; list them with --all, or select with --since and --until\n",
+                n - LISTED_FIRST - LISTED_LAST);
+        if (!listed || i == n)
+            continue;
+        const uint32_t number = s->leaderships[i].began->section;
+        for (; section < s->t->events + s->t->events_n && section->section <= number; section++)
+            if (section->kind == SIM_EVENT_SECTION && section->section == number)
+                sim_text_format(out, "  [%s]\n", section->as->section.title);
+        put_leadership(s->t, &s->leaderships[i], out);
+    }
+}
+
+/* For a long list: how often each server led, and how those leaderships ended. */
+static void put_counts(const import_summary *s, sim_text *out)
+{
+    static const char *const endings[] = {[TRACE_STILL_LEADS] = "still leading",
+                                          [TRACE_STEPPED_DOWN] = "stepped down",
+                                          [TRACE_SAW_NEWER_TERM] = "saw a higher term",
+                                          [TRACE_STOPPED] = "stopped",
+                                          [TRACE_RESTARTED] = "restarted",
+                                          [TRACE_LOST_BY_FOLLOWERS] = "lost by its followers",
+                                          [TRACE_REPLACED] = "replaced",
+                                          [TRACE_CLUSTER_ENDED] = "until its cluster ended"};
+    enum { ENDINGS = sizeof endings / sizeof *endings };
+    for (sim_id id = 1; id <= s->result->servers_n; id++) {
+        size_t counts[ENDINGS] = {0}, total = 0;
+        for (size_t i = 0; i < s->leaderships_n; i++) {
+            counts[s->leaderships[i].reason] += s->leaderships[i].leader == id;
+            total += s->leaderships[i].leader == id;
+        }
+        if (!total)
+            continue;
+        sim_text_format(out, "  %s led %zu time%s", s->t->names[id], total, sim_plural(total));
+        for (size_t reason = 0, shown = 0; reason < ENDINGS; reason++)
+            if (counts[reason])
+                sim_text_format(out, "%s %zu× %s", shown++ ? "," : ":", counts[reason],
+                                endings[reason]);
+        sim_text_char(out, '\n');
+    }
+}
+
+static bool is_longer(const import_gap *a, const import_gap *b)
+{
+    return import_gap_us(a) != import_gap_us(b) ? import_gap_us(a) > import_gap_us(b) : a < b;
+}
+
+static void put_longest_gaps(const import_summary *s, size_t n, sim_text *out)
+{
+    sim_text_put(out, "  ");
+    put_duration(s->leaderless_us, out);
+    sim_text_format(out, " in %zu periods. The longest:\n", s->gaps_n);
+    for (const import_gap *previous = NULL; n; n--) {
+        const import_gap *longest = NULL;
+        for (const import_gap *gap = s->gaps; gap < s->gaps + s->gaps_n; gap++)
+            if ((!previous || is_longer(previous, gap)) &&
+                (!longest || is_longer(gap, longest)))
+                longest = gap;
+        if (longest)
+            put_gap(s->t, previous = longest, out);
+    }
+}
+
+void import_put_samples(const log_result *result, bool colour, sim_text *out)
+{
+    const log_tally *tally = &result->tally;
+    if (tally->samples_n)
+        put_heading("Samples of Raft lines that were not understood", colour, out);
+    for (const log_sample *sample = tally->samples; sample < tally->samples + tally->samples_n;
+         sample++) {
+        sim_text_put(out, "  ");
+        import_put_plain(sample->file, out);
+        sim_text_format(out, ":%" PRIu64 ": ", sample->line);
+        import_put_plain(sample->text, out);
+        sim_text_char(out, '\n');
+    }
+}
+
+void import_put_warnings(const log_result *result, bool colour, sim_text *out)
+{
+    if (result->warnings_n)
+        put_heading("Warnings", colour, out);
+    for (uint32_t i = 0; i < result->warnings_n; i++) {
+        sim_text_put(out, "  ");
+        import_put_plain(result->warnings[i], out);
+        sim_text_char(out, '\n');
+    }
+}
+
+void import_put_report(const import_summary *summary, bool all, bool colour, sim_text *out)
+{
+    const bool many = summary->leaderships_n > LISTED_MAX;
+    put_overview(summary, out);
+    put_heading("Servers", colour, out);
+    for (uint32_t id = 1; id <= summary->result->servers_n; id++)
+        put_server(&summary->result->servers[id], out);
+    put_heading("Who led when", colour, out);
+    put_leaderships(summary, all, out);
+    if (many) {
+        put_heading("In total", colour, out);
+        sim_text_format(out, "  %zu leaderships\n", summary->leaderships_n);
+        put_counts(summary, out);
+    }
+    if (summary->gaps_n > 1 && summary->leaderless_us && wall_of(summary->gaps->from)) {
+        put_heading("Time without a leader", colour, out);
+        put_longest_gaps(summary, many ? LONGEST_GAPS : 1, out);
+    }
+    if (summary->why.lines_n)
+        trace_waiting_print(&summary->why, colour, out);
+    import_put_samples(summary->result, colour, out);
+    import_put_warnings(summary->result, colour, out);
+    put_heading("What next", false, out);
+    sim_text_put(out, "  ");
+    import_put_command(summary, "render --timeline", out);
+    sim_text_put(out, "\n  ");
+    import_put_command(summary, "check", out);
+    sim_text_char(out, '\n');
+}

@@ -1,0 +1,188 @@
+/* import_run.c - reads the options and the logs, writes the recording, prints the report. */
+#include "tools/import/import_run.h"
+
+#include "tools/import/import_summary.h"
+#include "tools/import/log_files.h"
+#include "tools/io/fit.h"
+#include "tools/load.h"
+#include "tools/ticker.h"
+
+#include <time.h>
+
+static int64_t cpu_us(void)
+{
+    struct timespec now = {0};
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+    return now.tv_sec * LOG_SECOND + now.tv_nsec / 1000;
+}
+
+static void print_formats(void)
+{
+    sim_text text = {0};
+    log_format *format;
+    sim_text_put(&text, "\nBuilt-in formats\n");
+    for (uint32_t i = 0; (format = log_format_built_in(i)); i++) {
+        sim_text_format(&text, "  %-10s %s\n", format->name, format->about);
+        log_format_free(format);
+    }
+    fit_print(text.at, stderr);
+    sim_text_free(&text);
+}
+
+static int read_format_file(const char *path, log_options *options)
+{
+    sim_text bytes = {0}, errors = {0};
+    files_error error = {0};
+    int code = CMD_USAGE;
+    if (!files_exists(path)) {
+        cmd_mistake(NULL, "import: '%s' is neither a format file nor a built-in format", path);
+        print_formats();
+    } else if (!files_read(path, LOG_FORMAT_BYTES_MAX, &bytes, &error)) {
+        code = error.too_large ? cmd_mistake(NULL, "%s", error.text)
+                               : cmd_system_failed(error.text);
+    } else if ((options->formats[0] = log_format_read(path, bytes.at, bytes.len, &errors))) {
+        options->formats_n = 1;
+        code = CMD_OK;
+    } else {
+        cmd_print_plain();
+        (void)fputs(errors.at, stderr);
+    }
+    sim_text_free(&bytes);
+    sim_text_free(&errors);
+    return code;
+}
+
+static int load_formats(const char *wanted, log_options *options)
+{
+    log_format *format;
+    for (uint32_t i = 0; (format = log_format_built_in(i)); i++) {
+        if (!wanted || strcmp(wanted, format->name) == 0)
+            options->formats[options->formats_n++] = format;
+        else
+            log_format_free(format);
+    }
+    return options->formats_n ? CMD_OK : read_format_file(wanted, options);
+}
+
+static int read_options(const cmd_args *args, const char **servers, log_options *options)
+{
+    static const char times[] =
+        "write 2025-03-01, '2025-03-01 02:30', 2025-03-01T02:30:15+01:00 or 02:30";
+    const char *since = args->value[IMPORT_SINCE], *until = args->value[IMPORT_UNTIL];
+    const char *zone = args->value[IMPORT_ZONE];
+    uint64_t year = 0;
+    if (since && !log_stamp_read(since, false, &options->since))
+        return cmd_mistake(times, "--since: '%s' is not a time", since);
+    if (until && !log_stamp_read(until, true, &options->until))
+        return cmd_mistake(times, "--until: '%s' is not a time", until);
+    if (zone && !log_zone_read((log_span){zone, strlen(zone)}, &options->zone_minutes))
+        return cmd_mistake("write UTC, +02:00 or -0800", "--zone: '%s' is not an offset", zone);
+    if (args->value[IMPORT_YEAR] &&
+        !cmd_number("year", args->value[IMPORT_YEAR], 2000, 2100, &year))
+        return CMD_USAGE;
+    options->has_zone = zone != NULL;
+    options->year = (int)year;
+    options->servers = servers;
+    options->servers_n = cmd_values(args, IMPORT_SERVER, servers);
+    for (uint32_t i = 0; i < options->servers_n; i++)
+        if (*servers[i] == '=' || !strchr(servers[i], '='))
+            return cmd_mistake("for example: --server s1=10.0.0.1:8300,s1.log",
+                               "--server: '%s' does not begin with NAME=", servers[i]);
+    return load_formats(args->value[IMPORT_FORMAT], options);
+}
+
+static int print_refusal(const log_result *result)
+{
+    sim_text text = {0};
+    cmd_print_plain();
+    cmd_mistake(result->hint, "import: %s", result->error);
+    import_put_samples(result, false, &text);
+    import_put_warnings(result, false, &text);
+    fit_print(trace_or_empty(text.at), stderr);
+    if (result->no_raft_line)
+        print_formats();
+    sim_text_free(&text);
+    return CMD_USAGE;
+}
+
+static void print_report(const cmd_args *args, const log_result *result, const trace *t,
+                         const char *path)
+{
+    import_summary summary = import_summarize(result, t, path);
+    sim_text text = {0};
+    if (args->value[IMPORT_JSON]) {
+        import_put_json(&summary, &text);
+        (void)fputs(text.at, stdout);
+    } else if (args->value[IMPORT_QUIET]) {
+        import_put_warnings(result, false, &text);
+        fit_print(trace_or_empty(text.at), stderr);
+    } else {
+        import_put_report(&summary, args->value[IMPORT_ALL] != NULL, cmd_colour(stdout), &text);
+        fit_print(text.at, stdout);
+    }
+    sim_text_free(&text);
+    import_summary_free(&summary);
+}
+
+/* The report is made from the recording, so it agrees with `check` and the timeline. */
+static int write_recording(const cmd_args *args, const log_result *result, const char *path)
+{
+    const sim_text *bytes = &result->recording;
+    trace_error error = {0};
+    files_error failure;
+    if (bytes->len > LOAD_TRACE_BYTES_MAX)
+        return cmd_mistake("select a period with --since and --until",
+                           "import: the recording would exceed the limit of 1 GiB");
+    ticker_start("writing", path, NULL);
+    trace_reader *reader = trace_reader_new(NULL, NULL, &error);
+    trace_reader_feed(reader, bytes->at, bytes->len);
+    trace *t = trace_reader_finish(reader);
+    const bool written = files_write(path, bytes->at, bytes->len, &failure);
+    ticker_stop();
+    int code = CMD_OK;
+    if (!written)
+        code = cmd_system_failed(failure.text);
+    else if (!t)
+        code = load_print_trace_error(path, &error);
+    else
+        print_report(args, result, t, path);
+    trace_free(t);
+    return code;
+}
+
+static int import_logs(const cmd_args *args, const log_options *options, const files_list *logs,
+                       const char *out)
+{
+    log_import *import = log_import_new(options);
+    files_error error;
+    volatile int percent = 0;
+    ticker_start("reading", "the logs", files_list_has(logs, "-") ? NULL : &percent);
+    int code = log_files_read(logs, import, &percent, &error);
+    const bool done = code == CMD_OK && log_import_finish(import);
+    ticker_stop();
+    if (code == CMD_SYSTEM)
+        cmd_system_failed(error.text);
+    else if (done)
+        code = write_recording(args, log_import_result(import), out);
+    else
+        code = print_refusal(log_import_result(import));
+    log_import_free(import);
+    return code;
+}
+
+int import_run(const cmd_args *args)
+{
+    const char *out = args->value[IMPORT_OUT] ? args->value[IMPORT_OUT] : IMPORT_DEFAULT_OUT;
+    const char *servers[CMD_GIVEN_MAX];
+    log_options options = {.cpu_us = cpu_us};
+    files_list logs = {0};
+    int code = read_options(args, servers, &options);
+    if (code == CMD_OK)
+        code = log_files_find(args, args->value[IMPORT_FORMAT], out, &logs);
+    if (code == CMD_OK)
+        code = import_logs(args, &options, &logs, out);
+    for (uint32_t i = 0; i < options.formats_n; i++)
+        log_format_free(options.formats[i]);
+    files_list_free(&logs);
+    return code;
+}

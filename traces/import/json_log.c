@@ -1,0 +1,126 @@
+/* json_log.c - see json_log.h. */
+#include "traces/import/json_log.h"
+
+#include "sim/base/json.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, DROPPED, MEANINGS };
+
+static int meaning_of(const sim_json *value)
+{
+    static const struct {
+        const char *key;
+        int meaning;
+    } keys[] = {
+        {"msg", MESSAGE},      {"@message", MESSAGE},
+        {"message", MESSAGE},  {"log", ENVELOPE},
+        {"MESSAGE", ENVELOPE}, {"line", ENVELOPE},
+        {"@module", MODULE},   {"logger", MODULE},
+        {"ts", TIME},          {"@timestamp", TIME},
+        {"timestamp", TIME},   {"time", TIME},
+        {"timeMillis", TIME},  {"__REALTIME_TIMESTAMP", TIME},
+        {"_HOSTNAME", HOST},   {"hostname", HOST},
+        {"_PID", PROCESS},     {"level", DROPPED},
+        {"@level", DROPPED},   {"caller", DROPPED},
+        {"@caller", DROPPED},
+    };
+    for (size_t i = 0; value->kind == SIM_JSON_TEXT && i < sizeof keys / sizeof *keys; i++)
+        if (*keys[i].key == *value->name && strcmp(keys[i].key, value->name) == 0)
+            return keys[i].meaning;
+    return OTHER;
+}
+
+/* Returns the position after the string that opens at `i`. */
+static size_t string_end(log_span text, size_t i)
+{
+    for (i++; i < text.len && text.at[i] != '"'; i++)
+        i += text.at[i] == '\\';
+    return i + 1;
+}
+
+size_t json_log_length(log_span text)
+{
+    int depth = 0;
+    for (size_t i = 0; i < text.len; i = text.at[i] == '"' ? string_end(text, i) : i + 1) {
+        depth += (text.at[i] == '{') - (text.at[i] == '}');
+        if (!depth)
+            return i + 1;
+    }
+    return 0;
+}
+
+/* Numbers are put in quotes first. The scanner would drop fractions and IDs above 2^63. */
+static const sim_json *parse(log_span object, sim_arena *arena)
+{
+    char *const copy = sim_arena_take(arena, 2 * object.len + 1);
+    char *to = copy;
+    for (size_t i = 0, len; i < object.len; i += len) {
+        const char *s = object.at + i;
+        const bool number = *s == '-' || isdigit((uint8_t)*s);
+        len = *s == '"' ? string_end(object, i) - i : 1;
+        if (number) {
+            len = strspn(s, "0123456789+-.eE");
+            *to++ = '"';
+        }
+        to = (char *)memcpy(to, s, len) + len;
+        if (number)
+            *to++ = '"';
+    }
+    return sim_json_read(copy, (size_t)(to - copy), arena);
+}
+
+/* Writes a value as Go's %+v does. */
+static void put_value(const sim_json *value, sim_text *out)
+{
+    const bool object = value->kind == SIM_JSON_OBJECT;
+    if (value->kind == SIM_JSON_YES || value->kind == SIM_JSON_NO)
+        sim_text_put(out, value->kind == SIM_JSON_YES ? "true" : "false");
+    sim_text_put(out, value->text);
+    if (!object && value->kind != SIM_JSON_LIST)
+        return;
+    sim_text_char(out, object ? '{' : '[');
+    for (const sim_json *item = value->first; item; item = item->next) {
+        if (object)
+            sim_text_format(out, "%s:", item->name);
+        put_value(item, out);
+        sim_text_put(out, item->next ? " " : "");
+    }
+    sim_text_char(out, object ? '}' : ']');
+}
+
+bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
+{
+    const sim_json *root = parse(object, arena);
+    const char *found[MEANINGS] = {"", "", "", "", "", "", "", ""};
+    if (!root)
+        return false;
+    for (const sim_json *value = root->first; value; value = value->next) {
+        const int meaning = meaning_of(value);
+        found[meaning] = *found[meaning] ? found[meaning] : value->text;
+    }
+    *record = (json_log){found[TIME], found[HOST], found[PROCESS], *found[MESSAGE] != '\0',
+                         !*found[MESSAGE] && strpbrk(found[ENVELOPE], " {")};
+    if (record->is_envelope) {
+        sim_text_put(out, found[ENVELOPE]);
+        return true;
+    }
+    sim_text_put(out, found[MODULE]);
+    sim_text_put(out, *found[MODULE] ? ": " : "");
+    sim_text_put(out, found[MESSAGE]);
+    const char *separator = record->has_message ? ": " : "";
+    for (const sim_json *value = root->first; value; value = value->next) {
+        if (value->text == found[MESSAGE] || value->text == found[MODULE] ||
+            value->text == found[TIME] || meaning_of(value) == DROPPED)
+            continue;
+        const bool quoted = value->first || strchr(value->text, ' ');
+        sim_text_put(out, separator);
+        sim_text_put(out, value->name);
+        sim_text_put(out, quoted ? "=\"" : "=");
+        put_value(value, out);
+        sim_text_put(out, quoted ? "\"" : "");
+        separator = " ";
+    }
+    return true;
+}

@@ -1,0 +1,19 @@
+/* json_log.h - turns a JSON log record into the text `MODULE: MESSAGE: key=value …`, so that
+ * one pattern matches a server's JSON and text logs. */
+#ifndef TRACES_IMPORT_JSON_LOG_H
+#define TRACES_IMPORT_JSON_LOG_H
+#include "sim/base/arena.h"
+#include "traces/import/log_pattern.h"
+
+typedef struct json_log {
+    const char *time, *host, *process; /* in the arena; "" if absent */
+    bool has_message;
+    bool is_envelope; /* of Docker, journald or Loki: the text is the server's whole line */
+} json_log;
+
+/* The length of the object at the start of the text; 0 if it does not end. */
+size_t json_log_length(log_span text);
+/* Appends the text of a whole object. False: it is not JSON. */
+bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out);
+
+#endif

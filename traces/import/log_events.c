@@ -1,0 +1,591 @@
+/* log_events.c - turns the ordered facts into events.
+ *
+ * A message that arrived was sent, whether or not the sender's log shows it. Such events have a
+ * witness. They change a server's state only where its own log does not say otherwise. */
+#include "sim/base/memory.h"
+#include "traces/import/event_writer.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { SENTENCE_BYTES = 400, UNTIMED_LINE_US = 1000, REACTION_US = 5000 };
+typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
+static const char *const role_names[] = {"", "follower", "pre_candidate", "candidate",
+                                         "leader"};
+
+typedef struct server {
+    role role;
+    uint64_t term;     /* its latest known term, which is current if has_term */
+    uint64_t campaign; /* the term that it last campaigned for, or 0 */
+    uint32_t vote;
+    sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
+    const log_fact *role_source, *term_source, *stop, *next;
+    uint64_t input, input_us;     /* its latest deliver or timer */
+    const char *reason;           /* for the end of its leadership */
+    bool has_term, campaign_open; /* open: it has not yet entered the campaign's term */
+} server;
+
+typedef struct message {
+    uint32_t from, to;
+    const char *type;
+    uint64_t term;
+    bool term_known;
+    const char *granted, *why; /* or NULL */
+} message;
+
+typedef struct narrator {
+    event_writer w;
+    server servers[LOG_SERVER_SLOTS];
+    key_table
+        messages; /* the latest of each kind: 2 * the seq of its send + 1 once it arrived */
+    key_table winners; /* by server and term: its leadership is in its own log, or was told */
+    int64_t since_us, until_us;
+    uint32_t sections;
+    uint32_t leader; /* the latest */
+} narrator;
+
+/* ---- state ---- */
+
+static void begin(narrator *n, const char *kind, uint32_t id)
+{
+    const server *s = &n->servers[id];
+    n->w.cause = n->w.at_us - s->input_us <= REACTION_US ? s->input : 0;
+    event_begin(&n->w, kind, id);
+}
+
+static void begin_input(narrator *n, const char *kind, uint32_t id, uint64_t cause)
+{
+    n->w.cause = cause;
+    event_begin(&n->w, kind, id);
+    n->servers[id].input = n->w.muted ? 0 : n->w.seq;
+    n->servers[id].input_us = n->w.at_us;
+}
+
+/* False: it was in that term already. */
+static bool enter_term(narrator *n, uint32_t id, uint64_t term)
+{
+    server *s = &n->servers[id];
+    if (s->has_term && s->term == term)
+        return false;
+    begin(n, "term", id);
+    event_number(&n->w, "to", term);
+    s->term = term;
+    s->has_term = true;
+    s->vote = 0;
+    s->term_source = n->w.fact;
+    return true;
+}
+
+static void take_role(narrator *n, uint32_t id, role to, const char *why)
+{
+    server *s = &n->servers[id];
+    begin(n, "role", id);
+    event_text(&n->w, "to", role_names[to]);
+    event_text(&n->w, "why", !*why && s->role == LEADER && s->reason ? s->reason : why);
+    event_text(&n->w, "term_known", s->has_term ? "" : "no");
+    if (to != LEADER && (to != FOLLOWER || s->role == LEADER))
+        event_state_leader(&n->w, 0);
+    s->role = to;
+    s->role_source = n->w.fact;
+    s->reason = NULL;
+    s->campaign_open = false;
+    n->leader = to == LEADER ? id : n->leader;
+}
+
+/* Whether the server can be in this term now, judging by its own log. */
+static bool can_be_in(const narrator *n, uint32_t id, uint64_t term)
+{
+    const server *s = &n->servers[id];
+    return !s->stop && term >= s->term &&
+           (!s->next || term <= s->next->next_term || (s->has_term && term == s->term) ||
+            s->next->kind == FACT_START);
+}
+
+static void follow_in(narrator *n, uint32_t id, uint64_t term)
+{
+    if (enter_term(n, id, term) && n->servers[id].role != FOLLOWER)
+        take_role(n, id, FOLLOWER, "");
+}
+
+static void vote(narrator *n, uint32_t id, uint32_t candidate)
+{
+    server *s = &n->servers[id];
+    if (s->vote == candidate)
+        return;
+    s->vote = candidate;
+    begin(n, "vote", id);
+    event_node(&n->w, "candidate", candidate);
+    event_number(&n->w, "term", s->term);
+}
+
+static void tell_role(narrator *n, const log_fact *fact, role to)
+{
+    server *s = &n->servers[fact->server];
+    const bool announced = s->campaign_open && to == CANDIDATE;
+    const bool changed = fact->has_term ? enter_term(n, fact->server, fact->term) : s->has_term;
+    if (to == LEADER && s->role == LEADER && !fact->has_term &&
+        s->role_source->server == fact->server)
+        return;
+    s->has_term = fact->has_term;
+    if (to == CANDIDATE || to == PRE_CANDIDATE) {
+        s->campaign = fact->has_term ? fact->term + (to == PRE_CANDIDATE) : 0;
+        s->unanswered = 0;
+        s->campaign_open = false;
+    }
+    if (to == CANDIDATE && fact->has_term)
+        vote(n, fact->server, fact->server);
+    const bool is_news = to == FOLLOWER ? changed && !fact->has_term
+                                        : changed || (to != LEADER && !fact->has_term);
+    if (s->role != to || to == PRE_CANDIDATE || (is_news && !announced))
+        take_role(n, fact->server, to, fact->text);
+}
+
+/* The log begins after the election, with a line that only a leader writes. */
+static void find_leading(narrator *n, const log_fact *fact)
+{
+    server *s = &n->servers[fact->server];
+    if (s->role != UNKNOWN || (fact->has_term && !can_be_in(n, fact->server, fact->term)))
+        return;
+    s->has_term = false;
+    if (fact->has_term)
+        enter_term(n, fact->server, fact->term);
+    take_role(n, fact->server, LEADER, "was already leader");
+}
+
+static void start(narrator *n, const log_fact *fact, bool has_term)
+{
+    server *s = &n->servers[fact->server];
+    begin_input(n, "restart", fact->server, 0);
+    event_text(&n->w, "how", has_term && !fact->term && s->term ? "wiped" : "");
+    if (has_term)
+        event_state_term(&n->w, fact->term);
+    *s = (server){FOLLOWER,
+                  has_term ? fact->term : 0,
+                  .voters = s->voters,
+                  .role_source = fact,
+                  .term_source = fact,
+                  .next = s->next,
+                  .has_term = has_term};
+}
+
+static void stop(narrator *n, const log_fact *fact)
+{
+    begin_input(n, "crash", fact->server, 0);
+    event_text(&n->w, "how", *fact->text ? fact->text : "shutdown");
+    n->servers[fact->server].stop = fact;
+}
+
+/* ---- messages ---- */
+
+static uint32_t *latest(narrator *n, message m)
+{
+    const char *type = log_text(n->w.import, m.type, strlen(m.type));
+    const uint64_t route = m.from << 16 | m.to << 8 | (m.granted && *m.granted == 'y');
+    return key_value(&n->messages, route, (uintptr_t)type, m.term);
+}
+
+static bool is_in_flight(narrator *n, message m)
+{
+    const uint32_t state = *latest(n, m);
+    return state && state % 2 == 0;
+}
+
+static void send(narrator *n, message m)
+{
+    begin(n, "send", m.from);
+    event_number(&n->w, "id", n->w.seq);
+    event_node(&n->w, "to", m.to);
+    event_text(&n->w, "type", m.type);
+    if (m.term)
+        event_number(&n->w, "term", m.term);
+    event_text(&n->w, "term_known", m.term_known ? "" : "no");
+    event_text(&n->w, "granted", trace_or_empty(m.granted));
+    event_text(&n->w, "why", trace_or_empty(m.why));
+    if (!n->w.muted)
+        *latest(n, m) = 2 * (uint32_t)n->w.seq;
+}
+
+static void arrive(narrator *n, message m)
+{
+    if (!is_in_flight(n, m))
+        send(n, m);
+    uint32_t *state = latest(n, m);
+    begin_input(n, "deliver", m.to, *state / 2);
+    event_number(&n->w, "id", *state / 2);
+    *state |= !n->w.muted;
+}
+
+/* A line without a term refers to the candidate's latest campaign. */
+static message request_of(const narrator *n, const log_fact *fact, uint32_t candidate,
+                          uint32_t voter)
+{
+    return (message){candidate, voter, fact->pre ? "PreVote" : "RequestVote",
+                     fact->has_term ? fact->term : n->servers[candidate].campaign,
+                     .term_known = fact->has_term};
+}
+
+static message reply_to(message request, const log_fact *fact)
+{
+    const bool grants = fact->kind == FACT_GRANTS || fact->kind == FACT_GRANTED_BY;
+    return (message){
+        request.to,   request.from,       fact->pre ? "PreVoteReply" : "RequestVoteReply",
+        request.term, request.term_known, grants ? "yes" : "no",
+        fact->text};
+}
+
+/* Tells the voter's side. A real vote happens once in a term, however many lines mention it. */
+static void answer(narrator *n, const log_fact *fact, message request)
+{
+    const message reply = reply_to(request, fact);
+    const bool once = !fact->pre && fact->has_term;
+    if (!once || *latest(n, request) % 2 == 0) {
+        arrive(n, request);
+        if (fact->kind == FACT_IGNORES)
+            event_text(&n->w, "ignored", *fact->text ? fact->text : "no reason is logged");
+    }
+    if (once && *reply.granted == 'y' && can_be_in(n, request.to, fact->term)) {
+        follow_in(n, request.to, fact->term);
+        vote(n, request.to, request.from);
+    }
+    if (fact->kind != FACT_IGNORES && !(once && *latest(n, reply)))
+        send(n, reply);
+}
+
+static void hear_answer(narrator *n, const log_fact *fact)
+{
+    const message request = request_of(n, fact, fact->server, fact->peer);
+    const message reply = reply_to(request, fact);
+    if ((fact->kind == FACT_REFUSED_BY &&
+         n->servers[fact->server].unanswered & sim_one((sim_id)fact->peer)) ||
+        (!fact->pre && request.term && *latest(n, reply) % 2))
+        return;
+    if (!is_in_flight(n, reply))
+        answer(n, fact, request);
+    arrive(n, reply);
+}
+
+static void tell_message(narrator *n, const log_fact *fact)
+{
+    const server *s = &n->servers[fact->server];
+    const bool hands_over = strcmp(fact->text, "TimeoutNow") == 0;
+    if (fact->kind == FACT_RECEIVES)
+        arrive(n, (message){fact->peer, fact->server, fact->text, fact->term,
+                            .term_known = fact->has_term});
+    else
+        send(n, (message){fact->server, fact->peer, fact->text,
+                          !fact->has_term && hands_over ? s->term : fact->term,
+                          .term_known = fact->has_term || (hands_over && s->has_term)});
+    if (fact->kind == FACT_SENDS && hands_over)
+        n->servers[fact->server].reason = "handed over its leadership";
+}
+
+/* ---- observations ---- */
+
+/* In the sentence, LOG_PEER_MARK stands for the peer. */
+static void note(narrator *n, const log_fact *fact, const char *observed, const char *sentence)
+{
+    char text[SENTENCE_BYTES];
+    (void)snprintf(text, sizeof text, "%s%s%s", sentence, *sentence && *fact->text ? ": " : "",
+                   fact->text);
+    n->w.cause = 0;
+    event_begin(&n->w, "note", fact->server);
+    event_text(&n->w, "text", text);
+    event_text(&n->w, "observed", observed);
+    event_node(&n->w, "peer", fact->peer);
+}
+
+static void see_leader(narrator *n, const log_fact *fact)
+{
+    const server *s = &n->servers[fact->server];
+    const bool other = fact->peer != fact->server;
+    if (!fact->has_term && n->leader && n->leader != fact->peer &&
+        !(n->w.import->distinct[n->leader] & sim_one((sim_id)fact->peer)))
+        return; /* it may be another word for the known leader */
+    if (fact->has_term && !(*key_value(&n->winners, fact->peer, fact->term, 0))++ &&
+        can_be_in(n, fact->peer, fact->term)) {
+        enter_term(n, fact->peer, fact->term);
+        take_role(n, fact->peer, LEADER, "");
+    }
+    const bool announces =
+        s->next && s->next->kind == FACT_FOLLOWER && s->next->term == fact->term;
+    if (other && fact->has_term && !announces && can_be_in(n, fact->server, fact->term))
+        follow_in(n, fact->server, fact->term);
+    if (!other && s->role == LEADER && (!fact->has_term || fact->term == s->term))
+        return;
+    note(n, fact, "leader", "sees \1 as leader");
+    if (fact->has_term)
+        event_number(&n->w, "term", fact->term);
+    if (other && s->role != LEADER && (!fact->has_term || fact->term >= s->term))
+        event_state_leader(&n->w, fact->peer);
+}
+
+static void tell(narrator *n, const log_fact *fact)
+{
+    const uint32_t id = fact->server;
+    server *s = &n->servers[id];
+    if (s->stop && fact->kind < FACT_START)
+        start(n, fact, false);
+    if ((s->stop && fact->kind != FACT_START && fact->kind != FACT_PROBLEM) ||
+        (fact->peer == id && fact->kind >= FACT_ASKS && fact->kind <= FACT_RECEIVES))
+        return;
+    switch (fact->kind) {
+    case FACT_FOLLOWER:
+    case FACT_PRE_CANDIDATE:
+    case FACT_CANDIDATE:
+    case FACT_LEADER:
+        tell_role(n, fact, (role)(FOLLOWER + fact->kind - FACT_FOLLOWER));
+        break;
+    case FACT_TERM:
+        if (s->role == LEADER && s->has_term)
+            follow_in(n, id, fact->term);
+        enter_term(n, id, fact->term);
+        break;
+    case FACT_CAMPAIGN:
+        s->has_term = false;
+        take_role(n, id, CANDIDATE, "");
+        s->campaign = fact->term;
+        s->campaign_open = true;
+        s->unanswered = 0;
+        break;
+    case FACT_LEADING:
+        find_leading(n, fact);
+        break;
+    case FACT_LOST_QUORUM:
+        find_leading(n, fact);
+        note(n, fact, "no_quorum", "has no quorum");
+        if (s->role == LEADER)
+            take_role(n, id, FOLLOWER, "lost its quorum");
+        break;
+    case FACT_STEPS_DOWN:
+        if (s->role == LEADER)
+            take_role(n, id, FOLLOWER, s->reason ? s->reason : fact->text);
+        break;
+    case FACT_TRANSFERS:
+        s->reason = "handed over its leadership";
+        break;
+    case FACT_SEES_LEADER:
+        see_leader(n, fact);
+        break;
+    case FACT_LOST_LEADER:
+        note(n, fact, "no_leader",
+             fact->peer && fact->peer != id ? "has lost its leader \1" : "has no leader");
+        if (s->role != LEADER)
+            event_state_leader(&n->w, 0);
+        break;
+    case FACT_TIMEOUT:
+        begin_input(n, "timer", id, 0);
+        event_text(&n->w, "timer", "election");
+        break;
+    case FACT_ASKS:
+        s->campaign = fact->has_term ? fact->term : s->campaign;
+        send(n, request_of(n, fact, id, fact->peer));
+        break;
+    case FACT_GRANTS:
+    case FACT_REFUSES:
+    case FACT_IGNORES:
+        answer(n, fact, request_of(n, fact, fact->peer, id));
+        if (fact->kind != FACT_GRANTS)
+            note(n, fact, "refused", "refuses to vote for \1");
+        break;
+    case FACT_GRANTED_BY:
+    case FACT_REFUSED_BY:
+        hear_answer(n, fact);
+        break;
+    case FACT_SENDS:
+    case FACT_RECEIVES:
+        tell_message(n, fact);
+        break;
+    case FACT_START:
+        start(n, fact, fact->has_term);
+        break;
+    case FACT_STOP:
+        stop(n, fact);
+        break;
+    case FACT_UNREACHABLE:
+        s->unanswered |= fact->has_term ? sim_one((sim_id)fact->peer) : 0;
+        note(n, fact, "unreachable", "cannot reach \1");
+        break;
+    case FACT_REACHABLE:
+        note(n, fact, "reachable", "reaches \1");
+        break;
+    case FACT_SLOW_DISK:
+        note(n, fact, "slow_disk", "has a slow disk");
+        break;
+    case FACT_NOT_MEMBER:
+        note(n, fact, "not_member",
+             fact->peer ? "does not count \1 as a voter" : "is not a voter");
+        break;
+    case FACT_PROBLEM:
+        note(n, fact, "problem", "");
+        break;
+    case FACT_MEMBERS:
+        if (fact->voters != s->voters) {
+            begin(n, "config", id);
+            event_nodes(&n->w, "members", s->voters = fact->voters);
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+/* ---- the period ---- */
+
+/* Repeats the state from before the period. Its events cite the lines that set it. */
+static void recall_state(narrator *n)
+{
+    const uint32_t leader = n->leader;
+    for (uint32_t i = 0; i <= n->w.import->result.servers_n; i++) {
+        const uint32_t id = i ? i : leader; /* first, so that a later campaign can depose it */
+        server *s = &n->servers[id];
+        const bool was_replaced = s->role == LEADER && id != leader &&
+                                  !(s->has_term && s->term == n->servers[leader].term);
+        if (!id || (i && id == leader) || (was_replaced && !s->stop)) {
+            s->has_term &= id == leader;
+            continue;
+        }
+        if (s->stop) {
+            stop(n, n->w.fact = s->stop);
+            continue;
+        }
+        n->w.fact = s->term_source;
+        if (s->has_term) {
+            s->has_term = false;
+            enter_term(n, id, s->term);
+        }
+        n->w.fact = s->role_source;
+        if (s->role != UNKNOWN)
+            take_role(n, id, s->role, "");
+    }
+}
+
+static void begin_section(narrator *n, const log_fact *first)
+{
+    char title[32];
+    (void)snprintf(title, sizeof title, "Cluster %" PRIu32, ++n->sections);
+    begin_input(n, "section", 0, 0);
+    event_text(&n->w, "title",
+               first->kind == FACT_NEW_CLUSTER && *first->text ? first->text : title);
+}
+
+/* Links each server's facts through `after`, and notes the leaders that have their own line. */
+static void prepare(narrator *n, log_facts cluster, sim_set voters)
+{
+    key_table_free(&n->messages);
+    key_table_free(&n->winners);
+    n->leader = 0;
+    for (size_t id = 0; id < LOG_SERVER_SLOTS; id++)
+        n->servers[id] = (server){.voters = voters};
+    for (log_fact *fact = cluster.at + cluster.n; fact > cluster.at;) {
+        server *s = &n->servers[(--fact)->server];
+        fact->after = s->next ? (uint32_t)(s->next - fact) : 0;
+        s->next = fact;
+        if (fact->kind == FACT_LEADER && fact->has_term)
+            *key_value(&n->winners, fact->server, fact->term, 0) = 1;
+    }
+}
+
+static void tell_cluster(narrator *n, log_facts cluster, bool has_section)
+{
+    int64_t now_us = INT64_MIN;
+    n->w.muted = true;
+    for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
+        if (!fact->server || fact->kind == FACT_CLUSTER) {
+            n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
+            continue;
+        }
+        if (fact->at_us > n->until_us)
+            break;
+        if (n->w.muted && fact->at_us >= n->since_us) {
+            n->w.muted = false;
+            n->w.fact = fact;
+            if (has_section)
+                begin_section(n, cluster.at);
+            recall_state(n);
+            now_us = now_us == INT64_MIN ? fact->at_us : n->since_us;
+        }
+        if (!n->w.muted && fact->at_us > now_us)
+            n->w.at_us += (uint64_t)(fact->at_us - now_us);
+        if (!n->w.import->stamp_form)
+            n->w.at_us += UNTIMED_LINE_US;
+        now_us = fact->at_us > now_us ? fact->at_us : now_us;
+        n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
+        n->w.fact = fact;
+        tell(n, fact);
+    }
+}
+
+/* A bound without a date is the first such time in the logs, or else the nearest. */
+static int64_t bound_us(const log_import *import, log_stamp bound, int64_t first_us,
+                        int64_t last_us)
+{
+    const int64_t zone_us =
+        LOG_MINUTE * (bound.has_zone ? bound.zone_minutes : import->options.zone_minutes);
+    const int64_t span_us =
+        last_us - first_us < LOG_DAY || bound.form != STAMP_TIME ? last_us - first_us : LOG_DAY;
+    return log_stamp_near(log_stamp_reduce(bound, import->stamp_form),
+                          first_us + span_us / 2 + zone_us) -
+           zone_us;
+}
+
+static void choose_period(narrator *n, const log_import *import)
+{
+    const log_options *options = &import->options;
+    int64_t first_us = INT64_MAX, last_us = INT64_MIN;
+    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
+         fact++) {
+        first_us = fact->at_us < first_us ? fact->at_us : first_us;
+        last_us = fact->at_us > last_us ? fact->at_us : last_us;
+    }
+    n->since_us =
+        options->since.form ? bound_us(import, options->since, first_us, last_us) : INT64_MIN;
+    first_us = n->since_us > first_us ? n->since_us : first_us;
+    n->until_us =
+        options->until.form ? bound_us(import, options->until, first_us, last_us) : INT64_MAX;
+}
+
+/* A list of voters would mislead if one of them may also appear as another node. */
+static sim_set first_voters(const log_import *import, int64_t since_us)
+{
+    sim_set voters = 0, ambiguous = 0;
+    for (sim_id id = 0; (id = sim_next(import->logged, id));)
+        ambiguous |= ~import->distinct[id] & ~import->logged;
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+        if (fact->voters & ambiguous)
+            fact->kind = FACT_REMOVED;
+        if (fact->kind == FACT_MEMBERS && (!voters || fact->at_us < since_us))
+            voters = fact->voters;
+    }
+    return voters;
+}
+
+bool log_write_recording(log_import *import)
+{
+    const log_facts all = import->facts;
+    const bool has_period = import->options.since.form || import->options.until.form;
+    narrator n = {0};
+    if (has_period && !import->stamp_form)
+        return log_refuse(import, "omit --since and --until",
+                          "the Raft lines have no time stamps");
+    if (all.n) {
+        choose_period(&n, import);
+        const bool several = all.at[0].cluster != all.at[all.n - 1].cluster;
+        const sim_set voters = first_voters(import, n.since_us);
+        n.w = event_writer_open(import, several ? 0 : voters);
+        for (log_facts cluster = {0}; log_next_cluster(all, &cluster);) {
+            prepare(&n, cluster, several ? 0 : voters);
+            tell_cluster(&n, cluster, several);
+        }
+        event_writer_close(&n.w);
+    }
+    key_table_free(&n.messages);
+    key_table_free(&n.winners);
+    if (n.w.seq)
+        return true;
+    if (has_period)
+        return log_refuse(
+            import, "without --since and --until, the report shows the period of the logs",
+            "no Raft line lies in this period");
+    return log_refuse(import, "include more of the log", "the Raft lines give no event");
+}

@@ -1,0 +1,130 @@
+/* log_facts.h - the state of an import, and its stages in the order in which they run.
+ *
+ * Reading leaves an array of facts. Each later stage completes, reorders or removes facts. A
+ * stage that has to guess marks the fact, so that no violation can rest on the guess. */
+#ifndef TRACES_IMPORT_LOG_FACTS_H
+#define TRACES_IMPORT_LOG_FACTS_H
+#include "traces/import/key_table.h"
+#include "traces/import/log_import.h"
+
+enum { FACT_REMOVED = FACT_COUNT };
+enum { LOG_SERVER_SLOTS = SIM_NODES_MAX + 1 };
+enum { LOG_PEER_MARK = '\1' }; /* stands for the peer's final name in a fact's text */
+/* A label is a word for a server. Two labels of one sort are two servers, unless a line links
+ * them. Labels of different sorts may be the same server. */
+enum { LABEL_ID, LABEL_NAME, LABEL_IP, LABEL_HOST, LABEL_GIVEN, LABEL_SORTS };
+
+typedef struct log_fact {
+    log_stamp stamp; /* complete and in UTC after log_repair() */
+    int64_t at_us;   /* the corrected time */
+    uint64_t term, line;
+    uint64_t order;       /* of reading; after log_order_histories(), within its server */
+    uint64_t nearby_term; /* the server's latest stated term, or else its next one */
+    uint64_t next_term;   /* its next stated term, from this fact on; UINT64_MAX: none */
+    sim_set voters;       /* of FACT_MEMBERS */
+    const char *quote;
+    const char *text;      /* why, text, type or id; equal texts have the same address */
+    uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
+    uint32_t part, piece, cluster;
+    uint32_t after; /* 1 + the position of its cause in another server's log, or 0 */
+    uint8_t kind, format;
+    bool has_term, pre;
+    bool guessed_server; /* its line does not name it, and its stream may hold several */
+    bool has_caused;
+    bool server_begins_line, term_ends_line, label_ends_line; /* so a cut may have damaged it */
+} log_fact;
+
+typedef struct log_facts { /* a range of the array */
+    log_fact *at;
+    size_t n;
+} log_facts;
+
+typedef struct log_file {
+    const char *name;
+    uint64_t lines;
+    bool unterminated, reversed;
+} log_file;
+
+/* A stream is the lines of one file that have the same prefix. A part of it comes from one
+ * process: it ends where the process ID changes, the server stops, or the time jumps back. */
+typedef struct log_part {
+    uint32_t file, stream;
+    const char *host, *program; /* "" if unknown */
+    log_stamp latest;
+    uint64_t changed; /* the order of its latest fact that cannot be a mere repeat */
+    bool has_process, stopped;
+} log_part;
+
+typedef struct log_link { /* two labels of one server */
+    uint32_t format, one, other;
+} log_link;
+
+struct log_import {
+    log_options options;
+    log_result result;
+    struct log_matcher *matcher;
+    log_facts facts;
+    log_file *files;
+    log_part *parts; /* from 1 */
+    size_t facts_capacity, files_capacity, parts_capacity;
+    uint32_t parts_n, clusters_n, format;
+    key_table labels; /* the value has a bit for each sort that a line has declared */
+    key_table texts, streams, links;
+    sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
+    sim_set logged;
+    uint8_t stamp_form; /* the most complete one */
+};
+
+static inline log_file *log_file_of(const log_import *import, const log_fact *fact)
+{
+    return &import->files[import->parts[fact->part].file];
+}
+/* Whether the fact gives the term that its server is in at that moment. */
+static inline bool log_states_term(const log_fact *fact)
+{
+    return fact->has_term && (fact->kind <= FACT_TERM || fact->kind == FACT_START);
+}
+/* False for facts that a program without Raft may also log. */
+static inline bool log_is_about_raft(const log_fact *fact)
+{
+    return fact->kind < FACT_MEMBERS && fact->kind != FACT_STOP;
+}
+#define LOG_COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
+
+/* Returns the import's only copy of this text. */
+const char *log_text(log_import *import, const char *text, size_t len);
+/* Returns "file:line". */
+const char *log_place(log_import *import, const log_fact *fact);
+/* Records the error, and returns false. */
+bool log_refuse(log_import *import, const char *hint, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Drops the removed facts, and sorts the others. */
+void log_sort(log_facts *facts, int (*compare)(const void *, const void *));
+int log_by_order(const void *a, const void *b);
+/* By cluster, then server, then order. */
+int log_by_server(const void *a, const void *b);
+/* Moves *range to the next facts of one cluster, or of one server in it. It starts zeroed. */
+bool log_next_cluster(log_facts all, log_facts *range);
+bool log_next_server(log_facts all, log_facts *range);
+
+/* log_match.c: from lines to facts. */
+struct log_matcher *log_matcher_new(const log_options *options);
+void log_matcher_free(struct log_matcher *matcher);
+bool log_match_line(log_import *import, log_span line);
+bool log_choose_format(log_import *import);
+/* log_repair.c: cut lines, incomplete stamps, reversed files. */
+void log_repair(log_import *import);
+/* log_identity.c: from labels to servers. */
+bool log_identify(log_import *import);
+/* log_history.c: the order of each server's facts. */
+void log_order_histories(log_import *import);
+/* log_clusters.c: separates clusters whose terms have nothing to do with each other. */
+void log_separate_clusters(log_import *import);
+/* log_doubts.c: removes contradictions that rest on an uncertain identity. */
+void log_remove_doubts(log_import *import, log_facts cluster);
+/* log_clocks.c: the order between servers. */
+void log_order_cluster(log_import *import, log_facts cluster);
+/* log_events.c: the recording. */
+bool log_write_recording(log_import *import);
+
+#endif

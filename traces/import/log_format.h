@@ -1,0 +1,109 @@
+/* log_format.h - a format file: patterns, and the facts that a matching line states.
+ * docs/reference/log_formats.md describes the language. */
+#ifndef TRACES_IMPORT_LOG_FORMAT_H
+#define TRACES_IMPORT_LOG_FORMAT_H
+#include "sim/base/arena.h"
+#include "traces/import/log_pattern.h"
+
+enum {
+    LOG_FORMAT_BYTES_MAX = 1 << 20,
+    LOG_FORMAT_ITEMS_MAX = 1000, /* of each: patterns, keywords, definitions, `none` values */
+    LOG_GROUP_NAME_BYTES = 33,
+};
+
+/* Name, required fields, optional fields. The first five state the server's current term. */
+#define LOG_FACTS(X)                                                                           \
+    X(FOLLOWER, "follower", "", "term why")                                                    \
+    X(PRE_CANDIDATE, "pre-candidate", "", "term")                                              \
+    X(CANDIDATE, "candidate", "", "term")                                                      \
+    X(LEADER, "leader", "", "term")                                                            \
+    X(TERM, "term", "term", "")                                                                \
+    X(CAMPAIGN, "campaign", "", "term")                                                        \
+    X(LEADING, "leading", "", "term")                                                          \
+    X(STEPS_DOWN, "steps-down", "why", "")                                                     \
+    X(LOST_QUORUM, "lost-quorum", "", "")                                                      \
+    X(TRANSFERS, "transfers", "", "peer")                                                      \
+    X(SEES_LEADER, "sees-leader", "peer", "term")                                              \
+    X(LOST_LEADER, "lost-leader", "", "peer")                                                  \
+    X(TIMEOUT, "timeout", "", "")                                                              \
+    X(ASKS, "asks", "peer", "term pre")                                                        \
+    X(GRANTS, "grants", "peer", "term pre")                                                    \
+    X(REFUSES, "refuses", "peer", "term pre why")                                              \
+    X(IGNORES, "ignores", "peer", "term pre why")                                              \
+    X(GRANTED_BY, "granted-by", "peer", "term pre")                                            \
+    X(REFUSED_BY, "refused-by", "peer", "term pre")                                            \
+    X(SENDS, "sends", "peer type", "term")                                                     \
+    X(RECEIVES, "receives", "peer type", "term")                                               \
+    X(START, "start", "", "term")                                                              \
+    X(STOP, "stop", "", "why")                                                                 \
+    X(UNREACHABLE, "unreachable", "peer", "term why")                                          \
+    X(REACHABLE, "reachable", "peer", "")                                                      \
+    X(SLOW_DISK, "slow-disk", "", "why")                                                       \
+    X(NOT_MEMBER, "not-member", "", "peer")                                                    \
+    X(PROBLEM, "problem", "text", "peer")                                                      \
+    X(MEMBERS, "members", "", "")                                                              \
+    X(MEMBER, "member", "peer", "")                                                            \
+    X(CLUSTER, "cluster", "id", "")                                                            \
+    X(NEW_CLUSTER, "new-cluster", "", "text")                                                  \
+    X(SELF, "self", "", "id name address")                                                     \
+    X(ALIAS, "alias", "", "id name address")
+#define LOG_FIELDS(X)                                                                          \
+    X(SERVER, "server")                                                                        \
+    X(IF, "if")                                                                                \
+    X(UNLESS, "unless")                                                                        \
+    X(PEER, "peer")                                                                            \
+    X(TERM, "term")                                                                            \
+    X(PRE, "pre")                                                                              \
+    X(WHY, "why")                                                                              \
+    X(TEXT, "text")                                                                            \
+    X(TYPE, "type")                                                                            \
+    X(ID, "id")                                                                                \
+    X(NAME, "name")                                                                            \
+    X(ADDRESS, "address")
+#define LOG_FACT(name, ...)  FACT_##name,
+#define LOG_FIELD(name, ...) FIELD_##name,
+enum { LOG_FACTS(LOG_FACT) FACT_COUNT };
+enum { LOG_FIELDS(LOG_FIELD) FIELD_COUNT };
+
+typedef struct log_step { /* a line below `match`: a fact, or `each` */
+    log_pattern *each;
+    const char *group; /* that `each` searches */
+    uint8_t kind;
+    uint32_t required;               /* a bit for each field */
+    const char *fields[FIELD_COUNT]; /* text with $groups; NULL: absent */
+    struct log_step *next;
+} log_step;
+
+typedef struct log_rule {
+    log_pattern *pattern;
+    const char *literal; /* that every matching line contains, or NULL */
+    uint64_t literal_in; /* the latest line that contained it */
+    uint32_t line;
+    bool only_marks; /* `raft-line` */
+    log_step *steps;
+} log_rule;
+
+typedef struct log_words {
+    const char *at[LOG_FORMAT_ITEMS_MAX];
+    uint32_t n;
+} log_words;
+
+typedef struct log_format {
+    const char *path, *name, *about;
+    log_words keywords, none;
+    log_rule rules[LOG_FORMAT_ITEMS_MAX];
+    uint32_t rules_n;
+    bool has_raft_lines, built_in;
+    sim_arena arena;
+} log_format;
+
+/* Returns NULL and appends diagnostics with position and hint if the text has mistakes. */
+log_format *log_format_read(const char *path, const char *bytes, size_t len, sim_text *errors);
+/* The built-in formats, from 0 on; NULL after the last. The caller frees each. */
+log_format *log_format_built_in(uint32_t index);
+/* NULL is fine. */
+void log_format_free(log_format *format);
+/* Copies the group name at the start of the text, and returns its length. */
+size_t log_group_name(const char *text, char name[LOG_GROUP_NAME_BYTES]);
+
+#endif

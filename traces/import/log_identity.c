@@ -1,0 +1,249 @@
+/* log_identity.c - makes a node of each server, and finds the nodes that may be one server. */
+#include "traces/import/log_labels.h"
+#include "traces/import/log_names.h"
+
+enum { AMBIGUITIES_SHOWN = 3 };
+
+typedef struct node {
+    uint32_t root;
+    const log_stream *stream; /* the largest with its own lines, or NULL */
+    int64_t first_us, last_us;
+    sim_set peers; /* that it talks to, so they are other servers */
+    bool has_role;
+} node;
+
+typedef struct census {
+    log_labels labels;
+    node nodes[LOG_SERVER_SLOTS];
+    sim_id n;
+    sim_set members;
+} census;
+
+static sim_id node_of(const census *c, uint32_t label)
+{
+    return c->labels.at[log_label_root(&c->labels, label)].node;
+}
+
+/* False: there is no room. */
+static bool add_node(census *c, uint32_t label)
+{
+    const uint32_t root = log_label_root(&c->labels, label);
+    if (!root || node_of(c, root))
+        return true;
+    if (c->n == SIM_NODES_MAX)
+        return false;
+    c->labels.at[root].node = ++c->n;
+    c->nodes[c->n] = (node){.root = root};
+    return true;
+}
+
+/* Clients and other programs also stop, or miss a leader. They get no node. */
+static bool add_nodes(census *c)
+{
+    log_import *import = c->labels.import;
+    const log_fact *const end = import->facts.at + import->facts.n;
+    bool fits = true;
+    for (; c->n; c->n--)
+        c->labels.at[c->nodes[c->n].root].node = 0;
+    for (int clients = 0; clients < 2 && !c->n; clients++)
+        for (const log_fact *fact = import->facts.at; fact < end; fact++)
+            if (log_is_about_raft(fact) && (clients || fact->kind != FACT_LOST_LEADER))
+                fits &= add_node(c, fact->server);
+    for (const log_fact *fact = import->facts.at; fact < end; fact++)
+        if (node_of(c, fact->server))
+            fits &= add_node(c, fact->peer);
+    return fits || log_refuse(import,
+                              "import one cluster at a time, or join a server's addresses with "
+                              "--server NAME=A,B",
+                              "the logs name more than the limit of %d servers", SIM_NODES_MAX);
+}
+
+static bool talks_to_peer(const log_fact *fact)
+{
+    return fact->kind == FACT_ASKS || fact->kind == FACT_REFUSES ||
+           fact->kind == FACT_REFUSED_BY || fact->kind == FACT_SENDS ||
+           fact->kind == FACT_RECEIVES || fact->kind == FACT_UNREACHABLE ||
+           fact->kind == FACT_REACHABLE || fact->kind == FACT_LOST_LEADER;
+}
+
+static void describe_nodes(census *c)
+{
+    const log_import *import = c->labels.import;
+    c->members = 0;
+    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
+         fact++) {
+        const log_stream *stream = &c->labels.streams[import->parts[fact->part].stream];
+        node *own = &c->nodes[node_of(c, fact->server)];
+        const sim_id peer = node_of(c, fact->peer);
+        if (!own->stream || fact->at_us < own->first_us)
+            own->first_us = fact->at_us;
+        if (!own->stream || fact->at_us > own->last_us)
+            own->last_us = fact->at_us;
+        if (!own->stream || stream->facts_n > own->stream->facts_n)
+            own->stream = stream;
+        own->has_role |= fact->kind <= FACT_CAMPAIGN;
+        own->peers |= peer && talks_to_peer(fact) ? sim_one(peer) : 0;
+        c->members |= peer && fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
+    }
+}
+
+/* Separate logs are taken to be from separate servers. With `proven`, they must overlap in
+ * time. */
+static sim_set possible_twins(const census *c, sim_id id, bool proven)
+{
+    const node *a = &c->nodes[id];
+    sim_set twins = 0;
+    for (sim_id other = 1; other <= c->n; other++) {
+        const node *b = &c->nodes[other];
+        const bool separate_logs =
+            a->stream && b->stream && a->stream->place != b->stream->place &&
+            (!proven || (a->first_us < b->last_us && b->first_us < a->last_us));
+        if (other != id && !separate_logs && !(a->peers & sim_one(other)) &&
+            !(b->peers & sim_one(id)) &&
+            !(c->labels.at[a->root].sorts & c->labels.at[b->root].sorts))
+            twins |= sim_one(other);
+    }
+    return twins;
+}
+
+/* A server that does not log its ID is the only voter that it can be. */
+static bool identify_by_elimination(census *c)
+{
+    for (sim_id id = 1; id <= c->n; id++) {
+        const sim_set left = possible_twins(c, id, true) & c->members;
+        if (c->nodes[id].has_role && !(c->members & sim_one(id)) && sim_count(left) == 1) {
+            log_labels_join(&c->labels, c->nodes[sim_next(left, 0)].root, c->nodes[id].root);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void name_nodes(census *c)
+{
+    static const int choice_of_sort[] = {NAME_ID, NAME_DECLARED, NAME_ADDRESS, NAME_ADDRESS};
+    log_import *import = c->labels.import;
+    const char *choices[LOG_SERVER_SLOTS][NAME_CHOICES] = {{0}};
+    for (uint32_t label = 1; label <= import->labels.n; label++) {
+        const sim_id id = node_of(c, label);
+        const char *text = import->labels.at[label].text;
+        log_server *server = &import->result.servers[id];
+        if (import->labels.at[label].value & 1U << LABEL_GIVEN)
+            choices[id][NAME_GIVEN] = text;
+        if (label > c->labels.logged_n)
+            continue;
+        choices[id][choice_of_sort[c->labels.at[label].sort]] = text;
+        if (server->aliases_n < LOG_ALIASES_MAX)
+            server->aliases[server->aliases_n++] = text;
+    }
+    for (sim_id id = 1; id <= c->n; id++) {
+        const log_stream *stream = c->nodes[id].stream;
+        if (!stream)
+            continue;
+        const log_part *part = &import->parts[stream->part];
+        import->result.servers[id].file = import->files[part->file].name;
+        choices[id][NAME_LAST_RESORT] = log_path_component(import, stream->stem, 0);
+        if (!stream->author.second && (c->labels.split || *part->host)) {
+            choices[id][NAME_PLACE] = choices[id][NAME_LAST_RESORT];
+            choices[id][NAME_FOLDER] = log_path_component(import, stream->stem, 1);
+        }
+    }
+    import->result.servers_n = c->n;
+    log_name_servers(import, choices);
+}
+
+/* Node IDs follow the names, so that the order of the files does not matter. */
+static void sort_nodes(census *c)
+{
+    log_server *servers = c->labels.import->result.servers;
+    for (sim_id id = 1; id <= c->n; id++) {
+        sim_id first = id;
+        for (sim_id other = id; other <= c->n; other++)
+            first =
+                log_name_compare(servers[other].name, servers[first].name) < 0 ? other : first;
+        const log_server server = servers[first];
+        const uint32_t root = c->nodes[first].root;
+        servers[first] = servers[id];
+        servers[id] = server;
+        c->nodes[first] = c->nodes[id];
+        c->nodes[id] = (node){.root = root};
+        c->labels.at[root].node = id;
+    }
+    describe_nodes(c);
+}
+
+/* A word for the node that --server accepts. */
+static const char *word_for(const census *c, sim_id id)
+{
+    const log_server *server = &c->labels.import->result.servers[id];
+    if (server->aliases_n)
+        return server->aliases[0];
+    return c->nodes[id].stream ? c->nodes[id].stream->stem : server->name;
+}
+
+static void report_twins(const census *c)
+{
+    log_import *import = c->labels.import;
+    const log_server *servers = import->result.servers;
+    sim_set mentioned = 0;
+    sim_text names = {0};
+    for (sim_id id = 1, shown = 0; id <= c->n; id++) {
+        const sim_set twins = possible_twins(c, id, false);
+        import->distinct[id] = ~(twins | sim_one(id));
+        if (!twins || mentioned & sim_one(id) || shown++ >= AMBIGUITIES_SHOWN)
+            continue;
+        mentioned |= twins;
+        sim_text_clear(&names);
+        for (sim_id twin = 0; (twin = sim_next(twins, twin));)
+            sim_text_format(&names, "%s%s", names.len ? " or " : "", servers[twin].name);
+        log_warn(import,
+                 "The identity of %s is ambiguous: it may be the same server as %s. No "
+                 "violation between them is reported. "
+                 "Name each server with an option such as --server NAME=%s,%s.",
+                 servers[id].name, names.at, word_for(c, id), word_for(c, sim_next(twins, 0)));
+    }
+    sim_text_free(&names);
+}
+
+/* Also folds the members of a list into its first fact. */
+static void rewrite_facts(const census *c)
+{
+    log_import *import = c->labels.import;
+    log_fact *lists[LOG_SERVER_SLOTS] = {0};
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+        const sim_id server = node_of(c, fact->server), peer = node_of(c, fact->peer);
+        log_fact *list = lists[server];
+        fact->server = server;
+        fact->peer = peer;
+        if (fact->kind == FACT_SELF || (!server && fact->kind != FACT_NEW_CLUSTER)) {
+            fact->kind = FACT_REMOVED;
+        } else if (fact->kind == FACT_MEMBER && list && list->line == fact->line &&
+                   list->part == fact->part) {
+            list->voters |= peer ? sim_one(peer) : 0;
+            fact->kind = FACT_REMOVED;
+        } else if (fact->kind == FACT_MEMBER) {
+            fact->voters = (list ? list->voters : 0) | (peer ? sim_one(peer) : 0);
+            fact->kind = FACT_MEMBERS;
+        }
+        lists[server] = fact->kind == FACT_MEMBERS ? fact : list;
+        import->logged |= server ? sim_one(server) : 0;
+    }
+}
+
+bool log_identify(log_import *import)
+{
+    census c = {0};
+    bool known = log_labels_resolve(&c.labels, import);
+    for (bool joined = known; joined; joined = known && identify_by_elimination(&c)) {
+        known = add_nodes(&c);
+        describe_nodes(&c);
+    }
+    if (known) {
+        name_nodes(&c);
+        sort_nodes(&c);
+        report_twins(&c);
+        rewrite_facts(&c);
+    }
+    log_labels_free(&c.labels);
+    return known;
+}

@@ -1,0 +1,49 @@
+/* log_import.c - runs the stages of an import (see log_import.h and log_facts.h). */
+#include "sim/base/memory.h"
+#include "traces/import/log_facts.h"
+
+#include <stdlib.h>
+
+log_import *log_import_new(const log_options *options)
+{
+    log_import *import = sim_alloc(sizeof *import);
+    import->options = *options;
+    import->matcher = log_matcher_new(options);
+    return import;
+}
+
+bool log_import_finish(log_import *import)
+{
+    if (!log_choose_format(import))
+        return false;
+    log_repair(import);
+    if (!log_identify(import))
+        return false;
+    log_order_histories(import);
+    log_separate_clusters(import);
+    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);)
+        log_remove_doubts(import, cluster);
+    log_sort(&import->facts, log_by_server);
+    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);)
+        log_order_cluster(import, cluster);
+    return log_write_recording(import);
+}
+
+const log_result *log_import_result(const log_import *import)
+{
+    return &import->result;
+}
+
+void log_import_free(log_import *import)
+{
+    log_matcher_free(import->matcher);
+    key_table_free(&import->labels);
+    key_table_free(&import->texts);
+    key_table_free(&import->streams);
+    key_table_free(&import->links);
+    sim_text_free(&import->result.recording);
+    free(import->facts.at);
+    free(import->files);
+    free(import->parts);
+    free(import);
+}

@@ -1,0 +1,88 @@
+/* log_import.h - turns the logs of real servers into a recording (docs/logs.md).
+ *
+ *     log_import *import = log_import_new(&options);
+ *     bool done = log_import_read(import, "s1.log", source) && log_import_finish(import);
+ *     const log_result *result = log_import_result(import);
+ *     log_import_free(import);
+ *
+ * Nothing here opens a file or reads a clock. */
+#ifndef TRACES_IMPORT_LOG_IMPORT_H
+#define TRACES_IMPORT_LOG_IMPORT_H
+#include "traces/import/log_format.h"
+#include "traces/import/log_time.h"
+#include "traces/trace.h"
+
+enum {
+    LOG_FORMATS_MAX = 4,
+    LOG_LINE_BYTES_MAX = 32 << 10,    /* a longer line is skipped */
+    LOG_ENDLESS_LINE_BYTES = 1 << 30, /* a longer line ends the import */
+    LOG_FACTS_MAX = 2000000,
+    LOG_SAMPLES_MAX = 5,
+    LOG_WARNINGS_MAX = 20,
+    LOG_ALIASES_MAX = 8,
+};
+
+typedef struct log_options {              /* everything is borrowed until log_import_free() */
+    log_format *formats[LOG_FORMATS_MAX]; /* the one that fits best is used */
+    uint32_t formats_n;
+    const char *const *servers; /* each is "NAME=WORD,WORD…" */
+    uint32_t servers_n;
+    log_stamp since, until; /* STAMP_NONE: no bound */
+    int year;               /* of the first stamp without one; 0: unknown */
+    int16_t zone_minutes;   /* of stamps without one */
+    bool has_zone;
+    int64_t (*cpu_us)(void); /* limits slow patterns; may be NULL */
+} log_options;
+
+typedef struct log_source {
+    size_t (*read)(void *self, char *to, size_t room); /* fills all the room unless it ends */
+    void *self;
+} log_source;
+
+typedef struct log_sample {
+    const char *file, *text;
+    uint64_t line;
+} log_sample;
+
+typedef struct log_tally { /* of lines, for one format */
+    uint64_t used, without_event, not_understood;
+    log_sample samples[LOG_SAMPLES_MAX]; /* of those that were not understood */
+    uint32_t samples_n;
+} log_tally;
+
+typedef struct log_server {
+    const char *name;
+    const char *aliases[LOG_ALIASES_MAX];
+    uint32_t aliases_n;
+    const char *file;       /* the first with its own lines; NULL if there is none */
+    int64_t clock_shift_us; /* added to its clock */
+} log_server;
+
+typedef struct log_result {
+    sim_text recording;
+    const log_format *format;
+    log_server servers[SIM_NODES_MAX + 1]; /* by node ID */
+    uint32_t servers_n, files_n;
+    uint64_t lines, too_long;
+    log_tally tally;
+    const char *warnings[LOG_WARNINGS_MAX];
+    uint32_t warnings_n;
+    const char *error, *hint; /* NULL unless the input was refused */
+    bool no_raft_line;        /* is the reason for that */
+} log_result;
+
+typedef struct log_import log_import;
+
+log_import *log_import_new(const log_options *options);
+/* Reads one log to its end, and keeps only its facts. False: refused, see the result. */
+bool log_import_read(log_import *import, const char *name, log_source source);
+/* Adds a sentence to the result's warnings. */
+void log_warn(log_import *import, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Makes the recording. False: refused, see the result. */
+bool log_import_finish(log_import *import);
+/* Valid until log_import_free(). */
+const log_result *log_import_result(const log_import *import);
+void log_import_free(log_import *import);
+
+#endif

@@ -1,0 +1,358 @@
+/* log_labels.c - see log_labels.h. */
+#include "traces/import/log_labels.h"
+
+#include "sim/base/memory.h"
+#include "traces/import/log_names.h"
+
+#include <stdlib.h>
+
+enum { PARTNER_DISTANCE_MAX = 64 }; /* facts between two lines about the same event */
+
+uint32_t log_label_root(const log_labels *labels, uint32_t label)
+{
+    for (uint32_t parent; (parent = labels->at[label].parent); label = parent)
+        if (labels->at[parent].parent)
+            labels->at[label].parent = labels->at[parent].parent;
+    return label;
+}
+
+/* `exclusive` has the sorts of which a server has only one label. */
+static void join(log_labels *labels, uint32_t one, uint32_t other, unsigned exclusive)
+{
+    one = log_label_root(labels, one);
+    other = log_label_root(labels, other);
+    if (one == other || labels->at[one].sorts & labels->at[other].sorts & exclusive)
+        return;
+    labels->at[other].parent = one;
+    labels->at[one].sorts |= labels->at[other].sorts;
+}
+
+void log_labels_join(log_labels *labels, uint32_t one, uint32_t other)
+{
+    join(labels, one, other, 1U << LABEL_ID | 1U << LABEL_GIVEN);
+}
+
+static log_stream *stream_of(const log_labels *labels, const log_fact *fact)
+{
+    return &labels->streams[labels->import->parts[fact->part].stream];
+}
+
+static uint8_t sort_of(const key_entry *label)
+{
+    const char *port = strrchr(label->text, ':');
+    if (label->value & 1U << LABEL_IP ||
+        (port && port[1] && !port[1 + strspn(port + 1, "0123456789")]))
+        return *label->text == '[' || !label->text[strspn(label->text, "0123456789.:")]
+                   ? LABEL_IP
+                   : LABEL_HOST;
+    return label->value == 1U << LABEL_NAME ? LABEL_NAME : LABEL_ID;
+}
+
+static void find_streams(log_labels *labels)
+{
+    log_import *import = labels->import;
+    sim_text place = {0};
+    uint32_t first_place = 0;
+    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
+         fact++) {
+        const log_part *part = &import->parts[fact->part];
+        log_stream *stream = stream_of(labels, fact);
+        if (!stream->facts_n++) {
+            const bool is_host =
+                *part->host && !strstr(part->host, ".log") && !strstr(part->host, ".txt");
+            stream->part = fact->part;
+            stream->stem =
+                is_host ? part->host
+                        : log_path_stem(import, *part->host ? part->host
+                                                            : log_file_of(import, fact)->name);
+            const char *title = log_path_component(import, stream->stem, 0);
+            sim_text_clear(&place);
+            sim_text_format(&place, "\n%s\n%s", stream->stem, part->program);
+            stream->place = key_number(&import->labels, place.at, place.len);
+            stream->title = key_number(&import->labels, title, strlen(title));
+        }
+        if (log_is_about_raft(fact)) {
+            first_place = first_place ? first_place : stream->place;
+            labels->split |= stream->place != first_place;
+        }
+    }
+    sim_text_free(&place);
+}
+
+/* ---- --server NAME=WORD,WORD ---- */
+
+static bool give_name(log_labels *labels, uint32_t name, const char *word)
+{
+    log_import *import = labels->import;
+    bool found = false;
+    for (uint32_t label = 1; label <= labels->logged_n; label++) {
+        if (strcmp(import->labels.at[label].text, word) != 0)
+            continue;
+        join(labels, name, label, 1U << LABEL_GIVEN);
+        if (log_label_root(labels, name) != log_label_root(labels, label))
+            return log_refuse(import, "use each word once",
+                              "--server gives '%s' to two servers", word);
+        found = true;
+    }
+    for (log_stream *stream = labels->streams + 1;
+         stream <= labels->streams + import->streams.n; stream++) {
+        if (!stream->stem)
+            continue;
+        const char *file = import->files[import->parts[stream->part].file].name;
+        if (word == file || word == log_path_component(import, file, 0) ||
+            word == stream->stem || word == log_path_component(import, stream->stem, 0)) {
+            stream->author.labels[LABEL_GIVEN] = name;
+            found = true;
+        }
+    }
+    return found ||
+           log_refuse(import,
+                      "write an ID, name, address, host or file exactly as the report shows it",
+                      "--server names '%s', which no Raft line has", word);
+}
+
+static uint32_t given_label(log_import *import, const char *option)
+{
+    return key_number(&import->labels, option, strcspn(option, "="));
+}
+
+static bool give_names(log_labels *labels)
+{
+    log_import *import = labels->import;
+    for (uint32_t i = 0; i < import->options.servers_n; i++) {
+        const char *s = import->options.servers[i];
+        const uint32_t name = given_label(import, s);
+        import->labels.at[name].value |= 1U << LABEL_GIVEN;
+        labels->at[log_label_root(labels, name)].sorts |= 1U << LABEL_GIVEN;
+        for (s += strcspn(s, "="); *s++; s += strcspn(s, ","))
+            if (!give_name(labels, name, log_text(import, s, strcspn(s, ","))))
+                return false;
+    }
+    return true;
+}
+
+/* ---- what the logs link ---- */
+
+static void hear_author(const log_labels *labels, log_author *author, const log_fact *fact)
+{
+    author->restarted |= fact->kind == FACT_START;
+    if (!fact->server)
+        return;
+    const uint8_t sort = labels->at[fact->server].sort;
+    const bool is_address = sort == LABEL_IP || sort == LABEL_HOST;
+    const bool moved = is_address && author->restarted && labels->split; /* as a pod does */
+    if (!author->labels[sort] || moved)
+        author->labels[sort] = fact->server;
+    else if (!author->second && log_label_root(labels, author->labels[sort]) !=
+                                    log_label_root(labels, fact->server))
+        author->second = fact;
+    author->restarted &= !is_address;
+}
+
+/* NULL if lines of several servers are mixed there. */
+static const log_author *author_of(const log_labels *labels, const log_fact *fact)
+{
+    const log_stream *stream = stream_of(labels, fact);
+    if (!stream->author.second)
+        return &stream->author;
+    return stream->interleaved ? NULL : &labels->parts[fact->part];
+}
+
+static void link_authors(log_labels *labels)
+{
+    log_import *import = labels->import;
+    const log_fact *const end = import->facts.at + import->facts.n;
+    for (const log_fact *fact = import->facts.at; fact < end; fact++) {
+        log_stream *stream = stream_of(labels, fact);
+        hear_author(labels, &stream->author, fact);
+        hear_author(labels, &labels->parts[fact->part], fact);
+        stream->interleaved |=
+            labels->parts[fact->part].second || log_file_of(import, fact)->reversed;
+    }
+    for (const log_fact *fact = import->facts.at; fact < end; fact++) {
+        const log_author *author = fact->server ? author_of(labels, fact) : NULL;
+        for (int sort = 0; author && sort < LABEL_SORTS; sort++)
+            if (author->labels[sort] && author->labels[sort] != fact->server)
+                key_number(&import->links,
+                           &(log_link){import->format, author->labels[sort], fact->server},
+                           sizeof(log_link));
+    }
+}
+
+/* An address or name that occurs with two IDs is contested. So is an address with two names. */
+static void note_owner(log_labels *labels, uint32_t owner, uint32_t owned)
+{
+    log_label *label = &labels->at[owned];
+    const uint8_t sort = labels->at[owner].sort;
+    if (sort > LABEL_NAME || label->sort <= sort ||
+        labels->at[log_label_root(labels, owned)].sorts & 1U << LABEL_GIVEN)
+        return;
+    owner = log_label_root(labels, owner);
+    if (label->linked[sort] && label->linked[sort] != owner) {
+        label->contested = true;
+        label->sorts = 0;
+    }
+    label->linked[sort] = owner;
+}
+
+static void join_links(log_labels *labels)
+{
+    const key_table *links = &labels->import->links;
+    for (int joins = 0; joins < 2; joins++) {
+        for (uint32_t i = 1; i <= links->n; i++) {
+            log_link link;
+            memcpy(&link, links->at[i].text, sizeof link);
+            if (link.format != labels->import->format)
+                continue;
+            if (!joins) {
+                note_owner(labels, link.one, link.other);
+                note_owner(labels, link.other, link.one);
+            } else if (!labels->at[link.one].contested && !labels->at[link.other].contested) {
+                log_labels_join(labels, link.one, link.other);
+            }
+        }
+    }
+}
+
+/* ---- lines that do not name their server ---- */
+
+static uint32_t label_of_author(const log_labels *labels, const log_author *author)
+{
+    for (int sort = 0; author && sort < LABEL_SORTS; sort++)
+        if (author->labels[sort] && !labels->at[author->labels[sort]].contested)
+            return author->labels[sort];
+    return 0;
+}
+
+/* A rotated file belongs to the server of its sibling files. "s1.log" belongs to "s1". */
+static void join_places(log_labels *labels)
+{
+    const log_stream *const end = labels->streams + labels->import->streams.n + 1;
+    for (const log_stream *stream = labels->streams; stream < end; stream++) {
+        const uint32_t writer =
+            stream->author.second
+                ? UINT32_MAX
+                : log_label_root(labels, label_of_author(labels, &stream->author));
+        uint32_t *known = &labels->at[stream->place].writer;
+        if (writer)
+            *known = *known && *known != writer ? UINT32_MAX : writer;
+    }
+    for (const log_stream *stream = labels->streams; stream < end; stream++) {
+        const uint32_t writer = labels->at[stream->place].writer;
+        if (!stream->stem || writer == UINT32_MAX)
+            continue;
+        if (writer)
+            join(labels, writer, stream->place, 0);
+        if (stream->title <= labels->logged_n && !labels->at[stream->title].contested)
+            join(labels, stream->title, stream->place, UINT8_MAX);
+    }
+}
+
+/* A start precedes its server's line about being a follower, and a won election precedes its
+ * server's line about leading. Returns the server of that second line, or 0. */
+static uint32_t partner_of(const log_labels *labels, log_fact *fact, bool *claimed)
+{
+    const log_facts all = labels->import->facts;
+    const size_t from = (size_t)(fact - all.at);
+    for (size_t i = from; i < all.n && i < from + PARTNER_DISTANCE_MAX; i++) {
+        const log_fact *other = &all.at[i];
+        if (other->kind == (fact->kind == FACT_START ? FACT_FOLLOWER : FACT_LEADER) &&
+            other->server && !other->has_term && !claimed[i] &&
+            stream_of(labels, other) == stream_of(labels, fact) &&
+            llabs(other->at_us - fact->at_us) <= LOG_SECOND) {
+            claimed[i] = true;
+            return other->server;
+        }
+    }
+    return 0;
+}
+
+static uint32_t server_of(const log_labels *labels, log_fact *fact, bool *claimed)
+{
+    const log_stream *stream = stream_of(labels, fact);
+    const uint32_t author = label_of_author(labels, author_of(labels, fact));
+    if (fact->server && !labels->at[fact->server].contested)
+        return fact->server;
+    if (stream->author.labels[LABEL_GIVEN])
+        return stream->author.labels[LABEL_GIVEN];
+    if (!stream->author.second) {
+        fact->guessed_server =
+            !labels->split || (!author && labels->at[stream->place].writer == UINT32_MAX);
+        return author ? author : stream->place;
+    }
+    if (author && labels->import->parts[fact->part].has_process)
+        return author;
+    const uint32_t partner = fact->kind == FACT_START || fact->kind == FACT_LEADER
+                                 ? partner_of(labels, fact, claimed)
+                                 : 0;
+    fact->guessed_server = !partner;
+    if (partner)
+        return partner;
+    return author ? author : fact->server;
+}
+
+static void assign_servers(log_labels *labels)
+{
+    log_import *import = labels->import;
+    bool *claimed = sim_alloc(import->facts.n + 1);
+    const log_fact *first = NULL, *last = NULL;
+    size_t lines = 0;
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+        fact->server = fact->kind == FACT_NEW_CLUSTER
+                           ? 0
+                           : log_label_root(labels, server_of(labels, fact, claimed));
+        fact->peer = log_label_root(labels, fact->peer);
+        if (fact->server || !log_is_about_raft(fact))
+            continue;
+        lines += !last || last->line != fact->line || last->part != fact->part;
+        first = first ? first : fact;
+        last = fact;
+    }
+    if (first)
+        log_warn(import,
+                 "The server of %zu line%s is ambiguous, such as %s: the file mixes several "
+                 "servers. Such lines are left out. "
+                 "Give each server its own file or prefix. If the file is from one server, add "
+                 "--server NAME=%s.",
+                 lines, sim_plural(lines), log_place(import, first),
+                 log_file_of(import, first)->name);
+    import->result.tally.used -= lines;
+    free(claimed);
+}
+
+bool log_labels_resolve(log_labels *labels, log_import *import)
+{
+    *labels =
+        (log_labels){import, .logged_n = import->labels.n,
+                     .streams = sim_alloc((import->streams.n + 1) * sizeof *labels->streams),
+                     .parts = sim_alloc((import->parts_n + 1) * sizeof *labels->parts)};
+    find_streams(labels);
+    for (uint32_t i = 0; i < import->options.servers_n; i++)
+        given_label(import, import->options.servers[i]);
+    labels->at = sim_alloc((import->labels.n + 1) * sizeof *labels->at);
+    for (uint32_t i = 1; i <= import->labels.n; i++) {
+        labels->at[i].sort =
+            i <= labels->logged_n ? sort_of(&import->labels.at[i]) : LABEL_SORTS;
+        labels->at[i].sorts = (uint8_t)(i <= labels->logged_n ? 1U << labels->at[i].sort : 0);
+    }
+    if (!give_names(labels))
+        return false;
+    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
+         fact++)
+        if (fact->server && stream_of(labels, fact)->author.labels[LABEL_GIVEN] &&
+            labels->at[fact->server].sort != LABEL_ID)
+            log_labels_join(labels, stream_of(labels, fact)->author.labels[LABEL_GIVEN],
+                            fact->server);
+    link_authors(labels);
+    join_links(labels);
+    join_places(labels);
+    assign_servers(labels);
+    return true;
+}
+
+void log_labels_free(log_labels *labels)
+{
+    free(labels->at);
+    free(labels->streams);
+    free(labels->parts);
+}

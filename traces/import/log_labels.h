@@ -1,0 +1,48 @@
+/* log_labels.h - decides which IDs, names, addresses and streams belong together. */
+#ifndef TRACES_IMPORT_LOG_LABELS_H
+#define TRACES_IMPORT_LOG_LABELS_H
+#include "traces/import/log_facts.h"
+
+typedef struct log_label {
+    uint32_t parent; /* towards the root, which stands for the server; 0 at the root */
+    uint32_t linked[LABEL_IP]; /* an ID and a name that it occurs with */
+    uint32_t writer; /* of a place: the server that writes there; UINT32_MAX: several */
+    uint8_t sort;    /* LABEL_SORTS: a place, which is a host or a rotated file */
+    uint8_t sorts;   /* of a root: a bit for the sort of each of its labels */
+    bool contested;  /* several servers use it, so it identifies none */
+    sim_id node;     /* of a root; the caller's */
+} log_label;
+
+typedef struct log_author { /* what the lines of a stream or part call their own server */
+    uint32_t labels[LABEL_SORTS];
+    const log_fact *second; /* the first line that names a second server, or NULL */
+    bool restarted;         /* since it last gave its address */
+} log_author;
+
+typedef struct log_stream {
+    log_author author;
+    const char *stem;      /* its host, or its path without extension; NULL: it has no facts */
+    uint32_t part;         /* its first */
+    uint32_t place, title; /* labels: of its stem and program, and of the stem's last word */
+    size_t facts_n;
+    bool interleaved; /* even one of its parts has lines of several servers */
+} log_stream;
+
+typedef struct log_labels {
+    log_import *import;
+    log_label *at;     /* by label */
+    uint32_t logged_n; /* the labels up to this one come from the logs */
+    log_stream *streams;
+    log_author *parts;
+    bool split; /* the input has several streams, so each probably belongs to one server */
+} log_labels;
+
+/* Replaces the labels in all facts by roots, and finds the server of facts that name none.
+ * False: a --server option was refused. In both cases, call log_labels_free(). */
+bool log_labels_resolve(log_labels *labels, log_import *import);
+uint32_t log_label_root(const log_labels *labels, uint32_t label);
+/* Makes two servers one, unless they have different IDs or different given names. */
+void log_labels_join(log_labels *labels, uint32_t one, uint32_t other);
+void log_labels_free(log_labels *labels);
+
+#endif

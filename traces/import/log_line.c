@@ -1,0 +1,205 @@
+/* log_line.c - see log_line.h. */
+#include "traces/import/log_line.h"
+
+#include "sim/base/input.h"
+#include "traces/import/json_log.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define ISO_TIME "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,}+(?:Z|[-+][\\d:]++)"
+#define NO_LEVEL "(?!(?i:trace|debug|info|notice|warn|warning|error|fatal)\\b)"
+
+enum { PREFIXES_MAX = 4, STAMP_COLUMN_MAX = 40, HOST_BYTES_MAX = 100 };
+
+static const char prefixes[] =
+    /* journald and syslog */
+    "^(?:(?<time>[^\\s\\d]{3,5} +\\d\\d? [\\d:.]{8,}+|\\w{3} [\\d-]{10} [\\d:]{8} \\S+|\\[ "
+    "*\\d+\\.\\d+\\]) " NO_LEVEL
+    "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\])?:"
+    "|(?<time>" ISO_TIME "|\\d{10}\\.\\d+) " NO_LEVEL "(?<host>[\\w.-]++) "
+    "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:(?= \\[?\\d{4}| \\{))"
+    /* Docker Compose */
+    "|" NO_LEVEL "(?<host>[A-Za-z][\\w.@-]*+) *\\|"
+    /* kubectl logs --prefix, and stern */
+    "|\\[pod/(?<host>[^/\\s]++)/(?<program>[^\\]\\s]++)\\]"
+    "|(?<host>[a-z][a-z\\d.]*+-[a-z\\d.-]++) (?<program>[a-z][a-z\\d-]*+)(?= \\[?\\d{4}[-/]| "
+    "\\{\")"
+    /* any host before the server's date */
+    "|\\[?" NO_LEVEL "(?!raft\\b)(?<host>[A-Za-z][\\w.-]*[\\d-][\\w.-]*+)(?<!\\.log)[\\]:]?(?=["
+                     " \\t]+\\[?\\d{4}[-/]\\d\\d[-/])"
+    /* grep in several files */
+    "|(?<host>[\\w./-]+\\.(?:log|txt|out)[\\w.-]*+):(?:\\d+:(?!\\d\\d:\\d\\d\\b))?"
+    /* the container runtime's files, and --timestamps */
+    "|(?<time>" ISO_TIME ") (?:std(?:out|err) [FP] |(?= *(?:raft)?\\[?\\d{4}[-/]|\\{\"))"
+    ")";
+
+void log_line_init(log_line *line)
+{
+    *line = (log_line){.prefix = log_pattern_new(prefixes, NULL), .stamp = log_stamp_pattern()};
+}
+
+void log_line_free(log_line *line)
+{
+    log_pattern_free(line->prefix);
+    log_pattern_free(line->stamp);
+    for (size_t i = 0; i < LOG_LINE_LAYERS_MAX; i++)
+        sim_text_free(&line->layers[i]);
+    sim_text_free(&line->flat);
+    sim_arena_free(&line->arena);
+}
+
+static log_span after(log_span text, const char *place)
+{
+    return (log_span){place, text.len - (size_t)(place - text.at)};
+}
+
+static log_span trimmed(log_span text)
+{
+    while (text.len && isspace((uint8_t)*text.at))
+        text = after(text, text.at + 1);
+    while (text.len && isspace((uint8_t)text.at[text.len - 1]))
+        text.len--;
+    return text;
+}
+
+/* Copies the text without color codes, NUL bytes and unusual spaces. */
+static log_span cleaned(log_span text, sim_text *copy)
+{
+    uint8_t unusual = 0;
+    sim_text_clear(copy);
+    sim_text_add(copy, text.at, text.len);
+    for (size_t i = 0; i < text.len; i++)
+        unusual |= (int8_t)text.at[i] < ' ';
+    char *s = copy->at;
+    if (!unusual)
+        return trimmed((log_span){s, text.len});
+    size_t kept = 0;
+    for (size_t i = 0; i < text.len; i++) {
+        if (s[i] == '\033' && s[i + 1] == '[')
+            i += 2 + strspn(s + i + 2, "0123456789;:?");
+        else if (s[i])
+            s[kept++] = s[i];
+    }
+    return trimmed((log_span){s, sim_spaces_normalize(s, kept)});
+}
+
+static void set_if_present(log_span *to, log_span value)
+{
+    if (value.len)
+        *to = value;
+}
+
+static void remove_prefixes(log_line *line)
+{
+    for (int i = 0;
+         i < PREFIXES_MAX && log_pattern_match(line->prefix, line->text, 0) == LOG_MATCH; i++) {
+        set_if_present(&line->host, log_pattern_group(line->prefix, "host"));
+        set_if_present(&line->program, log_pattern_group(line->prefix, "program"));
+        set_if_present(&line->process, log_pattern_group(line->prefix, "process"));
+        set_if_present(&line->outer_time, log_pattern_group(line->prefix, "time"));
+        line->text =
+            trimmed(after(line->text, line->text.at + log_pattern_matched(line->prefix).len));
+    }
+}
+
+/* A host column is one word after a tab or several blanks. It follows a sentence or JSON, which
+ * distinguishes it from the last field of a tabular log. */
+static void remove_host_column(log_line *line)
+{
+    const char *s = line->text.at;
+    size_t start = line->text.len;
+    bool only_digits = true;
+    for (; start && (isalnum((uint8_t)s[start - 1]) || strchr("._-", s[start - 1])); start--)
+        only_digits &= isdigit((uint8_t)s[start - 1]) != 0;
+    if (only_digits || start < 2 || line->text.len - start > HOST_BYTES_MAX ||
+        (s[start - 1] != '\t' && memcmp(s + start - 2, "  ", 2) != 0))
+        return;
+    const log_span rest = trimmed((log_span){s, start});
+    size_t blanks = 0;
+    for (size_t i = rest.len; i > 1 && s[i - 1] != '\t'; i--)
+        blanks += s[i - 1] == ' ' && s[i - 2] != ' ';
+    if (blanks >= 3 || s[rest.len - 1] == '}') {
+        line->host = after(line->text, s + start);
+        line->text = rest;
+    }
+}
+
+/* If a JSON object ends the text, writes the text with that object flattened to line->flat. */
+static bool flatten(log_line *line, json_log *record)
+{
+    const log_span text = line->text;
+    const char *open =
+        text.len && text.at[text.len - 1] == '}' ? memchr(text.at, '{', text.len) : NULL;
+    if (!open || (open > text.at && !isblank((uint8_t)open[-1]) && open[-1] != ':'))
+        return false;
+    const log_span object = after(text, open);
+    const log_span before = trimmed((log_span){text.at, text.len - object.len});
+    sim_text_clear(&line->flat);
+    sim_text_add(&line->flat, before.at, before.len);
+    if (before.len)
+        sim_text_put(&line->flat, before.at[before.len - 1] == ':' ? " " : ": ");
+    if (json_log_length(object) != object.len ||
+        !json_log_flatten(object, &line->arena, record, &line->flat))
+        return false;
+    if (record->has_message || !before.len) {
+        set_if_present(record->is_envelope ? &line->outer_time : &line->json_time,
+                       (log_span){record->time, strlen(record->time)});
+        set_if_present(&line->host, (log_span){record->host, strlen(record->host)});
+        set_if_present(&line->process, (log_span){record->process, strlen(record->process)});
+    }
+    return true;
+}
+
+size_t log_line_read(log_line *line, log_span raw)
+{
+    const size_t first = raw.len && *raw.at == '{' ? json_log_length(raw) : 0;
+    const log_span rest = trimmed(after(raw, raw.at + first));
+    if (first && rest.len && *rest.at == '{')
+        raw.len = (size_t)(rest.at - raw.at);
+    sim_arena_clear(&line->arena);
+    line->host = line->program = line->process = (log_span){"", 0};
+    line->outer_time = line->json_time = line->host;
+    line->text = cleaned(raw, &line->layers[0]);
+    remove_host_column(line);
+    json_log record = {.is_envelope = true};
+    for (size_t layer = 1; layer < LOG_LINE_LAYERS_MAX && record.is_envelope; layer++) {
+        remove_prefixes(line);
+        if (!flatten(line, &record))
+            break;
+        line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
+    }
+    return raw.len;
+}
+
+static log_stamp stamp_in_field(log_line *line, log_span field)
+{
+    log_span where;
+    const log_stamp epoch = log_stamp_of_epoch(field);
+    return epoch.form || !field.len ? epoch : log_stamp_find(line->stamp, field, &where);
+}
+
+/* The server's own stamp is closer to the event, so the collector's must say more to win. */
+static log_stamp better(log_stamp own, log_stamp outer)
+{
+    return 2 * outer.form + outer.has_zone > 2 * own.form + own.has_zone ? outer : own;
+}
+
+log_stamp log_line_stamp(log_line *line, log_span *message)
+{
+    const log_stamp json = stamp_in_field(line, line->json_time);
+    log_stamp best = better(json, stamp_in_field(line, line->outer_time));
+    *message = line->text;
+    for (int i = 0; i < 2 && !json.form; i++) { /* an unknown collector may add a stamp */
+        log_span where;
+        const log_stamp own = log_stamp_find(line->stamp, *message, &where);
+        const bool leads = where.at - message->at <= STAMP_COLUMN_MAX;
+        if (!own.form || (best.form && !leads))
+            break;
+        best = better(own, best);
+        const log_span rest = after(*message, where.at + where.len);
+        if (leads && rest.len)
+            *message = trimmed(after(rest, rest.at + (strchr("]\"", *rest.at) != NULL)));
+    }
+    return best;
+}

@@ -1,0 +1,27 @@
+/* log_line.h - separates a server's own line from what collectors and terminals added to it. */
+#ifndef TRACES_IMPORT_LOG_LINE_H
+#define TRACES_IMPORT_LOG_LINE_H
+#include "sim/base/arena.h"
+#include "traces/import/log_time.h"
+
+enum { LOG_LINE_LAYERS_MAX = 3 }; /* JSON in JSON */
+
+/* One value serves for all lines. Its spans are valid until the next log_line_read(). */
+typedef struct log_line {
+    log_span text; /* what patterns see */
+    log_span host, program, process;
+    log_span outer_time, json_time;
+    log_pattern *prefix, *stamp;
+    sim_text layers[LOG_LINE_LAYERS_MAX], flat;
+    sim_arena arena;
+} log_line;
+
+void log_line_init(log_line *line);
+void log_line_free(log_line *line);
+/* Takes a line without its newline. Returns the bytes used, which are fewer than all if another
+ * JSON record follows in the same line. */
+size_t log_line_read(log_line *line, log_span raw);
+/* Returns the line's time. *message is the text without a leading time stamp. */
+log_stamp log_line_stamp(log_line *line, log_span *message);
+
+#endif

@@ -1,0 +1,151 @@
+/* log_pattern.c - see log_pattern.h. */
+#include "traces/import/log_pattern.h"
+
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#define PCRE2_CODE_UNIT_WIDTH 8
+#include <pcre2.h>
+
+enum { HEAP_KIB_MAX = 32 << 10, USES_BEFORE_JIT = 20 };
+
+struct log_pattern {
+    pcre2_code *code;
+    pcre2_match_data *match;
+    pcre2_match_context *limits;
+    const char *subject;
+    uint64_t uses;
+};
+
+log_pattern *log_pattern_new(const char *source, log_pattern_error *error)
+{
+    int problem;
+    size_t offset;
+    pcre2_code *code = pcre2_compile((PCRE2_SPTR)source, PCRE2_ZERO_TERMINATED,
+                                     PCRE2_DUPNAMES | PCRE2_NEVER_UTF, &problem, &offset, NULL);
+    if (!code) {
+        assert(error);
+        error->offset = offset;
+        pcre2_get_error_message(problem, (PCRE2_UCHAR *)error->text, sizeof error->text);
+        return NULL;
+    }
+    log_pattern *pattern = sim_alloc(sizeof *pattern);
+    pattern->code = code;
+    pattern->match = pcre2_match_data_create_from_pattern(code, NULL);
+    pattern->limits = pcre2_match_context_create(NULL);
+    assert(pattern->match && pattern->limits);
+    pcre2_set_match_limit(pattern->limits, LOG_PATTERN_STEPS_MAX);
+    pcre2_set_heap_limit(pattern->limits, HEAP_KIB_MAX);
+    return pattern;
+}
+
+void log_pattern_free(log_pattern *pattern)
+{
+    if (!pattern)
+        return;
+    pcre2_match_context_free(pattern->limits);
+    pcre2_match_data_free(pattern->match);
+    pcre2_code_free(pattern->code);
+    free(pattern);
+}
+
+log_outcome log_pattern_match(log_pattern *pattern, log_span text, size_t from)
+{
+    if (++pattern->uses == USES_BEFORE_JIT) /* if this fails, PCRE2 keeps interpreting */
+        pcre2_jit_compile(pattern->code, PCRE2_JIT_COMPLETE);
+    pattern->subject = text.at;
+    int result = pcre2_match(pattern->code, (PCRE2_SPTR)text.at, text.len, from, 0,
+                             pattern->match, pattern->limits);
+    if (result == PCRE2_ERROR_JIT_STACKLIMIT)
+        result = pcre2_match(pattern->code, (PCRE2_SPTR)text.at, text.len, from, PCRE2_NO_JIT,
+                             pattern->match, pattern->limits);
+    if (result == PCRE2_ERROR_NOMATCH)
+        return LOG_NO_MATCH;
+    return result > 0 ? LOG_MATCH : LOG_TOO_EXPENSIVE;
+}
+
+static log_span numbered_group(const log_pattern *pattern, size_t number)
+{
+    const size_t *ends = pcre2_get_ovector_pointer(pattern->match) + 2 * number;
+    if (ends[0] == PCRE2_UNSET || ends[1] < ends[0])
+        return (log_span){pattern->subject, 0};
+    return (log_span){pattern->subject + ends[0], ends[1] - ends[0]};
+}
+
+log_span log_pattern_matched(const log_pattern *pattern)
+{
+    return numbered_group(pattern, 0);
+}
+
+log_span log_pattern_group(const log_pattern *pattern, const char *name)
+{
+    PCRE2_SPTR row;
+    PCRE2_SPTR last;
+    const int step =
+        pcre2_substring_nametable_scan(pattern->code, (PCRE2_SPTR)name, &row, &last);
+    for (; step > 0 && row <= last; row += step) {
+        const log_span group = numbered_group(pattern, (size_t)row[0] << 8 | row[1]);
+        if (group.len)
+            return group;
+    }
+    return (log_span){"", 0};
+}
+
+bool log_pattern_has_group(const log_pattern *pattern, const char *name)
+{
+    return pcre2_substring_number_from_name(pattern->code, (PCRE2_SPTR)name) !=
+           PCRE2_ERROR_NOSUBSTRING;
+}
+
+/* Returns the closing bracket of the character class that opens at s. */
+static const char *class_end(const char *s)
+{
+    for (s += s[1] == '^' ? 2 : 1, s += *s == ']'; *s != ']'; s++)
+        s += *s == '\\';
+    return s;
+}
+
+/* Whether the pattern has syntax that changes how the rest of it is read. */
+static bool is_unusual(const char *source)
+{
+    for (const char *s = source; (s = strstr(s, "(?")); s++)
+        if (strchr("x#C", s[2 + strspn(s + 2, "imnsJU^-")]))
+            return true;
+    return strstr(source, "\\Q") || strstr(source, "\\E") || strstr(source, "\\c") ||
+           strstr(source, "(*") || (strstr(source, "[:") && strstr(source, ":]"));
+}
+
+void log_pattern_literal(const char *source, sim_text *out)
+{
+    sim_text run = {0};
+    int depth = 0;
+    sim_text_clear(out);
+    for (const char *s = is_unusual(source) ? "" : source; *s; s++) {
+        const bool escaped = *s == '\\';
+        s += escaped;
+        const bool special = escaped ? isalnum((uint8_t)*s) : strchr("()[{|.^$?*+", *s) != NULL;
+        if (special && !depth && (escaped ? !strchr("bBdDsSwWAzZhKt", *s) : *s == '|')) {
+            sim_text_clear(out);
+            break;
+        }
+        if (special || depth || (s[1] && strchr("?*{", s[1])))
+            sim_text_clear(&run);
+        else
+            sim_text_char(&run, *s);
+        if (run.len > out->len) {
+            sim_text_clear(out);
+            sim_text_put(out, run.at);
+        }
+        if (escaped)
+            continue;
+        depth += (*s == '(') - (*s == ')');
+        if (*s == '[')
+            s = class_end(s);
+        else if (*s == '{')
+            s += strspn(s + 1, "0123456789, }");
+    }
+    sim_text_free(&run);
+}

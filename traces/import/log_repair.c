@@ -1,0 +1,188 @@
+/* log_repair.c - undoes what happened to a file: incomplete stamps, cut lines, reversed order.
+ */
+#include "sim/base/memory.h"
+#include "traces/import/log_facts.h"
+
+#include <stdlib.h>
+
+enum { TERM_STEP_MAX = 10 }; /* that is plausible from one line to the next */
+enum { COMMON_YEAR = 2002, LEAP_YEAR = 2004, ANY_DAY = 12000 }; /* for logs without a date */
+
+/* Chooses the zone for stamps without one. Returns the local time of the most complete stamp.
+ */
+static int64_t choose_calendar(log_import *import)
+{
+    log_options *options = &import->options;
+    log_stamp best = {0};
+    for (size_t i = 0; i < import->facts.n; i++) {
+        const log_stamp stamp = import->facts.at[i].stamp;
+        best = stamp.form > best.form ? stamp : best;
+        if (stamp.has_zone && !options->has_zone) {
+            options->has_zone = true;
+            options->zone_minutes = stamp.zone_minutes;
+        }
+    }
+    import->stamp_form = best.form;
+    if (best.form == STAMP_NO_YEAR && options->year) {
+        import->stamp_form = STAMP_FULL;
+        return log_stamp_in_year(best, options->year);
+    }
+    /* The year is not shown. It is a leap year only if a line needs that. */
+
+    for (size_t i = 0; best.form == STAMP_NO_YEAR && i < import->facts.n; i++)
+        if (log_stamp_is_leap_day(import->facts.at[i].stamp))
+            return log_stamp_near(best,
+                                  log_stamp_in_year(import->facts.at[i].stamp, LEAP_YEAR));
+    if (best.form == STAMP_TIME)
+        return best.us + ANY_DAY * LOG_DAY;
+    return best.form == STAMP_NO_YEAR ? log_stamp_in_year(best, COMMON_YEAR) : best.us;
+}
+
+/* A line without a stamp takes the time of the line before it. */
+static void complete_stamps(const log_import *import, log_facts file, int64_t local_us)
+{
+    log_stamp latest = {0};
+    for (size_t i = 0; i < file.n && !latest.form; i++)
+        latest = file.at[i].stamp;
+    for (log_fact *fact = file.at; fact < file.at + file.n; fact++) {
+        latest = fact->stamp.form ? fact->stamp : latest;
+        local_us = log_stamp_near(latest, local_us);
+        fact->at_us = fact->stamp.us =
+            local_us -
+            LOG_MINUTE * (latest.has_zone ? latest.zone_minutes : import->options.zone_minutes);
+    }
+}
+
+static bool is_fragment(const char *text, const char *whole)
+{
+    return strlen(text) < strlen(whole) && strstr(whole, text);
+}
+
+/* Whether a label occurs only in this line, and is a fragment of another label. */
+static bool is_cut_label(const log_import *import, const log_fact *fact, uint32_t label)
+{
+    bool fragment = false;
+    for (uint32_t i = 1; label && i <= import->labels.n; i++)
+        fragment |= is_fragment(import->labels.at[label].text, import->labels.at[i].text);
+    for (size_t i = 0; fragment && i < import->facts.n; i++) {
+        const log_fact *other = &import->facts.at[i];
+        fragment = (other->server != label && other->peer != label) ||
+                   (other->part == fact->part && other->line == fact->line);
+    }
+    return fragment;
+}
+
+/* The same for the host in the line's prefix or last column. */
+static bool is_cut_host(const log_import *import, log_facts file, const log_fact *fact)
+{
+    const log_part *part = &import->parts[fact->part];
+    bool fragment = false;
+    for (const log_fact *other = file.at; other < file.at + file.n; other++) {
+        if (import->parts[other->part].stream == part->stream && other->line != fact->line)
+            return false;
+        fragment = fragment || is_fragment(part->host, import->parts[other->part].host);
+    }
+    return fragment;
+}
+
+/* "term 1" may be the rest of "term 12". */
+static bool is_cut_term(const log_import *import, const log_fact *fact)
+{
+    uint64_t own = 0, highest = 0;
+    for (const log_fact *other = import->facts.at; other < import->facts.at + import->facts.n;
+         other++) {
+        highest = other->term > highest ? other->term : highest;
+        if (other->has_term && other->part == fact->part && other->line < fact->line &&
+            (other->server == fact->server || !other->server || !fact->server))
+            own = other->term;
+    }
+    if (fact->term < own && log_file_of(import, fact)->unterminated)
+        return true;
+    const uint64_t expected = own ? own : highest;
+    const uint64_t step = log_file_of(import, fact)->unterminated ? TERM_STEP_MAX : 1;
+    for (uint64_t low = expected / 10, high = (expected + step) / 10; high;
+         low /= 10, high /= 10)
+        if (fact->term < expected && fact->term >= low && fact->term <= high)
+            return true;
+    return false;
+}
+
+static bool is_cut(const log_import *import, log_facts file, const log_fact *fact)
+{
+    if (!fact->server && is_cut_host(import, file, fact))
+        return true;
+    if (fact->line == 1 && fact->server_begins_line && is_cut_label(import, fact, fact->server))
+        return true;
+    return fact->line == log_file_of(import, fact)->lines &&
+           ((fact->has_term && fact->term_ends_line && is_cut_term(import, fact)) ||
+            (fact->label_ends_line && (is_cut_label(import, fact, fact->peer) ||
+                                       is_cut_label(import, fact, fact->server))));
+}
+
+static void remove_line_if_cut(log_import *import, log_facts file, uint64_t line)
+{
+    const log_fact *cut = NULL;
+    for (const log_fact *fact = file.at; fact < file.at + file.n && !cut; fact++)
+        if (fact->line == line && fact->kind < FACT_MEMBER && is_cut(import, file, fact))
+            cut = fact;
+    if (!cut)
+        return;
+    log_warn(import, "%s seems to be cut, and is left out.", log_place(import, cut));
+    import->result.tally.used--;
+    for (log_fact *fact = file.at; fact < file.at + file.n; fact++)
+        fact->kind = fact->line == line ? FACT_REMOVED : fact->kind;
+}
+
+/* Log viewers and `journalctl -r` put the newest line first. */
+static bool is_newest_first(const log_import *import, log_facts file)
+{
+    key_table latest = {0};
+    size_t forward = 0, back = 0;
+    for (uint32_t i = 0; i < file.n; i++) {
+        const log_fact *fact = &file.at[i];
+        uint32_t *previous =
+            key_value(&latest, import->parts[fact->part].stream, fact->server, 0);
+        if (*previous) {
+            const log_fact *old = &file.at[*previous - 1];
+            back += fact->at_us < old->at_us;
+            forward +=
+                fact->at_us > old->at_us ||
+                (log_states_term(fact) && log_states_term(old) && fact->term > old->term);
+        }
+        *previous = i + 1;
+    }
+    key_table_free(&latest);
+    return back > 2 * forward;
+}
+
+/* The facts of one line keep their order. */
+static void reverse_lines(log_facts file)
+{
+    uint64_t order = file.at[0].order;
+    for (size_t end = file.n, start; end; end = start) {
+        for (start = end; start && file.at[start - 1].line == file.at[end - 1].line;)
+            start--;
+        for (size_t i = start; i < end; i++)
+            file.at[i].order = order++;
+    }
+}
+
+void log_repair(log_import *import)
+{
+    const int64_t reference_us = choose_calendar(import);
+    const log_fact *const end = import->facts.at + import->facts.n;
+    for (log_facts facts = {import->facts.at, 0}; (facts.at += facts.n) < end;) {
+        log_file *file = log_file_of(import, facts.at);
+        for (facts.n = 0;
+             facts.at + facts.n < end && log_file_of(import, facts.at + facts.n) == file;)
+            facts.n++;
+        complete_stamps(import, facts, reference_us);
+        file->reversed = is_newest_first(import, facts);
+        remove_line_if_cut(import, facts, 1);
+        if (file->reversed)
+            reverse_lines(facts);
+        if (!file->reversed || file->unterminated)
+            remove_line_if_cut(import, facts, file->lines);
+    }
+    log_sort(&import->facts, log_by_order);
+}

@@ -1,0 +1,173 @@
+/* log_time.c - see log_time.h. */
+#include "traces/import/log_time.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MONTHS "Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec"
+#define YEAR   "(?<year>19[7-9]\\d|2[01]\\d\\d)"
+enum { LEAP_YEAR = 2000 };
+
+log_pattern *log_stamp_pattern(void)
+{
+    return log_pattern_new(
+        "(?<!\\d)(?:" YEAR "[-/.](?<month>\\d\\d)[-/.](?<day>\\d\\d)[T _\\t-]"
+        "|(?<day>\\d\\d?)[-/ ](?<name>" MONTHS ")[-/ ]" YEAR "[ :]"
+        "|(?<name>" MONTHS ")[a-z]* +(?<day>\\d\\d?)(?:st|nd|rd|th)?,? (?:" YEAR ",? (?:@ )?)?"
+        "|\\b[IWEF]" YEAR "?(?<month>\\d\\d)(?<day>\\d\\d) )?" /* klog and glog */
+        "(?<hour>[01]?\\d|2[0-3]):(?<minute>[0-5]\\d):(?<second>[0-5]\\d|60)"
+        "(?:[.,](?<fraction>\\d+))?(?: (?<half>[AP])M)?"
+        "(?:(?<zone>Z|[-+]\\d\\d(?::?\\d\\d)?)| (?<zone>UTC|GMT|[-+]\\d\\d:?\\d\\d)\\b)?"
+        "|^\\[?(?<epoch>1\\d{9}(?:\\.\\d+|(?:\\d{3}){0,3})|1\\.\\d+e\\+09)[\\]\\s]",
+        NULL);
+}
+
+/* The first `digits` digits as a number. Zeros fill a shorter text, and a point is skipped. */
+static int64_t leading_digits(log_span text, size_t digits)
+{
+    int64_t value = 0;
+    for (size_t i = 0; digits; digits--) {
+        i += i < text.len && text.at[i] == '.';
+        value = 10 * value +
+                (i < text.len && isdigit((uint8_t)text.at[i]) ? text.at[i++] - '0' : 0);
+    }
+    return value;
+}
+
+static int number_in(const log_pattern *pattern, const char *group)
+{
+    const log_span text = log_pattern_group(pattern, group);
+    return (int)leading_digits(text, text.len);
+}
+
+/* Counts years from March, so that a leap day is the last day of its year. */
+static int64_t date_us(int year, int month, int day)
+{
+    year -= month <= 2;
+    const int day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
+    return (365 * year + year / 4 - year / 100 + year / 400 + day_of_year - 719468) * LOG_DAY;
+}
+
+bool log_zone_read(log_span text, int16_t *minutes)
+{
+    const char *s = text.at;
+    *minutes = 0;
+    if (text.len < 3 || (*s != '+' && *s != '-'))
+        return (text.len == 1 && *s == 'Z') ||
+               (text.len == 3 && (memcmp(s, "UTC", 3) == 0 || memcmp(s, "GMT", 3) == 0));
+    for (size_t i = 1; i < text.len; i++)
+        if (i == 3 && text.len == 6 ? s[i] != ':' : !isdigit((uint8_t)s[i]))
+            return false;
+    const int64_t hours = leading_digits((log_span){s + 1, 2}, 2);
+    const int64_t rest = text.len > 3 ? leading_digits((log_span){s + text.len - 2, 2}, 2) : 0;
+    *minutes = (int16_t)((*s == '-' ? -1 : 1) * (60 * hours + rest));
+    return text.len != 4 && text.len <= 6 && hours <= 14 && rest < 60;
+}
+
+log_stamp log_stamp_of_epoch(log_span number)
+{
+    size_t whole = 0;
+    while (whole < number.len && isdigit((uint8_t)number.at[whole]))
+        whole++;
+    if (whole % 3 != 1 || (whole < 10 && !memmem(number.at, number.len, "e+09", 4)))
+        return (log_stamp){0};
+    return (log_stamp){leading_digits(number, 16), 0, STAMP_FULL, true, number.len == 10};
+}
+
+log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
+{
+    *where = (log_span){text.at, 0};
+    if (log_pattern_match(pattern, text, 0) != LOG_MATCH)
+        return (log_stamp){0};
+    *where = log_pattern_matched(pattern);
+    const log_span epoch = log_pattern_group(pattern, "epoch");
+    if (epoch.len)
+        return log_stamp_of_epoch(epoch);
+    static const char months[] = MONTHS;
+    const log_span name = log_pattern_group(pattern, "name");
+    const log_span half = log_pattern_group(pattern, "half");
+    const log_span fraction = log_pattern_group(pattern, "fraction");
+    const int year = number_in(pattern, "year"), day = number_in(pattern, "day");
+    int month = number_in(pattern, "month"), hour = number_in(pattern, "hour");
+    if (name.len)
+        month = 1 + (int)((const char *)memmem(months, sizeof months, name.at, 3) - months) / 4;
+    if (half.len)
+        hour = hour % 12 + (*half.at == 'P' ? 12 : 0);
+    log_stamp stamp = {(60 * hour + number_in(pattern, "minute")) * LOG_MINUTE +
+                           number_in(pattern, "second") * LOG_SECOND +
+                           leading_digits(fraction, 6),
+                       .form = STAMP_TIME, .whole_seconds = !fraction.len};
+    stamp.has_zone = log_zone_read(log_pattern_group(pattern, "zone"), &stamp.zone_minutes);
+    if (!month && !day)
+        return stamp;
+    stamp.us += date_us(year ? year : LEAP_YEAR, month, day);
+    stamp.form = year ? STAMP_FULL : STAMP_NO_YEAR;
+    return month >= 1 && month <= 12 && day >= 1 && day <= 31 ? stamp : (log_stamp){0};
+}
+
+int64_t log_stamp_in_year(log_stamp stamp, int year)
+{
+    const int month = stamp.us < date_us(LEAP_YEAR, 3, 1) ? 1 : 3;
+    return stamp.us - date_us(LEAP_YEAR, month, 1) + date_us(year, month, 1);
+}
+
+bool log_stamp_is_leap_day(log_stamp stamp)
+{
+    return stamp.us / LOG_DAY == date_us(LEAP_YEAR, 2, 29) / LOG_DAY;
+}
+
+int64_t log_stamp_near(log_stamp stamp, int64_t near_us)
+{
+    if (stamp.form == STAMP_NONE || stamp.form == STAMP_FULL)
+        return stamp.form == STAMP_FULL ? stamp.us : near_us;
+    if (stamp.form == STAMP_TIME)
+        return stamp.us + (near_us - stamp.us + LOG_DAY / 2) / LOG_DAY * LOG_DAY;
+    const int about = 1970 + (int)(near_us / LOG_DAY * 4 / 1461);
+    int64_t best = log_stamp_in_year(stamp, about);
+    for (int year = about - 1; year <= about + 1; year += 2)
+        if (year >= 1970 && year < 2200 &&
+            llabs(log_stamp_in_year(stamp, year) - near_us) < llabs(best - near_us))
+            best = log_stamp_in_year(stamp, year);
+    return best;
+}
+
+bool log_stamp_read(const char *text, bool last, log_stamp *out)
+{
+    const char *colon = strchr(text, ':');
+    const size_t cut = colon ? (size_t)(colon - text) + strnlen(colon, 3) : strlen(text);
+    sim_text whole = {0};
+    log_span where;
+    sim_text_add(&whole, text, cut);
+    if (!colon)
+        sim_text_put(&whole, last ? " 23:59" : " 00:00");
+    if (text[cut] != ':')
+        sim_text_put(&whole, last ? ":59" : ":00");
+    sim_text_put(&whole, text + cut);
+    log_pattern *pattern = log_stamp_pattern();
+    *out = log_stamp_find(pattern, (log_span){whole.at, whole.len}, &where);
+    if (last && out->form) {
+        int64_t unit = LOG_SECOND;
+        for (size_t n = log_pattern_group(pattern, "fraction").len; n && unit > 1; n--)
+            unit /= 10;
+        out->us += unit - 1;
+    }
+    const bool valid = out->form && where.len == whole.len;
+    log_pattern_free(pattern);
+    sim_text_free(&whole);
+    return valid;
+}
+
+log_stamp log_stamp_reduce(log_stamp stamp, uint8_t form)
+{
+    if (stamp.form <= form)
+        return stamp;
+    int year = 1970;
+    while (date_us(year + 1, 1, 1) <= stamp.us)
+        year++;
+    const int month = stamp.us < date_us(year, 3, 1) ? 1 : 3;
+    stamp.us += date_us(LEAP_YEAR, month, 1) - date_us(year, month, 1);
+    stamp.us = form == STAMP_NO_YEAR ? stamp.us : stamp.us % LOG_DAY;
+    stamp.form = form;
+    return stamp;
+}
