@@ -138,6 +138,7 @@ subdir('sim/engines/outside')
 subdir('scenarios')
 subdir('features')
 subdir('traces')
+subdir('traces/import')
 subdir('scenarios/run')
 subdir('scenarios/search')
 subdir('tools')
@@ -153,7 +154,7 @@ endif
 
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
-  outside_dep, sim_dep, libedit, jansson]
+  outside_dep, sim_dep, import_dep, libedit, jansson]
 wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: wavetank_deps,
   link_depends: released_libraries, build_by_default: is_top, install: is_top)

@@ -20,6 +20,7 @@
     X(page)                                                                                    \
     X(docs)                                                                                    \
     X(check)                                                                                   \
+    X(import)                                                                                  \
     X(merge)                                                                                   \
     X(features)                                                                                \
     X(explain)                                                                                 \

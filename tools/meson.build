@@ -36,6 +36,7 @@ tools_files = files(
   'web/page.c',
 )
 subdir('conformance')
+subdir('import')
 subdir('io')
 subdir('replay')
 subdir('run')
