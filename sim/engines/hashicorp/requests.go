@@ -125,10 +125,13 @@ func (s *server) advanceReads(a *wavetank.Answer) {
 			r.index = commit
 			s.run(func() { go func() { r.verified = s.raft.VerifyLeader().Error() == nil }() })
 		}
-		if r.verified {
+		switch {
+		case r.verified:
 			a.Ready(r.ticket, r.index)
-		} else if s.leads() {
+		case s.leads():
 			waiting = append(waiting, r)
+		default:
+			a.Refuse(r.ticket, wavetank.NotLeader)
 		}
 	}
 	s.reads = waiting

@@ -24,7 +24,7 @@ type transport struct {
 	closed   bool
 
 	lastCall    uint64
-	roundTrip   map[string]time.Duration // of each peer's latest reply, even a late one
+	roundTrip   map[string]time.Duration // of each peer's latest AppendEntries, even a late one
 	match       map[string]uint64        // each peer's latest acknowledgment
 	preVoteTerm uint64                   // of the latest PreVote that was sent
 }
@@ -114,7 +114,9 @@ func (t *transport) receive(m *wavetank.Message) error {
 		t.serve(m.From, &h, request)
 		return nil
 	}
-	t.roundTrip[m.From] = t.node.Now() - h.SentAt
+	if m.Type == "AppendEntriesReply" {
+		t.roundTrip[m.From] = t.node.Now() - h.SentAt
+	}
 	i := slices.IndexFunc(t.waiting, func(c *call) bool { return c.Call == h.Call })
 	if i < 0 {
 		return errors.New("its call has already ended")
