@@ -18,6 +18,7 @@ typedef struct trial {
     sim *t;
     sim_error error; /* of the last thing that was tried */
     sim_text wrong;
+    sim_view booted; /* of n1: its log may begin with the first configuration */
 } trial;
 
 /* ---- what is wrong ----------------------------------------------------------------------- */
@@ -74,6 +75,8 @@ static bool boot(trial *a, const char *option)
                                  .options = options,
                                  .options_set = true},
                    &a->error);
+    if (a->t)
+        a->booted = *view(a, 1);
     return expect(a, a->t != NULL, "%s", a->error.text);
 }
 
@@ -184,7 +187,7 @@ static bool try_timeout(trial *a)
            expect(a, v->role != SIM_FOLLOWER,
                   "after `timer election` n1 is in term %" PRIu64 ", and still a follower",
                   v->term) &&
-           expect(a, !a->engine->always_pre_vote || !v->term,
+           expect(a, !a->engine->always_pre_vote || v->term == a->booted.term,
                   "the engine declares always_pre_vote, but n1 enters a new term at once") &&
            expect(a, sim_queue_length(a->t) >= 2,
                   "after `timer election` n1 is %s, and has asked %s for a vote",
@@ -210,9 +213,9 @@ static bool try_votes(trial *a)
                   v->term) &&
            expect(a, is_armed(a, 1, SIM_TIMER_HEARTBEAT),
                   "n1 is elected and has not started its heartbeat timer") &&
-           expect(a, v->last.index > 0,
+           expect(a, v->last.index > a->booted.last.index,
                   "n1 is elected and appends nothing: greet with \"no_op\": false") &&
-           expect(a, no_op || v->last.index == 1, /* the one that it was given */
+           expect(a, no_op || v->last.index == a->booted.last.index + 1, /* the substitute */
                   "n1 is elected and appends an entry, which its greeting (no_op) denies") &&
            (v->commit == v->last.index || heartbeat(a, 1)) &&
            expect(a, v->commit == v->last.index,
@@ -485,7 +488,8 @@ static bool try_pre_vote(trial *a)
 {
     return boot(a, "pre_vote") &&
            expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text) &&
-           expect(a, view(a, 1)->role == SIM_PRE_CANDIDATE && !view(a, 1)->term,
+           expect(a,
+                  view(a, 1)->role == SIM_PRE_CANDIDATE && view(a, 1)->term == a->booted.term,
                   "with pre_vote n1 asks before it stands for election: a pre_candidate of "
                   "term 0, "
                   "not %s of term %" PRIu64,

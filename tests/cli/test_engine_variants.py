@@ -159,8 +159,22 @@ def a_read_can_fail_in_a_later_call(t):
 
 
 @test
+def a_log_may_begin_with_a_configuration_and_a_proposal_may_wait(t):
+    text = f'{ELECTED}propose n1 "add 1" as one\nexpect n1 last 2\nawait one ok within 1s\n'
+    run(t, "first_configuration appends_later", text + "crash n2\nrestart n2\n").expect(0)
+    t.wavetank("check", TRACE).expect(0)
+
+
+@test
+def a_busy_server_may_acknowledge_entries_that_it_replaces_unwritten(t):
+    text = f"cluster 5\nelect n1\npause n5\ncut n1 <-> n2 n3 n4\n{PROPOSE * 3}elect n2\n"
+    text += 'resume n5\nbusy n5\ncrash n5\npropose n2 "add 1"\nsettle\nrestart n5\n'
+    run(t, "busy", text).expect(0, out="1 passed")
+
+
+@test
 def check_tries_what_is_declared(t):
-    t.wavetank("check", *engine(f"busy {SYNCHRONOUS} ordered_links")).expect(
+    t.wavetank("check", *engine(f"busy {SYNCHRONOUS} no_noop first_configuration")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]
     )
     t.wavetank("check", *engine("always_pre_vote")).expect(1, out="declares always_pre_vote")

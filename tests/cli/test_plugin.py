@@ -66,6 +66,45 @@ def a_plug_in_lives_through_rough_weather(t):
                    "rough.scenario").expect(0, out="1 passed")
 
 
+OPTIONAL_CALLS = """
+static uint64_t match(const void *self, sim_id id)
+{
+    return ((const server *)self)->raft->match[id];
+}
+static void more(void *self, sim_us now, const sim_message *m)
+{
+    receive(self, now, m);
+    sim_outbox_ignored(&((server *)self)->out, "more");
+}
+static void forget_term(void *self, sim_us now)
+{
+    server *s = self;
+    sim_outbox_begin(&s->out);
+    s->raft->term = 0;
+    end(s);
+}
+const sim_engine wavetank_engine = {
+    .match = match, .receive_more = more, .shutdown = forget_term, .synchronous_writes = true,
+"""
+
+
+@test
+def optional_calls_reach_the_server_of_a_plug_in(t):
+    plug_in = build(t, "mine", "const sim_engine wavetank_engine = {", OPTIONAL_CALLS)
+    t.scenario("all/disk.scenario", "cluster 3\nhold disk n1\n")
+    t.scenario("all/calls.scenario", """cluster 3
+elect n1
+expect n1 sees n2 match 1
+heartbeat n1
+heartbeat n1
+busy n2
+expect event deliver ignored more 1 times
+shutdown n2
+expect violation "monotonic term"
+""")
+    t.wavetank("run", "--engine", plug_in, "all").expect(0, out=["1 passed", "1 not applicable"])
+
+
 @test
 def a_trace_names_its_engine_and_replay_asks_for_it(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")

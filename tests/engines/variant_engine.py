@@ -15,6 +15,12 @@ import raft
 
 VARIANTS = set(sys.argv[1:])
 DECLARATIONS = {"synchronous_writes", "ordered_links", "always_pre_vote", "commits_with_half"}
+FIRST_CONFIGURATION = b"n1"  # free text, although it looks like a membership
+
+
+def entry_of(entry):
+    kind = {FIRST_CONFIGURATION: "config", b"": "noop"}.get(entry.data, "command")
+    return wavetank.Entry(entry.term, entry.data, kind)
 
 
 class Library(raft.Raft):
@@ -45,6 +51,10 @@ class Server(main.Server):
         self.node = node
         self.newest = {}  # the term and commit index of each leader's last AppendEntries
         assert node.pre_vote or "always_pre_vote" not in VARIANTS
+        self.queued = []
+        if "first_configuration" in VARIANTS and not node.disk.entries:
+            self.raft._enter(1, "follower")
+            self.raft._append(1, [raft.Entry(1, FIRST_CONFIGURATION)])
         if "leads_at_start" in VARIANTS:
             self.raft.campaign()
             self.raft.on_saved(0, 0)
@@ -59,6 +69,17 @@ class Server(main.Server):
             self.raft.term = received.term
         super().receive(message)
 
+    def propose(self, data):
+        if "appends_later" in VARIANTS and self.raft.role == "leader":
+            self.queued.append(data)
+            return None
+        return super().propose(data)
+
+    def timer(self, name):
+        while self.queued:
+            super().propose(self.queued.pop(0))
+        super().timer(name)
+
     def shutdown(self):
         if "shutdown_clears_term" in VARIANTS:
             self.raft.term, self.raft.vote = 0, ""
@@ -71,6 +92,9 @@ class Server(main.Server):
         if "needs_peers" in VARIANTS and len(self.node.nodes) == 1:
             answer.unsupported("run alone")
         super().answer(answer)
+        for action in answer.fields["do"]:
+            if "asks_before_saving" in VARIANTS and action.get("type") == "RequestVote":
+                action["after"] = "nothing"
 
 
 class SlowReader(Server):
@@ -90,6 +114,7 @@ class SlowReader(Server):
 
 if __name__ == "__main__":
     raft.Raft = Library
+    main.entry_of = entry_of
     about = wavetank.About(
         "variant",
         "1",
