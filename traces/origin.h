@@ -39,5 +39,7 @@ void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out);
 void trace_origin_text(const trace *t, const trace_origin *origin, sim_text *out);
 /* The same, followed by the text of the log line. */
 void trace_origin_quote(const trace *t, const trace_origin *origin, sim_text *out);
+/* Appends a log's text as one line, with "?" for each control character. */
+void trace_put_printable(const char *text, sim_text *out);
 
 #endif

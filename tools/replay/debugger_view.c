@@ -121,7 +121,11 @@ static void add_source(const debugger *s, sim_text *out)
 {
     uint32_t line = current(s)->line;
     if (line == 0 || s->trace->header.source_n == 0) {
-        trace_origin_quote(s->trace, current(s)->origin, out);
+        trace_origin_text(s->trace, current(s)->origin, out);
+        if (s->trace->imported) {
+            sim_text_put(out, "\n  ");
+            trace_put_printable(current(s)->origin->quote, out);
+        }
         sim_text_char(out, '\n');
         return;
     }

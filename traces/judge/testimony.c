@@ -172,7 +172,7 @@ static void hear_start(testimony *all, const sim_event *e)
     speaker *s = &all->speakers[e->node];
     const bool has_term = e->state.changed & SIM_STATE_TERM;
     const bool wiped = strcmp(trace_or_empty(e->as.lifecycle.how), "wiped") == 0;
-    if (wiped || (has_term && !e->state.term && s->own_term.term))
+    if (wiped || (has_term && !e->state.term && s->term))
         *s = (speaker){.wiped = e->seq};
     if (has_term && e->state.term < s->heard_term.term)
         contradict(all, MONOTONIC_TERM, (fact){e->node, "told others of", s->heard_term},

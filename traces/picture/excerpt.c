@@ -425,6 +425,9 @@ static bool is_told(excerpt *s, const trace_event *e, const node_state *before)
 {
     if (e->kind == SIM_EVENT_CONFIG)
         return is_new_config(s, e, before) || fact_marks(s, e);
+    if (s->t->imported && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_FOLLOWER &&
+        strcmp(before->role, "follower") == 0)
+        return false;
     return effect_is_shown(e) ||
            (fact_marks(s, e) && (e->kind == SIM_EVENT_VOTE || e->kind == SIM_EVENT_APPLY ||
                                  (e->kind == SIM_EVENT_APPEND && e->as->append.n)));

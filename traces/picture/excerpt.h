@@ -178,7 +178,8 @@ static inline uint32_t excerpt_section(const excerpt *s)
 }
 static inline bool excerpt_is_pale(const excerpt *s, bool led)
 {
-    return !led && s->focus.led && !s->options.all;
+    /* Logs lack most causes, so they cannot show that an event was harmless. */
+    return !led && s->focus.led && !s->options.all && !s->t->imported;
 }
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options);
 void excerpt_free(excerpt *s);

@@ -320,6 +320,7 @@ static void draw_origin(excerpt *s, sim_text *o, const trace_origin *origin, int
     const char *whole = words_join(&s->arena, origin->source, NULL), *end = whole;
     while (words_width(end, 8, false) > MARGIN - SOURCE_X - 10 * PX)
         words_next(&end);
+    end = end != whole && strchr(end, '/') ? strchr(end, '/') : end;
     svg_text(o, "u d", SOURCE_X, y, SVG_START,
              words_join(&s->arena, end == whole ? "" : "…", end, NULL));
 }

@@ -23,7 +23,7 @@ typedef enum phase { /* from the least to the most notable */
                      PHASE_UNKNOWN,
                      PHASE_FOLLOWER,
                      PHASE_LEARNER,
-                     PHASE_LOST, /* by its own log it still leads */
+                     PHASE_DEPOSED, /* by its own log it still leads */
                      PHASE_LEADER,
                      PHASE_CANDIDATE,
                      PHASE_PAUSED,
@@ -38,7 +38,7 @@ static const struct {
     [PHASE_UNKNOWN] = {"unknown", "bg ln", BAR},
     [PHASE_FOLLOWER] = {"follower", "d", 15},
     [PHASE_LEARNER] = {"learner", "e", 3 * PX},
-    [PHASE_LOST] = {"lost leader", "pf rim", BAR},
+    [PHASE_DEPOSED] = {"deposed", "pf rim", BAR},
     [PHASE_LEADER] = {"leader", "pl rim", BAR},
     [PHASE_CANDIDATE] = {"candidate", "pc rim", 7 * PX},
     [PHASE_PAUSED] = {"paused", "halt", 7 * PX},
@@ -181,7 +181,7 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
 {
     sample now = sample_of(&nodes[id - 1]), *to = &l->samples[id][x];
     if (now.phase == PHASE_LEADER && sim_has(l->deposed, id))
-        now.phase = PHASE_LOST;
+        now.phase = PHASE_DEPOSED;
     now.elected = to->elected;
     if (now.phase >= to->phase)
         *to = now;

@@ -42,7 +42,7 @@ void trace_local_text(uint64_t local_us, trace_clock_part part, sim_text *out)
         sim_text_format(out, "%.3s %02u", &months[(size_t)3 * month], day);
 }
 
-static void put_printable(const char *text, sim_text *out)
+void trace_put_printable(const char *text, sim_text *out)
 {
     for (size_t rest = strlen(text), bytes; rest; text += bytes, rest -= bytes) {
         bool printable;
@@ -76,7 +76,7 @@ void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out)
     trace_time_text(t, wall_us, out);
     if (strcmp(zone, "unknown") != 0) {
         sim_text_char(out, ' ');
-        put_printable(zone, out);
+        trace_put_printable(zone, out);
     }
 }
 
@@ -85,7 +85,7 @@ void trace_origin_text(const trace *t, const trace_origin *origin, sim_text *out
     if (!origin)
         return;
     const char *source = trace_or_empty(origin->source);
-    put_printable(source, out);
+    trace_put_printable(source, out);
     /* A recorder's clock that shows an earlier year counts from something else, such as a boot.
      */
     if (t->imported ? origin->wall_us > 0 : origin->wall_us / SECOND_US >= YEAR_2000_SECONDS) {
@@ -99,6 +99,6 @@ void trace_origin_quote(const trace *t, const trace_origin *origin, sim_text *ou
     trace_origin_text(t, origin, out);
     if (origin && *trace_or_empty(origin->quote)) {
         sim_text_put(out, ": ");
-        put_printable(origin->quote, out);
+        trace_put_printable(origin->quote, out);
     }
 }
