@@ -173,6 +173,13 @@ def a_busy_server_may_acknowledge_entries_that_it_replaces_unwritten(t):
 
 
 @test
+def a_stored_trace_is_held_to_no_more_than_its_run(t):
+    text = "cluster 3\nhold disk n1\ntimeout n1\nexpect queue 2\ncrash n1\nrestart n1\n"
+    run(t, "asks_before_saving", text).expect(0, out="1 passed")
+    t.wavetank("check", TRACE).expect(0)
+
+
+@test
 def check_tries_what_is_declared(t):
     t.wavetank("check", *engine(f"busy {SYNCHRONOUS} no_noop first_configuration")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]
