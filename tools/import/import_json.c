@@ -82,12 +82,13 @@ static json_t *gaps_of(const import_summary *s)
     json_t *list = json_array();
     for (size_t i = 0; i < s->gaps_n; i++) {
         const import_gap *gap = &s->gaps[i];
-        json_array_append_new(
-            list,
-            json_pack("{so so so}", "from", moment(s->t, gap->from), "until",
-                      moment(s->t, gap->open ? NULL : gap->until), "duration_us",
-                      gap->from->origin->wall_us ? json_integer((json_int_t)import_gap_us(gap))
-                                                 : json_null()));
+        json_array_append_new(list, json_pack("{so sb so so}", "from", moment(s->t, gap->from),
+                                              "at_least", gap->at_least, "until",
+                                              moment(s->t, gap->open ? NULL : gap->until),
+                                              "duration_us",
+                                              gap->from->origin->wall_us
+                                                  ? json_integer((json_int_t)import_gap_us(gap))
+                                                  : json_null()));
     }
     return list;
 }

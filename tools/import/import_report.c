@@ -1,5 +1,6 @@
 /* import_report.c - the report of `wavetank import` for people. */
 #include "tools/import/import_summary.h"
+#include "traces/import/key_table.h"
 #include "traces/origin.h"
 
 #include <inttypes.h>
@@ -35,17 +36,21 @@ static uint64_t wall_of(const trace_event *e)
     return e->origin ? e->origin->wall_us : 0;
 }
 
-/* Appends the words and the time between two events, if the logs show it. */
-static void put_span(const char *words, const trace_event *from, const trace_event *until,
+/* Appends the words and a duration, no more exactly than the stamps give it. */
+static void put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
                      sim_text *out)
 {
-    if (!wall_of(from) || !wall_of(until))
-        return;
+    const bool coarse = s->result->whole_seconds;
+    us = coarse ? (us + 500000) / 1000000 * 1000000 : us;
     sim_text_put(out, words);
-    if (until->at_us > from->at_us)
-        put_duration(until->at_us - from->at_us, out);
-    else
-        sim_text_put(out, wall_of(from) % 1000000 ? "less than 1ms" : "less than 1s");
+    if (!us) {
+        sim_text_put(out, coarse ? "less than 1s" : "less than 1ms");
+        sim_text_put(out, at_least ? " after the loss was noticed" : "");
+        return;
+    }
+    if (at_least || coarse)
+        sim_text_put(out, at_least ? "at least " : "about ");
+    put_duration(us, out);
 }
 
 static void put_citation(const trace *t, const trace_event *e, sim_text *out)
@@ -58,7 +63,11 @@ static void put_citation(const trace *t, const trace_event *e, sim_text *out)
 static void put_overview(const import_summary *s, sim_text *out)
 {
     const log_result *r = s->result;
-    const trace_event *first = s->t->events, *last = first + s->t->events_n - 1;
+    const trace_event *first = s->t->events, *last = first;
+    for (const trace_event *e = first; e < s->t->events + s->t->events_n; e++) {
+        first = wall_of(first) ? first : e;
+        last = wall_of(e) > wall_of(last) ? e : last;
+    }
     sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s as ", r->lines,
                     sim_plural(r->lines), r->files_n, sim_plural(r->files_n));
     import_put_plain(r->format->name, out);
@@ -97,8 +106,9 @@ static void put_server(const log_server *server, sim_text *out)
     sim_text_char(out, '\n');
 }
 
-static void put_leadership(const trace *t, const trace_leadership *l, sim_text *out)
+static void put_leadership(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
+    const trace *t = s->t;
     const trace_event *began = l->began, *last = &t->events[t->events_n - 1];
     const char *name = t->names[l->leader];
     const bool elected =
@@ -118,11 +128,19 @@ static void put_leadership(const trace *t, const trace_leadership *l, sim_text *
         return;
     }
     sim_text_put(out, "    ended");
-    if (elected)
-        put_span(" after ", began, l->ended, out);
+    if (elected && wall_of(began))
+        put_span(s, " after ", l->ended->at_us - began->at_us, false, out);
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
     put_citation(t, l->ended, out);
+    if (import_ended_unseen(l) && l->last_seen) {
+        sim_text_format(out, "    %s had logged nothing about Raft", name);
+        if (wall_of(l->last_seen))
+            put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
+        else
+            sim_text_put(out, " since this line");
+        put_citation(t, l->last_seen, out);
+    }
     if (l->resigned && l->resigned > l->ended && !trace_witness(l->resigned)) {
         const char *verb = l->resigned->kind == SIM_EVENT_CRASH ? "stopped" : "stepped down";
         sim_text_format(out, "    %s %s later", name,
@@ -131,13 +149,13 @@ static void put_leadership(const trace *t, const trace_leadership *l, sim_text *
     }
 }
 
-static void put_gap(const trace *t, const import_gap *gap, sim_text *out)
+static void put_gap(const import_summary *s, const import_gap *gap, sim_text *out)
 {
     sim_text_put(out, "  no leader");
-    if (!gap->open || import_gap_us(gap))
-        put_span(" for ", gap->from, gap->until, out);
+    if (wall_of(gap->from) && (!gap->open || import_gap_us(gap)))
+        put_span(s, " for ", import_gap_us(gap), gap->at_least, out);
     sim_text_put(out, gap->open ? " until the logs end" : "");
-    put_citation(t, gap->from, out);
+    put_citation(s->t, gap->from, out);
 }
 
 static void put_leaderships(const import_summary *s, bool all, sim_text *out)
@@ -151,7 +169,7 @@ static void put_leaderships(const import_summary *s, bool all, sim_text *out)
         for (; gap < s->gaps_n && s->gaps[gap].before == i; gap++)
             if (listed &&
                 (!s->gaps[gap].from->section || i == n || s->gaps[gap].from < section))
-                put_gap(s->t, &s->gaps[gap], out);
+                put_gap(s, &s->gaps[gap], out);
         if (!listed && i == LISTED_FIRST)
             sim_text_format(
                 out, "  … %zu more; list them with --all, or select with --since and --until\n",
@@ -162,37 +180,39 @@ static void put_leaderships(const import_summary *s, bool all, sim_text *out)
         for (; section < s->t->events + s->t->events_n && section->section <= number; section++)
             if (section->kind == SIM_EVENT_SECTION && section->section == number)
                 sim_text_format(out, "  [%s]\n", section->as->section.title);
-        put_leadership(s->t, &s->leaderships[i], out);
+        put_leadership(s, &s->leaderships[i], out);
     }
 }
 
-/* For a long list: how often each server led, and how those leaderships ended. */
-static void put_counts(const import_summary *s, sim_text *out)
+/* For a long list: how often a server led, and how those leaderships ended. */
+static void put_counts(const import_summary *s, sim_id id, sim_text *out)
 {
-    static const char *const endings[] = {[TRACE_STILL_LEADS] = "still leading",
+    static const char *const endings[] = {[TRACE_STILL_LEADS] = "still leads",
                                           [TRACE_STEPPED_DOWN] = "stepped down",
                                           [TRACE_SAW_NEWER_TERM] = "saw a higher term",
                                           [TRACE_STOPPED] = "stopped",
                                           [TRACE_RESTARTED] = "restarted",
-                                          [TRACE_LOST_BY_FOLLOWERS] = "lost by its followers",
-                                          [TRACE_REPLACED] = "replaced",
-                                          [TRACE_CLUSTER_ENDED] = "until its cluster ended"};
-    enum { ENDINGS = sizeof endings / sizeof *endings };
-    for (sim_id id = 1; id <= s->result->servers_n; id++) {
-        size_t counts[ENDINGS] = {0}, total = 0;
-        for (size_t i = 0; i < s->leaderships_n; i++) {
-            counts[s->leaderships[i].reason] += s->leaderships[i].leader == id;
-            total += s->leaderships[i].leader == id;
-        }
-        if (!total)
+                                          [TRACE_LOST_BY_FOLLOWERS] = "lost its followers",
+                                          [TRACE_REPLACED] = "was replaced",
+                                          [TRACE_CLUSTER_ENDED] = "led to the end"};
+    key_table counts = {0};
+    size_t total = 0;
+    for (size_t i = 0; i < s->leaderships_n; i++) {
+        const trace_leadership *l = &s->leaderships[i];
+        if (l->leader != id)
             continue;
-        sim_text_format(out, "  %s led %zu time%s", s->t->names[id], total, sim_plural(total));
-        for (size_t reason = 0, shown = 0; reason < ENDINGS; reason++)
-            if (counts[reason])
-                sim_text_format(out, "%s %zu× %s", shown++ ? "," : ":", counts[reason],
-                                endings[reason]);
-        sim_text_char(out, '\n');
+        const char *why = import_logged_reason(s->t, l);
+        why = *why ? why : endings[l->reason];
+        const uint32_t number = key_number(&counts, why, strlen(why));
+        counts.at[number].value++;
+        total++;
     }
+    if (total)
+        sim_text_format(out, "  %s led %zu time%s:", s->t->names[id], total, sim_plural(total));
+    for (uint32_t i = 1; i <= counts.n; i++)
+        sim_text_format(out, " %" PRIu32 "× %s%c", counts.at[i].value, counts.at[i].text,
+                        i < counts.n ? ',' : '\n');
+    key_table_free(&counts);
 }
 
 static bool is_longer(const import_gap *a, const import_gap *b)
@@ -202,8 +222,10 @@ static bool is_longer(const import_gap *a, const import_gap *b)
 
 static void put_longest_gaps(const import_summary *s, size_t n, sim_text *out)
 {
-    sim_text_put(out, "  ");
-    put_duration(s->leaderless_us, out);
+    bool at_least = false;
+    for (size_t i = 0; i < s->gaps_n; i++)
+        at_least |= s->gaps[i].at_least;
+    put_span(s, "  ", s->leaderless_us, at_least, out);
     sim_text_format(out, " in %zu periods. The longest:\n", s->gaps_n);
     for (const import_gap *previous = NULL; n; n--) {
         const import_gap *longest = NULL;
@@ -212,7 +234,7 @@ static void put_longest_gaps(const import_summary *s, size_t n, sim_text *out)
                 (!longest || is_longer(gap, longest)))
                 longest = gap;
         if (longest)
-            put_gap(s->t, previous = longest, out);
+            put_gap(s, previous = longest, out);
     }
 }
 
@@ -254,7 +276,8 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     if (many) {
         put_heading("In total", colour, out);
         sim_text_format(out, "  %zu leaderships\n", summary->leaderships_n);
-        put_counts(summary, out);
+        for (sim_id id = 1; id <= summary->result->servers_n; id++)
+            put_counts(summary, id, out);
     }
     if (summary->gaps_n > 1 && summary->leaderless_us && wall_of(summary->gaps->from)) {
         put_heading("Time without a leader", colour, out);

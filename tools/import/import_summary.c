@@ -28,7 +28,9 @@ static void find_gaps(import_summary *s)
             from = e;
         if (from && (begins || is_last)) {
             s->gaps = sim_grow(s->gaps, &capacity, s->gaps_n + 1, sizeof *s->gaps);
-            s->gaps[s->gaps_n++] = (import_gap){from, e, next, !begins};
+            s->gaps[s->gaps_n++] =
+                (import_gap){from, e, next, !begins,
+                             !led_until || import_ended_unseen(&s->leaderships[next - 1])};
             s->leaderless_us += e->at_us - from->at_us;
             from = NULL;
         }
@@ -58,9 +60,11 @@ void import_summary_free(import_summary *summary)
     free(summary->gaps);
 }
 
-/* The reason that the leader's change of role gives. It may follow the change of its term. */
-static const char *logged_reason(const trace *t, const trace_event *e)
+const char *import_logged_reason(const trace *t, const trace_leadership *leadership)
 {
+    const trace_event *e = leadership->ended;
+    if (leadership->reason != TRACE_STEPPED_DOWN && leadership->reason != TRACE_SAW_NEWER_TERM)
+        return "";
     if (e->kind == SIM_EVENT_TERM && e->seq < t->events_n && e[1].node_id == e->node_id)
         e++;
     return e->kind == SIM_EVENT_ROLE ? trace_or_empty(e->as->role.why) : "";
@@ -70,7 +74,8 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
 {
     const trace_event *e = leadership->ended;
     const trace_event *cause = e->cause ? &t->events[e->cause - 1] : e;
-    const char *leader = t->names[leadership->leader], *why = logged_reason(t, e);
+    const char *leader = t->names[leadership->leader],
+               *why = import_logged_reason(t, leadership);
     switch (leadership->reason) {
     case TRACE_STEPPED_DOWN:
     case TRACE_SAW_NEWER_TERM:

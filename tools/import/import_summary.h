@@ -9,6 +9,7 @@ typedef struct import_gap { /* a period without a known leader */
     const trace_event *from, *until;
     size_t before; /* the position of the next leadership, or their number */
     bool open;     /* the cluster's logs end in it */
+    bool at_least; /* it began before any server noticed */
 } import_gap;
 
 typedef struct import_summary {
@@ -29,6 +30,14 @@ static inline uint64_t import_gap_us(const import_gap *gap)
 {
     return gap->until->at_us - gap->from->at_us;
 }
+/* Whether the leader may have failed earlier than the logs show. */
+static inline bool import_ended_unseen(const trace_leadership *leadership)
+{
+    return leadership->reason == TRACE_LOST_BY_FOLLOWERS ||
+           leadership->reason == TRACE_REPLACED || leadership->reason == TRACE_RESTARTED;
+}
+/* The reason that a leader gave for stepping down, or "". */
+const char *import_logged_reason(const trace *t, const trace_leadership *leadership);
 /* Appends what ended a leadership that has ended: "s1 lost its quorum". */
 void import_put_ending(const trace *t, const trace_leadership *leadership, sim_text *out);
 /* Appends a text from the logs on one line, without control characters. */

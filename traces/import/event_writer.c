@@ -107,8 +107,9 @@ void event_begin(event_writer *w, const char *kind, uint32_t node)
     event_node(w, "node", node);
     if (node && node != fact->server)
         event_node(w, "witness", fact->server);
-    if (fact->stamp.form && fact->stamp.us > 0)
-        event_number(w, "wall_us", (uint64_t)fact->stamp.us);
+    const int64_t wall_us = fact->at_us < w->earliest_us ? w->earliest_us : fact->stamp.us;
+    if (fact->stamp.form && wall_us > 0)
+        event_number(w, "wall_us", (uint64_t)wall_us);
     trace_out_put(w->out, ",\"source\":\"");
     put_plain(w, log_file_of(w->import, fact)->name);
     trace_out_char(w->out, ':');

@@ -17,6 +17,7 @@ static int meaning_of(const sim_json *value)
         {"msg", MESSAGE},      {"@message", MESSAGE},
         {"message", MESSAGE},  {"log", ENVELOPE},
         {"MESSAGE", ENVELOPE}, {"line", ENVELOPE},
+        {"Output", ENVELOPE},  {"Time", TIME},
         {"@module", MODULE},   {"logger", MODULE},
         {"ts", TIME},          {"@timestamp", TIME},
         {"timestamp", TIME},   {"time", TIME},

@@ -8,7 +8,7 @@
 typedef struct json_log {
     const char *time, *host, *process; /* in the arena; "" if absent */
     bool has_message;
-    bool is_envelope; /* of Docker, journald or Loki: the text is the server's whole line */
+    bool is_envelope; /* of a collector such as Docker: the text is the server's whole line */
 } json_log;
 
 /* The length of the object at the start of the text; 0 if it does not end. */

@@ -58,10 +58,10 @@ static void hear_fact(doubts *d, log_fact *fact)
         hear(d, fact, fact->peer, fact->peer);
 }
 
-static int weakness(const log_fact *fact)
+static int weakness(const log_import *import, const log_fact *fact)
 {
     return (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ? 0 : 2) +
-           fact->guessed_server;
+           (fact->guessed_server || !import->result.servers[fact->server].aliases_n);
 }
 
 void log_remove_doubts(log_import *import, log_facts cluster)
@@ -69,7 +69,7 @@ void log_remove_doubts(log_import *import, log_facts cluster)
     doubts d = {.import = import, .cluster = cluster};
     for (int level = 0; level < 4; level++)
         for (log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++)
-            if (fact->has_term && !fact->pre && weakness(fact) == level)
+            if (fact->has_term && !fact->pre && weakness(import, fact) == level)
                 hear_fact(&d, fact);
     key_table_free(&d.first);
 }

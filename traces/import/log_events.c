@@ -14,16 +14,20 @@ typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
 static const char *const role_names[] = {"", "follower", "pre_candidate", "candidate",
                                          "leader"};
 
+static const char already_leader[] = "was already leader";
+static const char handed_over[] = "handed over its leadership";
+
 typedef struct server {
     role role;
     uint64_t term;     /* its latest known term, which is current if has_term */
     uint64_t campaign; /* the term that it last campaigned for, or 0 */
-    uint32_t vote;
+    uint32_t vote, seen_leader;
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
-    const log_fact *role_source, *term_source, *stop, *next;
-    uint64_t input, input_us;     /* its latest deliver or timer */
-    const char *reason;           /* for the end of its leadership */
-    bool has_term, campaign_open; /* open: it has not yet entered the campaign's term */
+    const log_fact *role_source, *term_source, *stop;
+    const log_fact *previous, *next; /* in its own log */
+    uint64_t input, input_us;        /* its latest deliver or timer */
+    const char *reason;              /* for the end of its leadership */
+    bool has_term, campaign_open;    /* open: it has not yet entered the campaign's term */
 } server;
 
 typedef struct message {
@@ -41,8 +45,9 @@ typedef struct narrator {
         messages; /* the latest of each kind: 2 * the seq of its send + 1 once it arrived */
     key_table winners; /* by server and term: its leadership is in its own log, or was told */
     int64_t since_us, until_us;
+    int64_t skew_us; /* that may remain between two corrected clocks */
     uint32_t sections;
-    uint32_t leader; /* the latest */
+    uint32_t leader, former_leader; /* the latest, and the one before it */
 } narrator;
 
 /* ---- state ---- */
@@ -77,6 +82,12 @@ static bool enter_term(narrator *n, uint32_t id, uint64_t term)
     return true;
 }
 
+static void change_leader(narrator *n, uint32_t id)
+{
+    n->former_leader = id == n->leader ? n->former_leader : n->leader;
+    n->leader = n->servers[id].seen_leader = id;
+}
+
 static void take_role(narrator *n, uint32_t id, role to, const char *why)
 {
     server *s = &n->servers[id];
@@ -90,7 +101,8 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
     s->role_source = n->w.fact;
     s->reason = NULL;
     s->campaign_open = false;
-    n->leader = to == LEADER ? id : n->leader;
+    if (to == LEADER)
+        change_leader(n, id);
 }
 
 /* Whether the server can be in this term now, judging by its own log. */
@@ -150,7 +162,7 @@ static void find_leading(narrator *n, const log_fact *fact)
     s->has_term = false;
     if (fact->has_term)
         enter_term(n, fact->server, fact->term);
-    take_role(n, fact->server, LEADER, "was already leader");
+    take_role(n, fact->server, LEADER, already_leader);
 }
 
 static void start(narrator *n, const log_fact *fact, bool has_term)
@@ -165,6 +177,7 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
                   .voters = s->voters,
                   .role_source = fact,
                   .term_source = fact,
+                  .previous = fact,
                   .next = s->next,
                   .has_term = has_term};
 }
@@ -277,7 +290,7 @@ static void tell_message(narrator *n, const log_fact *fact)
                           !fact->has_term && hands_over ? s->term : fact->term,
                           .term_known = fact->has_term || (hands_over && s->has_term)});
     if (fact->kind == FACT_SENDS && hands_over)
-        n->servers[fact->server].reason = "handed over its leadership";
+        n->servers[fact->server].reason = handed_over;
 }
 
 /* ---- observations ---- */
@@ -295,13 +308,33 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
     event_node(&n->w, "peer", fact->peer);
 }
 
+/* A report without a term may be stale, or may use another word for the known leader. */
+static bool is_credible(const narrator *n, const log_fact *fact)
+{
+    const server *named = &n->servers[fact->peer];
+    if (fact->has_term || fact->peer == n->leader)
+        return true;
+    const bool logs_before =
+        named->previous && fact->at_us - named->previous->at_us < n->skew_us;
+    const bool logs_after = named->next && named->next->at_us - fact->at_us < n->skew_us;
+    if (named->role == UNKNOWN ? n->leader && logs_after : named->next || logs_before)
+        return false; /* its own log would show the election */
+    if (fact->peer == n->former_leader && n->servers[fact->server].seen_leader != n->leader)
+        return false;
+    return !n->leader || n->w.import->distinct[n->leader] & sim_one((sim_id)fact->peer);
+}
+
 static void see_leader(narrator *n, const log_fact *fact)
 {
-    const server *s = &n->servers[fact->server];
+    server *s = &n->servers[fact->server];
     const bool other = fact->peer != fact->server;
-    if (!fact->has_term && n->leader && n->leader != fact->peer &&
-        !(n->w.import->distinct[n->leader] & sim_one((sim_id)fact->peer)))
-        return; /* it may be another word for the known leader */
+    if (!is_credible(n, fact))
+        return;
+    s->seen_leader = fact->peer;
+    if (!fact->has_term)
+        change_leader(n, fact->peer);
+    if (!other)
+        find_leading(n, fact);
     if (fact->has_term && !(*key_value(&n->winners, fact->peer, fact->term, 0))++ &&
         can_be_in(n, fact->peer, fact->term)) {
         enter_term(n, fact->peer, fact->term);
@@ -362,7 +395,7 @@ static void tell(narrator *n, const log_fact *fact)
             take_role(n, id, FOLLOWER, s->reason ? s->reason : fact->text);
         break;
     case FACT_TRANSFERS:
-        s->reason = "handed over its leadership";
+        s->reason = handed_over;
         break;
     case FACT_SEES_LEADER:
         see_leader(n, fact);
@@ -432,31 +465,37 @@ static void tell(narrator *n, const log_fact *fact)
 
 /* ---- the period ---- */
 
-/* Repeats the state from before the period. Its events cite the lines that set it. */
+static void recall_server(narrator *n, uint32_t id)
+{
+    server *s = &n->servers[id];
+    if (s->stop) {
+        stop(n, n->w.fact = s->stop);
+        return;
+    }
+    n->w.fact = s->term_source;
+    if (s->has_term) {
+        s->has_term = false;
+        enter_term(n, id, s->term);
+    }
+    n->w.fact = s->role_source;
+    if (s->role != UNKNOWN)
+        take_role(n, id, s->role, s->role == LEADER ? already_leader : "");
+}
+
+/* Repeats the state from before the period. Its events cite the lines that set it. The leader
+ * comes first, so that a running campaign can depose it. A replaced leader stays unknown. */
 static void recall_state(narrator *n)
 {
-    const uint32_t leader = n->leader;
-    for (uint32_t i = 0; i <= n->w.import->result.servers_n; i++) {
-        const uint32_t id = i ? i : leader; /* first, so that a later campaign can depose it */
+    const server *leader = &n->servers[n->leader];
+    recall_server(n, n->leader);
+    for (uint32_t id = 1; id <= n->w.import->result.servers_n; id++) {
         server *s = &n->servers[id];
-        const bool was_replaced = s->role == LEADER && id != leader &&
-                                  !(s->has_term && s->term == n->servers[leader].term);
-        if (!id || (i && id == leader) || (was_replaced && !s->stop)) {
-            s->has_term &= id == leader;
+        if (s == leader)
             continue;
-        }
-        if (s->stop) {
-            stop(n, n->w.fact = s->stop);
-            continue;
-        }
-        n->w.fact = s->term_source;
-        if (s->has_term) {
+        if (s->role != LEADER || s->stop || (s->has_term && s->term == leader->term))
+            recall_server(n, id);
+        else
             s->has_term = false;
-            enter_term(n, id, s->term);
-        }
-        n->w.fact = s->role_source;
-        if (s->role != UNKNOWN)
-            take_role(n, id, s->role, "");
     }
 }
 
@@ -474,7 +513,7 @@ static void prepare(narrator *n, log_facts cluster, sim_set voters)
 {
     key_table_free(&n->messages);
     key_table_free(&n->winners);
-    n->leader = 0;
+    n->leader = n->former_leader = 0;
     for (size_t id = 0; id < LOG_SERVER_SLOTS; id++)
         n->servers[id] = (server){.voters = voters};
     for (log_fact *fact = cluster.at + cluster.n; fact > cluster.at;) {
@@ -491,10 +530,10 @@ static void tell_cluster(narrator *n, log_facts cluster, bool has_section)
     int64_t now_us = INT64_MIN;
     n->w.muted = true;
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
-        if (!fact->server || fact->kind == FACT_CLUSTER) {
-            n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
+        n->servers[fact->server].previous = fact;
+        n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
+        if (!fact->server || fact->kind == FACT_CLUSTER)
             continue;
-        }
         if (fact->at_us > n->until_us)
             break;
         if (n->w.muted && fact->at_us >= n->since_us) {
@@ -510,7 +549,6 @@ static void tell_cluster(narrator *n, log_facts cluster, bool has_section)
         if (!n->w.import->stamp_form)
             n->w.at_us += UNTIMED_LINE_US;
         now_us = fact->at_us > now_us ? fact->at_us : now_us;
-        n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
         n->w.fact = fact;
         tell(n, fact);
     }
@@ -564,7 +602,9 @@ bool log_write_recording(log_import *import)
 {
     const log_facts all = import->facts;
     const bool has_period = import->options.since.form || import->options.until.form;
-    narrator n = {0};
+    narrator n = {.skew_us = LOG_MINUTE};
+    for (uint32_t id = 1; id <= import->result.servers_n; id++)
+        n.skew_us += llabs(import->result.servers[id].clock_shift_us);
     if (has_period && !import->stamp_form)
         return log_refuse(import, "omit --since and --until",
                           "the Raft lines have no time stamps");
@@ -573,6 +613,7 @@ bool log_write_recording(log_import *import)
         const bool several = all.at[0].cluster != all.at[all.n - 1].cluster;
         const sim_set voters = first_voters(import, n.since_us);
         n.w = event_writer_open(import, several ? 0 : voters);
+        n.w.earliest_us = n.since_us;
         for (log_facts cluster = {0}; log_next_cluster(all, &cluster);) {
             prepare(&n, cluster, several ? 0 : voters);
             tell_cluster(&n, cluster, several);

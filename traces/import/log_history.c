@@ -47,7 +47,7 @@ static uint32_t split_into_pieces(const log_import *import, log_facts history, k
             const bool clock_was_set =
                 !*entry_for(seen, fact) && fact->next_term >= term &&
                 (fact->stamp.us > first->stamp.us ||
-                 (fact->next_term > term && fact->next_term != UINT64_MAX));
+                 (fact->next_term > first->next_term && fact->next_term != UINT64_MAX));
             begins = !clock_was_set;
         }
         first = begins ? fact : first;
@@ -68,8 +68,8 @@ static int by_age(const void *a, const void *b)
         return LOG_COMPARE(x->at->at_us, y->at->at_us);
     if (x_last->at_us != y_last->at_us)
         return LOG_COMPARE(x_last->at_us, y_last->at_us);
-    if (x_last->nearby_term != y_last->nearby_term)
-        return LOG_COMPARE(x_last->nearby_term, y_last->nearby_term);
+    if (x->at->next_term != y->at->next_term)
+        return LOG_COMPARE(x->at->next_term, y->at->next_term);
     return log_by_order(x->at, y->at);
 }
 
@@ -90,11 +90,12 @@ static void merge_pieces(log_facts history, uint32_t n, key_table *seen)
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++)
         if (!pieces[fact->piece - 1].n++)
             pieces[fact->piece - 1].at = fact;
+    for (uint32_t i = 0; i < n; i++)
+        look_ahead(pieces[i]);
     qsort(pieces, n, sizeof *pieces, by_age);
     for (uint32_t i = 0; i < n; i++) {
         /* Before its first term, a piece is taken to continue the older one. */
         uint64_t term = i ? pieces[i - 1].at[pieces[i - 1].n - 1].nearby_term : 0;
-        look_ahead(pieces[i]);
         term = term < pieces[i].at->next_term ? term : pieces[i].at->next_term;
         for (log_fact *fact = pieces[i].at; fact < pieces[i].at + pieces[i].n; fact++) {
             const bool same_second =
@@ -135,6 +136,8 @@ static bool is_certainly_later(const log_import *import, const log_fact *earlier
                                const log_fact *later)
 {
     const bool has_fraction = later->stamp.form && !later->stamp.whole_seconds;
+    if (later->cluster) /* a test may set a term directly */
+        return false;
     return earlier->piece == later->piece && !earlier->guessed_server &&
            !later->guessed_server &&
            (later->stamp.us > earlier->stamp.us ||
@@ -165,7 +168,7 @@ static void explain_falling_terms(log_import *import, log_facts history, key_tab
             stated = fact;
             continue;
         }
-        if (!is_copy && fact->kind != FACT_TERM && !warned) {
+        if (!is_copy && fact->kind != FACT_TERM && !fact->cluster && !warned) {
             log_warn(import,
                      "%s has a lower term than %s. This is not judged: the lines may be out of "
                      "order%s.",

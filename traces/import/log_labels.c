@@ -275,9 +275,8 @@ static uint32_t server_of(const log_labels *labels, log_fact *fact, bool *claime
         return fact->server;
     if (stream->author.labels[LABEL_GIVEN])
         return stream->author.labels[LABEL_GIVEN];
-    if (!stream->author.second) {
-        fact->guessed_server =
-            !labels->split || (!author && labels->at[stream->place].writer == UINT32_MAX);
+    if (!stream->author.second && (author || labels->at[stream->place].writer != UINT32_MAX)) {
+        fact->guessed_server = !labels->split;
         return author ? author : stream->place;
     }
     if (author && labels->import->parts[fact->part].has_process)

@@ -27,7 +27,7 @@ static const char prefixes[] =
     "\\{\")"
     /* any host before the server's date */
     "|\\[?" NO_LEVEL "(?!raft\\b)(?<host>[A-Za-z][\\w.-]*[\\d-][\\w.-]*+)(?<!\\.log)[\\]:]?(?=["
-                     " \\t]+\\[?\\d{4}[-/]\\d\\d[-/])"
+    " \\t]+\\[?\\d{4}[-/]\\d\\d[-/])"
     /* grep in several files */
     "|(?<host>[\\w./-]+\\.(?:log|txt|out)[\\w.-]*+):(?:\\d+:(?!\\d\\d:\\d\\d\\b))?"
     /* the container runtime's files, and --timestamps */
@@ -119,7 +119,9 @@ static void remove_host_column(log_line *line)
     size_t blanks = 0;
     for (size_t i = rest.len; i > 1 && s[i - 1] != '\t'; i--)
         blanks += s[i - 1] == ' ' && s[i - 2] != ' ';
-    if (blanks >= 3 || s[rest.len - 1] == '}') {
+    const char last = s[rest.len - 1];
+    const bool only_aligned = s[start - 1] == ' ' && (last == ':' || isupper((uint8_t)last));
+    if ((blanks >= 3 && !only_aligned) || last == '}') {
         line->host = after(line->text, s + start);
         line->text = rest;
     }
@@ -160,7 +162,7 @@ size_t log_line_read(log_line *line, log_span raw)
     sim_arena_clear(&line->arena);
     line->host = line->program = line->process = (log_span){"", 0};
     line->outer_time = line->json_time = line->host;
-    line->text = cleaned(raw, &line->layers[0]);
+    line->text = line->whole = cleaned(raw, &line->layers[0]);
     remove_host_column(line);
     json_log record = {.is_envelope = true};
     for (size_t layer = 1; layer < LOG_LINE_LAYERS_MAX && record.is_envelope; layer++) {
@@ -185,12 +187,20 @@ static log_stamp better(log_stamp own, log_stamp outer)
     return 2 * outer.form + outer.has_zone > 2 * own.form + own.has_zone ? outer : own;
 }
 
-log_stamp log_line_stamp(log_line *line, log_span *message)
+static log_stamp stamp_in_groups(log_line *line, const log_pattern *match)
 {
-    const log_stamp json = stamp_in_field(line, line->json_time);
-    log_stamp best = better(json, stamp_in_field(line, line->outer_time));
+    const log_span ms = log_pattern_group(match, "ms");
+    const log_span time = ms.len ? ms : log_pattern_group(match, "time");
+    const log_stamp stamp = stamp_in_field(line, time.len ? time : line->json_time);
+    return stamp.form ? stamp : log_stamp_of_count(time, ms.len ? 3 : 6);
+}
+
+log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *message)
+{
+    const log_stamp field = stamp_in_groups(line, match);
+    log_stamp best = better(field, stamp_in_field(line, line->outer_time));
     *message = line->text;
-    for (int i = 0; i < 2 && !json.form; i++) { /* an unknown collector may add a stamp */
+    for (int i = 0; i < 2 && !field.form; i++) { /* an unknown collector may add a stamp */
         log_span where;
         const log_stamp own = log_stamp_find(line->stamp, *message, &where);
         const bool leads = where.at - message->at <= STAMP_COLUMN_MAX;

@@ -8,7 +8,8 @@ enum { LOG_LINE_LAYERS_MAX = 3 }; /* JSON in JSON */
 
 /* One value serves for all lines. Its spans are valid until the next log_line_read(). */
 typedef struct log_line {
-    log_span text; /* what patterns see */
+    log_span text;  /* what patterns see */
+    log_span whole; /* with prefixes, and JSON as it was written */
     log_span host, program, process;
     log_span outer_time, json_time;
     log_pattern *prefix, *stamp;
@@ -21,7 +22,8 @@ void log_line_free(log_line *line);
 /* Takes a line without its newline. Returns the bytes used, which are fewer than all if another
  * JSON record follows in the same line. */
 size_t log_line_read(log_line *line, log_span raw);
-/* Returns the line's time. *message is the text without a leading time stamp. */
-log_stamp log_line_stamp(log_line *line, log_span *message);
+/* Returns the line's time, from the group `time` or `ms` if the matching pattern has one.
+ * *message is the text without a leading time stamp. */
+log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *message);
 
 #endif

@@ -33,13 +33,14 @@ typedef struct log_matcher {
     format_state formats[LOG_FORMATS_MAX];
     bool examines_all;
     uint64_t serial, order;
-    uint32_t cluster;
+    uint32_t file, cluster;
     const char *heading; /* the file that `tail` named last */
     log_line line;
     log_fact common; /* what the line's facts share; its part is 0 until the first one */
     const log_pattern *match, *each;
     sim_text value;
     bool value_begins_line, value_ends_line;
+    bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
     key_table parts, repeats;
     int64_t clock_us, excess_us, scanned_bytes, examined_bytes;
 } log_matcher;
@@ -96,7 +97,11 @@ static const char *add_group(log_matcher *m, const char *s)
     const bool adds = (*s == '+' || *s == '-') && s[1] == '1';
     uint64_t number;
     m->value_begins_line |= group.at == m->line.text.at;
-    m->value_ends_line |= group.at + group.len == m->line.text.at + m->line.text.len;
+    const char *const end = group.at + group.len, *const line_end =
+                                                      m->line.text.at + m->line.text.len;
+    m->value_ends_line |= end == line_end;
+    m->value_runs_into_date |=
+        group.len >= 4 && line_end - end > 3 && (*end == '-' || *end == '/') && end[3] == *end;
     if (!hex && !adds) {
         sim_text_add(&m->value, group.at, group.len);
         return s;
@@ -115,7 +120,7 @@ static log_span value_of(log_matcher *m, const log_step *step, int field)
     const bool is_sentence = field == FIELD_WHY || field == FIELD_TEXT;
     char name[LOG_GROUP_NAME_BYTES];
     sim_text_clear(&m->value);
-    m->value_begins_line = m->value_ends_line = false;
+    m->value_begins_line = m->value_ends_line = m->value_runs_into_date = false;
     for (const char *s = step->fields[field]; s && *s;) {
         if (*s != '$' || !log_group_name(s + 1, name)) {
             sim_text_char(&m->value, *s++);
@@ -165,7 +170,8 @@ static uint32_t part_of_line(log_import *import, log_stamp stamp, bool starts)
         key_value(&m->parts, part.stream, (uintptr_t)shortened(import, line->process), 0);
     const log_part *old = *number ? &import->parts[*number] : NULL;
     if (!old || (starts && old->stopped) ||
-        (stamp.form == old->latest.form && stamp.us <= old->latest.us - LOG_SECOND)) {
+        (stamp.form <= old->latest.form &&
+         log_stamp_near(stamp, old->latest.us) <= old->latest.us - LOG_SECOND)) {
         *number = ++import->parts_n;
         import->parts = sim_grow(import->parts, &import->parts_capacity, *number + 1,
                                  sizeof *import->parts);
@@ -211,7 +217,7 @@ static void keep_fact(log_import *import, log_fact fact)
         m->cluster = ++import->clusters_n;
     if (!m->common.part) {
         log_span message;
-        m->common.stamp = log_line_stamp(&m->line, &message);
+        m->common.stamp = log_line_stamp(&m->line, m->match, &message);
         m->common.quote = shortened(import, message);
         m->common.part = part_of_line(import, m->common.stamp, fact.kind == FACT_START);
     }
@@ -264,6 +270,8 @@ static bool state_fact(log_import *import, const log_step *step, uint8_t format)
     fact.peer = label_of(import, step, FIELD_PEER, &fact);
     fact.pre = value_of(m, step, FIELD_PRE).len > 0;
     const log_span term = value_of(m, step, FIELD_TERM);
+    if (m->value_runs_into_date)
+        return false;
     fact.has_term =
         term.len && sim_parse_u64(term.at, term.len, &fact.term) && fact.term < INT64_MAX;
     fact.term = fact.has_term ? fact.term : 0;
@@ -365,6 +373,12 @@ static bool apply_format(log_import *import, uint8_t number)
         understood |= outcome == LOG_MATCH && !rule->only_marks;
         is_raft |= outcome != LOG_NO_MATCH;
     }
+    /* What looks like a collector's prefix may be a part of the user's own format. */
+    if (!understood && !format->built_in && m->line.text.len != m->line.whole.len) {
+        m->line.text = m->line.whole;
+        keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
+        return apply_format(import, number);
+    }
     state->tally.used += used;
     state->tally.without_event += understood && !used;
     if (is_raft && !understood && !used)
@@ -416,7 +430,8 @@ static bool examine(log_import *import, log_span rest)
 bool log_match_line(log_import *import, log_span line)
 {
     log_matcher *m = import->matcher;
-    if (current_file(import)->lines == 1) {
+    if (m->file != import->result.files_n) {
+        m->file = import->result.files_n;
         m->heading = "";
         m->cluster = 0;
     }

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+enum { CUTS_MAX = 100 };     /* in one file */
 enum { TERM_STEP_MAX = 10 }; /* that is plausible from one line to the next */
 enum { COMMON_YEAR = 2002, LEAP_YEAR = 2004, ANY_DAY = 12000 }; /* for logs without a date */
 
@@ -17,6 +18,8 @@ static int64_t choose_calendar(log_import *import)
     for (size_t i = 0; i < import->facts.n; i++) {
         const log_stamp stamp = import->facts.at[i].stamp;
         best = stamp.form > best.form ? stamp : best;
+        import->result.whole_seconds |=
+            stamp.whole_seconds && import->facts.at[i].kind <= FACT_CAMPAIGN;
         if (stamp.has_zone && !options->has_zone) {
             options->has_zone = true;
             options->zone_minutes = stamp.zone_minutes;
@@ -55,7 +58,9 @@ static void complete_stamps(const log_import *import, log_facts file, int64_t lo
 
 static bool is_fragment(const char *text, const char *whole)
 {
-    return strlen(text) < strlen(whole) && strstr(whole, text);
+    const size_t len = strlen(text), all = strlen(whole);
+    return len < all &&
+           (memcmp(text, whole, len) == 0 || memcmp(text, whole + all - len, len) == 0);
 }
 
 /* Whether a label occurs only in this line, and is a fragment of another label. */
@@ -111,7 +116,7 @@ static bool is_cut(const log_import *import, log_facts file, const log_fact *fac
 {
     if (!fact->server && is_cut_host(import, file, fact))
         return true;
-    if (fact->line == 1 && fact->server_begins_line && is_cut_label(import, fact, fact->server))
+    if (fact->server_begins_line && is_cut_label(import, fact, fact->server))
         return true;
     return fact->line == log_file_of(import, fact)->lines &&
            ((fact->has_term && fact->term_ends_line && is_cut_term(import, fact)) ||
@@ -179,6 +184,14 @@ void log_repair(log_import *import)
         complete_stamps(import, facts, reference_us);
         file->reversed = is_newest_first(import, facts);
         remove_line_if_cut(import, facts, 1);
+        /* Concatenated files have further first lines. These have lost their stamps. */
+        for (size_t i = 1, tried = 0; i < facts.n && tried < CUTS_MAX; i++) {
+            if (facts.at[i].server_begins_line && !facts.at[i].stamp.form &&
+                facts.at[i - 1].stamp.form) {
+                remove_line_if_cut(import, facts, facts.at[i].line);
+                tried++;
+            }
+        }
         if (file->reversed)
             reverse_lines(facts);
         if (!file->reversed || file->unterminated)

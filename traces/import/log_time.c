@@ -65,11 +65,25 @@ bool log_zone_read(log_span text, int16_t *minutes)
     return text.len != 4 && text.len <= 6 && hours <= 14 && rest < 60;
 }
 
-log_stamp log_stamp_of_epoch(log_span number)
+static size_t whole_digits(log_span number)
 {
     size_t whole = 0;
     while (whole < number.len && isdigit((uint8_t)number.at[whole]))
         whole++;
+    return whole;
+}
+
+log_stamp log_stamp_of_count(log_span number, size_t digits)
+{
+    const size_t whole = whole_digits(number);
+    if (!whole || whole > 9 || (whole < number.len && number.at[whole] != '.'))
+        return (log_stamp){0};
+    return (log_stamp){leading_digits(number, whole + digits) % LOG_DAY, .form = STAMP_TIME};
+}
+
+log_stamp log_stamp_of_epoch(log_span number)
+{
+    const size_t whole = whole_digits(number);
     if (whole % 3 != 1 || (whole < 10 && !memmem(number.at, number.len, "e+09", 4)))
         return (log_stamp){0};
     return (log_stamp){leading_digits(number, 16), 0, STAMP_FULL, true, number.len == 10};

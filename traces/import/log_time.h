@@ -22,6 +22,8 @@ log_pattern *log_stamp_pattern(void);
 log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where);
 /* Reads seconds, milliseconds, microseconds or nanoseconds since 1970. */
 log_stamp log_stamp_of_epoch(log_span number);
+/* Reads a time since the start, whose unit is 10^digits microseconds. */
+log_stamp log_stamp_of_count(log_span number, size_t digits);
 /* The stamp's time, with the missing parts chosen so that it is nearest to `near_us`. */
 int64_t log_stamp_near(log_stamp stamp, int64_t near_us);
 /* The stamp's time in the given year. The stamp has no year of its own. */

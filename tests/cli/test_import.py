@@ -1,0 +1,171 @@
+"""test_import.py - the options, report, limits and format files of `wavetank import`."""
+
+import os
+import re
+import shlex
+import textwrap
+from datetime import timedelta
+from pathlib import Path
+
+from harness import ROOT, check, main, test
+from invented_logs import (OUT, START, Line, etcd_election, expect_leaders, history, imported, text_of, write_each)
+
+LINES, LEADERS = history(etcd_election)
+DOCS = Path(ROOT, "docs")
+
+
+@test
+def every_consumer_takes_the_recording(t):
+    t.wavetank("import", *write_each(t, LINES), "--out", "x.trace.jsonl").expect(0, not_out="\x1b")
+    for command in (["check"], ["render"], ["replay", "--step"], ["page"]):
+        t.wavetank(*command, "x.trace.jsonl", stdin="q\n").expect(0)
+
+
+@test
+def each_statement_cites_its_line_and_time(t):
+    out = t.wavetank("import", *write_each(t, LINES)).expect(0).out
+    statements = out.split("Who led when\n")[1].split("\n\n")[0].splitlines()
+    check(len(statements) >= 3 * len(LEADERS), out)
+    for statement in statements:
+        name, line, time = re.search(r"\((\S+):(\d+), 2025-03-01 (\S+) UTC\)$", statement).groups()
+        check(time in t.lines(name)[int(line) - 1], statement)
+
+
+@test
+def four_lines_say_why_it_waits(t):
+    texts = ["a became leader at term 4", "a stepped down to follower since quorum is not active", "a became candidate at term 5", "a became candidate at term 6"]
+    t.write("a.log", text_of(Line(START + timedelta(seconds=2 * i, milliseconds=5), 0, x) for i, x in enumerate(texts)))
+    t.wavetank("import", "a.log").expect(0, out=["after 2s: a lost its quorum (a.log:2", "no leader for 4s until", "Why it waits"])
+    gaps = imported(t, "a.log")["without_leader"]
+    check([(x["duration_us"], x["until"]) for x in gaps] == [(4_000_000, None)], gaps)
+
+
+@test
+def a_night_of_400_elections_fits_a_page_and_one_picture(t):
+    files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
+    out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out
+    check(len(out.splitlines()) < 70, out)
+    t.wavetank(*shlex.split(out.split("What next\n")[1].splitlines()[0])[1:]).expect(0)
+    check(len(list(Path(t.folder).rglob("*.svg"))) == 1, "not one picture")
+    check(t.wavetank("import", "--all", *files).out.count("became leader") == 400, "not all")
+
+
+@test
+def a_period_begins_with_the_leader_in_office(t):
+    files = write_each(t, LINES)
+    for since, until in [("10:00:07", "10:00:15"), ("2025-03-01T11:00:07+01:00", "2025-03-01 10:00:19")]:
+        expect_leaders(imported(t, *files, "--since", since, "--until", until), LEADERS[1:4])
+    expect_leaders(imported(t, *files, "--since", "2025-03-01", "--until", "10:00"), LEADERS)
+    t.wavetank("import", *files, "--since", "2025-03-02").expect(2, err="no Raft line lies in")
+    for option in ("--since", "--until", "--zone", "--year", "--server", "--format"):
+        t.wavetank("import", *files, option, "noon").expect(2, err="noon")
+
+
+@test
+def input_without_a_raft_line_is_refused(t):
+    for text in (b"", b"GET /draft 200\n=== RUN   TestOther\n", bytes(range(256))):
+        t.wavetank("import", t.write("x.log", text)).expect(2, err=["no Raft line", "etcd", "hashicorp", "kraft"])
+    check(not t.exists("out"), "something was written")
+    t.wavetank("import", "missing.log").expect(4, err="cannot read missing.log: No such")
+
+
+@test
+def no_input_is_overwritten(t):
+    t.write("first.log", text_of(LINES))
+    os.symlink(t.write("input", text_of(LINES)), t.path("link"))
+    for out in ("input", "link", "first.log"):
+        t.wavetank("import", "--out", out, "input").expect(2, err="would overwrite")
+        check(t.read(out) == text_of(LINES), out)
+
+
+@test
+def log_text_stays_text(t):
+    t.write("own.format", "keywords raft\nmatch raft (?<server>.*) says (?<text>.*)\nleader term=1\nproblem")
+    odd = b'<script>"%s\\ \x1b]0;x\x07\xff\xe2\x80\xae'
+    t.write("a\x1b[31m.log", b"raft " + odd + b" says " + odd + b"\nraft " + odd + b"\n")
+    arguments = ["--format", "own.format", "a\x1b[31m.log"]
+    t.wavetank("import", *arguments).expect(0, out='<script>"%s', not_out=["\x1b", "\x07", "\u202e"])
+    check(imported(t, *arguments)["lines"]["not_understood"] == 1, "no sample")
+    t.wavetank("render", OUT).expect(0)
+    pictures = [x.read_text("utf-8") for x in Path(t.folder).rglob("*.svg")]
+    check(pictures and "<script" not in "".join(pictures), "markup in a picture")
+
+
+@test
+def limits_are_named(t):
+    t.write("long.log", "raft" * 100_000 + "\n" + text_of(LINES))
+    t.wavetank("import", "long.log").expect(0, out=["1 too long", "32 KiB", "long.log:1.", "term 13"])
+    t.write("slow.format", "\nmatch ^(a+)+$\nleader")
+    t.wavetank("import", "--format", "slow.format", "-", stdin="a" * 60 + "!").expect(2, err=["slow.format:2", "limit of 1000000 steps", "stdin:1"])
+    t.write("slow.format", "match (?=\\w*+\\d)a\nleader")
+    t.wavetank("import", "--format", "slow.format", t.write("a.log", ("a" * 20000 + "\n") * 300)).expect(2, err="limit")
+    crowd = "".join(f"INFO {i:x} became follower at term 1\n" for i in range(1, 66))
+    t.wavetank("import", "-", stdin=crowd).expect(2, err="limit of 64 servers")
+
+
+@test
+def a_repeated_complaint_keeps_its_first_and_last_line(t):
+    t.write("a.log", text_of([Line(START, 0, "a no leader at term 3; dropping proposal")] * 500))
+    check(imported(t, "a.log")["lines"]["used"] == 500, "not all are counted")
+    check(set(re.findall(r"a\.log:(\d+)", t.read(OUT))) == {"1", "500"}, t.read(OUT))
+
+
+@test
+def the_manual_shows_the_example_and_its_report(t):
+    manual = (DOCS / "logs.md").read_text("utf-8")
+    example = DOCS / "examples/logs"
+    out = t.wavetank("import", "--format", "mine.format", "mine.txt", "-o", t.path(OUT), cwd=example).expect(0).out
+    for text in ((example / "mine.format").read_text("utf-8"), out[out.index("Who led") : out.index("\nTime without")]):
+        check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
+
+
+@test
+def the_reference_has_every_fact(_):
+    header = Path(ROOT, "traces/import/log_format.h").read_text("utf-8")
+    reference = (DOCS / "reference/log_formats.md").read_text("utf-8")
+    facts = re.findall(r'X\(\w+, "(.*)", "(.*)", "(.*)"\)', header)
+    check(len(facts) > 30, facts)
+    for name, required, optional in facts:
+        form = " ".join([name, *required.split(), *(f"[{x}]" for x in optional.split())])
+        check(f"`{form}`" in reference, form)
+
+
+@test
+def mistakes_in_a_format_have_a_position_and_a_hint(t):
+    rows = [
+        ("leader", ":1:1: error: 'leader' belongs to no pattern"),
+        ("keywords raft ab", ":2:15: error: a keyword needs at least 4"),
+        ("define ID [a-z]+", ""),
+        ("match {ID} won)", ":4:15: error: unmatched closing parenthesis"),
+        ("match {NAME}", ":5:7: error: {NAME} is not defined"),
+        ("match won", ""),
+        ("  leadr", "did you mean 'leader'?"),
+        ("  grants", ":8:3: error: 'grants' needs the field 'peer'"),
+        ("  leader term=$epoch", ":9:15: error: the pattern has no group 'epoch'"),
+        ("  leader epoch=1", "its fields are: term server"),
+        ('  problem text="open', ":11:16: error: this text has no closing quote"),
+    ]
+    t.write("bad.format", "\r\n".join(line for line, _ in rows).encode("utf-16"))
+    t.wavetank("import", "--format", "bad.format", "-").expect(2, err=[text for _, text in rows])
+
+
+@test
+def own_patterns_match_what_pcre2_matches(t):
+    for pattern, line, time in [
+        (r"elected|victory", "elected", None),
+        (r"victoryx? now{0}(?:abcdefghijk)?", "victory no", None),
+        (r"(?i)[]abcdefghi]VICTORY", "]victory", None),
+        (r"(?x) vic tory", "victory", None),
+        (r"\x76ictory", "victory", None),
+        (r"^(?<server>n1) \| won", "n1 | won", None),
+        (r'"role":"leader"', '{"role":"leader","ts":1740823200500}', "2025-03-01 10:00:00.500 UTC"),
+        (r"id=18446744073709551615", '{"id":1}{"id":18446744073709551615}', None),
+        (r"(?<ms>\d+) won", "061500 won", "00:01:01.500"),
+        (r"(?<time>\S+) won", "2.25 won", "00:00:02.250"),
+    ]:
+        t.write("own.format", f"match {pattern}\n  leader term=3")
+        report = imported(t, "--format", "own.format", "-", stdin=line + "\n")
+        check([x["from"]["time"] for x in report["leaderships"]] == [time], f"{pattern}: {report}")
+
+
+main()
