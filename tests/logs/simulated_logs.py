@@ -1,0 +1,98 @@
+"""Imports the logs that a hosted library writes in random runs, and compares them with the traces.
+
+Usage: simulated_logs.py WAVETANK FOLDER ENGINE RUNS
+"""
+
+import json
+import os
+import random
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from compare_leaders import Leaders, differences, show_that_it_can_fail
+
+FAULTS_PER_RUN = 12
+FAULTS = (
+    "crash leader",
+    "pause leader",
+    "isolate leader",
+    "transfer leader -> {a}",
+    "crash {a}\nrestart {a}",
+    "cut {a} -> {b}",
+    "timeout {a}\ntimeout {b}",
+    "timeout {a}\nadvance 4ms\ncrash {a}",
+    "disk {a} slow 40ms",
+    "skew {a} 400ms",
+    'propose leader "add 1"',
+)
+
+
+def random_scenario(seed: int) -> str:
+    """Returns a scenario whose faults cause many elections."""
+    choose = random.Random(seed)
+    nodes = [f"n{i + 1}" for i in range(choose.choice((3, 3, 4, 5)))]
+    lines = [f"cluster {len(nodes)}", f"seed {seed}", "tolerant"]
+    lines += [f"option pre_vote {choose.choice(('on', 'off'))}"]
+    lines += choose.choice(([], ["option check_quorum on"]))
+    lines += ["advance 500ms"]
+    for _ in range(FAULTS_PER_RUN):
+        a, b = choose.sample(nodes, 2)
+        lines.append(choose.choice(FAULTS).format(a=a, b=b))
+        lines.append(f"advance {choose.choice((3, 100, 400, 700))}ms")
+        if choose.choice((True, False)):
+            lines += ["heal", *(f"resume {node}\nrestart {node}" for node in nodes)]
+    return "\n".join(lines) + "\n"
+
+
+def simulate(program: str, folder: Path, engine: str, seed: int) -> Leaders:
+    """Makes one run, which writes its logs into the folder. Returns the leaders in its trace."""
+    folder.mkdir(parents=True)
+    (folder / "random.scenario").write_text(random_scenario(seed))
+    run = subprocess.run(
+        [program, "run", "--engine", engine, "random.scenario"],
+        cwd=folder,
+        env={**os.environ, "WAVETANK_ENGINE_LOGS": str(folder)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if run.returncode:
+        raise SystemExit(f"{folder}: the run failed\n{run.stdout}{run.stderr}")
+    terms: dict[str, int] = {}
+    leaders: Leaders = set()
+    with (folder / "out/json/random.trace.jsonl").open() as trace:
+        for event in map(json.loads, trace):
+            if "term" in event.get("state", {}):
+                terms[event["node"]] = event["state"]["term"]
+            if event.get("kind") == "role" and event["to"] == "leader":
+                leaders.add((terms[event["node"]], event["node"]))
+    return leaders
+
+
+def main() -> None:
+    """Keeps the folders of the runs that differ, and exits with 1 if there are any."""
+    program, work, engine, runs = sys.argv[1:]
+    leaderships = failures = 0
+    forged = False
+    for seed in range(1, int(runs) + 1):
+        folder = Path(work, str(seed))
+        leaders = simulate(program, folder, engine, seed)
+        leaderships += len(leaders)
+        if problems := differences(program, folder, leaders):
+            print(f"{folder}:\n{problems}")
+            failures += 1
+            continue
+        if not forged and len({server for _, server in leaders}) > 1:
+            show_that_it_can_fail(program, folder, leaders)
+            forged = True
+        shutil.rmtree(folder)
+    print(f"{runs} runs with {leaderships} leaderships: {failures} differ")
+    if not forged:
+        raise SystemExit("no run with a change of leader has passed")
+    sys.exit(failures > 0)
+
+
+if __name__ == "__main__":
+    main()
