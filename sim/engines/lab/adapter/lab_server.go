@@ -71,6 +71,7 @@ type server struct {
 	leader        leadership // the last one in this life; without a name if it was this server
 	stoodIn       uint64     // the last term in which it requested votes
 	stateQuery    *task      // a GetState that has not returned
+	oldestHandler *task      // reveals a deadlock that does not block GetState
 	awaitedCommit uint64     // the highest index that a leader was given time to apply
 	// The simulator's timers.
 	restartElection, heartbeatRuns, reportedLeads bool
@@ -96,6 +97,8 @@ func collectGarbage() {
 
 func (s *server) currentTerm() uint64 { return number(s.raft, solution.Term) }
 
+func (s *server) votedFor() int64 { return integer(fieldAt(s.raft, solution.Vote)) }
+
 func (s *server) Written(wavetank.EntryID) error { return nil }
 
 func (s *server) Timer(timer wavetank.Timer) error {
@@ -120,7 +123,9 @@ func (s *server) Timer(timer wavetank.Timer) error {
 
 func (s *server) Propose(data []byte) error {
 	if !solution.Replicates {
-		s.unsupported = "replicate commands before part 3B is written"
+		if s.leads {
+			s.unsupported = "replicate commands before part 3B is written"
+		}
 		return wavetank.NotLeader
 	}
 	proposal, accepted := &command{text: string(data)}, false
@@ -161,6 +166,9 @@ func (s *server) readRole() {
 	if term := s.currentTerm(); term != s.term {
 		s.term, s.leads = term, s.leads && s.stateQuery.done
 	}
+	if !s.stateQuery.done && s.stoodIn == s.term && s.hasSent(shape.Append) {
+		s.leads = true
+	}
 }
 
 // catchUp gives polling loops the time to act on what the server has just learned.
@@ -177,6 +185,9 @@ func (s *server) catchUp() {
 
 func (s *server) Answer(a *wavetank.Answer) {
 	if !s.hasTrouble() {
+		if s.oldestHandler != nil && s.clock.Elapsed-s.oldestHandler.started > callTimeout {
+			s.finish(s.oldestHandler)
+		}
 		s.readRole()
 		before := s.clock.Elapsed
 		if s.catchUp(); s.clock.Elapsed != before {

@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 
@@ -14,26 +15,21 @@ type service struct {
 	lastIndex int           // the last CommandIndex, which need not count the solution's no-ops
 	delivered uint64        // the same entry's index in the log
 	commit    uint64
-	snapshot  *snapshot // where the solution's log starts
-	offered   *snapshot // given to Snapshot in this call
+	snapshot  *wavetank.Snapshot // where the solution's log starts
+	offered   *wavetank.Snapshot // given to Snapshot in this call
 }
 
 // application is one ApplyMsg.
 type application struct {
 	index    int
 	command  *command
-	snapshot *snapshot
-}
-
-type snapshot struct {
-	wavetank.Snapshot
-	commandIndex int
+	snapshot *wavetank.Snapshot
 }
 
 // snapshots is keyed by the bytes that the solution gets.
-var snapshots = map[string]*snapshot{}
+var snapshots = map[string]*wavetank.Snapshot{}
 
-func (s *server) savedSnapshot() *snapshot {
+func (s *server) savedSnapshot() *wavetank.Snapshot {
 	if persister, ok := s.disk.persister.Interface().(interface{ ReadSnapshot() []byte }); ok {
 		return snapshots[string(persister.ReadSnapshot())]
 	}
@@ -47,7 +43,7 @@ func (s *server) readApplyChannel(channel reflect.Value) {
 			s.applySnapshot(int(integer(field("SnapshotTerm"))), int(integer(field("SnapshotIndex"))),
 				field("Snapshot").Bytes())
 		} else if valid := field("CommandValid"); !valid.IsValid() || valid.Bool() {
-			index := max(integer(field("CommandIndex")), 0)
+			index := integer(field("CommandIndex"))
 			if !field("CommandIndex").IsValid() {
 				index = integer(field("Index"))
 			}
@@ -60,7 +56,7 @@ func (s *server) applySnapshot(term, index int, data []byte) {
 	known := snapshots[string(data)]
 	if len(data) == 0 && index <= 0 {
 		return
-	} else if known == nil || known.commandIndex != index {
+	} else if known == nil || known.Last.Index != uint64(index) {
 		s.fail("applyCh delivers a snapshot that does not match its SnapshotIndex\n"+
 			"SnapshotIndex is %d, and the data is %q", index, data)
 		return
@@ -80,7 +76,7 @@ func (a application) logIndex() uint64 {
 	} else if a.command != nil {
 		return a.command.index
 	}
-	return uint64(a.index)
+	return uint64(max(a.index, 0))
 }
 
 func (s *server) appliedIndex() uint64 {
@@ -118,13 +114,12 @@ func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 	if taken.Last.Index > s.delivered || taken.Last.Index <= s.snapshot.Last.Index {
 		return fmt.Errorf("index %d has not been applied since the last snapshot", taken.Last.Index)
 	}
-	offered := &snapshot{*taken, int(taken.Last.Index)}
-	if last := s.disk.entryAt(taken.Last.Index).command; last != nil {
-		offered.commandIndex = last.promised
+	if uint64(s.lastIndex) != s.delivered {
+		return errors.New("the solution's CommandIndex differs from its log index")
 	}
-	data := fmt.Sprintf("%s up to index %d", taken.Data, offered.commandIndex)
-	snapshots[data], s.offered = offered, offered
-	s.finish(spawn("Snapshot", func() { invoke(s.raft, "Snapshot", offered.commandIndex, []byte(data)) }))
-	s.clock.RunUntil(pollMax, func() bool { return s.savedSnapshot() == offered })
+	data := fmt.Sprintf("%s up to %v", taken.Data, taken.Last)
+	snapshots[data], s.offered = taken, taken
+	s.finish(spawn("Snapshot", func() { invoke(s.raft, "Snapshot", taken.Last.Index, []byte(data)) }))
+	s.clock.RunUntil(pollMax, func() bool { return s.savedSnapshot() == taken })
 	return nil
 }

@@ -22,6 +22,7 @@ type disk struct {
 	announcedTerm uint64     // the highest term in a message that it sent
 	votedFor      int64      // the solution's field, in its own encoding
 	followed      leadership // the last leader that it heard
+	leads         bool       // at its last answer
 	hasDummy      bool       // its log starts with a dummy entry
 }
 
@@ -70,14 +71,14 @@ func (s *server) reportTermAndVote(a *wavetank.Answer) {
 	if s.term != d.term {
 		d.save(a, s.term, "")
 	}
-	d.votedFor = integer(fieldAt(s.raft, solution.Vote))
+	d.votedFor, d.leads = s.votedFor(), s.leads
 }
 
 // readLog returns the solution's entries after its snapshot.
 func (s *server) readLog(base wavetank.EntryID) []entry {
 	log := readEntries(s.raft, solution.Log)
 	first := 0
-	if len(log) > 0 && log[0].command == nil && (log[0].term <= base.Term || base.Index == 0 && s.disk.hasDummy) {
+	if len(log) > 0 && log[0].command == nil && (log[0].term <= base.Term || s.disk.hasDummy) {
 		first = 1
 	}
 	for i, e := range log {
@@ -87,8 +88,12 @@ func (s *server) readLog(base wavetank.EntryID) []entry {
 	}
 	log = slices.DeleteFunc(log[first:], isDummy)
 	for i, e := range log {
-		if e.command != nil && e.command.index == 0 {
-			e.command.index = base.Index + uint64(i) + 1
+		if index := base.Index + uint64(i) + 1; e.command != nil && e.command.index == 0 {
+			e.command.index = index
+		} else if e.command != nil && e.command.index != index {
+			s.fail("an entry has moved in the log, or the saved snapshot does not fit the log\n"+
+				"entry %d is now at index %d, counted from the saved snapshot's index %d",
+				e.command.index, index, base.Index)
 		}
 	}
 	return log
@@ -98,16 +103,20 @@ func (s *server) reportLog(a *wavetank.Answer) {
 	d := s.disk
 	if saved := s.savedSnapshot(); saved != nil {
 		s.snapshot = saved
+	} else if d.base.Index > 0 {
+		s.fail("the persister has lost its snapshot\neach Save must pass the current snapshot again")
 	}
 	base := s.snapshot.Last
 	log := s.readLog(base)
+	if s.hasTrouble() {
+		return
+	}
 	if base.Index > d.base.Index {
-		isOwn := s.snapshot == s.offered
-		if isOwn {
+		if s.snapshot == s.offered {
 			a.Compact(base)
 			d.log, d.base = d.log[base.Index-d.base.Index:], base
 		} else if d.entryAt(base.Index).term != base.Term {
-			a.Install(&s.snapshot.Snapshot)
+			a.Install(s.snapshot)
 			d.log, d.base = nil, base
 		}
 		// Otherwise the log already leads up to the received snapshot, which only commits it.
@@ -115,7 +124,7 @@ func (s *server) reportLog(a *wavetank.Answer) {
 	}
 	s.offered = nil
 	if base.Index+uint64(len(log)) < d.base.Index {
-		s.fail("a snapshot was replaced by an older one, or lost\n"+
+		s.fail("a snapshot was replaced by an older one\n"+
 			"it covered index %d, and the log now ends at %d", d.base.Index, base.Index+uint64(len(log)))
 		return
 	}

@@ -63,6 +63,7 @@ type command struct {
 	text     string
 	index    uint64 // in the first log that held it; 0 until then
 	promised int    // the index that Start returned
+	isFiller bool   // stands for a no-op on a prepared disk, because the lab has no empty entries
 }
 
 var commands = map[string]*command{}
@@ -112,17 +113,9 @@ func forSimulator(entries []entry) []wavetank.Entry {
 	converted := make([]wavetank.Entry, len(entries))
 	for i, e := range entries {
 		converted[i] = wavetank.Entry{Term: e.term, Kind: wavetank.Noop}
-		if e.command != nil {
+		if e.command != nil && !e.command.isFiller {
 			converted[i] = wavetank.Entry{Term: e.term, Data: []byte(e.command.text)}
 		}
-	}
-	return converted
-}
-
-func fromSimulator(entries []wavetank.Entry) []entry {
-	converted := make([]entry, len(entries))
-	for i, e := range entries {
-		converted[i] = entry{e.Term, commands[string(e.Data)]}
 	}
 	return converted
 }

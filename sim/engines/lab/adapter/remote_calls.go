@@ -1,12 +1,9 @@
 package adapter
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
-	"encoding/gob"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -72,36 +69,6 @@ type outgoing struct {
 
 // Call IDs are unique in a run, so a reply to a server's earlier life matches no call.
 var lastCallID uint64
-
-// One gob stream serves all messages, because a new decoder costs more than a whole RPC.
-var (
-	stream  bytes.Buffer
-	encoder = gob.NewEncoder(&stream)
-	decoder = gob.NewDecoder(&stream)
-)
-
-// A message's bytes are the call's ID, the number of its RPC, and a gob value.
-const headerBytes = 9
-
-// encode appends a value to a header. It also decodes the value into received, which shows what
-// the peer will see and consumes gob's type definitions. The result can be decoded many times.
-func encode(header []byte, value, received any) []byte {
-	err := encoder.Encode(value)
-	if err == nil {
-		err = cmp.Or(decoder.Decode(received), encoder.Encode(value))
-	}
-	if err != nil {
-		panic(fmt.Sprintf("cannot send a %T in an RPC: %v", value, err))
-	}
-	return slices.Concat(header, stream.Next(stream.Len()))
-}
-
-func decode(raw []byte, into any) {
-	stream.Write(raw[headerBytes:])
-	if err := decoder.Decode(into); err != nil {
-		panic(fmt.Sprintf("cannot receive a %T in an RPC: %v", into, err))
-	}
-}
 
 // handler returns an RPC's method, and new arguments and a new reply for it.
 func handler(rpc *shape.RPC) (method, args, reply reflect.Value) {
@@ -228,26 +195,34 @@ func (s *server) Receive(m *wavetank.Message) error {
 	handling := spawn(rpc.Method, func() {
 		s.handle(method, args, reply)
 		received := newValue(reply.Type())
+		raw := encode(m.Raw[:headerBytes], reply.Interface(), received.Interface())
 		out := outgoing{request: r, Message: wavetank.Message{To: m.From, Type: r.kind + "Reply",
-			Term: s.currentTerm(), Raw: encode(m.Raw[:headerBytes], reply.Interface(), received.Interface())}}
+			Term: s.currentTerm(), Raw: raw}}
 		out.accepted = isTrue(received, rpc.Accepted)
 		s.outbox = append(s.outbox, out)
-		if (r.kind == shape.Append || r.kind == shape.Install) && r.term == out.Term {
+		if (r.kind == shape.Append || r.kind == shape.Install) && r.term >= out.Term {
 			s.leader, s.restartElection = leadership{m.From, r.term}, true
-			s.disk.followed = s.leader
-			if r.kind == shape.Install {
-				committed = r.at.Index
-			} else if out.accepted || rpc.Accepted == nil {
-				committed = min(disks[m.From].commit, r.end())
-				if rpc.Commit != nil {
-					committed = min(committed, r.commit)
-				}
-			}
+			s.disk.followed, committed = s.leader, out.learnedCommit()
 		}
 	})
-	// Each message from the leader lets a little time pass, so that any polling loop gets its turn.
+	if s.oldestHandler == nil || s.oldestHandler.done {
+		s.oldestHandler = handling
+	}
 	s.clock.RunUntil(pollMax, func() bool { return handling.done && s.appliedIndex() >= committed })
 	return nil
+}
+
+// learnedCommit returns the index that a follower may apply after this reply to its leader.
+func (out outgoing) learnedCommit() uint64 {
+	switch {
+	case out.kind == shape.Install:
+		return out.at.Index
+	case !out.accepted && out.rpc.Accepted != nil:
+		return 0
+	case out.rpc.Commit == nil:
+		return min(out.end(), disks[out.To].commit)
+	}
+	return min(out.end(), out.commit)
 }
 
 func (s *server) hasSent(kind string) bool {
@@ -310,13 +285,14 @@ func (s *server) reportMessages(a *wavetank.Answer) {
 }
 
 // acknowledgment returns ok and match of an AppendEntriesReply. The lab's replies have no match
-// index, and some solutions accept every heartbeat, so an empty request alone promises nothing.
+// index, and some solutions accept every heartbeat, so match is given only if the log confirms it.
 func (s *server) acknowledgment(out outgoing) []any {
 	lastTerm := out.at.Term
 	if len(out.entries) > 0 {
 		lastTerm = out.entries[len(out.entries)-1].term
 	}
-	holds := out.term == out.Term && s.disk.entryAt(out.end()).term == lastTerm && out.end() <= s.disk.lastIndex()
+	holds := out.term == out.Term && s.disk.entryAt(out.end()).term == lastTerm &&
+		out.end() <= s.disk.lastIndex()
 	ok := out.accepted || out.rpc.Accepted == nil && holds
 	if ok && holds {
 		return []any{true, out.end()}

@@ -161,7 +161,9 @@ func (f *finder) find(in types.Type, name string, report *[]string) field {
 		if f.isGiven(name, candidate.name) || f.isGiven(name, candidate.lastName()) {
 			return candidate
 		}
-		names = append(names, candidate.name)
+		if !matches("me|dead|(persister|peers)[.].*", candidate.name) { // the skeleton's own
+			names = append(names, candidate.name)
+		}
 	}
 	for _, pattern := range strings.Fields(strings.ToLower(name) + " " + wanted.patterns) {
 		best := slices.DeleteFunc(slices.Clone(candidates),

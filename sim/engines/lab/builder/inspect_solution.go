@@ -16,11 +16,11 @@ func inspect(s *source, options []string) (solution shape.Solution, notes []stri
 	f := newFinder(options)
 	raft := raftType(s)
 	solution.Replicates = s.usesLastParameter(raft, "Start")
-	solution.Snapshots = solution.Replicates && s.usesLastParameter(raft, "Snapshot")
 	solution.Persists = s.mentions(func(node ast.Node) bool {
 		selection, ok := node.(*ast.SelectorExpr)
-		return ok && slices.Contains(saveMethods, selection.Sel.Name)
+		return ok && strings.HasPrefix(selection.Sel.Name, "Save")
 	})
+	solution.Snapshots = solution.Replicates && solution.Persists && s.usesLastParameter(raft, "Snapshot")
 	solution.Term = f.find(raft, "currentTerm", &f.errors).path
 	solution.Vote = f.find(raft, "votedFor", &f.errors).path
 	if solution.Replicates {
@@ -45,8 +45,6 @@ func inspect(s *source, options []string) (solution shape.Solution, notes []stri
 	}
 	return solution, f.notes
 }
-
-var saveMethods = []string{"Save", "SaveRaftState", "SaveStateAndSnapshot"}
 
 // declarations type-checks the declarations of the repository's packages. Other packages stay
 // unknown, and the errors that follow from this are left to the compiler.
@@ -123,11 +121,27 @@ func (s *source) usesLastParameter(raft *types.Named, name string) bool {
 			return false
 		}
 		last := function.Type.Params.List[len(function.Type.Params.List)-1]
-		return function.Body != nil && contains(function.Body, func(node ast.Node) bool {
-			identifier, ok := node.(*ast.Ident)
-			return ok && identifier.Obj != nil && identifier.Obj.Decl == last
+		uses := 0
+		ast.Inspect(function, func(node ast.Node) bool {
+			if identifier, ok := node.(*ast.Ident); ok && identifier.Obj != nil && identifier.Obj.Decl == last {
+				uses++
+			}
+			return node != function.Type && !isWithoutEffect(node)
 		})
+		return uses > 0
 	})
+}
+
+// isWithoutEffect recognizes a debug print and `_ = name`.
+func isWithoutEffect(node ast.Node) bool {
+	switch node := node.(type) {
+	case *ast.CallExpr:
+		return matches(".*print(f|ln)?", types.ExprString(node.Fun))
+	case *ast.AssignStmt:
+		_, isName := node.Rhs[0].(*ast.Ident)
+		return isName && types.ExprString(node.Lhs[0]) == "_"
+	}
+	return false
 }
 
 // findRPCs describes the methods that labrpc would accept as handlers.

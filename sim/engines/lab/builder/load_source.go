@@ -114,7 +114,8 @@ func load(from string) *source {
 		s.module = match[1]
 	}
 	if match := goDirective.FindStringSubmatch(s.goMod); match != nil {
-		s.goMinor = must(strconv.Atoi(match[1]))
+		// A version above the installed one would make Go download another runtime.
+		s.goMinor = min(must(strconv.Atoi(match[1])), len(gobuild.Default.ReleaseTags))
 	}
 	s.raft = s.parse(folder)
 	s.use(s.raft, "Make")

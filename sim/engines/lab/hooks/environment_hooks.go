@@ -43,7 +43,9 @@ var openTurns, countedTurns int
 // OpenLoop starts each iteration of a loop without a counter. A loop that polls without sleeping
 // works on a real machine, but would stop virtual time, so it is put to sleep now and then.
 func OpenLoop(position string) {
-	if openTurns++; openTurns > openTurnsMax {
+	if Current.DelaysLoops {
+		Sleep(resolution)
+	} else if openTurns++; openTurns > openTurnsMax {
 		openTurns, Current.Spins = 0, position
 		Sleep(busyLoopSleep)
 	}

@@ -16,8 +16,11 @@ import (
 type Clock struct {
 	Elapsed time.Duration // since the epoch
 	Spins   string        // position of the last busy loop that was put to sleep
-	timers  []*Timer      // by due time, then by creation
-	read    time.Duration // the last result of Now
+	// A loop that starts now waits until the clock runs. Some solutions would otherwise begin an
+	// election at start-up, which no scenario expects.
+	DelaysLoops bool
+	timers      []*Timer      // by due time, then by creation
+	read        time.Duration // the last result of Now
 }
 
 var (
@@ -37,6 +40,7 @@ const resolution = time.Millisecond
 func Settle() {
 	openTurns, countedTurns = 0, 0
 	time.Sleep(1)
+	Current.DelaysLoops = false
 }
 
 // RunUntil fires timers in order until done holds or limit has passed. It returns done's result.

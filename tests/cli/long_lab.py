@@ -1,0 +1,74 @@
+"""Variants of the lab's stand-in, on the whole catalogue. tests/long/lab runs this file."""
+from harness import check, main, test
+from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, write
+
+
+def judge_variant(t, files, *options):
+    engine = build(t, write(t, "lab", files), "x", *options)
+    [result] = judge(t, [engine], [], seeds="1..30")
+    return engine, result
+
+
+@test
+def the_printed_commands_accuse_only_planted_faults(t):
+    done = paste(t, new(t, write(t, "my lab", layout(2025)), "my adapters/x").expect(0), 3)
+    check(done.returncode == 0 and "3A 3B 3C 3D" in done.stdout, done.stdout + done.stderr)
+    engine = "'my adapters/x/engine'"
+    t.wavetank("check", "--engine", engine).expect(0, out="0 wrong")
+    for fault, scenarios, text in [("forgets_log", [], "Committed stays"),
+                                   ("counts_forever", [FIRST], "endless loop")]:
+        [result] = judge(t, [engine], scenarios, fault, code=1)
+        check(any(text in cause["summary"] for cause in result["causes"]), result)
+
+
+@test
+def part_3a_alone_is_judged_on_elections(t):
+    _, result = judge_variant(t, replaced(
+        layout(2026), ("r.disk.Save(state, image)", "_, _ = state, image"),
+        ("r.Log = append(r.Log, item{r.CurrentTerm, command.(string)})", "fmt.Println(command)")))
+    check(result["version"] == "3A" and result["safe"] > 10, result)
+
+
+@test
+def unusual_names_and_pointers_to_entries(t):
+    engine, result = judge_variant(t, replaced(
+        layout(2025), ("CurrentTerm", "Epoch"), ("RequestVote", "Canvass"), ("Log", "Diary"),
+        ("AppendEntries", "Sync"), ("[]item", "[]*item"), (", item{", ", &item{"),
+        ("in *Request", "in Request")),
+        "--field", "currentTerm=Epoch", "--field", "RequestVote=Canvass")
+    check(result["as_expected"] > 50, result)
+    judge(t, [engine], [VOTE], "forgets_vote", code=1)
+
+
+@test
+def relative_imports_without_a_module_and_other_timers(t):
+    files = replaced(
+        layout(2024), ("6.824/labrpc", "../labrpc"), ('"os"', '"os"; "context"'),
+        ("time.Sleep(20 * time.Millisecond)", """ticker := time.NewTicker(5 * time.Millisecond)
+         <-ticker.C; <-ticker.C; ticker.Stop()
+         timer := time.NewTimer(time.Hour); timer.Reset(5 * time.Millisecond); <-timer.C
+         limit, cancel := context.WithTimeout(context.Background(), 5 * time.Millisecond)
+         <-limit.Done(); cancel()"""))
+    del files["go.mod"]
+    _, result = judge_variant(t, files)
+    check(result["as_expected"] > 50, result)
+
+
+@test
+def a_saved_role_and_a_leader_in_voted_for_are_not_accused(t):
+    _, result = judge_variant(t, replaced(
+        layout(2025), ("leads", "Leads"), ("offered := ", "r.VotedFor = in.From; offered := "),
+        ("r.VotedFor < 0", "(r.VotedFor < 0 || r.VotedFor == in.From)")))
+    check(result["safe"] > 50, result)
+
+
+@test
+def a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
+    printed = new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x").expect(0)
+    t.write("x/engine", "old")
+    done = paste(t, printed, 2)
+    check(done.returncode and "raft1/planted_faults.go:27: undefined: typo" in done.stderr, done)
+    check(not t.exists("x/engine"), "the old engine is still there")
+
+
+main()
