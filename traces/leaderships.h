@@ -26,6 +26,7 @@ typedef struct trace_leadership {
     const trace_event *began, *ended; /* ended: NULL while it still leads */
     const trace_event *last_seen;     /* the leader's last own event before the end, or NULL */
     const trace_event *resigned; /* its own step-down, stop or restart, also later; or NULL */
+    const trace_event *handover; /* its send of TimeoutNow just before the end, or NULL */
 } trace_leadership;
 
 /* The leaderships up to event seq, in the order of their discovery. The caller frees them. */

@@ -103,11 +103,26 @@ def the_term_of_a_running_server_must_not_fall(t):
 @test
 def a_leader_whose_log_just_ends_is_lost(t):
     events = (becomes("a", "leader", 5) + [("b", "crash", {})] + CAMPAIGNS
-              + observes("c", "unreachable", "cannot reach a: timeout", peer="a"))
+              + observes("c", "unreachable", "cannot reach a: timeout", peer="a")
+              + observes("c", "unreachable", "cannot reach a", peer="a"))
     t.wavetank("check", logged(t, events, members="a b c", zone="+01:00")).expect(0, out=[
         "no leader after a (c.log:4, 2025-12-24 23:00:04 +01:00)", "c started 3 elections",
-        "a quorum is 2 of 3", "a is silent", "b is down (b.log:3",
-        "cannot reach a: timeout (c.log:10"])
+        "a quorum is 2 of 3", "a logged none", "b is down (b.log:3",
+        "c: cannot reach a: timeout (c.log:10"])
+
+
+@test
+def a_message_of_unknown_term_leaves_its_senders_term_known(t):
+    events = (becomes("a", "candidate", 5) + message(1, "a", "b", "PreVote", term_known="no")
+              + [("a", "role", {"to": "leader"})] + becomes("b", "follower", 6)
+              + becomes("c", "follower", 6))
+    t.wavetank("check", logged(t, events)).expect(0, out="no leader after a")
+
+
+@test
+def a_reported_leader_that_campaigns_leads_no_more(t):
+    events = observes("b", "leader", peer="c") + CAMPAIGNS
+    t.wavetank("check", logged(t, events)).expect(0, out="no leader after c")
 
 
 @test
@@ -122,7 +137,7 @@ def one_log_does_not_give_a_quorum_or_a_cause(t):
               + observes("c", "reachable", peer="a") + CAMPAIGNS)
     t.wavetank("check", logged(t, events, logs="c", date="no_year", zone="unknown")).expect(
         0, out=["c.log:8, Dec 24 22:00:08)", "logs of a and b", "The cause is unknown"],
-        not_out=["quorum", "solved", "silent"])
+        not_out=["quorum", "solved", "logged none"])
 
 
 @test

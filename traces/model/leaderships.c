@@ -4,7 +4,10 @@
 #include "sim/base/memory.h"
 #include "traces/origin.h"
 
-enum { RECENT_MAX = 1024 }; /* leaderships that a late report is compared with */
+enum {
+    RECENT_MAX = 1024,     /* leaderships that a late report is compared with */
+    HANDOVER_US = 2000000, /* an older TimeoutNow did not end the leadership */
+};
 
 typedef struct server_history {
     uint64_t term;           /* 0: unknown */
@@ -36,6 +39,8 @@ static void end(const succession *s, trace_leadership *l, trace_ending reason,
     l->reason = reason;
     l->ended = e;
     l->last_seen = s->servers[l->leader].seen;
+    if (l->handover && l->handover->at_us + HANDOVER_US < e->at_us)
+        l->handover = NULL;
 }
 
 /* The leader is lost at the first desertion after which neither the leader nor a remaining
@@ -85,6 +90,9 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
 
 static void read_leader(succession *s, trace_leadership *l, const trace_event *e)
 {
+    if (e->kind == SIM_EVENT_SEND && !l->ended &&
+        strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0)
+        l->handover = e;
     trace_ending reason = TRACE_STILL_LEADS;
     if (e->kind == SIM_EVENT_CRASH)
         reason = TRACE_STOPPED;
@@ -93,7 +101,7 @@ static void read_leader(succession *s, trace_leadership *l, const trace_event *e
     else if (l->term && e->delta->term > l->term)
         reason = TRACE_SAW_NEWER_TERM;
     else if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_LEADER &&
-             (!l->indirect || e->as->role.to == SIM_FOLLOWER))
+             (!l->indirect || !l->term || e->as->role.to == SIM_FOLLOWER))
         reason = TRACE_STEPPED_DOWN;
     if (!reason)
         return;
@@ -161,7 +169,7 @@ static void read_claim(succession *s, const trace_event *e, sim_id leader, uint6
 static void read_event(succession *s, const trace_event *e)
 {
     server_history *h = &s->servers[e->node_id];
-    if (e->delta->changed & SIM_STATE_TERM || (e->origin && e->origin->term_unknown))
+    if (e->delta->changed & SIM_STATE_TERM || e->unknown & SIM_STATE_TERM)
         h->term = e->delta->term;
     if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
         s->voters = e->as->config.now.voters;

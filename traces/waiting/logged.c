@@ -90,9 +90,8 @@ static void say_answers(const outage *o)
     if (s->refused)
         wait_say(q, WAIT_OBSTACLE, "%s refused to vote for %s (%s)", wait_names(q, s->refused),
                  wait_name(q, o->candidate), wait_place(q, s->refusal));
-    if (silent)
-        wait_say(q, s->elections > 1 ? WAIT_OBSTACLE : WAIT_SUBJECT,
-                 "%s logged no answer from %s up to its last Raft line (%s)",
+    if (silent && s->elections > 1)
+        wait_say(q, WAIT_OBSTACLE, "%s logged no answer from %s up to its last Raft line (%s)",
                  wait_name(q, o->candidate), wait_names(q, silent), wait_place(q, s->seen));
 }
 
@@ -108,9 +107,9 @@ static void say_stopped_servers(const outage *o)
         else if (s->seen && candidate->elections > 1 && !s->campaign &&
                  s->seen->at_us + TRACE_STUCK_US < candidate->campaign->at_us &&
                  !sim_has(candidate->granted | candidate->refused, id))
-            wait_say(q, WAIT_OBSTACLE, "%s is silent: its last Raft line is %s old (%s)",
-                     wait_name(q, id), wait_time(q, q->now_us - s->seen->at_us),
-                     wait_place(q, s->seen));
+            wait_say(q, WAIT_DETAIL,
+                     "%s logged none of the later elections; its Raft lines end earlier (%s)",
+                     wait_name(q, id), wait_place(q, s->seen));
     }
 }
 
@@ -136,6 +135,15 @@ static bool is_open_complaint(outage *o, const trace_event *e)
     return what != SIM_OBSERVED_REFUSED || e->seq >= wait_seq(o->last.ended);
 }
 
+/* "cannot reach s1: connection refused" says more than a later "cannot reach s1". */
+static bool adds_the_error(const trace_event *earlier, const trace_event *later)
+{
+    const char *text = later->as->text.text;
+    return earlier->node_id == later->node_id && earlier->kind == SIM_EVENT_NOTE &&
+           wait_starts_with(earlier->as->text.text, text) &&
+           earlier->as->text.text[strlen(text)] == ':';
+}
+
 static void say_complaints(outage *o)
 {
     inquiry *q = o->q;
@@ -147,6 +155,8 @@ static void say_complaints(outage *o)
         const trace_event *e = &q->t->events[seq - 1];
         if (e->at_us + LEAD_UP_US < lost_us || e->section != o->section)
             break;
+        for (uint32_t i = 0; i < n; i++)
+            found[i] = adds_the_error(e, found[i]) ? e : found[i];
         if (!is_open_complaint(o, e))
             continue;
         const sim_set peer =
@@ -157,10 +167,8 @@ static void say_complaints(outage *o)
     }
     while (n--) {
         const trace_event *e = found[n];
-        const char *text = e->as->text.text;
-        const bool named = wait_starts_with(text, wait_format(q, "%s ", e->node));
-        wait_say(q, WAIT_DETAIL, "%s%s%.300s (%s)", named ? "" : e->node,
-                 named ? "" : " reports: ", text, wait_place(q, e));
+        wait_say(q, WAIT_DETAIL, "%s: %.300s (%s)", e->node, e->as->text.text,
+                 wait_place(q, e));
     }
 }
 
@@ -185,8 +193,8 @@ static bool explain(outage *o)
         say_campaign(o);
         say_answers(o);
     }
-    say_stopped_servers(o);
     say_complaints(o);
+    say_stopped_servers(o);
     if (!q->sentences_n)
         return false;
     const sim_set missing = (o->voters ? o->voters : q->all) & ~q->t->logged;

@@ -176,8 +176,10 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     sim_text_vformat(&text, format, args);
     va_end(args);
     sim_text_char(&text, '.');
-    if (trace_node_index(&q->t->header, text.at, strcspn(text.at, " ,")) < 0 &&
-        text.at[0] >= 'a' && text.at[0] <= 'z')
+    size_t word = strcspn(text.at, " ,");
+    word -= word && text.at[word - 1] == ':';
+    if (trace_node_index(&q->t->header, text.at, word) < 0 && text.at[0] >= 'a' &&
+        text.at[0] <= 'z')
         text.at[0] = (char)(text.at[0] - 'a' + 'A');
     trace_waiting_line sentence = q->draft;
     q->draft.events_n = 0;
