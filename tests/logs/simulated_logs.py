@@ -23,13 +23,14 @@ FAULTS = (
     "cut {a} -> {b}",
     "timeout {a}\ntimeout {b}",
     "timeout {a}\nadvance 4ms\ncrash {a}",
-    "disk {a} slow 40ms",
     "skew {a} 400ms",
     'propose leader "add 1"',
 )
+# hashicorp/raft waits for each write, so its engine has no slow disk.
+ETCD_FAULTS = (*FAULTS, "disk {a} slow 40ms")
 
 
-def random_scenario(seed: int) -> str:
+def random_scenario(seed: int, faults: tuple[str, ...]) -> str:
     """Returns a scenario whose faults cause many elections."""
     choose = random.Random(seed)
     nodes = [f"n{i + 1}" for i in range(choose.choice((3, 3, 4, 5)))]
@@ -39,7 +40,7 @@ def random_scenario(seed: int) -> str:
     lines += ["advance 500ms"]
     for _ in range(FAULTS_PER_RUN):
         a, b = choose.sample(nodes, 2)
-        lines.append(choose.choice(FAULTS).format(a=a, b=b))
+        lines.append(choose.choice(faults).format(a=a, b=b))
         lines.append(f"advance {choose.choice((3, 100, 400, 700))}ms")
         if choose.choice((True, False)):
             lines += ["heal", *(f"resume {node}\nrestart {node}" for node in nodes)]
@@ -49,7 +50,8 @@ def random_scenario(seed: int) -> str:
 def simulate(program: str, folder: Path, engine: str, seed: int) -> Leaders:
     """Makes one run, which writes its logs into the folder. Returns the leaders in its trace."""
     folder.mkdir(parents=True)
-    (folder / "random.scenario").write_text(random_scenario(seed))
+    faults = ETCD_FAULTS if Path(engine).name == "etcd" else FAULTS
+    (folder / "random.scenario").write_text(random_scenario(seed, faults))
     run = subprocess.run(
         [program, "run", "--engine", engine, "random.scenario"],
         cwd=folder,
@@ -58,8 +60,8 @@ def simulate(program: str, folder: Path, engine: str, seed: int) -> Leaders:
         text=True,
         check=False,
     )
-    if run.returncode:
-        raise SystemExit(f"{folder}: the run failed\n{run.stdout}{run.stderr}")
+    if "1 passed" not in run.stdout:
+        raise SystemExit(f"{folder}: the run did not pass\n{run.stdout}{run.stderr}")
     terms: dict[str, int] = {}
     leaders: Leaders = set()
     with (folder / "out/json/random.trace.jsonl").open() as trace:
