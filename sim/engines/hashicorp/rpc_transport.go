@@ -77,6 +77,8 @@ func (t *transport) begin(to raft.ServerID, request, reply any, snapshot []byte)
 	c := &call{header: header{Call: t.lastCall, SentAt: t.node.Now(), Snapshot: snapshot},
 		to: string(to), request: request, reply: reply, done: make(chan struct{})}
 	if t.closed {
+		// A leadership transfer retries without a pause, and would starve the other goroutines.
+		time.Sleep(time.Millisecond)
 		c.finish(raft.ErrTransportShutdown)
 		return c
 	}
