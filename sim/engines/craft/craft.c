@@ -79,6 +79,16 @@ static void look(server *s)
     sim_outbox_end(&s->out, role_of(s), (sim_id)leader, less(r->commit_index));
 }
 
+/* A leader's timer is for its quorum check.  The library expects set_term() and set_vote() to
+ * block, so its timeout counts from the end of those writes. */
+static void arm_election_timer(server *s)
+{
+    const bool leads = s->raft.state == RAFT_LEADER;
+    sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,
+                     leads ? s->config.election_min : s->config.election_max);
+    s->out.actions[s->out.todo.n - 1].after_writes = !leads && s->out.saved > s->out.writes;
+}
+
 static void end(server *s)
 {
     report_done(s);
@@ -93,10 +103,8 @@ static void end(server *s)
                          s->config.heartbeat);
     if (s->raft.state != RAFT_LEADER && s->out.view.role == SIM_LEADER)
         sim_outbox_stop_timer(&s->out, SIM_TIMER_HEARTBEAT);
-    if (s->raft.election_timer_start == s->clock) /* a leader's is for a majority's answers */
-        sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,
-                         s->raft.state == RAFT_LEADER ? s->config.election_min
-                                                      : s->config.election_max);
+    if (s->raft.election_timer_start == s->clock)
+        arm_election_timer(s);
     if (craft_has_snapshot(s) && s->putting->index < s->raft.last_applied)
         craft_give_up_snapshot(s);
     look(s);
@@ -215,6 +223,8 @@ static void craft_timer(void *self, sim_us now, sim_timer timer)
         s->clock = due(s, timer);
     }
     s->tick(&s->io);
+    if (timer == SIM_TIMER_ELECTION && s->raft.election_timer_start != s->clock)
+        arm_election_timer(s); /* a non-voter may be promoted by a pending write */
     if (timer == SIM_TIMER_HEARTBEAT && s->raft.state == RAFT_LEADER)
         sim_outbox_timer(&s->out, timer, s->config.heartbeat, s->config.heartbeat);
     end(s);
@@ -224,10 +234,11 @@ static void craft_persisted(void *self, sim_us now, sim_entry_id up_to)
 {
     server *s = begin(self, now);
     uint32_t done = 0;
+    (void)up_to; /* an index may have been written twice, with different entries */
     sim_outbox_written(&s->out);
     if (s->raft.state == RAFT_FOLLOWER && s->leader_commit > s->raft.last_applied)
         craft_give_up_snapshot(s);
-    while (done < s->appends_n && s->appends[done].last <= up_to.index + 1)
+    while (done < s->appends_n && s->appends[done].write <= s->out.durable)
         done++;
     for (uint32_t i = 0; i < done; i++) { /* more may come behind them */
         struct raft_io_append *request = s->appends[i].request;
@@ -410,6 +421,16 @@ static void give_role(server *s)
                  raft_assign(&s->raft, request, s->change.who, s->change.role, change_done));
 }
 
+/* An addition that was interrupted after its first step leaves a spare. */
+static bool is_spare(const server *s, sim_id who)
+{
+    const struct raft_configuration *c = &s->raft.configuration;
+    for (unsigned i = 0; i < c->n; i++)
+        if (c->servers[i].id == who)
+            return c->servers[i].role == RAFT_SPARE;
+    return false;
+}
+
 static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change what, sim_id who,
                          const sim_membership *wanted)
 {
@@ -420,7 +441,8 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
         end(s);
         return;
     }
-    if (what == SIM_CHANGE_DEMOTE && s->raft.state == RAFT_LEADER &&
+    if ((what == SIM_CHANGE_DEMOTE || what == SIM_CHANGE_REMOVE) &&
+        s->raft.state == RAFT_LEADER &&
         s->out.view.voters == sim_one(who)) { /* the library leaves this check to its caller */
         sim_outbox_refuse(&s->out, ticket, "last_voter", 0);
         end(s);
@@ -433,9 +455,11 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
         s->change.role = RAFT_STANDBY;
         /* fall through */
     case SIM_CHANGE_ADD_VOTER:
-        s->change.again = true;
+        s->change.again = !is_spare(s, who);
         change_begun(s, request,
-                     raft_add(&s->raft, request, who, s->config.names[who], change_done));
+                     s->change.again
+                         ? raft_add(&s->raft, request, who, s->config.names[who], change_done)
+                         : raft_assign(&s->raft, request, who, s->change.role, change_done));
         break;
     case SIM_CHANGE_PROMOTE:
         change_begun(s, request, raft_assign(&s->raft, request, who, RAFT_VOTER, change_done));
@@ -462,7 +486,10 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
 static void craft_campaign(void *self, sim_us now, bool anyway)
 {
     (void)anyway;
-    craft_timer(self, now, SIM_TIMER_ELECTION);
+    if (((server *)self)->raft.state == RAFT_LEADER)
+        sim_outbox_ignored(&begin(self, now)->out, "it already leads");
+    else
+        craft_timer(self, now, SIM_TIMER_ELECTION);
 }
 
 static const sim_actions *craft_outbox(void *self)
@@ -477,7 +504,7 @@ static void craft_inspect(const void *self, sim_view *out)
 
 const sim_engine wavetank_engine = {
     .name = "craft",
-    .version = "0.15",
+    .version = "0.15.0", /* the only release of 0.15, which the build requires */
     .types = craft_types,
     .type_count = MESSAGE_TYPES,
     .members_count = SIM_MEMBERS_FROM_DURABLE,
@@ -504,6 +531,6 @@ const sim_engine wavetank_engine = {
     .app_failed = craft_app_failed,
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
-    .can = SIM_CAN_DEMOTE,
+    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

@@ -45,7 +45,7 @@ typedef struct block {
 /* The library wants to hear that it is done. */
 typedef struct append {
     struct raft_io_append *request;
-    raft_index last;
+    uint64_t write; /* the number of the write that holds its entries */
 } append;
 
 typedef struct change { /* of members, that somebody asked for */

@@ -92,6 +92,10 @@ int craft_send(struct raft_io *io, struct raft_io_send *request, const struct ra
 {
     server *s = io->impl;
     message *out;
+    if (m->server_id == 0 || m->server_id > SIM_NODES_MAX) { /* may be a pointer's bytes */
+        sim_outbox_failed(&s->out, "C-Raft sends a reply to an invalid server ID and address");
+        return RAFT_NOCONNECTION;
+    }
     switch (m->type) {
     case RAFT_IO_REQUEST_VOTE:
         out = new_message(s, m->request_vote.pre_vote ? PRE_VOTE : VOTE, m,

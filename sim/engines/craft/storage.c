@@ -107,7 +107,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     request->cb = done;
     s->appends =
         sim_outbox_grow(s->appends, &s->appends_capacity, s->appends_n + 1, sizeof(append));
-    s->appends[s->appends_n++] = (append){request, s->next - 1};
+    s->appends[s->appends_n++] = (append){request, s->out.writes + 1};
     return 0;
 }
 
@@ -116,9 +116,6 @@ static int io_truncate(struct raft_io *io, raft_index index)
 {
     server *s = io->impl;
     s->next = index;
-    for (uint32_t i = 0; i < s->appends_n; i++) /* what is gone need not be waited for */
-        if (s->appends[i].last >= index)
-            s->appends[i].last = index - 1;
     return 0;
 }
 

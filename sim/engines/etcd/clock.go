@@ -50,6 +50,7 @@ func newClock(n *wavetank.Node, rn *raft.RawNode) clock {
 
 // Pass hears the time before every call.
 func (s *server) Pass(now time.Duration) {
+	s.noteRestart() // a busy server has not answered its previous message
 	ticks := int64((now - s.at) / s.tick)
 	s.at += time.Duration(ticks) * s.tick
 	if ticks < 0 { // the clock was set back
@@ -57,6 +58,12 @@ func (s *server) Pass(now time.Duration) {
 	}
 	s.idle(min(max(ticks, 1), 2*ticksPerElection)) // longer makes no difference
 	s.before = s.elapsed.Int()
+}
+
+// noteRestart asks for a new election timer if the library has reset its counter.
+func (s *server) noteRestart() {
+	s.armed = s.armed && s.elapsed.Int() >= s.before
+	s.before = 0
 }
 
 // idle lets time pass in which nothing runs out. A leader looks for its quorum at the end of an
@@ -100,7 +107,8 @@ func (s *server) timers(a *wavetank.Answer, leads bool) {
 		a.StopTimer(wavetank.Heartbeat)
 	}
 	s.beats = leads
-	again := !s.armed || leads != s.leads || s.elapsed.Int() < s.before
+	s.noteRestart()
+	again := !s.armed || leads != s.leads
 	s.leads, s.armed = leads, true
 	if !again {
 		return

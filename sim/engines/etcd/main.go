@@ -34,7 +34,7 @@ func main() {
 	wavetank.Run(wavetank.About{
 		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
-			"batch_bytes_max", "pipeline_max", "inflight_bytes_max"},
+			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy"},
 		Messages: messageTypes,
 	}, start)
 }
@@ -53,7 +53,7 @@ type server struct {
 	writes  [][]*pb.Message
 	writing bool
 
-	prev    *uint64 // of the append that is being answered, for who reads that
+	prev    []*uint64 // of each message received since the last answer; shown in a reply
 	applied uint64
 	configs []config // the newest last; those before the newest snapshot are forgotten
 	change  uint64   // the ticket of the one that is under way; 0: none is
@@ -130,7 +130,7 @@ func must(err error) {
 
 func (s *server) Receive(m *wavetank.Message) error {
 	in := s.received(m)
-	s.prev = in.Index
+	s.prev = append(s.prev, in.Index)
 	return s.raft.Step(in)
 }
 
@@ -189,6 +189,12 @@ func (s *server) Snapshot(snap *wavetank.Snapshot) error {
 	}
 	must(s.disk.Compact(snap.Last.Index))
 	s.node.Answer.Compact(snap.Last)
+	return nil
+}
+
+// Shutdown saves a commit index that was waiting for the next write.
+func (s *server) Shutdown() error {
+	s.save(s.node.Answer)
 	return nil
 }
 
@@ -285,10 +291,7 @@ func (s *server) write(a *wavetank.Answer, m *pb.Message) {
 			s.writes = append(s.writes, nil)
 		}
 		s.writing = true
-		if s.hard != s.saved {
-			s.saved = s.hard
-			a.SaveCommit(s.hard.term, s.node.NameOf(s.hard.vote), s.hard.commit)
-		}
+		s.save(a)
 	}
 	if m.Snapshot != nil {
 		must(s.disk.ApplySnapshot(m.Snapshot))
@@ -310,6 +313,13 @@ func (s *server) write(a *wavetank.Answer, m *pb.Message) {
 		s.writes[last] = append(s.writes[last], own...)
 	} else {
 		s.tell(own)
+	}
+}
+
+func (s *server) save(a *wavetank.Answer) {
+	if s.hard != s.saved {
+		s.saved = s.hard
+		a.SaveCommit(s.hard.term, s.node.NameOf(s.hard.vote), s.hard.commit)
 	}
 }
 

@@ -64,8 +64,8 @@ func (s *server) values(m *pb.Message) []any {
 		}
 		// Without an index it says only that the leader's term is over.
 		var prev any
-		if s.prev != nil {
-			prev = *s.prev
+		if len(s.prev) == 1 && s.prev[0] != nil {
+			prev = *s.prev[0]
 		}
 		return []any{m.Index != nil, prev, m.GetIndex(), nil}
 	case pb.MsgSnap:

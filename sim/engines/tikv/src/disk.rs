@@ -114,10 +114,10 @@ impl Storage for Disk {
 
     /// Who gets a snapshot that is older than his membership throws it away, and is sent it again
     /// without end; so there is none until a newer one was taken.
-    fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {
+    fn snapshot(&self, _request_index: u64, to: u64) -> Result<Snapshot> {
         let then = self.base().get_conf_state();
-        let all = |m: &ConfState| [&m.voters[..], &m.learners[..]].concat();
-        if self.base().index == 0 || all(&self.members).iter().any(|id| !all(then).contains(id)) {
+        let members = [&then.voters, &then.voters_outgoing, &then.learners];
+        if self.base().index == 0 || !members.iter().any(|ids| ids.contains(&to)) {
             return Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable));
         }
         Ok(self.snapshot.clone())

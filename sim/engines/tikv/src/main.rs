@@ -23,6 +23,8 @@ struct Write {
     number: u64,
     /// the last entry of a snapshot that is in it; 0: none is
     snapshot: u64,
+    /// These leave after `on_persist_ready`, because `become_leader` asserts that it came first.
+    vote_requests: Vec<Message>,
 }
 
 struct Server {
@@ -36,13 +38,16 @@ struct Server {
     /// as the last answer said; None: there was none yet
     leads: Option<bool>,
     writing: VecDeque<Write>,
+    /// vote requests whose write was confirmed in this call
+    released: Vec<Message>,
     /// term, vote and commit index, as they were written last
     saved: (u64, u64, u64),
     applied: u64,
-    /// the ticket of the change of members that is under way
-    change: Option<u64>,
+    /// the ticket and the term of the change of members that is under way
+    change: Option<(u64, u64)>,
     /// the log is gone up to here
     compacted: Option<EntryId>,
+    shutting_down: bool,
 }
 
 impl wavetank::Server for Server {
@@ -57,7 +62,7 @@ impl wavetank::Server for Server {
         let config = Config {
             id: node.id(&node.name),
             applied,
-            election_tick: (node.election.0 / node.heartbeat).max(2) as usize,
+            election_tick: node.election.0.max(2) as usize, // a tick is a microsecond
             heartbeat_tick: 1,
             pre_vote: node.pre_vote,
             check_quorum: node.check_quorum || node.lease_reads,
@@ -79,26 +84,18 @@ impl wavetank::Server for Server {
             timer: None,
             leads: None,
             writing: VecDeque::new(),
+            released: Vec::new(),
             saved,
             applied,
             change: None,
             compacted: None,
+            shutting_down: false,
         }
     }
 
     fn receive(&mut self, message: wavetank::Message) -> Done {
         let message = Message::parse_from_bytes(&message.raw).map_err(|error| error.to_string())?;
-        let role = self.raft.raft.state;
-        if role != StateRole::Leader {
-            let ticks = (now() - self.heard) / self.node.heartbeat;
-            self.raft.raft.election_elapsed = 1 + ticks as usize;
-        }
-        let done = self.raft.step(message);
-        let raft = &self.raft.raft;
-        if raft.state != role || (role != StateRole::Leader && raft.election_elapsed == 0) {
-            (self.heard, self.restart) = (now(), true);
-        }
-        done.map_err(|error| error.to_string())
+        self.timed(|raft| raft.step(message)).map_err(|error| error.to_string())
     }
 
     fn timer(&mut self, timer: Timer) -> Done {
@@ -119,6 +116,7 @@ impl wavetank::Server for Server {
     fn written(&mut self, _last: EntryId) -> Done {
         let write = self.writing.pop_front().expect("a write that was asked for");
         self.raft.on_persist_ready(write.number);
+        self.released.extend(write.vote_requests);
         if write.snapshot > self.applied {
             self.applied = write.snapshot;
             self.raft.advance_apply_to(write.snapshot);
@@ -132,7 +130,10 @@ impl wavetank::Server for Server {
     }
 
     fn campaign(&mut self) -> Done {
-        self.raft.campaign().map_err(|error| error.to_string())
+        if !self.raft.raft.promotable() {
+            return Err("it is not a voter".into()); // the library checks this only in tick()
+        }
+        self.timed(RawNode::campaign).map_err(|error| error.to_string())
     }
 
     fn transfer(&mut self, to: &str) -> Done {
@@ -145,7 +146,7 @@ impl wavetank::Server for Server {
             name => others.into_iter().find(|(id, _)| **id == self.node.id(name)),
         };
         let to = *to.ok_or("unknown_node")?.0;
-        self.raft.transfer_leader(to);
+        self.timed(|raft| raft.transfer_leader(to));
         Ok(())
     }
 
@@ -170,11 +171,20 @@ impl wavetank::Server for Server {
         Ok(())
     }
 
+    fn shutdown(&mut self) -> Done {
+        self.shutting_down = true;
+        Ok(())
+    }
+
     fn answer(&mut self, answer: &mut Answer) {
+        if self.shutting_down {
+            return self.save(answer); // a commit index may be waiting for the next write
+        }
         if let Some(last) = self.compacted.take() {
             answer.compact(last);
         }
         let (mut last, mut writes, mut installs) = (None, false, 0);
+        let mut vote_requests = Vec::new();
         while self.raft.has_ready() {
             let mut ready = self.raft.ready();
             if let Some(state) = ready.hs() {
@@ -200,7 +210,10 @@ impl wavetank::Server for Server {
                 }
             }
             for message in ready.take_persisted_messages() {
-                answer.send(to_message(&self.node, &message, After::Writes));
+                match message.get_msg_type() {
+                    MessageType::MsgRequestVote => vote_requests.push(message),
+                    _ => answer.send(to_message(&self.node, &message, After::Writes)),
+                }
             }
             for read in ready.take_read_states() {
                 let ticket = read.request_ctx.try_into().expect("the bytes of a ticket");
@@ -223,11 +236,14 @@ impl wavetank::Server for Server {
         }
         match (last, self.writing.back_mut()) {
             (Some(number), _) if writes => {
-                self.writing.push_back(Write { number, snapshot: installs })
+                self.writing.push_back(Write { number, snapshot: installs, vote_requests })
             }
             (Some(number), Some(behind)) => behind.number = number,
             (Some(number), None) => self.raft.on_persist_ready(number),
             (None, _) => {}
+        }
+        for message in self.released.drain(..) {
+            answer.send(to_message(&self.node, &message, After::Nothing));
         }
         self.tell_state(answer);
         self.tell_timers(answer);
@@ -235,6 +251,21 @@ impl wavetank::Server for Server {
 }
 
 impl Server {
+    /// Gives the library the time since it last heard a leader, and notes whether `call` restarts
+    /// the election timeout.  A leader's timeout limits quorum checks and transfers.
+    fn timed<T>(&mut self, call: impl FnOnce(&mut RawNode<Disk>) -> T) -> T {
+        let role = self.raft.raft.state;
+        self.raft.raft.election_elapsed = match role {
+            StateRole::Leader => 1,
+            _ => now().saturating_sub(self.heard).max(1) as usize,
+        };
+        let result = call(&mut self.raft);
+        if self.raft.raft.state != role || self.raft.raft.election_elapsed == 0 {
+            (self.heard, self.restart) = (now(), true);
+        }
+        result
+    }
+
     fn lead(&self) -> Done {
         match (self.raft.raft.state, self.raft.raft.leader_id) {
             (StateRole::Leader, _) => Ok(()),
@@ -317,17 +348,24 @@ impl Server {
         if begins || timer == Some(Timer::Heartbeat) {
             answer.start_timer(Timer::Heartbeat);
         }
-        if begins || timer == Some(Timer::Election) {
+        if begins || restart || timer == Some(Timer::Election) {
             let patience = self.node.election.0;
             answer.start_timer_between(Timer::Election, patience, patience);
         }
     }
 }
 
+/// The version of the library in Cargo.lock.
+fn version() -> &'static str {
+    let lines = include_str!("../Cargo.lock").lines();
+    let line = lines.skip_while(|line| *line != r#"name = "raft""#).nth(1);
+    line.and_then(|line| line.split('"').nth(1)).expect("the crate raft in Cargo.lock")
+}
+
 fn main() {
     wavetank::run::<Server>(About {
         name: "tikv",
-        version: "0.7.0",
+        version: version(),
         messages: messages::TYPES,
         members_count: "applied",
         reset: true,
@@ -345,6 +383,8 @@ fn main() {
             "check_quorum",
             "batch_bytes_max",
             "pipeline_max",
+            "busy",
+            "shutdown",
         ],
         ..About::default()
     });
