@@ -3,32 +3,58 @@
 tests/golden/craft_passes.txt names those that must pass; BLESS=1 writes all that do. The others
 expect exact messages, terms and counts of our own core, or what C-Raft cannot."""
 import os
-import re
+import subprocess
 
-from harness import ROOT, ROUGH, Skipped, check, main, test
+from harness import ROOT, ROUGH, Skipped, main, test
+from hosted_library import check_cases, check_found, check_version, pass_list
 
 CRAFT = os.environ.get("CRAFT", "")
-PASSES = os.path.join(ROOT, "tests/golden/craft_passes.txt")
+
+
+def engine():
+    if not CRAFT:
+        raise Skipped("Debian's libraft-dev was not there when this was built")
+    return CRAFT
 
 
 def craft(t, *args):
-    if not CRAFT:
-        raise Skipped("Debian's libraft-dev was not there when this was built")
-    return t.wavetank(*args, "--engine", CRAFT)
+    return t.wavetank(*args, "--engine", engine())
 
 
 @test
 def it_passes_what_it_has_passed(t):
-    out = craft(t, "run", "--no-trace", os.path.join(ROOT, "scenarios")).out
-    passed = re.findall(r"^passed +(\S+)", out, re.M)
-    if os.environ.get("BLESS"):
-        with open(PASSES, "w", encoding="utf-8") as f:
-            f.write("\n".join(passed) + "\n")
-    with open(PASSES, encoding="utf-8") as f:
-        wanted = f.read().split()
-    worse = [line for line in out.splitlines()
-             if line.split()[1:2] and line.split()[1] in wanted and not line.startswith("passed")]
-    check(len(wanted) > 80 and set(wanted) <= set(passed), "\n".join(worse) or out[-3000:])
+    paths = pass_list(t, engine(), "tests/golden/craft_passes.txt")
+    craft(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
+
+
+@test
+def what_was_found_in_it_is_found_again(t):
+    check_found(t, engine(), "craft", {
+        "reply_without_a_leader": "a reply to an invalid server ID",
+        "rollback_to_compacted_entry": "died in receive()"})
+
+
+@test
+def it_reports_the_version_of_the_package(t):
+    check_version(t, engine(),
+                  subprocess.check_output(["pkg-config", "--modversion", "raft"], text=True).strip())
+
+
+@test
+def the_adapter_keeps_the_librarys_contract(t):
+    check_cases(t, engine(), {
+        "older_write_confirms_no_newer_entry": """
+            cluster 3; preset elected n1; isolate n1; hold persisted n1; propose n1 "add 1"
+            elect n2; heal; hold disk n1; heartbeat n2; settle; expect n1 last 2@3
+            release persisted n1; expect n1 commit 1; release disk n1; expect n1 commit 2""",
+        "non_voter_keeps_its_timer": """
+            cluster 2; learner n3; preset elected n1; hold disk n3; promote n3; settle; isolate n3
+            timeout n3; release disk n3; await n3 candidate within 1s""",
+        "interrupted_addition_can_be_repeated": """
+            cluster 3; spare n4; preset elected n1; isolate n4; add n4 as early
+            await early refused within 10s; heal; add n4 as again; await again ok within 1s""",
+        "leader_ignores_campaign": """
+            cluster 3; tolerant; preset elected n1; campaign n1; campaign n1; expect n1 leader"""})
 
 
 @test

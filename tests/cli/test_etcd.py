@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 
 from harness import ROOT, Skipped, check, main, test
+from hosted_library import READY_CASES, check_cases, check_found, check_version, pass_list
 
 ETCD = os.path.join(ROOT, "sim/engines/etcd")
 FOLDER = tempfile.TemporaryDirectory(prefix="wavetank-etcd-")
@@ -37,18 +38,13 @@ def build():
     return program
 
 
-def scenarios():
-    with open(os.path.join(ETCD, "passes.txt"), encoding="utf-8") as f:
-        names = [line.strip() for line in f if not line.startswith("#")]
-    return [os.path.join(ROOT, "scenarios", f"{name}.scenario") for name in names]
-
-
 @test
 def etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t):
     engine = build()
     t.wavetank("check", "--engine", engine).expect(0)
-    some = scenarios()[::7]
-    others = [name for name in scenarios() if name not in some]
+    scenarios = pass_list(t, engine, "sim/engines/etcd/passes.txt")
+    some = scenarios[::7]
+    others = [name for name in scenarios if name not in some]
     for out, which in (("first", some), ("second", some), ("others", others)):
         t.wavetank("run", "--quiet", "--out", out, "--engine", engine, *which).expect(
             0, out="0 failed")
@@ -59,8 +55,19 @@ def etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t):
 
 @test
 def what_was_found_in_etcd_is_found_again(t):
+    check_found(t, build(), "etcd", {})
+
+
+@test
+def it_reports_the_version_of_the_module(t):
     engine = build()
-    t.wavetank("run", "--engine", engine, os.path.join(ETCD, "found")).expect(0, out="0 failed")
+    module = go("list", "-m", "go.etcd.io/raft/v3", cwd=ETCD).stdout
+    check_version(t, engine, module.split(" v")[1].strip())
+
+
+@test
+def the_adapter_keeps_the_librarys_contract(t):
+    check_cases(t, build(), READY_CASES)
 
 
 @test

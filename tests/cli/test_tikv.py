@@ -1,15 +1,21 @@
 """TiKV's Raft library under the scenarios that it has passed before (sim/engines/tikv/passes.txt)."""
 import os
+import re
 
 from harness import PROGRAM, ROOT, Skipped, main, test
+from hosted_library import READY_CASES, check_cases, check_found, check_version, pass_list
 
 TIKV = os.path.join(os.path.dirname(PROGRAM), "engines/rust/release/tikv")
 
 
-def tikv(t, *args):
+def engine():
     if not os.path.exists(TIKV):
         raise Skipped("./tools/engines has not built it")
-    return t.wavetank(*args, "--engine", TIKV)
+    return TIKV
+
+
+def tikv(t, *args):
+    return t.wavetank(*args, "--engine", engine())
 
 
 @test
@@ -19,15 +25,33 @@ def every_call_is_answered_well(t):
 
 @test
 def it_passes_what_it_has_passed_before(t):
-    with open(os.path.join(ROOT, "sim/engines/tikv/passes.txt"), encoding="utf-8") as f:
-        names = [line.strip() for line in f if not line.startswith("#")]
-    paths = [os.path.join(ROOT, "scenarios", f"{name}.scenario") for name in names]
+    paths = pass_list(t, engine(), "sim/engines/tikv/passes.txt")
     tikv(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
 @test
 def what_was_found_in_it_is_found_again(t):
-    tikv(t, "run", os.path.join(ROOT, "sim/engines/tikv/found")).expect(0, out="1 passed, 0 failed")
+    check_found(t, engine(), "tikv", {
+        "sole_voter_with_pending_write": "assertion `left == right` failed",
+        "timeout_during_snapshot_write": "unexpected error getting unapplied entries"})
+
+
+@test
+def it_reports_the_version_of_the_crate(t):
+    lock = t.read(os.path.join(ROOT, "sim/engines/tikv/Cargo.lock"))
+    check_version(t, engine(), re.search(r'"raft"\nversion = "(.*)"', lock)[1])
+
+
+@test
+def the_adapter_keeps_the_librarys_contract(t):
+    check_cases(t, engine(), {
+        **READY_CASES,
+        "vote_request_follows_on_persist_ready": """
+            cluster 2; hold persisted n2; elect n1; timeout n2; settle
+            release persisted n2; settle; expect n2 leader""",
+        "absent_newcomer_blocks_no_snapshot": """
+            cluster 3; spare n4; isolate n3 n4; elect n1; snapshot n1; add n4 learner; settle
+            heal n1 <-> n3; heartbeat n1; settle; expect n3 snapshot 1@1"""})
 
 
 main()

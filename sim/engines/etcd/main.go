@@ -9,6 +9,7 @@ import (
 	"encoding/binary"
 	"math"
 	"runtime/debug"
+	"slices"
 
 	"engine/wavetank"
 
@@ -54,10 +55,14 @@ type server struct {
 	writing bool
 
 	prev    []*uint64 // of each message received since the last answer; shown in a reply
+	reads   []read
 	applied uint64
 	configs []config // the newest last; those before the newest snapshot are forgotten
 	change  uint64   // the ticket of the one that is under way; 0: none is
 }
+
+// read is an open read, and the term in which it was last submitted.
+type read struct{ ticket, term uint64 }
 
 type hardState struct{ term, vote, commit uint64 }
 
@@ -174,8 +179,19 @@ func (s *server) Read(ticket uint64, lease bool) error {
 	if s.raft.BasicStatus().Lead == raft.None {
 		return wavetank.NoLeaderYet
 	}
-	s.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, ticket))
+	s.reads = append(s.reads, read{ticket: ticket})
 	return nil
+}
+
+// submitReads repeats an open read in each term: the library drops it when the leader changes,
+// and leaves the retry to its user.
+func (s *server) submitReads() {
+	for i, r := range s.reads {
+		if status := s.raft.BasicStatus(); status.Lead != raft.None && r.term != status.GetTerm() {
+			s.reads[i].term = status.GetTerm()
+			s.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, r.ticket))
+		}
+	}
 }
 
 func (s *server) Snapshot(snap *wavetank.Snapshot) error {
@@ -233,6 +249,7 @@ func (s *server) furthest() (best uint64) {
 /* ---- what the library wants ---- */
 
 func (s *server) Answer(a *wavetank.Answer) {
+	s.submitReads()
 	s.work(a)
 	s.writing, s.prev = false, nil
 	status := s.raft.BasicStatus()
@@ -276,7 +293,9 @@ func (s *server) work(a *wavetank.Answer) {
 			}
 		}
 		for _, r := range ready.ReadStates {
-			a.Ready(binary.BigEndian.Uint64(r.RequestCtx), r.Index)
+			ticket := binary.BigEndian.Uint64(r.RequestCtx)
+			s.reads = slices.DeleteFunc(s.reads, func(open read) bool { return open.ticket == ticket })
+			a.Ready(ticket, r.Index)
 		}
 	}
 }

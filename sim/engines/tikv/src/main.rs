@@ -14,7 +14,7 @@ use protobuf::Message as _;
 use raft::eraftpb::{Message, MessageType, Snapshot};
 use raft::{Config, RawNode, ReadOnlyOption, SnapshotStatus, StateRole, NO_LIMIT};
 use std::cmp::Reverse;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use wavetank::{now, About, After, Answer, Done, EntryId, Members, Node, Timer};
 
 /// One that the disk has not done yet.
@@ -43,6 +43,8 @@ struct Server {
     /// term, vote and commit index, as they were written last
     saved: (u64, u64, u64),
     applied: u64,
+    /// the tickets of open reads, and the term in which each was last submitted
+    reads: BTreeMap<u64, u64>,
     /// the ticket and the term of the change of members that is under way
     change: Option<(u64, u64)>,
     /// the log is gone up to here
@@ -87,6 +89,7 @@ impl wavetank::Server for Server {
             released: Vec::new(),
             saved,
             applied,
+            reads: BTreeMap::new(),
             change: None,
             compacted: None,
             shutting_down: false,
@@ -157,7 +160,7 @@ impl wavetank::Server for Server {
         if self.raft.raft.leader_id == 0 {
             return Err("no_leader_yet".into());
         }
-        self.raft.read_index(ticket.to_le_bytes().to_vec());
+        self.reads.insert(ticket, 0);
         Ok(())
     }
 
@@ -183,6 +186,7 @@ impl wavetank::Server for Server {
         if let Some(last) = self.compacted.take() {
             answer.compact(last);
         }
+        self.submit_reads();
         let (mut last, mut writes, mut installs) = (None, false, 0);
         let mut vote_requests = Vec::new();
         while self.raft.has_ready() {
@@ -217,6 +221,7 @@ impl wavetank::Server for Server {
             }
             for read in ready.take_read_states() {
                 let ticket = read.request_ctx.try_into().expect("the bytes of a ticket");
+                self.reads.remove(&u64::from_le_bytes(ticket));
                 answer.ready(u64::from_le_bytes(ticket), read.index);
             }
             let committed = ready.take_committed_entries();
@@ -264,6 +269,19 @@ impl Server {
             (self.heard, self.restart) = (now(), true);
         }
         result
+    }
+
+    /// The library drops a read when the leader changes or has not yet committed in its term.
+    fn submit_reads(&mut self) {
+        let raft = &self.raft.raft;
+        if raft.leader_id == 0 || !raft.commit_to_current_term() {
+            return;
+        }
+        let term = raft.term;
+        for (ticket, submitted) in self.reads.iter_mut().filter(|read| *read.1 != term) {
+            *submitted = term;
+            self.raft.read_index(ticket.to_le_bytes().to_vec());
+        }
     }
 
     fn lead(&self) -> Done {

@@ -1,0 +1,80 @@
+"""Checks that the tests of the bundled library adapters share."""
+
+import os
+import re
+from pathlib import Path
+
+from harness import ROOT, check
+
+# Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
+READY_CASES = {
+    "busy_server_writes_once": """
+        cluster 3; preset elected n1; section "two appends"; propose n1 "add 1"; propose n1 "add 2"
+        busy n2; expect n2 last 3 and event disk n2 op submitted 1 times""",
+    "busy_server_restarts_its_timer": """
+        cluster 3; option election_timeout 150ms..150ms; option pre_vote on; preset elected n1
+        heartbeat n1; campaign n3; busy n2; isolate n2; never n2 pre_candidate within 149ms""",
+    "shutdown_saves_the_commit_index": """
+        cluster 3; preset elected n1; shutdown n2; crash n3; restart n2 n3
+        expect n2 commit 1 and n3 commit 0""",
+    "heartbeat_reply_promises_nothing": """
+        cluster 3; hold disk n1; elect n2; heartbeat n2; settle; crash n1; release disk n1
+        restart n1; expect n1 term 0""",
+    "read_is_repeated_in_the_next_term": """
+        cluster 3; preset elected n1; isolate n1; read n1 "get" as answer; elect n2; heal
+        await answer ok "0" within 1s""",
+    "transfer_gets_a_whole_timeout": """
+        cluster 3; preset elected n1; advance 90ms; hold TimeoutNow; transfer n1 -> n2
+        advance 140ms; expect n1 transferring n2; await n1 transferring nobody within 20ms""",
+    "campaign_restarts_the_timer": """
+        cluster 3; option election_timeout 150ms..150ms; isolate n1; advance 100ms; campaign n1
+        never n1 term 2 within 149ms""",
+    "removed_server_does_not_campaign": """
+        cluster 2; tolerant; preset elected n1; remove n1; settle; campaign n1; settle
+        expect n1 follower term 1""",
+    "lost_change_is_not_confirmed": """
+        cluster 4; preset elected n1; isolate n1; remove n3 at n1 as lost; elect n2
+        remove n4 at n2; heal; converge; expect n1 config n1 n2 n3; expect not lost ok""",
+    "clock_may_go_back": """
+        cluster 3; option check_quorum on; preset elected n1; skew n2 -10ms; campaign n3; settle
+        expect n2 term 1""",
+}
+
+
+def check_cases(t, engine, cases):
+    """Every case must pass."""
+    files = [t.scenario(f"{name}.scenario", text.replace(";", "\n")) for name, text in cases.items()]
+    t.wavetank("run", "--no-trace", "--engine", engine, *files).expect(
+        0, out=f"{len(files)} passed, 0 failed"
+    )
+
+
+def check_found(t, engine, adapter, crashes):
+    """The scenarios named in `crashes` fail with the given text, and the others pass."""
+    found = sorted(Path(ROOT, "sim/engines", adapter, "found").glob("*.scenario"))
+    check(set(crashes) < {path.stem for path in found}, "a scenario is missing")
+    manual = Path(ROOT, "docs/libraries.md").read_text(encoding="utf-8")
+    for path in found:
+        check(f"{adapter}/found/{path.name}" in manual, f"docs/libraries.md lacks {path.name}")
+        result = t.wavetank("run", "--no-trace", "--engine", engine, str(path))
+        result.expect(int(path.stem in crashes), out=crashes.get(path.stem, "1 passed"))
+
+
+def check_version(t, engine, version):
+    """A trace records the library's version."""
+    t.wavetank("run", "--engine", engine, t.scenario("boot.scenario", "cluster 3\n")).expect(0)
+    header = t.lines("out/json/boot.trace.jsonl")[0]
+    check(f' {version}"' in header, f"{version} is not in {header}")
+
+
+def pass_list(t, engine, name):
+    """Returns the scenarios in the file `name`. BLESS=1 first writes all that pass into it."""
+    path, catalogue = Path(ROOT, name), os.path.join(ROOT, "scenarios")
+    if os.environ.get("BLESS"):
+        out = t.wavetank("run", "--no-trace", "--engine", engine, catalogue).out
+        heading = "# Scenarios that pass with this library. Its test rewrites them with BLESS=1."
+        passed = re.findall(r"^passed +(\S+)", out, re.MULTILINE)
+        path.write_text("\n".join([heading, *passed, ""]), encoding="utf-8")
+    names = [line for line in path.read_text(encoding="utf-8").splitlines() if line[0] != "#"]
+    check(names, f"{name} is empty")
+    return [os.path.join(catalogue, f"{line}.scenario") for line in names]
