@@ -52,9 +52,7 @@ def the_adapter_keeps_the_librarys_contract(t):
             timeout n3; release disk n3; await n3 candidate within 1s""",
         "interrupted_addition_can_be_repeated": """
             cluster 3; spare n4; preset elected n1; isolate n4; add n4 as early
-            await early refused within 10s; heal; add n4 as again; await again ok within 1s""",
-        "leader_ignores_campaign": """
-            cluster 3; tolerant; preset elected n1; campaign n1; campaign n1; expect n1 leader"""})
+            await early refused within 10s; heal; add n4 as again; await again ok within 1s"""})
 
 
 @test

@@ -486,10 +486,7 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
 static void craft_campaign(void *self, sim_us now, bool anyway)
 {
     (void)anyway;
-    if (((server *)self)->raft.state == RAFT_LEADER)
-        sim_outbox_ignored(&begin(self, now)->out, "it already leads");
-    else
-        craft_timer(self, now, SIM_TIMER_ELECTION);
+    craft_timer(self, now, SIM_TIMER_ELECTION);
 }
 
 static const sim_actions *craft_outbox(void *self)

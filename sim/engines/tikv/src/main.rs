@@ -45,8 +45,8 @@ struct Server {
     applied: u64,
     /// the tickets of open reads, and the term in which each was last submitted
     reads: BTreeMap<u64, u64>,
-    /// the ticket and the term of the change of members that is under way
-    change: Option<(u64, u64)>,
+    /// the ticket of the change of members that is under way
+    change: Option<u64>,
     /// the log is gone up to here
     compacted: Option<EntryId>,
     shutting_down: bool,

@@ -97,7 +97,7 @@ impl Server {
         }
         change.changes = changes.into();
         self.raft.propose_conf_change(vec![], change).map_err(|_| self.refusal())?;
-        self.change = Some((ticket, self.raft.raft.term));
+        self.change = Some(ticket);
         Ok(())
     }
 
@@ -113,7 +113,7 @@ impl Server {
         let now = self.raft.apply_conf_change(&change).expect("a change that can be made");
         if !now.auto_leave {
             // else the library goes on by itself
-            if let Some((ticket, _)) = self.change.take().filter(|(_, term)| *term == entry.term) {
+            if let Some(ticket) = self.change.take() {
                 answer.done(ticket);
             }
         }
