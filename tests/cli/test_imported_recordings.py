@@ -75,7 +75,8 @@ def gaps_in_logs_are_no_violation(t):
             first + starts("b", 0, how="wiped") + becomes("b", "leader", 5),
             first + [("", "section", {"title": "Next"})] + becomes("a", "follower", 1)
             + becomes("b", "leader", 5),
-            becomes("a", "candidate", 6) + starts("a", 5),
+            becomes("a", "candidate", 6) + message(1, "a", "b", "RequestVote") + starts("a", 5)
+            + votes("a", "b", 6),
             becomes("a", "follower", 9, witness="b") + first):
         t.wavetank("check", logged(t, events)).expect(
             0, out="not judged: Leader Append-Only, Log Matching")

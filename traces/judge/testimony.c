@@ -130,7 +130,7 @@ static void compare(testimony *all, sim_id voter, statement *old, statement now)
         old->seq = 0;
     if (!old->seq || old->choice == now.choice)
         return;
-    if (voter && !old->witness && old->seq < subject->started) {
+    if (voter && (!old->witness || old->choice == voter) && old->seq < subject->started) {
         all->verdict.changed_votes++;
         old->seq = 0;
         return;
@@ -150,15 +150,16 @@ static void hear_choice(testimony *all, sim_id voter, statement now)
         *kept = now;
 }
 
-/* A message that arrived binds its sender, also after a crash (thesis 3.8). */
+/* A granted vote that arrived binds its sender, also after a crash (thesis 3.8). A request does
+ * not: etcd may send it before its term is durable. */
 static void hear_delivery(testimony *all, const sim_event *e)
 {
     const trace_envelope *m = (const trace_envelope *)e->as.message.message;
     speaker *sender = &all->speakers[m->head.from];
-    const bool is_vote = m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES);
+    const bool is_vote = m->rpc == TRACE_RPC_VOTE && m->reply && m->answer == TRACE_YES;
     if (!is_vote || m->term_unknown || !m->head.from || m->head.from == e->node)
         return;
-    const statement said = {e->seq, m->head.term, m->reply ? e->node : m->head.from, e->node};
+    const statement said = {e->seq, m->head.term, e->node, e->node};
     hear_choice(all, m->head.from, said);
     /* With skewed clocks, only the sender's own line places the term before its next start. */
     if (said.term > sender->heard_term.term && said.term <= sender->own_term.term)
