@@ -18,8 +18,22 @@ def what_is_missing_is_named_with_its_version(t):
     check(done.returncode == 0, done.stdout + done.stderr)
     for engine, needs in (("etcd", "Go 1.26"), ("tikv", "Rust 1.78"), ("craft", "C-Raft 0.15"),
                           ("microraft", "JDK 17"), ("go", "Go 1.22"), ("java", "JDK 17"),
-                          ("rust", "Rust 1."), ("python", "Python 3."), ("c", "gcc or clang")):
+                          ("rust", "Rust 1."), ("python", "Python 3."), ("c", "gcc or clang"),
+                          ("hashicorp", "Go 1.26")):
         check(f"left out  {engine:9} it needs {needs}" in done.stdout, done.stdout + done.stderr)
+
+
+@test
+def names_select_engines(t):
+    def engines(*names):
+        return subprocess.run([os.path.join(ROOT, "tools/engines"), *names], cwd=t.folder,
+                              capture_output=True, text=True, check=False)
+    one = engines("python")
+    check(one.returncode == 0 and one.stdout.startswith("built     python"), one)
+    check(one.stdout.count("\n") == 1, one)
+    wrong = engines("python", "consul")
+    check(wrong.returncode == 2 and not wrong.stdout, wrong)
+    check("no engine 'consul'" in wrong.stderr and "hashicorp" in wrong.stderr, wrong)
 
 
 main()

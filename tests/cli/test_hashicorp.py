@@ -1,0 +1,127 @@
+"""hashicorp/raft as an engine. tests/long/hashicorp-raft builds it and runs these tests."""
+import re
+import subprocess
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, Skipped, check, main, test
+
+ADAPTER = Path(ROOT, "sim/engines/hashicorp")
+ENGINE = Path(PROGRAM).parent / "engines/hashicorp"
+
+
+def hashicorp(t, *args, env=None):
+    if not ENGINE.exists():
+        raise Skipped("./tools/engines has not built it")
+    return t.wavetank(*args, "--engine", str(ENGINE), env=env)
+
+
+@test
+def every_call_works_and_the_version_is_the_librarys(t):
+    version = re.findall(r"hashicorp/raft v(\S+)", (ADAPTER / "go.mod").read_text())[0]
+    hashicorp(t, "check").expect(0, out=[f"hashicorp {version}:", " 0 wrong"])
+
+
+@test
+def the_listed_scenarios_pass(t):
+    names = re.findall(r"^\w.*", (ADAPTER / "passes.txt").read_text(), re.MULTILINE)
+    paths = [f"{ROOT}/scenarios/{name}.scenario" for name in names]
+    hashicorp(t, "run", "--quiet", "--no-trace", *paths).expect(0, not_out="not applicable")
+
+
+@test
+def the_findings_are_found_again(t):
+    found = [str(path) for path in ADAPTER.glob("found/*.scenario")]
+    hashicorp(t, "run", "--no-trace", *found).expect(0, out=f"{len(found)} passed, 0 failed")
+
+
+@test
+def a_round_trip_may_take_longer_than_a_heartbeat(t):
+    t.scenario("slow.scenario", """
+cluster 3
+option latency 35ms
+preset elected n1
+propose n1 "add 1"
+advance 2s
+expect n1 leader term 1 and all state "1"
+""")
+    hashicorp(t, "run", "slow.scenario").expect(0, out="1 passed")
+
+
+@test
+def one_heartbeat_outlasts_the_longest_backoff(t):
+    t.scenario("backoff.scenario", """
+cluster 3
+preset elected n1
+crash n3
+propose n1 "add 1"
+advance 2s
+restart n3
+heartbeat n1
+settle
+expect n3 state "1"
+""")
+    hashicorp(t, "run", "backoff.scenario").expect(0, out="1 passed")
+
+
+@test
+def a_reply_from_before_a_restart_fits_no_call(t):
+    t.scenario("restart.scenario", """
+cluster 2
+timeout n1
+deliver n1 -> n2
+hold n2 -> n1
+crash n1
+restart n1
+timeout n1
+release n2 -> n1
+deliver n2 -> n1 RequestVoteReply
+expect n1 candidate term 2
+""")
+    hashicorp(t, "run", "restart.scenario").expect(0, out="1 passed")
+
+
+@test
+def a_leader_can_stop_while_it_transfers_to_an_unreachable_server(t):
+    t.scenario("transfer.scenario", """
+cluster 3
+isolate n3
+elect n1
+transfer n1 -> n3
+crash n1
+restart n1
+expect n1 follower
+""")
+    hashicorp(t, "run", "transfer.scenario").expect(0, out="1 passed")
+
+
+@test
+def each_server_writes_the_librarys_log_in_simulated_time(t):
+    t.scenario("logs.scenario", """
+cluster 3
+elect n1
+shutdown n1
+advance 3s
+restart n1
+""")
+    hashicorp(t, "run", "logs.scenario", env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
+    logs = {path.name: path.read_text() for path in Path(t.path("logs")).iterdir()}
+    check(sorted(logs) == ["n1.log", "n2.log", "n3.log"], sorted(logs))
+    log = logs["n1.log"]
+    check("Z [INFO]  raft: election won: term=1 tally=2\n" in log, log)
+    boots = re.findall(r"2000-01-01T00:00:(\d\d)\.\d{3}Z .* initial configuration", log)
+    check(boots == ["00", "03"], log)
+
+
+@test
+def a_go_with_another_runtime_is_named(t):
+    t.write("bin/go", f'#!/bin/sh\n[ "$2" = GOROOT ] && echo "{t.folder}" || echo go1.99.0\n')
+    Path(t.path("bin/go")).chmod(0o755)
+    t.write("src/runtime/select.go", "package runtime\n")
+    env = t.environment()
+    env["PATH"] = f"{t.path('bin')}:{env['PATH']}"
+    done = subprocess.run([f"{ROOT}/tools/engines", "hashicorp"], env=env, capture_output=True,
+                          text=True, check=False)
+    check(done.returncode == 1 and "go1.99.0 does not fit" in done.stdout, done)
+
+
+main()
