@@ -270,6 +270,7 @@ bool sim_elect(sim *t, sim_id node, sim_error *error);
 typedef enum sim_elect_stage {
     SIM_ELECT_BEGIN,
     SIM_ELECT_RETRY,
+    SIM_ELECT_BREAK_TIE,
     SIM_ELECT_JUDGE,
     SIM_ELECT_DONE
 } sim_elect_stage;

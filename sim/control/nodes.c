@@ -178,6 +178,15 @@ static bool time_out_followers(sim *t, sim_id node, sim_error *error)
     return true;
 }
 
+static bool has_rival(const sim *t, sim_id node)
+{
+    const sim_view *own = sim_view_of(t, node);
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes) & ~sim_one(node), id));)
+        if (sim_view_of(t, id)->role == SIM_CANDIDATE && sim_view_of(t, id)->term == own->term)
+            return own->role == SIM_CANDIDATE;
+    return false;
+}
+
 static bool judge_election(const sim *t, sim_id node, sim_error *error)
 {
     const sim_view *v = sim_view_of(t, node);
@@ -211,11 +220,16 @@ bool sim_elect_next(sim *t, sim_id node, sim_elect_stage *stage, sim_error *erro
     if (*stage == SIM_ELECT_BEGIN)
         return begin_election(t, node, stage, error);
     if (*stage == SIM_ELECT_RETRY && sim_view_of(t, node)->role != SIM_LEADER) {
-        *stage = SIM_ELECT_JUDGE;
+        *stage = SIM_ELECT_BREAK_TIE;
         if (!time_out_followers(t, node, error))
             return false;
         if (sim_node_at(t, node)->lifecycle == SIM_UP)
             return sim_timeout(t, node, error);
+    }
+    /* The followers that were timed out may have become candidates of the same term. */
+    if (*stage == SIM_ELECT_BREAK_TIE && has_rival(t, node)) {
+        *stage = SIM_ELECT_JUDGE;
+        return sim_timeout(t, node, error);
     }
     *stage = SIM_ELECT_DONE;
     return judge_election(t, node, error);

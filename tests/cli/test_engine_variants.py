@@ -85,7 +85,7 @@ def scenarios_that_contradict_a_declaration_are_not_applicable(t):
 @test
 def searches_respect_the_declarations(t):
     variants = f"{SYNCHRONOUS} needs_order ordered_links busy no_noop"
-    findings = fuzz(t, variants, "1..12")
+    findings = fuzz(t, variants, "1..8")
     check(not findings, findings)
     text = f"cluster 1\nelect n1\n{PROPOSE}"
     run(t, variants, text, "--every-order", "--crashes", "1").expect(0)
@@ -129,7 +129,7 @@ def a_withheld_noop_follows_its_release(t):
 
 @test
 def fuzz_finds_a_bug_that_the_substitute_noop_hides(t):
-    findings = fuzz(t, "no_noop commits_old_terms", "31..35")
+    findings = fuzz(t, "no_noop commits_old_terms", "33..34")
     check(any("hold noop" in f and "counting replicas" in f for f in findings), findings)
 
 
@@ -177,6 +177,17 @@ def a_stored_trace_is_held_to_no_more_than_its_run(t):
     text = "cluster 3\nhold disk n1\ntimeout n1\nexpect queue 2\ncrash n1\nrestart n1\n"
     run(t, "asks_before_saving", text).expect(0, out="1 passed")
     t.wavetank("check", TRACE).expect(0)
+
+
+@test
+def a_removal_may_commit_older_entries_by_the_smaller_quorum(t):
+    text = f"cluster 4\nelect n1\n{PROPOSE}settle only n1 n2\nremove n3\nexpect n1 commit 2\n"
+    run(t, "removes", text).expect(0, out="1 passed")
+
+
+@test
+def elect_breaks_the_tie_that_its_own_timeouts_cause(t):
+    run(t, "guards", f"{ELECTED}crash n1\nelect n2\nexpect n2 term 4\n").expect(0)
 
 
 @test

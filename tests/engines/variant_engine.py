@@ -15,11 +15,11 @@ import raft
 
 VARIANTS = set(sys.argv[1:])
 DECLARATIONS = {"synchronous_writes", "ordered_links", "always_pre_vote", "commits_with_half"}
-FIRST_CONFIGURATION = b"n1"  # free text, although it looks like a membership
+CONFIGURATION = b"n1"  # free text, although it looks like a membership
 
 
 def entry_of(entry):
-    kind = {FIRST_CONFIGURATION: "config", b"": "noop"}.get(entry.data, "command")
+    kind = {CONFIGURATION: "config", b"": "noop"}.get(entry.data, "command")
     return wavetank.Entry(entry.term, entry.data, kind)
 
 
@@ -54,7 +54,7 @@ class Server(main.Server):
         self.queued = []
         if "first_configuration" in VARIANTS and not node.disk.entries:
             self.raft._enter(1, "follower")
-            self.raft._append(1, [raft.Entry(1, FIRST_CONFIGURATION)])
+            self.raft._append(1, [raft.Entry(1, CONFIGURATION)])
         if "leads_at_start" in VARIANTS:
             self.raft.campaign()
             self.raft.on_saved(0, 0)
@@ -67,6 +67,9 @@ class Server(main.Server):
             self.newest[message.sender] = position
         if "adopts_old_terms" in VARIANTS and received.term < self.raft.term:
             self.raft.term = received.term
+        if "guards" in VARIANTS and message.type == "RequestVote" and self.raft.leader:
+            self.raft.term = received.term
+            return
         super().receive(message)
 
     def propose(self, data):
@@ -112,6 +115,20 @@ class SlowReader(Server):
             self.ticket = 0
 
 
+class Remover(Server):
+    """Only the leader learns of a removal, which is enough for one call."""
+
+    def change(self, _ticket, _change, who, _members):
+        self.raft.voters.remove(who)
+        del self.raft.match[who]
+        self.raft.propose(CONFIGURATION)
+        self.raft._count_matches()
+
+    def answer(self, answer):
+        super().answer(answer)
+        answer.fields["members"] = wavetank.Members(self.raft.voters)
+
+
 if __name__ == "__main__":
     raft.Raft = Library
     main.entry_of = entry_of
@@ -121,7 +138,9 @@ if __name__ == "__main__":
         main.MESSAGES,
         reset=True,
         no_op="no_noop" not in VARIANTS,
+        always_guards_leader="guards" in VARIANTS,
         can=tuple(VARIANTS & {"busy"}),
         **dict.fromkeys(VARIANTS & DECLARATIONS, True),
     )
-    wavetank.run(about, SlowReader if "slow_reads" in VARIANTS else Server)
+    servers = {"slow_reads": SlowReader, "removes": Remover}
+    wavetank.run(about, next((servers[word] for word in VARIANTS if word in servers), Server))
