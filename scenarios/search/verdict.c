@@ -215,6 +215,10 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
     }
     if (!latest)
         return;
+    /* Rust's first line has only a thread and a path, and ends with a colon. */
+    const char *end = latest + strcspn(latest, "\n");
+    if (search_line_is(latest, "thread") && end[-1] == ':' && end[0] && end[1])
+        latest = end + strspn(end, "\n ");
     search_append_line(verdict->message, ": ");
     search_append_line(verdict->message, latest);
     /* A C assertion begins with the names of the program and the file, which can change. */
