@@ -1,18 +1,16 @@
 /* cmd_conformance.c - `wavetank conformance`: what is unsafe in a Raft, and what only differs.
  */
-#include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/bugs.h"
 #include "tools/conformance/conformance.h"
 #include "tools/io/terminal.h"
-#include "tools/load.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { OUT, HTML, JUNIT, JSON, JOBS, SCENARIOS, SEEDS, BUG, TIMEOUT };
+enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, BUG, TIMEOUT };
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
 
 static const cmd_option options[] = {
@@ -21,8 +19,8 @@ static const cmd_option options[] = {
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
     [JSON] = {"json", 0, NULL, "print the results as one JSON object"},
     [JOBS] = {"jobs", 'j', "N", "runs at a time (default: one for each core)"},
-    [SCENARIOS] = {"scenarios", 0, "PATH",
-                   "run these instead of the catalogue; may be given several times"},
+    [PATHS] = {"scenarios", 0, "PATH",
+               "run these instead of the catalogue; may be given several times"},
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
     [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
@@ -81,89 +79,6 @@ static int read_options(conformance *c, const cmd_args *args)
     return read_engines(c, args);
 }
 
-/* ---- scenarios --------------------------------------------------------------------------- */
-
-static void add_features(const scenario *s, files_list *features)
-{
-    uint32_t sections_n;
-    const scenario_section *sections = scenario_sections(s, &sections_n);
-    for (uint32_t i = 0; i < sections_n; i++) {
-        for (uint32_t k = 0; k < sections[i].tests_n; k++) {
-            sim_text primary = {0};
-            sim_text_add(&primary, sections[i].tests[k], strcspn(sections[i].tests[k], "."));
-            if (!files_list_has(features, primary.at))
-                files_list_add(features, primary.at);
-            sim_text_free(&primary);
-        }
-    }
-}
-
-/* `wavetank run` finds "scenarios/…" from every folder, unless another file has that path. */
-static void name_scenario(const load_name *name, const char *catalogue, sim_text *out)
-{
-    sim_text here = {0}, source = {0};
-    files_join(out, "scenarios", name->file.at);
-    load_source_path(out->at, &source);
-    files_absolute("scenarios", &here, &(files_error){0});
-    const bool shadowed =
-        files_exists(source.at) && here.len && strcmp(here.at, catalogue) != 0;
-    if (shadowed || strcmp(name->root.at, catalogue) != 0) {
-        sim_text_clear(out);
-        sim_text_put(out, name->path.at);
-    }
-    sim_text_free(&here);
-    sim_text_free(&source);
-}
-
-static int add_scenario(conformance *c, const load_name *name, const char *catalogue)
-{
-    load file;
-    const bool valid = load_scenario(&file, name->path.at, NULL);
-    const int code = valid ? CMD_OK : load_print_mistakes(&file);
-    if (valid) {
-        conformance_scenario *s = &c->scenarios[c->scenarios_n++];
-        sim_text_put(&s->path, name->path.at);
-        name_scenario(name, catalogue, &s->name);
-        s->commands = (uint32_t)scenario_steps_n(file.scenario);
-        add_features(file.scenario, &s->features);
-        add_features(file.scenario, &c->features);
-    }
-    load_free(&file);
-    return code;
-}
-
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
-static int read_scenarios(conformance *c, const cmd_args *args)
-{
-    const char *paths[CMD_GIVEN_MAX];
-    const int given = (int)cmd_values(args, SCENARIOS, paths);
-    sim_text catalogue = {0};
-    load_list list = {0};
-    sim_text_put(&catalogue, "");
-    const bool found =
-        load_beside_program("scenarios", "share/wavetank/scenarios", ".scenario", &catalogue);
-    int code;
-    if (given)
-        code = load_find((char **)paths, given, &list);
-    else if (found)
-        code = load_find(&catalogue.at, 1, &list);
-    else
-        code = cmd_system_failed("the catalogue is not beside the program; give --scenarios");
-    c->scenarios = sim_alloc((list.n + 1) * sizeof *c->scenarios);
-    for (size_t i = 0; i < list.n; i++)
-        if (given || strncmp(list.at[i].file.at, "bugs/", strlen("bugs/")) != 0)
-            cmd_worsen(&code, add_scenario(c, &list.at[i], catalogue.at));
-    if (c->features.n)
-        qsort(c->features.at, c->features.n, sizeof *c->features.at, compare_names);
-    load_list_free(&list);
-    sim_text_free(&catalogue);
-    return code;
-}
-
 /* ---- reporting --------------------------------------------------------------------------- */
 
 static void drop_unfinished(conformance *c)
@@ -207,8 +122,12 @@ static int report(conformance *c, const cmd_args *args)
 {
     bool failed = false;
     for (size_t i = 0; i < c->engines_n; i++) {
-        choose_label(c, &c->engines[i]);
-        failed |= conformance_fails(&c->engines[i]);
+        conformance_engine *e = &c->engines[i];
+        choose_label(c, e);
+        failed |= conformance_fails(e);
+        if (args->value[JSON] && e->runs && e->counted < c->runs_n)
+            cmd_message("%s was given up after %zu of %zu runs", e->label, e->counted,
+                        c->runs_n);
     }
     (args->value[JSON] ? conformance_print_json : conformance_print)(c);
     sim_text usual = {0};
@@ -234,6 +153,7 @@ static void free_all(conformance *c)
         files_list_free(&c->scenarios[i].features);
     }
     files_list_free(&c->features);
+    files_list_free(&c->traps);
     free(c->scenarios);
     free(c->engines);
 }
@@ -246,9 +166,10 @@ static int action(const cmd_args *args)
         .jobs = os_cores(),
         .timeout_s = OUTSIDE_TIMEOUT_S,
     };
+    const char *paths[CMD_GIVEN_MAX];
     int code = read_options(&c, args);
     if (code == CMD_OK)
-        code = read_scenarios(&c, args);
+        code = conformance_read_scenarios(&c, paths, (int)cmd_values(args, PATHS, paths));
     if (code == CMD_OK) {
         const bool live = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !args->value[JSON];
         code = conformance_dispatch(&c, live);
@@ -267,7 +188,8 @@ const cmd cmd_conformance = {
     .text =
         "Runs the catalogue past failed expectations, and a fixed range of random runs, on "
         "each ENGINE: 'native', a plug-in ./mine.so, or a command in quotes. Engines run "
-        "with your permissions and without a sandbox.\n\n"
+        "with your permissions and without a sandbox; for a course, this runs the students' "
+        "code.\n\n"
         "A scenario is safe if no invariant is violated and the engine does not crash. It "
         "is as expected if all its expectations hold. Failures are grouped by cause, in the "
         "classes safety, crash, stuck and differs. Each cause comes with its shortest "

@@ -121,7 +121,8 @@ search_ending search_run_seed(const search_space *space, uint64_t seed,
     }
     if (!g.over && !sim_violation(t))
         search_generate(&g);
-    const bool failed = (sim_violation(t) || g.player.stuck) && !sim_unsupported(t);
+    run->unsupported = sim_unsupported(t) != NULL;
+    const bool failed = (sim_violation(t) || g.player.stuck) && !run->unsupported;
     run->violated = failed && sim_violation(t) && !sim_failure(t);
     run->stuck = g.player.stuck;
     run->events = sim_seq(t);

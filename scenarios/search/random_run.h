@@ -34,6 +34,7 @@ typedef struct search_run {
     bool learners;        /* the other nodes are learners, not spares */
     uint32_t options;     /* a bit for each row of the table of options */
     bool violated, stuck; /* how it failed; neither: the engine broke */
+    bool unsupported;     /* it ended at something that the engine cannot do */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
 } search_run;

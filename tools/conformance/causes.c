@@ -14,21 +14,22 @@
 enum {
     HANGS_AHEAD_MAX = 3, /* more hangs than completed runs */
     HANGS_MAX = 20,
-    STUCK_SEEDS_MAX = 50, /* each takes a minute of simulated time */
+    SLOW_SEEDS_MAX = 100, /* that are stuck or crash: each needs a long wait or a new process */
 };
 enum { FOLDER_NAME_MAX = 40 };
 
 bool conformance_count_runs(const conformance *c, conformance_engine *e)
 {
-    while (e->counted < c->scenarios_n + c->seeds_n && e->hangs < HANGS_MAX &&
-           e->hangs < e->completed + HANGS_AHEAD_MAX && e->stuck_seeds < STUCK_SEEDS_MAX) {
+    while (e->counted < c->runs_n && e->hangs < HANGS_MAX &&
+           e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX) {
         const conformance_result *result = &e->runs[e->counted].result;
         if (result->grade == CLASS_NOT_RUN)
             return true;
         /* A mere difference never ends the examination, which would then count as passed. */
         e->hangs += result->hung && result->grade > CLASS_DIFFERS;
         e->completed += !result->hung && result->grade != CLASS_NOT_APPLICABLE;
-        e->stuck_seeds += result->grade == CLASS_STUCK && e->counted >= c->scenarios_n;
+        e->slow_seeds += e->counted >= c->seeds_from &&
+                         (result->grade == CLASS_STUCK || result->grade == CLASS_CRASH);
         e->counted++;
     }
     return false;
@@ -59,7 +60,8 @@ static void offer_scenario(conformance_cause *cause, const conformance_scenario 
 static int compare_urgency(const void *one, const void *other)
 {
     const conformance_cause *a = one, *b = other;
-    const size_t a_runs = a->scenarios_n + a->seeds_n, b_runs = b->scenarios_n + b->seeds_n;
+    const size_t a_runs = a->scenarios_n + a->seeds_n + a->traps_n;
+    const size_t b_runs = b->scenarios_n + b->seeds_n + b->traps_n;
     if (a->result.grade != b->result.grade)
         return a->result.grade > b->result.grade ? -1 : 1;
     if (a->result.excused != b->result.excused)
@@ -72,11 +74,18 @@ static int compare_urgency(const void *one, const void *other)
 void conformance_group(const conformance *c, conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++) {
-        const conformance_run *run = &e->runs[i];
+        conformance_run *run = &e->runs[i];
         if (run->result.grade < CLASS_DIFFERS)
             continue;
+        if (i >= c->scenarios_n && i < c->seeds_from && !run->script.len) /* it was killed */
+            sim_text_put(&run->script, c->traps.at[i - c->scenarios_n]);
         conformance_cause *cause = conformance_cause_of(e, &run->result, i);
-        ++*(i < c->scenarios_n ? &cause->scenarios_n : &cause->seeds_n);
+        if (i < c->scenarios_n)
+            cause->scenarios_n++;
+        else if (i >= c->seeds_from)
+            cause->seeds_n++;
+        else
+            cause->traps_n++;
         if (!run->script.len && i < c->scenarios_n)
             offer_scenario(cause, &c->scenarios[i], &run->result);
         if (run->script.len && (!cause->script.len || run->script.len < cause->script.len)) {
@@ -161,7 +170,7 @@ bool conformance_is_native(const conformance_engine *e)
 
 void conformance_engine_free(const conformance *c, conformance_engine *e)
 {
-    for (size_t i = 0; e->runs && i < c->scenarios_n + c->seeds_n; i++)
+    for (size_t i = 0; e->runs && i < c->runs_n; i++)
         sim_text_free(&e->runs[i].script);
     for (size_t i = 0; i < e->causes_n; i++) {
         sim_text_free(&e->causes[i].script);

@@ -1,13 +1,14 @@
 /* conformance.h - the parts of `wavetank conformance` (docs/conformance.md).
  *
+ *     syllabus.c    reads what is run
  *     dispatcher.c  hands tasks to child processes; the main process never loads an engine
  *     examiner.c    a child: runs scenarios and seeds, shrinks and draws
  *     classify.c    names the class and the cause of one run
  *     causes.c      counts an engine's runs and groups them by cause
  *     report_*.c    the outputs
  *
- * Runs are numbered: first the scenarios, then the seeds.  They are counted in that order, so
- * the result does not depend on the number of jobs. */
+ * Runs are numbered: the scenarios, the traps, then the seeds.  They are counted in that order,
+ * so the result does not depend on the number of jobs. */
 #ifndef TOOLS_CONFORMANCE_CONFORMANCE_H
 #define TOOLS_CONFORMANCE_CONFORMANCE_H
 #include "scenarios/search/verdict.h"
@@ -45,7 +46,7 @@ typedef struct conformance_run {
 typedef struct conformance_cause {
     conformance_result result; /* of its shortest scenario */
     size_t first;              /* the number of its first run */
-    size_t scenarios_n, seeds_n;
+    size_t scenarios_n, seeds_n, traps_n;
     const char *shortest; /* the name of that scenario; NULL: there is none */
     const char *path;     /* where that scenario is read from */
     uint32_t commands;    /* its length */
@@ -61,8 +62,8 @@ typedef struct conformance_engine {
     const char *label;     /* the name; the command if several engines have that name */
     conformance_run *runs; /* NULL: it did not start */
     size_t counted;        /* runs before this one count; the rest were given up */
-    size_t hangs, completed, stuck_seeds; /* among the counted runs */
-    conformance_cause *causes;            /* the most urgent first */
+    size_t hangs, completed, slow_seeds; /* among the counted runs */
+    conformance_cause *causes;           /* the most urgent first */
     size_t causes_n, causes_capacity;
     bool finished;
 } conformance_engine;
@@ -78,11 +79,19 @@ typedef struct conformance {
     conformance_engine *engines;
     conformance_scenario *scenarios;
     size_t engines_n, scenarios_n, seeds_n;
+    size_t seeds_from, runs_n; /* the number of the first random run, and of all runs */
+    files_list traps;    /* flat texts of scenarios/bugs, without their bugs and expectations */
     files_list features; /* of all scenarios, sorted */
     uint64_t first_seed, jobs, timeout_s;
     const char *bugs[CMD_GIVEN_MAX + 1]; /* for `native`, NULL-terminated */
     const char *out;
 } conformance;
+
+/* ---- syllabus.c -------------------------------------------------------------------------- */
+
+/* Reads the scenarios below `paths`, or the catalogue and its traps if there is no path. Prints
+ * mistakes, and returns an exit code. */
+int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
 
 /* ---- dispatcher.c ------------------------------------------------------------------------ */
 
@@ -156,8 +165,8 @@ void conformance_engine_free(const conformance *c, conformance_engine *e);
 
 /* ---- report_terminal.c, with the sentences that all reports share ------------------------ */
 
-/* Appends "Election Safety: n3 voted for …". */
-void conformance_summary(const conformance_cause *cause, sim_text *out);
+#define CONFORMANCE_UNCONFIRMED "; it did not recur in a replay"
+
 /* Appends "3 scenarios, 12 random runs". */
 void conformance_frequency(const conformance_cause *cause, sim_text *out);
 /* Appends the shell command that reproduces the cause. */

@@ -8,6 +8,7 @@
 #include "tools/io/terminal.h"
 #include "tools/search/search_worker.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -145,7 +146,7 @@ static const char *find_task(const conformance *c, agenda *a)
             conformance_group(c, e);
         e->finished = ++a->phase == TASK_KINDS || !e->runs;
         a->next = 0;
-        a->tasks_n = a->phase == TASK_RUN ? c->scenarios_n + c->seeds_n : e->causes_n;
+        a->tasks_n = a->phase == TASK_RUN ? c->runs_n : e->causes_n;
     }
     return NULL;
 }
@@ -161,6 +162,7 @@ static bool assign(dispatcher *d, job *j)
     }
     if (!text)
         return true;
+    assert(a);
     if (a != j->agenda) {
         stop_job(j);
         if (!start_job(d->c, j, a))
@@ -199,7 +201,7 @@ static void record_start(const conformance *c, conformance_engine *e, answer *go
     if (got->result.grade == CLASS_AS_EXPECTED) {
         take_text(&e->name, &got->text);
         take_text(&e->version, &got->extra);
-        e->runs = sim_alloc((c->scenarios_n + c->seeds_n) * sizeof *e->runs);
+        e->runs = sim_alloc(c->runs_n * sizeof *e->runs);
     } else {
         const conformance_result result =
             conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, got->result.message);

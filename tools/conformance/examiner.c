@@ -50,16 +50,16 @@ static void judge(const search_trial *trial, search_verdict *out)
 }
 
 /* Makes the script the answer if it shows more than a difference. */
-static bool try_script(examiner *x, const char *script)
+static search_result try_script(examiner *x, const char *script)
 {
     search_verdict verdict;
     judge(&(search_trial){.text = script, .bugs = x->space.bugs}, &verdict);
-    if (verdict.result < VERDICT_VIOLATION)
-        return false;
-    x->result = conformance_classify(&verdict, script);
-    sim_text_clear(&x->text);
-    sim_text_put(&x->text, script);
-    return true;
+    if (verdict.result >= VERDICT_VIOLATION) {
+        x->result = conformance_classify(&verdict, script);
+        sim_text_clear(&x->text);
+        sim_text_put(&x->text, script);
+    }
+    return verdict.result;
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */
@@ -81,7 +81,11 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
     if (deviation->must_catch_up)
         search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
                           &script);
-    try_script(x, script.at);
+    const conformance_result difference = x->result;
+    if (try_script(x, script.at) != VERDICT_STUCK) { /* the scenario itself was safe */
+        x->result = difference;
+        sim_text_clear(&x->text);
+    }
     sim_text_free(&script);
     free(lines.at);
 }
@@ -104,6 +108,13 @@ static void examine_scenario(examiner *x, const char *path)
                                           file.diags.n ? file.diags.at->text : file.error.text);
     }
     load_free(&file);
+}
+
+/* A trap whose failure is outside Raft's model is left out. */
+static void examine_trap(examiner *x, const char *trap)
+{
+    if (try_script(x, trap) < VERDICT_PASSED || x->result.grade == CLASS_DIFFERS)
+        x->result.grade = CLASS_NOT_APPLICABLE;
 }
 
 /* ---- random runs ------------------------------------------------------------------------- */
@@ -135,11 +146,14 @@ static void report_unrepeatable(examiner *x, const char *script)
 
 static void examine_seed(examiner *x, uint64_t seed)
 {
-    if (play_seed(x, seed) != SEARCH_FAILED)
+    const search_ending ending = play_seed(x, seed);
+    if (x->seed->run.unsupported)
+        x->result.grade = CLASS_NOT_APPLICABLE;
+    if (ending != SEARCH_FAILED)
         return;
     sim_text script = {0};
     search_run_write(&x->space, &x->seed->run, &script);
-    if (!try_script(x, script.at))
+    if (try_script(x, script.at) < VERDICT_VIOLATION)
         report_unrepeatable(x, script.at);
     /* Drifting clocks are no excuse if the run also fails without them. */
     char *drift = x->result.excused ? strstr(script.at, "option clock_drift ") : NULL;
@@ -264,8 +278,10 @@ static void carry_out(examiner *x, const conformance_task *task, const char *tex
         replay(x, text);
     } else if (task->index < c->scenarios_n) {
         examine_scenario(x, c->scenarios[task->index].path.at);
+    } else if (task->index >= c->seeds_from) {
+        examine_seed(x, c->first_seed + (task->index - c->seeds_from));
     } else {
-        examine_seed(x, c->first_seed + (task->index - c->scenarios_n));
+        examine_trap(x, c->traps.at[task->index - c->scenarios_n]);
     }
 }
 

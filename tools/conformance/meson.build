@@ -8,4 +8,5 @@ tools_files += files(
   'report_data.c',
   'report_html.c',
   'report_terminal.c',
+  'syllabus.c',
 )

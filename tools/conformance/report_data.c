@@ -30,7 +30,8 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
     if (cause->saved.len && cause->saved.at != cause->shortest)
         json_array_append_new(scenarios, json_text(cause->saved.at));
     sim_text summary = {0};
-    conformance_summary(cause, &summary);
+    sim_text_format(&summary, "%s: %s%s", cause->result.title, cause->result.message,
+                    cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
     json_t *object =
         json_pack("{s:s, s:o, s:o}", "class", conformance_class_names[cause->result.grade],
                   "summary", json_text(summary.at), "scenarios", scenarios);

@@ -22,6 +22,7 @@ static const char head[] =
     "overflow-wrap:anywhere}\n"
     "section>details{border-top:1px solid #8884;padding:.4rem 0}\n"
     "details details{margin:.3rem 1rem}summary{cursor:pointer}\n"
+    "summary>span{display:block;margin-left:5.2rem;font-size:13px}\n"
     "b[data-class]{display:inline-block;width:4.2em;text-align:center;border-radius:3px}\n"
     "[data-class=safety]{background:#e5484d66}[data-class=crash]{background:#f7801566}\n"
     "[data-class=stuck]{background:#ffd00066}[data-class=differs]{background:#8882}\n"
@@ -31,7 +32,8 @@ static const char introduction[] =
     "</style>\n<h1>Raft conformance</h1>\n"
     "<p>A scenario is <em>safe</em> if no invariant was violated and the engine did not crash. "
     "It is <em>as expected</em> if the engine also behaved like Wavetank's own core. "
-    "Failed scenarios and random runs are grouped by cause, the most urgent first.</p>\n"
+    "Failed scenarios and random runs are grouped by cause, the most urgent first. A "
+    "<em>trap</em> is a script that exposes a known Raft bug.</p>\n"
     "<p><b data-class=\"safety\">safety</b> An invariant of Raft is violated.<br>\n"
     "<b data-class=\"crash\">crash</b> The engine dies, hangs or does not start.<br>\n"
     "<b data-class=\"stuck\">stuck</b> A healthy majority makes no progress.<br>\n"
@@ -131,15 +133,14 @@ static void put_cause(const conformance *c, const conformance_engine *e,
                       const conformance_cause *cause, sim_text *out)
 {
     const char *grade = conformance_class_names[cause->result.grade];
-    sim_text frequency = {0}, summary = {0}, command = {0}, source = {0}, path = {0};
+    sim_text frequency = {0}, command = {0}, source = {0}, path = {0};
     conformance_frequency(cause, &frequency);
-    conformance_summary(cause, &summary);
     conformance_replay_command(c, e, cause, &command);
     sim_text_format(out, "<details%s><summary><b data-class=\"%s\">%s</b> ",
                     cause == e->causes && conformance_fails(e) ? " open" : "", grade, grade);
     put(out, "", cause->result.title, " ");
-    put(out, "<small>", frequency.at, "</small></summary>\n");
-    put(out, "<p>", summary.at, "</p>\n");
+    put(out, "<small>", frequency.at, "</small>");
+    put(out, "<span>", cause->result.message, "</span></summary>\n");
     put(out, "<pre>", command.at, "</pre>\n");
     if (cause->path)
         load_source_path(cause->path, &path);
@@ -155,7 +156,6 @@ static void put_cause(const conformance *c, const conformance_engine *e,
         sim_text_format(out, "<figure>%s</figure>\n", cause->pictures.at);
     sim_text_put(out, "</details>\n");
     sim_text_free(&frequency);
-    sim_text_free(&summary);
     sim_text_free(&command);
     sim_text_free(&source);
     sim_text_free(&path);

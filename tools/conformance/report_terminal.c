@@ -12,20 +12,16 @@ enum { CELL_COLUMNS = 11, GAP = 3, PIPE_COLUMNS = 120 };
 
 /* ---- sentences --------------------------------------------------------------------------- */
 
-void conformance_summary(const conformance_cause *cause, sim_text *out)
-{
-    sim_text_format(out, "%s: %s%s", cause->result.title, cause->result.message,
-                    cause->unconfirmed ? " (it did not recur in a replay)" : "");
-}
-
 void conformance_frequency(const conformance_cause *cause, sim_text *out)
 {
-    const size_t scenarios = cause->scenarios_n, seeds = cause->seeds_n;
-    if (scenarios || !seeds)
-        sim_text_format(out, "%zu scenario%s%s", scenarios, sim_plural(scenarios),
-                        seeds ? ", " : "");
-    if (seeds)
-        sim_text_format(out, "%zu random run%s", seeds, sim_plural(seeds));
+    static const char *const nouns[] = {"scenario", "random run", "trap"};
+    const size_t counts[] = {cause->scenarios_n, cause->seeds_n, cause->traps_n};
+    const size_t start = out->len;
+    for (size_t i = 0; i < sizeof nouns / sizeof *nouns; i++)
+        if (counts[i])
+            sim_text_format(out, "%s%zu %s%s", out->len > start ? ", " : "", counts[i],
+                            nouns[i], sim_plural(counts[i]));
+    sim_text_put(out, cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
 }
 
 void conformance_replay_command(const conformance *c, const conformance_engine *e,
@@ -35,11 +31,11 @@ void conformance_replay_command(const conformance *c, const conformance_engine *
     const char *file = cause->shortest;
     if (!file && e->runs && cause->first < c->scenarios_n)
         file = c->scenarios[cause->first].name.at;
-    const uint64_t seed = c->first_seed + (cause->first - c->scenarios_n);
+    const uint64_t seed = c->first_seed + (cause->first - c->seeds_from);
     cmd_shell_word(os_program_name(), out);
     if (file)
         sim_text_put(out, conformance_keeps_going(&cause->result) ? " run -k" : " run");
-    else if (e->runs)
+    else if (e->runs && cause->first >= c->seeds_from)
         sim_text_format(out, " fuzz --seeds %" PRIu64 "..%" PRIu64, seed, seed);
     else
         sim_text_put(out, " check");
@@ -65,19 +61,23 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         return;
     }
     const conformance_counts n = conformance_count(c, e, NULL);
-    const size_t left = c->scenarios_n + c->seeds_n - e->counted;
-    const size_t seeds = left < c->seeds_n ? c->seeds_n - left : 0;
+    const size_t left = c->runs_n - e->counted;
+    size_t seeds = 0, traps = 0;
+    for (size_t i = c->scenarios_n; i < e->counted; i++)
+        if (e->runs[i].result.grade != CLASS_NOT_APPLICABLE)
+            ++*(i >= c->seeds_from ? &seeds : &traps);
     for (const char *const *bug = c->bugs; *bug && conformance_is_native(e); bug++)
         sim_text_format(out, "The bug %s is planted. ", *bug);
-    sim_text_format(out, "%zu scenario%s and %zu random run%s gave %zu cause%s.", n.ran,
-                    sim_plural(n.ran), seeds, sim_plural(seeds), e->causes_n,
-                    sim_plural(e->causes_n));
+    sim_text_format(
+        out, "%zu scenario%s, %zu random run%s and %zu trap%s for known bugs gave %zu cause%s.",
+        n.ran, sim_plural(n.ran), seeds, sim_plural(seeds), traps, sim_plural(traps),
+        e->causes_n, sim_plural(e->causes_n));
     if (n.excused)
         sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
                         sim_plural(n.excused));
     if (left)
-        sim_text_format(out, " The engine hangs or is stuck so often that %zu run%s left out.",
-                        left, left == 1 ? " was" : "s were");
+        sim_text_format(out, " The engine fails so often that %zu run%s left out.", left,
+                        left == 1 ? " was" : "s were");
 }
 
 /* ---- causes ------------------------------------------------------------------------------ */
@@ -115,7 +115,7 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         if (e->runs) {
             sim_text_put(&text, " (");
             conformance_frequency(cause, &text);
-            sim_text_put(&text, cause->unconfirmed ? "; it did not recur in a replay)" : ")");
+            sim_text_put(&text, ")");
         }
         sim_text_format(&text, "\n  %s", result->message);
         print_paragraph(&text);
@@ -184,8 +184,8 @@ static void print_totals(const conformance *c)
         margin = width_of(c->engines[i].label, margin);
     printf("%s%*s  %-31s%s%s\n", style("\033[1m"), margin, "", "Scenarios", "Causes",
            style("\033[0m"));
-    printf("%-*s  run  safe  as expected  n/a    safety  crash  stuck  differs\n", margin,
-           "engine");
+    printf("%-*s  run  safe  as expected  n/a    safety  crash  stuck  differs  version\n",
+           margin, "engine");
     for (size_t i = 0; i < c->engines_n; i++) {
         const conformance_engine *e = &c->engines[i];
         const conformance_counts n = conformance_count(c, e, NULL);
@@ -196,7 +196,7 @@ static void print_totals(const conformance *c)
             printf("  %s%*zu%s", causes ? color_of(grade) : "",
                    width_of(conformance_class_names[grade], 0), causes, style("\033[0m"));
         }
-        putchar('\n');
+        printf("%s%s\n", e->version.len ? "  " : "", e->version.at);
     }
 }
 

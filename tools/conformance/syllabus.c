@@ -1,0 +1,116 @@
+/* syllabus.c - reads the scenarios that every engine is given. */
+#include "scenarios/lang/stepper.h"
+#include "scenarios/search/flat_text.h"
+#include "sim/base/memory.h"
+#include "tools/conformance/conformance.h"
+#include "tools/load.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void add_features(const scenario *s, files_list *features)
+{
+    uint32_t sections_n;
+    const scenario_section *sections = scenario_sections(s, &sections_n);
+    for (uint32_t i = 0; i < sections_n; i++) {
+        for (uint32_t k = 0; k < sections[i].tests_n; k++) {
+            sim_text primary = {0};
+            sim_text_add(&primary, sections[i].tests[k], strcspn(sections[i].tests[k], "."));
+            if (!files_list_has(features, primary.at))
+                files_list_add(features, primary.at);
+            sim_text_free(&primary);
+        }
+    }
+}
+
+/* `wavetank run` finds "scenarios/…" from every folder, unless another file has that path. */
+static void name_scenario(const load_name *name, const char *catalogue, sim_text *out)
+{
+    sim_text here = {0}, source = {0};
+    files_join(out, "scenarios", name->file.at);
+    load_source_path(out->at, &source);
+    files_absolute("scenarios", &here, &(files_error){0});
+    const bool shadowed =
+        files_exists(source.at) && here.len && strcmp(here.at, catalogue) != 0;
+    if (shadowed || strcmp(name->root.at, catalogue) != 0) {
+        sim_text_clear(out);
+        sim_text_put(out, name->path.at);
+    }
+    sim_text_free(&here);
+    sim_text_free(&source);
+}
+
+static int add_scenario(conformance *c, const load_name *name, const char *catalogue)
+{
+    load file;
+    const bool valid = load_scenario(&file, name->path.at, NULL);
+    const int code = valid ? CMD_OK : load_print_mistakes(&file);
+    if (valid) {
+        conformance_scenario *s = &c->scenarios[c->scenarios_n++];
+        sim_text_put(&s->path, name->path.at);
+        name_scenario(name, catalogue, &s->name);
+        s->commands = (uint32_t)scenario_steps_n(file.scenario);
+        add_features(file.scenario, &s->features);
+        add_features(file.scenario, &c->features);
+    }
+    load_free(&file);
+    return code;
+}
+
+/* The commands that expose a planted bug also expose the same bug in another engine.  A few
+ * hundred random runs seldom reach these situations. */
+static void add_trap(conformance *c, const char *path)
+{
+    load file;
+    sim_text trap = {0}, flat = {0};
+    search_lines lines = {0};
+    if (load_scenario(&file, path, NULL)) { /* not in a build without planted bugs */
+        scenario_flatten(file.scenario, &flat);
+        search_lines_split(&lines, flat.at);
+        for (size_t i = 0; i < lines.n; i++) {
+            if (!search_line_is(lines.at[i], "bug tolerant expect note show section"))
+                search_lines_copy(&lines, i, i + 1, &trap);
+            if (search_line_is(lines.at[i], "cluster"))
+                sim_text_put(&trap, "tolerant\n");
+        }
+        files_list_add(&c->traps, trap.at);
+    }
+    free(lines.at);
+    sim_text_free(&flat);
+    sim_text_free(&trap);
+    load_free(&file);
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
+{
+    sim_text catalogue = {0};
+    load_list list = {0};
+    sim_text_put(&catalogue, "");
+    const bool found =
+        load_beside_program("scenarios", "share/wavetank/scenarios", ".scenario", &catalogue);
+    int code;
+    if (paths_n)
+        code = load_find((char **)paths, paths_n, &list);
+    else if (found)
+        code = load_find(&catalogue.at, 1, &list);
+    else
+        code = cmd_system_failed("the catalogue is not beside the program; give --scenarios");
+    c->scenarios = sim_alloc((list.n + 1) * sizeof *c->scenarios);
+    for (size_t i = 0; i < list.n; i++)
+        if (paths_n || strncmp(list.at[i].file.at, "bugs/", strlen("bugs/")) != 0)
+            cmd_worsen(&code, add_scenario(c, &list.at[i], catalogue.at));
+        else
+            add_trap(c, list.at[i].path.at);
+    c->seeds_from = c->scenarios_n + c->traps.n;
+    c->runs_n = c->seeds_from + c->seeds_n;
+    if (c->features.n)
+        qsort(c->features.at, c->features.n, sizeof *c->features.at, compare_names);
+    load_list_free(&list);
+    sim_text_free(&catalogue);
+    return code;
+}
