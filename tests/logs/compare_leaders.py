@@ -27,6 +27,8 @@ def differences(program: str, folder: Path, expected: Leaders) -> str:
     problems = [f"missing leader: {leader}" for leader in sorted(expected - found)]
     problems += [f"false leader: {leader}" for leader in sorted(found - expected)]
     problems += [f"not understood: {sample['text']}" for sample in report["samples"]]
+    if len(found) < len(report["leaderships"]):
+        problems.append("a leadership is listed twice")
     if checked.returncode:
         problems.append(f"check exits with {checked.returncode}: {checked.stdout}{checked.stderr}")
     return "\n".join(problems)

@@ -6,6 +6,7 @@ Usage: simulated_logs.py WAVETANK FOLDER ENGINE RUNS
 import json
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -82,6 +83,9 @@ def main() -> None:
         folder = Path(work, str(seed))
         leaders = simulate(program, folder, engine, seed)
         leaderships += len(leaders)
+        if seed % 2 == 0:  # most servers log at level INFO
+            for log in folder.glob("*.log"):
+                log.write_text(re.sub(r"(?m)^.*\[DEBUG\].*\n", "", log.read_text()))
         if problems := differences(program, folder, leaders):
             print(f"{folder}:\n{problems}")
             failures += 1
