@@ -1,30 +1,167 @@
-"""MicroRaft under scenarios that it has passed before (sim/engines/microraft/passes.txt): a fourth of
-them, since each starts Java three times."""
+"""MicroRaft as an engine. Most scenarios run under `conformance`, which starts Java only once."""
+import glob
+import json
 import os
 
-from harness import PROGRAM, ROOT, Skipped, main, test
+from harness import PROGRAM, ROOT, Skipped, check, main, test
 
+SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 ENGINE = os.path.join(os.path.dirname(PROGRAM), "engines/microraft")
 
+ADAPTER_SCENARIOS = {
+    "added_voter_restarts_as_a_voter": """
+cluster 2
+spare n3
+preset elected n1
+add n3
+converge
+snapshot n3
+crash all
+restart n2 n3
+elect n3
+expect n3 leader snapshot 2@1 config n1 n2 n3
+""",
+    "sole_voter_commits_at_once": """
+cluster 1
+propose n1 "add 1" as one
+expect one ok "1" and n1 leader
+""",
+    "heartbeats_do_not_move_the_clock": """
+cluster 3
+preset elected n1
+isolate n1
+repeat 20
+  heartbeat n1
+end
+expect n1 leader
+await n1 follower within 200ms
+""",
+    "one_timeout_starts_one_election": """
+cluster 3
+timeout n1
+expect queue 2
+settle until n1 candidate
+isolate n1
+timeout n1
+expect n1 candidate term 2
+""",
+    "restored_snapshot_replaces_a_longer_log": """
+cluster 3
+preset elected n1
+isolate n1
+repeat 4
+  propose n1 "add 1"
+end
+crash all
+restart all
+elect n2
+propose n2 "add 5"
+converge
+snapshot n2 n3
+crash n2 n3
+restart n2 n3
+elect n2
+heal
+converge
+expect n1 snapshot 3@2 last 4@3 state "5"
+""",
+    "snapshot_arrives_while_no_leader_is_known": """
+cluster 3
+preset elected n2
+propose n2 "add 1"
+settle only n1 n2
+drop n2 -> n3 AppendEntries
+timeout n3
+snapshot n2
+heartbeat n2
+deliver n2 -> n3 InstallSnapshot
+timeout n3
+settle
+expect n3 snapshot 2@1
+""",
+    "refusals_have_their_reason": """
+cluster 3
+spare n4
+preset elected n1
+add n2 as twice
+expect twice refused already_member
+promote n4 as stranger
+expect stranger refused unknown_node
+remove n3
+add n4 as second
+expect second refused change_in_progress
+""",
+    "transfer_chooses_a_current_voter": """
+cluster 3
+preset elected n1
+remove n2
+converge
+transfer n1 as handed
+settle
+expect handed ok and n3 leader
+""",
+    "deposed_leader_refuses_its_read": """
+cluster 3
+preset elected n1
+isolate n1
+read n1 "get" as late
+advance 250ms
+expect late refused no_leader_yet
+""",
+}
 
-def microraft(t, *args):
+
+def engine():
     if not os.path.exists(os.path.join(ENGINE, "engine")):
         raise Skipped("./tools/engines has not built it")
-    return t.wavetank(*args, "--engine", f"java -cp {ENGINE}/classes:{ENGINE}/lib/* Main")
+    return f"java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {ENGINE}/classes:{ENGINE}/lib/* Main"
+
+
+def conformance(t, paths):
+    chosen = [word for path in paths for word in ("--scenarios", path)]
+    done = t.wavetank("conformance", "--json", "--jobs", "1", "--seeds", "none", *chosen, engine())
+    done.expect(0)
+    result = json.loads(done.out)["engines"][0]
+    check(not result["causes"], str(result["causes"]))
+    return result
+
+
+def expect_passes(t, paths):
+    result = conformance(t, paths)
+    check(result["as_expected"] >= len(paths) > 0 and not result["not_applicable"], str(result))
 
 
 @test
 def every_call_is_answered_well(t):
-    microraft(t, "check").expect(0, out="0 wrong")
+    t.wavetank("check", "--engine", engine()).expect(0, out="microraft 0.9: 20 right, 0 wrong")
 
 
 @test
 def it_passes_what_it_has_passed_before(t):
-    with open(os.path.join(ROOT, "sim/engines/microraft/passes.txt"), encoding="utf-8") as f:
+    with open(os.path.join(SOURCE, "passes.txt"), encoding="utf-8") as f:
         names = [line.strip() for line in f if not line.startswith("#")]
-    paths = [os.path.join(ROOT, "scenarios", f"{name}.scenario") for name in names[::4]]
-    microraft(t, "run", "--quiet", "--no-trace", *paths).expect(
-        0, out=f"{len(paths)} passed, 0 failed")
+    expect_passes(t, [os.path.join(ROOT, "scenarios", f"{name}.scenario") for name in names])
+
+
+@test
+def what_was_found_in_microraft_is_found_again(t):
+    expect_passes(t, glob.glob(os.path.join(SOURCE, "found/*.scenario")))
+
+
+@test
+def the_adapter_adds_no_faults(t):
+    for name, text in ADAPTER_SCENARIOS.items():
+        t.scenario(f"{name}.scenario", text)
+    expect_passes(t, [f"{name}.scenario" for name in ADAPTER_SCENARIOS])
+
+
+@test
+def a_removed_server_cannot_rejoin_until_the_next_run(t):
+    join = "cluster 2\nspare n3\npreset elected n1\nadd n3\nconverge\nexpect n3 config n1 n2 n3\n"
+    t.scenario("first.scenario", join + "remove n3\nconverge\nadd n3\n")
+    t.scenario("second.scenario", join)
+    result = conformance(t, ["first.scenario", "second.scenario"])
+    check((result["not_applicable"], result["as_expected"]) == (1, 1), str(result))
 
 
 main()

@@ -3,32 +3,30 @@ import io.microraft.QueryPolicy;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
+import io.microraft.RaftRole;
+import io.microraft.exception.CannotReplicateException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
-import io.microraft.model.RaftModelFactory;
-import io.microraft.model.impl.DefaultRaftModelFactory;
-import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
-import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
-import io.microraft.model.persistence.RaftEndpointPersistentState;
-import io.microraft.model.persistence.RaftTermPersistentState;
-import io.microraft.persistence.RaftStore;
-import io.microraft.persistence.RestoredRaftState;
-import io.microraft.statemachine.StateMachine;
+import io.microraft.report.RaftNodeReport;
 import io.microraft.transport.Transport;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import wavetank.About;
 import wavetank.Answer;
-import wavetank.Entry;
 import wavetank.EntryId;
 import wavetank.Members;
 import wavetank.Message;
@@ -36,82 +34,78 @@ import wavetank.Node;
 import wavetank.RaftTimer;
 import wavetank.Refusal;
 import wavetank.Server;
+import wavetank.Snapshot;
 import wavetank.Wavetank;
 
 /**
- * MicroRaft, unmodified, in Wavetank's simulator: elections, replication, changes of members, transfer
- * and reads. No snapshots.
+ * MicroRaft, unmodified, in Wavetank's simulator: elections, replication, snapshots, membership changes,
+ * transfer and linearizable reads.
+ *
+ * <p>Lease reads are left out. Wavetank requires them to be linearizable, and the documentation of
+ * QueryPolicy.LEADER_LEASE says that they are not.
  *
  * <p>An example of glue for a library with an executor, a transport and a store; docs/engines.md
  * begins at the beginning.
  */
-final class Main implements Server, Transport, RaftStore, StateMachine {
+final class Main implements Server, Transport {
+    /** The nodes removed in this run. A node terminates whenever it applies its removal, so it cannot rejoin. */
+    private static final Set<String> REMOVED = new HashSet<>();
+
     public static void main(String[] args) {
+        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
-                .reset().alwaysGuardsLeader().alwaysChecksQuorum()
-                .can("transfer", "read", "lease_read", "change", "learners", "pre_vote", "check_quorum");
+                .reset(REMOVED::clear).synchronousWrites().commitsWithHalf()
+                .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
+                .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
+                        "disruption_guard");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
     }
 
-    private record Query(long ticket) {}
-
-    private final Node node;
-    private final Tasks tasks;
-    private final RaftNode raft;
-    private final long patience;
     /** What the next answer says, in this order. */
     private final List<Consumer<Answer>> todo = new ArrayList<>();
-    private boolean writes;
-    private int writing;
-    /** The disk has the log up to here. */
-    private long durable;
-    /** It has just been made, and no timer has run out since. */
+    private final SimulatedStore store = new SimulatedStore(todo);
+    private final Tasks tasks;
+    private final RaftNodeImpl raft;
+    private final RaftState state;
+    /** It has just been made, and no election timer has run out since. */
     private boolean boots = true;
     /** The election timer starts anew. */
     private boolean restart = true;
-    private boolean leads;
+    private boolean heartbeatRuns;
+    private boolean failed;
 
     Main(Node node) {
-        this.node = node;
         tasks = new Tasks(node.heartbeat());
-        patience = Math.max(1, node.electionMin() / node.heartbeat());
-        RaftConfig config = RaftConfig.newBuilder().setLeaderHeartbeatPeriodSecs(1)
-                .setLeaderHeartbeatTimeoutSecs(patience).setLeaderElectionTimeoutMillis(1000 * patience)
+        long patience = Math.max(1, node.electionMin() / node.heartbeat());
+        RaftConfig config = RaftConfig.newBuilder()
+                .setLeaderHeartbeatTimeoutSecs(patience * RaftConfig.DEFAULT_LEADER_HEARTBEAT_PERIOD_SECS)
                 .setRaftNodeReportPublishPeriodSecs(Integer.MAX_VALUE).build();
-        RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder().setGroupId("").setConfig(config)
+        raft = (RaftNodeImpl) RaftNode.newBuilder().setGroupId("").setConfig(config)
                 .setExecutor(tasks).setClock(tasks).setRandom(new Random(node.seed()))
-                .setTransport(this).setStore(this).setStateMachine(this);
-        List<RaftEndpoint> voters = Messages.endpoints(node.members().voters());
-        List<RaftEndpoint> members = new ArrayList<>(voters);
-        members.addAll(Messages.endpoints(node.members().learners()));
-        if (node.disk().term() == 0) {
-            builder.setLocalEndpoint(new Messages.Name(node.name())).setInitialGroupMembers(members, voters);
-        } else {
-            builder.setRestoredState(restored(node, members, voters));
-        }
-        durable = node.disk().entries().size();
-        raft = builder.build();
+                .setTransport(this).setStore(store).setStateMachine(store)
+                .setRaftNodeReportListener(
+                        report -> failed |= report.getReason() == RaftNodeReport.RaftNodeReportReason.FATAL_FAILURE)
+                .setRestoredState(SimulatedStore.restore(node)).build();
+        state = raft.state();
+        keepOneCompactedEntry();
         raft.start();
         tasks.run();
     }
 
-    private static RestoredRaftState restored(Node node, List<RaftEndpoint> members, List<RaftEndpoint> voters) {
-        RaftModelFactory make = new DefaultRaftModelFactory();
-        Node.Disk disk = node.disk();
-        List<LogEntry> log = new ArrayList<>();
-        for (Entry e : disk.entries()) {
-            log.add(make.createLogEntryBuilder().setIndex(log.size() + 1).setTerm((int) e.term())
-                    .setOperation(Messages.operation(e)).build());
+    /**
+     * The library keeps a tenth of its snapshot interval in the log, so no short run would send a snapshot.
+     * A short interval is no option, because the simulator decides when to take snapshots. This sets the
+     * value that an interval of 10 would give.
+     */
+    private void keepOneCompactedEntry() {
+        try {
+            Field kept = RaftNodeImpl.class.getDeclaredField("maxLogEntryCountToKeepAfterSnapshot");
+            kept.setAccessible(true);
+            kept.setInt(raft, 1);
+        } catch (ReflectiveOperationException error) {
+            throw new IllegalStateException(error);
         }
-        RaftEndpoint vote = disk.vote().isEmpty() ? null : new Messages.Name(disk.vote());
-        return new RestoredRaftState(
-                make.createRaftEndpointPersistentStateBuilder().setLocalEndpoint(new Messages.Name(node.name()))
-                        .setVoting(node.members().voters().contains(node.name())).build(),
-                make.createRaftGroupMembersViewBuilder().setLogIndex(0).setMembers(members)
-                        .setVotingMembers(voters).build(),
-                make.createRaftTermPersistentStateBuilder().setTerm((int) disk.term()).setVotedFor(vote).build(),
-                null, log);
     }
 
     // ---- what happens to the node ----
@@ -119,113 +113,154 @@ final class Main implements Server, Transport, RaftStore, StateMachine {
     @Override
     public void receive(Message message) {
         RaftMessage m = (RaftMessage) Messages.unpack(message.raw());
-        restart |= m instanceof AppendEntriesRequest;
+        int term = state.term();
+        RaftEndpoint vote = state.votedEndpoint();
+        boolean led = leads();
         raft.handle(m);
         tasks.run();
+        boolean fromLeader = m instanceof AppendEntriesRequest
+                || m instanceof InstallSnapshotRequest request && request.isSenderLeader();
+        boolean voted = state.votedEndpoint() != null && (vote == null || term != state.term());
+        restart |= fromLeader && m.getTerm() == state.term() || voted || led != leads();
     }
 
     @Override
     public void timer(RaftTimer timer) {
-        boots = false;
-        restart = true;
-        tasks.passUntil(timer == RaftTimer.HEARTBEAT ? tasks.nextDue() : tasks.millis() + 1000 * patience + 1);
-    }
-
-    @Override
-    public void written(EntryId last) {
-        writing--;
-        durable = last.index();
-        if (writing == 0) {
-            tasks.runFlushes();
+        if (timer == RaftTimer.ELECTION) {
+            boots = false;
+            restart = true;
+            tasks.electionTimeout();
+        } else {
+            heartbeatRuns = false;
+            restart |= leads(); // a leader's election timer expires only if its heartbeats are overdue
+            tasks.heartbeat(leads());
         }
     }
 
     @Override
+    public void written(EntryId last) {} // writes are synchronous
+
+    @Override
+    public void shutdown() {
+        raft.terminate();
+        tasks.run();
+    }
+
+    @Override
+    public void snapshot(Snapshot snapshot) {
+        if (snapshot.last().index() != state.lastApplied()) {
+            throw new Refusal("MicroRaft takes snapshots only at its commit index");
+        }
+        store.offer(snapshot);
+        raft.takeSnapshot();
+        tasks.run();
+    }
+
+    @Override
     public void propose(byte[] data) {
-        ask(raft.replicate(new String(data, StandardCharsets.UTF_8)));
+        String busy = state.leadershipTransferState() != null ? Refusal.TRANSFERRING
+                : state.isKnownMember(state.localEndpoint()) ? Refusal.LOG_FULL : Refusal.NO_LEADER_YET;
+        ask(raft.replicate(new String(data, StandardCharsets.UTF_8)), busy, Refusal.LOG_FULL);
     }
 
     @Override
     public void transfer(String to) {
-        String other = node.members().voters().stream().filter(n -> !n.equals(node.name())).findFirst().orElse("");
-        ask(raft.transferLeadership(new Messages.Name(to.isEmpty() ? other : to)));
+        if (!leads()) {
+            throw new Refusal(Refusal.NOT_LEADER);
+        }
+        RaftEndpoint target = state.remoteVotingMembers().stream()
+                .filter(voter -> to.isEmpty() || to.equals(Messages.name(voter)))
+                .max(Comparator.comparingLong(voter -> state.leaderState().getFollowerState(voter).matchIndex()))
+                .orElseThrow(() -> new Refusal(Refusal.UNKNOWN_NODE));
+        String busy = state.leadershipTransferState() != null ? Refusal.TRANSFERRING : Refusal.CHANGE_IN_PROGRESS;
+        ask(raft.transferLeadership(target), busy, busy);
     }
 
     @Override
     public void read(long ticket, boolean lease) {
-        QueryPolicy policy = lease ? QueryPolicy.LEADER_LEASE : QueryPolicy.LINEARIZABLE;
-        ask(raft.query(new Query(ticket), policy, Optional.empty(), Optional.empty()));
+        var read = raft.query("read", QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
+        ask(read, Refusal.NO_LEADER_YET, Refusal.NO_LEADER_YET);
+        read.whenComplete((result, error) -> todo.add(error == null
+                ? a -> a.ready(ticket, result.getCommitIndex()) : a -> a.refuse(ticket, Refusal.NOT_LEADER)));
     }
 
     @Override
     public void change(long ticket, String change, String who, Members members) {
+        RaftEndpoint endpoint = new Messages.Name(who);
+        boolean member = state.isKnownMember(endpoint);
+        if (leads() && !member && change.equals("promote")) {
+            throw new Refusal(Refusal.UNKNOWN_NODE); // the library would add it
+        }
         MembershipChangeMode mode = switch (change) {
             case "add_learner" -> MembershipChangeMode.ADD_LEARNER;
             case "remove" -> MembershipChangeMode.REMOVE_MEMBER;
             default -> MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
         };
-        long since = raft.getCommittedMembers().getLogIndex();
-        ask(raft.changeMembership(new Messages.Name(who), mode, since)
-                .whenComplete((done, error) -> {
-                    if (error == null) {
-                        todo.add(a -> a.done(ticket));
-                    }
-                }));
-    }
-
-    private void ask(CompletableFuture<?> done) {
-        tasks.run();
-        if (done.isCompletedExceptionally()) {
-            throw new Refusal(state().leader() == null ? Refusal.NO_LEADER_YET : Refusal.NOT_LEADER);
+        boolean removes = mode == MembershipChangeMode.REMOVE_MEMBER;
+        var changed = raft.changeMembership(endpoint, mode, raft.getCommittedMembers().getLogIndex());
+        changed.thenRun(() -> todo.add(a -> a.done(ticket)));
+        ask(changed, Refusal.CHANGE_IN_PROGRESS,
+                !member ? Refusal.UNKNOWN_NODE : removes ? Refusal.LAST_VOTER : Refusal.ALREADY_MEMBER);
+        if (removes) {
+            REMOVED.add(who);
+        } else if (!member && REMOVED.contains(who)) {
+            todo.add(a -> a.unsupported("add a server again after its removal"));
         }
     }
 
-    private RaftState state() {
-        return ((RaftNodeImpl) raft).state();
+    /** Runs a request. A leader's refusal is reported as `busy` if it is temporary, otherwise as `invalid`. */
+    private void ask(CompletableFuture<?> request, String busy, String invalid) {
+        tasks.run();
+        Throwable error = request.handle((result, thrown) -> thrown).getNow(null);
+        if (error != null) {
+            String reason = error instanceof CannotReplicateException ? busy : invalid;
+            throw new Refusal(leads() ? reason : Refusal.NOT_LEADER);
+        }
+    }
+
+    private boolean leads() {
+        return state.role() == RaftRole.LEADER;
     }
 
     // ---- what the library wants then ----
 
     @Override
     public void answer(Answer answer) {
-        if (writing == 0 && !writes && tasks.hasFlushes()) {
-            tasks.runFlushes();
+        if (failed) {
+            throw new IllegalStateException("MicroRaft terminated after a fatal failure");
         }
-        RaftState s = state();
-        boolean asks = s.preCandidateState() != null && !boots;
-        String role = asks ? "pre_candidate" : s.role().name().toLowerCase(Locale.ROOT);
-        // The library waits in flush() for the disk. Here that returns at once, and so a sole voter would
-        // commit what no disk has.
-        long commit = s.votingMemberCount() == 1 ? Math.min(s.commitIndex(), durable) : s.commitIndex();
-        answer.state(role, s.term(), Messages.name(s.votedEndpoint()), Messages.name(s.leader()), commit);
-        answer.members(Messages.members(s.members(), s.votingMembers()));
+        boolean asks = state.role() == RaftRole.FOLLOWER && state.preCandidateState() != null && !boots;
+        String role = asks ? "pre_candidate" : state.role().name().toLowerCase(Locale.ROOT);
+        answer.state(role, state.term(), Messages.name(state.votedEndpoint()), Messages.name(state.leader()),
+                state.commitIndex());
+        answer.members(Messages.members(state.members(), state.votingMembers()));
+        var transfer = state.leadershipTransferState();
+        answer.transferring(transfer == null ? "" : Messages.name(transfer.endpoint()));
         todo.forEach(wanted -> wanted.accept(answer));
         todo.clear();
-        writing += writes ? 1 : 0;
-        writes = false;
-        tellTimers(answer, role.equals("leader"));
+        tellTimers(answer);
     }
 
-    private void tellTimers(Answer answer, boolean leadsNow) {
-        if (leadsNow != leads) {
-            answer.stopTimer(leads ? RaftTimer.HEARTBEAT : RaftTimer.ELECTION);
+    private void tellTimers(Answer answer) {
+        if (!heartbeatRuns && (leads() || tasks.needsHeartbeat())) {
+            answer.startTimer(RaftTimer.HEARTBEAT);
+            heartbeatRuns = true;
         }
-        if (leadsNow) { // its tasks come at their own times
-            answer.startTimer(RaftTimer.HEARTBEAT, tasks.untilNext(), tasks.untilNext());
-        } else if (leads || restart) {
+        if (restart) {
             answer.startTimer(RaftTimer.ELECTION);
+            restart = false;
         }
-        leads = leadsNow;
-        restart = false;
     }
 
     // ---- Transport ----
 
     @Override
     public void send(RaftEndpoint to, RaftMessage message) {
-        if (!boots || !(message instanceof io.microraft.model.message.PreVoteRequest)) {
-            byte[] raw = Messages.pack(message); // now: the library may change it
-            todo.add(a -> Messages.send(message, Messages.name(to), raw, a));
+        if (to == null) {
+            return; // a snapshot's acknowledgement while no leader is known; the library tolerates a failed send
+        }
+        if (!boots || !(message instanceof PreVoteRequest)) {
+            todo.add(a -> Messages.send(message, Messages.name(to), Messages.pack(message), a));
         } // else it stands for election as soon as it is made: the first timeout does that here
     }
 
@@ -233,68 +268,4 @@ final class Main implements Server, Transport, RaftStore, StateMachine {
     public boolean isReachable(RaftEndpoint endpoint) {
         return true;
     }
-
-    // ---- RaftStore ----
-
-    private void write(Consumer<Answer> what) {
-        writes = true;
-        todo.add(what);
-    }
-
-    @Override
-    public void persistAndFlushTerm(RaftTermPersistentState state) {
-        write(a -> a.save(state.getTerm(), Messages.name(state.getVotedFor())));
-    }
-
-    @Override
-    public void persistLogEntries(List<LogEntry> log) {
-        List<LogEntry> entries = List.copyOf(log);
-        if (!entries.isEmpty()) {
-            write(a -> a.append(entries.get(0).getIndex(), Messages.entries(entries)));
-        }
-    }
-
-    @Override
-    public void truncateLogEntriesFrom(long index) {
-        write(a -> a.append(index, List.of()));
-    }
-
-    @Override
-    public void flush() {} // written() says when that is done
-
-    @Override
-    public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) {}
-
-    @Override
-    public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) {}
-
-    @Override
-    public void persistSnapshotChunk(SnapshotChunk chunk) {}
-
-    @Override
-    public void truncateLogEntriesUntil(long index) {}
-
-    @Override
-    public void deleteSnapshotChunks(long index, int chunks) {}
-
-    // ---- StateMachine: the application is the simulator's ----
-
-    @Override
-    public Object runOperation(long index, Object operation) {
-        if (operation instanceof Query query) {
-            todo.add(a -> a.ready(query.ticket, index));
-        }
-        return null;
-    }
-
-    @Override
-    public Object getNewTermOperation() {
-        return "";
-    }
-
-    @Override
-    public void takeSnapshot(long index, Consumer<Object> chunks) {}
-
-    @Override
-    public void installSnapshot(long index, List<Object> chunks) {}
 }

@@ -1,9 +1,15 @@
+import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
+import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
+import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.BaseLogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
@@ -19,8 +25,8 @@ import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import wavetank.About;
-import wavetank.After;
 import wavetank.Answer;
 import wavetank.Entry;
 import wavetank.EntryId;
@@ -28,6 +34,8 @@ import wavetank.Members;
 
 /** The library's words and the simulator's. */
 final class Messages {
+    static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+
     record Name(String name) implements RaftEndpoint, Serializable {
         @Override
         public Object getId() {
@@ -44,6 +52,8 @@ final class Messages {
                 .message("RequestVoteReply", "granted yesno")
                 .message("AppendEntries", "prev entry", "commit number", "entries entries")
                 .message("AppendEntriesReply", "ok yesno", "match number")
+                .message("InstallSnapshot", "last entry", "config members", "done yesno")
+                .message("InstallSnapshotReply", "wanted number")
                 .message("TimeoutNow");
     }
 
@@ -59,7 +69,7 @@ final class Messages {
         } else if (message instanceof VoteResponse m) {
             answer.send(to, "RequestVoteReply", term, raw).with("granted", m.isGranted());
         } else if (message instanceof AppendEntriesRequest m) {
-            answer.send(to, "AppendEntries", term, raw).after(After.NOTHING)
+            answer.send(to, "AppendEntries", term, raw)
                     .with("prev", new EntryId(m.getPreviousLogIndex(), m.getPreviousLogTerm()))
                     .with("commit", m.getCommitIndex())
                     .with("entries", entries(m.getLogEntries()));
@@ -67,6 +77,12 @@ final class Messages {
             answer.send(to, "AppendEntriesReply", term, raw).with("ok", true).with("match", m.getLastLogIndex());
         } else if (message instanceof AppendEntriesFailureResponse) {
             answer.send(to, "AppendEntriesReply", term, raw).with("ok", false);
+        } else if (message instanceof InstallSnapshotRequest m) { // the first one only announces the snapshot
+            answer.send(to, "InstallSnapshot", term, raw)
+                    .with("last", new EntryId(m.getSnapshotIndex(), m.getSnapshotTerm()))
+                    .with("config", members(m.getGroupMembersView())).with("done", m.getSnapshotChunk() != null);
+        } else if (message instanceof InstallSnapshotResponse m) {
+            answer.send(to, "InstallSnapshotReply", term, raw).with("wanted", m.getSnapshotIndex());
         } else if (message instanceof TriggerLeaderElectionRequest) {
             answer.send(to, "TimeoutNow", term, raw);
         } else {
@@ -82,6 +98,14 @@ final class Messages {
         return names.stream().<RaftEndpoint>map(Name::new).toList();
     }
 
+    static List<RaftEndpoint> endpoints(Members members) {
+        return endpoints(Stream.concat(members.voters().stream(), members.learners().stream()).toList());
+    }
+
+    static Members members(RaftGroupMembersView view) {
+        return members(view.getMembers(), view.getVotingMembers());
+    }
+
     static Members members(Collection<RaftEndpoint> all, Collection<RaftEndpoint> voting) {
         List<String> voters = voting.stream().map(Messages::name).sorted().toList();
         List<String> learners = all.stream().map(Messages::name).filter(n -> !voters.contains(n)).sorted().toList();
@@ -95,7 +119,8 @@ final class Messages {
 
     private static Entry entry(BaseLogEntry e) {
         if (e.getOperation() instanceof UpdateRaftGroupMembersOp op) {
-            return Entry.config(e.getTerm(), pack(op), members(op.getMembers(), op.getVotingMembers()));
+            byte[] change = (op.getMode() + " " + name(op.getEndpoint())).getBytes(StandardCharsets.UTF_8);
+            return Entry.config(e.getTerm(), change, members(op.getMembers(), op.getVotingMembers()));
         }
         String text = (String) e.getOperation();
         return text.isEmpty() ? Entry.noop(e.getTerm())
@@ -103,7 +128,14 @@ final class Messages {
     }
 
     static Object operation(Entry e) {
-        return e.kind() == Entry.Kind.CONFIG ? unpack(e.data()) : new String(e.data(), StandardCharsets.UTF_8);
+        String text = new String(e.data(), StandardCharsets.UTF_8);
+        if (e.kind() != Entry.Kind.CONFIG) {
+            return text;
+        }
+        String[] change = text.split(" ", 2);
+        return MODELS.createUpdateRaftGroupMembersOpBuilder().setMode(MembershipChangeMode.valueOf(change[0]))
+                .setEndpoint(new Name(change[1])).setMembers(endpoints(e.members()))
+                .setVotingMembers(endpoints(e.members().voters())).build();
     }
 
     static byte[] pack(Object message) {

@@ -1,4 +1,8 @@
+import io.microraft.RaftConfig;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.task.HeartbeatTask;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.task.PreVoteTimeoutTask;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -11,72 +15,74 @@ import java.util.concurrent.TimeUnit;
 import wavetank.Wavetank;
 
 /**
- * The threads and the clock of a node: nothing runs by itself, and time goes on when the simulator
- * says so.
+ * A node's executor and clock.
  *
- * <p>The library counts heartbeats in whole seconds. So one of its seconds is one heartbeat here.
+ * <p>The library counts heartbeats in whole seconds, so its default period stands for one simulated heartbeat.
+ * The clock always follows the simulator's. Scheduled tasks follow the simulator's two timers instead,
+ * because a scenario can fire a timer while time stands still.
  */
 final class Tasks extends Clock implements RaftNodeExecutor {
+    private static final long HEARTBEAT_MILLIS = RaftConfig.DEFAULT_LEADER_HEARTBEAT_PERIOD_SECS * 1000;
+    /** The library takes time 0 for the last heartbeat of a new node, so time 0 must be long ago. */
+    private static final long EPOCH_MILLIS = 1_000_000_000_000L;
+
     private record Task(long due, long number, Runnable run) {}
 
     private final Queue<Runnable> now = new ArrayDeque<>();
-    private final Queue<Runnable> flushes = new ArrayDeque<>();
     private final PriorityQueue<Task> later =
             new PriorityQueue<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
     private final long heartbeat;
+    /** Sends a leader's heartbeats, and starts a follower's pre-vote. */
+    private Runnable periodic = () -> {};
+    /** Repeats the latest pre-vote or election, unless it has ended. */
+    private Runnable retry = () -> {};
     private long scheduled;
-    private long ahead; // of the simulator, where a script has let a timer run out
-    private long millis;
+    private long scheduleMillis;
 
     Tasks(long heartbeat) {
         this.heartbeat = heartbeat;
-        passUntilNow();
     }
 
-    private void passUntilNow() {
-        millis = Math.max(millis, Wavetank.now() * 1000 / heartbeat + ahead);
-    }
-
-    /** All that can run without waiting for the disk or the time. */
+    /** Runs all tasks that wait for no timer. */
     void run() {
-        passUntilNow();
         while (!now.isEmpty()) {
-            now.poll().run();
+            try {
+                now.poll().run();
+            } catch (RuntimeException error) {
+                error.printStackTrace(); // the library's own executor also continues
+            }
         }
     }
 
-    /** What was to be written is on the disk. */
-    void runFlushes() {
-        now.addAll(flushes);
-        flushes.clear();
+    void electionTimeout() {
+        execute(retry);
+        execute(periodic);
         run();
     }
 
-    boolean hasFlushes() {
-        return !flushes.isEmpty();
-    }
-
-    /** Time passes until then, with all that is due on the way. */
-    void passUntil(long until) {
-        passUntilNow();
-        ahead += Math.max(0, until - millis);
-        long end = Math.max(until, millis);
-        while (!later.isEmpty() && later.peek().due <= end) {
+    /** Runs the tasks of one heartbeat period. */
+    void heartbeat(boolean leads) {
+        long end = scheduleMillis + HEARTBEAT_MILLIS;
+        while (isDueBy(end)) {
             Task task = later.poll();
-            millis = Math.max(millis, task.due);
-            task.run.run();
+            scheduleMillis = task.due;
+            execute(task.run);
             run();
         }
-        passUntilNow();
+        scheduleMillis = end;
+        if (leads) {
+            execute(periodic);
+            run();
+        }
     }
 
-    long nextDue() {
-        return later.peek().due;
+    /** Whether the next heartbeat period has a task, such as a follower's retry for a snapshot. */
+    boolean needsHeartbeat() {
+        return isDueBy(scheduleMillis + HEARTBEAT_MILLIS);
     }
 
-    /** How long until the next is due, in microseconds of the simulator. */
-    long untilNext() {
-        return Math.max(1, (nextDue() - millis) * heartbeat / 1000);
+    private boolean isDueBy(long millis) {
+        return !later.isEmpty() && later.peek().due <= millis;
     }
 
     @Override
@@ -84,25 +90,30 @@ final class Tasks extends Clock implements RaftNodeExecutor {
         now.add(task);
     }
 
-    /** The library submits nothing but the flushes of its log. */
     @Override
     public void submit(Runnable task) {
-        flushes.add(task);
+        now.add(task);
     }
 
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
-        later.add(new Task(millis + unit.toMillis(delay), scheduled++, task));
+        if (task instanceof HeartbeatTask) {
+            periodic = task;
+        } else if (task instanceof PreVoteTimeoutTask || task instanceof LeaderElectionTimeoutTask) {
+            retry = task;
+        } else {
+            later.add(new Task(scheduleMillis + unit.toMillis(delay), scheduled++, task));
+        }
     }
 
     @Override
     public long millis() {
-        return millis;
+        return EPOCH_MILLIS + Wavetank.now() * HEARTBEAT_MILLIS / heartbeat;
     }
 
     @Override
     public Instant instant() {
-        return Instant.ofEpochMilli(millis);
+        return Instant.ofEpochMilli(millis());
     }
 
     @Override

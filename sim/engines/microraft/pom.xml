@@ -11,5 +11,11 @@
       <artifactId>microraft</artifactId>
       <version>0.9</version>
     </dependency>
+    <!-- MicroRaft catches most exceptions and logs them. This puts them into failure reports. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>1.7.36</version>
+    </dependency>
   </dependencies>
 </project>
