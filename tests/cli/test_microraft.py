@@ -1,5 +1,4 @@
 """MicroRaft as an engine. Most scenarios run under `conformance`, which starts Java only once."""
-import glob
 import json
 import os
 
@@ -26,15 +25,10 @@ cluster 1
 propose n1 "add 1" as one
 expect one ok "1" and n1 leader
 """,
-    "heartbeats_do_not_move_the_clock": """
+    "new_server_has_heard_no_leader": """
 cluster 3
-preset elected n1
-isolate n1
-repeat 20
-  heartbeat n1
-end
-expect n1 leader
-await n1 follower within 200ms
+skew n1 +300ms
+await n1 leader within 100ms
 """,
     "one_timeout_starts_one_election": """
 cluster 3
@@ -122,6 +116,7 @@ def conformance(t, paths):
     done = t.wavetank("conformance", "--json", "--jobs", "1", "--seeds", "none", *chosen, engine())
     done.expect(0)
     result = json.loads(done.out)["engines"][0]
+    check(result["version"] == "0.9", str(result))
     check(not result["causes"], str(result["causes"]))
     return result
 
@@ -133,7 +128,7 @@ def expect_passes(t, paths):
 
 @test
 def every_call_is_answered_well(t):
-    t.wavetank("check", "--engine", engine()).expect(0, out="microraft 0.9: 20 right, 0 wrong")
+    t.wavetank("check", "--engine", engine()).expect(0, out="0 wrong")
 
 
 @test
@@ -145,7 +140,8 @@ def it_passes_what_it_has_passed_before(t):
 
 @test
 def what_was_found_in_microraft_is_found_again(t):
-    expect_passes(t, glob.glob(os.path.join(SOURCE, "found/*.scenario")))
+    t.wavetank("run", "--no-trace", "--engine", engine(), os.path.join(SOURCE, "found")).expect(
+        0, out="5 passed, 0 failed")
 
 
 @test

@@ -181,7 +181,8 @@ final class Main implements Server, Transport {
         var read = raft.query("read", QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
         ask(read, Refusal.NO_LEADER_YET, Refusal.NO_LEADER_YET);
         read.whenComplete((result, error) -> todo.add(error == null
-                ? a -> a.ready(ticket, result.getCommitIndex()) : a -> a.refuse(ticket, Refusal.NOT_LEADER)));
+                ? a -> a.ready(ticket, result.getCommitIndex())
+                : a -> a.refuse(ticket, state.leader() == null ? Refusal.NO_LEADER_YET : Refusal.NOT_LEADER)));
     }
 
     @Override

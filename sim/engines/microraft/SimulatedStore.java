@@ -19,131 +19,158 @@ import wavetank.Members;
 import wavetank.Node;
 import wavetank.Snapshot;
 
-/** The simulator's disk and application, as the library's store and state machine. A snapshot is one chunk. */
+/**
+ * The simulator's disk and application, as the library's store and state machine. A snapshot is
+ * one chunk.
+ */
 final class SimulatedStore implements RaftStore, StateMachine {
-    private static final RaftModelFactory MODELS = Messages.MODELS;
+  private static final RaftModelFactory MODELS = Messages.MODELS;
 
-    private final List<Consumer<Answer>> actions;
-    /** The application's state while the library takes a snapshot, otherwise null. */
-    private Snapshot offered;
-    private long installedIndex;
+  private final List<Consumer<Answer>> actions;
+  /** The application's state while the library takes a snapshot, otherwise null. */
+  private Snapshot offered;
+  private long installedIndex;
 
-    SimulatedStore(List<Consumer<Answer>> actions) {
-        this.actions = actions;
+  SimulatedStore(List<Consumer<Answer>> actions) {
+    this.actions = actions;
+  }
+
+  /** Reads the node's disk. An empty disk yields the state of a new node. */
+  static RestoredRaftState restore(Node node) {
+    Node.Disk disk = node.disk();
+    Snapshot snapshot = disk.snapshot();
+    long index = snapshot == null ? 0 : snapshot.last().index();
+    // The disk has no place for the voting flag. The library sets it when an entry makes the node a
+    // voter.
+    boolean voting =
+        (snapshot == null ? node.members() : snapshot.members()).voters().contains(node.name());
+    List<LogEntry> log = new ArrayList<>();
+    for (Entry entry : disk.entries()) {
+      voting |= entry.kind() == Entry.Kind.CONFIG && entry.members().voters().contains(node.name());
+      log.add(MODELS.createLogEntryBuilder()
+                  .setIndex(++index)
+                  .setTerm((int) entry.term())
+                  .setOperation(Messages.operation(entry))
+                  .build());
     }
+    RaftEndpoint vote = disk.vote().isEmpty() ? null : new Messages.Name(disk.vote());
+    return new RestoredRaftState(MODELS.createRaftEndpointPersistentStateBuilder()
+                                     .setLocalEndpoint(new Messages.Name(node.name()))
+                                     .setVoting(voting)
+                                     .build(),
+        membersView(0, node.members()),
+        MODELS.createRaftTermPersistentStateBuilder()
+            .setTerm((int) disk.term())
+            .setVotedFor(vote)
+            .build(),
+        snapshot == null ? null : snapshotEntry(snapshot), log);
+  }
 
-    /** Reads the node's disk. An empty disk yields the state of a new node. */
-    static RestoredRaftState restore(Node node) {
-        Node.Disk disk = node.disk();
-        Snapshot snapshot = disk.snapshot();
-        long index = snapshot == null ? 0 : snapshot.last().index();
-        // The disk has no place for the voting flag. The library sets it when an entry makes the node a voter.
-        boolean voting = (snapshot == null ? node.members() : snapshot.members()).voters().contains(node.name());
-        List<LogEntry> log = new ArrayList<>();
-        for (Entry entry : disk.entries()) {
-            voting |= entry.kind() == Entry.Kind.CONFIG && entry.members().voters().contains(node.name());
-            log.add(MODELS.createLogEntryBuilder().setIndex(++index).setTerm((int) entry.term())
-                    .setOperation(Messages.operation(entry)).build());
-        }
-        RaftEndpoint vote = disk.vote().isEmpty() ? null : new Messages.Name(disk.vote());
-        return new RestoredRaftState(
-                MODELS.createRaftEndpointPersistentStateBuilder().setLocalEndpoint(new Messages.Name(node.name()))
-                        .setVoting(voting).build(),
-                membersView(0, node.members()),
-                MODELS.createRaftTermPersistentStateBuilder().setTerm((int) disk.term()).setVotedFor(vote).build(),
-                snapshot == null ? null : snapshotEntry(snapshot), log);
+  private static RaftGroupMembersView membersView(long index, Members members) {
+    return MODELS.createRaftGroupMembersViewBuilder()
+        .setLogIndex(index)
+        .setMembers(Messages.endpoints(members))
+        .setVotingMembers(Messages.endpoints(members.voters()))
+        .build();
+  }
+
+  private static SnapshotEntry snapshotEntry(Snapshot snapshot) {
+    long index = snapshot.last().index();
+    int term = (int) snapshot.last().term();
+    // The disk lacks the membership's own index. The snapshot's index orders memberships in the
+    // same way.
+    RaftGroupMembersView members = membersView(index, snapshot.members());
+    SnapshotChunk chunk = MODELS.createSnapshotChunkBuilder()
+                              .setIndex(index)
+                              .setTerm(term)
+                              .setOperation(snapshot.data())
+                              .setSnapshotChunkIndex(0)
+                              .setSnapshotChunkCount(1)
+                              .setGroupMembersView(members)
+                              .build();
+    return MODELS.createSnapshotEntryBuilder()
+        .setIndex(index)
+        .setTerm(term)
+        .setSnapshotChunks(List.of(chunk))
+        .setGroupMembersView(members)
+        .build();
+  }
+
+  /** Supplies the application's state for the library's next snapshot. */
+  void offer(Snapshot snapshot) {
+    offered = snapshot;
+  }
+
+  @Override
+  public void takeSnapshot(long index, Consumer<Object> chunks) {
+    if (offered == null) {
+      actions.add(answer -> answer.unsupported("take its periodic snapshot at index " + index));
+    } else {
+      chunks.accept(offered.data());
     }
+  }
 
-    private static RaftGroupMembersView membersView(long index, Members members) {
-        return MODELS.createRaftGroupMembersViewBuilder().setLogIndex(index).setMembers(Messages.endpoints(members))
-                .setVotingMembers(Messages.endpoints(members.voters())).build();
+  @Override
+  public void persistSnapshotChunk(SnapshotChunk chunk) {
+    EntryId last = new EntryId(chunk.getIndex(), chunk.getTerm());
+    if (offered != null) {
+      offered = null;
+      actions.add(answer -> answer.compact(last));
+    } else {
+      installedIndex = last.index();
+      Members members = Messages.members(chunk.getGroupMembersView());
+      actions.add(
+          answer -> answer.install(new Snapshot(last, members, (byte[]) chunk.getOperation())));
     }
+  }
 
-    private static SnapshotEntry snapshotEntry(Snapshot snapshot) {
-        long index = snapshot.last().index();
-        int term = (int) snapshot.last().term();
-        // The disk lacks the membership's own index. The snapshot's index orders memberships in the same way.
-        RaftGroupMembersView members = membersView(index, snapshot.members());
-        SnapshotChunk chunk = MODELS.createSnapshotChunkBuilder().setIndex(index).setTerm(term)
-                .setOperation(snapshot.data()).setSnapshotChunkIndex(0).setSnapshotChunkCount(1)
-                .setGroupMembersView(members).build();
-        return MODELS.createSnapshotEntryBuilder().setIndex(index).setTerm(term).setSnapshotChunks(List.of(chunk))
-                .setGroupMembersView(members).build();
+  @Override
+  public void persistAndFlushTerm(RaftTermPersistentState state) {
+    actions.add(answer -> answer.save(state.getTerm(), Messages.name(state.getVotedFor())));
+  }
+
+  @Override
+  public void persistLogEntries(List<LogEntry> log) {
+    long index = log.get(0).getIndex();
+    List<Entry> entries = Messages.entries(log);
+    actions.add(answer -> answer.append(index, entries));
+  }
+
+  @Override
+  public void truncateLogEntriesFrom(long index) {
+    if (index > installedIndex) { // otherwise the snapshot has just replaced the whole log
+      actions.add(answer -> answer.append(index, List.of()));
     }
+  }
 
-    /** Supplies the application's state for the library's next snapshot. */
-    void offer(Snapshot snapshot) {
-        offered = snapshot;
-    }
+  @Override
+  public Object getNewTermOperation() {
+    return "";
+  }
 
-    @Override
-    public void takeSnapshot(long index, Consumer<Object> chunks) {
-        if (offered == null) {
-            actions.add(answer -> answer.unsupported("take its periodic snapshot at index " + index));
-        } else {
-            chunks.accept(offered.data());
-        }
-    }
+  // The simulator does the rest: it flushes each write, drops compacted entries and runs the
+  // application.
 
-    @Override
-    public void persistSnapshotChunk(SnapshotChunk chunk) {
-        EntryId last = new EntryId(chunk.getIndex(), chunk.getTerm());
-        if (offered != null) {
-            offered = null;
-            actions.add(answer -> answer.compact(last));
-        } else {
-            installedIndex = last.index();
-            Members members = Messages.members(chunk.getGroupMembersView());
-            actions.add(answer -> answer.install(new Snapshot(last, members, (byte[]) chunk.getOperation())));
-        }
-    }
+  @Override
+  public void flush() {}
 
-    @Override
-    public void persistAndFlushTerm(RaftTermPersistentState state) {
-        actions.add(answer -> answer.save(state.getTerm(), Messages.name(state.getVotedFor())));
-    }
+  @Override
+  public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) {}
 
-    @Override
-    public void persistLogEntries(List<LogEntry> log) {
-        long index = log.get(0).getIndex();
-        List<Entry> entries = Messages.entries(log);
-        actions.add(answer -> answer.append(index, entries));
-    }
+  @Override
+  public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) {}
 
-    @Override
-    public void truncateLogEntriesFrom(long index) {
-        if (index > installedIndex) { // otherwise the snapshot has just replaced the whole log
-            actions.add(answer -> answer.append(index, List.of()));
-        }
-    }
+  @Override
+  public void truncateLogEntriesUntil(long index) {}
 
-    @Override
-    public Object getNewTermOperation() {
-        return "";
-    }
+  @Override
+  public void deleteSnapshotChunks(long index, int chunks) {}
 
-    // The simulator does the rest: it flushes each write, drops compacted entries and runs the application.
+  @Override
+  public void installSnapshot(long index, List<Object> chunks) {}
 
-    @Override
-    public void flush() { }
-
-    @Override
-    public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) { }
-
-    @Override
-    public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) { }
-
-    @Override
-    public void truncateLogEntriesUntil(long index) { }
-
-    @Override
-    public void deleteSnapshotChunks(long index, int chunks) { }
-
-    @Override
-    public void installSnapshot(long index, List<Object> chunks) { }
-
-    @Override
-    public Object runOperation(long index, Object operation) {
-        return null;
-    }
+  @Override
+  public Object runOperation(long index, Object operation) {
+    return null;
+  }
 }

@@ -19,7 +19,7 @@ import wavetank.Wavetank;
  *
  * <p>The library counts heartbeats in whole seconds, so its default period stands for one simulated heartbeat.
  * The clock always follows the simulator's. Scheduled tasks follow the simulator's two timers instead,
- * because a scenario can fire a timer while time stands still.
+ * so that a scenario decides which node times out, and when.
  */
 final class Tasks extends Clock implements RaftNodeExecutor {
     private static final long HEARTBEAT_MILLIS = RaftConfig.DEFAULT_LEADER_HEARTBEAT_PERIOD_SECS * 1000;
