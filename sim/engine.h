@@ -325,8 +325,8 @@ typedef struct sim_engine {
     bool ordered_links;
     /* Its servers use pre-vote whatever the option says (thesis 9.6). */
     bool always_pre_vote;
-    /* Half of an even number of voters can commit an entry.  That is safe as long as elections
-     * need a majority, because the two sets overlap (flexible quorums). */
+    /* Half of an even number of voters can commit an entry.  While the membership is fixed,
+     * that is safe, because the set overlaps every majority (flexible quorums). */
     bool commits_with_half;
     /* Like receive(), on a busy server: the next call brings another message, so the engine may
      * postpone its actions and their effect on inspect().  NULL: receive() is called. */

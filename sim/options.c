@@ -43,8 +43,6 @@ enum { SIM_OPTIONS(OPTION) OPTIONS };
 
 /* What it takes of an engine: by a toggle's value, or by whether a number is 0. */
 static const sim_need needs[OPTIONS][SIM_AUTO + 1] = {
-    [AT_disk_latency] = {[SIM_ON] = SIM_NEEDS_ASYNC_WRITES},
-    [AT_persisted_latency] = {[SIM_ON] = SIM_NEEDS_ASYNC_WRITES},
     [AT_pre_vote] = {[SIM_OFF] = SIM_NEEDS_NO_PRE_VOTE, [SIM_ON] = SIM_NEEDS_PRE_VOTE},
     [AT_check_quorum] =
         {[SIM_OFF] = SIM_NEEDS_NO_CHECK_QUORUM, [SIM_ON] = SIM_NEEDS_CHECK_QUORUM},

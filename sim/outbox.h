@@ -159,7 +159,8 @@ static inline void sim_outbox_save(sim_outbox *o, uint64_t term, sim_id vote)
  * sim_outbox_end(). */
 static inline void sim_outbox_term(sim_outbox *o, uint64_t term)
 {
-    if (term < o->view.term && !o->todo.n) /* the view is not read after a call without actions */
+    /* The view is not read after a call without actions. */
+    if (term < o->view.term && !o->todo.n)
         sim_outbox_add(o, SIM_DO_IGNORED);
     o->view.term = term;
 }

@@ -46,8 +46,8 @@ static uint32_t details_of(const lang_step *step)
     const lang_filter *f = &a->filter;
     const bool names_link = (f->from.fixed || f->from.words) && (f->to.fixed || f->to.words);
     uint32_t details = f->id ? SIM_DETAIL_NUMBERS : 0;
-    if (!names_link &&
-        is_one_of(step, a->all ? "duplicate delay" : "busy deliver drop duplicate delay corrupt"))
+    if (!names_link && is_one_of(step, a->all ? "duplicate delay"
+                                              : "busy deliver drop duplicate delay corrupt"))
         details |= SIM_DETAIL_QUEUE_ORDER;
     if (is_one_of(step, "torn"))
         details |= SIM_DETAIL_LAST_APPEND;

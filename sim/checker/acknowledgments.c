@@ -74,7 +74,8 @@ bool check_acknowledgment(sim_check *c, uint64_t seq, sim_id node, sim_id to, ui
     check_node *follower = &c->at[node];
     const check_node *leader = &c->at[to];
     /* A busy server can replace the entries for a later leader before it ever writes them. */
-    if (follower->term > term && follower->reported_last_seq == seq && index > follower->synced &&
+    if (follower->term > term && follower->reported_last_seq == seq &&
+        index > follower->synced &&
         (index > follower->last || known_term(c, follower, index) > term))
         follower->reported_last = follower->synced;
     /* A reply can wait for the disk until one of the two is in a later term.  Their logs may

@@ -171,7 +171,8 @@ sim_disk_mode sim_disk_mode_of(const sim *t, sim_id node)
 const char *sim_unsupported(const sim *t)
 {
     const size_t len = strlen(SIM_UNSUPPORTED);
-    return t->failure && strncmp(t->failure, SIM_UNSUPPORTED, len) == 0 ? t->failure + len : NULL;
+    return t->failure && strncmp(t->failure, SIM_UNSUPPORTED, len) == 0 ? t->failure + len
+                                                                        : NULL;
 }
 
 bool sim_noop_is_held(const sim *t, sim_id node)

@@ -326,7 +326,8 @@ SIM_NOINLINE static void carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_
 /* ---- steps of other libraries ------------------------------------------------------ */
 
 /* The first action of this kind, from the given one on; or NULL. */
-static const sim_action *find_action(const sim_actions *todo, uint32_t from, sim_action_kind kind)
+static const sim_action *find_action(const sim_actions *todo, uint32_t from,
+                                     sim_action_kind kind)
 {
     while (from < todo->n && todo->at[from].kind != kind)
         from++;
@@ -386,7 +387,8 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
     if (s->t->engine->synchronous_writes) {
         if (a.kind == SIM_DO_SEND)
             a.after_writes = true;
-        if ((a.kind == SIM_DO_COMMIT || a.kind == SIM_DO_DONE) && !complete_writes(s, todo, at)) {
+        if ((a.kind == SIM_DO_COMMIT || a.kind == SIM_DO_DONE) &&
+            !complete_writes(s, todo, at)) {
             s->n->view.commit = s->commit;
             return;
         }
@@ -402,7 +404,8 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
         do_action(s, &a);
 }
 
-/* Like carry_out(), with the cases that the built-in core never produces and does not pay for. */
+/* Like carry_out(), with the cases that the built-in core never produces and does not pay for.
+ */
 SIM_NOINLINE static void carry_out_hosted(sim *t, sim_node *n, sim_event *wrap, uint64_t cause,
                                           const sim_actions *todo)
 {

@@ -35,7 +35,7 @@ def a_synchronous_leader_commits_in_the_call_that_appends(t):
     text = 'cluster 1\nawait leader within 1s\npropose n1 "add 1" as one\nexpect one ok\n'
     run(t, "counts_itself_at_once", text).expect(1, out="is durable on no node")
     text += f"disk n1 full\n{PROPOSE}expect n1 crashed last 2\nexpect event commit 2 times\n"
-    run(t, SYNCHRONOUS, text).expect(0, out="1 passed")
+    run(t, SYNCHRONOUS, text, "--option", "disk_latency=5s").expect(0, out="1 passed")
     t.wavetank("check", TRACE).expect(0)
 
 
@@ -61,7 +61,6 @@ def scenarios_that_contradict_a_declaration_are_not_applicable(t):
             "hold disk n1",
             "hold persisted n1",
             "disk n1 slow 1s",
-            "option disk_latency 1s",
         ],
         "take messages out of order or twice": [
             "reorder n1 -> n2",
@@ -77,7 +76,7 @@ def scenarios_that_contradict_a_declaration_are_not_applicable(t):
     t.scenario("all/alone.scenario", "cluster 1\n")
     declared = engine("synchronous_writes ordered_links always_pre_vote needs_peers")
     result = t.wavetank("run", *declared, "all")
-    result.expect(0, out=["1 passed", "10 not applicable", "cannot run alone"])
+    result.expect(0, out=["1 passed", "9 not applicable", "cannot run alone"])
     for reason, group in cases.items():
         check(result.out.count(f"cannot {reason}") == len(group), result.story())
 

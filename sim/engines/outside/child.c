@@ -194,7 +194,8 @@ static size_t keep_text(char *bytes, size_t n)
     return kept;
 }
 
-/* Go states the cause of a crash first, and long stacks follow.  NULL: there is no such line. */
+/* Go states the cause of a crash first, and long stacks follow.  NULL: there is no such line.
+ */
 static char *find_panic(char *text)
 {
     char *found = NULL;
@@ -211,7 +212,8 @@ void outside_child_errors(const outside_child *c, size_t most, sim_text *out)
     enum { RAW_BYTES = 1 << 20 }; /* the headers can be many times longer than the text */
     char *text = sim_alloc(RAW_BYTES + 1);
     const off_t end = lseek(c->errors, 0, SEEK_END);
-    const ssize_t got = pread(c->errors, text, RAW_BYTES, end > RAW_BYTES ? end - RAW_BYTES : 0);
+    const ssize_t got =
+        pread(c->errors, text, RAW_BYTES, end > RAW_BYTES ? end - RAW_BYTES : 0);
     const size_t n = keep_text(text, got > 0 ? (size_t)got : 0);
     text[n] = '\0';
     char *tail = text + (n > most ? n - most : 0);
