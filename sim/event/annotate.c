@@ -121,9 +121,11 @@ static void add_members(sim *t, sim_arena *arena, sim_event *event)
     const char **members = sim_arena_take(arena, n * sizeof *members);
     for (uint32_t i = 0; i < n; i++) {
         sim_membership m;
-        const char *text =
-            sim_engine_membership(t->engine, &entries[i], &m) ? sim_config_text(t, &m) : "";
-        members[i] = sim_arena_text(arena, text, strlen(text));
+        sim_text text = {0};
+        if (sim_engine_membership(t->engine, &entries[i], &m))
+            sim_membership_put(&m, t->names, &text);
+        members[i] = text.len ? sim_arena_text(arena, text.at, text.len) : "";
+        sim_text_free(&text);
     }
     event->as.append.members = members;
 }
