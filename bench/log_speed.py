@@ -62,7 +62,9 @@ def measure(command: list[str], locale: str, output: Path) -> float:
     with output.open("wb") as stdout:
         subprocess.run(command, stdout=stdout, env=os.environ | {"LC_ALL": locale}, check=True)
     after = os.times()
-    return after.children_user + after.children_system - before.children_user - before.children_system
+    return (
+        after.children_user + after.children_system - before.children_user - before.children_system
+    )
 
 
 def compare(program: str, folder: Path, style: str, size: int, rounds: int) -> bool:
@@ -73,7 +75,7 @@ def compare(program: str, folder: Path, style: str, size: int, rounds: int) -> b
     ours = [program, "import", "--json", str(log), "--out", str(folder / "big.trace.jsonl")]
     runs = [(grep, "C"), (grep, "C.UTF-8"), (ours, "C")]
     samples = [[measure(*run, output) for run in runs] for _ in range(rounds)]
-    in_c, in_utf8, seconds = (statistics.median(x) for x in zip(*samples, strict=True))
+    in_c, in_utf8, seconds = (statistics.median(x) for x in zip(*samples))
     found = len(json.loads(output.read_bytes())["leaderships"])
     print(
         f"{style}: import {seconds:.2f} s, {found} of {elections} elections; "

@@ -8,7 +8,17 @@ from datetime import timedelta
 from pathlib import Path
 
 from harness import ROOT, check, main, test
-from invented_logs import (OUT, START, Line, etcd_election, expect_leaders, history, imported, text_of, write_each)
+from invented_logs import (
+    OUT,
+    START,
+    Line,
+    etcd_election,
+    expect_leaders,
+    history,
+    imported,
+    text_of,
+    write_each,
+)
 
 LINES, LEADERS = history(etcd_election)
 DOCS = Path(ROOT, "docs")
@@ -33,9 +43,22 @@ def each_statement_cites_its_line_and_time(t):
 
 @test
 def four_lines_say_why_it_waits(t):
-    texts = ["a became leader at term 4", "a stepped down to follower since quorum is not active", "a became candidate at term 5", "a became candidate at term 6"]
-    t.write("a.log", text_of(Line(START + timedelta(seconds=2 * i, milliseconds=5), 0, x) for i, x in enumerate(texts)))
-    t.wavetank("import", "a.log").expect(0, out=["after 2s: a lost its quorum (a.log:2", "no leader for 4s until", "Why it waits"])
+    texts = [
+        "a became leader at term 4",
+        "a stepped down to follower since quorum is not active",
+        "a became candidate at term 5",
+        "a became candidate at term 6",
+    ]
+    t.write(
+        "a.log",
+        text_of(
+            Line(START + timedelta(seconds=2 * i, milliseconds=5), 0, x)
+            for i, x in enumerate(texts)
+        ),
+    )
+    t.wavetank("import", "a.log").expect(
+        0, out=["after 2s: a lost its quorum (a.log:2", "no leader for 4s until", "Why it waits"]
+    )
     gaps = imported(t, "a.log")["without_leader"]
     check([(x["duration_us"], x["until"]) for x in gaps] == [(4_000_000, None)], gaps)
 
@@ -53,7 +76,10 @@ def a_night_of_400_elections_fits_a_page_and_one_picture(t):
 @test
 def a_period_begins_with_the_leader_in_office(t):
     files = write_each(t, LINES)
-    for since, until in [("10:00:07", "10:00:15"), ("2025-03-01T11:00:07+01:00", "2025-03-01 10:00:19")]:
+    for since, until in [
+        ("10:00:07", "10:00:15"),
+        ("2025-03-01T11:00:07+01:00", "2025-03-01 10:00:19"),
+    ]:
         expect_leaders(imported(t, *files, "--since", since, "--until", until), LEADERS[1:4])
     expect_leaders(imported(t, *files, "--since", "2025-03-01", "--until", "10:00"), LEADERS)
     t.wavetank("import", *files, "--since", "2025-03-02").expect(2, err="no Raft line lies in")
@@ -64,7 +90,9 @@ def a_period_begins_with_the_leader_in_office(t):
 @test
 def input_without_a_raft_line_is_refused(t):
     for text in (b"", b"GET /draft 200\n=== RUN   TestOther\n", bytes(range(256))):
-        t.wavetank("import", t.write("x.log", text)).expect(2, err=["no Raft line", "etcd", "hashicorp", "kraft"])
+        t.wavetank("import", t.write("x.log", text)).expect(
+            2, err=["no Raft line", "etcd", "hashicorp", "kraft"]
+        )
     check(not t.exists("out"), "something was written")
     t.wavetank("import", "missing.log").expect(4, err="cannot read missing.log: No such")
 
@@ -80,11 +108,16 @@ def no_input_is_overwritten(t):
 
 @test
 def log_text_stays_text(t):
-    t.write("own.format", "keywords raft\nmatch raft (?<server>.*) says (?<text>.*)\nleader term=1\nproblem")
+    t.write(
+        "own.format",
+        "keywords raft\nmatch raft (?<server>.*) says (?<text>.*)\nleader term=1\nproblem",
+    )
     odd = b'<script>"%s\\ \x1b]0;x\x07\xff\xe2\x80\xae'
     t.write("a\x1b[31m.log", b"raft " + odd + b" says " + odd + b"\nraft " + odd + b"\n")
     arguments = ["--format", "own.format", "a\x1b[31m.log"]
-    t.wavetank("import", *arguments).expect(0, out='<script>"%s', not_out=["\x1b", "\x07", "\u202e"])
+    t.wavetank("import", *arguments).expect(
+        0, out='<script>"%s', not_out=["\x1b", "\x07", "\u202e"]
+    )
     check(imported(t, *arguments)["lines"]["not_understood"] == 1, "no sample")
     t.wavetank("render", OUT).expect(0)
     pictures = [x.read_text("utf-8") for x in Path(t.folder).rglob("*.svg")]
@@ -94,11 +127,17 @@ def log_text_stays_text(t):
 @test
 def limits_are_named(t):
     t.write("long.log", "raft" * 100_000 + "\n" + text_of(LINES))
-    t.wavetank("import", "long.log").expect(0, out=["1 too long", "32 KiB", "long.log:1.", "term 13"])
+    t.wavetank("import", "long.log").expect(
+        0, out=["1 too long", "32 KiB", "long.log:1.", "term 13"]
+    )
     t.write("slow.format", "\nmatch ^(a+)+$\nleader")
-    t.wavetank("import", "--format", "slow.format", "-", stdin="a" * 60 + "!").expect(2, err=["slow.format:2", "limit of 1000000 steps", "stdin:1"])
+    t.wavetank("import", "--format", "slow.format", "-", stdin="a" * 60 + "!").expect(
+        2, err=["slow.format:2", "limit of 1000000 steps", "stdin:1"]
+    )
     t.write("slow.format", "match (?=\\w*+\\d)a\nleader")
-    t.wavetank("import", "--format", "slow.format", t.write("a.log", ("a" * 20000 + "\n") * 300)).expect(2, err="limit")
+    t.wavetank(
+        "import", "--format", "slow.format", t.write("a.log", ("a" * 20000 + "\n") * 300)
+    ).expect(2, err="limit")
     crowd = "".join(f"INFO {i:x} became follower at term 1\n" for i in range(1, 66))
     t.wavetank("import", "-", stdin=crowd).expect(2, err="limit of 64 servers")
 
@@ -114,8 +153,15 @@ def a_repeated_complaint_keeps_its_first_and_last_line(t):
 def the_manual_shows_the_example_and_its_report(t):
     manual = (DOCS / "logs.md").read_text("utf-8")
     example = DOCS / "examples/logs"
-    out = t.wavetank("import", "--format", "mine.format", "mine.txt", "-o", t.path(OUT), cwd=example).expect(0).out
-    for text in ((example / "mine.format").read_text("utf-8"), out[out.index("Who led") : out.index("\nTime without")]):
+    out = (
+        t.wavetank("import", "--format", "mine.format", "mine.txt", "-o", t.path(OUT), cwd=example)
+        .expect(0)
+        .out
+    )
+    for text in (
+        (example / "mine.format").read_text("utf-8"),
+        out[out.index("Who led") : out.index("\nTime without")],
+    ):
         check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
 
 
@@ -147,6 +193,16 @@ def mistakes_in_a_format_have_a_position_and_a_hint(t):
     ]
     t.write("bad.format", "\r\n".join(line for line, _ in rows).encode("utf-16"))
     t.wavetank("import", "--format", "bad.format", "-").expect(2, err=[text for _, text in rows])
+
+
+@test
+def a_keyword_is_found_at_every_position(t):
+    t.write("own.format", "keywords raft leads\nmatch (?i)raft|leads\n  leader term=3")
+    lines = [
+        "." * i + word + "." * k for i in range(20) for k in range(20) for word in ("RaFt", "leads")
+    ]
+    counts = imported(t, "--format", "own.format", "-", stdin="\n".join(lines))["lines"]
+    check(counts["used"] == len(lines), counts)
 
 
 @test

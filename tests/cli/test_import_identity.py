@@ -3,7 +3,21 @@
 from datetime import timedelta
 
 from harness import check, main, test
-from invented_logs import (ADDRESSES, IDS, OUT, START, Line, etcd_election, expect_leaders, hashicorp_election, hashicorp_state, history, imported, text_of, write_each)
+from invented_logs import (
+    ADDRESSES,
+    IDS,
+    OUT,
+    START,
+    Line,
+    etcd_election,
+    expect_leaders,
+    hashicorp_election,
+    hashicorp_state,
+    history,
+    imported,
+    text_of,
+    write_each,
+)
 
 OWN = r"""match (?<server>\S+) votes for (?<peer>\S+) in (?<term>\d+)\.
     grants
@@ -35,7 +49,12 @@ def two_leaders_of_a_term_are_a_violation_for_check_only(t):
 
 @test
 def a_third_servers_report_is_indirect(t):
-    log(t, "c.log", "raft.node: c elected leader a at term 5", "raft.node: c changed leader from a to b at term 5")
+    log(
+        t,
+        "c.log",
+        "raft.node: c elected leader a at term 5",
+        "raft.node: c changed leader from a to b at term 5",
+    )
     t.wavetank("import", "c.log").expect(0)
     t.wavetank("check", OUT).expect(1, err=["Election Safety", "indirect: reported by c"])
 
@@ -49,7 +68,10 @@ def an_id_and_an_address_are_no_double_vote(t):
     check(not imported(t, *own, "c.log", "--server", "a=10.0.0.1:80")["warnings"], "warns")
     imported(t, *own, "c.log", "--server", "a=a", "--server", "b=10.0.0.1:80", verdict=1)
     t.wavetank("import", *own, "c.log", "--server", "a=typo").expect(2, err="'typo'")
-    check(not imported(t, *own, log(t, "c.log", *votes, "a listens on 10.0.0.1:80"))["warnings"], "warns")
+    check(
+        not imported(t, *own, log(t, "c.log", *votes, "a listens on 10.0.0.1:80"))["warnings"],
+        "warns",
+    )
     imported(t, *own, log(t, "c.log", *votes, "b listens on 10.0.0.1:80"), verdict=1)
 
 
@@ -58,13 +80,22 @@ def a_shared_address_does_not_join_servers(t):
     lines, leaders = history(hashicorp_election)
     lines = [Line(START, i, f"Node ID: '{IDS[i]}'") for i in range(3)] + lines
     for shared in ("127.0.0.1:8201", "[::]:8201"):
-        same = [x._replace(text=x.text.replace(f"at {ADDRESSES[x.server]}", f"at {shared}")) for x in lines]
+        same = [
+            x._replace(text=x.text.replace(f"at {ADDRESSES[x.server]}", f"at {shared}"))
+            for x in lines
+        ]
         expect_leaders(imported(t, *write_each(t, same)), leaders, shared)
 
 
 @test
 def a_restart_may_change_the_address(t):
-    log(t, "pod.log", hashicorp_state(0, "follower"), configuration(), hashicorp_state(1, "follower"))
+    log(
+        t,
+        "pod.log",
+        hashicorp_state(0, "follower"),
+        configuration(),
+        hashicorp_state(1, "follower"),
+    )
     report = imported(t, "pod.log", log(t, "other.log", hashicorp_state(2, "follower")))
     check([s["aliases"] for s in report["servers"]] == [ADDRESSES[2:], ADDRESSES[:2]], report)
 
@@ -72,7 +103,7 @@ def a_restart_may_change_the_address(t):
 @test
 def a_server_is_the_voter_that_it_does_not_call(t):
     calls = [f"failed to contact: server-id={x} time=1s" for x in IDS[1:]]
-    log(t, "x.log", configuration(*zip(IDS, ADDRESSES, strict=True)), "election won: term=4 tally=2", *calls)
+    log(t, "x.log", configuration(*zip(IDS, ADDRESSES)), "election won: term=4 tally=2", *calls)
     expect_leaders(imported(t, "x.log"), [(0, 4)])
 
 
@@ -83,7 +114,11 @@ def mixed_lines_without_a_server_are_left_out(t):
     expect_leaders(report, leaders)
     check("ambiguous" in report["warnings"][0], report)
     won = "election won: term=4 tally=2"
-    imported(t, log(t, "all.log", won, hashicorp_state(0, "leader"), won, hashicorp_state(1, "leader")), verdict=1)
+    imported(
+        t,
+        log(t, "all.log", won, hashicorp_state(0, "leader"), won, hashicorp_state(1, "leader")),
+        verdict=1,
+    )
 
 
 @test
@@ -126,9 +161,13 @@ def a_cluster_that_is_made_again_is_judged_separately(t):
 @test
 def unconnected_clusters_are_judged_separately(t):
     log(t, "a.log", start("a", 4), "a became leader at term 5")
-    report = imported(t, "a.log", log(t, "d.log", start("d", 4, "d,e,f"), "d became leader at term 5"))
+    report = imported(
+        t, "a.log", log(t, "d.log", start("d", 4, "d,e,f"), "d became leader at term 5")
+    )
     check("split brain" in report["warnings"][0], report)
-    imported(t, "a.log", log(t, "d.log", start("d", 4, "c,d,e"), "d became leader at term 5"), verdict=1)
+    imported(
+        t, "a.log", log(t, "d.log", start("d", 4, "c,d,e"), "d became leader at term 5"), verdict=1
+    )
 
 
 @test

@@ -6,7 +6,24 @@ import random
 from datetime import timedelta, timezone
 
 from harness import check, main, test
-from invented_logs import (IDS, OUT, PREFIXED, START, UNPREFIXED, etcd_election, expect_leaders, hashicorp_election, history, imported, journald, of_server, plain, text_of, whole_seconds, write_each)
+from invented_logs import (
+    IDS,
+    OUT,
+    PREFIXED,
+    START,
+    UNPREFIXED,
+    etcd_election,
+    expect_leaders,
+    hashicorp_election,
+    history,
+    imported,
+    journald,
+    of_server,
+    plain,
+    text_of,
+    whole_seconds,
+    write_each,
+)
 
 LINES, LEADERS = history(etcd_election)
 NOISE = "2025-03-01T10:00:00.000Z [INFO]  http: GET /drafts/😀 200\n"
@@ -34,7 +51,12 @@ def every_wrapping_and_stamp_is_read(t):
 def encodings_and_line_ends_keep_the_line_numbers(t):
     text = NOISE * 2400 + text_of(LINES)
     expected = imported(t, t.write("all.log", text))
-    for encoding, end in [("utf-8-sig", "\r\n"), ("utf-8", "\r"), ("utf-16", "\r\n"), ("utf-16-be", "\n")]:
+    for encoding, end in [
+        ("utf-8-sig", "\r\n"),
+        ("utf-8", "\r"),
+        ("utf-16", "\r\n"),
+        ("utf-16-be", "\n"),
+    ]:
         t.write("all.log", text.replace("\n", end).encode(encoding))
         check(imported(t, "all.log") == expected, f"{encoding} {end!r}")
 
@@ -112,10 +134,16 @@ def zones_are_converted_or_found(t):
 
 @test
 def a_missing_year_is_not_invented(t):
-    for month, day, year, last in [(12, 31, 2023, "2024-01-01"), (2, 28, 2023, "2023-03-01"), (2, 28, 2024, "2024-02-29")]:
+    for month, day, year, last in [
+        (12, 31, 2023, "2024-01-01"),
+        (2, 28, 2023, "2023-03-01"),
+        (2, 28, 2024, "2024-02-29"),
+    ]:
         lines, leaders = history(etcd_election, start=START.replace(year, month, day, 23, 59, 50))
         t.write("all.log", text_of(lines, journald))
-        t.wavetank("import", "all.log").expect(0, out=f", {lines[-1].time:%b %d %T})", not_out="h 0min")
+        t.wavetank("import", "all.log").expect(
+            0, out=f", {lines[-1].time:%b %d %T})", not_out="h 0min"
+        )
         report = imported(t, "all.log", "--year", str(year))
         expect_leaders(report, leaders)
         check(report["leaderships"][-1]["from"]["time"].startswith(last), report)
@@ -125,7 +153,10 @@ def a_missing_year_is_not_invented(t):
 def a_clock_may_be_set_back(t):
     step = LINES[len(LINES) // 2].time
     for servers in ({1}, {0, 1, 2}):
-        lines = [x._replace(time=x.time - timedelta(hours=x.server in servers and x.time > step)) for x in LINES]
+        lines = [
+            x._replace(time=x.time - timedelta(hours=x.server in servers and x.time > step))
+            for x in LINES
+        ]
         expect_leaders(imported(t, *write_each(t, lines)), LEADERS, servers)
 
 
@@ -163,7 +194,11 @@ def leaders_and_split_brains_survive_any_shape(t):
         if seed % 3 == 0:
             winner, term = leaders[-1]
             rival = (winner + 1) % 3
-            lines += [lines[-1]._replace(server=rival, text=text) for _, text in election(rival, [], term) if " leader at" in text or "won" in text or "[Leader]" in text]
+            lines += [
+                lines[-1]._replace(server=rival, text=text)
+                for _, text in election(rival, [], term)
+                if " leader at" in text or "won" in text or "[Leader]" in text
+            ]
             t.wavetank("import", *scatter(t, rng, lines)[1]).expect(0)
             t.wavetank("check", OUT).expect(1, err=f"became leader of term {term}")
 

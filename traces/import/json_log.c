@@ -36,9 +36,15 @@ static int meaning_of(const sim_json *value)
 /* Returns the position after the string that opens at `i`. */
 static size_t string_end(log_span text, size_t i)
 {
-    for (i++; i < text.len && text.at[i] != '"'; i++)
-        i += text.at[i] == '\\';
-    return i + 1;
+    for (const char *quote; (quote = memchr(text.at + i + 1, '"', text.len - i - 1));) {
+        size_t backslashes = 0;
+        i = (size_t)(quote - text.at);
+        while (text.at[i - 1 - backslashes] == '\\')
+            backslashes++;
+        if (backslashes % 2 == 0)
+            return i + 1;
+    }
+    return text.len;
 }
 
 size_t json_log_length(log_span text)

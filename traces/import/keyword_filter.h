@@ -1,6 +1,6 @@
 /* keyword_filter.h - finds many words in one pass over a line, ignoring ASCII case.
  *
- * The cost per byte is one table look-up, whatever the number of words. Zero-initialized is
+ * Two bytes cost one table look-up, whatever the number of words. Zero-initialized is
  * valid and empty. The words are borrowed. */
 #ifndef TRACES_IMPORT_KEYWORD_FILTER_H
 #define TRACES_IMPORT_KEYWORD_FILTER_H
@@ -20,6 +20,7 @@ typedef struct keyword {
 typedef struct keyword_filter {
     uint16_t first[1 << KEYWORD_HASH_BITS]; /* by the hash of a word's first four bytes */
     keyword words[KEYWORDS_MAX + 1];        /* words[0] is unused */
+    uint8_t near[1 << KEYWORD_HASH_BITS];   /* a word may begin here or one byte earlier */
     uint16_t n;
 } keyword_filter;
 
