@@ -64,6 +64,22 @@ def four_lines_say_why_it_waits(t):
 
 
 @test
+def a_handover_is_no_timeout(t):
+    texts = ["a became leader at term 4", "a sends MsgTimeoutNow to b", "b [term 4] received MsgTimeoutNow from a", "b is starting a new election at term 4", "b became candidate at term 5", "b became leader at term 5"]
+    t.write("all.log", text_of(Line(START, 0, x) for x in texts))
+    t.wavetank("import", "all.log").expect(0, out="a handed over its leadership to b")
+    check('"timer"' not in t.read(OUT), "a timer fires")
+
+
+@test
+def a_leader_in_office_has_its_complaints_listed(t):
+    texts = ["failed to contact: server-id=b time=1s", "failed to contact: server-id=c time=1s", "pipelining replication: peer=c"]
+    t.write("a.log", text_of(Line(START + timedelta(seconds=1), 0, x) for x in texts))
+    t.write("b.log", text_of([Line(START, 1, "entering candidate state: term=9")]))
+    t.wavetank("import", "a.log", "b.log").expect(0, out=["a was leader", "a: cannot reach b"], not_out=["reach c", "no leader"])
+
+
+@test
 def a_night_of_400_elections_fits_a_page_and_one_picture(t):
     files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
     out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out
@@ -140,6 +156,12 @@ def limits_are_named(t):
     ).expect(2, err="limit")
     crowd = "".join(f"INFO {i:x} became follower at term 1\n" for i in range(1, 66))
     t.wavetank("import", "-", stdin=crowd).expect(2, err="limit of 64 servers")
+
+
+@test
+def odd_long_lines_do_not_end_the_import(t):
+    odd = "raft: 1 " * 4000 + "\nraft: " + "}" * 15000 + " " * 15000 + "\n"
+    expect_leaders(imported(t, t.write("odd.log", odd * 10 + text_of(LINES))), LEADERS)
 
 
 @test

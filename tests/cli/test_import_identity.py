@@ -132,7 +132,8 @@ def an_extract_is_not_a_second_leader(t):
 def a_stale_report_does_not_revive_a_leader(t):
     lines, leaders = history(hashicorp_election, terms=2)
     (old, _), (new, _) = leaders
-    stale = f"rejecting vote request since we have a leader: from={ADDRESSES[new]} leader={ADDRESSES[old]}"
+    stale = "rejecting vote request since we have a leader: "
+    stale += f"from={ADDRESSES[new]} leader={ADDRESSES[old]}"
     lines[-2:] = [lines[-1]._replace(server=3 - old - new, text=stale)]
     expect_leaders(imported(t, *write_each(t, lines)), leaders)
 
@@ -156,6 +157,16 @@ def a_cluster_that_is_made_again_is_judged_separately(t):
     report = imported(t, *write_each(t, lines))
     expect_leaders(report, leaders)
     check("without their data" in report["warnings"][0], report)
+
+
+@test
+def a_first_start_with_a_late_clock_begins_no_cluster(t):
+    lines, leaders = history(etcd_election)
+    for i, name in enumerate(IDS):
+        texts = [f"starting member {name} in cluster c1", start(name, 0, "")]
+        lines = [Line(START, i, text) for text in texts] + lines
+    lines = [x._replace(time=x.time + timedelta(hours=x.server != 2)) for x in lines]
+    expect_leaders(imported(t, *write_each(t, lines)), leaders)
 
 
 @test

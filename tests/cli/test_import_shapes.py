@@ -113,7 +113,7 @@ def the_newest_line_may_come_first(t):
 @test
 def files_may_be_joined_with_cat_or_tail(t):
     lines, leaders = history(hashicorp_election)
-    for heading in ("", "==> s{}.log <==\n"):
+    for heading in ("", "==> s{}.log <==\n", "Node name: 's{}'\n"):
         text = "".join(heading.format(i) + text_of(of_server(lines, i)) for i in range(3))
         report = imported(t, t.write("all.log", text))
         expect_leaders(report, leaders)
@@ -130,6 +130,14 @@ def zones_are_converted_or_found(t):
         check([s["clock_shift_us"] for s in report["servers"]] == [0, shift, 0], report)
     first = imported(t, "s2.log", "--zone", "+05:30")["leaderships"][0]["from"]
     check(first["wall_us"] == START.timestamp() * 10**6, first)
+
+
+@test
+def reports_without_a_term_show_the_skew(t):
+    lines, _ = history(hashicorp_election, terms=9, pauses=(20, 33, 71))
+    lines = [x._replace(time=x.time - timedelta(minutes=10 * (x.server == 1))) for x in lines]
+    shifts = [s["clock_shift_us"] for s in imported(t, *write_each(t, lines))["servers"]]
+    check([round(x / 10**6) for x in shifts] == [0, 600, 0], shifts)
 
 
 @test

@@ -8,8 +8,8 @@
 static json_t *plain(const char *text)
 {
     sim_text clean = {0};
-    import_put_plain(trace_or_empty(text), &clean);
-    json_t *string = text ? json_string(clean.at) : json_null();
+    trace_put_printable(trace_or_empty(text), &clean);
+    json_t *string = text ? json_string(trace_or_empty(clean.at)) : json_null();
     sim_text_free(&clean);
     return string;
 }

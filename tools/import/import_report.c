@@ -11,6 +11,8 @@ enum {
     LISTED_FIRST = 3,
     LISTED_LAST = 5,
     LONGEST_GAPS = 3,
+    COMPLAINTS_MAX = 3,
+    PROMPT_US = 100000, /* a leader that steps down so soon was neither paused nor cut off */
     SHIFT_SHOWN_US = 10000,
 };
 
@@ -70,13 +72,13 @@ static void put_overview(const import_summary *s, sim_text *out)
     }
     sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s as ", r->lines,
                     sim_plural(r->lines), r->files_n, sim_plural(r->files_n));
-    import_put_plain(r->format->name, out);
+    trace_put_printable(r->format->name, out);
     sim_text_format(out, ": %" PRIu64 " used, %" PRIu64 " not understood", r->tally.used,
                     r->tally.not_understood);
     if (r->too_long)
         sim_text_format(out, ", %" PRIu64 " too long", r->too_long);
     sim_text_put(out, ".\nWrote ");
-    import_put_plain(s->path, out);
+    trace_put_printable(s->path, out);
     sim_text_format(out, ": %" PRIu64 " event%s", s->t->events_n, sim_plural(s->t->events_n));
     if (wall_of(first) && wall_of(last)) {
         sim_text_put(out, " from ");
@@ -94,10 +96,10 @@ static void put_server(const log_server *server, sim_text *out)
         if (strcmp(server->aliases[i], server->name) == 0)
             continue;
         sim_text_put(out, " = ");
-        import_put_plain(server->aliases[i], out);
+        trace_put_printable(server->aliases[i], out);
     }
     sim_text_put(out, server->file ? ", in " : ", known only from the logs of others");
-    import_put_plain(trace_or_empty(server->file), out);
+    trace_put_printable(trace_or_empty(server->file), out);
     if (llabs(server->clock_shift_us) >= SHIFT_SHOWN_US) {
         sim_text_put(out, "; its clock seems to be ");
         put_duration((uint64_t)llabs(server->clock_shift_us), out);
@@ -112,7 +114,7 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
     const trace_event *began = l->began, *last = &t->events[t->events_n - 1];
     const char *name = t->names[l->leader];
     const bool elected =
-        began->kind == SIM_EVENT_ROLE && !l->indirect && !*trace_or_empty(began->as->role.why);
+        began->kind == SIM_EVENT_ROLE && !l->indirect && !import_led_already(l);
     sim_text_format(out, "  %s %s leader of ", name, elected ? "became" : "was");
     if (l->term)
         sim_text_format(out, "term %" PRIu64, l->term);
@@ -133,7 +135,9 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
     put_citation(t, l->ended, out);
-    if (import_ended_unseen(l) && l->last_seen) {
+    const bool was_alive = l->resigned && l->resigned->kind != SIM_EVENT_RESTART &&
+                           l->resigned->at_us - l->ended->at_us < PROMPT_US;
+    if (import_ended_unseen(l) && l->last_seen && !was_alive) {
         sim_text_format(out, "    %s had logged nothing about Raft", name);
         if (wall_of(l->last_seen))
             put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
@@ -238,6 +242,33 @@ static void put_longest_gaps(const import_summary *s, size_t n, sim_text *out)
     }
 }
 
+/* With a leader there is no "Why it waits". Lists the latest obstacles since its election that
+ * were not followed by a recovery, one for each pair of servers. */
+static void put_complaints(const import_summary *s, bool colour, sim_text *out)
+{
+    const uint64_t since =
+        s->leaderships_n ? s->leaderships[s->leaderships_n - 1].began->seq : 0;
+    sim_set settled[SIM_NODES_MAX + 1] = {0}, restarted = 0;
+    for (uint64_t seq = s->t->events_n, shown = 0; seq > since && shown < COMPLAINTS_MAX;
+         seq--) {
+        const trace_event *e = &s->t->events[seq - 1];
+        restarted |= e->kind == SIM_EVENT_RESTART ? sim_one(e->node_id) : 0;
+        if (e->kind != SIM_EVENT_NOTE || trace_observes(e, SIM_OBSERVED_LEADER) ||
+            trace_observes(e, SIM_OBSERVED_NO_LEADER))
+            continue;
+        const sim_set about = sim_one(e->as->text.peer ? e->as->text.peer : e->node_id);
+        const bool is_open = !((settled[e->node_id] | restarted) & about) &&
+                             !trace_observes(e, SIM_OBSERVED_REACHABLE);
+        settled[e->node_id] |= about;
+        if (!is_open)
+            continue;
+        if (!shown++)
+            put_heading("Latest complaints", colour, out);
+        sim_text_format(out, "  %s: %s", e->node, e->as->text.text);
+        put_citation(s->t, e, out);
+    }
+}
+
 void import_put_samples(const log_result *result, bool colour, sim_text *out)
 {
     const log_tally *tally = &result->tally;
@@ -246,9 +277,9 @@ void import_put_samples(const log_result *result, bool colour, sim_text *out)
     for (const log_sample *sample = tally->samples; sample < tally->samples + tally->samples_n;
          sample++) {
         sim_text_put(out, "  ");
-        import_put_plain(sample->file, out);
+        trace_put_printable(sample->file, out);
         sim_text_format(out, ":%" PRIu64 ": ", sample->line);
-        import_put_plain(sample->text, out);
+        trace_put_printable(sample->text, out);
         sim_text_char(out, '\n');
     }
 }
@@ -259,7 +290,7 @@ void import_put_warnings(const log_result *result, bool colour, sim_text *out)
         put_heading("Warnings", colour, out);
     for (uint32_t i = 0; i < result->warnings_n; i++) {
         sim_text_put(out, "  ");
-        import_put_plain(result->warnings[i], out);
+        trace_put_printable(result->warnings[i], out);
         sim_text_char(out, '\n');
     }
 }
@@ -285,6 +316,8 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     }
     if (summary->why.lines_n)
         trace_waiting_print(&summary->why, colour, out);
+    else
+        put_complaints(summary, colour, out);
     import_put_samples(summary->result, colour, out);
     import_put_warnings(summary->result, colour, out);
     put_heading("What next", false, out);

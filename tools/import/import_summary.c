@@ -5,6 +5,7 @@
 #include "tools/cmd.h"
 #include "traces/origin.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -21,11 +22,14 @@ static void find_gaps(import_summary *s)
     const trace_event *const end = s->t->events + s->t->events_n;
     const trace_event *led_until = NULL, *from = NULL;
     size_t next = 0, capacity = 0;
+    assert(s->t->events);
     for (const trace_event *e = s->t->events; e < end; e++) {
         const bool begins = next < s->leaderships_n && s->leaderships[next].began <= e;
         const bool is_last = e + 1 == end || e[1].kind == SIM_EVENT_SECTION;
         if (!from && !begins && (led_until ? e >= led_until : misses_leader(e)))
             from = e;
+        if (begins && !led_until && import_led_already(&s->leaderships[next]))
+            from = NULL;
         if (from && (begins || is_last)) {
             s->gaps = sim_grow(s->gaps, &capacity, s->gaps_n + 1, sizeof *s->gaps);
             s->gaps[s->gaps_n++] =
@@ -63,6 +67,8 @@ void import_summary_free(import_summary *summary)
 const char *import_logged_reason(const trace *t, const trace_leadership *leadership)
 {
     const trace_event *e = leadership->ended;
+    if (leadership->handover)
+        return "handed over its leadership";
     if (leadership->reason != TRACE_STEPPED_DOWN && leadership->reason != TRACE_SAW_NEWER_TERM)
         return "";
     if (e->kind == SIM_EVENT_TERM && e->seq < t->events_n && e[1].node_id == e->node_id)
@@ -76,6 +82,11 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     const trace_event *cause = e->cause ? &t->events[e->cause - 1] : e;
     const char *leader = t->names[leadership->leader],
                *why = import_logged_reason(t, leadership);
+    if (leadership->handover) {
+        sim_text_format(out, "%s handed over its leadership to %s", leader,
+                        t->names[trace_envelope_of(leadership->handover)->head.to]);
+        return;
+    }
     switch (leadership->reason) {
     case TRACE_STEPPED_DOWN:
     case TRACE_SAW_NEWER_TERM:
@@ -112,19 +123,6 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     }
     if (trace_witness(e))
         sim_text_format(out, ", according to %s", t->names[trace_witness(e)]);
-}
-
-void import_put_plain(const char *text, sim_text *out)
-{
-    sim_text_put(out, "");
-    for (size_t len; *text; text += len) {
-        bool printable;
-        len = sim_text_next(text, strlen(text), &printable);
-        if (printable)
-            sim_text_add(out, text, len);
-        else
-            sim_text_char(out, *text == '\t' ? ' ' : '?');
-    }
 }
 
 void import_put_command(const import_summary *summary, const char *subcommand, sim_text *out)

@@ -33,15 +33,21 @@ static inline uint64_t import_gap_us(const import_gap *gap)
 /* Whether the leader may have failed earlier than the logs show. */
 static inline bool import_ended_unseen(const trace_leadership *leadership)
 {
+    if (leadership->handover)
+        return false;
     return leadership->reason == TRACE_LOST_BY_FOLLOWERS ||
            leadership->reason == TRACE_REPLACED || leadership->reason == TRACE_RESTARTED;
+}
+/* Whether its first line is not its election, which lies before the logs or the period. */
+static inline bool import_led_already(const trace_leadership *leadership)
+{
+    const trace_event *began = leadership->began;
+    return began->kind == SIM_EVENT_ROLE && *trace_or_empty(began->as->role.why);
 }
 /* The reason that a leader gave for stepping down, or "". */
 const char *import_logged_reason(const trace *t, const trace_leadership *leadership);
 /* Appends what ended a leadership that has ended: "s1 lost its quorum". */
 void import_put_ending(const trace *t, const trace_leadership *leadership, sim_text *out);
-/* Appends a text from the logs on one line, without control characters. */
-void import_put_plain(const char *text, sim_text *out);
 /* Appends a shell command that applies a subcommand to the recording. */
 void import_put_command(const import_summary *summary, const char *subcommand, sim_text *out);
 

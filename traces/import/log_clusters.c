@@ -26,7 +26,7 @@ static sim_set connected_to(sim_set group, const sim_set *knows)
 {
     for (sim_set before = 0; group != before;) {
         before = group;
-        for (sim_id id = 1; id <= SIM_NODES_MAX; id++)
+        for (size_t id = 1; id <= SIM_NODES_MAX; id++)
             group |= knows[id] & group ? knows[id] : 0;
     }
     return group;
@@ -69,8 +69,10 @@ static uint32_t group_strangers(log_import *import, log_facts cluster)
                      import->result.servers[first].name, import->result.servers[other].name);
         }
     }
-    for (log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++)
+    for (log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         fact->piece = groups[fact->server];
+        fact->kind = fact->kind == FACT_CLUSTER ? FACT_REMOVED : fact->kind;
+    }
     return n + 1;
 }
 
@@ -82,7 +84,8 @@ typedef struct lifetime {
     log_fact *last_start; /* its latest restart that may have been without data */
     log_fact *next_birth; /* no start before this one is both unvisited and without data */
     const log_fact
-        *known; /* the newest election when it lost its data, until it sees a leader */
+        *known;   /* the newest election when it lost its data, until it sees a leader */
+    bool has_run; /* in this generation, so a further start is a restart */
 } lifetime;
 
 static bool is_birth(const log_fact *fact)
@@ -125,12 +128,8 @@ static bool begin_generation(lifetime *lives, size_t n, const log_fact *birth, u
         log_fact *first = precedes(life->begin, birth) ? boundary_of(life, birth) : life->begin;
         if (first) {
             first->piece = number;
-            *life = (lifetime){first,
-                               first > life->next ? first : life->next,
-                               life->end,
-                               NULL,
-                               life->next_birth,
-                               NULL};
+            *life = (lifetime){first, first > life->next ? first : life->next, life->end,
+                               .next_birth = life->next_birth, .has_run = first < life->next};
         }
     }
     return balance > 0;
@@ -155,26 +154,26 @@ static uint32_t group_generations(log_import *import, log_facts cluster)
     for (log_facts history = {0}; log_next_server(cluster, &history);)
         if (history.at->server)
             lives[n++] = (lifetime){history.at, history.at, history.at + history.n,
-                                    NULL,       history.at, NULL};
+                                    .next_birth = history.at};
     for (lifetime *life; (life = earliest(lives, n));) {
         log_fact *fact = life->next++;
-        if (fact->kind == FACT_START && fact != life->begin && newest &&
+        if (fact->kind == FACT_START && life->has_run && newest &&
             (is_birth(fact) || (!fact->has_term && !life->known))) {
             life->last_start = fact;
             life->known = is_birth(fact) ? newest : NULL;
         }
+        life->has_run |= fact->kind <= FACT_STOP;
         if (!fact->has_term || (fact->kind != FACT_LEADER && fact->kind != FACT_SEES_LEADER))
             continue;
         const log_fact *old = life->known, *birth = life->last_start;
-        const bool won_again =
-            old && fact->term <= old->term &&
-            (fact->kind == FACT_LEADER ||
-             (n == 1 && (fact->term < old->term || fact->peer != old->peer)));
+        const bool won_again = old && fact->term <= old->term &&
+                               (fact->kind == FACT_LEADER || fact->term < old->term ||
+                                fact->peer != (old->peer ? old->peer : old->server));
         if (won_again && begin_generation(lives, n, birth, generation + 1)) {
             if (!generation++ && !import->clusters_n)
                 log_warn(import,
-                         "The servers start again without their data at %s. The new cluster is "
-                         "judged separately.",
+                         "Servers start again without their data at %s. The new cluster is "
+                         "judged separately. If the old one still runs, this is a split brain.",
                          log_place(import, birth));
             newest = NULL;
         }

@@ -24,9 +24,11 @@ typedef struct server {
     uint32_t vote, seen_leader;
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
     const log_fact *role_source, *term_source, *stop;
+    const log_fact *urged; /* its latest TimeoutNow, which starts an election without a timer */
     const log_fact *previous, *next; /* in its own log */
     uint64_t input, input_us;        /* its latest deliver or timer */
     const char *reason;              /* for the end of its leadership */
+    bool wins;                       /* its own log has a won election */
     bool has_term, campaign_open;    /* open: it has not yet entered the campaign's term */
 } server;
 
@@ -109,6 +111,9 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
 static bool can_be_in(const narrator *n, uint32_t id, uint64_t term)
 {
     const server *s = &n->servers[id];
+    if (id != n->w.fact->server && s->role == LEADER && s->next &&
+        s->next->at_us - n->w.fact->at_us < LOG_SECOND)
+        return false; /* it is about to log the end of its leadership itself */
     return !s->stop && term >= s->term &&
            (!s->next || term <= s->next->next_term || (s->has_term && term == s->term) ||
             s->next->kind == FACT_START);
@@ -159,6 +164,9 @@ static void find_leading(narrator *n, const log_fact *fact)
     server *s = &n->servers[fact->server];
     if (s->role != UNKNOWN || (fact->has_term && !can_be_in(n, fact->server, fact->term)))
         return;
+    if (n->leader && n->leader != fact->server &&
+        !(n->w.import->distinct[n->leader] & sim_one((sim_id)fact->server)))
+        return; /* the known leader may be this server under another name */
     s->has_term = false;
     if (fact->has_term)
         enter_term(n, fact->server, fact->term);
@@ -291,6 +299,8 @@ static void tell_message(narrator *n, const log_fact *fact)
                           .term_known = fact->has_term || (hands_over && s->has_term)});
     if (fact->kind == FACT_SENDS && hands_over)
         n->servers[fact->server].reason = handed_over;
+    else if (hands_over)
+        n->servers[fact->server].urged = fact;
 }
 
 /* ---- observations ---- */
@@ -317,7 +327,8 @@ static bool is_credible(const narrator *n, const log_fact *fact)
     const bool logs_before =
         named->previous && fact->at_us - named->previous->at_us < n->skew_us;
     const bool logs_after = named->next && named->next->at_us - fact->at_us < n->skew_us;
-    if (named->role == UNKNOWN ? n->leader && logs_after : named->next || logs_before)
+    if (named->role == UNKNOWN ? logs_after && (n->leader || named->wins)
+                               : named->next || logs_before)
         return false; /* its own log would show the election */
     if (fact->peer == n->former_leader && n->servers[fact->server].seen_leader != n->leader)
         return false;
@@ -344,7 +355,7 @@ static void see_leader(narrator *n, const log_fact *fact)
         s->next && s->next->kind == FACT_FOLLOWER && s->next->term == fact->term;
     if (other && fact->has_term && !announces && can_be_in(n, fact->server, fact->term))
         follow_in(n, fact->server, fact->term);
-    if (!other && s->role == LEADER && (!fact->has_term || fact->term == s->term))
+    if (!other && (!fact->has_term || (s->role == LEADER && fact->term == s->term)))
         return;
     note(n, fact, "leader", "sees \1 as leader");
     if (fact->has_term)
@@ -407,6 +418,8 @@ static void tell(narrator *n, const log_fact *fact)
             event_state_leader(&n->w, 0);
         break;
     case FACT_TIMEOUT:
+        if (s->urged && fact->at_us - s->urged->at_us <= REACTION_US)
+            break;
         begin_input(n, "timer", id, 0);
         event_text(&n->w, "timer", "election");
         break;
@@ -520,6 +533,7 @@ static void prepare(narrator *n, log_facts cluster, sim_set voters)
         server *s = &n->servers[(--fact)->server];
         fact->after = s->next ? (uint32_t)(s->next - fact) : 0;
         s->next = fact;
+        s->wins |= fact->kind == FACT_LEADER;
         if (fact->kind == FACT_LEADER && fact->has_term)
             *key_value(&n->winners, fact->server, fact->term, 0) = 1;
     }
@@ -532,7 +546,7 @@ static void tell_cluster(narrator *n, log_facts cluster, bool has_section)
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         n->servers[fact->server].previous = fact;
         n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
-        if (!fact->server || fact->kind == FACT_CLUSTER)
+        if (!fact->server)
             continue;
         if (fact->at_us > n->until_us)
             break;

@@ -122,7 +122,9 @@ void log_order_histories(log_import *import);
 void log_separate_clusters(log_import *import);
 /* log_doubts.c: removes contradictions that rest on an uncertain identity. */
 void log_remove_doubts(log_import *import, log_facts cluster);
-/* log_clocks.c: the order between servers. */
+/* log_clocks.c: corrects at_us, given the causes in `after`. */
+void log_shift_clocks(log_import *import, log_facts cluster);
+/* log_causes.c: the order between servers. */
 void log_order_cluster(log_import *import, log_facts cluster);
 /* log_events.c: the recording. */
 bool log_write_recording(log_import *import);

@@ -2,7 +2,7 @@
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 
-enum { AMBIGUITIES_SHOWN = 3 };
+enum { AMBIGUITIES_SHOWN = 3, UUID_BYTES = 36 };
 
 typedef struct node {
     uint32_t root;
@@ -138,6 +138,9 @@ static void name_nodes(census *c)
     }
     for (sim_id id = 1; id <= c->n; id++) {
         const log_stream *stream = c->nodes[id].stream;
+        const char *uuid = choices[id][NAME_ID], *address = choices[id][NAME_ADDRESS];
+        if (uuid && address && strlen(uuid) >= UUID_BYTES && strlen(address) < UUID_BYTES)
+            choices[id][NAME_ID] = address;
         if (!stream)
             continue;
         const log_part *part = &import->parts[stream->part];

@@ -296,6 +296,7 @@ static void assign_servers(log_labels *labels)
     bool *claimed = sim_alloc(import->facts.n + 1);
     const log_fact *first = NULL, *last = NULL;
     size_t lines = 0;
+    bool matters = false;
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
         fact->server = fact->kind == FACT_NEW_CLUSTER
                            ? 0
@@ -306,8 +307,14 @@ static void assign_servers(log_labels *labels)
         lines += !last || last->line != fact->line || last->part != fact->part;
         first = first ? first : fact;
         last = fact;
+        matters |= fact->kind <= FACT_START && fact->kind != FACT_LEADING;
     }
-    if (first)
+    if (first && !matters)
+        log_warn(import,
+                 "Left out: %zu line%s about connections or problems, such as %s. In a file of "
+                 "several servers, a line must name its own.",
+                 lines, sim_plural(lines), log_place(import, first));
+    else if (first)
         log_warn(import,
                  "The server of %zu line%s is ambiguous, such as %s: the file mixes several "
                  "servers. Such lines are left out. "

@@ -153,12 +153,22 @@ static bool flatten(log_line *line, json_log *record)
     return true;
 }
 
+/* Pasted JSON records may have lost the newlines between them. */
+static size_t first_record(log_span raw)
+{
+    for (const char *at = raw.at; (at = memchr(at, '}', after(raw, at).len));) {
+        log_span rest = after(raw, ++at);
+        if (rest.len && *at == ' ')
+            rest = after(rest, at + 1);
+        if (rest.len > 2 && memcmp(rest.at, "{\"", 2) == 0 && (rest.at == at || *raw.at == '{'))
+            return (size_t)(rest.at - raw.at);
+    }
+    return raw.len;
+}
+
 size_t log_line_read(log_line *line, log_span raw)
 {
-    const size_t first = raw.len && *raw.at == '{' ? json_log_length(raw) : 0;
-    const log_span rest = trimmed(after(raw, raw.at + first));
-    if (first && rest.len && *rest.at == '{')
-        raw.len = (size_t)(rest.at - raw.at);
+    raw.len = first_record(raw);
     sim_arena_clear(&line->arena);
     line->host = line->program = line->process = (log_span){"", 0};
     line->outer_time = line->json_time = line->host;

@@ -172,6 +172,13 @@ static uint32_t part_of_line(log_import *import, log_stamp stamp, bool starts)
     if (!old || (starts && old->stopped) ||
         (stamp.form <= old->latest.form &&
          log_stamp_near(stamp, old->latest.us) <= old->latest.us - LOG_SECOND)) {
+        /* A banner without stamps belongs to the process that starts below it. */
+        log_fact *facts = import->facts.at;
+        for (size_t i = import->facts.n;
+             i && facts[i - 1].part == *number && facts[i - 1].kind == FACT_SELF &&
+             !facts[i - 1].stamp.form;
+             i--)
+            facts[i - 1].part = import->parts_n + 1;
         *number = ++import->parts_n;
         import->parts = sim_grow(import->parts, &import->parts_capacity, *number + 1,
                                  sizeof *import->parts);
@@ -351,17 +358,27 @@ static void keep_sample(log_import *import, format_state *state)
         (log_sample){file->name, shortened(import, line->text), file->lines};
 }
 
+static bool is_raft_line(const log_format *format, log_span text)
+{
+    text.len = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
+    for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
+        if (rule->only_marks && log_pattern_match(rule->pattern, text, 0) != LOG_NO_MATCH)
+            return true;
+    return !format->has_raft_lines;
+}
+
 static const char faster_patterns[] = "begin a pattern with literal text, and avoid .* at its "
                                       "start and nested repeats like (a+)+";
 
-static bool apply_format(log_import *import, uint8_t number)
+/* `text` is the line without its prefixes, also during the second attempt. */
+static bool apply_format(log_import *import, uint8_t number, log_span text)
 {
     log_matcher *m = import->matcher;
     const log_format *format = import->options.formats[number];
     format_state *state = &m->formats[number];
-    bool used = false, understood = false, is_raft = !format->has_raft_lines;
+    bool used = false, understood = false, too_expensive = false;
     for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++) {
-        if (rule->literal && rule->literal_in != m->serial)
+        if (rule->only_marks || (rule->literal && rule->literal_in != m->serial))
             continue;
         const log_outcome outcome = apply_rule(import, rule, number, &used);
         if (outcome == LOG_TOO_EXPENSIVE && !format->built_in)
@@ -370,18 +387,19 @@ static bool apply_format(log_import *import, uint8_t number)
                               ": this pattern exceeds the limit of %d steps on %s:%" PRIu64,
                               format->path, rule->line, LOG_PATTERN_STEPS_MAX,
                               current_file(import)->name, current_file(import)->lines);
-        understood |= outcome == LOG_MATCH && !rule->only_marks;
-        is_raft |= outcome != LOG_NO_MATCH;
+        understood |= outcome == LOG_MATCH;
+        too_expensive |= outcome == LOG_TOO_EXPENSIVE;
     }
     /* What looks like a collector's prefix may be a part of the user's own format. */
     if (!understood && !format->built_in && m->line.text.len != m->line.whole.len) {
         m->line.text = m->line.whole;
         keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
-        return apply_format(import, number);
+        return apply_format(import, number, text);
     }
+    m->line.text = text;
     state->tally.used += used;
     state->tally.without_event += understood && !used;
-    if (is_raft && !understood && !used)
+    if (!understood && !used && (too_expensive || is_raft_line(format, m->line.text)))
         keep_sample(import, state);
     return true;
 }
@@ -416,7 +434,7 @@ static bool examine(log_import *import, log_span rest)
         for (uint32_t f = 0; f < import->options.formats_n && m->line.text.len; f++)
             if ((m->formats[f].keyword_in == m->serial ||
                  !import->options.formats[f]->keywords.n) &&
-                !apply_format(import, (uint8_t)f))
+                !apply_format(import, (uint8_t)f, m->line.text))
                 return false;
     }
     if (import->facts.n > LOG_FACTS_MAX || import->labels.n > LOG_FACTS_MAX)

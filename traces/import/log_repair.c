@@ -157,7 +157,7 @@ static bool is_newest_first(const log_import *import, log_facts file)
         *previous = i + 1;
     }
     key_table_free(&latest);
-    return back > 2 * forward;
+    return back > 2 * forward && (back > 2 || file.at[file.n - 1].at_us < file.at[0].at_us);
 }
 
 /* The facts of one line keep their order. */

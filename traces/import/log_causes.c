@@ -1,0 +1,211 @@
+/* log_causes.c - merges the servers' histories so that every cause precedes its effect.
+ *
+ * Raft orders some lines of different logs: a vote follows its request, and a leader is seen
+ * after it has won. These pairs correct the clocks, and then decide where drift or stamps of
+ * whole seconds would give a wrong order. */
+#include "sim/base/memory.h"
+#include "traces/import/log_facts.h"
+
+#include <stdlib.h>
+
+#define JITTER_US (LOG_SECOND / 20)
+enum { NEIGHBORS_MAX = 64 };
+
+typedef struct causes {
+    log_facts all, histories[LOG_SERVER_SLOTS];
+    uint32_t n; /* the highest server */
+    key_table
+        firsts; /* by kind, server, peer and term: 1 + the position of the first such fact */
+} causes;
+
+/* ---- causes that a term identifies ---- */
+
+static uint32_t *first_of(causes *c, uint8_t kind, uint32_t server, uint32_t peer,
+                          uint64_t term)
+{
+    return key_value(&c->firsts, kind, server << 8 | peer, term);
+}
+
+static void index_causes(causes *c)
+{
+    for (uint32_t i = (uint32_t)c->all.n; i; i--) {
+        const log_fact *fact = &c->all.at[i - 1];
+        const uint8_t kind = fact->kind;
+        if (fact->has_term && !fact->pre &&
+            (kind == FACT_CANDIDATE || kind == FACT_CAMPAIGN || kind == FACT_LEADER ||
+             kind == FACT_ASKS || kind == FACT_GRANTS || kind == FACT_REFUSES))
+            *first_of(c, kind, fact->server, fact->peer, fact->term) = i;
+    }
+}
+
+static uint32_t campaign_of(causes *c, uint32_t server, uint64_t term)
+{
+    const uint32_t candidate = *first_of(c, FACT_CANDIDATE, server, 0, term);
+    return candidate ? candidate : *first_of(c, FACT_CAMPAIGN, server, 0, term);
+}
+
+/* The kind of the peer's fact that causes this one, or FACT_REMOVED. */
+static uint8_t kind_of_cause(const log_fact *fact)
+{
+    if (fact->peer == fact->server)
+        return FACT_REMOVED;
+    switch (fact->kind) {
+    case FACT_GRANTS:
+    case FACT_REFUSES:
+    case FACT_IGNORES:
+        return FACT_ASKS;
+    case FACT_GRANTED_BY:
+        return FACT_GRANTS;
+    case FACT_REFUSED_BY:
+        return FACT_REFUSES;
+    case FACT_SEES_LEADER:
+        return FACT_LEADER;
+    case FACT_RECEIVES:
+        if (strcmp(fact->text, "AppendEntries") == 0)
+            return FACT_LEADER;
+        return strcmp(fact->text, "RequestVote") == 0 ? FACT_ASKS : FACT_SENDS;
+    default:
+        return FACT_REMOVED;
+    }
+}
+
+static uint32_t certain_cause(causes *c, const log_fact *fact)
+{
+    const uint8_t kind = kind_of_cause(fact);
+    if (!fact->has_term || fact->pre || kind == FACT_REMOVED)
+        return 0;
+    const uint32_t cause =
+        *first_of(c, kind, fact->peer, kind == FACT_LEADER ? 0 : fact->server, fact->term);
+    return !cause && kind == FACT_ASKS ? campaign_of(c, fact->peer, fact->term) : cause;
+}
+
+typedef struct election {
+    uint64_t term;
+    uint32_t position;
+} election;
+
+static int by_term(const void *a, const void *b)
+{
+    const election *x = a, *y = b;
+    return x->term != y->term ? LOG_COMPARE(x->term, y->term)
+                              : LOG_COMPARE(x->position, y->position);
+}
+
+/* Two majorities share a voter, so a term is won after the previous winner began its campaign.
+ * That winner may still learn of its victory later. */
+static void chain_elections(causes *c)
+{
+    election *won = sim_alloc(c->all.n * sizeof *won);
+    size_t n = 0;
+    for (uint32_t i = 0; i < c->all.n; i++) {
+        const log_fact *fact = &c->all.at[i];
+        if (fact->kind == FACT_LEADER &&
+            *first_of(c, FACT_LEADER, fact->server, 0, fact->term) == i + 1)
+            won[n++] = (election){fact->term, i};
+    }
+    qsort(won, n, sizeof *won, by_term);
+    for (size_t i = 1; i < n; i++) {
+        const log_fact *old = &c->all.at[won[i - 1].position];
+        log_fact *fact = &c->all.at[won[i].position];
+        const uint32_t campaign = campaign_of(c, old->server, old->term);
+        const bool won_late =
+            campaign && c->all.at[campaign - 1].at_us + JITTER_US < old->at_us;
+        if (old->term < fact->term && old->server != fact->server)
+            fact->after = won_late ? campaign : won[i - 1].position + 1;
+    }
+    free(won);
+}
+
+/* ---- causes that only the time identifies ---- */
+
+/* Pre-votes repeat within a term, and some lines have no term. Their cause is the nearest
+ * fitting fact of the peer, and of equally near ones the first that has caused nothing yet. */
+static uint32_t probable_cause(causes *c, const log_fact *fact)
+{
+    const uint8_t kind = kind_of_cause(fact);
+    const log_facts peer = c->histories[fact->peer];
+    if (kind == FACT_REMOVED || !peer.n || !fact->stamp.form)
+        return 0;
+    size_t low = 0;
+    for (size_t high = peer.n; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (peer.at[middle].at_us < fact->at_us)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    log_fact *best = NULL;
+    int64_t best_distance = fact->stamp.whole_seconds ? 2 * LOG_SECOND : 2 * JITTER_US;
+    for (size_t i = low > NEIGHBORS_MAX ? low - NEIGHBORS_MAX : 0;
+         i < peer.n && i < low + NEIGHBORS_MAX; i++) {
+        log_fact *other = &peer.at[i];
+        const int64_t distance = 2 * llabs(other->at_us - fact->at_us) + other->has_caused;
+        if (other->kind == kind && other->pre == fact->pre && distance < best_distance &&
+            (kind == FACT_LEADER || other->peer == fact->server) &&
+            (!other->has_term || !fact->has_term || other->term == fact->term)) {
+            best = other;
+            best_distance = distance;
+        }
+    }
+    if (!best)
+        return 0;
+    best->has_caused = kind != FACT_LEADER;
+    return (uint32_t)(best - c->all.at) + 1;
+}
+
+/* ---- the merge ---- */
+
+static bool precedes(const log_fact *a, const log_fact *b)
+{
+    if (a->at_us != b->at_us)
+        return a->at_us < b->at_us;
+    if (a->part != b->part && a->nearby_term != b->nearby_term)
+        return a->nearby_term < b->nearby_term;
+    return a->order < b->order;
+}
+
+static bool waits(const causes *c, const log_fact *fact)
+{
+    const log_fact *cause = fact->after ? &c->all.at[fact->after - 1] : NULL;
+    return cause && cause >= c->histories[cause->server].at;
+}
+
+/* The earliest history whose next fact does not wait for its cause. Causes in contradictory
+ * logs can form a cycle, and then time alone decides. */
+static log_facts *next_history(causes *c)
+{
+    log_facts *best = NULL;
+    bool best_waits = true;
+    for (log_facts *history = c->histories; history <= c->histories + c->n; history++) {
+        if (!history->n)
+            continue;
+        const bool it_waits = waits(c, history->at);
+        if (!best || (it_waits == best_waits ? precedes(history->at, best->at) : best_waits)) {
+            best = history;
+            best_waits = it_waits;
+        }
+    }
+    return c->histories[0].n ? c->histories : best; /* the cluster's title */
+}
+
+void log_order_cluster(log_import *import, log_facts cluster)
+{
+    causes *c = sim_alloc(sizeof *c);
+    log_fact *const end = cluster.at + cluster.n;
+    c->all = cluster;
+    for (log_facts history = {0}; log_next_server(cluster, &history);)
+        c->histories[c->n = history.at->server] = history;
+    index_causes(c);
+    for (log_fact *fact = cluster.at; fact < end; fact++)
+        fact->after = certain_cause(c, fact);
+    chain_elections(c);
+    log_shift_clocks(import, cluster);
+    for (log_fact *fact = cluster.at; fact < end; fact++)
+        fact->after = fact->after ? fact->after : probable_cause(c, fact);
+    uint64_t order = 0;
+    for (log_facts *history; (history = next_history(c)); history->n--)
+        history->at++->order = order++;
+    log_sort(&cluster, log_by_order);
+    key_table_free(&c->firsts);
+    free(c);
+}
