@@ -160,7 +160,7 @@ def limits_are_named(t):
 
 @test
 def odd_long_lines_do_not_end_the_import(t):
-    odd = "raft: 1 " * 4000 + "\nraft: " + "}" * 15000 + " " * 15000 + "\n"
+    odd = "raft/ INFO 1 " * 2400 + "\nraft: " + "}" * 15000 + " " * 15000 + "\n"
     expect_leaders(imported(t, t.write("odd.log", odd * 10 + text_of(LINES))), LEADERS)
 
 

@@ -197,6 +197,15 @@ static log_stamp better(log_stamp own, log_stamp outer)
     return 2 * outer.form + outer.has_zone > 2 * own.form + own.has_zone ? outer : own;
 }
 
+/* A quick test that saves most searches for a second stamp. */
+static bool has_early_clock(log_span text)
+{
+    for (size_t i = 0; i + 3 < text.len && i / 2 < STAMP_COLUMN_MAX; i++)
+        if (text.at[i] == ':' && text.at[i + 3] == ':')
+            return true;
+    return false;
+}
+
 static log_stamp stamp_in_groups(log_line *line, const log_pattern *match)
 {
     const log_span ms = log_pattern_group(match, "ms");
@@ -212,6 +221,8 @@ log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *mes
     *message = line->text;
     for (int i = 0; i < 2 && !field.form; i++) { /* an unknown collector may add a stamp */
         log_span where;
+        if (best.form && !has_early_clock(*message))
+            break;
         const log_stamp own = log_stamp_find(line->stamp, *message, &where);
         const bool leads = where.at - message->at <= STAMP_COLUMN_MAX;
         if (!own.form || (best.form && !leads))

@@ -17,6 +17,7 @@ enum {
     QUOTE_BYTES_MAX = 300,
     CLOCK_EVERY_BYTES = 32 << 10, /* of examined lines */
     PATTERN_US_PER_BYTE = 2,      /* that patterns may take on average */
+    LINE_BYTES_EXTRA = 500,       /* so that short lines pass on a slow machine */
     PATTERN_EXCESS_US_MAX = 2000000,
     REPEAT_US = 10000000, /* within which only the first and the last repeat are kept */
 };
@@ -418,14 +419,16 @@ static bool is_fast_enough(log_import *import)
     return m->excess_us < PATTERN_EXCESS_US_MAX ||
            log_refuse(
                import, faster_patterns,
-               "%s:%" PRIu64 ": the format's patterns exceed the limit of %d seconds per MB",
+               "%s:%" PRIu64
+               ": the format's patterns exceed the limit of %d s per MB plus 1 ms per line",
                current_file(import)->name, current_file(import)->lines, PATTERN_US_PER_BYTE);
 }
 
 static bool examine(log_import *import, log_span rest)
 {
     log_matcher *m = import->matcher;
-    m->examined_bytes += (int64_t)rest.len;
+    m->examined_bytes += (int64_t)rest.len + LINE_BYTES_EXTRA;
+    m->scanned_bytes += LINE_BYTES_EXTRA;
     for (size_t len; rest.len; rest = (log_span){rest.at + len, rest.len - len}) {
         len = log_line_read(&m->line, rest);
         import->result.lines += len < rest.len;
