@@ -204,6 +204,7 @@ typedef struct sim_client {
     sim_id asked;            /* by the open request, last */
     sim_id leader;           /* whom to ask first; 0: nobody known */
     uint32_t hops;           /* redirects followed since it tried by itself */
+    uint32_t misses;         /* retries in a row that went past a running leader */
     sim_us again;            /* when it tries again in timed mode; SIM_US_MAX: never */
     uint64_t queued_seq;     /* of its record in the schedule; 0: none */
 } sim_client;

@@ -91,6 +91,18 @@ static sim_id choose_node(const sim *t, const sim_client *c)
     return (sim_id)(c->asked ? c->asked : 1);
 }
 
+/* An isolated member may also redirect to a former leader forever, which sets the rotation
+ * back each time.  After two rounds without reaching the newest leader, the client asks it. */
+static sim_id choose_for_retry(const sim *t, sim_client *c)
+{
+    const sim_node *newest = NULL;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        if (n->view.role == SIM_LEADER && (!newest || n->view.term > newest->view.term))
+            newest = n;
+    c->misses = newest && newest->id != c->asked ? c->misses + 1 : 0;
+    return newest && c->misses > 2 * t->nodes ? newest->id : choose_node(t, c);
+}
+
 static void queue_client(sim *t, sim_client *c)
 {
     if (!t->timed || c->queued_seq || c->again == SIM_US_MAX)
@@ -139,7 +151,7 @@ bool sim_client_due(sim *t, const sim_scheduled *e)
     c->again = SIM_US_MAX;
     c->leader = 0; /* it did not answer */
     c->hops = 0;
-    attempt(t, c, choose_node(t, c), t->command);
+    attempt(t, c, choose_for_retry(t, c), t->command);
     return true;
 }
 
@@ -162,7 +174,7 @@ static void read_report(sim *t, const sim_report *r)
         c->session = r->session; /* 0: it expired, the next request opens another */
         c->serial++;
         c->leader = r->node;
-        c->hops = 0;
+        c->hops = c->misses = 0;
         c->again = SIM_US_MAX;
         c->queued_seq = 0;
         if (++c->waiting.first != c->waiting.last)

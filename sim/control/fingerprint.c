@@ -228,7 +228,7 @@ static void fold_clients(hasher *h)
     for (size_t i = 0; i < t->clients_n; i++) {
         const sim_client *c = &t->clients[i];
         SIM_FOLD(&h->hash, c->session, c->serial, c->asked, c->leader, c->hops, c->again,
-                 c->waiting.last - c->waiting.first);
+                 c->misses, c->waiting.last - c->waiting.first);
         if (c->queued_seq)
             add_planned(h, c->again, c->queued_seq, i);
     }

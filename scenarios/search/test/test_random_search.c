@@ -80,6 +80,9 @@ static const struct {
      "cluster 3\npreset elected n3\nremove n1\nsettle\nremove n3\nsettle\n"
      "skew n1 -1h\n" WRITE,
      VERDICT_PASSED, 0},
+    {"an isolated member redirects to a former leader",
+     "cluster 5\npreset elected n1\nisolate n1 n2\nstep_down n1\nelect n3\nskew n2 -1h\n" WRITE,
+     VERDICT_PASSED, 0},
     {"a transfer yields to a change",
      SPARE "isolate n4\nadd n4\ntransfer n1 -> n2 as probe\nrepeat 50\n"
            "  propose n1 \"add 1\"\n  advance 4ms\nend\nawait probe ok within 1s\n",
