@@ -47,6 +47,12 @@ def the_adapter_keeps_the_librarys_contract(t):
             cluster 3; preset elected n1; isolate n1; hold persisted n1; propose n1 "add 1"
             elect n2; heal; hold disk n1; heartbeat n2; settle; expect n1 last 2@3
             release persisted n1; expect n1 commit 1; release disk n1; expect n1 commit 2""",
+        "promotion_precedes_the_commit_that_counts_it": """
+            cluster 4; spare n5; preset elected n3; snapshot n3; add n5; settle
+            propose n3 "add 1" as one; settle only n3 n4 n5; expect one ok""",
+        "first_configuration_is_not_sent": """
+            cluster 2; timeout n1; settle until n1 leader; drop all
+            inject n2 -> n1 AppendEntriesReply ok no prev 0; settle; expect n2 last 1@1""",
         "non_voter_keeps_its_timer": """
             cluster 2; learner n3; preset elected n1; hold disk n3; promote n3; settle; isolate n3
             timeout n3; release disk n3; await n3 candidate within 1s""",

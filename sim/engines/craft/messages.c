@@ -66,13 +66,15 @@ static message *new_message(server *s, uint8_t type, const struct raft_message *
 static void send_append(server *s, const struct raft_message *m)
 {
     const struct raft_append_entries *a = &m->append_entries;
-    message *out = new_message(s, APPEND, m, a->term, a->n_entries * sizeof(sim_entry));
+    /* Every server has the first configuration, which has no index in the simulator. */
+    const unsigned skip = a->prev_log_index == 0 && a->n_entries > 0;
+    const unsigned n = a->n_entries - skip;
+    message *out = new_message(s, APPEND, m, a->term, n * sizeof(sim_entry));
     out->point = (sim_entry_id){less(a->prev_log_index), less(a->prev_log_term)};
     out->index = less(a->leader_commit);
-    out->n = a->n_entries;
-    if (out->n)
-        memcpy(out->entries, craft_entries_out(s, a->entries, out->n),
-               out->n * sizeof(sim_entry));
+    out->n = n;
+    if (n)
+        memcpy(out->entries, craft_entries_out(s, a->entries + skip, n), n * sizeof(sim_entry));
 }
 
 static void send_snapshot(server *s, const struct raft_message *m)

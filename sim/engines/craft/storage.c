@@ -103,6 +103,11 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     const sim_entry *out = craft_entries_out(s, entries, n);
     sim_outbox_append(&s->out, s->next - 1, out, n);
     place_change(s, s->next - 1, out, n);
+    if (s->raft.state == RAFT_LEADER && out->kind == SIM_ENTRY_CONFIG) {
+        /* A commit later in this call already counts the new voters. */
+        sim_outbox_members(&s->out, &craft_config_of(out)->members, s->next - 1);
+        sim_outbox_end(&s->out, SIM_LEADER, s->config.id, less(s->raft.commit_index));
+    }
     s->next += n;
     request->cb = done;
     s->appends =
