@@ -63,6 +63,12 @@ def a_saved_role_and_a_leader_in_voted_for_are_not_accused(t):
 
 
 @test
+def a_snapshot_may_be_saved_with_the_next_write(t):
+    _, result = judge_variant(t, replaced(layout(2025), ("image}\n\tr.save()", "image}")))
+    check(result["safe"] > 50, result)
+
+
+@test
 def a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
     printed = new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x").expect(0)
     t.write("x/engine", "old")

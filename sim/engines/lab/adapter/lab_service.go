@@ -16,6 +16,7 @@ type service struct {
 	delivered uint64        // the same entry's index in the log
 	commit    uint64
 	snapshot  *wavetank.Snapshot // where the solution's log starts
+	saved     *wavetank.Snapshot // in the persister, at the last answer
 	offered   *wavetank.Snapshot // given to Snapshot in this call
 }
 
@@ -66,6 +67,9 @@ func (s *server) applySnapshot(term, index int, data []byte) {
 	if !s.raft.IsValid() || !s.raft.MethodByName(confirm).IsValid() ||
 		invoke(s.raft, confirm, term, index, data)[0].Bool() {
 		s.applied = append(s.applied, application{index: index, snapshot: known})
+		if known.Last.Index > s.snapshot.Last.Index {
+			s.snapshot = known
+		}
 	}
 }
 
@@ -119,7 +123,13 @@ func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 	}
 	data := fmt.Sprintf("%s up to %v", taken.Data, taken.Last)
 	snapshots[data], s.offered = taken, taken
+	before := len(readEntries(s.raft, solution.Log))
 	s.finish(spawn("Snapshot", func() { invoke(s.raft, "Snapshot", taken.Last.Index, []byte(data)) }))
-	s.clock.RunUntil(pollMax, func() bool { return s.savedSnapshot() == taken })
+	// A solution may shorten its log now and save the snapshot with its next write.
+	if s.clock.RunUntil(pollMax, func() bool {
+		return s.savedSnapshot() == taken || len(readEntries(s.raft, solution.Log)) < before
+	}) {
+		s.snapshot = taken
+	}
 	return nil
 }

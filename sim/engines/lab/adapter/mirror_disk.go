@@ -101,10 +101,11 @@ func (s *server) readLog(base wavetank.EntryID) []entry {
 
 func (s *server) reportLog(a *wavetank.Answer) {
 	d := s.disk
-	if saved := s.savedSnapshot(); saved != nil {
-		s.snapshot = saved
-	} else if d.base.Index > 0 {
+	saved := s.savedSnapshot()
+	if saved == nil && (s.saved != nil || s.snapshot.Last.Index < d.base.Index) {
 		s.fail("the persister has lost its snapshot\neach Save must pass the current snapshot again")
+	} else if saved != s.saved {
+		s.snapshot, s.saved = saved, saved
 	}
 	base := s.snapshot.Last
 	log := s.readLog(base)
@@ -112,14 +113,14 @@ func (s *server) reportLog(a *wavetank.Answer) {
 		return
 	}
 	if base.Index > d.base.Index {
-		if s.snapshot == s.offered {
+		if s.snapshot == s.offered && s.offered == saved {
 			a.Compact(base)
 			d.log, d.base = d.log[base.Index-d.base.Index:], base
 		} else if d.entryAt(base.Index).term != base.Term {
 			a.Install(s.snapshot)
 			d.log, d.base = nil, base
 		}
-		// Otherwise the log already leads up to the received snapshot, which only commits it.
+		// Otherwise the log already leads up to a received or unsaved snapshot, and is kept.
 		s.commit = max(s.commit, base.Index)
 	}
 	s.offered = nil

@@ -21,7 +21,7 @@ var roles = []role{
 	{"currentTerm", isNumber, `cur.*term term (my|latest|server|node|raft)term|term(id|num.*)`},
 	{"votedFor", isNumber, `vote?d?for.* voted?(to|id|candidate.*)?|myvote .*voted?for.*`},
 	{"log", isLog, `logs? (log)?entr(ies|ys) .*log.* .*`},
-	{"Entry.Term", isNumber, `term .*term.*`},
+	{"Entry.Term", isNumber, `term (command|entry|log)term .*term.*`},
 	{"Entry.Command", isInterface, `command|cmd .*`},
 	{"Entry.Index", isNumber, `(log|entry)?(index|idx)`},
 	{"RequestVote", nil, `.*vote.*`},
@@ -92,7 +92,7 @@ func element(t types.Type) types.Type {
 
 func isLog(t types.Type) bool {
 	entry := element(t)
-	if entry == nil || matches(`.*\.(applymsg|clientend)`, entry.String()) {
+	if entry == nil || matches(`.*\.clientend`, entry.String()) {
 		return false
 	}
 	return isInterface(entry) || len(fields(entry, isInterface)) > 0
