@@ -91,7 +91,7 @@ def must_show(output, shown, what):
 def type_in(command, shown):
     needs(command)
     code, output = paste(command)
-    fails = re.search(r"^failed|^found |: error:", shown, re.M)
+    fails = re.search(r"^failed|^found |^safety |: error:", shown, re.M)
     assert bool(code) == bool(fails), f"{command}\nexit code {code}\n{output}"
     must_show(output, shown, command)
 
@@ -107,7 +107,7 @@ def follow(page):
         found = blocks(file.read())
     folder = tempfile.TemporaryDirectory(prefix="follow-")  # as long as this runs
     os.chdir(folder.name)
-    for there in ("scenarios", "docs"):
+    for there in ("scenarios", "docs", "tests"):
         os.symlink(os.path.join(ROOT, there), there)
     os.mkdir("build")
     os.symlink(PROGRAM, "build/wavetank")
