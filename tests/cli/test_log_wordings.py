@@ -6,7 +6,6 @@ shut down. Then the last follower was killed.
 """
 
 import json
-import re
 from collections import defaultdict
 from pathlib import Path
 
@@ -102,16 +101,24 @@ def every_pattern_matches_a_line(t):
 
 @test
 def a_new_wording_is_shown_as_not_understood(t):
-    for name, known, new in (
-        ("etcd-3-text", "became leader", "was crowned"),
-        ("etcd-3-json", "became leader", "was crowned"),
-        ("etcd-2-journal", "became leader", "was crowned"),
-        ("hashicorp-1.7", "election won", "was crowned"),
-        ("hashicorp-json", "election won", "was crowned"),
-        ("kraft-4", "transition to Leader", "was crowned"),
+    for name, known in (
+        ("etcd-3-text", "became leader"),
+        ("etcd-3-json", "became leader"),
+        ("etcd-2-journal", "became leader"),
+        ("hashicorp-1.7", "election won"),
+        ("hashicorp-json", "election won"),
+        ("kraft-4", "transition to Leader"),
     ):
-        t.write("new.log", re.sub(known, new, files_of(name)[0].read_text()))
-        t.wavetank("import", "new.log").expect(0, out=new, not_out=" 0 not understood")
+        t.write("new.log", files_of(name)[0].read_text().replace(known, "was crowned"))
+        t.wavetank("import", "new.log").expect(0, out="was crowned", not_out=" 0 not understood")
+
+
+@test
+def long_repetitive_lines_stay_within_the_limit_for_patterns(t):
+    pieces = ("raft: 1 ", "raft: election won: ", "raft: vote granted: from= ")
+    noise = "".join(piece * (32000 // len(piece)) + "\n" for piece in pieces)
+    t.write("long.log", noise * 4 + files_of("hashicorp-1.7")[0].read_text())
+    t.wavetank("import", "long.log").expect(0, out="leader of term 3")
 
 
 main()
