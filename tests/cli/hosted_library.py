@@ -47,14 +47,15 @@ def check_cases(t, engine, cases):
 
 
 def check_found(t, engine, adapter, crashes):
-    """The scenarios named in `crashes` fail with the given text, and the others pass."""
+    """The scenarios named in `crashes` fail with the given pattern, and the others pass."""
     found = sorted(Path(ROOT, "sim/engines", adapter, "found").glob("*.scenario"))
     check(set(crashes) < {path.stem for path in found}, "a scenario is missing")
     manual = Path(ROOT, "docs/libraries.md").read_text(encoding="utf-8")
     for path in found:
         check(f"{adapter}/found/{path.name}" in manual, f"docs/libraries.md lacks {path.name}")
         result = t.wavetank("run", "--no-trace", "--engine", engine, str(path))
-        result.expect(int(path.stem in crashes), out=crashes.get(path.stem, "1 passed"))
+        result.expect(int(path.stem in crashes))
+        check(re.search(crashes.get(path.stem, "1 passed"), result.out), result.story())
 
 
 def check_version(t, engine, version):

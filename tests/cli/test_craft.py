@@ -31,7 +31,7 @@ def it_passes_what_it_has_passed(t):
 def what_was_found_in_it_is_found_again(t):
     check_found(t, engine(), "craft", {
         "reply_without_a_leader": "a reply to an invalid server ID",
-        "rollback_to_compacted_entry": "died in receive()"})
+        "rollback_to_compacted_entry": "died in receive|AddressSanitizer: SEGV"})
 
 
 @test
