@@ -4,94 +4,55 @@ import subprocess
 from pathlib import Path
 
 from harness import PROGRAM, ROOT, Skipped, check, main, test
+from hosted_library import check_cases, check_found, pass_list
 
 ADAPTER = Path(ROOT, "sim/engines/hashicorp")
 ENGINE = Path(PROGRAM).parent / "engines/hashicorp"
 
 
-def hashicorp(t, *args, env=None):
+def engine():
     if not ENGINE.exists():
         raise Skipped("./tools/engines has not built it")
-    return t.wavetank(*args, "--engine", str(ENGINE), env=env)
+    return str(ENGINE)
 
 
 @test
 def every_call_works_and_the_version_is_the_librarys(t):
     version = re.findall(r"hashicorp/raft v(\S+)", (ADAPTER / "go.mod").read_text())[0]
-    hashicorp(t, "check").expect(0, out=[f"hashicorp {version}:", " 0 wrong"])
+    t.wavetank("check", "--engine", engine()).expect(0, out=[f"hashicorp {version}:", " 0 wrong"])
 
 
 @test
 def the_listed_scenarios_pass(t):
-    names = re.findall(r"^\w.*", (ADAPTER / "passes.txt").read_text(), re.MULTILINE)
-    paths = [f"{ROOT}/scenarios/{name}.scenario" for name in names]
-    hashicorp(t, "run", "--quiet", "--no-trace", *paths).expect(0, not_out="not applicable")
+    paths = pass_list(t, engine(), "sim/engines/hashicorp/passes.txt")
+    t.wavetank("run", "--no-trace", "--engine", engine(), *paths).expect(
+        0, not_out="not applicable")
 
 
 @test
 def the_findings_are_found_again(t):
-    found = [str(path) for path in ADAPTER.glob("found/*.scenario")]
-    hashicorp(t, "run", "--no-trace", *found).expect(0, out=f"{len(found)} passed, 0 failed")
+    check_found(t, engine(), "hashicorp", {})
 
 
 @test
-def a_round_trip_may_take_longer_than_a_heartbeat(t):
-    t.scenario("slow.scenario", """
-cluster 3
-option latency 35ms
-preset elected n1
-propose n1 "add 1"
-advance 2s
-expect n1 leader term 1 and all state "1"
-""")
-    hashicorp(t, "run", "slow.scenario").expect(0, out="1 passed")
-
-
-@test
-def one_heartbeat_outlasts_the_longest_backoff(t):
-    t.scenario("backoff.scenario", """
-cluster 3
-preset elected n1
-crash n3
-propose n1 "add 1"
-advance 2s
-restart n3
-heartbeat n1
-settle
-expect n3 state "1"
-""")
-    hashicorp(t, "run", "backoff.scenario").expect(0, out="1 passed")
-
-
-@test
-def a_reply_from_before_a_restart_fits_no_call(t):
-    t.scenario("restart.scenario", """
-cluster 2
-timeout n1
-deliver n1 -> n2
-hold n2 -> n1
-crash n1
-restart n1
-timeout n1
-release n2 -> n1
-deliver n2 -> n1 RequestVoteReply
-expect n1 candidate term 2
-""")
-    hashicorp(t, "run", "restart.scenario").expect(0, out="1 passed")
-
-
-@test
-def a_leader_can_stop_while_it_transfers_to_an_unreachable_server(t):
-    t.scenario("transfer.scenario", """
-cluster 3
-isolate n3
-elect n1
-transfer n1 -> n3
-crash n1
-restart n1
-expect n1 follower
-""")
-    hashicorp(t, "run", "transfer.scenario").expect(0, out="1 passed")
+def the_adapter_times_and_ends_the_librarys_calls(t):
+    check_cases(t, engine(), {
+        "round_trip_is_longer_than_a_heartbeat": """
+            cluster 3; option latency 35ms; preset elected n1; propose n1 "add 1"; advance 2s
+            expect all state "1" and n1 leader term 1""",
+        "one_heartbeat_outlasts_the_longest_backoff": """
+            cluster 3; preset elected n1; crash n3; propose n1 "add 1"; advance 2s; restart n3
+            heartbeat n1; settle; expect n3 applied 2""",
+        "reply_from_before_a_restart_fits_no_call": """
+            cluster 2; timeout n1; deliver n1 -> n2; hold n2 -> n1; crash n1; restart n1
+            timeout n1; release n2 -> n1; deliver n2 -> n1; expect n1 candidate term 2""",
+        "leader_stops_during_a_transfer": """
+            cluster 3; isolate n3; elect n1; transfer n1 -> n3; crash n1; restart n1
+            expect n1 follower""",
+        "deposed_leader_refuses_its_reads": """
+            cluster 3; preset elected n1; isolate n1; read n1 "get" as answer
+            await answer refused no_leader_yet within 1s""",
+    })
 
 
 @test
@@ -103,7 +64,8 @@ shutdown n1
 advance 3s
 restart n1
 """)
-    hashicorp(t, "run", "logs.scenario", env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
+    t.wavetank("run", "--engine", engine(), "logs.scenario",
+               env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
     logs = {path.name: path.read_text() for path in Path(t.path("logs")).iterdir()}
     check(sorted(logs) == ["n1.log", "n2.log", "n3.log"], sorted(logs))
     log = logs["n1.log"]

@@ -119,6 +119,7 @@ func (s *server) Read(ticket uint64, _ bool) error {
 
 func (s *server) advanceReads(a *wavetank.Answer) {
 	commit := s.raft.CommitIndex()
+	_, leader := s.raft.LeaderWithID()
 	waiting := s.reads[:0]
 	for _, r := range s.reads {
 		if r.index == 0 && s.store.termAt(commit) == s.raft.CurrentTerm() {
@@ -130,6 +131,8 @@ func (s *server) advanceReads(a *wavetank.Answer) {
 			a.Ready(r.ticket, r.index)
 		case s.leads():
 			waiting = append(waiting, r)
+		case leader == "":
+			a.Refuse(r.ticket, wavetank.NoLeaderYet)
 		default:
 			a.Refuse(r.ticket, wavetank.NotLeader)
 		}
