@@ -1,13 +1,15 @@
 """test_import.py - the options, report, limits and format files of `wavetank import`."""
 
 import os
+import pty
 import re
 import shlex
+import subprocess
 import textwrap
 from datetime import timedelta
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import PROGRAM, ROOT, check, main, test
 from invented_logs import (
     OUT,
     START,
@@ -65,7 +67,14 @@ def four_lines_say_why_it_waits(t):
 
 @test
 def a_handover_is_no_timeout(t):
-    texts = ["a became leader at term 4", "a sends MsgTimeoutNow to b", "b [term 4] received MsgTimeoutNow from a", "b is starting a new election at term 4", "b became candidate at term 5", "b became leader at term 5"]
+    texts = [
+        "a became leader at term 4",
+        "a sends MsgTimeoutNow to b",
+        "b [term 4] received MsgTimeoutNow from a",
+        "b is starting a new election at term 4",
+        "b became candidate at term 5",
+        "b became leader at term 5",
+    ]
     t.write("all.log", text_of(Line(START, 0, x) for x in texts))
     t.wavetank("import", "all.log").expect(0, out="a handed over its leadership to b")
     check('"timer"' not in t.read(OUT), "a timer fires")
@@ -73,10 +82,16 @@ def a_handover_is_no_timeout(t):
 
 @test
 def a_leader_in_office_has_its_complaints_listed(t):
-    texts = ["failed to contact: server-id=b time=1s", "failed to contact: server-id=c time=1s", "pipelining replication: peer=c"]
+    texts = [
+        "failed to contact: server-id=b time=1s",
+        "failed to contact: server-id=c time=1s",
+        "pipelining replication: peer=c",
+    ]
     t.write("a.log", text_of(Line(START + timedelta(seconds=1), 0, x) for x in texts))
     t.write("b.log", text_of([Line(START, 1, "entering candidate state: term=9")]))
-    t.wavetank("import", "a.log", "b.log").expect(0, out=["a was leader", "a: cannot reach b"], not_out=["reach c", "no leader"])
+    t.wavetank("import", "a.log", "b.log").expect(
+        0, out=["a was leader", "a: cannot reach b"], not_out=["reach c", "no leader"]
+    )
 
 
 @test
@@ -138,6 +153,23 @@ def log_text_stays_text(t):
     t.wavetank("render", OUT).expect(0)
     pictures = [x.read_text("utf-8") for x in Path(t.folder).rglob("*.svg")]
     check(pictures and "<script" not in "".join(pictures), "markup in a picture")
+
+
+@test
+def a_terminal_shows_progress(t):
+    screen, terminal = pty.openpty()
+    with subprocess.Popen(
+        [PROGRAM, "import", "-q", "-"],
+        cwd=t.folder,
+        env=t.environment(),
+        stdin=subprocess.PIPE,
+        stderr=terminal,
+    ) as process:
+        os.close(terminal)
+        shown = os.read(screen, 100)
+        process.communicate(text_of(LINES).encode())
+    os.close(screen)
+    check(shown.startswith(b"reading the logs") and process.returncode == 0, shown)
 
 
 @test

@@ -147,6 +147,13 @@ def a_term_may_fall_only_with_a_restart(t):
 
 
 @test
+def a_new_process_may_have_lost_its_last_term(t):
+    text = "Mar  1 10:00:01 box etcd[7]: a became candidate at term 7\n"
+    text += "Mar  1 10:00:09 box etcd[8]: a became follower at term 6\n"
+    check("not judged" in imported(t, "-", stdin=text)["warnings"][0], "no warning")
+
+
+@test
 def a_cluster_that_is_made_again_is_judged_separately(t):
     lines, leaders = [], []
     for seed in (1, 5):

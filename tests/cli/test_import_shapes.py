@@ -105,6 +105,14 @@ def a_cut_line_invents_no_server_and_no_term(t):
 
 
 @test
+def a_paste_may_end_with_a_repeated_pre_vote(t):
+    begins = "INFO a became pre-candidate at term 3"
+    asks = "INFO a [logterm: 3, index: 9] sent MsgPreVote request to b at term 3"
+    report = imported(t, "-", stdin=f"{begins}\n{asks}\n{begins}")
+    check(report["lines"]["used"] == 3, report)
+
+
+@test
 def the_newest_line_may_come_first(t):
     for style in (plain, journald):
         expect_leaders(imported(t, t.write("all.log", text_of(LINES[::-1], style))), LEADERS)

@@ -112,7 +112,7 @@ static int read_log(const char *path, log_import *import, reading *r)
     if (problem == Z_ERRNO)
         return CMD_SYSTEM;
     if (problem != Z_OK)
-        log_warn(import, "%s is %s gzip file. Its end is missing from the recording.", name,
+        log_warn(import, "%s is %s gzip file. Lines may be missing or wrong.", name,
                  problem == Z_BUF_ERROR ? "a truncated" : "a damaged");
     return taken ? CMD_OK : CMD_USAGE;
 }

@@ -16,7 +16,8 @@ typedef struct event_writer {
     const log_fact *fact; /* the source of the next events */
     uint64_t seq, at_us, cause;
     int64_t earliest_us; /* a fact from before the period is shown at this time */
-    bool muted;          /* nothing is written */
+    uint32_t sections;
+    bool muted; /* nothing is written */
 } event_writer;
 
 /* Writes the header to the import's result. voters: 0 if they are unknown. */

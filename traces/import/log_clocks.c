@@ -74,9 +74,9 @@ static int64_t nearest_zone(int64_t shift)
 
 /* A report of a new leader without a term may belong to any election of that leader. Each
  * pairing suggests a shift for the one of the two servers that is not placed yet. */
-static void add_guesses(clocks *c, sim_id observer, sim_id leader, sim_id placed)
+static void add_guesses(clocks *c, sim_id witness, sim_id leader, sim_id placed)
 {
-    const log_facts reports = c->histories[observer], wins = c->histories[leader];
+    const log_facts reports = c->histories[witness], wins = c->histories[leader];
     uint32_t known = 0, n = 0;
     for (const log_fact *report = reports.at;
          report < reports.at + reports.n && n < REPORTS_MAX; report++) {

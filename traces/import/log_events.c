@@ -2,12 +2,10 @@
  *
  * A message that arrived was sent, whether or not the sender's log shows it. Such events have a
  * witness. They change a server's state only where its own log does not say otherwise. */
-#include "sim/base/memory.h"
-#include "traces/import/event_writer.h"
+#include "traces/import/log_events.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 enum { SENTENCE_BYTES = 400, UNTIMED_LINE_US = 1000, REACTION_US = 5000 };
 typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
@@ -41,14 +39,12 @@ typedef struct message {
 } message;
 
 typedef struct narrator {
-    event_writer w;
+    event_writer *w;
+    const log_setting *setting;
     server servers[LOG_SERVER_SLOTS];
     key_table
         messages; /* the latest of each kind: 2 * the seq of its send + 1 once it arrived */
     key_table winners; /* by server and term: its leadership is in its own log, or was told */
-    int64_t since_us, until_us;
-    int64_t skew_us; /* that may remain between two corrected clocks */
-    uint32_t sections;
     uint32_t leader, former_leader; /* the latest, and the one before it */
 } narrator;
 
@@ -57,16 +53,16 @@ typedef struct narrator {
 static void begin(narrator *n, const char *kind, uint32_t id)
 {
     const server *s = &n->servers[id];
-    n->w.cause = n->w.at_us - s->input_us <= REACTION_US ? s->input : 0;
-    event_begin(&n->w, kind, id);
+    n->w->cause = n->w->at_us - s->input_us <= REACTION_US ? s->input : 0;
+    event_begin(n->w, kind, id);
 }
 
 static void begin_input(narrator *n, const char *kind, uint32_t id, uint64_t cause)
 {
-    n->w.cause = cause;
-    event_begin(&n->w, kind, id);
-    n->servers[id].input = n->w.muted ? 0 : n->w.seq;
-    n->servers[id].input_us = n->w.at_us;
+    n->w->cause = cause;
+    event_begin(n->w, kind, id);
+    n->servers[id].input = n->w->muted ? 0 : n->w->seq;
+    n->servers[id].input_us = n->w->at_us;
 }
 
 /* False: it was in that term already. */
@@ -76,11 +72,11 @@ static bool enter_term(narrator *n, uint32_t id, uint64_t term)
     if (s->has_term && s->term == term)
         return false;
     begin(n, "term", id);
-    event_number(&n->w, "to", term);
+    event_number(n->w, "to", term);
     s->term = term;
     s->has_term = true;
     s->vote = 0;
-    s->term_source = n->w.fact;
+    s->term_source = n->w->fact;
     return true;
 }
 
@@ -94,13 +90,13 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
 {
     server *s = &n->servers[id];
     begin(n, "role", id);
-    event_text(&n->w, "to", role_names[to]);
-    event_text(&n->w, "why", !*why && s->role == LEADER && s->reason ? s->reason : why);
-    event_text(&n->w, "term_known", s->has_term ? "" : "no");
+    event_text(n->w, "to", role_names[to]);
+    event_text(n->w, "why", !*why && s->role == LEADER && s->reason ? s->reason : why);
+    event_text(n->w, "term_known", s->has_term ? "" : "no");
     if (to != LEADER && (to != FOLLOWER || s->role == LEADER))
-        event_state_leader(&n->w, 0);
+        event_state_leader(n->w, 0);
     s->role = to;
-    s->role_source = n->w.fact;
+    s->role_source = n->w->fact;
     s->reason = NULL;
     s->campaign_open = false;
     if (to == LEADER)
@@ -111,8 +107,8 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
 static bool can_be_in(const narrator *n, uint32_t id, uint64_t term)
 {
     const server *s = &n->servers[id];
-    if (id != n->w.fact->server && s->role == LEADER && s->next &&
-        s->next->at_us - n->w.fact->at_us < LOG_SECOND)
+    if (id != n->w->fact->server && s->role == LEADER && s->next &&
+        s->next->at_us - n->w->fact->at_us < LOG_SECOND)
         return false; /* it is about to log the end of its leadership itself */
     return !s->stop && term >= s->term &&
            (!s->next || term <= s->next->next_term || (s->has_term && term == s->term) ||
@@ -132,8 +128,8 @@ static void vote(narrator *n, uint32_t id, uint32_t candidate)
         return;
     s->vote = candidate;
     begin(n, "vote", id);
-    event_node(&n->w, "candidate", candidate);
-    event_number(&n->w, "term", s->term);
+    event_node(n->w, "candidate", candidate);
+    event_number(n->w, "term", s->term);
 }
 
 static void tell_role(narrator *n, const log_fact *fact, role to)
@@ -165,7 +161,7 @@ static void find_leading(narrator *n, const log_fact *fact)
     if (s->role != UNKNOWN || (fact->has_term && !can_be_in(n, fact->server, fact->term)))
         return;
     if (n->leader && n->leader != fact->server &&
-        !(n->w.import->distinct[n->leader] & sim_one((sim_id)fact->server)))
+        !(n->w->import->distinct[n->leader] & sim_one((sim_id)fact->server)))
         return; /* the known leader may be this server under another name */
     s->has_term = false;
     if (fact->has_term)
@@ -177,9 +173,9 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
 {
     server *s = &n->servers[fact->server];
     begin_input(n, "restart", fact->server, 0);
-    event_text(&n->w, "how", has_term && !fact->term && s->term ? "wiped" : "");
+    event_text(n->w, "how", has_term && !fact->term && s->term ? "wiped" : "");
     if (has_term)
-        event_state_term(&n->w, fact->term);
+        event_state_term(n->w, fact->term);
     *s = (server){FOLLOWER,
                   has_term ? fact->term : 0,
                   .voters = s->voters,
@@ -193,7 +189,7 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
 static void stop(narrator *n, const log_fact *fact)
 {
     begin_input(n, "crash", fact->server, 0);
-    event_text(&n->w, "how", *fact->text ? fact->text : "shutdown");
+    event_text(n->w, "how", *fact->text ? fact->text : "shutdown");
     n->servers[fact->server].stop = fact;
 }
 
@@ -201,7 +197,7 @@ static void stop(narrator *n, const log_fact *fact)
 
 static uint32_t *latest(narrator *n, message m)
 {
-    const char *type = log_text(n->w.import, m.type, strlen(m.type));
+    const char *type = log_text(n->w->import, m.type, strlen(m.type));
     const uint64_t route = m.from << 16 | m.to << 8 | (m.granted && *m.granted == 'y');
     return key_value(&n->messages, route, (uintptr_t)type, m.term);
 }
@@ -215,16 +211,16 @@ static bool is_in_flight(narrator *n, message m)
 static void send(narrator *n, message m)
 {
     begin(n, "send", m.from);
-    event_number(&n->w, "id", n->w.seq);
-    event_node(&n->w, "to", m.to);
-    event_text(&n->w, "type", m.type);
+    event_number(n->w, "id", n->w->seq);
+    event_node(n->w, "to", m.to);
+    event_text(n->w, "type", m.type);
     if (m.term)
-        event_number(&n->w, "term", m.term);
-    event_text(&n->w, "term_known", m.term_known ? "" : "no");
-    event_text(&n->w, "granted", trace_or_empty(m.granted));
-    event_text(&n->w, "why", trace_or_empty(m.why));
-    if (!n->w.muted)
-        *latest(n, m) = 2 * (uint32_t)n->w.seq;
+        event_number(n->w, "term", m.term);
+    event_text(n->w, "term_known", m.term_known ? "" : "no");
+    event_text(n->w, "granted", trace_or_empty(m.granted));
+    event_text(n->w, "why", trace_or_empty(m.why));
+    if (!n->w->muted)
+        *latest(n, m) = 2 * (uint32_t)n->w->seq;
 }
 
 static void arrive(narrator *n, message m)
@@ -233,8 +229,8 @@ static void arrive(narrator *n, message m)
         send(n, m);
     uint32_t *state = latest(n, m);
     begin_input(n, "deliver", m.to, *state / 2);
-    event_number(&n->w, "id", *state / 2);
-    *state |= !n->w.muted;
+    event_number(n->w, "id", *state / 2);
+    *state |= !n->w->muted;
 }
 
 /* A line without a term refers to the candidate's latest campaign. */
@@ -263,7 +259,7 @@ static void answer(narrator *n, const log_fact *fact, message request)
     if (!once || *latest(n, request) % 2 == 0) {
         arrive(n, request);
         if (fact->kind == FACT_IGNORES)
-            event_text(&n->w, "ignored", *fact->text ? fact->text : "no reason is logged");
+            event_text(n->w, "ignored", *fact->text ? fact->text : "no reason is logged");
     }
     if (once && *reply.granted == 'y' && can_be_in(n, request.to, fact->term)) {
         follow_in(n, request.to, fact->term);
@@ -311,11 +307,11 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
     char text[SENTENCE_BYTES];
     (void)snprintf(text, sizeof text, "%s%s%s", sentence, *sentence && *fact->text ? ": " : "",
                    fact->text);
-    n->w.cause = 0;
-    event_begin(&n->w, "note", fact->server);
-    event_text(&n->w, "text", text);
-    event_text(&n->w, "observed", observed);
-    event_node(&n->w, "peer", fact->peer);
+    n->w->cause = 0;
+    event_begin(n->w, "note", fact->server);
+    event_text(n->w, "text", text);
+    event_text(n->w, "observed", observed);
+    event_node(n->w, "peer", fact->peer);
 }
 
 /* A report without a term may be stale, or may use another word for the known leader. */
@@ -325,14 +321,15 @@ static bool is_credible(const narrator *n, const log_fact *fact)
     if (fact->has_term || fact->peer == n->leader)
         return true;
     const bool logs_before =
-        named->previous && fact->at_us - named->previous->at_us < n->skew_us;
-    const bool logs_after = named->next && named->next->at_us - fact->at_us < n->skew_us;
+        named->previous && fact->at_us - named->previous->at_us < n->setting->skew_us;
+    const bool logs_after =
+        named->next && named->next->at_us - fact->at_us < n->setting->skew_us;
     if (named->role == UNKNOWN ? logs_after && (n->leader || named->wins)
                                : named->next || logs_before)
         return false; /* its own log would show the election */
     if (fact->peer == n->former_leader && n->servers[fact->server].seen_leader != n->leader)
         return false;
-    return !n->leader || n->w.import->distinct[n->leader] & sim_one((sim_id)fact->peer);
+    return !n->leader || n->w->import->distinct[n->leader] & sim_one((sim_id)fact->peer);
 }
 
 static void see_leader(narrator *n, const log_fact *fact)
@@ -359,9 +356,9 @@ static void see_leader(narrator *n, const log_fact *fact)
         return;
     note(n, fact, "leader", "sees \1 as leader");
     if (fact->has_term)
-        event_number(&n->w, "term", fact->term);
+        event_number(n->w, "term", fact->term);
     if (other && s->role != LEADER && (!fact->has_term || fact->term >= s->term))
-        event_state_leader(&n->w, fact->peer);
+        event_state_leader(n->w, fact->peer);
 }
 
 static void tell(narrator *n, const log_fact *fact)
@@ -415,13 +412,13 @@ static void tell(narrator *n, const log_fact *fact)
         note(n, fact, "no_leader",
              fact->peer && fact->peer != id ? "has lost its leader \1" : "has no leader");
         if (s->role != LEADER)
-            event_state_leader(&n->w, 0);
+            event_state_leader(n->w, 0);
         break;
     case FACT_TIMEOUT:
         if (s->urged && fact->at_us - s->urged->at_us <= REACTION_US)
             break;
         begin_input(n, "timer", id, 0);
-        event_text(&n->w, "timer", "election");
+        event_text(n->w, "timer", "election");
         break;
     case FACT_ASKS:
         s->campaign = fact->has_term ? fact->term : s->campaign;
@@ -468,7 +465,7 @@ static void tell(narrator *n, const log_fact *fact)
     case FACT_MEMBERS:
         if (fact->voters != s->voters) {
             begin(n, "config", id);
-            event_nodes(&n->w, "members", s->voters = fact->voters);
+            event_nodes(n->w, "members", s->voters = fact->voters);
         }
         break;
     default:
@@ -482,15 +479,15 @@ static void recall_server(narrator *n, uint32_t id)
 {
     server *s = &n->servers[id];
     if (s->stop) {
-        stop(n, n->w.fact = s->stop);
+        stop(n, n->w->fact = s->stop);
         return;
     }
-    n->w.fact = s->term_source;
+    n->w->fact = s->term_source;
     if (s->has_term) {
         s->has_term = false;
         enter_term(n, id, s->term);
     }
-    n->w.fact = s->role_source;
+    n->w->fact = s->role_source;
     if (s->role != UNKNOWN)
         take_role(n, id, s->role, s->role == LEADER ? already_leader : "");
 }
@@ -501,7 +498,7 @@ static void recall_state(narrator *n)
 {
     const server *leader = &n->servers[n->leader];
     recall_server(n, n->leader);
-    for (uint32_t id = 1; id <= n->w.import->result.servers_n; id++) {
+    for (uint32_t id = 1; id <= n->w->import->result.servers_n; id++) {
         server *s = &n->servers[id];
         if (s == leader)
             continue;
@@ -515,20 +512,17 @@ static void recall_state(narrator *n)
 static void begin_section(narrator *n, const log_fact *first)
 {
     char title[32];
-    (void)snprintf(title, sizeof title, "Cluster %" PRIu32, ++n->sections);
+    (void)snprintf(title, sizeof title, "Cluster %" PRIu32, ++n->w->sections);
     begin_input(n, "section", 0, 0);
-    event_text(&n->w, "title",
+    event_text(n->w, "title",
                first->kind == FACT_NEW_CLUSTER && *first->text ? first->text : title);
 }
 
 /* Links each server's facts through `after`, and notes the leaders that have their own line. */
-static void prepare(narrator *n, log_facts cluster, sim_set voters)
+static void prepare(narrator *n, log_facts cluster)
 {
-    key_table_free(&n->messages);
-    key_table_free(&n->winners);
-    n->leader = n->former_leader = 0;
     for (size_t id = 0; id < LOG_SERVER_SLOTS; id++)
-        n->servers[id] = (server){.voters = voters};
+        n->servers[id] = (server){.voters = n->setting->voters};
     for (log_fact *fact = cluster.at + cluster.n; fact > cluster.at;) {
         server *s = &n->servers[(--fact)->server];
         fact->after = s->next ? (uint32_t)(s->next - fact) : 0;
@@ -539,108 +533,40 @@ static void prepare(narrator *n, log_facts cluster, sim_set voters)
     }
 }
 
-static void tell_cluster(narrator *n, log_facts cluster, bool has_section)
+static void tell_period(narrator *n, log_facts cluster)
 {
     int64_t now_us = INT64_MIN;
-    n->w.muted = true;
+    n->w->muted = true;
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         n->servers[fact->server].previous = fact;
         n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
         if (!fact->server)
             continue;
-        if (fact->at_us > n->until_us)
+        if (fact->at_us > n->setting->until_us)
             break;
-        if (n->w.muted && fact->at_us >= n->since_us) {
-            n->w.muted = false;
-            n->w.fact = fact;
-            if (has_section)
+        if (n->w->muted && fact->at_us >= n->setting->since_us) {
+            n->w->muted = false;
+            n->w->fact = fact;
+            if (n->setting->has_sections)
                 begin_section(n, cluster.at);
             recall_state(n);
-            now_us = now_us == INT64_MIN ? fact->at_us : n->since_us;
+            now_us = now_us == INT64_MIN ? fact->at_us : n->setting->since_us;
         }
-        if (!n->w.muted && fact->at_us > now_us)
-            n->w.at_us += (uint64_t)(fact->at_us - now_us);
-        if (!n->w.import->stamp_form)
-            n->w.at_us += UNTIMED_LINE_US;
+        if (!n->w->muted && fact->at_us > now_us)
+            n->w->at_us += (uint64_t)(fact->at_us - now_us);
+        if (!n->w->import->stamp_form)
+            n->w->at_us += UNTIMED_LINE_US;
         now_us = fact->at_us > now_us ? fact->at_us : now_us;
-        n->w.fact = fact;
+        n->w->fact = fact;
         tell(n, fact);
     }
 }
 
-/* A bound without a date is the first such time in the logs, or else the nearest. */
-static int64_t bound_us(const log_import *import, log_stamp bound, int64_t first_us,
-                        int64_t last_us)
+void log_tell_cluster(event_writer *writer, const log_setting *setting, log_facts cluster)
 {
-    const int64_t zone_us =
-        LOG_MINUTE * (bound.has_zone ? bound.zone_minutes : import->options.zone_minutes);
-    const int64_t span_us =
-        last_us - first_us < LOG_DAY || bound.form != STAMP_TIME ? last_us - first_us : LOG_DAY;
-    return log_stamp_near(log_stamp_reduce(bound, import->stamp_form),
-                          first_us + span_us / 2 + zone_us) -
-           zone_us;
-}
-
-static void choose_period(narrator *n, const log_import *import)
-{
-    const log_options *options = &import->options;
-    int64_t first_us = INT64_MAX, last_us = INT64_MIN;
-    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
-         fact++) {
-        first_us = fact->at_us < first_us ? fact->at_us : first_us;
-        last_us = fact->at_us > last_us ? fact->at_us : last_us;
-    }
-    n->since_us =
-        options->since.form ? bound_us(import, options->since, first_us, last_us) : INT64_MIN;
-    first_us = n->since_us > first_us ? n->since_us : first_us;
-    n->until_us =
-        options->until.form ? bound_us(import, options->until, first_us, last_us) : INT64_MAX;
-}
-
-/* A list of voters would mislead if one of them may also appear as another node. */
-static sim_set first_voters(const log_import *import, int64_t since_us)
-{
-    sim_set voters = 0, ambiguous = 0;
-    for (sim_id id = 0; (id = sim_next(import->logged, id));)
-        ambiguous |= ~import->distinct[id] & ~import->logged;
-    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
-        if (fact->voters & ambiguous)
-            fact->kind = FACT_REMOVED;
-        if (fact->kind == FACT_MEMBERS && (!voters || fact->at_us < since_us))
-            voters = fact->voters;
-    }
-    return voters;
-}
-
-bool log_write_recording(log_import *import)
-{
-    const log_facts all = import->facts;
-    const bool has_period = import->options.since.form || import->options.until.form;
-    narrator n = {.skew_us = LOG_MINUTE};
-    for (uint32_t id = 1; id <= import->result.servers_n; id++)
-        n.skew_us += llabs(import->result.servers[id].clock_shift_us);
-    if (has_period && !import->stamp_form)
-        return log_refuse(import, "omit --since and --until",
-                          "the Raft lines have no time stamps");
-    if (all.n) {
-        choose_period(&n, import);
-        const bool several = all.at[0].cluster != all.at[all.n - 1].cluster;
-        const sim_set voters = first_voters(import, n.since_us);
-        n.w = event_writer_open(import, several ? 0 : voters);
-        n.w.earliest_us = n.since_us;
-        for (log_facts cluster = {0}; log_next_cluster(all, &cluster);) {
-            prepare(&n, cluster, several ? 0 : voters);
-            tell_cluster(&n, cluster, several);
-        }
-        event_writer_close(&n.w);
-    }
+    narrator n = {.w = writer, .setting = setting};
+    prepare(&n, cluster);
+    tell_period(&n, cluster);
     key_table_free(&n.messages);
     key_table_free(&n.winners);
-    if (n.w.seq)
-        return true;
-    if (has_period)
-        return log_refuse(
-            import, "without --since and --until, the report shows the period of the logs",
-            "no Raft line lies in this period");
-    return log_refuse(import, "include more of the log", "the Raft lines give no event");
 }

@@ -126,7 +126,7 @@ void log_remove_doubts(log_import *import, log_facts cluster);
 void log_shift_clocks(log_import *import, log_facts cluster);
 /* log_causes.c: the order between servers. */
 void log_order_cluster(log_import *import, log_facts cluster);
-/* log_events.c: the recording. */
+/* log_recording.c: the recording. */
 bool log_write_recording(log_import *import);
 
 #endif

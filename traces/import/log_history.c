@@ -138,8 +138,8 @@ static bool is_certainly_later(const log_import *import, const log_fact *earlier
     const bool has_fraction = later->stamp.form && !later->stamp.whole_seconds;
     if (later->cluster) /* a test may set a term directly */
         return false;
-    return earlier->piece == later->piece && !earlier->guessed_server &&
-           !later->guessed_server &&
+    return earlier->piece == later->piece && earlier->part == later->part &&
+           !earlier->guessed_server && !later->guessed_server &&
            (later->stamp.us > earlier->stamp.us ||
             (later->stamp.us == earlier->stamp.us && !has_fraction &&
              !log_file_of(import, later)->reversed));

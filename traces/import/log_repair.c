@@ -97,7 +97,8 @@ static bool is_cut_term(const log_import *import, const log_fact *fact)
     for (const log_fact *other = import->facts.at; other < import->facts.at + import->facts.n;
          other++) {
         highest = other->term > highest ? other->term : highest;
-        if (other->has_term && other->part == fact->part && other->line < fact->line &&
+        if (other->has_term && !other->pre && other->part == fact->part &&
+            other->line < fact->line &&
             (other->server == fact->server || !other->server || !fact->server))
             own = other->term;
     }
