@@ -342,6 +342,19 @@ static void emit_fallen_term(step *s, uint64_t before)
     emit_term(s, s->n->view.term);
 }
 
+/* A leader that enters a new term without a change of role leads that term, too. */
+static void emit_kept_leadership(step *s, const sim_actions *todo, uint64_t term_before)
+{
+    static const sim_action again = {.kind = SIM_DO_ROLE,
+                                     .from = SIM_LEADER,
+                                     .to = SIM_LEADER,
+                                     .text = "stays leader in a new term"};
+    const sim_view *v = &s->n->view;
+    if (v->role == SIM_LEADER && v->term > term_before && v->term == s->n->reported_term &&
+        !find_action(todo, 0, SIM_DO_ROLE) && !s->t->violation.invariant)
+        do_role(s, &again);
+}
+
 /* A synchronous engine has counted its own disk for the commit at `at`, so its writes become
  * durable first.  False: the disk fails, and the library's call would never have returned. */
 static bool complete_writes(step *s, const sim_actions *todo, uint32_t at)
@@ -421,6 +434,7 @@ SIM_NOINLINE static void carry_out_hosted(sim *t, sim_node *n, sim_event *wrap, 
         if (i < todo->n && !t->violation.invariant)
             do_hosted_action(&s, todo, i);
     }
+    emit_kept_leadership(&s, todo, term);
     if (t->violation.invariant)
         return;
     end_step(t, n, todo, s.cause);

@@ -190,6 +190,12 @@ def elect_breaks_the_tie_that_its_own_timeouts_cause(t):
 
 
 @test
+def a_leader_that_keeps_its_role_in_a_new_term_is_a_second_leader(t):
+    run(t, "stays_leader", f"{ELECTED}elect n2\n").expect(1, out="n1 became leader of term 2")
+    t.wavetank("check", TRACE).expect(1, err="Election Safety")
+
+
+@test
 def check_tries_what_is_declared(t):
     t.wavetank("check", *engine(f"busy {SYNCHRONOUS} no_noop first_configuration")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]

@@ -67,6 +67,8 @@ class Server(main.Server):
             self.newest[message.sender] = position
         if "adopts_old_terms" in VARIANTS and received.term < self.raft.term:
             self.raft.term = received.term
+        if "stays_leader" in VARIANTS and received.term > self.raft.term:
+            self.raft._enter(received.term, self.raft.role)
         if "guards" in VARIANTS and message.type == "RequestVote" and self.raft.leader:
             self.raft.term = received.term
             return
