@@ -206,7 +206,7 @@ def endless_messages_are_stuck(t):
 
 @test
 def a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
-    panic = r"thread 'main' (77) panicked at /home/x/raft.rs:1:2:\nlog is short\n"
+    panic = r"thread 'main' (77) panicked at src/raft.rs:1:2:\nlog is short\n"
     dies = program(t, "dies", PROPOSE, f'os.write(2, b"{panic}"); os._exit(3)')
     options = own(t, a=RESTART, b=ELECTION, c=ELECTION + "snapshot n1\n")
     absent, typo, died, native = judge(t, "./absent", "nativ", dies, "native", *options)
@@ -281,6 +281,13 @@ def what_an_engine_declines_is_not_applicable(t):
     check(counts(result) == (0, 0, 1) and not result["causes"], result)
     for more in ([], ["--seeds", "1..2"], ["--every-order"]):
         t.wavetank("run", "--engine", engine, "own", *more).expect(0, out="1 not applicable")
+
+
+@test
+def a_scenario_that_names_an_engine_applies_to_no_other(t):
+    options = own(t, a="engine mine\n" + ELECTION, b="engine native\ncluster 3\nexpect leader\n")
+    mine, native = judge(t, program(t, "mine"), "native", *options, code=0)
+    check(counts(mine) == (1, 1, 1) and counts(native) == (1, 0, 1), (mine, native))
 
 
 @test

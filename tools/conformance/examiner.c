@@ -93,7 +93,12 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
 static void examine_scenario(examiner *x, const char *path)
 {
     load file;
-    if (load_scenario(&file, path, NULL)) {
+    if (!load_scenario(&file, path, NULL)) { /* syllabus.c has refused other mistakes */
+        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "",
+                                          file.diags.n ? file.diags.at->text : file.error.text);
+    } else if (scenario_config(file.scenario)->engine != sim_engine_used()) {
+        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "", "it names another engine");
+    } else {
         sim_text flat = {0};
         search_verdict verdict;
         scenario_flatten(file.scenario, &flat);
@@ -103,9 +108,6 @@ static void examine_scenario(examiner *x, const char *path)
         if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless)
             probe_progress(x, file.scenario, flat.at, &verdict);
         sim_text_free(&flat);
-    } else { /* it has no mistake with the native engine */
-        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "",
-                                          file.diags.n ? file.diags.at->text : file.error.text);
     }
     load_free(&file);
 }

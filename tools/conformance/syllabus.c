@@ -40,18 +40,30 @@ static void name_scenario(const load_name *name, const char *catalogue, sim_text
     sim_text_free(&source);
 }
 
+/* Only the process of that engine can parse such a scenario. */
+static bool names_engine(const load *file)
+{
+    for (uint32_t i = 0; i < file->diags.n; i++)
+        if (file->diags.at[i].source && search_line_is(file->diags.at[i].source, "engine"))
+            return true;
+    return false;
+}
+
 static int add_scenario(conformance *c, const load_name *name, const char *catalogue)
 {
     load file;
     const bool valid = load_scenario(&file, name->path.at, NULL);
-    const int code = valid ? CMD_OK : load_print_mistakes(&file);
-    if (valid) {
+    const int code = valid || names_engine(&file) ? CMD_OK : load_print_mistakes(&file);
+    if (code == CMD_OK) {
         conformance_scenario *s = &c->scenarios[c->scenarios_n++];
         sim_text_put(&s->path, name->path.at);
         name_scenario(name, catalogue, &s->name);
-        s->commands = (uint32_t)scenario_steps_n(file.scenario);
-        add_features(file.scenario, &s->features);
-        add_features(file.scenario, &c->features);
+        s->commands = valid ? (uint32_t)scenario_steps_n(file.scenario)
+                            : search_count_commands(file.text.at);
+        if (valid) {
+            add_features(file.scenario, &s->features);
+            add_features(file.scenario, &c->features);
+        }
     }
     load_free(&file);
     return code;
