@@ -138,6 +138,13 @@ def no_input_is_overwritten(t):
 
 
 @test
+def an_earlier_recording_is_not_read_as_a_log(t):
+    t.wavetank("import", *write_each(t, LINES), "--out", "earlier").expect(0)
+    expect_leaders(imported(t, "."), LEADERS)
+    t.wavetank("import", "earlier").expect(2, err="not a log")
+
+
+@test
 def log_text_stays_text(t):
     t.write(
         "own.format",

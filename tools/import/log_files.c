@@ -43,9 +43,6 @@ static int add_logs(const char *path, files_list *logs)
     files_error error;
     const bool is_folder = files_is_folder(path);
     int code = CMD_OK;
-    if (files_ends_in(path, ".trace.jsonl"))
-        return cmd_mistake("check, render and replay --step read it as it is",
-                           "import: %s is a trace, not a log", path);
     if (!is_folder)
         files_list_add(&found, path);
     else if (!files_walk(path, "", &found, &error))

@@ -82,6 +82,12 @@ static bool take_all(scanner *s, log_source source, char *chunk)
 {
     size_t len = source.read(source.self, chunk, CHUNK_BYTES);
     sim_decode_error error;
+    static const char header[] = "{\"format\":\"wavetank-trace/";
+    if (len >= strlen(header) && memcmp(chunk, header, strlen(header)) == 0) {
+        log_warn(s->import, "%s is a trace or recording, not a log, and is left out.",
+                 s->file->name);
+        return true;
+    }
     const bool utf16 = sim_text_is_foreign(chunk, len, &error);
     if (utf16 && !strstr(error.text, "UTF-16"))
         return log_refuse(s->import, error.hint, "%s: %s", s->file->name, error.text);
