@@ -62,7 +62,7 @@ def paste(t, printed, count):
 
 def build(t, source, name, *options):
     done = paste(t, new(t, source, name, *options).expect(0), 2)
-    check(done.returncode == 0, done.stderr)
+    check(done.returncode == 0 and "may differ" not in done.stdout, done.stdout + done.stderr)
     return t.path(f"{name}/engine")
 
 
