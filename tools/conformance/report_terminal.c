@@ -182,18 +182,18 @@ static void print_totals(const conformance *c)
     int margin = width_of("engine", 0);
     for (size_t i = 0; i < c->engines_n; i++)
         margin = width_of(c->engines[i].label, margin);
-    printf("%s%*s  %-31s%s%s\n", style("\033[1m"), margin, "", "Scenarios", "Causes",
+    printf("%s%*s  %-26s%s%s\n", style("\033[1m"), margin, "", "Scenarios", "Causes",
            style("\033[0m"));
-    printf("%-*s  run  safe  as expected  n/a    safety  crash  stuck  differs  version\n",
-           margin, "engine");
+    printf("%-*s  run safe as expected n/a  safety crash stuck differs  version\n", margin,
+           "engine");
     for (size_t i = 0; i < c->engines_n; i++) {
         const conformance_engine *e = &c->engines[i];
         const conformance_counts n = conformance_count(c, e, NULL);
-        printf("%s%*s%5zu%6zu%13zu%5zu  ", e->label, margin - width_of(e->label, 0), "", n.ran,
+        printf("%s%*s%5zu%5zu%12zu%4zu ", e->label, margin - width_of(e->label, 0), "", n.ran,
                n.safe, n.of[CLASS_AS_EXPECTED], n.of[CLASS_NOT_APPLICABLE]);
         for (conformance_class grade = CLASS_SAFETY; grade >= CLASS_DIFFERS; grade--) {
             const size_t causes = conformance_causes_in(e, grade);
-            printf("  %s%*zu%s", causes ? color_of(grade) : "",
+            printf(" %s%*zu%s", causes ? color_of(grade) : "",
                    width_of(conformance_class_names[grade], 0), causes, style("\033[0m"));
         }
         printf("%s%s\n", e->version.len ? "  " : "", e->version.at);
