@@ -21,6 +21,10 @@ propose n1 "add 5" as five
 settle
 expect five ok "5"
 expect all term 1
+snapshot n1
+heartbeat n1
+settle
+expect n2 snapshot 2@1
 """
 
 

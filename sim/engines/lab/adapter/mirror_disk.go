@@ -116,11 +116,13 @@ func (s *server) reportLog(a *wavetank.Answer) {
 		if s.snapshot == s.offered && s.offered == saved {
 			a.Compact(base)
 			d.log, d.base = d.log[base.Index-d.base.Index:], base
-		} else if d.entryAt(base.Index).term != base.Term {
+		} else if d.entryAt(base.Index).term != base.Term ||
+			base.Index == d.lastIndex() && base.Index > max(s.commit, s.delivered) {
 			a.Install(s.snapshot)
 			d.log, d.base = nil, base
 		}
-		// Otherwise the log already leads up to a received or unsaved snapshot, and is kept.
+		// Otherwise the simulator keeps the entries: an install would discard acknowledged ones
+		// after the snapshot, or roll the application back.
 		s.commit = max(s.commit, base.Index)
 	}
 	s.offered = nil

@@ -92,7 +92,7 @@ func (r *Raft) RequestVote(in *Request, out *Response) {
 func (r *Raft) AppendEntries(in *Request, out *Response) {
 	if out.Yes = r.isCurrent(in.Term); out.Yes {
 		offered := History{in.PrevIndex, append([]item{{Term: in.PrevTerm}}, in.Entries...), in.Image}
-		if in.LastTerm == in.Term && offered.rank() > r.rank() {
+		if in.LastTerm == in.Term && offered.rank() >= r.rank() {
 			if offered.Base < r.Base {
 				offered = History{r.Base, offered.Log[r.Base-offered.Base:], r.Image}
 			}
