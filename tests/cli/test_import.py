@@ -285,4 +285,14 @@ def own_patterns_match_what_pcre2_matches(t):
         check([x["from"]["time"] for x in report["leaderships"]] == [time], f"{pattern}: {report}")
 
 
+@test
+def paths_and_metrics_with_raft_are_not_examined(t):
+    formats = "".join(x.read_text("utf-8") for x in Path(ROOT, "traces/import/formats").iterdir())
+    keywords = re.findall(r"(?m)^keywords .*\n", formats)
+    t.write("own.format", "".join(keywords) + "match .\n  leader")
+    text = "GET /v1/operator/raft/configuration\n/tmp/kraft/logs\nconsul.raft.apply=1\nA draft.\n"
+    counts = imported(t, "--format", "own.format", "-", stdin=text + "raft: won\n")["lines"]
+    check(counts["used"] == 1, counts)
+
+
 main()
