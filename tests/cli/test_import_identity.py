@@ -43,7 +43,7 @@ def configuration(*servers):
 @test
 def two_leaders_of_a_term_are_a_violation_for_check_only(t):
     log(t, "all.log", "a became leader at term 5", "b became leader at term 5")
-    t.wavetank("import", "all.log").expect(0)
+    t.wavetank("import", "all.log").expect(0, out=["conflict (all.log:1, ", "and all.log:2, "])
     t.wavetank("check", OUT).expect(1, err=["Election Safety", "all.log:2"], not_err="indirect")
 
 
@@ -142,7 +142,8 @@ def a_stale_report_does_not_revive_a_leader(t):
 def a_term_may_fall_only_with_a_restart(t):
     lines = ["a became candidate at term 7", "a became follower at term 6"]
     imported(t, log(t, "a.log", *lines), verdict=1)
-    imported(t, log(t, "a.log", *lines, start("a", 6)))
+    warnings = imported(t, log(t, "a.log", *lines, start("a", 6)))["warnings"]
+    check("restart at a.log:3 has a lower term than a.log:1" in warnings[0], warnings)
     imported(t, log(t, "a.log", "=== RUN   TestSetsTerm", *lines))
 
 

@@ -6,6 +6,8 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "tools/ticker.h"
+#include "traces/judge.h"
+#include "traces/origin.h"
 
 #include <time.h>
 
@@ -124,9 +126,25 @@ static void print_report(const cmd_args *args, const log_result *result, const t
     import_summary_free(&summary);
 }
 
-/* The report is made from the recording, so it agrees with `check` and the timeline. */
-static int write_recording(const cmd_args *args, const log_result *result, const char *path)
+/* A shortened list of leaders would hide a split brain, and no list shows a double vote. */
+static void warn_of_contradiction(log_import *import, const trace *t)
 {
+    trace_judgement judgement;
+    if (trace_judge(t, &judgement))
+        return;
+    sim_text places = {0};
+    trace_origin_text(t, t->events[judgement.found.one_seq - 1].origin, &places);
+    sim_text_put(&places, " and ");
+    trace_origin_text(t, t->events[judgement.found.other_seq - 1].origin, &places);
+    log_warn(import, "Two lines conflict (%s): %s, and %s. Run `check` for the verdict.",
+             places.at, judgement.found.one, judgement.found.other);
+    sim_text_free(&places);
+}
+
+/* The report is made from the recording, so it agrees with `check` and the timeline. */
+static int write_recording(const cmd_args *args, log_import *import, const char *path)
+{
+    const log_result *result = log_import_result(import);
     const sim_text *bytes = &result->recording;
     trace_error error = {0};
     files_error failure;
@@ -137,6 +155,8 @@ static int write_recording(const cmd_args *args, const log_result *result, const
     trace_reader *reader = trace_reader_new(NULL, NULL, &error);
     trace_reader_feed(reader, bytes->at, bytes->len);
     trace *t = trace_reader_finish(reader);
+    if (t)
+        warn_of_contradiction(import, t);
     const bool written = files_write(path, bytes->at, bytes->len, &failure);
     ticker_stop();
     int code = CMD_OK;
@@ -163,7 +183,7 @@ static int import_logs(const cmd_args *args, const log_options *options, const f
     if (code == CMD_SYSTEM)
         cmd_system_failed(error.text);
     else if (done)
-        code = write_recording(args, log_import_result(import), out);
+        code = write_recording(args, import, out);
     else
         code = print_refusal(log_import_result(import));
     log_import_free(import);

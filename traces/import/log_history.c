@@ -154,6 +154,14 @@ static void explain_falling_terms(log_import *import, log_facts history, key_tab
         if (fact->kind == FACT_FOLLOWER && fact->has_term && !fact->term && stated &&
             stated->term)
             fact->kind = FACT_START; /* only a new server is in term 0 */
+        if (fact->kind == FACT_START && fact->term && stated && fact->term < stated->term &&
+            !fact->cluster && !warned) {
+            log_warn(import,
+                     "The restart at %s has a lower term than %s. The server has lost data, or "
+                     "the higher term was not durable yet.",
+                     log_place(import, fact), log_place(import, stated));
+            warned = true;
+        }
         stated = fact->kind == FACT_START ? NULL : stated;
         if (!log_states_term(fact))
             continue;
