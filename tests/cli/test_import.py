@@ -295,4 +295,11 @@ def paths_and_metrics_with_raft_are_not_examined(t):
     check(counts["used"] == 1, counts)
 
 
+@test
+def a_failed_handover_does_not_end_a_leadership(t):
+    text = "a became leader at term 4\na sends MsgTimeoutNow to b\n"
+    text += "a stepped down to follower since quorum is not active\n"
+    t.wavetank("import", "-", stdin=text).expect(0, out="a lost its quorum", not_out="handed")
+
+
 main()

@@ -93,6 +93,8 @@ static void read_leader(succession *s, trace_leadership *l, const trace_event *e
     if (e->kind == SIM_EVENT_SEND && !l->ended &&
         strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0)
         l->handover = e;
+    if (!l->ended && trace_observes(e, SIM_OBSERVED_NO_QUORUM)) /* the handover has failed */
+        l->handover = NULL;
     trace_ending reason = TRACE_STILL_LEADS;
     if (e->kind == SIM_EVENT_CRASH)
         reason = TRACE_STOPPED;
