@@ -98,7 +98,7 @@ def a_leader_in_office_has_its_complaints_listed(t):
 def a_night_of_400_elections_fits_a_page_and_one_picture(t):
     files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
     out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out
-    check(len(out.splitlines()) < 70, out)
+    check(len(out.splitlines()) < 70 and "server s1 led " in out, out)
     t.wavetank(*shlex.split(out.split("What next\n")[1].splitlines()[0])[1:]).expect(0)
     check(len(list(Path(t.folder).rglob("*.svg"))) == 1, "not one picture")
     check(t.wavetank("import", "--all", *files).out.count("became leader") == 400, "not all")
@@ -300,6 +300,17 @@ def a_failed_handover_does_not_end_a_leadership(t):
     text = "a became leader at term 4\na sends MsgTimeoutNow to b\n"
     text += "a stepped down to follower since quorum is not active\n"
     t.wavetank("import", "-", stdin=text).expect(0, out="a lost its quorum", not_out="handed")
+
+
+@test
+def a_short_paste_names_the_servers_to_look_at(t):
+    text = "raft.node: a lost leader b at term 4\na became candidate at term 5\n"
+    text += "a [logterm: 4, index: 9] sent MsgVote request to c at term 5\n"
+    t.wavetank("import", "-", stdin=text).expect(
+        0, out=["since it lost b (stdin:1)", "no answer from c", "cause is unknown"]
+    )
+    text = 'raft: failed to heartbeat to: peer=b error="no route: 10.0.0.2:8300"\n'
+    t.wavetank("import", "-", stdin=text).expect(0, out="cannot reach b: no route")
 
 
 main()

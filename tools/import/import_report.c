@@ -212,7 +212,8 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
         total++;
     }
     if (total)
-        sim_text_format(out, "  %s led %zu time%s:", s->t->names[id], total, sim_plural(total));
+        sim_text_format(out, "  server %s led %zu time%s:", s->t->names[id], total,
+                        sim_plural(total));
     for (uint32_t i = 1; i <= counts.n; i++)
         sim_text_format(out, " %" PRIu32 "× %s%c", counts.at[i].value, counts.at[i].text,
                         i < counts.n ? ',' : '\n');

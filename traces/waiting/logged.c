@@ -90,9 +90,12 @@ static void say_answers(const outage *o)
     if (s->refused)
         wait_say(q, WAIT_OBSTACLE, "%s refused to vote for %s (%s)", wait_names(q, s->refused),
                  wait_name(q, o->candidate), wait_place(q, s->refusal));
-    if (silent && s->elections > 1)
+    /* After a single election, the log may have ended before the answers were due. */
+    const bool explained = q->explained || (silent && s->elections > 1);
+    if (silent)
         wait_say(q, WAIT_OBSTACLE, "%s logged no answer from %s up to its last Raft line (%s)",
                  wait_name(q, o->candidate), wait_names(q, silent), wait_place(q, s->seen));
+    q->explained = explained;
 }
 
 static void say_stopped_servers(const outage *o)
@@ -186,6 +189,11 @@ static bool explain(outage *o)
     if (o->last.ended)
         wait_say(q, WAIT_SUBJECT, "the logs show no leader after %s (%s)",
                  wait_name(q, o->last.leader), wait_place(q, o->last.ended));
+    else if (without_leader && without_leader->as->text.peer &&
+             without_leader->as->text.peer != without_leader->node_id)
+        wait_say(q, WAIT_SUBJECT, "%s has no leader since it lost %s (%s)",
+                 without_leader->node, wait_name(q, without_leader->as->text.peer),
+                 wait_place(q, without_leader));
     else if (without_leader)
         wait_say(q, WAIT_SUBJECT, "%s has no leader (%s)", without_leader->node,
                  wait_place(q, without_leader));
