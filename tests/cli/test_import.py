@@ -313,4 +313,16 @@ def a_short_paste_names_the_servers_to_look_at(t):
     t.wavetank("import", "-", stdin=text).expect(0, out="cannot reach b: no route")
 
 
+@test
+def a_quiet_period_has_its_leader(t):
+    files = write_each(t, LINES)
+    period = ["--since", "10:00:07", "--until", "10:00:08"]
+    expect_leaders(imported(t, *files, *period), LEADERS[1:2])
+    t.wavetank("import", *files, *period).expect(0, out="last Raft line before --until")
+    t.wavetank("render", "--timeline", OUT).expect(0)
+    for empty in (["--until", "09:00"], ["--since", "10:00:08", "--until", "10:00:07"]):
+        t.wavetank("import", *files, *empty).expect(2, err="no Raft line lies in")
+    t.wavetank("import", *files, "--since", "2025-02-29").expect(2, err="not a time")
+
+
 main()

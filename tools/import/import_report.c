@@ -126,6 +126,7 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
     put_citation(t, began, out);
     if (!l->ended) {
         sim_text_put(out, "    still leads at the last Raft line");
+        sim_text_put(out, s->result->logs_continue ? " before --until" : "");
         put_citation(t, last, out);
         return;
     }
@@ -158,7 +159,9 @@ static void put_gap(const import_summary *s, const import_gap *gap, sim_text *ou
     sim_text_put(out, "  no leader");
     if (wall_of(gap->from) && (!gap->open || import_gap_us(gap)))
         put_span(s, " for ", import_gap_us(gap), gap->at_least, out);
-    sim_text_put(out, gap->open ? " until the logs end" : "");
+    if (gap->open)
+        sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
+                                                   : " until the logs end");
     put_citation(s->t, gap->from, out);
 }
 

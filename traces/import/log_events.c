@@ -542,7 +542,8 @@ static void tell_period(narrator *n, log_facts cluster)
         n->servers[fact->server].next = fact->after ? fact + fact->after : NULL;
         if (!fact->server)
             continue;
-        if (fact->at_us > n->setting->until_us)
+        const bool is_late = fact->at_us > n->setting->until_us;
+        if (is_late && now_us == INT64_MIN)
             break;
         if (n->w->muted && fact->at_us >= n->setting->since_us) {
             n->w->muted = false;
@@ -552,6 +553,8 @@ static void tell_period(narrator *n, log_facts cluster)
             recall_state(n);
             now_us = now_us == INT64_MIN ? fact->at_us : n->setting->since_us;
         }
+        if (is_late)
+            break;
         if (!n->w->muted && fact->at_us > now_us)
             n->w->at_us += (uint64_t)(fact->at_us - now_us);
         if (!n->w->import->stamp_form)

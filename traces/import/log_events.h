@@ -10,7 +10,7 @@ typedef struct log_setting {
     bool has_sections;          /* one for each cluster */
 } log_setting;
 
-/* Writes nothing if no fact lies in the period. Overwrites the facts' `after`. */
+/* Writes nothing if the period is outside the logs. Overwrites the facts' `after`. */
 void log_tell_cluster(event_writer *writer, const log_setting *setting, log_facts cluster);
 
 #endif

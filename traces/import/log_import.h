@@ -65,6 +65,7 @@ typedef struct log_result {
     uint32_t servers_n, files_n;
     uint64_t lines, too_long;
     bool whole_seconds; /* some changes of role have no finer stamp */
+    bool logs_continue; /* after the selected period */
     log_tally tally;
     const char *warnings[LOG_WARNINGS_MAX];
     uint32_t warnings_n;

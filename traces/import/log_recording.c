@@ -16,7 +16,7 @@ static int64_t bound_us(const log_import *import, log_stamp bound, int64_t first
            zone_us;
 }
 
-static void choose_period(log_setting *setting, const log_import *import)
+static void choose_period(log_setting *setting, log_import *import)
 {
     const log_options *options = &import->options;
     int64_t first_us = INT64_MAX, last_us = INT64_MIN;
@@ -30,6 +30,7 @@ static void choose_period(log_setting *setting, const log_import *import)
     first_us = setting->since_us > first_us ? setting->since_us : first_us;
     setting->until_us =
         options->until.form ? bound_us(import, options->until, first_us, last_us) : INT64_MAX;
+    import->result.logs_continue = last_us > setting->until_us;
 }
 
 /* A list of voters would mislead if one of them may also appear as another node. */
@@ -56,6 +57,8 @@ static uint64_t write_clusters(log_import *import)
     for (uint32_t id = 1; id <= import->result.servers_n; id++)
         setting.skew_us += llabs(import->result.servers[id].clock_shift_us);
     choose_period(&setting, import);
+    if (setting.since_us > setting.until_us)
+        return 0;
     const sim_set voters = first_voters(import, setting.since_us);
     setting.voters = setting.has_sections ? 0 : voters;
     event_writer writer = event_writer_open(import, setting.voters);

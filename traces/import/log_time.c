@@ -115,9 +115,13 @@ log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
     stamp.has_zone = log_zone_read(log_pattern_group(pattern, "zone"), &stamp.zone_minutes);
     if (!month && !day)
         return stamp;
-    stamp.us += date_us(year ? year : LEAP_YEAR, month, day);
+    const int64_t midnight_us = date_us(year ? year : LEAP_YEAR, month, day);
+    stamp.us += midnight_us;
     stamp.form = year ? STAMP_FULL : STAMP_NO_YEAR;
-    return month >= 1 && month <= 12 && day >= 1 && day <= 31 ? stamp : (log_stamp){0};
+    const bool exists =
+        month >= 1 && month <= 12 && day >= 1 &&
+        midnight_us < date_us((year ? year : LEAP_YEAR) + month / 12, month % 12 + 1, 1);
+    return exists ? stamp : (log_stamp){0};
 }
 
 int64_t log_stamp_in_year(log_stamp stamp, int year)
