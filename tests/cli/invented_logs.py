@@ -81,6 +81,10 @@ def journald(line):
     return f"{line.time:%b %e %T} host{line.server} daemon[7{line.server}]: raft: {line.text}"
 
 
+def as_json(line):
+    return json.dumps({"ts": line.time.timestamp(), "logger": "raft", "msg": line.text})
+
+
 PREFIXED = {
     "journald": journald,
     "journald on one host": lambda x: f"{x.time:%b %d %T} box d[7{x.server}]: {plain(x)}",
@@ -94,11 +98,17 @@ PREFIXED = {
     "host first": lambda x: f"db-{x.server} {plain(x)}",
     "host column": lambda x: f"{plain(x)}\tdb-{x.server}.example.org",
     "host column with blanks": lambda x: f"{plain(x)}    db{x.server}",
+    "host column with a bar": lambda x: f"{plain(x)} | db{x.server}",
+    "host after json": lambda x: f"{as_json(x)} db{x.server}",
+    "host before json": lambda x: f"db{x.server}: {as_json(x)}",
+    "stern, indented": lambda x: f"db-{x.server} main     {plain(x)}",
+    "stern with namespace": lambda x: f"kube-system db-{x.server} main {plain(x)}",
+    "quoted": lambda x: f"> db-{x.server} | {plain(x)}",
 }
 UNPREFIXED = {
     "plain": plain,
     "whole seconds": whole_seconds,
-    "json": lambda x: json.dumps({"ts": x.time.timestamp(), "logger": "raft", "msg": x.text}),
+    "json": as_json,
     "docker": lambda x: json.dumps({"log": plain(x) + "\n", "stream": "stderr", "time": iso(x)}),
     "container runtime": lambda x: f"{iso(x)} stderr F {whole_seconds(x)}",
     "klog": lambda x: f"I{x.time:%m%d %T.%f}       1 raft.go:7] {x.text}",

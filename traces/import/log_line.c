@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define ISO_TIME "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,}+(?:Z|[-+][\\d:]++)"
+#define OWN_LINE "(?=[ \\t]*+(?:(?:raft)?\\[?\\d{4}[-/]\\d\\d[-/]|\\{\"))"
 #define NO_LEVEL "(?!(?i:trace|debug|info|notice|warn|warning|error|fatal)\\b)"
 
 enum { PREFIXES_MAX = 4, STAMP_COLUMN_MAX = 40, HOST_BYTES_MAX = 100 };
@@ -18,21 +19,22 @@ static const char prefixes[] =
     "*\\d+\\.\\d+\\]) " NO_LEVEL
     "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\])?:"
     "|(?<time>" ISO_TIME "|\\d{10}\\.\\d+) " NO_LEVEL "(?<host>[\\w.-]++) "
-    "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:(?= \\[?\\d{4}| \\{))"
+    "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:" OWN_LINE ")"
     /* Docker Compose */
     "|" NO_LEVEL "(?<host>[A-Za-z][\\w.@-]*+) *\\|"
     /* kubectl logs --prefix, and stern */
     "|\\[pod/(?<host>[^/\\s]++)/(?<program>[^\\]\\s]++)\\]"
-    "|(?<host>[a-z][a-z\\d.]*+-[a-z\\d.-]++) (?<program>[a-z][a-z\\d-]*+)(?= \\[?\\d{4}[-/]| "
-    "\\{\")"
-    /* any host before the server's date */
-    "|\\[?" NO_LEVEL "(?!raft\\b)(?<host>[A-Za-z][\\w.-]*[\\d-][\\w.-]*+)(?<!\\.log)[\\]:]?(?=["
-    " \\t]+\\[?\\d{4}[-/]\\d\\d[-/])"
+    "|(?:[a-z][a-z\\d-]*+ )??" /* the namespace */
+    "(?<host>[a-z][a-z\\d.]*+-[a-z\\d.-]++) (?<program>[a-z][a-z\\d-]*+) " OWN_LINE
+    /* any host before the server's line */
+    "|\\[?" NO_LEVEL "(?!raft\\b)(?<host>[A-Za-z][\\w.-]*[\\d-][\\w.-]*+)(?<!\\.log)[\\]:]?"
+    "[ \\t]" OWN_LINE
+    /* a quotation in a mail or an issue */
+    "|> "
     /* grep in several files */
     "|(?<host>[\\w./-]+\\.(?:log|txt|out)[\\w.-]*+):(?:\\d+:(?!\\d\\d:\\d\\d\\b))?"
     /* the container runtime's files, and --timestamps */
-    "|(?<time>" ISO_TIME ") (?:std(?:out|err) [FP] |(?= *(?:raft)?\\[?\\d{4}[-/]|\\{\"))"
-    ")";
+    "|(?<time>" ISO_TIME ") (?:std(?:out|err) [FP] |" OWN_LINE "))";
 
 void log_line_init(log_line *line)
 {
@@ -103,8 +105,8 @@ static void remove_prefixes(log_line *line)
     }
 }
 
-/* A host column is one word after a tab or several blanks. It follows a sentence or JSON, which
- * distinguishes it from the last field of a tabular log. */
+/* A host column is one word after a tab, a bar or several blanks. It follows a sentence or
+ * JSON, which distinguishes it from the last field of a tabular log. */
 static void remove_host_column(log_line *line)
 {
     const char *s = line->text.at;
@@ -112,10 +114,14 @@ static void remove_host_column(log_line *line)
     bool only_digits = true;
     for (; start && (isalnum((uint8_t)s[start - 1]) || strchr("._-", s[start - 1])); start--)
         only_digits &= isdigit((uint8_t)s[start - 1]) != 0;
-    if (only_digits || start < 2 || line->text.len - start > HOST_BYTES_MAX ||
-        (s[start - 1] != '\t' && memcmp(s + start - 2, "  ", 2) != 0))
+    if (only_digits || start < 3 || line->text.len - start > HOST_BYTES_MAX)
         return;
-    const log_span rest = trimmed((log_span){s, start});
+    const bool has_bar = memcmp(s + start - 3, " | ", 3) == 0 && !memchr(s, '|', start - 3);
+    const bool follows_json = *s == '{' && memcmp(s + start - 2, "} ", 2) == 0;
+    if (!has_bar && !follows_json && s[start - 1] != '\t' &&
+        memcmp(s + start - 2, "  ", 2) != 0)
+        return;
+    const log_span rest = trimmed((log_span){s, has_bar ? start - 3 : start});
     size_t blanks = 0;
     for (size_t i = rest.len; i > 1 && s[i - 1] != '\t'; i--)
         blanks += s[i - 1] == ' ' && s[i - 2] != ' ';
