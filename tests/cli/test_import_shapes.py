@@ -219,4 +219,13 @@ def leaders_and_split_brains_survive_any_shape(t):
             t.wavetank("check", OUT).expect(1, err=f"became leader of term {term}")
 
 
+@test
+def a_copy_without_stamps_is_left_out(t):
+    expected = imported(t, t.write("all.log", text_of(LINES)))
+    report = imported(t, t.write("copy.log", text_of(LINES, UNPREFIXED["no time"])), "all.log")
+    check(report["leaderships"] == expected["leaderships"], report)
+    check(report["lines"]["used"] == len(LINES), report)
+    check("copy.log has no time stamps" in report["warnings"][0], report)
+
+
 main()

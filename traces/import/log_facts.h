@@ -42,7 +42,7 @@ typedef struct log_facts { /* a range of the array */
 typedef struct log_file {
     const char *name;
     uint64_t lines;
-    bool unterminated, reversed;
+    bool unterminated, reversed, has_stamps;
 } log_file;
 
 /* A stream is the lines of one file that have the same prefix. A part of it comes from one

@@ -33,6 +33,31 @@ static void look_ahead(log_facts history)
 
 /* ---- pieces ---- */
 
+/* A file without stamps has no place among the stamped files of the same server. */
+static void remove_undated_files(log_import *import)
+{
+    log_fact *const end = import->facts.at + import->facts.n;
+    bool dated[LOG_SERVER_SLOTS] = {0};
+    const log_fact *removed = NULL;
+    for (const log_fact *fact = import->facts.at; fact < end; fact++)
+        dated[fact->server] |= fact->stamp.form && log_is_about_raft(fact);
+    for (log_fact *fact = import->facts.at; fact < end; fact++) {
+        const log_file *file = log_file_of(import, fact);
+        if (file->has_stamps || !dated[fact->server] || fact->cluster ||
+            fact->kind == FACT_REMOVED)
+            continue;
+        const bool is_first = !removed || file != log_file_of(import, removed);
+        if (is_first)
+            log_warn(import,
+                     "%s has no time stamps. Its lines are left out for servers that also have "
+                     "a log with stamps. Import it separately.",
+                     file->name);
+        import->result.tally.used -= is_first || fact->line != removed->line;
+        fact->kind = FACT_REMOVED;
+        removed = fact;
+    }
+}
+
 /* Returns the number of pieces. Within each, at_us never decreases. */
 static uint32_t split_into_pieces(const log_import *import, log_facts history, key_table *seen)
 {
@@ -232,6 +257,7 @@ static void postpone_stops(log_facts history)
 
 void log_order_histories(log_import *import)
 {
+    remove_undated_files(import);
     log_sort(&import->facts, log_by_server);
     for (log_facts history = {0}; log_next_server(import->facts, &history);) {
         key_table seen = {0};

@@ -47,6 +47,7 @@ static void complete_stamps(const log_import *import, log_facts file, int64_t lo
     log_stamp latest = {0};
     for (size_t i = 0; i < file.n && !latest.form; i++)
         latest = file.at[i].stamp;
+    log_file_of(import, file.at)->has_stamps = latest.form != STAMP_NONE;
     for (log_fact *fact = file.at; fact < file.at + file.n; fact++) {
         latest = fact->stamp.form ? fact->stamp : latest;
         local_us = log_stamp_near(latest, local_us);
