@@ -1,9 +1,10 @@
 /* fuzz_log.c - any bytes as logs: they are refused with a reason, or they give a recording that
- * the reader accepts without a warning.
+ * the reader accepts without a warning and that can be drawn.
  *
  * Form feeds separate the files. If the first one begins with "format", it is a format file. */
 #include "traces/import/log_import.h"
 #include "traces/judge.h"
+#include "traces/picture/picture.h"
 #include "traces/waiting.h"
 
 #include <assert.h>
@@ -30,6 +31,19 @@ static log_span next_file(log_span *rest)
     return file;
 }
 
+static bool open_picture(void *text, const char *suffix, trace_sink *sink)
+{
+    (void)suffix;
+    *sink = trace_text_sink(text);
+    return true;
+}
+
+static bool close_picture(void *text)
+{
+    sim_text_free(text);
+    return true;
+}
+
 static void check_recording(const sim_text *recording)
 {
     trace_error error;
@@ -40,8 +54,13 @@ static void check_recording(const sim_text *recording)
         (void)fprintf(stderr, "%s%s\n", recording->at, t ? t->warning.text : error.text);
         abort();
     }
-    trace_judge(t, &judgement);
+    assert(trace_judge(t, &judgement) || (t->events[judgement.found.one_seq - 1].origin &&
+                                          t->events[judgement.found.other_seq - 1].origin));
     trace_ends_stuck(t, &why);
+    trace_mark_violation(t);
+    const trace_files pictures = {open_picture, close_picture, &(sim_text){0}};
+    assert(trace_export_timeline(t, NULL, pictures));
+    assert(trace_export_pictures(t, NULL, pictures));
     trace_free(t);
 }
 
@@ -49,6 +68,8 @@ static void import_files(log_options options, log_span rest)
 {
     if (rest.len % 4 == 0)
         options.since = (log_stamp){.us = 5 * LOG_SECOND, .form = STAMP_TIME};
+    if (rest.len % 8 < 2)
+        options.until = (log_stamp){.us = 6 * LOG_SECOND, .form = STAMP_TIME};
     log_import *import = log_import_new(&options);
     bool taken = true;
     for (char name[] = "a.log"; taken && rest.len && *name <= 'z'; ++*name) {
