@@ -318,11 +318,23 @@ def a_quiet_period_has_its_leader(t):
     files = write_each(t, LINES)
     period = ["--since", "10:00:07", "--until", "10:00:08"]
     expect_leaders(imported(t, *files, *period), LEADERS[1:2])
-    t.wavetank("import", *files, *period).expect(0, out="last Raft line before --until")
+    t.wavetank("import", *files, *period).expect(0, out="no line of this period")
     t.wavetank("render", "--timeline", OUT).expect(0)
     for empty in (["--until", "09:00"], ["--since", "10:00:08", "--until", "10:00:07"]):
         t.wavetank("import", *files, *empty).expect(2, err="no Raft line lies in")
     t.wavetank("import", *files, "--since", "2025-02-29").expect(2, err="not a time")
+
+
+@test
+def a_period_invents_no_leader_and_no_silence(t):
+    t.write("all.log", "".join(f"10:0{i}:00 a{i} became leader at term {i}\n" for i in (1, 3, 5)))
+    t.wavetank("import", "all.log", "--since", "10:02", "--until", "10:04").expect(
+        0, out=["cited with the time of --since", "Raft since this line", "line before --until"]
+    )
+    t.write("a.log", "10:00:01 raft: election won: tally=2\n10:00:02 core: vault is sealed\n")
+    text = "10:00:04 raft: rejecting vote request since we have a leader: from=c leader=a\n"
+    report = imported(t, "a.log", t.write("b.log", text), "--since", "10:00:03")
+    check(not report["leaderships"], report)
 
 
 main()

@@ -87,6 +87,8 @@ static void put_overview(const import_summary *s, sim_text *out)
         trace_wall_text(s->t, wall_of(last), out);
     }
     sim_text_put(out, ".\n");
+    if (r->recalled_n)
+        sim_text_put(out, "Lines from before --since are cited with the time of --since.\n");
 }
 
 static void put_server(const log_server *server, sim_text *out)
@@ -124,6 +126,10 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
         sim_text_format(out, ", indirect: reported by %s",
                         trace_witness(began) ? t->names[trace_witness(began)] : began->node);
     put_citation(t, began, out);
+    if (!l->ended && last->seq <= s->result->recalled_n) {
+        sim_text_put(out, "    no line of this period shows a change\n");
+        return;
+    }
     if (!l->ended) {
         sim_text_put(out, "    still leads at the last Raft line");
         sim_text_put(out, s->result->logs_continue ? " before --until" : "");
@@ -140,7 +146,7 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
                            l->resigned->at_us - l->ended->at_us < PROMPT_US;
     if (import_ended_unseen(l) && l->last_seen && !was_alive) {
         sim_text_format(out, "    %s had logged nothing about Raft", name);
-        if (wall_of(l->last_seen))
+        if (wall_of(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
             put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
         else
             sim_text_put(out, " since this line");

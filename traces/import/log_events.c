@@ -46,6 +46,7 @@ typedef struct narrator {
         messages; /* the latest of each kind: 2 * the seq of its send + 1 once it arrived */
     key_table winners; /* by server and term: its leadership is in its own log, or was told */
     uint32_t leader, former_leader; /* the latest, and the one before it */
+    uint32_t retired;               /* the latest leader, if it resigned before the period */
 } narrator;
 
 /* ---- state ---- */
@@ -82,6 +83,7 @@ static bool enter_term(narrator *n, uint32_t id, uint64_t term)
 
 static void change_leader(narrator *n, uint32_t id)
 {
+    n->retired = 0;
     n->former_leader = id == n->leader ? n->former_leader : n->leader;
     n->leader = n->servers[id].seen_leader = id;
 }
@@ -318,6 +320,8 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
 static bool is_credible(const narrator *n, const log_fact *fact)
 {
     const server *named = &n->servers[fact->peer];
+    if (fact->peer == n->retired && fact->term <= named->term)
+        return false;
     if (fact->has_term || fact->peer == n->leader)
         return true;
     const bool logs_before =
@@ -507,6 +511,8 @@ static void recall_state(narrator *n)
         else
             s->has_term = false;
     }
+    if (leader->stop || (leader->role != LEADER && leader->role != UNKNOWN))
+        n->retired = n->leader;
 }
 
 static void begin_section(narrator *n, const log_fact *first)
@@ -551,6 +557,8 @@ static void tell_period(narrator *n, log_facts cluster)
             if (n->setting->has_sections)
                 begin_section(n, cluster.at);
             recall_state(n);
+            if (now_us != INT64_MIN && !n->w->at_us)
+                n->w->import->result.recalled_n = n->w->seq;
             now_us = now_us == INT64_MIN ? fact->at_us : n->setting->since_us;
         }
         if (is_late)

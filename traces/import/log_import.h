@@ -64,8 +64,9 @@ typedef struct log_result {
     log_server servers[SIM_NODES_MAX + 1]; /* by node ID */
     uint32_t servers_n, files_n;
     uint64_t lines, too_long;
-    bool whole_seconds; /* some changes of role have no finer stamp */
-    bool logs_continue; /* after the selected period */
+    uint64_t recalled_n; /* the first events, which repeat the state from before --since */
+    bool whole_seconds;  /* some changes of role have no finer stamp */
+    bool logs_continue;  /* after the selected period */
     log_tally tally;
     const char *warnings[LOG_WARNINGS_MAX];
     uint32_t warnings_n;
