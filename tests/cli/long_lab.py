@@ -77,4 +77,5 @@ def a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
     check(not t.exists("x/engine"), "the old engine is still there")
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -134,7 +134,8 @@ def main():
         others = {f for f in files - WANTED - HEADERS
                   if not f.endswith(("/pkgconfig/wavetank.pc", "/libwavetank.a"))
                   and not (f.startswith("include/wavetank/") and f.endswith(".h"))
-                  and not f.startswith(("share/wavetank/engines/new/", "share/doc/wavetank/"))
+                  and not f.startswith(("share/wavetank/engines/new/", "share/wavetank/engines/lab/",
+                                        "share/doc/wavetank/"))
                   and not (f.startswith("share/wavetank/") and f.endswith((".md", ".scenario", ".wasm")))}
         results.append(test(2, "with manual page, completion, features, scenarios, the part of pages "
                             "and the library, no more",

@@ -56,4 +56,5 @@ def main():
     print_table(["Engine", "Class", "Cause"], serious)
 
 
-main()
+if __name__ == "__main__":
+    main()
