@@ -190,9 +190,11 @@ def differences_are_grouped_by_the_first_and_none_is_stuck(t):
 
 
 @test
-def an_engine_that_never_elects_is_stuck(t):
-    shown = t.wavetank("conformance", plugin(t, "idle", "return;"), *own(t, a=ELECTION))
-    shown.expect(1, out=["stuck    no progress (1 scenario)", "no leader is elected"])
+def an_engine_that_never_elects_is_stuck_and_given_up(t):
+    options = own(t, seeds="1..500", **dict.fromkeys("bcdefghijklmn", ELECTION))
+    shown = t.wavetank("conformance", plugin(t, "idle", "return;"), *options)
+    shown.expect(1, out=["stuck    no progress (13 scenarios)", "no leader is elected"])
+    shown.expect(1, out="500 runs were left out")
     replays(t, shown.out)[0].expect(1, out="probe pending")
 
 

@@ -14,6 +14,7 @@
 enum {
     HANGS_AHEAD_MAX = 3, /* more hangs than completed runs */
     HANGS_MAX = 20,
+    STUCK_AHEAD_MAX = 10, /* more stuck runs than runs as expected; ends only random runs */
     SLOW_SEEDS_MAX = 100, /* that are stuck or crash: each needs a long wait or a new process */
 };
 enum { FOLDER_NAME_MAX = 40 };
@@ -21,7 +22,8 @@ enum { FOLDER_NAME_MAX = 40 };
 bool conformance_count_runs(const conformance *c, conformance_engine *e)
 {
     while (e->counted < c->runs_n && e->hangs < HANGS_MAX &&
-           e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX) {
+           e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX &&
+           (e->counted < c->seeds_from || e->stuck < e->as_expected + STUCK_AHEAD_MAX)) {
         const conformance_result *result = &e->runs[e->counted].result;
         if (result->grade == CLASS_NOT_RUN)
             return true;
@@ -30,6 +32,8 @@ bool conformance_count_runs(const conformance *c, conformance_engine *e)
         e->completed += !result->hung && result->grade != CLASS_NOT_APPLICABLE;
         e->slow_seeds += e->counted >= c->seeds_from &&
                          (result->grade == CLASS_STUCK || result->grade == CLASS_CRASH);
+        e->stuck += result->grade == CLASS_STUCK;
+        e->as_expected += result->grade == CLASS_AS_EXPECTED;
         e->counted++;
     }
     return false;

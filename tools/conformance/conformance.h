@@ -62,8 +62,8 @@ typedef struct conformance_engine {
     const char *label;     /* the name; the command if several engines have that name */
     conformance_run *runs; /* NULL: it did not start */
     size_t counted;        /* runs before this one count; the rest were given up */
-    size_t hangs, completed, slow_seeds; /* among the counted runs */
-    conformance_cause *causes;           /* the most urgent first */
+    size_t hangs, completed, slow_seeds, stuck, as_expected; /* among the counted runs */
+    conformance_cause *causes;                               /* the most urgent first */
     size_t causes_n, causes_capacity;
     bool finished;
 } conformance_engine;
