@@ -45,6 +45,11 @@ def check_faults_and_habits(t, engine):
     # `run` compares two runs.
     t.scenario("chance.scenario", "cluster 5\nadvance 2s\n")
     t.wavetank("run", "--engine", engine, "chance.scenario", env={"FAULT": "gambles"}).expect(0)
+    t.scenario("idle.scenario", "cluster 2\nadvance 10s\n")
+    t.wavetank("run", "--engine", engine, "--engine-log", "calls", "idle.scenario",
+               env={"FAULT": "never_stands"}).expect(0)
+    timeouts = t.read("calls").count("started no election")
+    check(timeouts == 2 * 2 * 12, f"{timeouts} timeouts in two runs of two servers")
     t.scenario("alone.scenario", "cluster 1\ntimeout n1\nexpect n1 leader\n")
     [result] = judge(t, [engine], ["alone.scenario"])
     check(result["not_applicable"] == 1, result)

@@ -75,6 +75,8 @@ type server struct {
 	awaitedCommit uint64     // the highest index that a leader was given time to apply
 	// The simulator's timers.
 	restartElection, heartbeatRuns, reportedLeads bool
+
+	silentFor time.Duration // spent in consecutive election timeouts without an election
 }
 
 // Pass precedes every call. The simulator's time does not matter to the server's clock.
@@ -115,9 +117,13 @@ func (s *server) Timer(timer wavetank.Timer) error {
 	if len(s.calls) == 0 || !s.clock.RunUntil(electionMax/2, stands) {
 		s.failBlockingCalls(0)
 		if !s.clock.RunUntil(electionMax, func() bool { return stands() || s.hasSent(shape.Vote) }) {
+			// After a silent minute, only a message restarts the timer.
+			s.silentFor += electionMax
+			s.restartElection = s.silentFor < blockedMax
 			return errors.New("the solution started no election within 5 s")
 		}
 	}
+	s.silentFor = 0
 	return nil
 }
 

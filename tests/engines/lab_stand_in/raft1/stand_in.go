@@ -153,7 +153,7 @@ func (r *Raft) poll(applyCh chan raftapi.ApplyMsg) {
 				applyCh <- raftapi.ApplyMsg{CommandValid: true, CommandIndex: r.applied,
 					Command: r.Log[r.applied-r.Base].Command.(string)}
 			}
-		} else if time.Now().After(r.due) {
+		} else if time.Now().After(r.due) && fault != "never_stands" {
 			r.tick()
 		} else if fault != "never_sleeps" {
 			time.Sleep(20 * time.Millisecond)
