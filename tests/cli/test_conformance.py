@@ -241,6 +241,16 @@ def an_engine_that_always_hangs_is_given_up(t):
 
 
 @test
+def an_engine_that_hangs_after_each_run_is_given_up(t):
+    options = ("--engine-timeout", "1", "-j3", *own(t, **dict.fromkeys("abcde", ELECTION)))
+    for call in ("stop", "reset"):
+        engine, branch = program(t, call), f'what == "{call}"'
+        edit(t, f"{call}/wavetank.py", branch, branch + " and __import__('signal').pause()")
+        shown = t.wavetank("conformance", engine, *options)
+        shown.expect(1, out=["crash    engine hang", f"call '{call}'", "2 runs were left out"])
+
+
+@test
 def random_runs_end_early_if_they_keep_crashing(t):
     options = (plugin(t, "mine", "_exit(7);"), *own(t, seeds="1..9999", a=ELECTION))
     one, many = (t.wavetank("conformance", "--json", jobs, *options) for jobs in ("-j1", "-j4"))

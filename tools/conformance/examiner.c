@@ -263,6 +263,17 @@ static void replay(examiner *x, const char *path)
 
 /* ---- serving ----------------------------------------------------------------------------- */
 
+/* Without a cause, an engine that hangs after every run would never be given up. */
+static void report_late_hang(examiner *x, const char *call)
+{
+    char message[SEARCH_CAUSE_BYTES];
+    snprintf(message, sizeof message,
+             "it does not answer the final call '%s', which `run` does not check", call);
+    if (x->result.grade <= CLASS_DIFFERS)
+        x->result = conformance_result_of(CLASS_CRASH, "engine hang after a run", message);
+    x->result.hung = true;
+}
+
 static void carry_out(examiner *x, const conformance_task *task, const char *text)
 {
     const conformance *c = x->c;
@@ -285,6 +296,9 @@ static void carry_out(examiner *x, const conformance_task *task, const char *tex
     } else {
         examine_trap(x, c->traps.at[task->index - c->scenarios_n]);
     }
+    const char *unanswered = outside_take_unanswered_call();
+    if (unanswered && task->kind != TASK_SHRINK)
+        report_late_hang(x, unanswered);
 }
 
 _Noreturn void conformance_serve(const conformance *c, const char *command, int channel)

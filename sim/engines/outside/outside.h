@@ -23,6 +23,9 @@ bool outside_set(const char *log, int seconds, sim_error *error);
  * off ends the waiting program.  Turn it on after fork(), not before.  It is off by default,
  * because only a fresh process shows whether a run is repeatable. */
 void outside_reuse(bool on);
+/* Returns "stop" or "reset" if a program has hung in that call since this function last
+ * returned, else NULL.  At the end of a run, such a hang is not part of the run's result. */
+const char *outside_take_unanswered_call(void);
 /* Whether the engine is a program, whose calls are far slower than a plug-in's. */
 bool outside_is_process(const sim_engine *engine);
 

@@ -200,12 +200,32 @@ void outside_reuse(bool on)
     idle.wanted = on;
 }
 
+static const char *unanswered_call;
+
+const char *outside_take_unanswered_call(void)
+{
+    const char *call = unanswered_call;
+    unanswered_call = NULL;
+    return call;
+}
+
+/* For the calls that may follow the end of a run, when its result is already fixed. */
+static bool ask_to_clean_up(outside_child *c, const char *call, const char *line)
+{
+    size_t len;
+    if (!outside_child_is_well(c))
+        return false;
+    if (outside_child_ask(c, line, strlen(line), &len))
+        return true;
+    if (strstr(outside_child_trouble(c), "has not answered for"))
+        unanswered_call = call;
+    return false;
+}
+
 static void release_child(const outside_program *p, outside_child *c)
 {
     static const char reset[] = "{\"call\":\"reset\"}\n";
-    size_t len;
-    if (idle.wanted && !idle.child && p->resets &&
-        outside_child_ask(c, reset, sizeof reset - 1, &len)) {
+    if (idle.wanted && !idle.child && p->resets && ask_to_clean_up(c, "reset", reset)) {
         idle.program = p;
         idle.child = c;
     } else {
@@ -260,14 +280,13 @@ static void *process_create(const sim_engine_config *config)
 static void process_free(void *self)
 {
     outside_node *n = self;
-    size_t len;
     outside_stand_on(n, NULL);
     if (n->child != n->cluster->child) {
         outside_child_end(n->child);
     } else {
         sim_text *to = begin(n, n->now, "stop", 0);
         sim_text_put(to, "}\n");
-        outside_child_ask(n->child, to->at, to->len, &len);
+        ask_to_clean_up(n->child, "stop", to->at);
     }
     sim_outbox_free(&n->out);
 }
