@@ -220,6 +220,15 @@ def a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
 
 
 @test
+def the_path_of_a_program_needs_no_inner_quotes(t):
+    path = "Bo O'Neil/engine"
+    t.write(path, f"#!/bin/sh\nexec {program(t, 'mine')}\n")
+    Path(t.path(path)).chmod(0o755)
+    results = judge(t, path, shlex.quote(path), *own(t, a=ELECTION), code=0)
+    check([counts(result) for result in results] == [(1, 1, 0)] * 2, results)
+
+
+@test
 def each_run_of_a_plugin_has_its_own_process(t):
     fault = 'static int calls; puts("noise"); if (r->id == 3) _exit(7); assert(!calls++);'
     twice = ELECTION + "elect n2\n"

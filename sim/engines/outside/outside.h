@@ -12,7 +12,7 @@
 /* A shared library that exports `wavetank_engine` and `wavetank_engine_version`. */
 const sim_engine *outside_plugin(const char *path, sim_error *error);
 /* A program that speaks the protocol on its standard input and output; command: its name and
- * arguments, split as a shell does it. */
+ * arguments, split as a shell does it.  The path of an existing program is not split. */
 const sim_engine *outside_process(const char *command, sim_error *error);
 /* For all programs: log, a file that gets all that is said, or NULL; seconds that an answer may
  * take. False: the file cannot be written. */

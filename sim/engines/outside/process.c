@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* ---- calls ------------------------------------------------------------------------------- */
 
@@ -490,7 +491,9 @@ const sim_engine *outside_process(const char *command, sim_error *error)
     p->before = last;
     last = p;
     p->argv = sim_alloc((strlen(command) + 2) * sizeof *p->argv);
-    if (!split(command, p->argv))
+    if (strchr(command, '/') && access(command, X_OK) == 0)
+        p->argv[0] = strdup(command);
+    else if (!split(command, p->argv))
         return outside_fail(error, NULL, "a quote is missing in: %s", command);
     if (!p->argv[0])
         return outside_fail(error, NULL, "an empty command is no engine");
