@@ -298,7 +298,7 @@ static int copy_lab(const char *adapter, const char *path, const lab_solution *s
     files_error error;
     sim_text from = {0}, to = {0}, settings = {0}, readme = {0};
     if (!lab_solution_settings(solution, &settings))
-        return cmd_mistake("rename the folder", "new: the path %s is not UTF-8",
+        return cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
                            solution->from);
     sim_text_format(&to, "%s/lab.json", path);
     bool good = files_write(to.at, settings.at, settings.len, &error);
@@ -318,15 +318,6 @@ static int copy_lab(const char *adapter, const char *path, const lab_solution *s
     return good ? CMD_OK : cmd_system_failed(error.text);
 }
 
-/* Students' account names are accepted as they are. */
-static bool is_lab_name(const char *s)
-{
-    bool good = isalnum((unsigned char)*s) && strcmp(s, "native") != 0;
-    for (; good && *s; s++)
-        good = isalnum((unsigned char)*s) || strchr("_-.", *s);
-    return good;
-}
-
 static int write_lab(const cmd_args *args, const char *path)
 {
     const char *slash = strrchr(path, '/'), *from = args->value[FROM];
@@ -334,10 +325,9 @@ static int write_lab(const cmd_args *args, const char *path)
     solution.fields_n = cmd_values(args, FIELD, solution.fields);
     if (!from)
         return cmd_mistake(lab_example, "new: --engine lab needs --from PATH");
-    if (!is_lab_name(solution.name))
-        return cmd_mistake(
-            "use ASCII letters, digits, _, - and .; 'native' is the built-in core",
-            "new: '%s' is no name for an engine", solution.name);
+    if (strcmp(solution.name, "native") == 0)
+        return cmd_mistake("it is the name of the built-in core",
+                           "new: '%s' is no name for an engine", solution.name);
     if (files_exists(path))
         return refuse_overwriting(path);
     char absolute[PATH_MAX];

@@ -54,9 +54,12 @@ def new(t, source, name, *options, **more):
 
 def paste(t, printed, count):
     """Runs the first `count` printed commands in a shell."""
-    commands = printed.out.split("next:\n")[1].splitlines()[:count]
+    return shell(t, ["set -e", *printed.out.split("next:\n")[1].splitlines()[:count]])
+
+
+def shell(t, commands):
     script = "\n".join(['program=$1; wavetank() { "$program" "$@"; }', *commands])
-    return subprocess.run(["sh", "-ec", script, "sh", PROGRAM], cwd=t.folder, text=True,
+    return subprocess.run(["bash", "-c", script, "bash", PROGRAM], cwd=t.folder, text=True,
                           capture_output=True, env=t.environment(), check=False)
 
 

@@ -1,6 +1,9 @@
 """Variants of the lab's stand-in, on the whole catalogue. tests/long/lab runs this file."""
-from harness import check, main, test
-from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, write
+import re
+from pathlib import Path
+
+from harness import ROOT, check, main, test
+from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
 
 
 def judge_variant(t, files, *options):
@@ -19,6 +22,19 @@ def the_printed_commands_accuse_only_planted_faults(t):
                                    ("counts_forever", [FIRST], "endless loop")]:
         [result] = judge(t, [engine], scenarios, fault, code=1)
         check(any(text in cause["summary"] for cause in result["causes"]), result)
+
+
+@test
+def the_manuals_script_lists_every_student_and_can_be_repeated(t):
+    manual = Path(ROOT, "docs/lab.md").read_text(encoding="utf-8")
+    script = re.search(r"    engines=.*(\n    .*)+", manual)[0] + " --scenarios a --seeds none"
+    t.scenario("a/a.scenario", "cluster 3\nelect n1\n")
+    t.write("submissions/empty/README", "")
+    for files, row in [(layout(2025), "Bo_Li +1 +1 "),
+                       (replaced(layout(2025), ("r.Log[7]", "typo")), "class/Bo Li/engine +0 ")]:
+        write(t, "submissions/Bo Li", files)
+        done = shell(t, [script])
+        check(done.returncode == 1 and re.search(f"{row}.*\nclass/empty/engine", done.stdout), done)
 
 
 @test

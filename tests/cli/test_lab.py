@@ -62,11 +62,12 @@ def a_class_with_three_layouts_is_judged_unchanged(t):
     write(t, "class/ben", layout(2025))
     write(t, "class/chen", replaced(layout(2026), ("VotedFor", "Ballot")))
     before = contents(t.path("class"))
-    engines = [build(t, "class/anna's \"lab\"", "anna"), build(t, "class/ben/src", "Ben-2"),
+    engines = [build(t, "class/anna's \"lab\"", "anna"),
+               build(t, "class/ben/src", "Bén O'Neil-2"),
                build(t, "class/chen/src/raft1/", "chen", "--field", "votedFor=Ballot")]
     results = judge(t, engines, [FIRST, VOTE, SNAPSHOTS], seeds="1..3")
     check([(r["name"], r["version"], r["safe"]) for r in results] ==
-          [(name, "3A 3B 3C 3D", 3) for name in ["anna", "Ben-2", "chen"]], results)
+          [(name, "3A 3B 3C 3D", 3) for name in ["anna", "Bén_O_Neil-2", "chen"]], results)
     for result in judge(t, engines, [VOTE], "forgets_vote", code=1):
         check(any(cause["class"] == "safety" and "voted for" in cause["summary"]
                   for cause in result["causes"]), result)
@@ -96,7 +97,7 @@ def mistakes_on_the_command_line(t):
     t.wavetank("new", "--engine", "lab", "x").expect(2, err="needs --from PATH")
     t.wavetank("new", "--from", ".", "x").expect(2, err="need --engine lab")
     new(t, "absent", "x").expect(2, err="cannot read absent")
-    new(t, ".", "two words").expect(2, err="no name for an engine")
+    new(t, ".", "native").expect(2, err="no name for an engine")
     t.write("taken/file", "")
     new(t, ".", "taken").expect(2, err="is not overwritten")
 

@@ -108,7 +108,8 @@ func build(chosen settings) {
 	solution := describe(source, chosen.Fields)
 	files := &overlay{must(os.MkdirTemp("", "wavetank-lab")), map[string]string{}}
 	defer os.RemoveAll(files.folder)
-	solution.Name = chosen.Name
+	// An engine's name is one word.
+	solution.Name = regexp.MustCompile(`[^\pL\pM\pN_.-]`).ReplaceAllString(chosen.Name, "_")
 	solution.DrainsTimers = source.goMinor >= 23
 	solution.Unrepeatable = !seedRuntime(files)
 	for _, file := range source.used {
