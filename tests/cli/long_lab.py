@@ -85,6 +85,25 @@ def a_snapshot_may_be_saved_with_the_next_write(t):
 
 
 @test
+def a_runtime_that_cannot_be_seeded_still_judges(t):
+    printed = new(t, write(t, "lab", layout(2025)), "x").expect(0)
+    shell(t, ['mkdir cache2; ln -s "$(go env GOROOT)" cache2/go'])
+    for cache, seeded in [("cache", True), ("cache2", False)]:
+        done = shell(t, [f'export GOROOT="$PWD/cache2/go" GOMODCACHE="$PWD/{cache}"',
+                         "cd x; go run -trimpath ./builder"])
+        check(done.returncode == 0 and ("may differ" not in done.stdout) == seeded, done)
+    edits = "x/builder/seed_runtime.go"
+    t.write(edits, t.read(edits).replace("pp.schedtick", "a line that this Go lacks"))
+    done = paste(t, printed, 2)
+    check(done.returncode == 0 and "may differ" in done.stdout, done)
+    t.scenario("chance.scenario", "cluster 5\nadvance 2s\n")
+    t.wavetank("run", "--engine", "x/engine", "chance.scenario", env={"FAULT": "gambles"}).expect(0)
+    judge(t, ["x/engine"], [FIRST, VOTE])
+    [result] = judge(t, ["x/engine"], [VOTE], "forgets_vote", code=1)
+    check(result["causes"][0]["class"] == "safety", result)
+
+
+@test
 def a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
     printed = new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x").expect(0)
     t.write("x/engine", "old")

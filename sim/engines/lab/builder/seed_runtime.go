@@ -34,7 +34,7 @@ var runtimeEdits = []struct{ file, old, new string }{
 func seedRuntime(files *overlay) bool {
 	output := must(exec.Command("go", "env", "GOROOT", "GOMODCACHE").Output())
 	root, cache, _ := strings.Cut(strings.TrimSpace(string(output)), "\n")
-	if cache != "" && strings.HasPrefix(root, cache) {
+	if cache != "" && strings.HasPrefix(root, filepath.Clean(cache)+"/") {
 		return false
 	}
 	edited := map[string]string{}
