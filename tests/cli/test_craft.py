@@ -75,6 +75,19 @@ def the_checkers_find_its_faults(t):
 
 
 @test
+def a_transfer_that_reports_its_abort_is_not_stuck(t):
+    t.scenario("abort.scenario", """
+cluster 2
+preset elected n1
+propose n1 "add 1"
+transfer n1 -> n2 as probe
+deliver n1 -> n2 TimeoutNow
+await probe ok within 60s
+""")
+    craft(t, "shrink", "abort.scenario").expect(0, out="failed expectation", not_out="no progress")
+
+
+@test
 def it_lives_through_crashes_and_partitions(t):
     t.scenario("rough.scenario", ROUGH.replace(
         "cluster 3\n", "cluster 3\noption pre_vote on\noption snapshot_every 10\n"))
