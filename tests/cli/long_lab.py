@@ -80,8 +80,24 @@ def a_saved_role_and_a_leader_in_voted_for_are_not_accused(t):
 
 @test
 def a_snapshot_may_be_saved_with_the_next_write(t):
-    _, result = judge_variant(t, replaced(layout(2025), ("image}\n\tr.save()", "image}")))
+    engine, result = judge_variant(t, replaced(layout(2025), ("image}\n\tr.save()", "image}")))
     check(result["safe"] > 50, result)
+    t.scenario("equal_snapshots.scenario", """
+        cluster 3
+        tolerant
+        preset elected n1
+        heartbeat n1
+        settle
+        isolate n2
+        snapshot n1
+        propose n1 "add 1"
+        settle
+        propose n1 "add 1"
+        settle
+        snapshot n2
+        snapshot n1
+    """)
+    t.wavetank("run", "--engine", engine, "equal_snapshots.scenario").expect(0)
 
 
 @test

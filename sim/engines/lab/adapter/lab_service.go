@@ -122,6 +122,11 @@ func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 		return errors.New("the solution's CommandIndex differs from its log index")
 	}
 	data := fmt.Sprintf("%s up to %v", taken.Data, taken.Last)
+	// Snapshots are compared by address, so equal ones must share it.
+	if known := snapshots[data]; known != nil {
+		*known = *taken // an earlier run may have had other members
+		taken = known
+	}
 	snapshots[data], s.offered = taken, taken
 	before := len(readEntries(s.raft, solution.Log))
 	s.finish(spawn("Snapshot", func() { invoke(s.raft, "Snapshot", taken.Last.Index, []byte(data)) }))
