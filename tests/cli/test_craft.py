@@ -84,7 +84,7 @@ transfer n1 -> n2 as probe
 deliver n1 -> n2 TimeoutNow
 await probe ok within 60s
 """)
-    craft(t, "shrink", "abort.scenario").expect(0, out="failed expectation", not_out="no progress")
+    craft(t, "shrink", "abort.scenario").expect(1, out="failed expectation", not_out="no progress")
 
 
 @test

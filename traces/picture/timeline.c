@@ -96,7 +96,7 @@ static int32_t pixel_of(const timeline *l, const trace_event *e)
 
 static uint64_t pixel_span(const timeline *l)
 {
-    return l->span / (uint64_t)(l->pixels_n - 2) + 1;
+    return l->span / (uint64_t)length_max(l->pixels_n - 2, 1) + 1;
 }
 
 /* ---- imported logs ---- */
