@@ -94,6 +94,14 @@ transfer n1 as handed
 settle
 expect handed ok and n3 leader
 """,
+    "lease_read_needs_no_message": """
+cluster 3
+option lease_reads on
+preset elected n1
+isolate n1
+read n1 "get" lease as local
+expect local ok "0"
+""",
     "deposed_leader_refuses_its_read": """
 cluster 3
 preset elected n1

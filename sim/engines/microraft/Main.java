@@ -57,7 +57,7 @@ final class Main implements Server, Transport {
                 .reset(REMOVED::clear).synchronousWrites().commitsWithHalf()
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
-                        "disruption_guard");
+                        "disruption_guard", "lease_read");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
     }
@@ -178,7 +178,8 @@ final class Main implements Server, Transport {
 
     @Override
     public void read(long ticket, boolean lease) {
-        var read = raft.query("read", QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
+        QueryPolicy policy = lease ? QueryPolicy.LEADER_LEASE : QueryPolicy.LINEARIZABLE;
+        var read = raft.query("read", policy, Optional.empty(), Optional.empty());
         ask(read, Refusal.NO_LEADER_YET, Refusal.NO_LEADER_YET);
         read.whenComplete((result, error) -> todo.add(error == null
                 ? a -> a.ready(ticket, result.getCommitIndex())
