@@ -1,4 +1,5 @@
 """screen.py - the program in a terminal, for tests that press keys and look."""
+import codecs
 import fcntl
 import os
 import pty
@@ -7,6 +8,9 @@ import struct
 import termios
 
 from harness import PROGRAM, Failed, Skipped, check, without_ansi
+
+# A busy machine splits the output anywhere. Short reads make that happen in every run.
+READ_BYTES = 7
 
 
 class Screen:
@@ -23,6 +27,14 @@ class Screen:
             os.execve(PROGRAM, [PROGRAM, *args], t.environment(**(env or {})))
         self.pid = pid
         self.seen = ""
+        self.decoder = codecs.getincrementaldecoder("utf-8")(errors="replace")
+
+    def read(self):
+        """The next characters. Raises OSError when the program has ended."""
+        piece = os.read(self.fd, READ_BYTES)
+        if not piece:
+            raise OSError("the terminal is closed")
+        return self.decoder.decode(piece)
 
     def wait_for(self, text):
         """What the program shows up to this text; a minute of silence is too much."""
@@ -30,7 +42,7 @@ class Screen:
         while text not in self.seen + without_ansi(self.seen):
             try:
                 check(select.select([self.fd], [], [], 60)[0], "silence")
-                self.seen += os.read(self.fd, 65536).decode(errors="replace")
+                self.seen += self.read()
             except (OSError, Failed) as reason:
                 raise Failed(f"waited for {text!r}: {reason}; saw:\n{self.seen}") from reason
         return self.seen
@@ -43,10 +55,7 @@ class Screen:
         rest = ""
         while True:
             try:
-                piece = os.read(self.fd, 65536).decode(errors="replace")
+                rest += self.read()
             except OSError:
                 break
-            if not piece:
-                break
-            rest += piece
         return os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1]), rest

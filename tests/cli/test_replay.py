@@ -225,9 +225,9 @@ def a_table_too_wide_is_squeezed(t):
         s = Screen(t, 24, columns, "replay", "--step", trace)
         s.wait_for("event 1 of")
         s.press(">", wanted)
-        check("n1 n2" in without_ansi(s.seen), s.seen)
         os.write(s.fd, b"q")
-        s.end()
+        table = without_ansi(s.seen + s.end()[1]).partition(wanted)[2]
+        check("n1 n2" in table, table)
 
 
 @test
