@@ -43,9 +43,10 @@ class Browser:
         os.close(to_browser)
         os.close(from_browser)
         self.last, self.rest, self.session = 0, b"", None
+        self.loads = 0  # documents that have finished loading
         self.problems = []  # what the page logged as an error, and what its policy refused
-        target = next(x for x in self.call("Target.getTargets")["targetInfos"]
-                      if x["type"] == "page")["targetId"]
+        # The browser can answer before its first tab exists.
+        target = self.call("Target.createTarget", url="about:blank")["targetId"]
         attached = self.call("Target.attachToTarget", targetId=target, flatten=True)
         self.session = attached["sessionId"]
         for domain in ("Page", "Runtime", "Log"):
@@ -69,6 +70,7 @@ class Browser:
             self.rest += piece
         message, self.rest = self.rest.split(b"\0", 1)
         message = json.loads(message)
+        self.loads += message.get("method") == "Page.loadEventFired"
         if message.get("method") == "Runtime.exceptionThrown":
             details = message["params"]["exceptionDetails"]
             self.problems.append(details.get("exception", {}).get("description", details["text"]))
@@ -100,9 +102,16 @@ class Browser:
         self.call("Emulation.setEmulatedMedia",
                   features=[{"name": "prefers-color-scheme", "value": theme}])
 
+    def load(self, method, **params):
+        """Navigates, and waits for the new document. Until then, scripts can reach the old one."""
+        before = self.loads
+        self.call(method, **params)
+        while self.loads == before:
+            self.read()
+
     def open(self, path, link=""):
-        self.call("Page.navigate", url="about:blank")
-        self.call("Page.navigate", url="file://" + path + link)
+        self.load("Page.navigate", url="about:blank")
+        self.load("Page.navigate", url="file://" + path + link)
         self.wait("document.readyState == 'complete'")
 
     def value(self, script):
