@@ -25,6 +25,34 @@ cluster 1
 propose n1 "add 1" as one
 expect one ok "1" and n1 leader
 """,
+    "sole_voter_commits_only_what_is_durable": """
+cluster 1
+crash n1
+hold disk n1
+restart n1
+expect n1 last 2 commit 0
+release disk n1
+expect n1 leader commit 2
+""",
+    "leader_replicates_during_its_flush": """
+cluster 3
+preset elected n1
+crash n3
+hold disk n1
+propose n1 "add 1" as one
+settle
+expect one pending and n2 last 2
+release disk n1
+expect one ok
+""",
+    "followers_commit_before_the_leader_hears_from_its_disk": """
+cluster 4
+hold persisted n1
+elect n1
+remove n4 as gone
+settle
+expect gone ok
+""",
     "new_server_has_heard_no_leader": """
 cluster 3
 skew n1 +300ms

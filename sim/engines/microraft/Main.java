@@ -39,10 +39,7 @@ import wavetank.Wavetank;
 
 /**
  * MicroRaft, unmodified, in Wavetank's simulator: elections, replication, snapshots, membership changes,
- * transfer and linearizable reads.
- *
- * <p>Lease reads are left out. Wavetank requires them to be linearizable, and the documentation of
- * QueryPolicy.LEADER_LEASE says that they are not.
+ * transfer and reads.
  *
  * <p>An example of glue for a library with an executor, a transport and a store; docs/engines.md
  * begins at the beginning.
@@ -54,7 +51,7 @@ final class Main implements Server, Transport {
     public static void main(String[] args) {
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
-                .reset(REMOVED::clear).synchronousWrites().commitsWithHalf()
+                .reset(REMOVED::clear).commitsWithHalf()
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
                         "disruption_guard", "lease_read");
@@ -74,6 +71,7 @@ final class Main implements Server, Transport {
     private boolean restart = true;
     private boolean heartbeatRuns;
     private boolean failed;
+    private long reportedCommit;
 
     Main(Node node) {
         tasks = new Tasks(node.heartbeat());
@@ -88,6 +86,7 @@ final class Main implements Server, Transport {
                         report -> failed |= report.getReason() == RaftNodeReport.RaftNodeReportReason.FATAL_FAILURE)
                 .setRestoredState(SimulatedStore.restore(node)).build();
         state = raft.state();
+        reportedCommit = state.commitIndex();
         keepOneCompactedEntry();
         raft.start();
         tasks.run();
@@ -138,7 +137,9 @@ final class Main implements Server, Transport {
     }
 
     @Override
-    public void written(EntryId last) {} // writes are synchronous
+    public void written(EntryId last) {
+        store.written();
+    }
 
     @Override
     public void shutdown() {
@@ -228,18 +229,26 @@ final class Main implements Server, Transport {
 
     @Override
     public void answer(Answer answer) {
+        if (store.isDurable()) {
+            tasks.runFlushes();
+        }
+        // A sole voter saves its term, flushes and commits in one task. A real store would block that task.
+        if (!leads() || !state.remoteVotingMembers().isEmpty() || store.isTermDurable()) {
+            reportedCommit = state.commitIndex();
+        }
         if (failed) {
             throw new IllegalStateException("MicroRaft terminated after a fatal failure");
         }
         boolean asks = state.role() == RaftRole.FOLLOWER && state.preCandidateState() != null && !boots;
         String role = asks ? "pre_candidate" : state.role().name().toLowerCase(Locale.ROOT);
         answer.state(role, state.term(), Messages.name(state.votedEndpoint()), Messages.name(state.leader()),
-                state.commitIndex());
+                reportedCommit);
         answer.members(Messages.members(state.members(), state.votingMembers()));
         var transfer = state.leadershipTransferState();
         answer.transferring(transfer == null ? "" : Messages.name(transfer.endpoint()));
         todo.forEach(wanted -> wanted.accept(answer));
         todo.clear();
+        store.answered();
         tellTimers(answer);
     }
 

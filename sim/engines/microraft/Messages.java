@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import wavetank.About;
+import wavetank.After;
 import wavetank.Answer;
 import wavetank.Entry;
 import wavetank.EntryId;
@@ -69,7 +70,7 @@ final class Messages {
         } else if (message instanceof VoteResponse m) {
             answer.send(to, "RequestVoteReply", term, raw).with("granted", m.isGranted());
         } else if (message instanceof AppendEntriesRequest m) {
-            answer.send(to, "AppendEntries", term, raw)
+            answer.send(to, "AppendEntries", term, raw).after(After.SAVE)
                     .with("prev", new EntryId(m.getPreviousLogIndex(), m.getPreviousLogTerm()))
                     .with("commit", m.getCommitIndex())
                     .with("entries", entries(m.getLogEntries()));

@@ -30,6 +30,11 @@ final class SimulatedStore implements RaftStore, StateMachine {
   /** The application's state while the library takes a snapshot, otherwise null. */
   private Snapshot offered;
   private long installedIndex;
+  // All changes of one answer are one write. Writes are numbered from 1.
+  private long latestWrite;
+  private long answeredWrite;
+  private long durableWrite;
+  private long termWrite;
 
   SimulatedStore(List<Consumer<Answer>> actions) {
     this.actions = actions;
@@ -96,6 +101,27 @@ final class SimulatedStore implements RaftStore, StateMachine {
         .build();
   }
 
+  private void write(Consumer<Answer> change) {
+    latestWrite = answeredWrite + 1;
+    actions.add(change);
+  }
+
+  void answered() {
+    answeredWrite = latestWrite;
+  }
+
+  void written() {
+    durableWrite++;
+  }
+
+  boolean isDurable() {
+    return durableWrite == latestWrite;
+  }
+
+  boolean isTermDurable() {
+    return durableWrite >= termWrite;
+  }
+
   /** Supplies the application's state for the library's next snapshot. */
   void offer(Snapshot snapshot) {
     offered = snapshot;
@@ -119,27 +145,27 @@ final class SimulatedStore implements RaftStore, StateMachine {
     } else {
       installedIndex = last.index();
       Members members = Messages.members(chunk.getGroupMembersView());
-      actions.add(
-          answer -> answer.install(new Snapshot(last, members, (byte[]) chunk.getOperation())));
+      write(answer -> answer.install(new Snapshot(last, members, (byte[]) chunk.getOperation())));
     }
   }
 
   @Override
   public void persistAndFlushTerm(RaftTermPersistentState state) {
-    actions.add(answer -> answer.save(state.getTerm(), Messages.name(state.getVotedFor())));
+    write(answer -> answer.save(state.getTerm(), Messages.name(state.getVotedFor())));
+    termWrite = latestWrite;
   }
 
   @Override
   public void persistLogEntries(List<LogEntry> log) {
     long index = log.get(0).getIndex();
     List<Entry> entries = Messages.entries(log);
-    actions.add(answer -> answer.append(index, entries));
+    write(answer -> answer.append(index, entries));
   }
 
   @Override
   public void truncateLogEntriesFrom(long index) {
     if (index > installedIndex) { // otherwise the snapshot has just replaced the whole log
-      actions.add(answer -> answer.append(index, List.of()));
+      write(answer -> answer.append(index, List.of()));
     }
   }
 

@@ -29,6 +29,7 @@ final class Tasks extends Clock implements RaftNodeExecutor {
     private record Task(long due, long number, Runnable run) {}
 
     private final Queue<Runnable> now = new ArrayDeque<>();
+    private final Queue<Runnable> flushes = new ArrayDeque<>();
     private final PriorityQueue<Task> later =
             new PriorityQueue<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
     private final long heartbeat;
@@ -52,6 +53,13 @@ final class Tasks extends Clock implements RaftNodeExecutor {
                 error.printStackTrace(); // the library's own executor also continues
             }
         }
+    }
+
+    /** Call this only when every write is durable, because a leader then counts its own log. */
+    void runFlushes() {
+        now.addAll(flushes);
+        flushes.clear();
+        run();
     }
 
     void electionTimeout() {
@@ -90,9 +98,10 @@ final class Tasks extends Clock implements RaftNodeExecutor {
         now.add(task);
     }
 
+    /** The library submits nothing but the flushes of its log. */
     @Override
     public void submit(Runnable task) {
-        now.add(task);
+        flushes.add(task);
     }
 
     @Override
