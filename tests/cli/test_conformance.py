@@ -199,6 +199,21 @@ def an_engine_that_never_elects_is_stuck_and_given_up(t):
 
 
 @test
+def a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
+    dies = program(t, "dies", PROPOSE, "os._exit(3)")
+    (died,) = judge(t, dies, *own(t, a=ELECTION + "expect n1 term 9\n"))
+    check(classes(died) == ["crash"] and counts(died) == (1, 0, 0), died)
+    needs_bugs(t)
+    race = "cluster 3\ntimeout n1\ntimeout n2\nexpect n1 term 9\n"
+    (native,) = judge(t, "native", "--bug", "vote_twice", *own(t, a=race))
+    check(classes(native) == ["safety"] and counts(native) == (1, 0, 0), native)
+    shortest = native["causes"][0]["scenarios"][0]
+    t.wavetank("run", "--bug", "vote_twice", shortest).expect(1, out="is violated")
+    intended = race + 'settle\n  expect  violation "Election Safety"\n'
+    judge(t, "native", "--bug", "vote_twice", *own(t, a=intended), code=0)
+
+
+@test
 def endless_messages_are_stuck(t):
     echo = "if self.raft.role == 'leader': self.raft.heartbeat()"
     engine = program(t, "echo", "def receive(self, message):", echo)

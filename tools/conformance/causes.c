@@ -147,10 +147,12 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
             i < e->counted ? e->runs[i].result.grade : CLASS_NOT_RUN;
         n.of[grade]++;
         n.ran += grade >= CLASS_AS_EXPECTED;
+        n.safe +=
+            grade >= CLASS_AS_EXPECTED && (grade < CLASS_CRASH || e->runs[i].result.in_probe);
         n.excused += grade == CLASS_DIFFERS && e->runs[i].result.excused;
         n.worst = grade > n.worst ? grade : n.worst;
     }
-    n.safe = n.ran - n.of[CLASS_SAFETY] - n.of[CLASS_CRASH] - n.excused;
+    n.safe -= n.excused;
     return n;
 }
 

@@ -31,10 +31,11 @@ extern const char *const conformance_class_names[CLASS_COUNT];
 /* Plain data, so that processes can exchange it. */
 typedef struct conformance_result {
     conformance_class grade;
-    bool excused;                     /* a violation or crash after a fault outside the model */
-    bool hung;                        /* it used up a timeout or a limit of events */
-    char title[128];                  /* the same for all runs of a cause */
-    char key[SEARCH_CAUSE_BYTES];     /* runs with equal keys have one cause */
+    bool excused;                 /* a violation or crash after a fault outside the model */
+    bool in_probe;                /* only the test for progress failed; the scenario is safe */
+    bool hung;                    /* it used up a timeout or a limit of events */
+    char title[128];              /* the same for all runs of a cause */
+    char key[SEARCH_CAUSE_BYTES]; /* runs with equal keys have one cause */
     char message[SEARCH_CAUSE_BYTES]; /* what happened in this run */
 } conformance_result;
 

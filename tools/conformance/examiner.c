@@ -82,7 +82,10 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
         search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
                           &script);
     const conformance_result difference = x->result;
-    if (try_script(x, script.at) != VERDICT_STUCK) { /* the scenario itself was safe */
+    const search_result probed = try_script(x, script.at);
+    x->result.in_probe = true;
+    const bool intended = probed == VERDICT_VIOLATION && strstr(flat, "\nexpect violation");
+    if (intended || (probed != VERDICT_STUCK && x->result.grade <= CLASS_DIFFERS)) {
         x->result = difference;
         sim_text_clear(&x->text);
     }
