@@ -1,9 +1,12 @@
 """wavetank replay: the same again, the first difference, a moment, stepping."""
 import os
 import re
+import shutil
 import signal
+import subprocess
+from pathlib import Path
 
-from harness import ROOT, check, golden, main, test, without_ansi
+from harness import PROGRAM, ROOT, Skipped, check, golden, main, test, without_ansi
 from screen import Screen
 
 SCENARIO = '''scenario "Two sections"
@@ -250,6 +253,29 @@ def signals_restore_the_terminal(t):
         code, rest = s.end()
         check(code == wanted, f"{number}: exit code {code}")
         check("\x1b[?1049l" in rest, f"{number}: the terminal is not restored")
+
+
+EARLY_SIGNAL = """#define _GNU_SOURCE
+#include <poll.h>
+#include <signal.h>
+int poll(struct pollfd *fds, nfds_t n, int ms)
+{
+    raise(SIGTERM);
+    return ppoll(fds, n, ms < 0 ? 0 : &(struct timespec){ms / 1000, ms % 1000 * 1000000}, 0);
+}
+"""
+
+
+@test
+def a_signal_just_before_the_wait_for_a_key_is_not_lost(t):
+    if not shutil.which("cc") or b"/ld-linux" not in Path(PROGRAM).read_bytes():
+        raise Skipped("this needs cc and glibc's dynamic loader")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", "early.so", t.write("early.c", EARLY_SIGNAL)],
+                   cwd=t.folder, check=True)
+    s = Screen(t, 24, 80, "replay", "--step", traced(t),
+               env={"LD_PRELOAD": "./early.so", "ASAN_OPTIONS": "verify_asan_link_order=0"})
+    s.wait_for("\x1b[?1049l")
+    check(s.end()[0] == 130, "another exit code")
 
 
 @test

@@ -223,7 +223,10 @@ void terminal_interrupt_cancels(bool cancels)
 
 /* ---- keys -------------------------------------------------------------------------- */
 
-/* The next byte; -1: none came within the time (-1 ms: wait), -2: look at the flags. */
+/* A signal that arrives just before poll() does not wake it, so no wait is longer than this. */
+enum { SIGNAL_CHECK_MS = 250 };
+
+/* The next byte; -1: none came within the time, -2: look at the flags. */
 static int next_byte(int timeout_ms)
 {
     struct pollfd fd = {.fd = STDIN_FILENO, .events = POLLIN};
@@ -279,7 +282,7 @@ int terminal_key(void)
             resized = 0;
             return KEY_RESIZED;
         }
-        int c = next_byte(-1);
+        int c = next_byte(SIGNAL_CHECK_MS);
         if (c == '\033')
             return after_escape();
         if (c >= 0)
