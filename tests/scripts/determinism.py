@@ -112,6 +112,7 @@ def equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(folder):
     with open(os.path.join(folder, "meson.calls"), encoding="utf-8") as calls:
         calls = calls.read().splitlines()
     assert [c.split()[0] for c in calls] == ["setup"] * 7 + ["configure"] * 7, calls
+    assert calls[0] == "setup build-determinism/gcc-O0 --buildtype=debug", calls
     script = "source tools/common.sh; mkdir x; touch x/build.ninja; configure x --cross-file f -Da=b"
     subprocess.run(["bash", "-c", script], cwd=folder, check=True,
                    env={**os.environ, "PATH": stage.bin + ":" + os.environ["PATH"]})
