@@ -38,6 +38,15 @@ def the_manuals_script_lists_every_student_and_can_be_repeated(t):
 
 
 @test
+def a_rollback_that_needs_a_snapshot_is_found(t):
+    files = replaced(layout(2025), ("offered.rank() >= r.rank()",
+                                    "(offered.rank() >= r.rank() || r.Base > 0)"),
+                     ("offered.Base < r.Base", "offered.Base < r.Base && r.Base <= in.LastIndex"))
+    [result] = judge(t, [build(t, write(t, "lab", files), "x")], [], code=1, seeds="1..500")
+    check(any(cause["class"] == "safety" for cause in result["causes"]), result)
+
+
+@test
 def part_3a_alone_is_judged_on_elections(t):
     _, result = judge_variant(t, replaced(
         layout(2026), ("r.disk.Save(state, image)", "_, _ = state, image"),
