@@ -329,7 +329,8 @@ def a_scenario_that_names_an_engine_applies_to_no_other(t):
 @test
 def the_page_and_junit_hold_names_as_plain_text(t):
     engine = program(t, "mine", PROPOSE, "raise ValueError('<script>&')")
-    options = own(t, a=RESTART, b=ELECTION + "expect n2 leader\n", c="cluster 3\nsnapshot n1\n")
+    differs = ELECTION + "crash n2 n3\nexpect n2 leader\n"  # no write probes a minority
+    options = own(t, a=RESTART, b=differs, c="cluster 3\nsnapshot n1\n")
     engines = [engine, engine + " <b>", "./absent"]
     judge(t, *engines, *options, "--html", "page.html", "--junit", "junit.xml")
     page = t.read("page.html")
