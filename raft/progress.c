@@ -79,7 +79,9 @@ raft_ack raft_progress_has_snapshot(raft_progress *p, raft_index snapshot)
 {
     if (p->state == RAFT_SNAPSHOT) {
         p->state = RAFT_PROBE; /* and its answer is this one */
-        p->next = snapshot + 1;
+        /* A late refusal can start a snapshot below match.  A probe from there could end below
+         * match too, and every answer to it would count as stale. */
+        p->next = (snapshot < p->match && !p->denied ? p->match : snapshot) + 1;
     }
     return raft_progress_accepted(p, snapshot);
 }

@@ -197,6 +197,18 @@ START_TEST(what_was_in_flight_does_not_come_before_a_snapshot)
 }
 END_TEST
 
+START_TEST(a_snapshot_below_match_resumes_at_match)
+{
+    bench b;
+    raft_progress *p = replicating(&b, 6);
+    raft_progress_needs_snapshot(p, 4);
+    raft_progress_has_snapshot(p, 4);
+    raft_progress_sent(p, 1, 0);
+    ck_assert_int_eq(raft_progress_accepted(p, p->next), RAFT_ACK_ADVANCED);
+    ck_assert_int_eq(p->state, RAFT_REPLICATE);
+}
+END_TEST
+
 /* A disk that lost entries after they were acknowledged (wiped, torn, corrupt). */
 START_TEST(a_follower_that_denies_its_acknowledgement_is_taught_again)
 {
@@ -247,6 +259,7 @@ int main(void)
     tcase_add_test(t, a_guess_below_what_is_known_is_raised);
     tcase_add_test(t, a_late_yes_below_the_probe_does_not_end_it);
     tcase_add_test(t, what_was_in_flight_does_not_come_before_a_snapshot);
+    tcase_add_test(t, a_snapshot_below_match_resumes_at_match);
     tcase_add_test(t, a_follower_that_denies_its_acknowledgement_is_taught_again);
     tcase_add_test(t, a_new_leader_knows_nothing);
     suite_add_tcase(suite, t);
