@@ -77,7 +77,7 @@ void check_entry_commit(sim_check *c, check_index *at, uint64_t term, check_sour
 static void forget_index(sim_check *c, uint64_t index)
 {
     check_index *at = check_index_at(c, index);
-    while (at->others) {
+    while (index >= CHECK_BEGINNING && at->others) { /* an old disk may hold one of these */
         const uint32_t i = at->others;
         at->others = c->others[i].next;
         c->others[i].next = c->others_free;

@@ -13,6 +13,13 @@ void check_crash(sim_check *c, sim_id node)
     n->role = SIM_FOLLOWER;
 }
 
+/* Whether the index is forgotten, and the log's beginning before it is remembered. */
+static bool follows_beginning(const sim_check *c, uint64_t index)
+{
+    return index >= CHECK_BEGINNING && index < c->history_begin && c->beginning &&
+           c->beginning[CHECK_BEGINNING - 1].committed;
+}
+
 /* The log as it was on disk: what it cut off before the disk did comes back, and what the disk
  * had not done is gone.  Each entry names the one before it. */
 static void read_log(const sim_check *c, check_node *n, sim_entry_id snapshot,
@@ -27,6 +34,16 @@ static void read_log(const sim_check *c, check_node *n, sim_entry_id snapshot,
     uint64_t term = last.term;
     for (uint64_t i = last.index; i > snapshot.index; i--) {
         const check_entry *e = check_entry_at(c, i, term);
+        if (!e && snapshot.index + 1 < CHECK_BEGINNING && follows_beginning(c, i)) {
+            /* The beginning is still judged, so a guessed term must not cover it. */
+            const uint64_t committed_term = c->beginning[CHECK_BEGINNING - 1].entry.term;
+            i = CHECK_BEGINNING;
+            if (committed_term < term) {
+                check_log_add_run(c, n, i, term);
+                term = committed_term;
+            }
+            continue;
+        }
         if (!e) { /* nobody knows it: as if all before it were of this term */
             check_log_add_run(c, n, snapshot.index + 1, term);
             break;
