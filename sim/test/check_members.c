@@ -28,6 +28,22 @@ START_TEST(learner_does_not_count)
 }
 END_TEST
 
+START_TEST(half_is_a_quorum_only_where_the_engine_says_so)
+{
+    static const struct {
+        uint32_t nodes;
+        sim_set holders;
+        bool allowed, commits;
+    } cases[] = {{4, N12, true, true}, {4, N12, false, false}, {3, 1, true, false}};
+    world w = world_new(cases[_i].nodes);
+    sim_check_allow_half(w.check, cases[_i].allowed);
+    lead_with_entries(&w, cases[_i].holders, 1);
+    commit(&w, 1, 1);
+    ck_assert(cases[_i].commits ? well(&w) : violates(&w, "Committed stays"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(new_voter_counts_at_once)
 {
     world w = led(4, N123, N12);
@@ -287,6 +303,18 @@ END_TEST
 
 /* ---- one change at a time ------------------------------------------------------------- */
 
+START_TEST(leaving_joint_consensus_is_a_change)
+{
+    world w = led(5, N123, N12);
+    put_config(&w, 1, 1, N145, N123);
+    ck_assert(well(&w));
+    put_config(&w, 1, 1, N145, 0);
+    ck_assert(violates(&w, "Election Safety"));
+    ck_assert(says(w.found.other, "began another change at index 3"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(two_changes_at_once)
 {
     world w = led(5, N123, N12);
@@ -396,6 +424,7 @@ static Suite *suite(void)
     TCase *t = tcase_create("quorums");
     suite_add_tcase(s, t);
     tcase_add_test(t, learner_does_not_count);
+    tcase_add_loop_test(t, half_is_a_quorum_only_where_the_engine_says_so, 0, 3);
     tcase_add_test(t, new_voter_counts_at_once);
     tcase_add_test(t, sole_voter_commits_only_the_second_voter_alone);
     tcase_add_test(t, leader_that_leaves_does_not_count);
@@ -414,6 +443,7 @@ static Suite *suite(void)
     t = tcase_create("one change at a time");
     suite_add_tcase(s, t);
     tcase_add_loop_test(t, a_follower_commits_by_the_members_of_its_leader, 0, 2);
+    tcase_add_test(t, leaving_joint_consensus_is_a_change);
     tcase_add_test(t, two_changes_at_once);
     tcase_add_test(t, only_pending_changes_of_voters_count);
     tcase_add_test(t, one_change_after_the_other);

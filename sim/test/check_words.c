@@ -48,6 +48,24 @@ START_TEST(vote_told_and_kept)
 }
 END_TEST
 
+static uint64_t fingerprint_after(sim_role role_in_term_1)
+{
+    world w = world_new(3);
+    be(&w, 1, role_in_term_1, 1);
+    be(&w, 1, SIM_FOLLOWER, 2);
+    const uint64_t fingerprint = sim_check_fingerprint(w.check);
+    world_free(&w);
+    return fingerprint;
+}
+
+/* Only the past leader decides whether n2 may still win term 1. */
+START_TEST(the_fingerprint_has_the_leaders_of_past_terms)
+{
+    ck_assert_uint_ne(fingerprint_after(SIM_LEADER), fingerprint_after(SIM_CANDIDATE));
+    ck_assert_uint_eq(fingerprint_after(SIM_FOLLOWER), fingerprint_after(SIM_CANDIDATE));
+}
+END_TEST
+
 START_TEST(vote_of_a_wiped_node)
 {
     world w = voted();
@@ -195,6 +213,7 @@ static Suite *suite(void)
     tcase_add_test(t, vote_comes_back_for_another);
     tcase_add_test(t, vote_told_and_kept);
     tcase_add_test(t, vote_of_a_wiped_node);
+    tcase_add_test(t, the_fingerprint_has_the_leaders_of_past_terms);
     tcase_add_test(t, word_of_an_earlier_vote_is_late);
     t = tcase_create("logs");
     suite_add_tcase(s, t);

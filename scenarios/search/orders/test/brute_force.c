@@ -81,6 +81,23 @@ START_TEST(brute_force_makes_every_interleaving)
 }
 END_TEST
 
+static void count_torn_writes(void *count, const sim_event *e)
+{
+    *(uint32_t *)count += e->kind == SIM_EVENT_DISK && strcmp(e->as.disk.op, "torn") == 0;
+}
+
+START_TEST(an_added_crash_can_tear_a_pending_write)
+{
+    uint32_t torn = 0;
+    const sim_observer observer = {count_torn_writes, &torn};
+    outcomes all;
+    search("cluster 2\npreset elected n1\npropose n1 \"add 1\"\nsettle\n",
+           (orders_options){.over = {.observers = &observer, .observers_n = 1}, .crashes = 1},
+           &all);
+    ck_assert_uint_gt(torn, 0);
+}
+END_TEST
+
 /* In each of these, two orders differ only in one detail that a later command observes. */
 START_TEST(a_detail_that_matters_later_keeps_states_apart)
 {
@@ -217,6 +234,7 @@ int main(void)
     Suite *suite = suite_create("every order");
     TCase *tc = tcase_create("brute force");
     tcase_add_test(tc, brute_force_makes_every_interleaving);
+    tcase_add_test(tc, an_added_crash_can_tear_a_pending_write);
     tcase_add_loop_test(tc, a_detail_that_matters_later_keeps_states_apart, 0, 2);
     tcase_add_loop_test(tc, merging_keeps_every_outcome, 0, 2);
     tcase_add_test(tc, an_engine_that_changes_its_answers_is_reported);

@@ -1,0 +1,132 @@
+/* test_verdicts.c - the excuses and causes of failures.  Each excuse has a case that it covers,
+ * and the nearest case that it must not cover. */
+#include "scenarios/search/random_run.h"
+#include "scenarios/search/verdict.h"
+#include "tests/suite.h"
+
+#define COUNT(array) (int)(sizeof(array) / sizeof *(array))
+
+static search_verdict judge(const char *text)
+{
+    search_verdict verdict;
+    search_judge(&(search_trial){.text = text}, &verdict);
+    ck_assert_msg(verdict.result != VERDICT_INVALID, "%s in\n%s", verdict.message, text);
+    return verdict;
+}
+
+/* Each of these ends in a violation, with or without the faults in its middle. */
+#define DOUBLE_VOTE(setup, faults)                                                             \
+    "cluster 3\nbug vote_twice\n" setup "preset elected n1\n" faults                           \
+    "campaign n2\ncampaign n3\nsettle\n"
+#define STALE_LEASE(setup, faults)                                                             \
+    "cluster 3\noption check_quorum on\noption lease_reads on\nbug "                           \
+    "lease_survives_transfer\n" setup "preset elected n1\nheartbeat n1\nsettle\n"              \
+    "transfer n1 -> n2\ndeliver n1 -> n2 TimeoutNow\nisolate n1\nsettle\n" faults              \
+    "read n1 \"get\" lease\n"
+#define PENDING_WRITE "hold disk n1\npropose n1 \"add 1\"\ndrop all\n"
+#define REBOOT        "release disk n1\nrestart n1\n"
+
+static const struct {
+    const char *name, *text;
+    search_excuse excuse;
+} excuses[] = {
+    {"a torn durable entry", DOUBLE_VOTE("", "torn crash n1\nrestart n1\n"), EXCUSE_DISK},
+    {"a torn pending write", DOUBLE_VOTE("", PENDING_WRITE "torn crash n1\n" REBOOT),
+     EXCUSE_NONE},
+    {"a wiped disk", DOUBLE_VOTE("", "crash n1\nrestart n1 wiped\n"), EXCUSE_DISK},
+    {"a restart", DOUBLE_VOTE("", "crash n1\nrestart n1\n"), EXCUSE_NONE},
+    {"a corrupt entry", DOUBLE_VOTE("", "corrupt disk n1 entry 1\n"), EXCUSE_DISK},
+    {"a corrupt message", DOUBLE_VOTE("", "heartbeat n1\ncorrupt n1 -> n2\n"), EXCUSE_NONE},
+    {"an invented commit",
+     DOUBLE_VOTE("", "inject n1 -> n2 AppendEntries prev 1@1 commit 2\ndrop all\n"),
+     EXCUSE_FORGERY},
+    {"an invented term",
+     DOUBLE_VOTE("", "inject n1 -> n2 AppendEntries prev 1@1 commit 1 term 2\ndrop all\n"),
+     EXCUSE_FORGERY},
+    {"an invented entry",
+     DOUBLE_VOTE("", "inject n1 -> n2 AppendEntries prev 1@1 commit 1 entries \"2@1\"\n"
+                     "drop all\n"),
+     EXCUSE_FORGERY},
+    {"an overtaken heartbeat",
+     DOUBLE_VOTE("", "inject n1 -> n2 AppendEntries prev 1@1 commit 1\ndrop all\n"),
+     EXCUSE_NONE},
+    {"a clock jump under a lease", STALE_LEASE("", "skew n3 +1ms\n"), EXCUSE_CLOCK},
+    {"a drifting clock under a lease", STALE_LEASE("", "drift n3 1%\n"), EXCUSE_CLOCK},
+    {"drifting clocks under a lease", STALE_LEASE("option clock_drift 1%\n", ""), EXCUSE_CLOCK},
+    {"exact clocks under a lease", STALE_LEASE("", ""), EXCUSE_NONE},
+    {"a clock jump and a double vote", DOUBLE_VOTE("", "skew n3 +1ms\n"), EXCUSE_NONE},
+    {"drifting clocks and a double vote", DOUBLE_VOTE("option clock_drift 1%\n", ""),
+     EXCUSE_NONE},
+    {"a forced election under a lease", STALE_LEASE("", "campaign n3 anyway\n"),
+     EXCUSE_CAMPAIGN},
+    {"a forced election and a double vote",
+     "cluster 3\nbug vote_twice\ncampaign n1 anyway\ncampaign n2 anyway\nsettle\n",
+     EXCUSE_NONE},
+};
+
+START_TEST(only_a_fault_outside_the_model_excuses_a_violation)
+{
+    const search_verdict v = judge(excuses[_i].text);
+    ck_assert_msg(v.result == VERDICT_VIOLATION && v.excuse == excuses[_i].excuse,
+                  "%s: result %d, excuse %d, %s", excuses[_i].name, v.result, v.excuse,
+                  v.message);
+}
+END_TEST
+
+#define STALE_READ(name)                                                                       \
+    "cluster 3\nbug read_unconfirmed\npreset elected n1\nisolate n1\nelect n2\n"               \
+    "read n1 \"get\"" name "\n"
+#define UNWRITTEN(nodes, hops)                                                                 \
+    "cluster " nodes "\nbug leader_counts_unwritten\npreset elected n1\nhold disk n1\n"        \
+    "propose n1 \"add 1\"\n" hops
+#define READ_FACTS                                                                             \
+    ": had committed when request began to read at event; answered it with its state after "   \
+    "index"
+
+/* A finding's file name is a hash of its cause, so these texts must not change. */
+static const char *const causes[][2] = {
+    {DOUBLE_VOTE("", ""), "Election Safety: voted for in term; voted for in term"},
+    {DOUBLE_VOTE("", "crash n1\nrestart n1\n"),
+     "Election Safety: voted for in term; voted for in term"},
+    {"cluster ann bob cy\nbug vote_not_durable\ntimeout ann\ndeliver ann -> cy\ncrash cy\n"
+     "restart cy\ntimeout bob\ndeliver bob -> cy\n",
+     "Election Safety, after a restart: voted for in term; voted for in term"},
+    {UNWRITTEN("5", "settle only n1 n2 n3\n"),
+     "Committed stays: committed; too few disks hold it"},
+    {UNWRITTEN("3", "settle only n1 n2\n"),
+     "Committed stays: committed; too few disks hold it"},
+    {STALE_READ(""), "linearizable" READ_FACTS},
+    {STALE_READ(" as balance"), "linearizable" READ_FACTS},
+    {STALE_LEASE("", ""), "linearizable, with leases" READ_FACTS},
+};
+
+START_TEST(a_cause_has_the_rule_and_its_circumstance_only)
+{
+    const search_verdict v = judge(causes[_i][0]);
+    ck_assert_str_eq(v.cause, causes[_i][1]);
+}
+END_TEST
+
+/* Few runs reach this bug without the tactic that deposes a leader unnoticed. */
+START_TEST(the_search_asks_a_deposed_leader_to_read)
+{
+    static search_run run;
+    const search_space space = {.bugs = (const char *const[]){"read_unconfirmed", NULL}};
+    int found = 0;
+    for (uint64_t seed = 1; seed <= 600; seed++)
+        found += search_run_seed(&space, seed, NULL, &run) == SEARCH_FAILED;
+    ck_assert_int_ge(found, 8);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("verdicts");
+    TCase *all = tcase_create("all");
+    tcase_add_loop_test(all, only_a_fault_outside_the_model_excuses_a_violation, 0,
+                        COUNT(excuses));
+    tcase_add_loop_test(all, a_cause_has_the_rule_and_its_circumstance_only, 0, COUNT(causes));
+    tcase_add_test(all, the_search_asks_a_deposed_leader_to_read);
+    suite_add_tcase(suite, all);
+    return suite_main(suite);
+}

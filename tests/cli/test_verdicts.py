@@ -1,0 +1,39 @@
+"""The class that `wavetank conformance` gives to a failure, on both sides of each excuse."""
+
+import json
+
+from harness import check, main, needs_bugs, test
+
+ELECTED = "cluster 3\npreset elected n1\n"
+
+
+def causes(t, text, *args):
+    """The class and title of each cause."""
+    options = args if "--seeds" in args else ("--seeds", "none", *args)
+    path = t.write("x.scenario", text)
+    result = t.wavetank("conformance", "native", "--json", "--scenarios", path, *options)
+    listed = json.loads(result.out)["engines"][0]["causes"]
+    found = [(c["class"], c["summary"].split(":")[0]) for c in listed]
+    result.expect(int(any(grade != "differs" for grade, _ in found)))
+    return found
+
+
+@test
+def endless_messages_are_stuck_only_in_a_healed_cluster(t):
+    script = "cluster 3\noption settle_limit 20\npreset elected n1\n{}"
+    script += 'repeat 30\npropose n1 "add 1"\nheartbeat n1\nend\nsettle\n'
+    found = causes(t, script.format("cut n1 -> n3\n"))
+    check(found == [("differs", "messages are repeated without a pause")], found)
+    found = causes(t, script.format(""))
+    check(found == [("stuck", "messages circle forever")], found)
+
+
+@test
+def drifting_clocks_excuse_only_a_run_that_needs_them(t):
+    """This seed draws `clock_drift`, and also fails without it."""
+    needs_bugs(t)
+    found = causes(t, ELECTED, "--bug", "lease_ignores_drift", "--seeds", "1923..1923")
+    check(found == [("safety", "linearizable, with leases")], found)
+
+
+main()
