@@ -40,8 +40,8 @@ static bool ends_before(sim_check *c, sim_id node, uint64_t index)
     const bool log_is_recorded = n->log_seq || !c->without_disks;
     if (index <= n->last || !log_is_recorded)
         return false;
-    check_say_one(c, n->log_seq, "the log of %s ends at index %" PRIu64, check_name(c, node),
-                  n->last);
+    check_say_one(c, n->log_seq, 0, n->last, "the log of %s ends at index %" PRIu64,
+                  check_name(c, node), n->last);
     return true;
 }
 
@@ -61,7 +61,7 @@ static bool entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_
     const uint64_t leader_term = known_term(c, &c->at[leader], index);
     if (!follower_term || !leader_term || follower_term == leader_term)
         return false;
-    check_say_one(c, c->at[follower].log_seq,
+    check_say_one(c, c->at[follower].log_seq, follower, index,
                   "%s has %" PRIu64 "@%" PRIu64 " where its leader %s has %" PRIu64 "@%" PRIu64,
                   check_name(c, follower), index, follower_term, check_name(c, leader), index,
                   leader_term);
@@ -83,14 +83,18 @@ bool check_acknowledgment(sim_check *c, uint64_t seq, sim_id node, sim_id to, ui
     if (leader->role != SIM_LEADER || leader->role_term != term || leader->term != term ||
         follower->term != term || is_excused(follower, term, index))
         return true;
-    const bool differs = ends_before(c, to, index) || entries_differ(c, node, to, index);
-    if (!differs && !ends_before(c, node, index))
+    check_rule rule = RULE_ack_beyond_own_log;
+    if (ends_before(c, to, index))
+        rule = RULE_ack_beyond_leader_log;
+    else if (entries_differ(c, node, to, index))
+        rule = RULE_ack_of_other_entry;
+    else if (!ends_before(c, node, index))
         return true;
-    check_say_other(c, seq,
+    check_say_other(c, seq, index,
                     "%s acknowledged that its log matches that of %s up to index %" PRIu64,
                     check_name(c, node), check_name(c, to), index);
     /* A recording may simply omit an append, so any other violation is the better evidence. */
-    if (!differs && c->without_disks)
-        return check_defer(c, node, COMMITTED_STAYS);
-    return check_violated_early(c, node, differs ? LOG_MATCHING : COMMITTED_STAYS);
+    if (rule == RULE_ack_beyond_own_log && c->without_disks)
+        return check_defer(c, node, rule);
+    return check_violated_early(c, node, rule);
 }

@@ -11,6 +11,7 @@
  * The first violation stays; what follows from it proves nothing, and is not judged. */
 #ifndef SIM_CHECKER_CHECKER_H
 #define SIM_CHECKER_CHECKER_H
+#include "sim/checker/rules.h"
 #include "sim/event/event.h"
 
 typedef struct sim_check sim_check;
@@ -19,7 +20,12 @@ typedef struct sim_check_finding {
     const char *invariant, *cite; /* static */
     char one[256], other[256];    /* the two facts that contradict each other */
     uint64_t one_seq, other_seq;  /* the events that showed them; 0: it was so from the start */
+    check_rule rule;
+    sim_id one_node; /* whose act the first fact is; 0: it describes a log or a state */
+    uint64_t one_index, other_index; /* the log index that each fact is about, or 0 */
 } sim_check_finding;
+/* Sets the rule, and with it the invariant and its citation. */
+void sim_check_finding_name(sim_check_finding *finding, check_rule rule);
 
 /* All its memory is the pool's, and goes with it.  names: by id, [0] is not used, a NULL stands
  * behind the last; they must live as long as the checker.  first: who is a member before any

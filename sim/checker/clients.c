@@ -28,30 +28,33 @@ SIM_COLD static const char *label(sim_check *c, uint64_t session, uint64_t numbe
 static bool differs(sim_check *c, const sim_event *event, const check_index *at)
 {
     static const char *const did[] = {"did not apply", "applied"};
-    check_say_one(c, check_seq_of(at->applied),
+    check_say_one(c, check_seq_of(at->applied), check_node_of(at->applied), event->as.apply.to,
                   "%s %s request %s of session %" PRIu64 " at index %" PRIu64,
                   at->applied ? check_name(c, check_node_of(at->applied)) : "another node",
                   did[at->effect == EFFECT_TAKEN],
                   label(c, event->as.apply.session, event->as.apply.serial),
                   event->as.apply.session, event->as.apply.to);
-    check_say_other(c, event->seq, "%s %s it there", check_name(c, event->node),
+    check_say_other(c, event->seq, 0, "%s %s it there", check_name(c, event->node),
                     did[event->as.apply.took]);
-    return check_violated(c, EXACTLY_ONCE);
+    return check_violated(c, event->as.apply.took ? RULE_request_applied_only_here
+                                                  : RULE_request_skipped_here);
 }
 
 /* A session's requests take effect in the order of their serials. */
 static bool applied_again(sim_check *c, const sim_event *event, const check_fact *before)
 {
-    check_say_one(c, check_seq_of(before->source),
+    check_say_one(c, check_seq_of(before->source), check_node_of(before->source), before->b,
                   "%s applied request %s of session %" PRIu64 " at index %" PRIu64,
                   check_name(c, check_node_of(before->source)),
                   label(c, before->number, before->a), before->number, before->b);
-    check_say_other(
-        c, event->seq, "%s applied request %s of session %" PRIu64 " at index %" PRIu64 "%s",
-        check_name(c, event->node), label(c, event->as.apply.session, event->as.apply.serial),
-        event->as.apply.session, event->as.apply.to,
-        event->as.apply.serial < before->a ? ", after that newer request" : "");
-    return check_violated(c, EXACTLY_ONCE);
+    check_say_other(c, event->seq, event->as.apply.to,
+                    "%s applied request %s of session %" PRIu64 " at index %" PRIu64 "%s",
+                    check_name(c, event->node),
+                    label(c, event->as.apply.session, event->as.apply.serial),
+                    event->as.apply.session, event->as.apply.to,
+                    event->as.apply.serial < before->a ? ", after that newer request" : "");
+    return check_violated(c, event->as.apply.serial < before->a ? RULE_request_applied_late
+                                                                : RULE_request_applied_twice);
 }
 
 bool check_session(sim_check *c, const sim_event *event)
@@ -87,15 +90,18 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
     const bool there = p.index <= c->committed;
     const check_index *at = check_index_at(c, there ? p.index : c->committed);
     const check_source source = at ? at->committed : 0;
-    check_say_one(c, seq, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
+    check_say_one(c, seq, node, p.index,
+                  "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
                   check_name(c, node), label(c, 0, request), p.index, p.term);
     if (there && source)
-        check_say_other(c, check_seq_of(source), "%s committed %" PRIu64 "@%" PRIu64 " there",
+        check_say_other(c, check_seq_of(source), p.index,
+                        "%s committed %" PRIu64 "@%" PRIu64 " there",
                         check_name(c, check_node_of(source)), p.index, at->entry.term);
     else
-        check_say_other(c, check_seq_of(source),
+        check_say_other(c, check_seq_of(source), c->committed,
                         "no node has committed more than index %" PRIu64, c->committed);
-    return check_violated(c, ACKNOWLEDGED);
+    return check_violated(c, there && source ? RULE_reply_for_other_entry
+                                             : RULE_reply_before_commit);
 }
 
 /* Thesis 6.3: a session's request is done when it has taken effect, once, and not because an
@@ -103,11 +109,11 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
 SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request, sim_entry_id p,
                                     const check_index *at, uint64_t seq)
 {
-    check_say_one(c, check_seq_of(at->applied),
+    check_say_one(c, check_seq_of(at->applied), 0, p.index,
                   "the session's request at index %" PRIu64 " was never applied", p.index);
-    check_say_other(c, seq, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, p.index, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
                     check_name(c, node), label(c, 0, request), p.index, p.term);
-    return check_violated(c, ACKNOWLEDGED);
+    return check_violated(c, RULE_reply_without_effect);
 }
 
 /* ---- reads (thesis 6.4) ------------------------------------------------------------------ */
@@ -125,18 +131,19 @@ SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began
 {
     const check_index *at = check_index_at(c, began->a);
     if (at && at->committed)
-        check_say_one(c, check_seq_of(at->committed),
+        check_say_one(c, check_seq_of(at->committed), check_node_of(at->committed), began->a,
                       "%s had committed %" PRIu64 "@%" PRIu64
                       " when request %s began to read at event %" PRIu64,
                       check_name(c, check_node_of(at->committed)), began->a, at->entry.term,
                       label(c, 0, began->number), check_seq_of(began->source));
     else
-        check_say_one(c, check_seq_of(began->source),
+        check_say_one(c, check_seq_of(began->source), 0, began->a,
                       "index %" PRIu64 " was committed when request %s began to read", began->a,
                       label(c, 0, began->number));
-    check_say_other(c, seq, "%s answered it with its state after index %" PRIu64,
-                    check_name(c, node), c->at[node].applied);
-    return check_violated(c, LINEARIZABLE);
+    check_say_other(c, seq, c->at[node].applied,
+                    "%s answered it with its state after index %" PRIu64, check_name(c, node),
+                    c->at[node].applied);
+    return check_violated(c, RULE_stale_read);
 }
 
 static bool read_is_answered(sim_check *c, sim_id node, uint64_t request, bool ok, uint64_t seq)

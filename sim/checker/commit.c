@@ -8,18 +8,19 @@
 SIM_COLD static bool commit_falls(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
 {
     const check_node *n = &c->at[node];
-    check_say_one(c, check_seq_of(n->commit_source), "%s had committed up to index %" PRIu64,
-                  check_name(c, node), n->commit);
-    check_say_other(c, seq, "%s shows commit index %" PRIu64, check_name(c, node), to);
-    return check_violated(c, MONOTONIC_COMMIT);
+    check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
+                  "%s had committed up to index %" PRIu64, check_name(c, node), n->commit);
+    check_say_other(c, seq, to, "%s shows commit index %" PRIu64, check_name(c, node), to);
+    return check_violated(c, RULE_commit_falls);
 }
 
 SIM_COLD static bool beyond_end(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
 {
-    check_say_one(c, c->at[node].log_seq, "the log of %s ends at index %" PRIu64,
-                  check_name(c, node), c->at[node].last);
-    check_say_other(c, seq, "%s committed up to index %" PRIu64, check_name(c, node), to);
-    return check_violated(c, MONOTONIC_COMMIT);
+    check_say_one(c, c->at[node].log_seq, 0, c->at[node].last,
+                  "the log of %s ends at index %" PRIu64, check_name(c, node),
+                  c->at[node].last);
+    check_say_other(c, seq, to, "%s committed up to index %" PRIu64, check_name(c, node), to);
+    return check_violated(c, RULE_commit_beyond_log);
 }
 
 /* The node's log is not the committed one at index, which it says it has committed. */
@@ -28,9 +29,9 @@ SIM_COLD static bool commits_differ(sim_check *c, sim_id node, uint64_t index, u
     const check_node *n = &c->at[node];
     const uint64_t low = check_first_lacking(c, n, index);
     check_say_committed(c, low);
-    check_say_other(c, seq, "%s committed another entry there, %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, low, "%s committed another entry there, %" PRIu64 "@%" PRIu64,
                     check_name(c, node), low, check_term_at(n, low));
-    return check_violated(c, STATE_MACHINE_SAFETY);
+    return check_violated(c, RULE_commit_of_other_entry);
 }
 
 /* The entry that was committed just now is on too few disks.  Where it would be enough if those
@@ -49,14 +50,14 @@ SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, si
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, 0);
     if (!check_is_quorum(c, holders | differing))
-        return check_violated(c, COMMITTED_STAYS);
+        return check_violated(c, RULE_commit_without_quorum);
     const sim_id differs = sim_next(differing, 0);
-    check_say_other(c, c->at[differs].log_seq,
+    check_say_other(c, c->at[differs].log_seq, index,
                     "%s, without which %s has no majority, has another entry there, %" PRIu64
                     "@%" PRIu64,
                     check_name(c, differs), check_name(c, node), index,
                     check_term_at(&c->at[differs], index));
-    return check_violated(c, STATE_MACHINE_SAFETY);
+    return check_violated(c, RULE_commit_counts_other_entry);
 }
 
 /* Of the newest terms alone it is known when they came: whoever wins one late was delayed by no
@@ -103,11 +104,13 @@ static inline bool leaders_have(sim_check *c, sim_id node, uint64_t index, uint6
         if (SIM_LIKELY(n->role != SIM_LEADER || n->role_term <= term) ||
             n->role_term != n->term || check_agrees(c, n, index))
             continue;
-        check_say_one(c, n->role_seq, "%s leads term %" PRIu64 " without %" PRIu64 "@%" PRIu64,
+        check_say_one(c, n->role_seq, (sim_id)i, index,
+                      "%s leads term %" PRIu64 " without %" PRIu64 "@%" PRIu64,
                       check_name(c, (sim_id)i), n->term, index,
                       check_term_at(&c->at[node], index));
-        check_say_other(c, seq, "%s committed it in term %" PRIu64, check_name(c, node), term);
-        return check_violated(c, LEADER_COMPLETENESS);
+        check_say_other(c, seq, 0, "%s committed it in term %" PRIu64, check_name(c, node),
+                        term);
+        return check_violated(c, RULE_commit_behind_newer_leader);
     }
     return true;
 }
@@ -173,17 +176,17 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     if (n->role != SIM_LEADER || n->role_term != n->term || !term || !lacking ||
         own_term_is_on_quorum(c, n))
         return true;
-    check_say_one(c, n->role_seq,
+    check_say_one(c, n->role_seq, 0, index,
                   "a later leader can still overwrite %" PRIu64 "@%" PRIu64
                   ": %s does not store it, and no majority stores an entry of term %" PRIu64
                   ", which %s leads",
                   index, term, check_name(c, sim_next(lacking, 0)), n->term,
                   check_name(c, node));
-    check_say_other(c, seq,
+    check_say_other(c, seq, index,
                     "%s committed %" PRIu64 "@%" PRIu64
                     " by counting replicas, which thesis 3.6.2 forbids for an older term",
                     check_name(c, node), index, term);
-    return check_violated_early(c, node, LEADER_COMPLETENESS);
+    return check_violated_early(c, node, RULE_commit_of_older_term);
 }
 
 bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)

@@ -89,7 +89,7 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     if (!m->outgoing)
         which = holders & ~of ? " voters" : "";
     const check_index *at = check_index_at(c, index);
-    check_say_other(c, seq,
+    check_say_other(c, seq, index,
                     "%sentry %" PRIu64 "@%" PRIu64 " is durable %s%s; a quorum is %u of %u%s",
                     why, index, at ? at->entry.term : 0, holders ? "only on " : "on no node",
                     names, quorum_size(c, of), sim_count(of), which);
@@ -105,7 +105,7 @@ static bool still_held(sim_check *c, sim_id node, uint64_t index, uint64_t seq)
         return true;
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, node);
-    return check_violated(c, COMMITTED_STAYS);
+    return check_violated(c, RULE_quorum_discards_entry);
 }
 
 bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq)

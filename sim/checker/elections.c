@@ -9,11 +9,11 @@ bool check_term(sim_check *c, const sim_event *event)
     check_node *n = &c->at[event->node];
     const uint64_t term = event->as.term.to;
     if (term < n->term) {
-        check_say_one(c, check_seq_of(n->term_source), "%s was in term %" PRIu64,
-                      check_name(c, event->node), n->term);
-        check_say_other(c, event->seq, "%s is in term %" PRIu64, check_name(c, event->node),
+        check_say_one(c, check_seq_of(n->term_source), event->node, 0,
+                      "%s was in term %" PRIu64, check_name(c, event->node), n->term);
+        check_say_other(c, event->seq, 0, "%s is in term %" PRIu64, check_name(c, event->node),
                         term);
-        return check_violated(c, MONOTONIC_TERM);
+        return check_violated(c, RULE_term_falls);
     }
     if (term != n->term)
         n->voted = 0;
@@ -26,11 +26,11 @@ static bool votes_twice(sim_check *c, sim_id node, uint64_t term, sim_id first,
                         check_source source, sim_id second, uint64_t seq)
 {
     const char *name = check_name(c, node);
-    check_say_one(c, check_seq_of(source), "%s voted for %s in term %" PRIu64, name,
+    check_say_one(c, check_seq_of(source), node, 0, "%s voted for %s in term %" PRIu64, name,
                   check_name(c, first), term);
-    check_say_other(c, seq, "%s voted for %s in term %" PRIu64, name, check_name(c, second),
+    check_say_other(c, seq, 0, "%s voted for %s in term %" PRIu64, name, check_name(c, second),
                     term);
-    return check_violated(c, ELECTION_SAFETY);
+    return check_violated(c, RULE_two_votes);
 }
 
 /* A vote that is cleared and given again in the same term counts as well as one that changes
@@ -56,11 +56,11 @@ static bool is_only_leader(sim_check *c, sim_id node, uint64_t term, uint64_t se
         return true; /* the term was over long ago */
     if (first->source && first->number == term && !check_is_void(c, first->source, term)) {
         const sim_id leader = check_node_of(first->source);
-        check_say_one(c, check_seq_of(first->source), "%s became leader of term %" PRIu64,
-                      check_name(c, leader), term);
-        check_say_other(c, seq, "%s became leader of term %" PRIu64 "%s", check_name(c, node),
-                        term, leader == node ? " once more" : "");
-        return check_violated(c, ELECTION_SAFETY);
+        check_say_one(c, check_seq_of(first->source), leader, 0,
+                      "%s became leader of term %" PRIu64, check_name(c, leader), term);
+        check_say_other(c, seq, 0, "%s became leader of term %" PRIu64 "%s",
+                        check_name(c, node), term, leader == node ? " once more" : "");
+        return check_violated(c, leader == node ? RULE_term_led_twice : RULE_two_leaders);
     }
     *first = (check_fact){.number = term, .source = check_source_of(seq, node)};
     return true;
@@ -88,16 +88,17 @@ static bool is_complete(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
     const char *name = check_name(c, node);
     check_say_committed(c, low);
     if (n->last < low)
-        check_say_other(c, seq,
+        check_say_other(c, seq, n->last,
                         "%s became leader of term %" PRIu64 " with a log that ends at %" PRIu64
                         "@%" PRIu64,
                         name, term, n->last, check_last_term(n));
     else
-        check_say_other(c, seq,
+        check_say_other(c, seq, low,
                         "%s became leader of term %" PRIu64 " with another entry there, "
                         "%" PRIu64 "@%" PRIu64,
                         name, term, low, check_term_at(n, low));
-    return check_violated(c, LEADER_COMPLETENESS);
+    return check_violated(c, n->last < low ? RULE_elected_with_short_log
+                                           : RULE_elected_with_other_entry);
 }
 
 bool check_role(sim_check *c, const sim_event *event)

@@ -16,7 +16,7 @@
 #ifndef SIM_CHECKER_INNER_H
 #define SIM_CHECKER_INNER_H
 #include "sim/checker/checker.h"
-#include "sim/checker/invariants.h"
+#include "sim/checker/rules.h"
 
 #include <assert.h>
 
@@ -186,16 +186,17 @@ struct sim_check {
 /* ---- violation.c ------------------------------------------------------------------------- */
 
 /* Remembers the violation; both facts were said before.  True when it is left out. */
-SIM_COLD bool check_violated(sim_check *c, check_invariant invariant);
+SIM_COLD bool check_violated(sim_check *c, check_rule rule);
 /* The same for a broken rule that has done no damage yet.  Also true when it is deferred. */
-SIM_COLD bool check_violated_early(sim_check *c, sim_id node, check_invariant invariant);
+SIM_COLD bool check_violated_early(sim_check *c, sim_id node, check_rule rule);
 /* Keeps the finding for sim_check_raise_deferred().  Returns true. */
-SIM_COLD bool check_defer(sim_check *c, sim_id node, check_invariant invariant);
-/* Write one of the two facts and the event of it; seq 0: not known. */
-SIM_COLD void check_say_one(sim_check *c, uint64_t seq, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-SIM_COLD void check_say_other(sim_check *c, uint64_t seq, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+SIM_COLD bool check_defer(sim_check *c, sim_id node, check_rule rule);
+/* Write one of the two facts and the event of it; seq 0: not known.  node and index: as in
+ * sim_check_finding. */
+SIM_COLD void check_say_one(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                            const char *format, ...) __attribute__((format(printf, 5, 6)));
+SIM_COLD void check_say_other(sim_check *c, uint64_t seq, uint64_t index, const char *format,
+                              ...) __attribute__((format(printf, 4, 5)));
 static inline const char *check_name(const sim_check *c, sim_id node)
 {
     return c->names[node];
@@ -314,8 +315,13 @@ bool check_log_end(sim_check *c, const sim_event *n);
 void check_crash(sim_check *c, sim_id node);
 bool check_restart(sim_check *c, const sim_event *n);
 bool check_snapshot(sim_check *c, const sim_event *n);
-/* Reports a snapshot up to p.  did: the words between the node's name and p. */
-bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, const char *did,
+typedef enum check_snapshot_use {
+    CHECK_SNAPSHOT_TAKEN,
+    CHECK_SNAPSHOT_INSTALLED,
+    CHECK_SNAPSHOT_STARTED_ON,
+} check_snapshot_use;
+/* Reports a snapshot up to p. */
+bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_snapshot_use use,
                              uint64_t seq);
 bool check_session(sim_check *c, const sim_event *n);
 bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wrong);

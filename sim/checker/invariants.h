@@ -2,7 +2,7 @@
  * the events that a recording must have for it, and what it promises.
  *
  * An invariant is judged in the file of what it speaks of: it compares a new fact with what is
- * known and says both, with check_violated(c, CONSTANT).  What it needs is a list of kinds of
+ * known and says both, with the broken rule (rules.h).  What it needs is a list of kinds of
  * events, some with a field: "apply.hashes". */
 #ifndef SIM_CHECKER_INVARIANTS_H
 #define SIM_CHECKER_INVARIANTS_H

@@ -10,14 +10,16 @@ SIM_COLD static bool logs_differ(sim_check *c, sim_id node, uint64_t index,
                                  const check_entry *first, const check_entry *mine)
 {
     const sim_id other = check_node_of(first->written);
-    check_say_one(c, check_seq_of(first->written),
+    check_say_one(c, check_seq_of(first->written), other, index,
                   "%s wrote %" PRIu64 "@%" PRIu64 " to its log", check_name(c, other), index,
                   first->term);
-    check_say_other(c, check_seq_of(mine->written), "%s wrote %" PRIu64 "@%" PRIu64 " %s",
-                    check_name(c, node), index, mine->term,
+    check_say_other(c, check_seq_of(mine->written), index,
+                    "%s wrote %" PRIu64 "@%" PRIu64 " %s", check_name(c, node), index,
+                    mine->term,
                     first->checksum != mine->checksum ? "with different content"
                                                       : "after a different entry");
-    return check_violated(c, LOG_MATCHING);
+    return check_violated(c, first->checksum != mine->checksum ? RULE_entry_content_differs
+                                                               : RULE_entry_prefix_differs);
 }
 
 SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, uint64_t index,
@@ -51,11 +53,12 @@ static inline bool add_entry(sim_check *c, sim_id node, uint64_t index, const ch
 
 SIM_COLD static bool leaves_gap(sim_check *c, sim_id node, uint64_t first, uint64_t seq)
 {
-    check_say_one(c, c->at[node].log_seq, "the log of %s ended at index %" PRIu64,
-                  check_name(c, node), c->at[node].last);
-    check_say_other(c, seq, "%s wrote its next entry at index %" PRIu64, check_name(c, node),
-                    first);
-    return check_violated(c, LOG_MATCHING);
+    check_say_one(c, c->at[node].log_seq, 0, c->at[node].last,
+                  "the log of %s ended at index %" PRIu64, check_name(c, node),
+                  c->at[node].last);
+    check_say_other(c, seq, first, "%s wrote its next entry at index %" PRIu64,
+                    check_name(c, node), first);
+    return check_violated(c, RULE_gap_in_log);
 }
 
 bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
@@ -99,11 +102,12 @@ bool check_log_end(sim_check *c, const sim_event *event)
         (shown.index == n->last && shown.term == check_last_term(n)))
         return true;
     const char *name = check_name(c, event->node);
-    check_say_one(c, n->log_seq, "what %s wrote to its log ends at %" PRIu64 "@%" PRIu64, name,
-                  n->last, check_last_term(n));
-    check_say_other(c, event->seq, "the log of %s ends at %" PRIu64 "@%" PRIu64, name,
-                    shown.index, shown.term);
-    return check_violated(c, LOG_MATCHING);
+    check_say_one(c, n->log_seq, 0, n->last,
+                  "what %s wrote to its log ends at %" PRIu64 "@%" PRIu64, name, n->last,
+                  check_last_term(n));
+    check_say_other(c, event->seq, shown.index, "the log of %s ends at %" PRIu64 "@%" PRIu64,
+                    name, shown.index, shown.term);
+    return check_violated(c, RULE_log_differs_from_writes);
 }
 
 /* ---- truncations ------------------------------------------------------------------------ */
@@ -112,21 +116,22 @@ bool check_log_end(sim_check *c, const sim_event *event)
 static bool truncates_committed(sim_check *c, sim_id node, uint64_t from, uint64_t seq)
 {
     const check_node *n = &c->at[node];
-    check_say_one(c, check_seq_of(n->commit_source),
+    check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
                   "%s had committed up to %" PRIu64 "@%" PRIu64, check_name(c, node), n->commit,
                   check_term_at(n, n->commit > n->base ? n->commit : n->base));
-    check_say_other(c, seq, "%s truncated its log from index %" PRIu64 " on",
+    check_say_other(c, seq, from, "%s truncated its log from index %" PRIu64 " on",
                     check_name(c, node), from);
-    return check_violated(c, COMMITTED_STAYS);
+    return check_violated(c, RULE_truncates_committed);
 }
 
 static bool leader_truncates(sim_check *c, sim_id node, uint64_t from, uint64_t seq)
 {
     const check_node *n = &c->at[node];
-    check_say_one(c, n->role_seq, "%s leads term %" PRIu64, check_name(c, node), n->term);
-    check_say_other(c, seq, "%s truncated its own log from index %" PRIu64 " on",
+    check_say_one(c, n->role_seq, node, 0, "%s leads term %" PRIu64, check_name(c, node),
+                  n->term);
+    check_say_other(c, seq, from, "%s truncated its own log from index %" PRIu64 " on",
                     check_name(c, node), from);
-    return check_violated(c, LEADER_APPEND_ONLY);
+    return check_violated(c, RULE_leader_truncates);
 }
 
 bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from)

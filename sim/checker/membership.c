@@ -86,19 +86,20 @@ static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
         return true;
     const uint64_t seq = before->index == n->config.index ? n->config.seq : before->seq;
     if (before->index > c->committed)
-        check_say_one(c, seq,
+        check_say_one(c, seq, node, before->index,
                       "%s has a membership change at index %" PRIu64 ", and %" PRIu64
                       " is the highest index that was committed",
                       check_name(c, node), before->index, c->committed);
     else
-        check_say_one(c, seq,
+        check_say_one(c, seq, node, before->index,
                       "%s has a membership change, %" PRIu64 "@%" PRIu64
                       ", which is not committed",
                       check_name(c, node), before->index, before->term);
-    check_say_other(c, now->seq,
+    check_say_other(c, now->seq, now->index,
                     "%s, leading term %" PRIu64 ", began another change at index %" PRIu64,
                     check_name(c, node), n->term, now->index);
-    return check_violated(c, ELECTION_SAFETY);
+    return check_violated(c, before->index > c->committed ? RULE_change_before_commit
+                                                          : RULE_change_after_stale_change);
 }
 
 bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_entry *e,
@@ -184,14 +185,16 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
     put_for_contrast(c, log, says, &text[0]);
     put_for_contrast(c, says, log, &text[1]);
     if (n->config.index)
-        check_say_one(c, n->config.seq,
+        check_say_one(c, n->config.seq, 0, n->config.index,
                       "the newest configuration in the log of %s, at index %" PRIu64 ", is %s",
                       check_name(c, node), n->config.index, text[0].at);
     else
-        check_say_one(c, n->log_seq, "no configuration is in the log of %s: it began with %s",
+        check_say_one(c, n->log_seq, 0, 0,
+                      "no configuration is in the log of %s: it began with %s",
                       check_name(c, node), text[0].at);
-    check_say_other(c, seq, "%s counts quorums with %s", check_name(c, node), text[1].at);
+    check_say_other(c, seq, 0, "%s counts quorums with %s", check_name(c, node), text[1].at);
     sim_text_free(&text[0]);
     sim_text_free(&text[1]);
-    return check_violated(c, ELECTION_SAFETY);
+    return check_violated(c, n->config.index ? RULE_ignores_logged_members
+                                             : RULE_ignores_first_members);
 }

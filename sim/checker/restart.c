@@ -70,14 +70,15 @@ static bool holds_still(sim_check *c, sim_id node, uint64_t seq)
     const uint64_t high = n->reported_last < c->committed ? n->reported_last : c->committed;
     if (high <= n->last)
         return true;
-    check_say_one(c, n->reported_last_seq,
+    check_say_one(c, n->reported_last_seq, node, n->reported_last,
                   "%s told %s that it holds the log up to index %" PRIu64
                   ", which is committed up to %" PRIu64,
                   check_name(c, node), check_name(c, n->reported_last_to), n->reported_last,
                   c->committed);
-    check_say_other(c, seq, "%s restarted with a log that ends at %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, n->last,
+                    "%s restarted with a log that ends at %" PRIu64 "@%" PRIu64,
                     check_name(c, node), n->last, check_last_term(n));
-    return check_violated(c, COMMITTED_STAYS);
+    return check_violated(c, RULE_restart_loses_acknowledged);
 }
 
 static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
@@ -85,16 +86,16 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
     const check_node *n = &c->at[node];
     if (term >= n->reported_term)
         return true;
-    check_say_one(c, check_seq_of(n->reported_term_source), "%s told others of term %" PRIu64,
-                  check_name(c, node), n->reported_term);
-    check_say_other(c, seq, "%s restarted in term %" PRIu64, check_name(c, node), term);
-    return check_violated(c, MONOTONIC_TERM);
+    check_say_one(c, check_seq_of(n->reported_term_source), node, 0,
+                  "%s told others of term %" PRIu64, check_name(c, node), n->reported_term);
+    check_say_other(c, seq, 0, "%s restarted in term %" PRIu64, check_name(c, node), term);
+    return check_violated(c, RULE_restart_loses_term);
 }
 
 static bool starts_on_snapshot(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     return !p.index || check_is_committed(c, p) ||
-           check_snapshot_is_wrong(c, node, p, "started on a snapshot up to", seq);
+           check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_STARTED_ON, seq);
 }
 
 /* Who lost its disk to an operator may have lost its term with it (wiped). */

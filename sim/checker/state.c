@@ -14,25 +14,27 @@ SIM_COLD static bool applied_wrongly(sim_check *c, sim_id node, uint64_t index, 
     const check_node *n = &c->at[node];
     const char *name = check_name(c, node);
     if (index > n->commit)
-        check_say_one(c, check_seq_of(n->commit_source),
+        check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
                       "%s has committed up to index %" PRIu64, name, n->commit);
     else
-        check_say_one(c, check_seq_of(n->applied_source), "%s had applied up to index %" PRIu64,
-                      name, n->applied);
-    check_say_other(c, seq, "%s applied %s index %" PRIu64, name,
+        check_say_one(c, check_seq_of(n->applied_source), node, n->applied,
+                      "%s had applied up to index %" PRIu64, name, n->applied);
+    check_say_other(c, seq, index, "%s applied %s index %" PRIu64, name,
                     index > n->commit ? "up to" : "its next entries from", index);
-    return check_violated(c, MONOTONIC_APPLIED);
+    return check_violated(c, index > n->commit ? RULE_applies_uncommitted
+                                               : RULE_applies_out_of_order);
 }
 
 SIM_COLD static bool states_differ(sim_check *c, sim_id node, uint64_t index,
                                    const check_index *at, uint64_t hash, uint64_t seq)
 {
-    check_say_one(c, check_seq_of(at->applied),
+    check_say_one(c, check_seq_of(at->applied), 0, index,
                   "the state of %s after index %" PRIu64 " hashes to %016" PRIx64,
                   check_name(c, check_node_of(at->applied)), index, at->hash);
-    check_say_other(c, seq, "the state of %s after index %" PRIu64 " hashes to %016" PRIx64,
+    check_say_other(c, seq, index,
+                    "the state of %s after index %" PRIu64 " hashes to %016" PRIx64,
                     check_name(c, node), index, hash);
-    return check_violated(c, EQUAL_STATE);
+    return check_violated(c, RULE_states_differ);
 }
 
 static inline bool has_state(sim_check *c, sim_id node, uint64_t index, uint64_t hash,
@@ -76,11 +78,11 @@ bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wron
     const check_node *n = &c->at[node];
     if (!wrong)
         return true;
-    check_say_one(c, check_seq_of(n->applied_source),
+    check_say_one(c, check_seq_of(n->applied_source), node, n->applied,
                   "%s has applied up to index %" PRIu64 ", which must leave a valid state",
                   check_name(c, node), n->applied);
-    check_say_other(c, seq, "%s", wrong);
-    return check_violated(c, APPLICATION);
+    check_say_other(c, seq, 0, "%s", wrong);
+    return check_violated(c, RULE_invalid_state);
 }
 
 /* ---- snapshots -------------------------------------------------------------------------- */
@@ -90,30 +92,52 @@ static void say_log_at(sim_check *c, sim_id node, uint64_t index)
 {
     const check_node *n = &c->at[node];
     if (n->last < index)
-        check_say_one(c, n->log_seq, "the log of %s ended at index %" PRIu64,
+        check_say_one(c, n->log_seq, 0, n->last, "the log of %s ended at index %" PRIu64,
                       check_name(c, node), n->last);
     else
-        check_say_one(c, n->log_seq, "the log of %s has %" PRIu64 "@%" PRIu64,
+        check_say_one(c, n->log_seq, 0, index, "the log of %s has %" PRIu64 "@%" PRIu64,
                       check_name(c, node), index, check_term_at(n, index));
 }
 
 /* A snapshot of an entry that is not committed, or that the node's own log lacks. */
-bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, const char *did,
+bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_snapshot_use use,
                              uint64_t seq)
 {
+    static const struct {
+        const char *did;
+        check_rule empty, conflicting, uncommitted;
+    } uses[] = {
+        [CHECK_SNAPSHOT_TAKEN] = {"took a snapshot of its own up to", RULE_takes_empty_snapshot,
+                                  RULE_takes_conflicting_snapshot,
+                                  RULE_takes_uncommitted_snapshot},
+        [CHECK_SNAPSHOT_INSTALLED] = {"installed a snapshot up to",
+                                      RULE_installs_empty_snapshot,
+                                      RULE_installs_conflicting_snapshot,
+                                      RULE_installs_uncommitted_snapshot},
+        [CHECK_SNAPSHOT_STARTED_ON] = {"started on a snapshot up to", RULE_COUNT,
+                                       RULE_starts_on_conflicting_snapshot,
+                                       RULE_starts_on_uncommitted_snapshot},
+    };
     const check_index *at = check_index_at(c, c->committed);
-    if (check_is_committed(c, p))
+    check_rule rule = uses[use].uncommitted;
+    if (check_is_committed(c, p)) {
+        assert(use == CHECK_SNAPSHOT_TAKEN);
+        rule = c->at[node].last < p.index ? RULE_takes_snapshot_beyond_log
+                                          : RULE_takes_snapshot_unlike_log;
         say_log_at(c, node, p.index);
-    else if (!p.index)
-        check_say_one(c, 0, "a snapshot stands for at least one entry");
-    else if (p.index <= c->committed)
+    } else if (!p.index) {
+        rule = uses[use].empty;
+        check_say_one(c, 0, 0, 0, "a snapshot stands for at least one entry");
+    } else if (p.index <= c->committed) {
+        rule = uses[use].conflicting;
         check_say_committed(c, p.index);
-    else
-        check_say_one(c, at ? check_seq_of(at->committed) : 0,
+    } else {
+        check_say_one(c, at ? check_seq_of(at->committed) : 0, 0, c->committed,
                       "no node has committed more than index %" PRIu64, c->committed);
-    check_say_other(c, seq, "%s %s %" PRIu64 "@%" PRIu64, check_name(c, node), did, p.index,
-                    p.term);
-    return check_violated(c, STATE_MACHINE_SAFETY);
+    }
+    check_say_other(c, seq, p.index, "%s %s %" PRIu64 "@%" PRIu64, check_name(c, node),
+                    uses[use].did, p.index, p.term);
+    return check_violated(c, rule);
 }
 
 /* The state in it is the one that the node has applied so far. */
@@ -121,15 +145,15 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     check_node *n = &c->at[node];
     if (!check_is_committed(c, p) || !check_agrees(c, n, p.index))
-        return check_snapshot_is_wrong(c, node, p, "took a snapshot of its own up to", seq);
+        return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_TAKEN, seq);
     if (p.index != n->applied) {
-        check_say_one(c, check_seq_of(n->applied_source), "%s has applied up to index %" PRIu64,
-                      check_name(c, node), n->applied);
-        check_say_other(c, seq,
+        check_say_one(c, check_seq_of(n->applied_source), node, n->applied,
+                      "%s has applied up to index %" PRIu64, check_name(c, node), n->applied);
+        check_say_other(c, seq, p.index,
                         "%s took a snapshot of this state but labeled it "
                         "%" PRIu64 "@%" PRIu64,
                         check_name(c, node), p.index, p.term);
-        return check_violated(c, EQUAL_STATE);
+        return check_violated(c, RULE_snapshot_mislabeled);
     }
     if (p.index > n->base)
         check_log_rebase(n, p, false);
@@ -141,21 +165,23 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     const check_node *n = &c->at[node];
-    check_say_one(c, check_seq_of(n->commit_source), "%s had committed up to index %" PRIu64,
-                  check_name(c, node), n->commit);
-    check_say_other(c, seq,
+    check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
+                  "%s had committed up to index %" PRIu64, check_name(c, node), n->commit);
+    check_say_other(c, seq, p.index,
                     "%s installed a snapshot up to %" PRIu64 "@%" PRIu64 " in its place",
                     check_name(c, node), p.index, p.term);
-    return check_violated(c, COMMITTED_STAYS);
+    return check_violated(c, RULE_snapshot_rolls_back);
 }
 
 /* It keeps entries that stood after a different entry than the snapshot's last. */
 static bool keeps_others(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     say_log_at(c, node, p.index);
-    check_say_other(c, seq, "%s kept its entries after a snapshot up to %" PRIu64 "@%" PRIu64,
+    check_say_other(c, seq, p.index,
+                    "%s kept its entries after a snapshot up to %" PRIu64 "@%" PRIu64,
                     check_name(c, node), p.index, p.term);
-    return check_violated(c, LOG_MATCHING);
+    return check_violated(c, c->at[node].last < p.index ? RULE_keeps_missing_tail
+                                                        : RULE_keeps_conflicting_tail);
 }
 
 /* It came from another node, and the log ends at last now. */
@@ -164,7 +190,7 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     check_node *n = &c->at[node];
     const bool keeps_log = last.index > p.index;
     if (!check_is_committed(c, p))
-        return check_snapshot_is_wrong(c, node, p, "installed a snapshot up to", seq);
+        return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_INSTALLED, seq);
     if (p.index < n->commit)
         return rolls_back(c, node, p, seq);
     if (keeps_log && !check_agrees(c, n, p.index))
@@ -208,11 +234,11 @@ static bool restored(sim_check *c, const sim_event *event)
 static bool unreadable(sim_check *c, const sim_event *event)
 {
     check_say_committed(c, event->as.snapshot.last.index);
-    check_say_other(c, event->seq,
+    check_say_other(c, event->seq, 0,
                     "the application of %s cannot read the snapshot of what is committed up to "
                     "there: %" PRIu64 " bytes",
                     check_name(c, event->node), event->as.snapshot.bytes);
-    return check_violated(c, APPLICATION);
+    return check_violated(c, RULE_unreadable_snapshot);
 }
 
 bool check_snapshot(sim_check *c, const sim_event *event)

@@ -12,41 +12,50 @@
 const sim_invariant_info sim_invariants[] = {INVARIANTS(SIM_NAME){NULL, NULL, NULL, NULL}};
 #undef SIM_NAME
 
+#define SIM_NAME(id, invariant, cause) {#id, invariant, cause},
+const check_rule_info check_rules[RULE_COUNT] = {RULES(SIM_NAME)};
+#undef SIM_NAME
+
+void sim_check_finding_name(sim_check_finding *finding, check_rule rule)
+{
+    assert(rule < RULE_COUNT);
+    finding->rule = rule;
+    finding->invariant = sim_invariants[check_rules[rule].invariant].name;
+    finding->cite = sim_invariants[check_rules[rule].invariant].cite;
+}
+
 static bool awaits_one(const sim_check *c)
 {
     return c->awaited && *c->awaited;
 }
 
-bool check_violated(sim_check *c, check_invariant invariant)
+bool check_violated(sim_check *c, check_rule rule)
 {
-    assert(!c->violated && invariant < INVARIANT_COUNT);
-    if (c->left_out >> invariant & 1)
+    assert(!c->violated);
+    sim_check_finding_name(&c->finding, rule);
+    if (c->left_out >> check_rules[rule].invariant & 1)
         return true;
     c->violated = true;
-    c->finding.invariant = sim_invariants[invariant].name;
-    c->finding.cite = sim_invariants[invariant].cite;
     if (awaits_one(c) && c->deferred && c->deferred->invariant != c->finding.invariant)
         c->finding = *c->deferred;
     return false;
 }
 
-bool check_defer(sim_check *c, sim_id node, check_invariant invariant)
+bool check_defer(sim_check *c, sim_id node, check_rule rule)
 {
-    const sim_invariant_info *info = &sim_invariants[invariant];
-    if (c->deferred || c->left_out >> invariant & 1 ||
-        (awaits_one(c) && strcmp(c->awaited, info->name) != 0))
+    sim_check_finding_name(&c->finding, rule);
+    if (c->deferred || c->left_out >> check_rules[rule].invariant & 1 ||
+        (awaits_one(c) && strcmp(c->awaited, c->finding.invariant) != 0))
         return true;
     c->deferred = sim_pool_take(c->pool, sizeof *c->deferred);
     *c->deferred = c->finding;
-    c->deferred->invariant = info->name;
-    c->deferred->cite = info->cite;
     c->deferred_node = node;
     return true;
 }
 
-bool check_violated_early(sim_check *c, sim_id node, check_invariant invariant)
+bool check_violated_early(sim_check *c, sim_id node, check_rule rule)
 {
-    return c->awaited ? check_defer(c, node, invariant) : check_violated(c, invariant);
+    return c->awaited ? check_defer(c, node, rule) : check_violated(c, rule);
 }
 
 void sim_check_await(sim_check *c, const char *invariant)
@@ -74,20 +83,24 @@ static void say(char *to, size_t bytes, uint64_t seq, const char *format, va_lis
         snprintf(to + len, bytes - len, " (event %" PRIu64 ")", seq);
 }
 
-void check_say_one(sim_check *c, uint64_t seq, const char *format, ...)
+void check_say_one(sim_check *c, uint64_t seq, sim_id node, uint64_t index, const char *format,
+                   ...)
 {
     va_list args;
     va_start(args, format);
     c->finding.one_seq = seq;
+    c->finding.one_node = node;
+    c->finding.one_index = index;
     say(c->finding.one, sizeof c->finding.one, seq, format, args);
     va_end(args);
 }
 
-void check_say_other(sim_check *c, uint64_t seq, const char *format, ...)
+void check_say_other(sim_check *c, uint64_t seq, uint64_t index, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
     c->finding.other_seq = seq;
+    c->finding.other_index = index;
     say(c->finding.other, sizeof c->finding.other, seq, format, args);
     va_end(args);
 }

@@ -2,8 +2,6 @@
 #include "traces/judge/testimony.h"
 
 #include "sim/base/hash.h"
-#include "sim/checker/invariants.h"
-#include "sim/sim.h"
 #include "traces/origin.h"
 
 #include <inttypes.h>
@@ -103,15 +101,16 @@ static void describe(const testimony *all, fact f, char *out, size_t bytes)
 }
 
 /* The first direct finding wins, and else the first indirect one. */
-static void contradict(testimony *all, check_invariant invariant, fact one, fact other)
+static void contradict(testimony *all, check_rule rule, fact one, fact other)
 {
     sim_check_finding *found = &all->verdict.found;
     const bool indirect = one.said.witness || other.said.witness;
     if (found->invariant && (indirect || !all->verdict.indirect))
         return;
     all->verdict.indirect = indirect;
-    *found = (sim_check_finding){sim_invariants[invariant].name, sim_invariants[invariant].cite,
-                                 .one_seq = one.said.seq, .other_seq = other.said.seq};
+    *found = (sim_check_finding){
+        .one_seq = one.said.seq, .other_seq = other.said.seq, .one_node = one.subject};
+    sim_check_finding_name(found, rule);
     describe(all, one, found->one, sizeof found->one);
     describe(all, other, found->other, sizeof found->other);
 }
@@ -135,7 +134,8 @@ static void compare(testimony *all, sim_id voter, statement *old, statement now)
         old->seq = 0;
         return;
     }
-    contradict(all, ELECTION_SAFETY, choice_fact(voter, *old), choice_fact(voter, now));
+    contradict(all, voter ? RULE_two_votes : RULE_two_leaders, choice_fact(voter, *old),
+               choice_fact(voter, now));
 }
 
 static void hear_choice(testimony *all, sim_id voter, statement now)
@@ -176,7 +176,8 @@ static void hear_start(testimony *all, const sim_event *e)
     if (wiped || (has_term && !e->state.term && s->term))
         *s = (speaker){.wiped = e->seq};
     if (has_term && e->state.term < s->heard_term.term)
-        contradict(all, MONOTONIC_TERM, (fact){e->node, "told others of", s->heard_term},
+        contradict(all, RULE_restart_loses_term,
+                   (fact){e->node, "told others of", s->heard_term},
                    (fact){e->node, "restarted in", {.seq = e->seq, .term = e->state.term}});
     s->started = e->seq;
     s->own_term = (statement){0};
@@ -189,7 +190,7 @@ static void hear_term(testimony *all, sim_id id, statement now)
     if (now.witness)
         return;
     if (now.term < s->own_term.term)
-        contradict(all, MONOTONIC_TERM, (fact){id, "was in", s->own_term},
+        contradict(all, RULE_term_falls, (fact){id, "was in", s->own_term},
                    (fact){id, "is in", now});
     s->own_term = now;
 }
