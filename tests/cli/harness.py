@@ -158,6 +158,12 @@ def golden(name, text):
           f"--- golden\n{wanted}\n--- now\n{text}")
 
 
+def version():
+    """The version that the root meson.build declares."""
+    with open(os.path.join(ROOT, "meson.build"), encoding="utf-8") as f:
+        return re.search(r"^  version: '(.*)'", f.read(), re.M)[1]
+
+
 def without_ansi(text):
     return re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "", text)
 

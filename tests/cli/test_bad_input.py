@@ -11,7 +11,7 @@ import time
 import unicodedata
 import xml.etree.ElementTree
 
-from harness import PROGRAM, Skipped, check, main, test
+from harness import PROGRAM, Skipped, check, main, test, version
 from screen import Screen
 
 PASSING = 'scenario "x"\ncluster 3\ntimeout n1\nsettle\nexpect n1 leader\n'
@@ -567,8 +567,8 @@ def a_trace_that_was_changed_is_refused_or_found(t):
                      [lines[0].replace("wavetank-trace/1", "wavetank-trace/2")] + lines[1:])
     t.wavetank("replay", future).expect(2, err=["wavetank-trace/2", "wavetank-trace/1"])
     old = changed("old.trace.jsonl",
-                  [lines[0].replace('"program":"0.2.0"', '"program":"0.0.9"')] + lines[1:])
-    t.wavetank("replay", old).expect(0, err="written by version 0.0.9, this is 0.2.0",
+                  [lines[0].replace(f'"program":"{version()}"', '"program":"0.0.9"')] + lines[1:])
+    t.wavetank("replay", old).expect(0, err=f"written by version 0.0.9, this is {version()}",
                                      out="the same again")
 
 

@@ -2,7 +2,7 @@
 import os
 import subprocess
 
-from harness import PROGRAM, ROOT, bugs_that_can_be, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, bugs_that_can_be, check, main, needs_bugs, test, version
 
 
 @test
@@ -76,7 +76,7 @@ def each_script_tells_what_it_does_before_it_does_anything(t):
 
 @test
 def the_version_is_one_line(t):
-    r = t.wavetank("version").expect(0, out="wavetank 0.2.0")
+    r = t.wavetank("version").expect(0, out=f"wavetank {version()} ")
     check(r.out == t.wavetank("--version").out and r.out.count("\n") == 1, r.out)
 
 

@@ -27,7 +27,7 @@ START_TEST(the_header_has_its_keys_in_order)
 {
     sim_text s = story_text();
     line_is(&s, 1,
-            "{\"format\":\"wavetank-trace/1\",\"program\":\"0.2.0\","
+            "{\"format\":\"wavetank-trace/1\",\"program\":\"" TRACE_PROGRAM_VERSION "\","
             "\"scenario\":\"log/story.scenario\",\"title\":\"A story, with \\\"quotes\\\"\","
             "\"about\":\"Two\\nlines.\",\"cites\":[\"Raft thesis 3.4\"],\"engine\":\"toy\","
             "\"app\":\"counter\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"seed\":42,"
