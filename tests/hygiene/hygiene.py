@@ -142,6 +142,16 @@ def missing_events(paths):
             yield f"docs/core.md does not explain {name}"
 
 
+def commit_hashes(paths):
+    """The manual names releases by version.  Only one table maps versions to commits."""
+    commits = {p.split("/")[3] for p in paths if p.startswith("tests/compat/frozen/")}
+    pages = {path: text for path, text in text_files(paths) if path.endswith(".md")}
+    for commit in sorted(commits):
+        places = [path for path, text in pages.items() for _ in re.findall(commit, text)]
+        if places != ["docs/compatibility.md"]:
+            yield f"{commit} belongs once in docs/compatibility.md, but is in {places}"
+
+
 def missing_commands(_):
     """A new machine needs two commands, which the README shows."""
     with open(os.path.join(ROOT, "README.md"), encoding="utf-8") as f:
@@ -163,6 +173,7 @@ def main():
         ("links in the documentation lead somewhere", dead_links),
         ("names of C in the documentation are in the code", unknown_names),
         ("every event and effect of the core is explained", missing_events),
+        ("the manual maps versions to commits once", commit_hashes),
         ("the README shows both commands", missing_commands),
     ]
     print(f"1..{len(checks)}")

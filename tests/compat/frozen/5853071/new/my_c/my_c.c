@@ -1,0 +1,244 @@
+/* my_c.c - the glue between the library in raft.h and Wavetank: edit it for yours.
+ *
+ * Each function of the table at the end is one call to one server, which has no clock, no disk
+ * and no network but these.  Wavetank carries out what the library asked for meanwhile.
+ * sim/engine.h says more, and what else an engine may offer. */
+#include "raft.h"
+#include "sim/outbox.h"
+
+/* ---- messages: what the cluster shows, compares and delivers ------------------------------
+ */
+
+typedef struct message {
+    sim_message head; /* its type, term, and who it is from and for */
+    sim_entry_id point;
+    uint64_t index;
+    bool yes;
+    uint32_t n;
+    sim_entry entries[];
+} message;
+
+static const sim_message_value
+    vote[] = {{"last", SIM_VALUE_POINT, false, offsetof(message, point), 0}, {0}},
+    voted[] = {{"granted", SIM_VALUE_YESNO, false, offsetof(message, yes), 0}, {0}},
+    append[] = {{"prev", SIM_VALUE_POINT, false, offsetof(message, point), 0},
+                {"commit", SIM_VALUE_NUMBER, false, offsetof(message, index), 0},
+                {"entries", SIM_VALUE_ENTRIES, false, offsetof(message, n),
+                 offsetof(message, point)},
+                {0}},
+    appended[] = {{"ok", SIM_VALUE_YESNO, false, offsetof(message, yes), 0},
+                  {"match", SIM_VALUE_NUMBER, false, offsetof(message, index), 0},
+                  {0}};
+static const sim_message_type types[] = {
+    [RAFT_VOTE] = {"RequestVote", vote, sizeof(message)},
+    [RAFT_VOTED] = {"RequestVoteReply", voted, sizeof(message)},
+    [RAFT_APPEND] = {"AppendEntries", append, sizeof(message)},
+    [RAFT_APPENDED] = {"AppendEntriesReply", appended, sizeof(message)},
+};
+
+/* ---- a server ------------------------------------------------------------------------------
+ */
+
+typedef struct server {
+    sim_engine_config config;
+    sim_outbox out;
+    raft *raft;
+    sim_entry *to;    /* entries on their way to the cluster */
+    raft_entry *from; /* and from there */
+    uint32_t to_capacity, from_capacity;
+} server;
+
+/* The library sees bytes: the cluster's whole entry, which it gives back as it is. */
+static const sim_entry *to_cluster(server *s, const raft_entry *entries, uint32_t n)
+{
+    s->to = sim_outbox_grow(s->to, &s->to_capacity, n, sizeof *s->to);
+    for (uint32_t i = 0; i < n; i++) {
+        s->to[i] = (sim_entry){.kind = SIM_ENTRY_NOOP,
+                               .checksum = s->config.checksum(SIM_ENTRY_NOOP, NULL, 0)};
+        if (entries[i].data)
+            memcpy(&s->to[i], entries[i].data, sizeof *s->to);
+        s->to[i].term = entries[i].term;
+    }
+    return s->to;
+}
+
+static const raft_entry *from_cluster(server *s, const sim_entry *entries, uint32_t n)
+{
+    s->from = sim_outbox_grow(s->from, &s->from_capacity, n, sizeof *s->from);
+    for (uint32_t i = 0; i < n; i++) {
+        const bool noop = entries[i].kind == SIM_ENTRY_NOOP;
+        s->from[i] = (raft_entry){entries[i].term, noop ? NULL : &entries[i], sizeof *entries};
+    }
+    return s->from;
+}
+
+/* ---- what the library asks for
+ * ----------------------------------------------------------------- */
+
+static void save(void *program, uint64_t term, int candidate)
+{
+    server *s = program;
+    sim_outbox_save(&s->out, term, (sim_id)candidate);
+}
+
+static void append_entries(void *program, uint64_t index, const raft_entry *entries, uint32_t n)
+{
+    server *s = program;
+    sim_outbox_append(&s->out, index, to_cluster(s, entries, n), n);
+}
+
+static void send(void *program, const raft_message *m)
+{
+    server *s = program;
+    message *out = sim_outbox_send(&s->out, (uint8_t)m->type, (sim_id)m->to, m->term,
+                                   sizeof *out + m->n * sizeof(sim_entry));
+    out->point = (sim_entry_id){m->index, m->index_term};
+    out->index = m->type == RAFT_APPEND ? m->commit : m->index;
+    out->yes = m->yes;
+    out->n = m->n;
+    if (m->n)
+        memcpy(out->entries, to_cluster(s, m->entries, m->n), m->n * sizeof(sim_entry));
+}
+
+static void wait_for_leader(void *program)
+{
+    server *s = program;
+    sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,
+                     s->config.election_max);
+}
+
+static const raft_io io = {save, append_entries, send, wait_for_leader};
+
+/* ---- what the cluster calls
+ * ---------------------------------------------------------------------- */
+
+static void *create(const sim_engine_config *config)
+{
+    server *s = calloc(1, sizeof *s);
+    int servers[RAFT_SERVERS_MAX], n = 0;
+    for (sim_id id = 0; (id = sim_next(config->first.voters, id));)
+        servers[n++] = id;
+    s->config = *config;
+    s->raft = raft_new(config->id, servers, n, &io, s);
+    return s;
+}
+
+static void destroy(void *self)
+{
+    server *s = self;
+    raft_free(s->raft);
+    sim_outbox_free(&s->out);
+    free(s->to);
+    free(s->from);
+    free(s);
+}
+
+/* Behind every call: how the server looks now. */
+static void end(server *s)
+{
+    static const sim_role roles[] = {SIM_FOLLOWER, SIM_CANDIDATE, SIM_LEADER};
+    const sim_role role = roles[s->raft->role];
+    if (role == SIM_LEADER && s->out.view.role != SIM_LEADER) {
+        sim_outbox_stop_timer(&s->out, SIM_TIMER_ELECTION);
+        sim_outbox_timer(&s->out, SIM_TIMER_HEARTBEAT, s->config.heartbeat,
+                         s->config.heartbeat);
+    }
+    sim_outbox_term(&s->out, s->raft->term);
+    sim_outbox_end(&s->out, role, (sim_id)s->raft->leader, s->raft->commit);
+}
+
+static void start(void *self, sim_us now, const sim_durable *disk)
+{
+    server *s = self;
+    (void)now;
+    sim_outbox_start(&s->out, &s->config, disk);
+    raft_start(s->raft, disk->term, disk->vote,
+               from_cluster(s, disk->entries, (uint32_t)disk->n), disk->n);
+    end(s);
+}
+
+static void receive(void *self, sim_us now, const sim_message *head)
+{
+    server *s = self;
+    const message *m = (const message *)head;
+    (void)now;
+    sim_outbox_begin(&s->out);
+    raft_receive(s->raft, &(raft_message){.type = (raft_message_type)head->type,
+                                          .from = head->from,
+                                          .to = head->to,
+                                          .term = head->term,
+                                          .index = head->type == RAFT_APPENDED ? m->index
+                                                                               : m->point.index,
+                                          .index_term = m->point.term,
+                                          .commit = m->index,
+                                          .yes = m->yes,
+                                          .entries = from_cluster(s, m->entries, m->n),
+                                          .n = m->n});
+    end(s);
+}
+
+static void timer(void *self, sim_us now, sim_timer which)
+{
+    server *s = self;
+    (void)now;
+    sim_outbox_begin(&s->out);
+    if (which == SIM_TIMER_ELECTION)
+        raft_elect(s->raft);
+    else
+        raft_heartbeat(s->raft);
+    if (which == SIM_TIMER_HEARTBEAT && s->raft->role == RAFT_LEADER)
+        sim_outbox_timer(&s->out, which, s->config.heartbeat, s->config.heartbeat);
+    end(s);
+}
+
+static void persisted(void *self, sim_us now, sim_entry_id up_to)
+{
+    server *s = self;
+    (void)now;
+    sim_outbox_begin(&s->out);
+    raft_written(s->raft, up_to.index, up_to.term);
+    end(s);
+}
+
+static void propose(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
+{
+    server *s = self;
+    (void)now;
+    sim_outbox_begin(&s->out);
+    const uint64_t index = raft_propose(s->raft, entry, sizeof *entry);
+    if (index)
+        sim_outbox_accept(&s->out, ticket, index, s->raft->term);
+    else
+        sim_outbox_refuse(&s->out, ticket, NULL, (sim_id)s->raft->leader);
+    end(s);
+}
+
+static const sim_actions *outbox(void *self)
+{
+    return sim_outbox_todo(&((server *)self)->out);
+}
+
+static void inspect(const void *self, sim_view *out)
+{
+    *out = ((const server *)self)->out.view;
+}
+
+const sim_engine wavetank_engine = {
+    .name = "my_c",
+    .version = "0.1",
+    .types = types,
+    .type_count = sizeof types / sizeof *types,
+    /* take away what yours can */
+    .lacks = SIM_LACKS_PRE_VOTE | SIM_LACKS_CHECK_QUORUM | SIM_LACKS_FORGED | SIM_LACKS_GUARD |
+             SIM_LACKS_LIMITS,
+    .create = create,
+    .free = destroy,
+    .start = start,
+    .receive = receive,
+    .timer = timer,
+    .persisted = persisted,
+    .propose = propose,
+    .outbox = outbox,
+    .inspect = inspect,
+};
+const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;
