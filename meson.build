@@ -24,9 +24,10 @@ is_top = not meson.is_subproject()
 # tools/fuzz builds every floor with what libFuzzer learns from, and links its main() in tests/.
 fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
 
-# The core and the simulator run millions of events a second: they are compiled for speed, and
-# joined to one piece, so that the border between the two can be inlined across.
-is_fast = get_option('buildtype') in ['debugoptimized', 'release']
+# The core and the simulator run millions of events a second.  A release build compiles them with a
+# profile, and joins them to one piece, so that the border between the two can be inlined across.
+# That doubles the compile time, so the default build does without it.
+is_fast = get_option('buildtype') == 'release'
 fast_options = is_fast and get_option('b_sanitize') == 'none' ? ['optimization=3'] : []
 # Optimizing a unit test takes far longer than running it.  The libraries under test stay optimized.
 test_options = ['optimization=0']

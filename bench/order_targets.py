@@ -4,7 +4,7 @@
     bench/order_targets.py [OPTION...]   the options go to `wavetank run`, such as --drops 1
 
 Without options it exits with 1 if fewer than 205 of 226 searches complete, or if they take more
-than a minute together. The program is $WAVETANK, by default build/wavetank.
+than a minute together. The program is $WAVETANK, by default build-release/wavetank.
 """
 
 import os
@@ -25,7 +25,7 @@ def main() -> int:
         print(__doc__)
         return 0
     paths = [str(p) for p in sorted(CATALOGUE.glob("*/*.scenario")) if p.parent.name != "bugs"]
-    program = os.environ.get("WAVETANK", "build/wavetank")
+    program = os.environ.get("WAVETANK", "build-release/wavetank")
     with tempfile.TemporaryDirectory(prefix="wavetank-") as found:
         command = [program, "run", "--every-order", "-j1", "--no-trace", "--found", found]
         done = subprocess.run(

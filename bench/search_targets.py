@@ -6,7 +6,7 @@
     bench/search_targets.py speed            runs per second with one job and with two
     bench/search_targets.py process ENGINE   runs per second with a program as the engine
 
-The program is $WAVETANK, by default build/wavetank.
+The program is $WAVETANK, by default build-release/wavetank.
 """
 
 import json
@@ -20,7 +20,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-PROGRAM = os.environ.get("WAVETANK", "build/wavetank")
+PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
 Json = dict[str, Any]
 
 

@@ -49,8 +49,8 @@ def main() -> None:
     """Prints each program's median rate, and Wavetank's ratio to it within each round."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=11, help="runs of each (default: 11)")
-    parser.add_argument("--build", type=Path, default=HERE.parents[1] / "build",
-                        help="an optimized build folder (default: build)")
+    parser.add_argument("--build", type=Path, default=HERE.parents[1] / "build-release",
+                        help="a release build (default: build-release)")
     args = parser.parse_args()
     bench = args.build / "bench/wavetank-bench"
     if not bench.exists():

@@ -85,6 +85,13 @@ def the_demo_is_short_on_a_complete_system_and_can_run_again(t):
 
 
 @test
+def the_demo_compiles_once(t):
+    prepare(t, ninja='echo "$*" >>compiled\n' + STUBS["ninja"])
+    script(t, "tools/demo").expect(0)
+    check(t.lines("compiled") == ["-C build wavetank"], t.read("compiled"))
+
+
+@test
 def the_demo_survives_java_without_plantuml(t):
     prepare(t, apk="", java="")
     script(t, "tools/demo", WAVETANK_PLANTUML_JAR="none.jar").expect(
