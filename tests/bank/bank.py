@@ -7,6 +7,7 @@ import json
 import os
 import random
 import re
+import select
 import signal
 import socket
 import struct
@@ -199,6 +200,99 @@ def a_server_that_does_not_sync_is_found_out(t):
 def a_server_that_forgets_its_term_and_vote_is_found_out(t):
     forgets(t, os.remove, "monotonic term is violated", "WHO told others of term ",
             "WHO restarted in term 0")
+
+
+def record(what, index=0, term=0, vote=0, kind=0, payload=b""):
+    """A record of the journal, in the layout that every release has written."""
+    def packed(checksum):
+        return struct.pack("=QQQIcBBx", index, term, checksum, len(payload), what, kind,
+                           vote) + payload
+    checksum = 14695981039346656037
+    for byte in packed(0):
+        checksum = (checksum ^ byte) * 1099511628211 % 2**64
+    return packed(checksum)
+
+
+# Each record, with the term and the last index that a server has after it.
+RECORDS = [
+    (record(b"H", term=1, vote=2), 1, 0),
+    (record(b"A", 1, 1, payload=b"transfer 1 2 30"), 1, 1),
+    (record(b"A", 2, 1, payload=b"transfer 2 3 4"), 1, 2),
+    (record(b"H", term=2), 2, 2),
+    (record(b"T", 2), 2, 1),
+    (record(b"A", 2, 2, payload=b"transfer 3 1 17"), 2, 2),
+]
+JOURNAL = b"".join(data for data, _, _ in RECORDS)
+
+
+def boot(t, journal):
+    """Returns the state with which n1 starts from this journal, or None if it refuses; then its
+    standard error, and the journal as it is afterwards."""
+    t.write("n1.journal", journal)
+    os.mkfifo(t.path("n1.jsonl"))  # the recording, so that the test can wait for its first event
+    with open(t.path("n1.jsonl"), "r+b", buffering=0) as recording, subprocess.Popen(
+            [SERVER, "1", t.folder, *free_ports(3)], stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE, text=True, preexec_fn=end_with_parent) as server:
+        state = None
+        while state is None and recording in select.select([recording, server.stdout], [], [])[0]:
+            state = json.loads(recording.readline().strip() or "{}").get("state")
+        if state is not None:
+            server.kill()
+        error = server.stderr.read()
+    os.remove(t.path("n1.jsonl"))
+    check(state is not None or server.returncode == 1, f"exit code {server.returncode}: {error}")
+    with open(t.path("n1.journal"), "rb") as f:
+        return state, error, f.read()
+
+
+def refuses(t, journal, position, case):
+    state, error, after = boot(t, journal)
+    check(state is None and after == journal, f"{case}: starts with {state}, or changes the file")
+    check(f"n1.journal: the record at byte {position} is damaged" in error, f"{case}: {error}")
+
+
+@test
+def a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
+    start = 0
+    for data, _, _ in RECORDS:
+        for at in range(start, start + len(data)):
+            for value in {JOURNAL[at] ^ 1, JOURNAL[at] ^ 0xFF, 0} - {JOURNAL[at]}:
+                damaged = JOURNAL[:at] + bytes([value]) + JOURNAL[at + 1:]
+                refuses(t, damaged, start, f"byte {at} is {value}")
+        start += len(data)
+
+
+@test
+def wider_damage_is_not_taken_for_a_torn_record(t):
+    first, second, third = (data for data, _, _ in RECORDS[:3])
+    overlong = second[:16] + b"checksum" + struct.pack("=I", 5000) + second[28:]
+    refuses(t, first + overlong + third, 32, "checksum and length")
+    overlong = second[:24] + struct.pack("=I", 5000) + second[28:]
+    refuses(t, first + overlong + third[:20], 32, "a length, and then a torn record")
+    refuses(t, first + bytes(len(second)) + third, 32, "zeros in the middle")
+    refuses(t, first + second[:40] + bytes(len(second + third) - 40), 32, "zeros up to the end")
+    refuses(t, first + third, 32, "a missing record")
+
+
+@test
+def a_journal_of_any_length_loses_only_its_torn_last_record(t):
+    whole, term, index = 0, 0, 0
+    for data, next_term, next_index in [*RECORDS, (b"?", None, None)]:
+        for length in range(whole, whole + len(data)):
+            state, error, after = boot(t, JOURNAL[:length])
+            check(state and state["term"] == term and state["last"].startswith(f"{index}@"),
+                  f"{length} bytes: {state} {error}")
+            check(after == JOURNAL[:whole], f"{length} bytes became {len(after)}, not {whole}")
+            check(("torn last record" in error) == (length > whole), f"{length} bytes: {error}")
+        whole, term, index = whole + len(data), next_term, next_index
+
+
+@test
+def zeros_after_a_power_loss_are_a_torn_record(t):
+    long = JOURNAL + record(b"A", 3, 2, payload=b"x" * 400)
+    for journal in (JOURNAL + bytes(4096), long[:512] + bytes(len(long) - 512)):
+        state, error, after = boot(t, journal)
+        check(state and state["last"] == "2@2" and after == JOURNAL, f"{state} {error}")
 
 
 main()

@@ -24,6 +24,7 @@ typedef struct kept {
     uint64_t n;
 } kept;
 
+/* Removes a torn last record.  Any other damage ends the program and leaves the file as it is. */
 kept journal_open(journal *j, const char *path);
 void journal_hard_state(journal *j, raft_term term, raft_id vote);
 void journal_truncate(journal *j, raft_index from);
