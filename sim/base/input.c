@@ -22,26 +22,60 @@ static bool has_zero_halves(const char *bytes, size_t len, size_t high)
     return true;
 }
 
+/* In a signature, '?' stands for any byte. Each is long enough to be rare in other data. */
+static const struct {
+    const char *signature;
+    size_t len;
+    const char *text, *hint;
+} compressed[] = {
+    {"\x1F\x8B\x08", 3, "this file is compressed with gzip", "unpack it first: gzip -d FILE"},
+    {"\x28\xB5\x2F\xFD", 4, "this file is compressed with zstd",
+     "unpack it first: zstd -d FILE"},
+    {"\3757zXZ", 5, "this file is compressed with xz", "unpack it first: xz -d FILE"},
+    {"]\0\0??\xFF\xFF\xFF\xFF", 9, "this file is compressed with lzma",
+     "unpack it first: xz -d FILE"},
+    {"BZh?1AY&SY", 10, "this file is compressed with bzip2", "unpack it first: bzip2 -d FILE"},
+    {"\x04\x22\x4D\x18", 4, "this file is compressed with lz4", "unpack it first: lz4 -d FILE"},
+    {"LZIP\1", 5, "this file is compressed with lzip", "unpack it first: lzip -d FILE"},
+    {"\x89LZO\0", 5, "this file is compressed with lzop", "unpack it first: lzop -d FILE"},
+    {"\x1F\x9D\x90", 3, "this file is compressed with compress",
+     "unpack it first: uncompress FILE"},
+    {"PK\3\4", 4, "this file is a ZIP archive", "unpack it first: unzip FILE"},
+    {"7z\xBC\xAF\x27\x1C", 6, "this file is a 7-Zip archive", "unpack it first: 7z x FILE"},
+};
+
+static bool begins_compressed(const char *bytes, size_t len, sim_decode_error *error)
+{
+    for (size_t i = 0; i < sizeof compressed / sizeof *compressed; i++) {
+        const char *signature = compressed[i].signature;
+        size_t same = 0;
+        while (same < compressed[i].len && same < len &&
+               (bytes[same] == signature[same] || signature[same] == '?'))
+            same++;
+        if (same == compressed[i].len) {
+            *error = (sim_decode_error){1, compressed[i].text, compressed[i].hint};
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_text_has_compressed(const char *bytes, size_t len, sim_decode_error *error)
+{
+    for (size_t i = 0; i < len; i++)
+        if (begins_compressed(bytes + i, len - i, error))
+            return true;
+    return false;
+}
+
 static encoding detect(const char *bytes, size_t len, sim_decode_error *error)
 {
-    static const struct {
-        const char *start;
-        size_t len;
-        const char *text, *hint;
-    } unreadable[] = {
-        {"\xFF\xFE\0\0", 4, "this is UTF-32", save_as_utf8},
-        {"\0\0\xFE\xFF", 4, "this is UTF-32", save_as_utf8},
-        {"\x1F\x8B", 2, "this file is compressed with gzip", "unpack it first: gzip -d FILE"},
-        {"\x28\xB5\x2F\xFD", 4, "this file is compressed with zstd",
-         "unpack it first: zstd -d FILE"},
-        {"\3757zXZ", 5, "this file is compressed with xz", "unpack it first: xz -d FILE"},
-        {"PK\3\4", 4, "this file is a ZIP archive", "unpack it first: unzip FILE"},
-    };
-    for (size_t i = 0; i < sizeof unreadable / sizeof *unreadable; i++) {
-        if (begins_with(bytes, len, unreadable[i].start, unreadable[i].len)) {
-            *error = (sim_decode_error){1, unreadable[i].text, unreadable[i].hint};
-            return UNREADABLE;
-        }
+    if (begins_compressed(bytes, len, error))
+        return UNREADABLE;
+    if (begins_with(bytes, len, "\xFF\xFE\0\0", 4) ||
+        begins_with(bytes, len, "\0\0\xFE\xFF", 4)) {
+        *error = (sim_decode_error){1, "this is UTF-32", save_as_utf8};
+        return UNREADABLE;
     }
     const bool little =
         begins_with(bytes, len, "\xFF\xFE", 2) || has_zero_halves(bytes, len, 1);

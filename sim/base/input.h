@@ -19,6 +19,9 @@ typedef struct sim_decode_error {
  * mark, UTF-32, or compressed data. *error then names it. */
 bool sim_text_is_foreign(const char *bytes, size_t len, sim_decode_error *error);
 
+/* True if a compressed file or archive begins anywhere in the bytes. *error then names it. */
+bool sim_text_has_compressed(const char *bytes, size_t len, sim_decode_error *error);
+
 /* Converts a file's bytes, in place, to UTF-8 with "\n" line ends and no byte order mark. It
  * reads UTF-8 and UTF-16, with LF, CRLF or CR. On failure the bytes are unchanged. */
 bool sim_text_decode(sim_text *text, sim_decode_error *error);

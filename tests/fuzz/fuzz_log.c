@@ -74,7 +74,7 @@ static void import_files(log_options options, log_span rest)
     bool taken = true;
     for (char name[] = "a.log"; taken && rest.len && *name <= 'z'; ++*name) {
         log_span file = next_file(&rest);
-        taken = log_import_read(import, name, (log_source){read_span, &file});
+        taken = log_import_read(import, name, (log_source){.read = read_span, .self = &file});
     }
     if (taken && log_import_finish(import))
         check_recording(&log_import_result(import)->recording);

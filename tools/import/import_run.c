@@ -177,7 +177,7 @@ static int import_logs(const cmd_args *args, const log_options *options, const f
     files_error error;
     volatile int percent = 0;
     ticker_start("reading", "the logs", files_list_has(logs, "-") ? NULL : &percent);
-    int code = log_files_read(logs, import, &percent, &error);
+    int code = log_files_read(args, logs, import, &percent, &error);
     const bool done = code == CMD_OK && log_import_finish(import);
     ticker_stop();
     if (code == CMD_SYSTEM)

@@ -1,11 +1,12 @@
 /* log_files.c - see log_files.h. */
 #include "tools/import/log_files.h"
 
+#include "tools/import/log_unpacker.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 static bool is_stdin(const char *path)
 {
@@ -45,7 +46,7 @@ static int add_logs(const char *path, files_list *logs)
     int code = CMD_OK;
     if (!is_folder)
         files_list_add(&found, path);
-    else if (!files_walk(path, "", &found, &error))
+    else if (!files_walk_all(path, "", &found, &error))
         code = cmd_system_failed(error.text);
     for (size_t i = 0; i < found.n; i++)
         if ((!is_folder || looks_like_log(found.at[i])) && !files_list_has(logs, found.at[i]))
@@ -77,7 +78,7 @@ int log_files_find(const cmd_args *args, const char *format, const char *out, fi
 }
 
 typedef struct reading {
-    gzFile file;
+    log_unpacker file;
     int64_t done_bytes, total_bytes; /* as stored, of all logs */
     volatile int *percent;
     int error_number;
@@ -86,32 +87,50 @@ typedef struct reading {
 static size_t read_some(void *self, char *to, size_t room)
 {
     reading *r = self;
-    const int len = gzread(r->file, to, (unsigned)room);
-    r->error_number = len < 0 ? errno : r->error_number;
-    const int64_t done = r->done_bytes + gzoffset(r->file);
-    if (done >= 0 && done < r->total_bytes)
+    const size_t len = log_unpacker_read(&r->file, to, room);
+    const int64_t done = r->done_bytes + r->file.read_bytes;
+    if (done < r->total_bytes)
         *r->percent = (int)(100 * done / r->total_bytes);
-    return len > 0 ? (size_t)len : 0;
+    return len;
 }
 
-static int read_log(const char *path, log_import *import, reading *r)
+static bool next_part(void *self)
+{
+    return log_unpacker_next_part(&((reading *)self)->file);
+}
+
+static int read_log(const char *path, bool in_folder, log_import *import, reading *r)
 {
     const char *name = is_stdin(path) ? "stdin" : path;
+    const char *kind = in_folder ? files_irregular_kind(path) : NULL;
+    if (kind) {
+        log_warn(import, "%s is %s, and is left out.", name, kind);
+        return CMD_OK;
+    }
     const int fd = is_stdin(path) ? dup(STDIN_FILENO) : open(path, O_RDONLY);
-    r->file = gzdopen(fd, "rb");
     r->error_number = errno;
-    if (!r->file)
+    if (fd < 0)
         return CMD_SYSTEM;
-    const bool taken = log_import_read(import, name, (log_source){read_some, r});
-    int problem;
-    gzerror(r->file, &problem);
-    gzclose(r->file);
-    if (problem == Z_ERRNO)
+    log_unpacker_init(&r->file, fd);
+    const bool taken =
+        log_import_read(import, name, (log_source){read_some, r, next_part, in_folder});
+    log_unpacker_free(&r->file);
+    close(fd);
+    r->error_number = r->file.error_number;
+    if (r->error_number)
         return CMD_SYSTEM;
-    if (problem != Z_OK)
+    if (r->file.truncated || r->file.damaged)
         log_warn(import, "%s is %s gzip file. Lines may be missing or wrong.", name,
-                 problem == Z_BUF_ERROR ? "a truncated" : "a damaged");
+                 r->file.damaged ? "a damaged" : "a truncated");
     return taken ? CMD_OK : CMD_USAGE;
+}
+
+static bool is_in_folder(const cmd_args *args, const char *path)
+{
+    for (int i = 0; i < args->rest_n; i++)
+        if (strcmp(args->rest[i], path) == 0)
+            return false;
+    return !is_stdin(path);
 }
 
 static int64_t size_of(const char *path)
@@ -120,8 +139,8 @@ static int64_t size_of(const char *path)
     return is_regular(path, &status) ? status.st_size : 0;
 }
 
-int log_files_read(const files_list *logs, log_import *import, volatile int *percent,
-                   files_error *error)
+int log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
+                   volatile int *percent, files_error *error)
 {
     reading r = {0};
     int code = CMD_OK;
@@ -129,7 +148,7 @@ int log_files_read(const files_list *logs, log_import *import, volatile int *per
     for (size_t i = 0; i < logs->n; i++)
         r.total_bytes += size_of(logs->at[i]);
     for (size_t i = 0; i < logs->n && code == CMD_OK; i++) {
-        code = read_log(logs->at[i], import, &r);
+        code = read_log(logs->at[i], is_in_folder(args, logs->at[i]), import, &r);
         r.done_bytes += size_of(logs->at[i]);
         if (code == CMD_SYSTEM)
             (void)snprintf(error->text, sizeof error->text, "cannot read %s: %s", logs->at[i],

@@ -11,7 +11,7 @@
 int log_files_find(const cmd_args *args, const char *format, const char *out, files_list *logs);
 /* Updates *percent as it reads. CMD_USAGE: the import refused the input. CMD_SYSTEM: see
  * *error. */
-int log_files_read(const files_list *logs, log_import *import, volatile int *percent,
-                   files_error *error);
+int log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
+                   volatile int *percent, files_error *error);
 
 #endif

@@ -2,7 +2,7 @@
 tools_files += files('../cmd_import.c')
 if import_dep.found()
   tools_files += files('import_json.c', 'import_report.c', 'import_run.c', 'import_summary.c',
-    'log_files.c')
+    'log_files.c', 'log_unpacker.c')
 else
   tools_files += files('import_missing.c')
 endif

@@ -1,6 +1,7 @@
 /* files.c - reading, writing and walking files (see files.h). */
 #include "tools/io/files.h"
 #include "sim/base/memory.h"
+#include "tools/cmd.h"
 #include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -255,12 +256,43 @@ static bool walk(const char *path, const char *suffix, const ancestor *parent, f
     return good;
 }
 
-bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error)
+bool files_walk_all(const char *path, const char *suffix, files_list *out, files_error *error)
 {
     const size_t before = out->n;
     const bool good = walk(path, suffix, NULL, out, error);
     if (out->n > before)
         qsort(out->at + before, out->n - before, sizeof *out->at, by_bytes);
+    return good;
+}
+
+const char *files_irregular_kind(const char *path)
+{
+    struct stat st;
+    if (stat(path, &st) != 0)
+        return errno != EACCES && lstat(path, &st) == 0 ? "a broken link" : NULL;
+    return S_ISFIFO(st.st_mode)                         ? "a named pipe"
+           : S_ISSOCK(st.st_mode)                       ? "a socket"
+           : S_ISCHR(st.st_mode) || S_ISBLK(st.st_mode) ? "a device"
+                                                        : NULL;
+}
+
+bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error)
+{
+    static files_list reported; /* --watch walks a folder again and again */
+    files_list found = {0};
+    const bool good = files_walk_all(path, suffix, &found, error);
+    const bool is_folder = files_is_folder(path);
+    for (size_t i = 0; i < found.n; i++) {
+        const char *file = found.at[i];
+        const char *kind = is_folder && files_exists(file) ? files_irregular_kind(file) : NULL;
+        if (!kind) {
+            files_list_add(out, file);
+        } else if (!files_list_has(&reported, file)) {
+            cmd_message("warning: %s is %s, and is left out", file, kind);
+            files_list_add(&reported, file);
+        }
+    }
+    files_list_free(&found);
     return good;
 }
 

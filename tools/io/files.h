@@ -35,12 +35,17 @@ void files_abandon(void);
 
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
  * sorted by the bytes of their paths, so that the order is the same on every machine.
- * Names that begin with a dot are left out; links are followed. */
+ * Names that begin with a dot are left out; links are followed.  A pipe, socket or device in
+ * a folder is left out with a warning, because reading it might never end. */
 typedef struct files_list {
     char **at;
     size_t n, capacity;
 } files_list;
 bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error);
+/* The same with pipes, sockets and devices, for a caller that reports them itself. */
+bool files_walk_all(const char *path, const char *suffix, files_list *out, files_error *error);
+/* "a named pipe", "a socket", "a device" or "a broken link"; NULL for anything else. */
+const char *files_irregular_kind(const char *path);
 void files_list_add(files_list *list, const char *path);
 bool files_list_has(const files_list *list, const char *path);
 void files_list_free(files_list *list);

@@ -34,9 +34,13 @@ typedef struct log_options {              /* everything is borrowed until log_im
     int64_t (*cpu_us)(void); /* limits slow patterns; may be NULL */
 } log_options;
 
+/* A source has several parts if it is known to be files that were joined. Each part has its own
+ * encoding and line ends. Line numbers continue across them. */
 typedef struct log_source {
-    size_t (*read)(void *self, char *to, size_t room); /* fills all the room unless it ends */
+    size_t (*read)(void *self, char *to, size_t room); /* fills the room unless the part ends */
     void *self;
+    bool (*next_part)(void *self); /* false at the end of the source; NULL: it has one part */
+    bool optional; /* if it is no readable text, that is a warning instead of a refusal */
 } log_source;
 
 typedef struct log_sample {

@@ -14,11 +14,96 @@ typedef struct scanner {
     sim_text begun;     /* a line that continues in the next chunk */
     size_t begun_bytes; /* including those that were too many to keep */
     char line_end;
+    bool optional;        /* see log_source */
+    bool may_be_binary;   /* a chunk with some of the current line has bytes that text lacks */
+    bool binary_reported; /* one warning is enough for a file */
+    bool abandoned;       /* the rest of the file is left out */
 } scanner;
+
+/* Nearly every chunk fails this test, which spares its lines a closer look. The signature of
+ * each compressed format has a byte from 0xFD to 0x08, or is followed by one. The inner loop has
+ * a fixed length so that the compiler vectorizes it. */
+static bool has_binary_bytes(const char *at, size_t len)
+{
+    enum { BLOCK_BYTES = 1024, SHIFT = 3 };
+    uint8_t least = UINT8_MAX;
+    for (; len >= BLOCK_BYTES; at += BLOCK_BYTES, len -= BLOCK_BYTES) {
+        for (size_t i = 0; i < BLOCK_BYTES; i++) {
+            const uint8_t shifted = (uint8_t)(at[i] + SHIFT);
+            least = shifted < least ? shifted : least;
+        }
+    }
+    bool found = least < '\t' + SHIFT;
+    for (size_t i = 0; i < len; i++)
+        found |= (uint8_t)(at[i] + SHIFT) < '\t' + SHIFT;
+    return found;
+}
+
+/* Reading cannot go on after compressed data: its end is unknown, and some formats keep pieces of
+ * lines readable, which would become false facts. Always returns false. */
+static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
+{
+    sim_text place = {0};
+    sim_text_put(&place, s->file->name);
+    if (line)
+        sim_text_format(&place, ":%" PRIu64 ": another file begins here, and", line);
+    else
+        sim_text_char(&place, ':');
+    if (s->optional)
+        log_warn(s->import, "%s %s. %s left out; %s", place.at, cause->text,
+                 line ? "The rest is" : "It is", cause->hint);
+    else
+        log_refuse(s->import, cause->hint, "%s %s", place.at, cause->text);
+    s->abandoned = s->optional;
+    sim_text_free(&place);
+    return false;
+}
+
+/* Describes what a line has besides text, or returns NULL. Zeros alone are what a crash leaves
+ * in a log, and broken UTF-8 alone is text in an older encoding. */
+static const char *binary_content(log_span line)
+{
+    enum { UTF16_CHARACTERS_MIN = 8 };
+    if (memmem(line.at, line.len, "\0ustar", 6))
+        return "the header of a tar archive";
+    bool control = false, broken = false;
+    size_t halves = 0;
+    for (size_t i = 0, len; i < line.len; i += len) {
+        len = sim_text_point(line.at + i, line.len - i);
+        broken |= !len && line.at[i];
+        control |= line.at[i] > 0 && line.at[i] < '\t';
+        const bool is_half = line.at[i] && i + 1 < line.len && !line.at[i + 1];
+        halves = is_half ? halves + 1 : 0;
+        if (halves == UTF16_CHARACTERS_MIN)
+            return "text in UTF-16";
+        len = is_half ? 2 : len + !len;
+    }
+    return control && broken ? "binary data" : NULL;
+}
+
+/* False: the line begins a compressed file. Other binary data gets a warning, and is not searched
+ * any further, because it can contain any signature by chance. */
+static bool check_for_binary(scanner *s, log_span line)
+{
+    sim_decode_error cause;
+    if (sim_text_has_compressed(line.at, line.len, &cause))
+        return abandon(s, s->file->lines, &cause);
+    const char *content = binary_content(line);
+    s->binary_reported = content != NULL;
+    if (content)
+        log_warn(s->import,
+                 "%s:%" PRIu64 " has %s. Lines may be missing or wrong from there on. If files "
+                 "were packed or joined, import them separately, as text.",
+                 s->file->name, s->file->lines, content);
+    return true;
+}
 
 static bool take_line(scanner *s, log_span line)
 {
     s->file->lines++;
+    if (s->may_be_binary && !s->binary_reported && line.len <= LOG_LINE_BYTES_MAX &&
+        !check_for_binary(s, line))
+        return false;
     if (line.len <= LOG_LINE_BYTES_MAX)
         return log_match_line(s->import, line);
     if (!s->import->result.too_long++)
@@ -33,6 +118,8 @@ static bool take_text(scanner *s, const char *at, size_t len)
 {
     if (!s->line_end)
         s->line_end = !memchr(at, '\n', len) && memchr(at, '\r', len) ? '\r' : '\n';
+    const bool has_binary = has_binary_bytes(at, len);
+    s->may_be_binary |= has_binary;
     for (const char *const stop = at + len; at < stop;) {
         const char *end = memchr(at, s->line_end, (size_t)(stop - at));
         log_span line = {at, (size_t)((end ? end : stop) - at)};
@@ -47,6 +134,7 @@ static bool take_text(scanner *s, const char *at, size_t len)
         if (!take_line(s, line))
             return false;
         s->begun_bytes = s->begun.len = 0;
+        s->may_be_binary = has_binary;
         at = end + 1;
     }
     return s->begun_bytes < LOG_ENDLESS_LINE_BYTES ||
@@ -78,19 +166,25 @@ static bool take_utf16(scanner *s, char *chunk, size_t *len, bool big_endian)
     return taken;
 }
 
-static bool take_all(scanner *s, log_source source, char *chunk)
+static bool take_part(scanner *s, log_source source, char *chunk)
 {
+    const uint64_t first_line = s->file->lines ? s->file->lines + 1 : 0;
+    s->begun_bytes = s->begun.len = 0;
+    s->line_end = 0;
+    s->file->unterminated = false;
     size_t len = source.read(source.self, chunk, CHUNK_BYTES);
     sim_decode_error error;
     static const char header[] = "{\"format\":\"wavetank-trace/";
     if (len >= strlen(header) && memcmp(chunk, header, strlen(header)) == 0) {
         log_warn(s->import, "%s is a trace or recording, not a log, and is left out.",
                  s->file->name);
+        while (len)
+            len = source.read(source.self, chunk, CHUNK_BYTES);
         return true;
     }
     const bool utf16 = sim_text_is_foreign(chunk, len, &error);
     if (utf16 && !strstr(error.text, "UTF-16"))
-        return log_refuse(s->import, error.hint, "%s: %s", s->file->name, error.text);
+        return abandon(s, first_line, &error);
     const bool big_endian = utf16 && (*chunk == '\xFE' || !*chunk);
     for (size_t more = len; more; len += more) {
         if (!(utf16 ? take_utf16(s, chunk, &len, big_endian) : take_text(s, chunk, len)))
@@ -106,12 +200,16 @@ bool log_import_read(log_import *import, const char *name, log_source source)
 {
     import->files = sim_grow(import->files, &import->files_capacity, import->result.files_n + 1,
                              sizeof *import->files);
-    scanner s = {.import = import, .file = &import->files[import->result.files_n++]};
+    scanner s = {.import = import,
+                 .file = &import->files[import->result.files_n++],
+                 .optional = source.optional};
     *s.file = (log_file){.name = log_text(import, name, strlen(name))};
     char *chunk = sim_realloc(NULL, CHUNK_BYTES);
-    const bool taken = take_all(&s, source, chunk);
+    bool taken = take_part(&s, source, chunk);
+    while (taken && source.next_part && source.next_part(source.self))
+        taken = take_part(&s, source, chunk);
     import->result.lines += s.file->lines;
     sim_text_free(&s.begun);
     free(chunk);
-    return taken;
+    return taken || s.abandoned;
 }

@@ -1,0 +1,215 @@
+"""Logs that are compressed, joined, or in a folder with other things: all is read, or the cause
+is named."""
+
+import bz2
+import gzip
+import io
+import json
+import lzma
+import os
+import random
+import socket
+import subprocess
+import tarfile
+import zipfile
+
+from harness import PROGRAM, check, main, test
+from invented_logs import etcd_election, expect_leaders, history, imported, text_of
+
+LINES, LEADERS = history(etcd_election)
+TEXT = text_of(LINES).encode()
+HALF = len(text_of(LINES[: len(LINES) // 2]))
+OLD, NEW = TEXT[:HALF], TEXT[HALF:]
+NOISE = b"2025-03-01T10:00:00.000Z [INFO]  http: GET /\n"
+BUFFER_BYTES = 128 << 10
+
+
+def zipped(data):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as files:
+        files.writestr("old.log", data)
+    return archive.getvalue()
+
+
+def tarred(data):
+    archive = io.BytesIO()
+    with tarfile.open(fileobj=archive, mode="w") as files:
+        member = tarfile.TarInfo("old.log")
+        member.size = len(data)
+        files.addfile(member, io.BytesIO(data))
+    return archive.getvalue()
+
+
+# Python cannot write the last five, so they are a signature and then readable lines.
+FOREIGN = {
+    "bzip2": bz2.compress(OLD),
+    "xz": lzma.compress(OLD),
+    "lzma": lzma.compress(OLD, lzma.FORMAT_ALONE),
+    "ZIP": zipped(OLD),
+    "zstd": b"\x28\xb5\x2f\xfd" + OLD,
+    "lz4": b"\x04\x22\x4d\x18" + OLD,
+    "lzip": b"LZIP\x01" + OLD,
+    "7-Zip": b"7z\xbc\xaf\x27\x1c\x00\x04" + OLD,
+    "uncompress": b"\x1f\x9d\x90\x32\x60\x00" + OLD,
+}
+
+
+def from_shell(t, command):
+    """$0 is the program. Returns the JSON report."""
+    done = subprocess.run(
+        ["bash", "-c", command, PROGRAM], cwd=t.folder, capture_output=True, check=False
+    )
+    check(done.returncode == 0, done.stderr)
+    return json.loads(done.stdout)
+
+
+def expect_all(report, case):
+    expect_leaders(report, LEADERS, case)
+    check(not report["warnings"], f"{case}: {report['warnings']}")
+
+
+@test
+def plain_and_gzipped_logs_can_be_joined_in_any_order(t):
+    pack = gzip.compress
+    for case, joined in {
+        "text, gzip": NEW + pack(OLD),
+        "gzip, text": pack(OLD) + NEW,
+        "two members": pack(NEW) + pack(OLD),
+        "members that split a line": pack(TEXT[: HALF + 40]) + pack(TEXT[HALF + 40 :]),
+        "an empty member": pack(OLD) + pack(b"") + NEW,
+        "alternating": NOISE + pack(OLD) + NOISE + pack(NEW) + NOISE,
+        "no newline before gzip": NEW + NOISE.strip() + pack(OLD),
+        "no newline in gzip": pack(OLD + NOISE.strip()) + NEW,
+        "padding": pack(OLD) + bytes(100_000) + pack(NEW) + bytes(512),
+        "another encoding": NEW + pack(OLD.decode().encode("utf-16")),
+    }.items():
+        expect_all(imported(t, t.write("all", joined)), case)
+        expect_all(from_shell(t, 'cat all | "$0" import --json -'), f"{case}, piped")
+
+
+@test
+def a_signature_is_found_across_the_end_of_a_buffer(t):
+    for before in range(BUFFER_BYTES - 16, BUFFER_BYTES + 2):
+        text = (NEW + NOISE * 3000)[: before - 1] + b"\n"
+        expect_all(imported(t, t.write("all", text + gzip.compress(OLD))), before)
+        t.wavetank("import", t.write("all", text + FOREIGN["bzip2"])).expect(2, err="bzip2 -d")
+
+
+@test
+def a_pipe_may_deliver_one_byte_at_a_time(t):
+    t.write("all", NEW + gzip.compress(OLD) + NOISE)
+    expect_all(from_shell(t, 'dd bs=1 if=all | "$0" import --json -'), "dd")
+
+
+@test
+def text_after_a_damaged_member_is_read(t):
+    packed = bytearray(gzip.compress(OLD))
+    packed[-6] ^= 1  # in the checksum
+    report = imported(t, t.write("all", bytes(packed) + NOISE + NEW))
+    expect_leaders(report, LEADERS)
+    check(any("all is a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
+
+
+@test
+def another_compression_is_refused_wherever_it_begins(t):
+    line = NEW.count(b"\n") + 1
+    for name, packed in {**FOREIGN, "gzip": gzip.compress(OLD)}.items():
+        cases = [(gzip.compress(NEW + packed), f"all:{line}: ")]
+        if name != "gzip":
+            cases += [
+                (packed + NEW, "all: "),
+                (NEW + packed, f"all:{line}: "),
+                (NEW + NOISE.strip() + packed, f"all:{line}: "),
+                (gzip.compress(NEW) + packed, f"all:{line}: "),
+            ]
+        for joined, place in cases:
+            t.wavetank("import", t.write("all", joined)).expect(2, err=[place, name, "unpack it"])
+
+
+@test
+def another_compression_in_a_folder_is_a_warning(t):
+    alone = imported(t, t.write("logs/new.log", NEW))
+    for name, packed in FOREIGN.items():
+        t.write("logs/old.log.1", packed)
+        report = imported(t, "logs")
+        check(report["leaderships"] == alone["leaderships"], f"{name}: {report}")
+        (warning,) = report["warnings"]
+        check("logs/old.log.1: " in warning and name in warning and "left out" in warning, warning)
+
+
+@test
+def other_content_that_is_not_text_is_named_with_its_line(t):
+    line = TEXT.count(b"\n") + 1
+    for content, data in {
+        "binary data": b"\x02\xc3" + random.Random(1).randbytes(4000),
+        "the header of a tar archive": tarred(NOISE),
+        "text in UTF-16": NOISE.decode().encode("utf-16"),
+    }.items():
+        report = imported(t, t.write("all", TEXT + data))
+        expect_leaders(report, LEADERS, content)
+        (warning,) = report["warnings"]
+        check(warning.startswith(f"all:{line} has {content}."), warning)
+
+
+@test
+def text_that_resembles_binary_data_gets_no_warning(t):
+    for case in (bytes(3000), "größe".encode("latin-1") + b"\xfe", b"\x1f a \x01 b", b"BZh9"):
+        expect_all(imported(t, t.write("all", OLD + case + b"\n" + NEW)), case[:9])
+
+
+def add_irregular_files(t, folder, ending):
+    os.mkfifo(t.path(f"{folder}/pipe{ending}"))
+    os.symlink("/dev/null", t.path(f"{folder}/device{ending}"))
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(t.path("socket"))  # a socket's path must be short
+    os.rename(t.path("socket"), t.path(f"{folder}/socket{ending}"))
+    kinds = {"device": "a device", "pipe": "a named pipe", "socket": "a socket"}
+    return [f"{folder}/{name}{ending} is {kind}, and is left out" for name, kind in kinds.items()]
+
+
+@test
+def what_is_no_file_in_a_folder_of_logs_is_a_warning(t):
+    t.write("logs/all.log", TEXT)
+    expected = add_irregular_files(t, "logs", ".log")
+    for name, target in (("gone", "nowhere"), ("loop", "loop")):
+        os.symlink(target, t.path(f"logs/{name}"))
+        expected += [f"logs/{name} is a broken link, and is left out"]
+    report = imported(t, "logs")
+    expect_leaders(report, LEADERS)
+    check(report["warnings"] == sorted(x + "." for x in expected), report["warnings"])
+    t.wavetank("import", "logs/gone").expect(4, err="cannot read logs/gone")
+
+
+@test
+def a_pipe_that_is_named_is_read(t):
+    t.write("old", OLD)
+    t.write("logs/new.log", NEW)
+    expect_all(from_shell(t, '"$0" import --json logs <(gzip <old)'), "process substitution")
+    os.mkfifo(t.path("logs/pipe"))
+    command = 'cat old >logs/pipe & "$0" import --json logs logs/pipe'
+    expect_all(from_shell(t, command), "also in a folder")
+
+
+@test
+def no_subcommand_waits_for_a_pipe_in_a_folder(t):
+    t.scenario("cases/a.scenario", "cluster 3\nelect n1\n")
+    t.wavetank("run", "cases").expect(0)
+    scenarios = add_irregular_files(t, "cases", ".scenario")
+    traces = add_irregular_files(t, "out/json", ".trace.jsonl")
+    for warnings, *command in (
+        (scenarios, "run", "--no-trace", "cases"),
+        (scenarios, "check", "cases"),
+        (scenarios, "fuzz", "--seeds", "1..1", "--known", "cases"),
+        (scenarios, "conformance", "native", "--seeds", "none", "--scenarios", "cases"),
+        (scenarios, "docs", "--out", "pages", "cases"),
+        (traces, "check", "out/json"),
+        (traces, "render", "out/json"),
+        (traces, "page", "out/json"),
+    ):
+        t.wavetank(*command).expect(0, err=warnings)
+    t.wavetank("fuzz", "--seeds", "1..1", "--shard", "1/1", "--found", "shard").expect(0)
+    records = add_irregular_files(t, "shard", ".json")
+    t.wavetank("fuzz", "--merge", "shard").expect(0, err=records)
+
+
+main()
