@@ -18,6 +18,7 @@ sim_files = files(
   'base/memory.c',
   'base/pool.c',
   'base/random.c',
+  'base/shell.c',
   'base/text.c',
   'checker/acknowledgments.c',
   'checker/check_fingerprint.c',

@@ -160,6 +160,15 @@ static bool judged_nothing(const trace_judgement *j)
     return !sim_invariants[i].name;
 }
 
+static void put_command(const char *before, const char *subcommand, const char *path,
+                        sim_text *out)
+{
+    sim_text_put(out, before);
+    cmd_shell_word(os_program_name(), out);
+    sim_text_format(out, " %s ", subcommand);
+    cmd_shell_word(path, out);
+}
+
 static int report(const char *path, const trace *t, const pass *p, bool quiet)
 {
     static const trace_error nothing = {
@@ -185,11 +194,9 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         if (p->verdict.indirect)
             sim_text_put(&text, "          = indirect: this rests on another server's report; "
                                 "compare the accused servers' own logs\n");
-        sim_text_format(
-            &text,
-            "          = wavetank replay --step %s, then f: what led to it; wavetank render "
-            "%s: draw it\n",
-            path, path);
+        put_command("          = ", "replay --step", path, &text);
+        put_command(", then f: what led to it; ", "render", path, &text);
+        sim_text_put(&text, ": draw it\n");
         fit_print(text.at, stderr);
         sim_text_free(&text);
         return CMD_FAILED;

@@ -135,7 +135,7 @@ void cmd_clean(const char *s, size_t len, bool colour, sim_text *out);
 /* Writes all bytes, past interrupts, as they are; false: it failed.  A signal handler may call
  * it. */
 bool cmd_write(int fd, const char *bytes, size_t len);
-/* Adds a path as one word for a shell: quoted only when it must be. */
+/* Adds a path as one word for a shell (sim/base/shell.h) that cannot be taken for an option. */
 void cmd_shell_word(const char *path, sim_text *out);
 
 /* Set once SIGINT or SIGTERM came (after cmd_catch_interrupt()).  The second one ends the

@@ -46,9 +46,13 @@ static int unknown(const char *word)
 {
     const bool runs = files_ends_in(word, ".scenario");
     if (runs || files_ends_in(word, ".jsonl")) {
-        char hint[160];
-        snprintf(hint, sizeof hint, "wavetank %s %s", runs ? "run" : "replay --step", word);
-        return cmd_mistake(hint, "'%s' is a file, and a subcommand comes first", word);
+        sim_text hint = {0};
+        cmd_shell_word(os_program_name(), &hint);
+        sim_text_put(&hint, runs ? " run " : " replay --step ");
+        cmd_shell_word(word, &hint);
+        cmd_mistake(hint.at, "'%s' is a file, and a subcommand comes first", word);
+        sim_text_free(&hint);
+        return CMD_USAGE;
     }
     return cmd_mistake(cmd_hint_near(cmd_nearest(all, word), "see: wavetank help"),
                        "there is no subcommand '%s'", word);

@@ -128,6 +128,6 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
 void import_put_command(const import_summary *summary, const char *subcommand, sim_text *out)
 {
     cmd_shell_word(os_program_name(), out);
-    sim_text_format(out, " %s %s", subcommand, *summary->path == '-' ? "./" : "");
+    sim_text_format(out, " %s ", subcommand);
     cmd_shell_word(summary->path, out);
 }

@@ -40,16 +40,36 @@ static bool starts_with(const char *text, const char *start)
     return strncmp(after_color(text), start, strlen(start)) == 0;
 }
 
+/* The length of the shell word at the start of a line; 0 if a quote in it is not closed. */
+static size_t shell_word_length(const char *line, size_t len)
+{
+    size_t i = 0;
+    for (; i < len && line[i] != ' '; i++) {
+        if (line[i] == '\\') {
+            i++;
+        } else if (line[i] == '\'' || line[i] == '"') {
+            const char *close = memchr(line + i + 1, line[i], len - i - 1);
+            if (!close)
+                return 0;
+            i = (size_t)(close - line);
+        }
+    }
+    return i;
+}
+
 /* The blank at which a line breaks; its length if it cannot. A word is never split, nor is a
  * quoted argument, nor "error: NAME is violated" if it fits on the next line. */
-static size_t break_of(const char *line, size_t len, size_t room, bool command)
+static size_t break_of(const char *line, size_t len, size_t room, bool has_arguments)
 {
     size_t chosen = 0;
-    bool quoted = false;
     for (size_t i = strspn(line, " "); i < len && (i <= room || !chosen); i++) {
-        if (command && line[i] == '\'' && (quoted || !i || line[i - 1] != '\\'))
-            quoted = !quoted;
-        if (line[i] != ' ' || quoted || line[i - 1] == ' ')
+        const bool begins_word = line[i] != ' ' && (!i || line[i - 1] == ' ');
+        if (has_arguments && begins_word && strchr("'\".", line[i])) {
+            const size_t word = shell_word_length(line + i, len - i);
+            i += word ? word - 1 : 0;
+            continue;
+        }
+        if (line[i] != ' ' || line[i - 1] == ' ')
             continue;
         chosen = i;
         if (starts_with(line + i + 1, "error:"))
@@ -63,9 +83,10 @@ static void wrap(const char *line, int width, bool command, FILE *to)
     const size_t blanks = strspn(line, " ");
     const int indent = (blanks < COLUMNS_MIN / 2 ? (int)blanks : 0) + HANGING_INDENT;
     size_t len = strcspn(line, "\n");
+    const bool has_arguments = command || memmem(line, len, " --", 3);
     for (int room = width; terminal_fitting(line, len, room) < len; room = width - indent) {
         const size_t end = break_of(
-            line, len, terminal_fitting(line, len, command ? room - 2 : room), command);
+            line, len, terminal_fitting(line, len, command ? room - 2 : room), has_arguments);
         const size_t next = end + strspn(line + end, " ");
         if (next >= len)
             break;

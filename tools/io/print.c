@@ -2,6 +2,7 @@
  *
  * Titles, notes and names come from files of others.  Standard output and standard error let
  * no control character of theirs through, so that nobody who prints has to think of it. */
+#include "sim/base/shell.h"
 #include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/io/terminal.h"
@@ -64,20 +65,9 @@ void cmd_clean(const char *s, size_t len, bool colour, sim_text *out)
 
 void cmd_shell_word(const char *path, sim_text *out)
 {
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                "0123456789_-./,:=+@%";
-    if (*path && strspn(path, plain) == strlen(path)) {
-        sim_text_put(out, path);
-        return;
-    }
-    sim_text_char(out, '\'');
-    for (; *path; path++) {
-        if (*path == '\'')
-            sim_text_put(out, "'\\''");
-        else
-            sim_text_char(out, *path);
-    }
-    sim_text_char(out, '\'');
+    if (path[0] == '-' && path[1])
+        sim_text_put(out, "./");
+    sim_shell_word(path, out);
 }
 
 /* ---- the streams ------------------------------------------------------------------ */

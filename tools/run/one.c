@@ -116,10 +116,14 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
     sim_text_put(&again, "");
     if (!trace_path && over->seed)
         sim_text_format(&again, " --seed %" PRIu64, *over->seed);
-    for (uint32_t i = 0; !trace_path && i < over->bugs_n; i++)
-        sim_text_format(&again, " --bug %s", over->bugs[i]);
-    for (uint32_t i = 0; !trace_path && i < over->options_n; i++)
-        sim_text_format(&again, " --option %s", over->options[i]);
+    for (uint32_t i = 0; !trace_path && i < over->bugs_n; i++) {
+        sim_text_put(&again, " --bug ");
+        cmd_shell_word(over->bugs[i], &again);
+    }
+    for (uint32_t i = 0; !trace_path && i < over->options_n; i++) {
+        sim_text_put(&again, " --option ");
+        cmd_shell_word(over->options[i], &again);
+    }
     if (!trace_path && over->keep_going)
         sim_text_put(&again, " --keep-going");
     if (!trace_path && s->foreign)

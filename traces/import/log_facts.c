@@ -1,6 +1,8 @@
 /* log_facts.c - helpers for all stages of an import (see log_facts.h). */
 #include "traces/import/log_facts.h"
 
+#include "sim/base/shell.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -24,6 +26,16 @@ const char *log_place(log_import *import, const log_fact *fact)
     sim_text text = {0};
     sim_text_format(&text, "%s:%" PRIu64, log_file_of(import, fact)->name, fact->line);
     return take(import, &text);
+}
+
+const char *log_server_option(log_import *import, const char *word, const char *other)
+{
+    sim_text value = {0}, option = {0};
+    sim_text_format(&value, "NAME=%s%s%s", word, other ? "," : "", other ? other : "");
+    sim_text_put(&option, "--server ");
+    sim_shell_word(value.at, &option);
+    sim_text_free(&value);
+    return take(import, &option);
 }
 
 void log_warn(log_import *import, const char *format, ...)

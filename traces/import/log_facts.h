@@ -95,6 +95,8 @@ static inline bool log_is_about_raft(const log_fact *fact)
 const char *log_text(log_import *import, const char *text, size_t len);
 /* Returns "file:line". */
 const char *log_place(log_import *import, const log_fact *fact);
+/* "--server NAME=WORD,OTHER", quoted for a shell. `other` may be NULL. */
+const char *log_server_option(log_import *import, const char *word, const char *other);
 /* Records the error, and returns false. */
 bool log_refuse(log_import *import, const char *hint, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

@@ -202,8 +202,9 @@ static void report_twins(const census *c)
         log_warn(import,
                  "The identity of %s is ambiguous: it may be the same server as %s. No "
                  "violation between them is reported. "
-                 "Name each server with an option such as --server NAME=%s,%s.",
-                 servers[id].name, names.at, word_for(c, id), word_for(c, sim_next(twins, 0)));
+                 "Name each server with an option such as %s",
+                 servers[id].name, names.at,
+                 log_server_option(import, word_for(c, id), word_for(c, sim_next(twins, 0))));
     }
     sim_text_free(&names);
 }

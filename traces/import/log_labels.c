@@ -81,6 +81,31 @@ static void find_streams(log_labels *labels)
 
 /* ---- --server NAME=WORD,WORD ---- */
 
+static bool names_stream(log_import *import, const char *word, const log_stream *stream)
+{
+    if (!stream->stem)
+        return false;
+    const char *file = import->files[import->parts[stream->part].file].name;
+    return word == file || word == log_path_component(import, file, 0) ||
+           word == stream->stem || word == log_path_component(import, stream->stem, 0);
+}
+
+/* The first word of a list. It ends at a comma, unless that is part of a file's name. */
+static const char *first_word(const log_labels *labels, const char *list)
+{
+    log_import *import = labels->import;
+    const size_t shortest = strcspn(list, ",");
+    for (size_t len = strlen(list); len > shortest; len--) {
+        if (list[len] && list[len] != ',')
+            continue;
+        const char *word = log_text(import, list, len);
+        for (uint32_t i = 1; i <= import->streams.n; i++)
+            if (names_stream(import, word, &labels->streams[i]))
+                return word;
+    }
+    return log_text(import, list, shortest);
+}
+
 static bool give_name(log_labels *labels, uint32_t name, const char *word)
 {
     log_import *import = labels->import;
@@ -96,11 +121,7 @@ static bool give_name(log_labels *labels, uint32_t name, const char *word)
     }
     for (log_stream *stream = labels->streams + 1;
          stream <= labels->streams + import->streams.n; stream++) {
-        if (!stream->stem)
-            continue;
-        const char *file = import->files[import->parts[stream->part].file].name;
-        if (word == file || word == log_path_component(import, file, 0) ||
-            word == stream->stem || word == log_path_component(import, stream->stem, 0)) {
+        if (names_stream(import, word, stream)) {
             stream->author.labels[LABEL_GIVEN] = name;
             found = true;
         }
@@ -124,9 +145,12 @@ static bool give_names(log_labels *labels)
         const uint32_t name = given_label(import, s);
         import->labels.at[name].value |= 1U << LABEL_GIVEN;
         labels->at[log_label_root(labels, name)].sorts |= 1U << LABEL_GIVEN;
-        for (s += strcspn(s, "="); *s++; s += strcspn(s, ","))
-            if (!give_name(labels, name, log_text(import, s, strcspn(s, ","))))
+        for (s += strcspn(s, "="); *s++;) {
+            const char *word = first_word(labels, s);
+            if (!give_name(labels, name, word))
                 return false;
+            s += strlen(word);
+        }
     }
     return true;
 }
@@ -319,9 +343,9 @@ static void assign_servers(log_labels *labels)
                  "The server of %zu line%s is ambiguous, such as %s: the file mixes several "
                  "servers. Such lines are left out. "
                  "Give each server its own file or prefix. If the file is from one server, add "
-                 "--server NAME=%s.",
+                 "%s",
                  lines, sim_plural(lines), log_place(import, first),
-                 log_file_of(import, first)->name);
+                 log_server_option(import, log_file_of(import, first)->name, NULL));
     import->result.tally.used -= lines;
     free(claimed);
 }
