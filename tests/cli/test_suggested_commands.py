@@ -120,7 +120,9 @@ def the_server_options_of_import(t):
             for file, text in logs.items():
                 t.write(f"{folder}/{file}", text)
             result = t.wavetank("import", "--json", "--", folder).expect(0)
-            (option,) = suggestions(r"--server .*", "\n".join(json.loads(result.out)["warnings"]), 1)
+            (option,) = suggestions(
+                r"--server .*", "\n".join(json.loads(result.out)["warnings"]), 1
+            )
             for columns in (None, "40"):
                 out = t.wavetank("import", "--", folder, env={"COLUMNS": columns}).expect(0).out
                 check(option.split(" ", 1)[1] + "\n" in out, f"{option} is not whole in:\n{out}")
