@@ -41,6 +41,10 @@ foreach page : ['README.md', 'docs/tour.md', 'docs/raft.md', 'docs/bugs.md', 'do
   endif
 endforeach
 
+test('figures of the manual', python, args: files('../tests/hygiene/figures.py'), protocol: 'tap',
+  env: {'ROOT': meson.project_source_root(), 'PYTHONDONTWRITEBYTECODE': '1',
+    'PYTHONPATH': meson.project_source_root() / 'tests/cli'}, suite: 'docs')
+
 # The manual page and what bash completes, as the program's own tables have them.
 if meson.can_run_host_binaries()
   foreach option, place : {'man': [get_option('mandir') / 'man1', 'wavetank.1'],

@@ -362,9 +362,10 @@ def the_example_of_the_manual_is_true(t):
     manual = Path(ROOT, "docs/conformance.md").read_text(encoding="utf-8")
     command, printed = re.search(r"    \$ wavetank (.*)\n((?:    .*\n|\n)+)", manual).groups()
     out = t.wavetank(*command.split()).expect(1).out
-    shape = re.compile(r"[\d ]+")  # the counts grow with the catalogue
-    for line in printed.replace("…", "").splitlines():
-        check(shape.sub("", line) in shape.sub("", out), f"{line}\nis not in\n{out}")
+    lines = [" ".join(line.split()) for line in out.splitlines()]
+    for shown in printed.splitlines():
+        pattern = ".*".join(map(re.escape, " ".join(shown.split()).split("…")))
+        check(any(re.fullmatch(pattern, line) for line in lines), f"{shown}\nis not in\n{out}")
 
 
 @test
