@@ -21,8 +21,8 @@ typedef struct scanner {
 } scanner;
 
 /* Nearly every chunk fails this test, which spares its lines a closer look. The signature of
- * each compressed format has a byte from 0xFD to 0x08, or is followed by one. The inner loop has
- * a fixed length so that the compiler vectorizes it. */
+ * each compressed format has a byte from 0xFD to 0x08, or is followed by one. The inner loop
+ * has a fixed length so that the compiler vectorizes it. */
 static bool has_binary_bytes(const char *at, size_t len)
 {
     enum { BLOCK_BYTES = 1024, SHIFT = 3 };
@@ -39,8 +39,8 @@ static bool has_binary_bytes(const char *at, size_t len)
     return found;
 }
 
-/* Reading cannot go on after compressed data: its end is unknown, and some formats keep pieces of
- * lines readable, which would become false facts. Always returns false. */
+/* Reading cannot go on after compressed data: its end is unknown, and some formats keep pieces
+ * of lines readable, which would become false facts. Always returns false. */
 static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
 {
     sim_text place = {0};
@@ -81,8 +81,8 @@ static const char *binary_content(log_span line)
     return control && broken ? "binary data" : NULL;
 }
 
-/* False: the line begins a compressed file. Other binary data gets a warning, and is not searched
- * any further, because it can contain any signature by chance. */
+/* False: the line begins a compressed file. Other binary data gets a warning, and is not
+ * searched any further, because it can contain any signature by chance. */
 static bool check_for_binary(scanner *s, log_span line)
 {
     sim_decode_error cause;
