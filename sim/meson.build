@@ -56,6 +56,7 @@ sim_files = files(
   'message.c',
   'devices/network.c',
   'node/persisted.c',
+  'node/saves.c',
   'node/step.c',
   'event/event.c',
   'options.c',

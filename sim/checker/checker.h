@@ -73,6 +73,10 @@ void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void 
  * the node of that event, or 0 if nothing is deferred or there is a violation already. */
 sim_id sim_check_raise_deferred(sim_check *c);
 
+/* The highest index up to `to` that the node can commit now, by the membership that it has
+ * reported so far.  At least its commit index, unless `to` is lower. */
+uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);
+
 /* ---- events; false: an invariant is violated ----------------------------------------- */
 
 /* Each of these judges one kind of event.  The frequent ones take values, so that a caller who
@@ -89,7 +93,9 @@ bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_
 SIM_COLD void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim);
 /* Completes such a claim from the message's fields; a sim_field_fn. */
 void sim_check_forged_field(void *claim, const sim_field *field);
-bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write);
+/* continued: another write of the same step follows. */
+bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write,
+                         bool continued);
 bool sim_check_durable(sim_check *c, sim_id node, uint64_t write, bool log, uint64_t last);
 bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t request, bool ok,
                         sim_entry_id at, uint64_t session);
@@ -99,7 +105,8 @@ SIM_INLINE bool sim_check_disk(sim_check *c, const sim_event *n)
 {
     const char *op = n->as.disk.op; /* submitted and durable are nearly all */
     if (op[0] == 's' && op[1] == 'u')
-        return sim_check_submitted(c, n->seq, n->node, n->as.disk.write);
+        return sim_check_submitted(c, n->seq, n->node, n->as.disk.write,
+                                   n->as.disk.what && n->as.disk.what[0] == 'c');
     if (op[0] == 'd' && op[1] == 'u')
         return sim_check_durable(c, n->node, n->as.disk.write,
                                  n->state.changed & SIM_STATE_DURABLE, n->state.durable);

@@ -152,15 +152,40 @@ SIM_COLD static bool held_by_previous_members(sim_check *c, const check_node *n,
             is_held_by(c, &n->previous_members, to));
 }
 
+/* Whether a quorum of c->members has the node's entry on disk.  It need not be committed. */
+static bool entry_is_on_quorum(const sim_check *c, const check_node *n, uint64_t index)
+{
+    const uint64_t term = check_term_at(n, index);
+    sim_set holders = 0;
+    for (sim_id id = 1; id <= c->nodes; id++) {
+        const check_node *other = &c->at[id];
+        if ((other->synced >= index && check_term_at(other, index) == term) ||
+            (other->lost.index >= index && other->lost.term == term))
+            holders |= sim_one(id);
+    }
+    return check_is_quorum(c, holders);
+}
+
 static bool own_term_is_on_quorum(const sim_check *c, const check_node *leader)
 {
     const check_run *own = &leader->runs[leader->runs_n - 1];
-    sim_set holders = 0;
-    for (sim_id id = 1; own->term == leader->term && id <= c->nodes; id++)
-        if (c->at[id].synced >= own->first &&
-            check_term_at(&c->at[id], own->first) == own->term)
-            holders |= sim_one(id);
-    return check_is_quorum(c, holders);
+    return own->term == leader->term && entry_is_on_quorum(c, leader, own->first);
+}
+
+uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)
+{
+    const check_node *n = &c->at[node];
+    if (to <= c->committed)
+        return to;
+    const sim_membership in_force = c->members;
+    c->members = n->active_members;
+    uint64_t index = to < n->last ? to : n->last;
+    /* Below `to`, only an entry of the node's own term is committed by counting (3.6.2). */
+    while (index > n->commit && !((index == to || check_term_at(n, index) == n->term) &&
+                                  entry_is_on_quorum(c, n, index)))
+        index--;
+    c->members = in_force;
+    return index;
 }
 
 /* Thesis 3.6.2: a later leader can overwrite an entry of an older term although a majority

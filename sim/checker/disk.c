@@ -131,8 +131,9 @@ void check_disk_damaged(check_node *n)
 
 /* ---- writes ------------------------------------------------------------------------------ */
 
-/* Every write of a step has its event by now. */
-bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write)
+/* With a step's last write, all changes of its log and its membership have their events. */
+bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write,
+                         bool continued)
 {
     check_node *n = &c->at[node];
     if (c->violated)
@@ -144,7 +145,7 @@ bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write
         n->truncations[n->truncations_n++] = (check_truncation){write, n->truncate_from};
         n->truncate_from = 0;
     }
-    return !n->config_changed || check_uses_log_config(c, node, seq);
+    return !n->config_changed || continued || check_uses_log_config(c, node, seq);
 }
 
 /* log: the disk's log has changed, and ends at last. */

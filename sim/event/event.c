@@ -165,8 +165,8 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         VALUE("first", NUMBER, disk.index, "the first entry written", IF(disk.n)),
         MAY("count", NUMBER, disk.n, "the number of entries written"),
         MAY("up_to", POINT, disk.up_to, "notified: the last durable entry"),
-        MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released",
-            USUAL("persisted"))),
+        MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released; "
+            "continued: the same step submits another write", USUAL("persisted", "continued"))),
     KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
         HOW("torn", "shutdown", "disk failed", "disk full")),
     KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",

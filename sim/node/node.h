@@ -91,6 +91,8 @@ static inline bool sim_notifications_left(const sim_node *n)
 
 /* Submits the running step's writes. */
 void sim_storage_submit(sim *t, sim_node *n, uint64_t cause);
+/* The same when another write of this step follows. */
+void sim_storage_submit_part(sim *t, sim_node *n, uint64_t cause);
 /* The first write that is not durable is now; *seq: the event of that.  Or it fails: why. */
 const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq);
 bool sim_storage_will_fail(const sim_node *n);
@@ -240,6 +242,19 @@ void sim_node_inspect_disk(sim *t, sim_node *n);
 /* how: for the event, or NULL. */
 void sim_node_pause(sim *t, sim_node *n, const char *how, uint64_t cause);
 uint64_t sim_node_resume(sim *t, sim_node *n, const char *how, uint64_t cause);
+
+/* ---- saves.c ----------------------------------------------------------------------- */
+
+/* What of a save gets events.  All of it goes to the disk. */
+typedef enum sim_save_visibility {
+    SIM_SAVE_HIDDEN,
+    SIM_SAVE_TERM_ONLY,
+    SIM_SAVE_VISIBLE,
+} sim_save_visibility;
+
+/* at: the position of a SIM_DO_HARD_STATE that is about to be carried out. */
+sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
+                                           const sim_actions *todo, uint32_t at);
 
 /* ---- step.c ------------------------------------------------------------------------ */
 

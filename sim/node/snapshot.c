@@ -113,7 +113,7 @@ static void write_snapshot(sim *t, sim_node *n, sim_snapshot_data *snapshot_data
     snapshot_data->last = a->point;
     snapshot_data->membership = a->membership;
     if (sim_disk_must_close(&n->disk))
-        sim_storage_submit(t, n, cause);
+        sim_storage_submit_part(t, n, cause);
     sim_disk_put_snapshot(&n->disk, snapshot_data, installs, !installs || a->keeps_log);
 }
 

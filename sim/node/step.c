@@ -13,6 +13,7 @@ typedef struct step {
         commit; /* the last index of the log and what is committed, as in the events so far */
     uint64_t commit_seq; /* the event of what is to be applied; 0: nothing is */
     bool written;        /* all writes have their events */
+    uint64_t postponed;  /* a commit index that waits for the step's new membership, or 0 */
 } step;
 
 static inline void begin_event(const step *s, sim_event *event, sim_event_kind kind)
@@ -70,7 +71,7 @@ static void do_truncate(step *s, const sim_action *a)
     sim *t = s->t;
     sim_node *n = s->n;
     if (sim_disk_must_close(&n->disk))
-        sim_storage_submit(t, n, s->cause);
+        sim_storage_submit_part(t, n, s->cause);
     sim_event event;
     begin_event(s, &event, SIM_EVENT_TRUNCATE);
     event.as.truncate.index = a->index;
@@ -366,7 +367,10 @@ static bool complete_writes(step *s, const sim_actions *todo, uint32_t at)
         if (members && members->index <= s->last &&
             s->t->engine->members_count != SIM_MEMBERS_FROM_APPLY)
             do_membership(s, members);
-        sim_storage_submit(s->t, s->n, s->cause);
+        if (at < todo->writes)
+            sim_storage_submit_part(s->t, s->n, s->cause);
+        else
+            sim_storage_submit(s->t, s->n, s->cause);
     }
     uint64_t seq;
     while (!s->t->violation.invariant && sim_disk_busy(disk) && !sim_storage_will_fail(s->n))
@@ -386,27 +390,101 @@ static void install_midway(step *s, const sim_action *a)
 }
 
 /* A request must have its place before the entry is applied, or it would get no answer. */
-static void accept_before_commit(step *s, const sim_actions *todo, uint32_t at)
+static void accept_before_commit(step *s, const sim_actions *todo, uint32_t at, uint64_t index)
 {
     for (const sim_action *a = &todo->at[at]; a < todo->at + todo->n; a++)
-        if (a->kind == SIM_DO_ACCEPT && a->point.index > s->commit &&
-            a->point.index <= todo->at[at].index)
+        if (a->kind == SIM_DO_ACCEPT && a->point.index > s->commit && a->point.index <= index)
             sim_request_accepted(s->t, s->n, a->ticket, a->point);
+}
+
+/* An engine reports one commit index for a call, and cannot say whether it committed before or
+ * after it changed its membership.  Returns the part that comes before the change. */
+static uint64_t commit_before_change(const step *s, const sim_actions *todo, uint32_t at,
+                                     uint64_t index)
+{
+    const sim_action *change = find_action(todo, at + 1, SIM_DO_MEMBERSHIP);
+    if (!change || sim_membership_equal(&change->membership, &s->n->reported_config))
+        return index;
+    const uint64_t before = sim_check_committable(s->t->check, s->n->id, index);
+    /* A change that counts when it is applied cannot help to commit its own entry. */
+    const bool applies = s->t->engine->members_count == SIM_MEMBERS_FROM_APPLY;
+    return applies && change->index > before ? index : before;
+}
+
+static void commit_hosted(step *s, const sim_actions *todo, uint32_t at, uint64_t index)
+{
+    const bool synchronous = s->t->engine->synchronous_writes;
+    s->postponed = 0;
+    if (synchronous && !complete_writes(s, todo, at)) {
+        s->n->view.commit = s->commit;
+        return;
+    }
+    const sim_action commit = {.kind = SIM_DO_COMMIT,
+                               .index = commit_before_change(s, todo, at, index)};
+    if (commit.index < index)
+        s->postponed = index;
+    if (s->postponed && commit.index <= s->commit)
+        return;
+    if (synchronous)
+        accept_before_commit(s, todo, at, commit.index);
+    do_commit(s, &commit);
+}
+
+/* A reply must follow its commit, so the membership that the commit waits for comes first. */
+static void commit_before_reply(step *s, const sim_actions *todo, uint32_t at)
+{
+    const sim_action *change = find_action(todo, at, SIM_DO_MEMBERSHIP);
+    if (!change || change->index > s->last)
+        return;
+    do_membership(s, change);
+    commit_hosted(s, todo, at, s->postponed);
+}
+
+static void save_hosted(step *s, const sim_actions *todo, uint32_t at)
+{
+    const sim_action *a = &todo->at[at];
+    const sim_save_visibility visibility = sim_save_visibility_of(s->t, s->n, todo, at);
+    if (visibility == SIM_SAVE_VISIBLE) {
+        do_hard_state(s, a);
+        return;
+    }
+    sim_disk_put_hard_state(&s->n->disk, a->term, a->vote, a->index);
+    if (visibility == SIM_SAVE_TERM_ONLY && a->term != s->n->reported_term)
+        emit_term(s, a->term);
+}
+
+/* A sole voter enters a term and leads it in one call.  The role belongs to the new term, also
+ * if the save is reported later. */
+static void emit_term_of_leader(step *s, const sim_actions *todo, uint32_t at)
+{
+    if (s->n->view.term > s->n->reported_term && find_action(todo, at, SIM_DO_HARD_STATE))
+        emit_term(s, s->n->view.term);
 }
 
 static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
 {
     sim_action a = todo->at[at];
+    if (a.kind == SIM_DO_COMMIT) {
+        commit_hosted(s, todo, at, a.index);
+        return;
+    }
+    if (a.kind == SIM_DO_HARD_STATE) {
+        save_hosted(s, todo, at);
+        return;
+    }
+    if (a.kind == SIM_DO_ROLE && a.to == SIM_LEADER)
+        emit_term_of_leader(s, todo, at);
+    if (a.kind == SIM_DO_DONE && s->postponed)
+        commit_before_reply(s, todo, at);
+    if (s->t->violation.invariant)
+        return;
     if (s->t->engine->synchronous_writes) {
         if (a.kind == SIM_DO_SEND)
             a.after_writes = true;
-        if ((a.kind == SIM_DO_COMMIT || a.kind == SIM_DO_DONE) &&
-            !complete_writes(s, todo, at)) {
+        if (a.kind == SIM_DO_DONE && !complete_writes(s, todo, at)) {
             s->n->view.commit = s->commit;
             return;
         }
-        if (a.kind == SIM_DO_COMMIT)
-            accept_before_commit(s, todo, at);
         if (a.kind == SIM_DO_ACCEPT && a.point.index <= s->commit)
             return;
     }
@@ -415,6 +493,8 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
         install_midway(s, &a);
     else
         do_action(s, &a);
+    if (a.kind == SIM_DO_MEMBERSHIP && s->postponed && !s->t->violation.invariant)
+        commit_hosted(s, todo, at, s->postponed);
 }
 
 /* Like carry_out(), with the cases that the built-in core never produces and does not pay for.

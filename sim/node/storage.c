@@ -20,7 +20,7 @@ void sim_storage_schedule(sim *t, sim_node *n)
     queue_disk(t, n);
 }
 
-void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
+SIM_INLINE void submit(sim *t, sim_node *n, const char *what, uint64_t cause)
 {
     sim_disk *d = &n->disk;
     sim_write *w = sim_disk_close(d);
@@ -33,8 +33,20 @@ void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
     d->last_due = w->due;
     sim_event event;
     sim_event_disk(&event, n->id, "submitted", w, cause);
+    event.as.disk.what = what;
     w->event_seq = sim_emit(t, &event);
     queue_disk(t, n);
+}
+
+void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
+{
+    submit(t, n, NULL, cause);
+}
+
+/* The built-in core reports its membership before each write, so it needs no mark. */
+void sim_storage_submit_part(sim *t, sim_node *n, uint64_t cause)
+{
+    submit(t, n, t->hosted ? "continued" : NULL, cause);
 }
 
 /* Practice: failing disks.  Scenarios: log/failing_disk_stops_the_leader,

@@ -456,10 +456,6 @@ static void read_answer(outside_node *n, const sim_json *a)
     v->term = now.term;
     v->vote = now.vote;
     v->transferring_to = now.transferring_to;
-    /* Only the new membership can have committed older entries here, so it comes first. */
-    if (strcmp(n->call, "change") == 0 && !applies && now.commit > before.commit &&
-        now.commit <= before.last.index)
-        sim_outbox_end(&n->out, before.role, now.leader, before.commit);
     sim_outbox_end(&n->out, now.role, now.leader, now.commit);
     v->commit = now.commit; /* also when it has gone back: then it is accused */
     add_refusal(n, a);

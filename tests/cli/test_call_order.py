@@ -1,0 +1,140 @@
+"""An engine is judged by what leaves it, not by the order of its reports within one call."""
+
+import subprocess
+
+from harness import ROOT, check, main, test
+from scripted import append, config, members, noop, play, save, step
+
+VOTED = ["cluster 3", step("n2", save(1, "n1"))]
+TWO_VOTES = ["n2 voted for n1 in term", "n2 voted for n3 in term"]
+
+
+def grant(term, to, name="RequestVoteReply"):
+    return {"do": "send", "to": to, "type": name, "term": term, "granted": True}
+
+
+@test
+def a_save_that_the_same_write_replaces_is_no_vote(t):
+    ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2}
+    for actions in (
+        [save(2, "n1"), save(2), save(2, "n3"), grant(2, "n3")],  # the term first
+        [save(1, "n3"), save(2, "n3"), grant(2, "n3")],  # the vote first
+        [save(2, "n1"), ask, save(2, "n2")],
+        [save(2), save(1, "n3"), save(2, "n3")],
+        [save(3), save(2, "n3")],
+    ):
+        for synchronous in (False, True):
+            steps = [*VOTED, step("n2", *actions), "crash n2", "restart n2", "expect n2 term 2"]
+            play(t, steps, synchronous_writes=synchronous).expect(0, out="1 passed")
+
+
+@test
+def a_replaced_save_counts_if_a_message_carries_it(t):
+    for name in ("RequestVoteReply", "Ballot"):
+        twice = step("n2", save(1, "n1"), grant(1, "n1", name), save(1, "n3"), grant(1, "n3", name))
+        play(t, ["cluster 3", twice], messages={name: {"granted": "yesno"}}).expect(
+            1, out=TWO_VOTES
+        )
+    play(t, [*VOTED, step("n2", save(3), grant(3, "n3"), save(2))]).expect(
+        1, out=["n2 was in term 3", "n2 is in term 2"]
+    )
+
+
+@test
+def the_last_save_of_a_call_counts(t):
+    play(t, [*VOTED, step("n2", save(1), save(1, "n3"))]).expect(1, out=TWO_VOTES)
+
+
+@test
+def a_replaced_save_counts_if_a_crash_can_expose_it(t):
+    writes = [save(1, "n3"), append(1, noop(1)), append(1, noop(2)), save(2, "n3")]
+    play(t, [*VOTED, step("n2", *writes)]).expect(1, out=TWO_VOTES)
+    play(t, [*VOTED, step("n2", *writes)], synchronous_writes=True).expect(0, out="1 passed")
+
+
+@test
+def a_sole_voter_leads_the_term_that_it_saves_later_in_the_call(t):
+    stop = {"do": "timer", "timer": "heartbeat", "stop": True}
+    before = ["cluster 1", step("n1", save(1, "n1"), role="leader"), "crash n1", "restart n1"]
+    play(t, [*before, step("n1", stop, save(2, "n1"), role="leader")]).expect(0, out="1 passed")
+    play(t, [*before, step("n1", stop, save(1, "n1"), role="leader")]).expect(
+        1, out="n1 became leader of term 1 once more"
+    )
+
+
+# n1 holds an uncommitted change. n3 has replaced it, and has a snapshot.
+REPLACED_CHANGE = [
+    "cluster 3",
+    step("n1", save(1, "n1"), append(1, noop(1), config(1, "n1 n2")), voters="n1 n2"),
+    step("n2", save(2, "n3"), append(1, noop(1), noop(2))),
+    step("n3", save(2, "n3"), append(1, noop(1), noop(2)), role="leader"),
+    step("n3", commit=2),
+    "snapshot n3",
+]
+
+
+@test
+def the_membership_is_compared_after_the_last_write_of_a_call(t):
+    install = {"do": "install", "last": "2@2", "members": members("n1 n2 n3")}
+    for writes in (
+        [append(2), install],
+        [append(3, config(1, "n1")), install],
+        [append(3, config(1, "n1")), append(2, noop(2))],
+    ):
+        right = step("n1", save(2), *writes, voters="n1 n2 n3", commit=2)
+        play(t, [*REPLACED_CHANGE, right]).expect(0, out="1 passed")
+        play(t, [*REPLACED_CHANGE, step("n1", save(2), *writes, commit=2)]).expect(
+            1, out="n1 counts quorums with n1 n2 (event"
+        )
+
+
+@test
+def one_call_may_commit_before_and_after_a_change(t):
+    log = [noop(1), config(1, "n1 n2 n3 n4"), noop(1)]
+    four = {"voters": "n1 n2 n3 n4"}
+    steps = [
+        "cluster 5",
+        step("n1", save(1, "n1"), append(1, *log), role="leader", **four),
+        step("n2", save(1), append(1, *log), **four),
+        step("n3", save(1), append(1, *log[:2]), **four),
+    ]
+    # Three of four have the first change. Two of three have the entry after it.
+    change = step("n1", append(4, config(1, "n1 n2 n3")), voters="n1 n2 n3", commit=3)
+    play(t, [*steps, change, "expect n1 commit 3"]).expect(0, out="1 passed")
+    play(t, [*steps[:3], change]).expect(1, out="began another change at index 4")
+
+
+@test
+def a_reply_follows_the_commit_that_needs_the_change(t):
+    lead = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")
+    actions = append(2, config(1, "n1")), {"do": "done", "ticket": 1}
+    remove = {"command": "remove n2 at n1 as gone", "voters": "n1"}
+    steps = ["cluster 2", lead, step("n1", *actions, commit=2, **remove), "expect gone ok"]
+    play(t, steps, synchronous_writes=True).expect(0, out="1 passed")
+    play(t, steps).expect(1, out="entry 2@1 is durable on no node")
+
+
+def plugin(t, *flags):
+    template = f"{ROOT}/sim/engines/new/c"
+    source = [f"{ROOT}/tests/engines/removing_plugin.c", f"{template}/raft.c"]
+    command = ["cc", "-shared", "-fPIC", f"-I{ROOT}", *flags, *source]
+    built = subprocess.run(
+        [*command, "-o", t.path("removing.so")], capture_output=True, text=True, check=False
+    )
+    check(built.returncode == 0, built.stderr)
+    return "./removing.so"
+
+
+@test
+def a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
+    text = 'cluster 4\nelect n1\npropose n1 "add 1"\n{}remove n4\nexpect n1 commit 2\n'
+    two = t.scenario("two.scenario", text.format("settle only n1 n2\n"))
+    one = t.scenario("one.scenario", text.format(""))
+    t.wavetank("run", "--engine", plugin(t), two).expect(0, out="1 passed")
+    t.wavetank("check", "out/json/two.trace.jsonl").expect(0)
+    t.wavetank("run", "--engine", plugin(t, "-DCOMMITS_ALONE"), one).expect(
+        1, out="is durable only on n1; a quorum is 2 of 3"
+    )
+
+
+main()

@@ -1,0 +1,44 @@
+"""An engine whose answers come from a JSON file, so that a test controls their exact order.
+
+The file has additions to the `greeting`, and `answers`. Each election timeout and each change
+takes the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
+"""
+
+import json
+import sys
+from pathlib import Path
+from typing import Any
+
+GREETING = {
+    "protocol": 1,
+    "name": "scripted",
+    "can": ["snapshot", "change"],
+    "messages": {"RequestVote": {}, "RequestVoteReply": {"granted": "yesno"}},
+}
+TIMER = {"do": "timer", "timer": "election", "min": 10**9, "max": 10**9}
+
+
+def serve(script: dict[str, Any]) -> None:
+    answers = iter(script["answers"])
+    snapshot = ""
+    for line in sys.stdin:
+        call = json.loads(line)
+        answer: dict[str, Any] = {}
+        if call["call"] == "hello":
+            answer = GREETING | script["greeting"]
+        elif call["call"] == "start":
+            answer = {"do": [TIMER]}
+        elif call["call"] == "snapshot":
+            snapshot = call["data"]
+            answer = {"do": [{"do": "compact", "last": call["last"]}]}
+        elif call["call"] in ("timer", "change"):
+            answer = next(answers)
+            answer["do"].append(TIMER)
+            for action in answer["do"]:
+                if action["do"] == "install":
+                    action["data"] = snapshot
+        print(json.dumps(answer), flush=True)
+
+
+if __name__ == "__main__":
+    serve(json.loads(Path(sys.argv[1]).read_text(encoding="utf-8")))
