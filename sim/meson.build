@@ -28,6 +28,7 @@ sim_files = files(
   'checker/disk.c',
   'checker/elections.c',
   'checker/history.c',
+  'checker/leader_memberships.c',
   'checker/log.c',
   'checker/membership.c',
   'checker/node_log.c',

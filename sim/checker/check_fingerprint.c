@@ -56,6 +56,10 @@ uint64_t sim_check_fingerprint(const sim_check *c)
         fold_index(&hash, c, check_index_at(c, i));
     for (size_t i = 0; i < c->commits_n; i++)
         SIM_FOLD(&hash, c->commits[i].first, c->commits[i].term);
+    for (size_t i = 0; i < c->past_n; i++)
+        if (c->past[i].last > c->committed)
+            SIM_FOLD(&hash, c->past[i].term, c->past[i].last, c->past[i].members.voters,
+                     c->past[i].members.outgoing);
     fold_facts(&hash, c, &c->leaders);
     fold_facts(&hash, c, &c->sessions);
     fold_facts(&hash, c, &c->reads);

@@ -108,6 +108,7 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     case SIM_EVENT_SNAPSHOT:
         return check_snapshot(c, n);
     case SIM_EVENT_CONFIG:
+        check_membership_ends(c, &c->at[n->node], c->at[n->node].config.index);
         c->at[n->node].previous_members = c->at[n->node].active_members;
         c->at[n->node].active_since = n->seq;
         c->at[n->node].active_members = n->as.config.now;

@@ -134,22 +134,25 @@ static bool adds_second_voter(const check_node *n, uint64_t index)
            before->voters & now->voters;
 }
 
-/* Where members count from apply, what is committed along with a change, and behind it, may
- * have been so by those who counted before it.  Such a leader may also announce a commit before
- * it reports or applies it.  A follower is then the first to show the commit, and may already
- * count by a newer membership than its leader did. */
-SIM_COLD static bool held_by_previous_members(sim_check *c, const check_node *n, uint64_t to,
-                                              uint64_t seq)
+/* The commit may have been decided by another membership than the node's present one: an
+ * earlier one of a leader (leader_memberships.c), or the present one of the node's leader.  A
+ * recording may lack the leader, so a node's own previous membership counts too, where members
+ * count from their events. */
+SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, uint64_t to,
+                                           uint64_t seq)
 {
-    if (!c->members_from_events)
-        return adds_second_voter(n, to) && is_held_by(c, &n->previous_members, to);
-    if (seq == n->active_since + 1 && is_held_by(c, &n->previous_members, to))
-        return true;
+    const sim_membership *past;
+    for (size_t cursor = 0; (past = check_past_membership_next(c, n, to, &cursor));)
+        if (is_held_by(c, past, to))
+            return true;
     const check_fact *elected = check_facts_place(c, &c->leaders, n->term);
     const check_node *leader = &c->at[check_node_of(elected->source)];
-    return elected->number == n->term && leader != n &&
-           (is_held_by(c, &leader->active_members, to) ||
-            is_held_by(c, &n->previous_members, to));
+    const bool follows = elected->source && elected->number == n->term && leader != n;
+    if (follows && is_held_by(c, &leader->active_members, to))
+        return true;
+    const bool previous_counts = c->members_from_events ? follows || seq == n->active_since + 1
+                                                        : adds_second_voter(n, to);
+    return previous_counts && is_held_by(c, &n->previous_members, to);
 }
 
 /* Whether a quorum of c->members has the node's entry on disk.  It need not be committed. */
@@ -170,6 +173,25 @@ static bool own_term_is_on_quorum(const sim_check *c, const check_node *leader)
 {
     const check_run *own = &leader->runs[leader->runs_n - 1];
     return own->term == leader->term && entry_is_on_quorum(c, leader, own->first);
+}
+
+/* The two cases of older_entry_is_safe(), by the leader's earlier memberships. */
+static bool was_safe_by_past_members(sim_check *c, const check_node *leader, uint64_t index)
+{
+    const sim_membership in_force = c->members, *past;
+    const uint64_t own_first = leader->runs[leader->runs_n - 1].first;
+    bool safe = false;
+    for (size_t at = 0; !safe && (past = check_past_membership_next(c, leader, index, &at));) {
+        c->members = *past;
+        safe = !check_voters_lacking(c, index);
+    }
+    for (size_t at = 0;
+         !safe && (past = check_past_membership_next(c, leader, own_first, &at));) {
+        c->members = *past;
+        safe = own_term_is_on_quorum(c, leader);
+    }
+    c->members = in_force;
+    return safe;
 }
 
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)
@@ -199,7 +221,7 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     const uint64_t term = check_term_at(n, index);
     const sim_set lacking = check_voters_lacking(c, index);
     if (n->role != SIM_LEADER || n->role_term != n->term || !term || !lacking ||
-        own_term_is_on_quorum(c, n))
+        own_term_is_on_quorum(c, n) || was_safe_by_past_members(c, n, index))
         return true;
     check_say_one(c, n->role_seq, 0, index,
                   "a later leader can still overwrite %" PRIu64 "@%" PRIu64
@@ -234,7 +256,7 @@ bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
     /* By the membership in force on the node that committed it (thesis 4.1, 4.3). */
     c->members = n->active_members;
     sim_set holders;
-    if (!check_quorum_holds(c, to, &holders) && !held_by_previous_members(c, n, to, seq) &&
+    if (!check_quorum_holds(c, to, &holders) && !held_by_other_members(c, n, to, seq) &&
         !too_few_disks(c, node, to, holders, seq))
         return false;
     return leaders_have(c, node, to, seq) && (SIM_LIKELY(check_term_at(n, to) >= n->term) ||

@@ -104,6 +104,7 @@ static bool is_complete(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
 bool check_role(sim_check *c, const sim_event *event)
 {
     check_node *n = &c->at[event->node];
+    check_leadership_ends(c, n);
     n->role = event->as.role.to;
     n->role_term = n->term;
     n->role_seq = event->seq;

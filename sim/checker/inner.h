@@ -1,5 +1,6 @@
 /* inner.h - what the checker remembers, shared by its files:
  *   violation.c    the table of invariants, and how a violation is described
+ *   leader_memberships.c  the memberships that leaders have used
  *   membership.c   who is a member
  *   history.c      what is known of each index, and how it is forgotten
  *   node_log.c     the log of each node
@@ -143,6 +144,12 @@ typedef struct check_node {
     uint64_t forged_term, forged_up_to;
 } check_node;
 
+typedef struct check_past_membership { /* of the leader of a term */
+    uint64_t term;
+    uint64_t last; /* the highest index that it held while it used these members */
+    sim_membership members;
+} check_past_membership;
+
 struct sim_check {
     sim_pool *pool;
     uint32_t nodes;
@@ -181,6 +188,8 @@ struct sim_check {
     const char *awaited;         /* see sim_check_await(); NULL: none */
     sim_check_finding *deferred; /* the first early finding of that invariant, or NULL */
     sim_id deferred_node;
+    check_past_membership *past; /* the oldest first */
+    size_t past_capacity, past_n;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -201,6 +210,17 @@ static inline const char *check_name(const sim_check *c, sim_id node)
 {
     return c->names[node];
 }
+
+/* ---- leader_memberships.c ---------------------------------------------------------------- */
+
+/* Called before the node's active_members change.  config_index: of its newest entry, or 0. */
+void check_membership_ends(sim_check *c, const check_node *n, uint64_t config_index);
+/* Called before its role changes. */
+void check_leadership_ends(sim_check *c, const check_node *n);
+/* The next past membership that may have committed the node's entry at index, or NULL.  The
+ * cursor starts at 0. */
+const sim_membership *check_past_membership_next(const sim_check *c, const check_node *n,
+                                                 uint64_t index, size_t *cursor);
 
 /* ---- history.c --------------------------------------------------------------------------- */
 

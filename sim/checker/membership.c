@@ -124,6 +124,8 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
         now.committed = known->committed;
     else
         add(c, &now);
+    if (c->without_configs)
+        check_membership_ends(c, n, index);
     set(c, n, &now);
     return true;
 }

@@ -9,6 +9,7 @@
 void check_crash(sim_check *c, sim_id node)
 {
     check_node *n = &c->at[node];
+    check_leadership_ends(c, n);
     n->crashed = true;
     n->role = SIM_FOLLOWER;
 }

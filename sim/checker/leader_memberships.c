@@ -1,0 +1,50 @@
+/* leader_memberships.c - the memberships that leaders have used and use no more.
+ *
+ * A library may report a commit long after it decided it, for example only when the leader's
+ * own write is confirmed.  The leader may have another membership by then, or a follower may be
+ * the first to show the commit.  So any membership counts that the leader used in its term
+ * while it held the entry. */
+#include "sim/checker/inner.h"
+
+/* They accumulate only while nothing is committed.  Beyond this, the oldest is forgotten. */
+enum { PAST_MEMBERSHIPS_MAX = 256 };
+
+static void remember(sim_check *c, const check_node *leader, uint64_t last)
+{
+    if (leader->role != SIM_LEADER || last <= c->committed)
+        return;
+    size_t kept = 0;
+    for (size_t i = c->past_n == PAST_MEMBERSHIPS_MAX; i < c->past_n; i++)
+        if (c->past[i].last > c->committed)
+            c->past[kept++] = c->past[i];
+    c->past = sim_pool_grow(c->pool, c->past, &c->past_capacity, kept + 1, sizeof *c->past);
+    c->past[kept] = (check_past_membership){leader->role_term, last, leader->active_members};
+    c->past_n = kept + 1;
+}
+
+void check_membership_ends(sim_check *c, const check_node *n, uint64_t config_index)
+{
+    /* A configuration that counts when it is appended already counts for its own entry. */
+    const bool at_append = !c->members_from_events && config_index;
+    remember(c, n, at_append ? config_index - 1 : n->last);
+}
+
+void check_leadership_ends(sim_check *c, const check_node *n)
+{
+    if (c->configs_n) /* else all nodes have the same membership */
+        remember(c, n, n->last);
+}
+
+const sim_membership *check_past_membership_next(const sim_check *c, const check_node *n,
+                                                 uint64_t index, size_t *cursor)
+{
+    /* A leader decides by itself.  Any other node may have heard it in an earlier term. */
+    const bool leads = n->role == SIM_LEADER && n->role_term == n->term;
+    const uint64_t first_term = leads ? n->term : check_term_at(n, index);
+    while (*cursor < c->past_n) {
+        const check_past_membership *past = &c->past[(*cursor)++];
+        if (first_term <= past->term && past->term <= n->term && index <= past->last)
+            return &past->members;
+    }
+    return NULL;
+}
