@@ -41,7 +41,7 @@ cli_env = environment({'ROOT': meson.project_source_root(), 'PYTHONDONTWRITEBYTE
 # They take longest, or wait for programs that hang: they begin first, and the others go on beside them.
 long_ones = {'test_starting_points': 20, 'test_lab': 20, 'test_bad_input': 10, 'test_check_engine': 10,
   'test_docs': 10, 'test_etcd': 10, 'test_pictures': 10, 'test_plugin': 10, 'test_trouble': 10,
-  'test_fuzz': 10, 'test_page': 10}
+  'test_fuzz': 10, 'test_page': 10, 'test_microraft': 10, 'test_test_runner': 10}
 foreach t : run_command(find_tests, 'cli/test_*.py', check: true).stdout().split()
   if planted_bugs or t not in ['test_bugs', 'test_catalogue', 'test_craft', 'test_judge', 'test_violation']
     test(t.replace('test_', 'wavetank '), python, args: files('cli' / t + '.py'),

@@ -22,6 +22,8 @@ import traceback
 
 ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 PROGRAM = os.environ.get("WAVETANK") or os.path.join(ROOT, "build", "wavetank")
+# Set by a long check that has provided all that its tests need.
+NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
 # Time flows, and one after the other is cut off or crashes.
 ROUGH = """
 cluster 3
@@ -110,9 +112,9 @@ class Case:
         env.update(more)
         return {k: v for k, v in env.items() if v is not None}
 
-    def wavetank(self, *args, stdin="", env=None, cwd=None, limits=None):
+    def wavetank(self, *args, stdin="", env=None, cwd=None, limits=None, program=PROGRAM):
         before = cpu_of_children()
-        done = subprocess.run([PROGRAM, *args], cwd=cwd or self.folder, capture_output=True,
+        done = subprocess.run([program, *args], cwd=cwd or self.folder, capture_output=True,
                               env=self.environment(**(env or {})), input=stdin.encode(),
                               preexec_fn=limits, check=False)
         return Result(args, done.returncode, done.stdout.decode(errors="replace"),
@@ -176,6 +178,8 @@ def run_one(number, fn):
         fn(Case(folder))
         return f"ok {number} - {name}"
     except Skipped as reason:
+        if NO_SKIPS:
+            return f"not ok {number} - {name}\n# it must run here, but: {reason}"
         return f"ok {number} - {name} # SKIP {reason}"
     except Exception as problem:  # a test that breaks is a test that fails
         text = str(problem) if isinstance(problem, Failed) else traceback.format_exc()

@@ -124,7 +124,7 @@ def no_script_uses_syntax_of_bash_4(t):
         r"\b(mapfile|readarray|coproc|globstar|wait -n|(declare|local) -\w*[Ang])\b"
         r"|\$\{\w+(,|\^|@\w|\[-\d)|\|&|&>>|;&|\[ -v "
     )
-    folders = ("tools", "tools/install", ".ci", "tests/long", "tests/systems")
+    folders = ("tools", "tools/install", "tools/testing", ".ci", "tests/long", "tests/systems")
     paths = [p for f in folders for p in glob.glob(f"{ROOT}/{f}/*") if os.path.isfile(p)]
     scripts = [p for p in paths if p.endswith(".sh") or "env bash" in t.read(p)[:20]]
     check(len(scripts) > 20, scripts)

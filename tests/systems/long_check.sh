@@ -29,6 +29,25 @@ cached() {
     ) 9>"$folder.lock"
 }
 
+# What the adapters of all five libraries need.
+need_toolchains() {
+    local tool
+    for tool in go cargo; do
+        command -v $tool >/dev/null || skip "$tool is not installed, and Debian's is too old"
+    done
+    need libraft-dev
+    command -v javac >/dev/null || need default-jdk-headless
+    command -v mvn >/dev/null || need maven
+}
+
+# Vim, and the tokenizer of VS Code.
+need_editors() {
+    command -v vim >/dev/null || need vim
+    command -v npm >/dev/null || need npm
+    cached textmate again npm install --silent vscode-textmate@9.4.0 vscode-oniguruma@2.0.1 --prefix
+    export NODE_PATH=$CACHE/textmate/node_modules
+}
+
 from_pypi() { # PACKAGE FOLDER
     need python3-venv
     python3 -m venv "$2"
