@@ -4,7 +4,7 @@ import os
 import re
 from pathlib import Path
 
-from harness import ROOT, check
+from harness import ROOT, Skipped, check
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
 READY_CASES = {
@@ -36,6 +36,15 @@ READY_CASES = {
         cluster 3; option check_quorum on; preset elected n1; skew n2 -10ms; campaign n3; settle
         expect n2 term 1""",
 }
+
+
+def built_engine(name, path):
+    """Returns the full path of a file that `tools/engines NAME` writes. Its folder is the same for
+    the tests of every build folder."""
+    found = Path(ROOT, "build/engines", path)
+    if not found.exists():
+        raise Skipped(f"`tools/engines {name}` has not built it")
+    return str(found)
 
 
 def check_cases(t, engine, cases):

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import resource
+import shutil
 import signal
 import stat
 import subprocess
@@ -155,10 +156,6 @@ def paths_that_are_not_there_or_cannot_be_read(t):
     t.wavetank("check", "empty/readme.txt").expect(2, err="no scenario, trace or feature")
     os.makedirs(t.path("a_folder.scenario"))
     t.wavetank("replay", "a_folder.scenario").expect(4, err="Is a directory")
-    if os.geteuid() != 0:
-        t.write("scenarios/secret.scenario", PASSING)
-        os.chmod(t.path("scenarios/secret.scenario"), 0)
-        t.wavetank("run", "scenarios").expect(4, err="Permission denied")
 
 
 @test
@@ -245,21 +242,34 @@ def standard_output_that_is_full_is_told_with_its_reason(t):
     check(done.returncode == 4 and b"output: No space left on device" in done.stderr, done.stderr)
 
 
-@test
-def who_may_not_write_is_told_the_name_of_the_file(t):
-    def nobody():
+def without_root(t, *args):
+    """Runs a copy of the program, because other users may be unable to enter the checkout."""
+    def drop_rights():
         if os.geteuid() == 0:
             os.setgroups([])
             os.setgid(65534)
             os.setuid(65534)
 
+    program = shutil.copyfile(PROGRAM, t.path("wavetank"))
+    os.makedirs(t.path("features"))
+    for path in (program, t.folder, t.path("features")):
+        os.chmod(path, 0o755)
+    return t.wavetank(*args, program=program, limits=drop_rights,
+                      env={"WAVETANK_FEATURES": t.path("features")})
+
+
+@test
+def an_unreadable_scenario_is_named(t):
+    os.chmod(t.path(t.write("secret.scenario", PASSING)), 0)
+    without_root(t, "run", "--no-trace", "secret.scenario").expect(
+        4, err="cannot read secret.scenario: Permission denied")
+
+
+@test
+def who_may_not_write_is_told_the_name_of_the_file(t):
     os.makedirs(t.path("locked"))
     os.chmod(t.path("locked"), 0o555)
-    os.chmod(t.folder, 0o755)
-    if subprocess.run(["sh", "-c", 'exec "$0" version', PROGRAM], preexec_fn=nobody,
-                      capture_output=True, check=False).returncode:
-        raise Skipped("the program is out of reach for others")
-    t.wavetank("new", "locked/mine", limits=nobody).expect(
+    without_root(t, "new", "locked/mine").expect(
         4, err="cannot write locked/mine.scenario: Permission denied")
 
 

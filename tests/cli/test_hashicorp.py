@@ -3,17 +3,14 @@ import re
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
-from hosted_library import check_cases, check_found, pass_list
+from harness import ROOT, check, main, test
+from hosted_library import built_engine, check_cases, check_found, pass_list
 
 ADAPTER = Path(ROOT, "sim/engines/hashicorp")
-ENGINE = Path(PROGRAM).parent / "engines/hashicorp"
 
 
 def engine():
-    if not ENGINE.exists():
-        raise Skipped("./tools/engines has not built it")
-    return str(ENGINE)
+    return built_engine("hashicorp", "hashicorp")
 
 
 @test

@@ -2,10 +2,10 @@
 import json
 import os
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+from harness import ROOT, check, main, test
+from hosted_library import built_engine
 
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
-ENGINE = os.path.join(os.path.dirname(PROGRAM), "engines/microraft")
 
 ADAPTER_SCENARIOS = {
     "added_voter_restarts_as_a_voter": """
@@ -142,9 +142,8 @@ expect late refused no_leader_yet
 
 
 def engine():
-    if not os.path.exists(os.path.join(ENGINE, "engine")):
-        raise Skipped("./tools/engines has not built it")
-    return f"java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {ENGINE}/classes:{ENGINE}/lib/* Main"
+    folder = os.path.dirname(built_engine("microraft", "microraft/engine"))
+    return f"java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {folder}/classes:{folder}/lib/* Main"
 
 
 def conformance(t, paths):

@@ -2,16 +2,13 @@
 import os
 import re
 
-from harness import PROGRAM, ROOT, Skipped, main, test
-from hosted_library import READY_CASES, check_cases, check_found, check_version, pass_list
-
-TIKV = os.path.join(os.path.dirname(PROGRAM), "engines/rust/release/tikv")
+from harness import ROOT, main, test
+from hosted_library import (READY_CASES, built_engine, check_cases, check_found, check_version,
+                            pass_list)
 
 
 def engine():
-    if not os.path.exists(TIKV):
-        raise Skipped("./tools/engines has not built it")
-    return TIKV
+    return built_engine("tikv", "rust/release/tikv")
 
 
 def tikv(t, *args):
