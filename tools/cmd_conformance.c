@@ -4,11 +4,9 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/bugs.h"
 #include "tools/conformance/conformance.h"
-#include "tools/io/terminal.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, BUG, TIMEOUT };
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
@@ -171,8 +169,7 @@ static int action(const cmd_args *args)
     if (code == CMD_OK)
         code = conformance_read_scenarios(&c, paths, (int)cmd_values(args, PATHS, paths));
     if (code == CMD_OK) {
-        const bool live = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !args->value[JSON];
-        code = conformance_dispatch(&c, live);
+        code = conformance_dispatch(&c, !args->value[JSON]);
         drop_unfinished(&c);
         if (c.engines_n)
             cmd_worsen(&code, report(&c, args));

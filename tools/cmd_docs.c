@@ -224,7 +224,7 @@ static void run_stale(docs *d, const outputs *made)
     run_settings settings = {.out = d->pages.out, .outputs = made, .features = d->features};
     run_result *results = sim_alloc((d->stale.n + 1) * sizeof *results);
     if (d->stale.n)
-        run_all(&settings, &d->stale, run_cores(), results, add_run, d);
+        run_all(&settings, &d->stale, os_cores(), results, add_run, d);
     for (size_t i = 0; i < d->stale.n; i++)
         run_result_free(&results[i]);
     free(results);

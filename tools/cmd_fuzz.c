@@ -59,15 +59,14 @@ static int read_options(campaign *c, const cmd_args *args)
 
 static int search(campaign *c, const cmd_args *args)
 {
-    const bool sharded = args->value[SHARD];
     int code = args->rest_n ? campaign_read_starts(c, args->rest, args->rest_n) : CMD_OK;
-    if (code == CMD_OK && sharded) /* an older record must not stand for a killed shard */
-        code = campaign_write_record(c);
+    if (code == CMD_OK && c->sharded)
+        code = campaign_begin_record(c);
     if (code == CMD_OK)
         code = campaign_run(c);
     if (!args->value[SEEDS]) /* only the time was asked for */
         c->complete = !cmd_interrupted;
-    return code == CMD_OK && sharded ? campaign_write_record(c) : code;
+    return code == CMD_OK ? campaign_write_record(c) : code;
 }
 
 static int action(const cmd_args *args)
@@ -76,6 +75,7 @@ static int action(const cmd_args *args)
         .folder = args->value[FOUND] ? args->value[FOUND] : "found",
         .searches = true,
         .json = args->value[JSON] != NULL,
+        .sharded = args->value[SHARD] != NULL,
         .first_seed = 1,
         .last_seed = UINT64_MAX,
         .shard = 1,
@@ -104,7 +104,8 @@ const cmd cmd_fuzz = {
             "written below --found as a scenario that fails until the bug is fixed.\n\n"
             "A range of seeds gives the same findings for any number of jobs and shards. "
             "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
-            "shard that is absent or did not finish.\n\n"
+            "shard that is absent or did not finish. A shard records each finding at once, so "
+            "the merge also has those of a killed shard.\n\n"
             "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
             "keep all findings and exit with 130.",
     .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"

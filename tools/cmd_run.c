@@ -2,7 +2,7 @@
 #include "sim/base/memory.h"
 #include "tools/bugs.h"
 #include "tools/io/fit.h"
-#include "tools/io/terminal.h"
+#include "tools/io/worker_pool.h"
 #include "tools/outside.h"
 #include "tools/run/variations.h"
 #include "tools/run/watch.h"
@@ -78,19 +78,12 @@ typedef struct progress {
     const load_list *list;
     bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
     bool bless;            /* the report of a passed run says how its golden trace changed */
-    size_t done;
     int code;
     size_t counts[RUN_VERDICT_COUNT];
     uint64_t expects;
 } progress;
 
 /* ---- printing ---------------------------------------------------------------------- */
-
-static void clear_line(const progress *t)
-{
-    if (t->line)
-        terminal_clear_line();
-}
 
 static void print_verdict(const progress *t, size_t i, const run_result *r)
 {
@@ -113,30 +106,15 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     sim_text_free(&line);
 }
 
-static void print_position(const progress *t, size_t i)
-{
-    if (!t->line || i + 1 >= t->list->n)
-        return;
-    int rows, columns;
-    sim_text line = {0};
-    terminal_size(&rows, &columns);
-    sim_text_format(&line, "[%zu/%zu] %s", t->done, t->list->n,
-                    t->list->at[i + 1].short_name.at);
-    printf("%.*s", (int)terminal_fitting(line.at, line.len, columns - 1), line.at);
-    fflush(stdout);
-    sim_text_free(&line);
-}
-
 static void print_result(void *self, size_t i, const run_result *r)
 {
     progress *t = self;
-    t->done++;
     t->counts[r->verdict]++;
     t->expects += r->expects;
     cmd_worsen(&t->code, r->code);
     if (t->tap)
         return;
-    clear_line(t);
+    pool_clear_progress();
     print_verdict(t, i, r);
     if (r->report.len > 0 && (!t->quiet || t->bless || r->verdict != RUN_PASSED)) {
         fit_print(r->report.at, stdout);
@@ -145,7 +123,6 @@ static void print_result(void *self, size_t i, const run_result *r)
     fflush(stdout);
     if (r->mistakes.len > 0)
         fputs(r->mistakes.at, stderr);
-    print_position(t, i);
 }
 
 static void add_count(const progress *t, run_verdict v, const char *words)
@@ -230,8 +207,7 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
                   .quiet = args->value[QUIET] != NULL,
                   .tap = args->value[TAP] != NULL,
                   .bless = s->bless,
-                  .line = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !args->value[TAP] &&
-                          !args->value[QUIET]};
+                  .line = s->progress && pool_can_show_progress()};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);
     cmd_catch_interrupt();
     run_all(s, list, jobs, results, print_result, &t);
@@ -261,7 +237,7 @@ static bool read_optional(const cmd_args *args, int option, uint64_t low, uint64
 
 static bool read_numbers(const cmd_args *args, uint64_t *seed, uint64_t *jobs)
 {
-    *jobs = run_cores();
+    *jobs = os_cores();
     return read_optional(args, SEED, 0, UINT64_MAX, seed) &&
            read_optional(args, JOBS, 1, 1024, jobs);
 }
@@ -420,6 +396,7 @@ static int action(const cmd_args *args)
         .golden = args->value[GOLDEN],
         .bless = args->value[BLESS] != NULL,
         .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
+        .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
         .foreign = engines.at,
         .vary = args->value[EVERY_ORDER] ? run_each_order

@@ -40,7 +40,12 @@ static int shrink(campaign *c, const char *path)
         f->runs = 1;
         name_result(c->folder, path, &f->path);
         campaign_add_example(f, 0, text.at, verdict.message);
+        if (verdict.result == VERDICT_HANG)
+            cmd_message("engine hang: %s; shrinking it takes several timeouts",
+                        verdict.message);
         code = campaign_run(c);
+        if (code == CMD_OK && c->findings->examples->at_limit)
+            cmd_message("shrinking reached its limit, so a shorter scenario may exist");
     }
     sim_text_free(&text);
     return code == CMD_OK ? campaign_report(c, NULL) : code;
@@ -68,7 +73,7 @@ const cmd cmd_shrink = {
     .text = "Removes and simplifies commands, options and nodes as long as the scenario fails "
             "with the same cause. A failed expectation keeps its expected and its actual "
             "value. The result is NAME-shrunk.scenario below --found. The original is not "
-            "changed.\n\n"
+            "changed. If shrinking reaches its limit of effort, it says so.\n\n"
             "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
             "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
     .examples = "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"

@@ -2,6 +2,7 @@
 #include "tools/outside.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/files.h"
+#include "tools/io/worker_pool.h"
 #include <string.h>
 
 static const char *nearest(const char *name)
@@ -12,6 +13,11 @@ static const char *nearest(const char *name)
     return sim_text_nearest(name, sim_engine_names, n);
 }
 
+bool outside_names_plugin(const char *what)
+{
+    return files_ends_in(what, ".so");
+}
+
 /* A name that is nearly one of ours was hardly meant as a command. */
 static const sim_engine *find(const char *what, sim_error *error)
 {
@@ -20,7 +26,7 @@ static const sim_engine *find(const char *what, sim_error *error)
     if (near)
         return outside_fail(error, cmd_hint_near(near, NULL), "there is no engine '%s'", what);
     return known                        ? known
-           : files_ends_in(what, ".so") ? outside_plugin(what, error)
+           : outside_names_plugin(what) ? outside_plugin(what, error)
                                         : outside_process(what, error);
 }
 
@@ -46,6 +52,27 @@ static int read_settings(const char *command, const cmd_args *args, int option)
     return CMD_SYSTEM;
 }
 
+static void load_plugin(void *path)
+{
+    sim_error ignored; /* loading it again reports it */
+    outside_plugin(*(const char **)path, &ignored);
+}
+
+/* A plug-in can hang or die while it is loaded, so a worker tries that first. */
+static bool survives_loading(const char *what, sim_error *error)
+{
+    pool_loss loss;
+    if (!outside_names_plugin(what) || pool_call(load_plugin, &what, sizeof what, &loss))
+        return true;
+    const size_t shown =
+        loss.output.len < sizeof error->text / 2 ? loss.output.len : sizeof error->text / 2;
+    outside_fail(error, "a constructor of the library runs when it is loaded", "%s: %s %s%s%s",
+                 what, loss.hung ? "engine hang:" : "while it was loaded, the process",
+                 loss.reason, shown ? "\n" : "", loss.output.at + loss.output.len - shown);
+    sim_text_free(&loss.output);
+    return false;
+}
+
 int outside_given(const char *command, const cmd_args *args, int option)
 {
     const int code = read_settings(command, args, option);
@@ -55,7 +82,7 @@ int outside_given(const char *command, const cmd_args *args, int option)
     const uint32_t n = cmd_values(args, option, given);
     for (uint32_t i = 0; i < n; i++) {
         sim_error error = {0};
-        if (!outside_use(given[i], &error))
+        if (!survives_loading(given[i], &error) || !outside_use(given[i], &error))
             return cmd_mistake(error.hint[0] ? error.hint : NULL, "%s: --engine: %s", command,
                                error.text);
     }

@@ -25,6 +25,8 @@
     }
 /* clang-format on */
 
+/* Whether the value of --engine is the path of a plug-in. */
+bool outside_names_plugin(const char *what);
 /* Finds, loads or starts one engine, and makes it the one in use.  NULL: *error says why not. */
 const sim_engine *outside_use(const char *what, sim_error *error);
 /* Makes known all that were given, option being the place of the first row; the last one is the

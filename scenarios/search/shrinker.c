@@ -297,24 +297,28 @@ static bool depends_on_engine(const shrinker *s)
     return strstr(s->best.at, " until ") != NULL;
 }
 
-static void run_passes(shrinker *s)
+static search_shrink_end run_passes(shrinker *s)
 {
     /* Cheap passes come first.  After a success they start again. */
     static void (*const passes[])(shrinker *) = {remove_stretches, remove_nodes, simplify_lines,
                                                  summarize_stretches, remove_pairs};
-    for (size_t i = 0; i < sizeof passes / sizeof *passes && has_budget(s);) {
+    for (size_t i = 0; i < sizeof passes / sizeof *passes;) {
         const uint64_t before = s->cost;
         passes[i](s);
+        if (!has_budget(s))
+            return i > 0 && s->cost == before ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
         i = s->cost < before ? 0 : i + 1;
     }
+    return SHRINK_FINISHED;
 }
 
-void search_shrink(const search_shrink_job *job)
+search_shrink_end search_shrink(const search_shrink_job *job)
 {
     static const char tolerant[] = "\ntolerant\n";
     shrinker s = {.job = job};
     s.planted = (job->bugs && *job->bugs) || strstr(job->text, "\nbug ") ||
                 search_line_is(job->text, "bug");
+    search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
     if (adopt_below(&s, UINT64_MAX)) {
         s.events_max = 4 * s.verdict.events + 20000;
@@ -322,7 +326,7 @@ void search_shrink(const search_shrink_job *job)
             splice(&s, s.lines.at[s.setup_n], s.lines.at[s.setup_n], tolerant + 1);
             adopt_below(&s, s.cost + 1);
         }
-        run_passes(&s);
+        end = run_passes(&s);
         const char *line = strstr(s.best.at, tolerant);
         if (line &&
             (s.planted || s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {
@@ -333,4 +337,5 @@ void search_shrink(const search_shrink_job *job)
     free(s.lines.at);
     sim_text_free(&s.best);
     sim_text_free(&s.candidate);
+    return end;
 }

@@ -17,7 +17,13 @@ typedef struct search_shrink_job {
     void *self;
 } search_shrink_job;
 
+typedef enum search_shrink_end {
+    SHRINK_AT_LIMIT, /* the budget was spent while lines could perhaps still be removed */
+    SHRINK_MINIMAL,  /* it was spent, but no single line can be removed */
+    SHRINK_FINISHED, /* no edit helps */
+} search_shrink_end;
+
 /* Shrinks until no edit helps or the budget is spent. */
-void search_shrink(const search_shrink_job *job);
+search_shrink_end search_shrink(const search_shrink_job *job);
 
 #endif

@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #if defined(__linux__) && !defined(OS_POSIX_ONLY)
@@ -71,9 +72,9 @@ const char *os_program_path(void)
 }
 
 #ifdef USE_LINUX_CALLS
-bool os_end_with_parent(pid_t parent)
+static bool end_with_parent(pid_t parent)
 {
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
     return getppid() == parent;
 }
 #else
@@ -81,11 +82,11 @@ static void *watch_parent(void *parent)
 {
     while (getppid() == *(const pid_t *)parent)
         poll(NULL, 0, PARENT_POLL_MS);
-    kill(getpid(), SIGTERM);
+    kill(getpid(), SIGKILL);
     return NULL;
 }
 
-bool os_end_with_parent(pid_t parent)
+static bool end_with_parent(pid_t parent)
 {
     static pid_t watched;
     watched = parent;
@@ -102,6 +103,93 @@ bool os_end_with_parent(pid_t parent)
     return true;
 }
 #endif
+
+pid_t os_fork(void)
+{
+    const pid_t parent = getpid(), pid = fork();
+    if (pid == 0 && !end_with_parent(parent))
+        _exit(EXIT_FAILURE);
+    return pid;
+}
+
+/* The guard belongs to the group itself, so that the group's number cannot be reused. */
+static _Noreturn void guard_group(pid_t group, int life)
+{
+    sigset_t all;
+    sigfillset(&all);
+    sigprocmask(SIG_SETMASK, &all, NULL);
+    if (setpgid(0, group) != 0 && getpgrp() != group)
+        _exit(EXIT_SUCCESS);
+    dup2(life, STDIN_FILENO);
+    os_close_from(STDIN_FILENO + 1);
+    char none;
+    while (read(STDIN_FILENO, &none, 1) < 0 && errno == EINTR)
+        ;
+    kill(-group, SIGKILL);
+    _exit(EXIT_SUCCESS);
+}
+
+static bool start_guard(os_child *child)
+{
+    int life[2];
+    if (!os_pipe(life))
+        return false;
+    const pid_t guard = fork();
+    if (guard == 0)
+        guard_group(child->pid, life[0]);
+    close(life[0]);
+    if (guard < 0) {
+        close(life[1]);
+        return false;
+    }
+    setpgid(guard, child->pid);
+    child->guard = guard;
+    child->life = life[1];
+    return true;
+}
+
+pid_t os_child_start(os_child *child, bool own_group)
+{
+    const pid_t pid = os_fork();
+    *child = (os_child){.pid = pid > 0 ? pid : 0};
+    if (pid >= 0 && own_group)
+        setpgid(pid, pid); /* in both processes, because either can run first */
+    if (pid > 0 && own_group && !start_guard(child)) {
+        const int reason = errno;
+        os_child_end(child);
+        errno = reason;
+        return -1;
+    }
+    return pid;
+}
+
+bool os_child_has_ended(const os_child *child)
+{
+    siginfo_t info = {0};
+    return waitid(P_PID, (id_t)child->pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+           info.si_pid != 0;
+}
+
+static int kill_and_wait(pid_t pid)
+{
+    int status = 0;
+    kill(pid, SIGKILL);
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+        ;
+    return status;
+}
+
+int os_child_end(os_child *child)
+{
+    if (child->guard) {
+        kill(-child->pid, SIGKILL);
+        kill_and_wait(child->guard);
+        close(child->life);
+    }
+    const int status = child->pid ? kill_and_wait(child->pid) : 0;
+    *child = (os_child){0};
+    return status;
+}
 
 void *os_shared_memory(size_t bytes)
 {

@@ -18,9 +18,24 @@ const char *os_program_name(void);
 /* Returns the absolute path of the executable without symbolic links, or "" if unknown. */
 const char *os_program_path(void);
 
-/* Call this in a child after fork(): the child gets SIGTERM when `parent` ends.  Returns false
- * if the parent has already ended. */
-bool os_end_with_parent(pid_t parent);
+/* Like fork(), but the child is killed when this process ends, by whatever signal.  Only on
+ * Linux does that also hold after the child has called exec. */
+pid_t os_fork(void);
+
+/* A child process, and optionally all the processes that it starts.  Zero means none. */
+typedef struct os_child {
+    pid_t pid;
+    pid_t guard; /* kills the child's process group when `life` is closed; 0: no group */
+    int life;
+} os_child;
+
+/* Like os_fork().  With `own_group`, the child leads a process group, which is killed as a
+ * whole when this process ends. */
+pid_t os_child_start(os_child *child, bool own_group);
+/* Does not wait. */
+bool os_child_has_ended(const os_child *child);
+/* Kills the child and its group, and returns the child's status as from waitpid(). */
+int os_child_end(os_child *child);
 
 /* Returns zeroed memory that children share after fork(), or NULL.  munmap() releases it. */
 void *os_shared_memory(size_t bytes);

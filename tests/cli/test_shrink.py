@@ -31,6 +31,7 @@ def shrink(t, text, *options):
     t.write("long.scenario", text)
     result = json.loads(t.wavetank("shrink", "--json", "long.scenario", *options).expect(1).out)
     check(result["file"] == SHORT and t.read("long.scenario") == text, result)
+    check(result["shrunk"], result)
     t.wavetank("run", "--no-trace", SHORT, *options).expect(1)
     return t.lines(SHORT)[2:]
 
@@ -63,6 +64,15 @@ def a_failed_expectation_keeps_its_actual_value(t):
     lines = shrink(t, f"cluster 3\nelect n1\n{work}expect n1 commit 99\n")
     check("repeat 30" in lines and "  heal" not in lines, lines)
     t.wavetank("run", SHORT).expect(1, out="found n1 commit 31")
+
+
+@test
+def it_says_when_it_has_reached_its_limit(t):
+    work = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(1000))
+    t.write("long.scenario", f"cluster 3\nelect n1\n{work}expect n1 commit 1\n")
+    shown = t.wavetank("shrink", "--json", "long.scenario").expect(1, err="reached its limit")
+    check(json.loads(shown.out)["shrunk"] is False, shown.out)
+    check("# Shrinking reached its limit." in t.lines(SHORT), t.lines(SHORT)[:3])
 
 
 @test

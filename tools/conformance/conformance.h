@@ -1,8 +1,8 @@
 /* conformance.h - the parts of `wavetank conformance` (docs/conformance.md).
  *
  *     syllabus.c    reads what is run
- *     dispatcher.c  hands tasks to child processes; the main process never loads an engine
- *     examiner.c    a child: runs scenarios and seeds, shrinks and draws
+ *     dispatcher.c  hands tasks to the worker pool; the main process never loads an engine
+ *     examiner.c    a worker: runs scenarios and seeds, shrinks and draws
  *     classify.c    names the class and the cause of one run
  *     causes.c      counts an engine's runs and groups them by cause
  *     report_*.c    the outputs
@@ -96,9 +96,8 @@ int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
 
 /* ---- dispatcher.c ------------------------------------------------------------------------ */
 
-/* Examines all engines, unless it is interrupted.  `live` shows a line of progress.  Returns
- * CMD_OK or CMD_SYSTEM. */
-int conformance_dispatch(conformance *c, bool live);
+/* Examines all engines, unless it is interrupted.  Returns CMD_OK or CMD_SYSTEM. */
+int conformance_dispatch(conformance *c, bool shows_progress);
 
 /* ---- examiner.c -------------------------------------------------------------------------- */
 
@@ -113,12 +112,13 @@ typedef enum conformance_task_kind {
 
 typedef struct conformance_task {
     conformance_task_kind kind;
+    size_t engine;
     size_t index;             /* of the run or the cause */
     conformance_result cause; /* for the last two kinds */
 } conformance_task;
 
-/* Call this after fork().  It carries out tasks until the channel is closed. */
-_Noreturn void conformance_serve(const conformance *c, const char *command, int channel);
+/* Carries out a task in a worker, and replies.  All tasks of a worker have one engine. */
+void conformance_work(const conformance *c, const conformance_task *task, const char *text);
 
 /* ---- classify.c -------------------------------------------------------------------------- */
 

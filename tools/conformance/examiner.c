@@ -1,4 +1,4 @@
-/* examiner.c - a child process that carries out the tasks of one engine.
+/* examiner.c - carries out the tasks of one engine in a worker.
  *
  * A program is reset between runs.  A plug-in gets a new process for each run, so that its
  * static variables and its damage to memory cannot reach the next one. */
@@ -11,11 +11,8 @@
 #include "tools/search/search_worker.h"
 #include "traces/picture/picture.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 enum {
     /* The budget for shrinking one cause, and what a program is charged, in events. */
@@ -28,10 +25,7 @@ enum {
 typedef struct examiner {
     const conformance *c;
     search_space space;
-    struct seed_record {
-        search_run run;
-        search_ending ending;
-    } * seed; /* shared memory, which outlives a plug-in's process */
+    search_run *played; /* shared memory, which outlives a plug-in's process */
     /* The answer to the current task. */
     conformance_result result;
     sim_text text, extra;
@@ -124,22 +118,21 @@ static void examine_trap(examiner *x, const char *trap)
 
 /* ---- random runs ------------------------------------------------------------------------- */
 
-static search_ending play_seed(examiner *x, uint64_t seed)
+typedef struct seed_call {
+    examiner *x;
+    uint64_t seed;
+    search_ending ending;
+} seed_call;
+
+static void play_seed(void *data)
 {
-    x->seed->ending = SEARCH_FAILED;
-    const pid_t child = is_plugin() ? fork() : -1;
-    if (child <= 0)
-        x->seed->ending = search_run_seed(&x->space, seed, NULL, &x->seed->run);
-    if (child == 0)
-        _exit(CMD_OK);
-    while (child > 0 && waitpid(child, NULL, 0) < 0 && errno == EINTR)
-        ;
-    return x->seed->ending;
+    seed_call *call = data;
+    call->ending = search_run_seed(&call->x->space, call->seed, NULL, call->x->played);
 }
 
 static void report_unrepeatable(examiner *x, const char *script)
 {
-    const search_run *played = &x->seed->run;
+    const search_run *played = x->played;
     const conformance_class broken = played->stuck ? CLASS_STUCK : CLASS_CRASH;
     x->result = conformance_result_of(
         played->violated ? CLASS_SAFETY : broken, "not repeatable",
@@ -151,13 +144,19 @@ static void report_unrepeatable(examiner *x, const char *script)
 
 static void examine_seed(examiner *x, uint64_t seed)
 {
-    const search_ending ending = play_seed(x, seed);
-    if (x->seed->run.unsupported)
+    seed_call call = {x, seed, SEARCH_FAILED};
+    pool_loss loss = {0};
+    if (is_plugin())
+        pool_call(play_seed, &call, sizeof call, &loss);
+    else
+        play_seed(&call);
+    sim_text_free(&loss.output);
+    if (x->played->unsupported)
         x->result.grade = CLASS_NOT_APPLICABLE;
-    if (ending != SEARCH_FAILED)
+    if (call.ending != SEARCH_FAILED)
         return;
     sim_text script = {0};
-    search_run_write(&x->space, &x->seed->run, &script);
+    search_run_write(&x->space, x->played, &script);
     if (try_script(x, script.at) < VERDICT_VIOLATION)
         report_unrepeatable(x, script.at);
     /* Drifting clocks are no excuse if the run also fails without them. */
@@ -304,30 +303,35 @@ static void carry_out(examiner *x, const conformance_task *task, const char *tex
         report_late_hang(x, unanswered);
 }
 
-_Noreturn void conformance_serve(const conformance *c, const char *command, int channel)
+/* If the engine does not start, that is the answer to the task. */
+static bool start_engine(examiner *x, const char *command)
 {
-    examiner x = {.c = c, .seed = os_shared_memory(sizeof *x.seed)};
-    if (!x.seed)
-        exit(CMD_SYSTEM);
     sim_error error = {0};
-    sim_text text = {0};
-    outside_set(NULL, (int)c->timeout_s, NULL);
+    outside_set(NULL, (int)x->c->timeout_s, NULL);
     const sim_engine *engine = outside_use(command, &error);
     if (!engine) {
+        sim_text text = {0};
         sim_text_format(&text, "%s\n%s", error.text, error.hint);
-        x.result = conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, text.at);
+        x->result = conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, text.at);
+        sim_text_free(&text);
+        return false;
     }
-    x.space.bugs = engine == &sim_engine_native ? c->bugs : NULL;
+    x->played = os_shared_memory(sizeof *x->played);
+    if (!x->played)
+        exit(CMD_SYSTEM);
+    x->space.bugs = engine == &sim_engine_native ? x->c->bugs : NULL;
     outside_reuse(true);
-    for (conformance_task task; worker_receive(channel, &task, sizeof task, &text);) {
-        if (engine)
-            carry_out(&x, &task, text.at);
-        worker_send(channel, &x.result, sizeof x.result, x.text.len ? x.text.at : "");
-        worker_send(channel, "", 0, x.extra.len ? x.extra.at : "");
-        sim_text_free(&x.text);
-        sim_text_free(&x.extra);
-    }
-    outside_reuse(false);
-    sim_text_free(&text);
-    exit(CMD_OK);
+    return true;
+}
+
+void conformance_work(const conformance *c, const conformance_task *task, const char *text)
+{
+    static examiner x; /* of this process */
+    x.c = c;
+    if (x.played || start_engine(&x, c->engines[task->engine].command))
+        carry_out(&x, task, text);
+    pool_reply(&(pool_message){
+        .head = &x.result, .head_bytes = sizeof x.result, .texts = {x.text, x.extra}});
+    sim_text_free(&x.text);
+    sim_text_free(&x.extra);
 }

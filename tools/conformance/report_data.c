@@ -1,8 +1,10 @@
 /* report_data.c - the result for other programs: JSON and JUnit XML. */
+#include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
-#include "tools/run/jobs.h"
+#include "tools/io/junit.h"
 
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- JSON -------------------------------------------------------------------------------- */
@@ -64,75 +66,49 @@ void conformance_print_json(const conformance *c)
 
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
-typedef struct junit_suite {
-    const conformance *c;
-    const conformance_engine *engine;
-    sim_text cases;
-    size_t tests, failures, skipped;
-} junit_suite;
-
-static void put_cause(junit_suite *s, const conformance_result *result,
-                      const conformance_cause *cause)
+static void add_case(const conformance *c, const conformance_engine *e, const char *name,
+                     const conformance_result *result, junit_suite *suite)
 {
-    const bool fails = result->grade > CLASS_DIFFERS;
-    const char *grade = conformance_class_names[result->grade];
-    sim_text text = {0};
-    s->failures += fails;
-    sim_text_format(&s->cases,
-                    fails ? "<failure type=\"%s\" message=\"" : "<system-out>%s: ", grade);
-    sim_text_format(&text, "%s: %s", result->title, result->message);
-    results_escape(text.at, &s->cases);
-    sim_text_format(&s->cases, "%sTo replay this cause: ", fails ? "\">" : "\n");
-    sim_text_clear(&text);
-    conformance_replay_command(s->c, s->engine, cause, &text);
-    results_escape(text.at, &s->cases);
-    sim_text_put(&s->cases, fails ? "</failure>" : "</system-out>");
-    sim_text_free(&text);
-}
-
-static void put_case(junit_suite *s, const char *name, const conformance_result *result)
-{
-    s->tests++;
-    sim_text_put(&s->cases, "    <testcase classname=\"");
-    results_escape(s->engine->label, &s->cases);
-    sim_text_put(&s->cases, "\" name=\"");
-    results_escape(name, &s->cases);
-    sim_text_put(&s->cases, "\">");
-    if (result->grade < CLASS_AS_EXPECTED) {
-        s->skipped++;
-        sim_text_put(&s->cases, "<skipped message=\"");
-        results_escape(result->message, &s->cases);
-        sim_text_put(&s->cases, "\"/>");
+    junit_case test = {.group = e->label,
+                       .name = name,
+                       .outcome =
+                           result->grade < CLASS_AS_EXPECTED ? JUNIT_SKIPPED : JUNIT_PASSED,
+                       .type = conformance_class_names[result->grade],
+                       .message = result->message};
+    sim_text message = {0}, details = {0};
+    for (size_t i = 0; i < e->causes_n; i++) {
+        if (!conformance_same_cause(result, &e->causes[i].result))
+            continue;
+        sim_text_format(&message, "%s: %s", result->title, result->message);
+        if (result->grade > CLASS_DIFFERS)
+            test.outcome = JUNIT_FAILURE;
+        else
+            sim_text_format(&details, "%s: %s\n", test.type, message.at);
+        sim_text_put(&details, "To replay this cause: ");
+        conformance_replay_command(c, e, &e->causes[i], &details);
+        test.message = message.at;
+        test.details = details.at;
     }
-    for (size_t i = 0; i < s->engine->causes_n; i++)
-        if (conformance_same_cause(result, &s->engine->causes[i].result))
-            put_cause(s, result, &s->engine->causes[i]);
-    sim_text_put(&s->cases, "</testcase>\n");
+    junit_add(suite, &test);
+    sim_text_free(&message);
+    sim_text_free(&details);
 }
 
-/* One case for each scenario, and one for each cause that no scenario has. */
-static void put_suite(const conformance *c, const conformance_engine *e, sim_text *out)
-{
-    static const conformance_result not_run = {.message = "not run"};
-    junit_suite s = {.c = c, .engine = e};
-    for (size_t i = 0; i < c->scenarios_n; i++)
-        put_case(&s, c->scenarios[i].name.at, i < e->counted ? &e->runs[i].result : &not_run);
-    for (size_t i = 0; i < e->causes_n; i++)
-        if (!e->causes[i].scenarios_n)
-            put_case(&s, e->causes[i].result.key, &e->causes[i].result);
-    sim_text_put(out, "  <testsuite name=\"");
-    results_escape(e->label, out);
-    sim_text_format(out, "\" tests=\"%zu\" failures=\"%zu\" errors=\"0\" skipped=\"%zu\">\n",
-                    s.tests, s.failures, s.skipped);
-    sim_text_add(out, s.cases.at, s.cases.len);
-    sim_text_put(out, "  </testsuite>\n");
-    sim_text_free(&s.cases);
-}
-
+/* A suite has one case for each scenario, and one for each cause that no scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
 {
-    sim_text_put(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
-    for (size_t i = 0; i < c->engines_n; i++)
-        put_suite(c, &c->engines[i], out);
-    sim_text_put(out, "</testsuites>\n");
+    static const conformance_result not_run = {.message = "not run"};
+    junit_suite *suites = sim_alloc(c->engines_n * sizeof *suites), *suite = suites;
+    for (const conformance_engine *e = c->engines; e < c->engines + c->engines_n;
+         e++, suite++) {
+        suite->name = e->label;
+        for (size_t i = 0; i < c->scenarios_n; i++)
+            add_case(c, e, c->scenarios[i].name.at,
+                     i < e->counted ? &e->runs[i].result : &not_run, suite);
+        for (size_t i = 0; i < e->causes_n; i++)
+            if (!e->causes[i].scenarios_n)
+                add_case(c, e, e->causes[i].result.key, &e->causes[i].result, suite);
+    }
+    junit_document(suites, c->engines_n, true, out);
+    free(suites);
 }

@@ -1,7 +1,8 @@
 /* report_html.c - the result as one page that needs no script and no other file. */
 #include "sim/base/input.h"
 #include "tools/conformance/conformance.h"
-#include "tools/run/jobs.h"
+#include "tools/io/junit.h"
+#include "tools/load.h"
 #include "traces/picture/picture.h"
 
 static const char head[] =
@@ -47,7 +48,7 @@ static const char introduction[] =
 static void put(sim_text *out, const char *before, const char *text, const char *after)
 {
     sim_text_put(out, before);
-    results_escape(text, out);
+    junit_escape(text, out);
     sim_text_put(out, after);
 }
 

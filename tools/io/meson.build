@@ -2,9 +2,11 @@
 tools_files += files(
   'files.c',
   'fit.c',
+  'junit.c',
   'pack.c',
   'plantuml.c',
   'png.c',
   'print.c',
   'terminal.c',
+  'worker_pool.c',
 )

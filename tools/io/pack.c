@@ -13,7 +13,7 @@ enum { NO_PROGRAM = 127, PIECE = 3 << 12 };
 static bool run_gzip(int from, int to)
 {
     int status = 0;
-    const pid_t pid = fork();
+    const pid_t pid = os_fork();
     if (pid == 0) {
         if (dup2(from, STDIN_FILENO) >= 0 && dup2(to, STDOUT_FILENO) >= 0)
             execlp("gzip", "gzip", "-nc", (char *)NULL);

@@ -2,6 +2,7 @@
 #include "tools/lab/lab_solution.h"
 
 #include <jansson.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -26,10 +27,11 @@ static _Noreturn void become_builder(const lab_solution *solution, const char *a
 /* Returns the exit code of `go run`, or -1 if it has none. */
 static int run_builder(const lab_solution *solution, const char *adapter, sim_text *output)
 {
-    int ends[2], status = 0;
+    int ends[2];
     if (!os_pipe(ends))
         return -1;
-    const pid_t child = fork();
+    os_child builder;
+    const pid_t child = os_child_start(&builder, true);
     if (child == 0)
         become_builder(solution, adapter, ends[1]);
     close(ends[1]);
@@ -37,8 +39,10 @@ static int run_builder(const lab_solution *solution, const char *adapter, sim_te
     for (ssize_t n; (n = read(ends[0], bytes, sizeof bytes)) > 0;)
         sim_text_add(output, bytes, (size_t)n);
     close(ends[0]);
-    const bool exited = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
-    return exited ? WEXITSTATUS(status) : -1;
+    while (child > 0 && !os_child_has_ended(&builder))
+        poll(NULL, 0, 1);
+    const int status = os_child_end(&builder);
+    return child > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 int lab_solution_inspect(const lab_solution *solution, const char *adapter)

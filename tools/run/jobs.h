@@ -20,6 +20,7 @@ typedef struct run_settings {
     const char *golden;         /* folder of traces to compare with, or NULL */
     bool bless;                 /* rewrite them instead */
     bool colour;                /* in reports */
+    bool progress;              /* a terminal shows the progress line */
     feature_registry *features; /* NULL: any name is accepted */
     /* All that --engine said, as it is typed again: such an engine may print, and take its
      * process down.  NULL: ours runs. */
@@ -49,6 +50,7 @@ typedef struct run_result {
     sim_text mistakes;            /* for standard error */
     sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
+    sim_text printed;             /* by a plug-in; the worker adds it to one of the above */
     sim_text files; /* made of the trace: 'A' + its place in outputs, path, NUL, … */
 } run_result;
 
@@ -66,11 +68,11 @@ void run_one(const run_settings *s, const load_name *name, run_result *out);
 run_loaded_fn run_loaded; /* one ordinary run */
 
 /* Runs them all, at most jobs at a time, each in a process of its own.  done is called for each
- * in the order of the list, as soon as that is possible. */
+ * in the order of the list, as soon as that is possible.  It calls pool_clear_progress() before
+ * it prints. */
 typedef void run_done_fn(void *self, size_t i, const run_result *r);
 void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_result *results,
              run_done_fn *done, void *self);
-unsigned run_cores(void); /* as many jobs as there are cores for us */
 
 /* ---- for other programs (results.c) ---------------------------------------------------- */
 
@@ -81,8 +83,6 @@ typedef struct run_row {
 /* strict: without the attribute `file`, which the schema of Jenkins' xUnit plugin forbids. */
 void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out);
 void results_tap(const run_row *rows, size_t n, sim_text *out);
-/* Appends text, or NULL, for XML or HTML.  What XML 1.0 cannot hold becomes '?'. */
-void results_escape(const char *s, sim_text *out);
 
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */
 

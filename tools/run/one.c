@@ -1,4 +1,5 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
+#include "tools/io/worker_pool.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
 #include <assert.h>
@@ -28,6 +29,7 @@ void run_result_free(run_result *r)
     sim_text_free(&r->mistakes);
     sim_text_free(&r->why);
     sim_text_free(&r->trace);
+    sim_text_free(&r->printed);
     sim_text_free(&r->files);
     *r = (run_result){0};
 }
@@ -189,13 +191,6 @@ static void say_outcome(const run *ran, run_result *out)
         sim_text_put(&out->report, ran->outcome.shown.at);
 }
 
-/* How much stands where a foreign engine prints (see jobs.c); less than 0: nowhere. */
-static off_t printed(const run_settings *s)
-{
-    fflush(stdout);
-    return s->foreign ? lseek(STDERR_FILENO, 0, SEEK_END) : -1;
-}
-
 /* The same run took another course: it has failed, and the report says where. */
 static void say_unlike(const run_settings *s, const load *l, const run_options *options,
                        run_result *out)
@@ -232,11 +227,10 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     run again;
     options.write = (trace_sink){0};
     options.record = whole ? TRACE_TYPED : options.record;
-    const off_t said = printed(s);
+    pool_take_output(&out->printed);
     const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
-    if (said >= 0 && printed(s) > said && ftruncate(STDERR_FILENO, said) != 0)
-        out->fatal = true; /* it is memory, and there is none */
-    assert(ran_again);     /* it contradicts itself no more than before */
+    pool_take_output(NULL); /* the same once more */
+    assert(ran_again);      /* it contradicts itself no more than before */
     if (again.trace->footer.digest != digest) {
         run_free(&again);
         say_unlike(s, l, &options, out);

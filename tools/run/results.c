@@ -1,38 +1,10 @@
 /* results.c - what a run came to, for other programs: JUnit's XML and TAP. */
+#include "tools/io/junit.h"
 #include "tools/run/jobs.h"
 #include <inttypes.h>
 #include <string.h>
 
 /* ---- JUnit ------------------------------------------------------------------------ */
-
-void results_escape(const char *s, sim_text *out)
-{
-    sim_text clean = {0};
-    cmd_clean(s ? s : "", s ? strlen(s) : 0, false, &clean);
-    for (const char *at = clean.at; at && *at; at++) {
-        if (*at == '&')
-            sim_text_put(out, "&amp;");
-        else if (*at == '<')
-            sim_text_put(out, "&lt;");
-        else if (*at == '>')
-            sim_text_put(out, "&gt;");
-        else if (*at == '"')
-            sim_text_put(out, "&quot;");
-        else
-            sim_text_char(out, *at);
-    }
-    sim_text_free(&clean);
-}
-
-static void add_seconds(uint64_t us, sim_text *out)
-{
-    sim_text_format(out, "%" PRIu64 ".%03" PRIu64, us / 1000000, us / 1000 % 1000);
-}
-
-static bool is_failure(const run_result *r)
-{
-    return r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
-}
 
 static bool is_skipped(const run_result *r)
 {
@@ -47,77 +19,42 @@ static void add_reason(const run_result *r, sim_text *out)
         sim_text_format(out, ": %s", r->why.at);
 }
 
-static void add_body(const run_result *r, sim_text *out)
+static void add_case(const run_row *row, bool strict, junit_suite *suite)
 {
-    if (is_skipped(r)) {
-        sim_text reason = {0};
-        add_reason(r, &reason);
-        sim_text_put(out, "    <skipped message=\"");
-        results_escape(reason.at, out);
-        sim_text_put(out, "\"/>\n");
-        sim_text_free(&reason);
-        return;
-    }
-    const char *tag = is_failure(r) ? "failure" : "error";
-    sim_text_format(out, "    <%s type=\"%s\" message=\"", tag, run_verdict_name(r->verdict));
-    results_escape(r->why.at, out);
-    sim_text_put(out, "\">");
-    results_escape(r->report.at, out);
-    results_escape(r->mistakes.at, out);
-    sim_text_format(out, "</%s>\n", tag);
-}
-
-static void add_case(const run_row *row, bool strict, sim_text *out)
-{
+    const run_result *r = row->result;
     const char *name = row->name->short_name.at, *slash = strrchr(name, '/');
-    sim_text_put(out, "  <testcase classname=\"");
-    sim_text folder = {0};
+    sim_text folder = {0}, file = {0}, reason = {0}, details = {0};
     sim_text_put(&folder, slash ? "" : "scenarios");
-    if (slash)
-        sim_text_add(&folder, name, (size_t)(slash - name));
-    results_escape(folder.at, out);
-    sim_text_free(&folder);
-    sim_text_put(out, "\" name=\"");
-    results_escape(slash ? slash + 1 : name, out);
-    if (!strict) {
-        sim_text_put(out, "\" file=\"");
-        sim_text file = {0};
+    sim_text_add(&folder, name, slash ? (size_t)(slash - name) : 0);
+    if (!strict)
         load_source_path(row->name->path.at, &file);
-        results_escape(file.at, out);
-        sim_text_free(&file);
-    }
-    sim_text_put(out, "\" time=\"");
-    add_seconds(row->result->us, out);
-    if (row->result->verdict == RUN_PASSED) {
-        sim_text_put(out, "\"/>\n");
-        return;
-    }
-    sim_text_put(out, "\">\n");
-    add_body(row->result, out);
-    sim_text_put(out, "  </testcase>\n");
+    add_reason(r, &reason);
+    sim_text_add(&details, r->report.at, r->report.len);
+    sim_text_add(&details, r->mistakes.at, r->mistakes.len);
+    const bool failed = r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
+    junit_add(suite, &(junit_case){.group = folder.at,
+                                   .name = slash ? slash + 1 : name,
+                                   .file = file.at,
+                                   .outcome = r->verdict == RUN_PASSED ? JUNIT_PASSED
+                                              : is_skipped(r)          ? JUNIT_SKIPPED
+                                              : failed                 ? JUNIT_FAILURE
+                                                                       : JUNIT_ERROR,
+                                   .type = run_verdict_name(r->verdict),
+                                   .message = is_skipped(r) ? reason.at : r->why.at,
+                                   .details = r->verdict == RUN_PASSED ? NULL : details.at,
+                                   .us = r->us});
+    sim_text_free(&folder);
+    sim_text_free(&file);
+    sim_text_free(&reason);
+    sim_text_free(&details);
 }
 
 void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out)
 {
-    size_t failures = 0, errors = 0, skipped = 0;
-    uint64_t us = 0;
-    for (size_t i = 0; i < n; i++) {
-        failures += is_failure(rows[i].result);
-        skipped += is_skipped(rows[i].result);
-        errors +=
-            rows[i].result->verdict == RUN_MISTAKES || rows[i].result->verdict == RUN_SYSTEM;
-        us += rows[i].result->us;
-    }
-    sim_text_put(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    sim_text_format(out,
-                    "<testsuite name=\"wavetank\" tests=\"%zu\" failures=\"%zu\" "
-                    "errors=\"%zu\" skipped=\"%zu\" time=\"",
-                    n, failures, errors, skipped);
-    add_seconds(us, out);
-    sim_text_put(out, "\">\n");
+    junit_suite suite = {.name = "wavetank", .timed = true};
     for (size_t i = 0; i < n; i++)
-        add_case(&rows[i], strict, out);
-    sim_text_put(out, "</testsuite>\n");
+        add_case(&rows[i], strict, &suite);
+    junit_document(&suite, 1, false, out);
 }
 
 /* ---- TAP -------------------------------------------------------------------------- */

@@ -1,86 +1,62 @@
 /* campaign.c - hands out search and shrink tasks to workers, and collects their results. */
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
-#include "sim/os/os.h"
-#include "tools/io/terminal.h"
 #include "tools/search/search_worker.h"
 
-#include <errno.h>
-#include <poll.h>
-#include <signal.h>
+#include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 enum {
-    TICK_MS = 100,
-    OVERTIME_MIN_US = 2000000, /* for shrinking, after --for has run out */
-    EXAMPLES_SLOW = 2,         /* per cause, if the engine is a program */
-    CRASHES_MAX = 1000,        /* per worker: a plug-in leaks its memory in each */
+    OVERTIME_MIN_US = 2000000,  /* for shrinking, after --for has run out */
+    RECORD_EVERY_US = 10000000, /* renews the counts in a shard's record */
+    EXAMPLES_SLOW = 2,          /* per cause, if the engine is a program */
+    CRASHES_MAX = 1000,         /* per worker: a plug-in leaks its memory in each */
 };
 
-typedef struct worker {
-    pid_t pid; /* 0: not running */
-    int channel;
-    enum { IDLE, SEARCHING, SHRINKING } state;
-    size_t finding; /* with `seed`, the example that it shrinks */
+typedef struct job {
+    worker_message_kind task; /* the current or last one */
+    bool must_repeat;         /* the run in its slot has killed its worker */
+    size_t finding;           /* with `seed`, the example that it shrinks */
     uint64_t seed, runs_before;
     sim_us since;
     uint32_t crashes;
-} worker;
+} job;
 
-typedef struct crew {
+typedef struct scheduler {
     campaign *campaign;
-    worker *workers;
+    job *jobs;
     worker_board *board;
-    sim_us time_in[SHRINKING + 1]; /* by state, over all workers */
-    bool abandoned;                /* a task was killed */
+    sim_us began, recorded;
+    sim_us searching_us, shrinking_us; /* over all workers */
     int code;
-} crew;
-
-/* ---- processes --------------------------------------------------------------------------- */
-
-static bool start_worker(crew *all, worker *w)
-{
-    int ends[2];
-    const pid_t pid = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
-    if (pid < 0) {
-        cmd_message("cannot start a job: %s", strerror(errno));
-        all->code = CMD_SYSTEM;
-        return false;
-    }
-    if (pid == 0) {
-        close(ends[0]);
-        for (size_t i = 0; i < all->campaign->jobs; i++)
-            if (all->workers[i].pid)
-                close(all->workers[i].channel);
-        worker_serve(all->campaign, all->board, (size_t)(w - all->workers), ends[1]);
-    }
-    close(ends[1]);
-    *w = (worker){.pid = pid, .channel = ends[0]};
-    return true;
-}
-
-static void stop_worker(crew *all, worker *w)
-{
-    if (!w->pid)
-        return;
-    if (w->state != IDLE) {
-        kill(w->pid, SIGKILL);
-        all->abandoned = true;
-    }
-    close(w->channel);
-    while (waitpid(w->pid, NULL, 0) < 0 && errno == EINTR)
-        ;
-    *w = (worker){0};
-}
+} scheduler;
 
 /* ---- results ----------------------------------------------------------------------------- */
 
-static void record_failure(crew *all, const worker_message *found, const char *text)
+static void add_up(const scheduler *all)
+{
+    campaign *c = all->campaign;
+    c->elapsed = cmd_wall_us() - all->began;
+    c->totals = (campaign_totals){0};
+    for (size_t i = 0; i < c->jobs; i++)
+        campaign_add_totals(&c->totals, &all->board->slots[i].totals);
+}
+
+/* The record comes first, so that a merge has every finding that the user can have seen, even
+ * after SIGKILL.  `changed`: a finding whose scenario file is to be written, or NULL. */
+static void save(scheduler *all, campaign_finding *changed)
+{
+    campaign *c = all->campaign;
+    pool_clear_progress();
+    add_up(all);
+    all->recorded = c->elapsed;
+    cmd_worsen(&all->code, campaign_write_record(c));
+    if (changed)
+        cmd_worsen(&all->code, campaign_write_finding(c, changed));
+}
+
+static void record_failure(scheduler *all, const worker_message *found, const char *text)
 {
     static const search_verdict unrepeatable = {
         .title = "not repeatable",
@@ -99,83 +75,89 @@ static void record_failure(crew *all, const worker_message *found, const char *t
         e->isolate = found->isolate;
         e->taken = e->shrunk = f->known || !repeats;
     }
-    if (!f->runs++)
-        cmd_worsen(&all->code, campaign_write_finding(all->campaign, f));
+    if (f->runs++)
+        return;
+    save(all, f);
+    /* A shard may never print its report, and shrinking a hang takes several timeouts. */
+    if (!all->code && !f->known && (all->campaign->sharded || v->result == VERDICT_HANG))
+        cmd_message("seed %" PRIu64 ": %s; see %s", found->seed, v->title, f->path.at);
 }
 
-/* NULL if the worker is not shrinking, or if lower seeds have displaced its example. */
-static campaign_example *example_of(const crew *all, const worker *w)
+/* NULL if the job is not shrinking, or if lower seeds have displaced its example. */
+static campaign_example *example_of(const scheduler *all, const job *j)
 {
-    campaign_finding *f = w->state == SHRINKING ? &all->campaign->findings[w->finding] : NULL;
+    campaign_finding *f =
+        j->task == WORKER_SHRINK ? &all->campaign->findings[j->finding] : NULL;
     for (uint32_t i = 0; f && i < f->examples_n; i++)
-        if (f->examples[i].seed == w->seed)
+        if (f->examples[i].seed == j->seed)
             return &f->examples[i];
     return NULL;
 }
 
-/* The engine has killed the worker.  Its work is repeated with one process per trial. */
-static void recover(crew *all, worker *w)
+/* The engine has killed the worker, or hung.  The work goes on with one process per trial. */
+static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
-    const campaign *c = all->campaign;
-    const worker_slot *slot = &all->board->slots[w - all->workers];
-    campaign_example *e = example_of(all, w);
+    scheduler *all = self;
+    job *j = &all->jobs[w->index];
+    const worker_slot *slot = &all->board->slots[w->index];
+    campaign_example *e = example_of(all, j);
     if (e) {
-        e->taken = e->isolate;
+        e->taken = e->at_limit = e->isolate; /* the second loss gives it up */
         e->isolate = true;
-    } else if (slot->totals.runs > w->runs_before) {
+    } else if (j->task == WORKER_SHRINK) {
+        return;
+    } else if (j->task == WORKER_SEARCH && slot->totals.runs == j->runs_before) {
+        all->code = cmd_system_failed("a job ended before its first run");
+    } else if (j->task == WORKER_SEARCH && !loss->hung) {
+        j->must_repeat = true;
+    } else {
         worker_message found = {.seed = slot->run.seed, .isolate = true};
         sim_text text = {0};
-        search_run_write(&c->space, &slot->run, &text);
-        worker_judge_isolated(&(search_trial){.text = text.at, .bugs = c->bugs},
-                              &found.verdict);
+        search_run_write(&all->campaign->space, &slot->run, &text);
+        worker_describe_loss(loss, &found.verdict);
         record_failure(all, &found, text.at);
         sim_text_free(&text);
-    } else if (w->state == SEARCHING) {
-        all->code = cmd_system_failed("a job ended before its first run");
     }
-    w->state = IDLE;
-    stop_worker(all, w);
 }
 
-static void receive(crew *all, worker *w)
+static void receive(void *self, pool_worker *w, pool_message *reply)
 {
-    const campaign *c = all->campaign;
-    campaign_example *e = example_of(all, w);
-    worker_message message;
-    sim_text text = {0};
-    if (!worker_receive(w->channel, &message, sizeof message, &text)) {
-        recover(all, w);
-    } else if (message.kind == WORKER_FOUND) {
-        w->crashes += message.verdict.result == VERDICT_CRASH;
-        record_failure(all, &message, text.at);
-    } else if (message.kind == WORKER_IMPROVED && e) {
+    scheduler *all = self;
+    job *j = &all->jobs[w->index];
+    campaign_example *e = example_of(all, j);
+    const worker_message *message = reply->head;
+    const char *text = reply->texts[0].at;
+    if (message->kind == WORKER_FOUND) {
+        j->crashes += message->verdict.result == VERDICT_CRASH;
+        record_failure(all, message, text);
+    } else if (message->kind == WORKER_IMPROVED && e) {
         sim_text_clear(&e->text);
-        sim_text_put(&e->text, text.at);
+        sim_text_put(&e->text, text);
         sim_text_clear(&e->message);
-        sim_text_put(&e->message, message.verdict.message);
-        e->cost = message.cost;
-    } else if (message.kind == WORKER_DONE) {
+        sim_text_put(&e->message, message->verdict.message);
+        e->cost = message->cost;
+    } else if (message->kind == WORKER_DONE) {
         if (e) {
-            e->shrunk = true;
-            cmd_worsen(&all->code, campaign_write_finding(c, &c->findings[w->finding]));
+            e->at_limit = message->at_limit;
+            e->shrunk = !e->at_limit;
+            save(all, &all->campaign->findings[j->finding]);
         }
-        all->time_in[w->state] += cmd_wall_us() - w->since;
-        w->state = IDLE;
-        if (w->crashes >= CRASHES_MAX)
-            stop_worker(all, w);
+        *(j->task == WORKER_SHRINK ? &all->shrinking_us : &all->searching_us) +=
+            cmd_wall_us() - j->since;
+        if (j->crashes >= CRASHES_MAX)
+            pool_stop(w);
     }
-    sim_text_free(&text);
 }
 
 /* ---- scheduling -------------------------------------------------------------------------- */
 
-static bool has_seeds(const crew *all)
+static bool has_seeds(const scheduler *all)
 {
     uint64_t seed;
     return worker_seed_at(all->campaign, all->board->taken, &seed);
 }
 
-static bool may_search(const crew *all)
+static bool may_search(const scheduler *all)
 {
     const campaign *c = all->campaign;
     return has_seeds(all) && (!c->duration || c->elapsed < c->duration);
@@ -200,90 +182,93 @@ static campaign_example *next_example(const campaign *c, size_t *finding)
 }
 
 /* While there are seeds to run, shrinking gets at most half of the time. */
-static void assign(crew *all, worker *w)
+static void assign(scheduler *all, pool_worker *w)
 {
     const campaign *c = all->campaign;
-    const bool searches = may_search(all);
-    const bool shrinks =
-        searches ? all->time_in[SHRINKING] <= all->time_in[SEARCHING] : may_shrink(c);
+    job *j = &all->jobs[w->index];
+    const bool searches = may_search(all), repeats = j->must_repeat;
+    const bool shrinks = searches ? all->shrinking_us <= all->searching_us : may_shrink(c);
+    const uint32_t crashes = w->running ? j->crashes : 0;
     size_t finding = 0;
-    campaign_example *e = shrinks ? next_example(c, &finding) : NULL;
-    if ((!e && !searches) || (!w->pid && !start_worker(all, w)))
+    campaign_example *e = shrinks && !repeats ? next_example(c, &finding) : NULL;
+    if ((!e && !searches && !repeats) ||
+        !pool_start(w, sim_engine_used() != &sim_engine_native))
         return;
-    w->state = e ? SHRINKING : SEARCHING;
-    w->since = cmd_wall_us();
-    w->runs_before = all->board->slots[w - all->workers].totals.runs;
-    if (e) {
+    *j = (job){.task = repeats ? WORKER_REPEAT
+                       : e     ? WORKER_SHRINK
+                               : WORKER_SEARCH,
+               .finding = finding,
+               .seed = e ? e->seed : 0,
+               .runs_before = all->board->slots[w->index].totals.runs,
+               .since = cmd_wall_us(),
+               .crashes = crashes};
+    if (e)
         e->taken = true;
-        w->finding = finding;
-        w->seed = e->seed;
-    }
-    const worker_message task = {.kind = e ? WORKER_SHRINK : WORKER_SEARCH,
-                                 .isolate = e && e->isolate};
-    /* receive() notices a failure. */
-    worker_send(w->channel, &task, sizeof task, e ? e->text.at : "");
+    worker_message task = {.kind = j->task, .slot = w->index, .isolate = e && e->isolate};
+    pool_assign(w,
+                &(pool_message){.head = &task,
+                                .head_bytes = sizeof task,
+                                .texts = {pool_text(e ? e->text.at : "")}},
+                0);
 }
 
-/* Returns false when no work is left.  A search task is always awaited, even after the time has
- * run out, because a hang shows only at the engine's timeout. */
-static bool take_turn(crew *all, struct pollfd *channels)
+/* A search task is always awaited, even after the time has run out, because a hang shows only
+ * at the engine's timeout. */
+static void schedule(void *self, pool_worker *w)
 {
-    const campaign *c = all->campaign;
-    bool busy = false;
-    for (size_t i = 0; i < c->jobs && !all->code; i++) {
-        worker *w = &all->workers[i];
-        if (w->state == SHRINKING && !may_shrink(c))
-            stop_worker(all, w);
-        if (w->state == IDLE)
-            assign(all, w);
-        channels[i] =
-            (struct pollfd){.fd = w->state == IDLE ? -1 : w->channel, .events = POLLIN};
-        busy |= w->state != IDLE;
-    }
-    if (busy && !all->code && poll(channels, (nfds_t)c->jobs, TICK_MS) > 0)
-        for (size_t i = 0; i < c->jobs && !cmd_interrupted; i++)
-            if (channels[i].revents)
-                receive(all, &all->workers[i]);
-    return busy;
-}
-
-static void add_up(const crew *all)
-{
+    scheduler *all = self;
     campaign *c = all->campaign;
-    c->totals = (campaign_totals){0};
-    for (size_t i = 0; i < c->jobs; i++)
-        campaign_add_totals(&c->totals, &all->board->slots[i].totals);
+    c->elapsed = cmd_wall_us() - all->began;
+    if (!all->code && c->elapsed - all->recorded >= RECORD_EVERY_US)
+        save(all, NULL);
+    if (all->code || (w->busy && all->jobs[w->index].task == WORKER_SHRINK && !may_shrink(c)))
+        pool_stop(w);
+    if (!all->code && !w->busy)
+        assign(all, w);
+}
+
+static void work(void *self, pool_message *task)
+{
+    const scheduler *all = self;
+    worker_carry_out(all->campaign, all->board, task->head, task->texts[0].at);
+}
+
+static void describe(void *self, sim_text *line)
+{
+    add_up(self);
+    campaign_describe_progress(((scheduler *)self)->campaign, !may_search(self), line);
+}
+
+static bool all_examples_are_done(const campaign *c)
+{
+    for (const campaign_finding *f = c->findings; f && f < c->findings + c->findings_n; f++)
+        for (uint32_t i = 0; i < f->examples_n; i++)
+            if (!f->examples[i].shrunk && !f->examples[i].at_limit)
+                return false;
+    return true;
 }
 
 int campaign_run(campaign *c)
 {
     const size_t jobs = (size_t)c->jobs;
     const size_t board_bytes = sizeof(worker_board) + jobs * sizeof(worker_slot);
-    crew all = {.campaign = c, .board = os_shared_memory(board_bytes)};
+    scheduler all = {
+        .campaign = c, .board = os_shared_memory(board_bytes), .began = cmd_wall_us()};
     if (!all.board)
         return cmd_system_failed("out of memory");
-    all.workers = sim_alloc(jobs * sizeof *all.workers);
-    struct pollfd *channels = sim_alloc(jobs * sizeof *channels);
-    const bool live = isatty(STDOUT_FILENO) && !terminal_is_dumb() && !c->json;
-    const uint64_t began = cmd_wall_us();
+    all.jobs = sim_alloc(jobs * sizeof *all.jobs);
     cmd_catch_interrupt();
-    for (sim_us shown = 0; !all.code && !cmd_interrupted && take_turn(&all, channels);) {
-        c->elapsed = cmd_wall_us() - began;
-        if (live && (c->elapsed - shown) / SEARCH_MS >= TICK_MS) {
-            shown = c->elapsed;
-            add_up(&all);
-            campaign_show_progress(c, !may_search(&all));
-        }
-    }
-    for (size_t i = 0; i < jobs; i++)
-        stop_worker(&all, &all.workers[i]);
-    if (live)
-        terminal_clear_line();
+    if (!pool_run(&(pool_client){.jobs = jobs,
+                                 .self = &all,
+                                 .schedule = schedule,
+                                 .work = work,
+                                 .receive = receive,
+                                 .lose = lose,
+                                 .describe = c->json ? NULL : describe}))
+        all.code = pool_report_refusal();
     add_up(&all);
-    size_t unused;
-    c->complete = !all.abandoned && !has_seeds(&all) && !next_example(c, &unused);
+    c->complete = !cmd_interrupted && !has_seeds(&all) && all_examples_are_done(c);
     munmap(all.board, board_bytes);
-    free(all.workers);
-    free(channels);
+    free(all.jobs);
     return all.code;
 }

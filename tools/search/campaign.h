@@ -17,9 +17,10 @@ enum { CAMPAIGN_EXAMPLES_MAX = 8, CAMPAIGN_SHARDS_MAX = 100000 };
 typedef struct campaign_example {
     uint64_t seed, cost;
     sim_text text, message;
-    bool taken;   /* a worker has begun to shrink it */
-    bool shrunk;  /* and has finished */
-    bool isolate; /* it can kill its process, so each trial needs a new one */
+    bool taken;    /* a worker has begun to shrink it */
+    bool shrunk;   /* and has finished */
+    bool at_limit; /* or has given up, because its effort is spent */
+    bool isolate;  /* it can kill its process, so each trial needs a new one */
 } campaign_example;
 
 typedef struct campaign_finding {
@@ -44,6 +45,7 @@ typedef struct campaign {
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
+    bool sharded; /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
     uint32_t situations; /* that the engine supports */
@@ -53,8 +55,9 @@ typedef struct campaign {
     size_t findings_n, findings_capacity;
     campaign_totals totals;
     sim_us elapsed;
-    bool complete; /* all seeds were run, and all examples shrunk */
-    bool *merged;  /* after --merge: whether each shard, from 0, was there and complete */
+    bool complete;          /* all seeds were run, and all examples shrunk */
+    struct json_t *earlier; /* the findings in the record of an earlier attempt, or NULL */
+    bool *merged; /* after --merge: whether each shard, from 0, was there and complete */
 } campaign;
 
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */
@@ -96,15 +99,18 @@ int campaign_run(campaign *c);
 
 /* ---- shard_record.c ---------------------------------------------------------------------- */
 
-/* Writes shard-I-of-N.json, which has all that a merge needs. */
+/* Writes the shard's first record.  It keeps the findings of an earlier attempt, which stay in
+ * the record until this attempt has found them again or is complete. */
+int campaign_begin_record(campaign *c);
+/* Writes shard-I-of-N.json, which has all that a merge needs, if the campaign is a shard. */
 int campaign_write_record(const campaign *c);
 /* Adds up the records below these folders. */
 int campaign_merge(campaign *c, char **folders, int n);
 
 /* ---- campaign_report.c ------------------------------------------------------------------- */
 
-/* Rewrites the status line of a terminal. */
-void campaign_show_progress(const campaign *c, bool shrinking);
+/* Appends the progress line. */
+void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
  * CMD_FAILED if there is a new finding. */
 int campaign_report(campaign *c, const char *junit);

@@ -1,9 +1,8 @@
 /* campaign_report.c - presents a campaign as text, JSON Lines and JUnit XML. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/situations.h"
-#include "sim/base/memory.h"
-#include "tools/io/terminal.h"
-#include "tools/run/jobs.h"
+#include "tools/io/files.h"
+#include "tools/io/junit.h"
 #include "tools/search/campaign.h"
 
 #include <inttypes.h>
@@ -36,23 +35,16 @@ static void add_counts(const campaign *c, sim_text *out)
         sim_text_format(out, ", %zu known", known);
 }
 
-void campaign_show_progress(const campaign *c, bool shrinking)
+void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line)
 {
-    sim_text line = {0};
-    int rows, columns;
-    sim_text_put(&line, shrinking ? "shrinking  " : "searching  ");
+    sim_text_put(line, shrinking ? "shrinking  " : "searching  ");
     if (c->searches)
-        add_counts(c, &line);
+        add_counts(c, line);
     else
-        sim_text_format(&line, "%" PRIu32 " commands left",
+        sim_text_format(line, "%" PRIu32 " commands left",
                         search_count_commands(c->findings->examples->text.at));
     if (count_findings(c, false))
-        sim_text_format(&line, " (%s)", c->findings[c->findings_n - 1].title.at);
-    terminal_size(&rows, &columns);
-    terminal_clear_line();
-    printf("%.*s", (int)terminal_fitting(line.at, line.len, columns - 1), line.at);
-    fflush(stdout);
-    sim_text_free(&line);
+        sim_text_format(line, " (%s)", c->findings[c->findings_n - 1].title.at);
 }
 
 static void print_finding(const campaign *c, const campaign_finding *f)
@@ -153,44 +145,51 @@ static void print_json(const campaign *c, size_t seen)
                          missing));
 }
 
-typedef struct test_case {
-    load_name name;
-    run_result result;
-} test_case;
+static void add_finding_case(const campaign *c, const campaign_finding *f, junit_suite *suite)
+{
+    const campaign_example *e = campaign_best_example(f);
+    const char *slash = strrchr(f->path.at, '/');
+    sim_text message = {0}, details = {0};
+    sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
+                    f->title.at, e->message.at);
+    sim_text_format(&details, "%s\n", e->text.at);
+    campaign_reproducer(c, f, &details);
+    junit_add(suite, &(junit_case){.group = "fuzz",
+                                   .name = slash ? slash + 1 : f->path.at,
+                                   .outcome = f->known ? JUNIT_SKIPPED : JUNIT_FAILURE,
+                                   .type = "failed",
+                                   .message = message.at,
+                                   .details = details.at});
+    sim_text_free(&message);
+    sim_text_free(&details);
+}
 
-/* One test case for each finding, and one for the search itself. */
+/* One test case for each finding, one for the search itself, and one for each missing shard. */
 static int write_junit(const campaign *c, size_t seen, const char *path)
 {
-    test_case *cases = sim_alloc((seen + 1) * sizeof *cases);
-    run_row *rows = sim_alloc((seen + 1) * sizeof *rows);
-    for (size_t i = 0; i < seen; i++) {
-        const campaign_finding *f = &c->findings[i];
-        const campaign_example *e = campaign_best_example(f);
-        const char *slash = strrchr(f->path.at, '/');
-        run_result *result = &cases[i].result;
-        sim_text_format(&cases[i].name.short_name, "fuzz/%s", slash ? slash + 1 : f->path.at);
-        result->verdict = f->known ? RUN_NOT_APPLICABLE : RUN_FAILED;
-        sim_text_format(&result->why, "%s%s: %s", f->known ? "known finding: " : "",
-                        f->title.at, e->message.at);
-        sim_text_format(&result->report, "%s\n", e->text.at);
-        campaign_reproducer(c, f, &result->report);
+    junit_suite suite = {.name = "wavetank", .timed = true};
+    for (size_t i = 0; i < seen; i++)
+        add_finding_case(c, &c->findings[i], &suite);
+    junit_add(&suite, &(junit_case){.group = "fuzz",
+                                    .name = "search",
+                                    .outcome = cmd_interrupted ? JUNIT_SKIPPED : JUNIT_PASSED,
+                                    .message = "interrupted",
+                                    .us = c->elapsed});
+    for (uint64_t i = 0; c->merged && i < c->shards; i++) {
+        char missing[64];
+        snprintf(missing, sizeof missing, "missing shard %" PRIu64 "/%" PRIu64, i + 1,
+                 c->shards);
+        if (!c->merged[i])
+            junit_add(&suite, &(junit_case){.group = "fuzz",
+                                            .name = missing + strlen("missing "),
+                                            .outcome = JUNIT_SKIPPED,
+                                            .message = missing});
     }
-    sim_text_put(&cases[seen].name.short_name, "fuzz/search");
-    cases[seen].result.verdict = cmd_interrupted ? RUN_STOPPED : RUN_PASSED;
-    cases[seen].result.us = c->elapsed;
-    for (size_t i = 0; i <= seen; i++)
-        rows[i] = (run_row){&cases[i].name, &cases[i].result};
     sim_text xml = {0};
     files_error error;
-    results_junit(rows, seen + 1, true, &xml);
+    junit_document(&suite, 1, false, &xml);
     const bool written = files_write(path, xml.at, xml.len, &error);
-    for (size_t i = 0; i <= seen; i++) {
-        load_name_free(&cases[i].name);
-        run_result_free(&cases[i].result);
-    }
     sim_text_free(&xml);
-    free(cases);
-    free(rows);
     return written ? CMD_OK : cmd_system_failed(error.text);
 }
 

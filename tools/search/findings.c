@@ -7,6 +7,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,7 +90,12 @@ int campaign_write_finding(const campaign *c, const campaign_finding *f)
     cmd_clean(e->message.at, e->message.len, false, &comment);
     if (c->searches)
         sim_text_format(&comment, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->seed);
-    if (!e->shrunk)
+    if (e->at_limit)
+        sim_text_put(&comment,
+                     c->searches
+                         ? "\nShrinking reached its limit; wavetank shrink has a higher one."
+                         : "\nShrinking reached its limit.");
+    else if (!e->shrunk)
         sim_text_put(&comment, "\nShrinking was cut short; wavetank shrink continues it.");
     sim_text_lines(&file, comment.at, "# ");
     sim_text_format(&file, "scenario \"%s\"\n%s", f->title.at, e->text.at);
@@ -126,5 +132,6 @@ void campaign_free(campaign *c)
     free(c->space.starts);
     free(c->findings);
     free(c->merged);
+    json_decref(c->earlier);
     sim_text_free(&c->subject);
 }

@@ -40,21 +40,46 @@ static json_t *pack_finding(const campaign_finding *f)
     for (const campaign_example *e = f->examples; e < f->examples + f->examples_n; e++) {
         char seed[24];
         snprintf(seed, sizeof seed, "%" PRIu64, e->seed);
-        json_array_append_new(
-            examples, json_pack(EXAMPLE, "seed", seed, "cost", (json_int_t)e->cost, "shrunk",
-                                e->shrunk, "message", e->message.at, "text", e->text.at));
+        json_t *example =
+            json_pack(EXAMPLE, "seed", seed, "cost", (json_int_t)e->cost, "shrunk", e->shrunk,
+                      "message", e->message.at, "text", e->text.at);
+        if (e->at_limit)
+            json_object_set_new(example, "at_limit", json_true());
+        json_array_append_new(examples, example);
     }
     return json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
                      f->known ? f->path.at : "", "runs", (json_int_t)f->runs, "examples_max",
                      (int)f->examples_max, "examples", examples);
 }
 
+static void record_path(const campaign *c, sim_text *out)
+{
+    sim_text_format(out, "%s/shard-%" PRIu64 "-of-%" PRIu64 ".json", c->folder, c->shard,
+                    c->shards);
+}
+
+static bool was_found(const campaign *c, const char *cause)
+{
+    for (size_t i = 0; i < c->findings_n; i++)
+        if (c->findings[i].runs && strcmp(c->findings[i].cause.at, cause) == 0)
+            return true;
+    return false;
+}
+
 int campaign_write_record(const campaign *c)
 {
+    if (!c->sharded)
+        return CMD_OK;
     json_t *findings = json_array();
     for (size_t i = 0; i < c->findings_n; i++)
         if (c->findings[i].runs)
             json_array_append_new(findings, pack_finding(&c->findings[i]));
+    for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
+        json_t *finding = json_array_get(c->earlier, i);
+        const char *cause = json_string_value(json_object_get(finding, "cause"));
+        if (cause && !was_found(c, cause))
+            json_array_append(findings, finding);
+    }
     sim_text search = {0}, path = {0};
     describe_search(c, &search);
     const campaign_totals *t = &c->totals;
@@ -65,8 +90,7 @@ int campaign_write_record(const campaign *c)
         (json_int_t)t->cut_short, "microseconds", (json_int_t)c->elapsed, "situations",
         (int)c->situations, "reached", (int)t->reached, "findings", findings);
     char *text = json_dumps(record, JSON_INDENT(1));
-    sim_text_format(&path, "%s/shard-%" PRIu64 "-of-%" PRIu64 ".json", c->folder, c->shard,
-                    c->shards);
+    record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
     const bool written = text && files_write(path.at, text, strlen(text), &error);
     free(text);
@@ -74,6 +98,26 @@ int campaign_write_record(const campaign *c)
     sim_text_free(&search);
     sim_text_free(&path);
     return written ? CMD_OK : cmd_system_failed(error.text);
+}
+
+/* The older record is replaced at once, so that it cannot pass for this attempt's. */
+int campaign_begin_record(campaign *c)
+{
+    sim_text search = {0}, path = {0}, bytes = {0};
+    files_error unreadable;
+    describe_search(c, &search);
+    record_path(c, &path);
+    json_t *record = files_read(path.at, RECORD_BYTES_MAX, &bytes, &unreadable)
+                         ? json_loadb(bytes.at, bytes.len, 0, NULL)
+                         : NULL;
+    const char *described = json_string_value(json_object_get(record, "search"));
+    if (described && strcmp(described, search.at) == 0)
+        c->earlier = json_incref(json_object_get(record, "findings"));
+    json_decref(record);
+    sim_text_free(&search);
+    sim_text_free(&path);
+    sim_text_free(&bytes);
+    return campaign_write_record(c);
 }
 
 /* ---- merging ----------------------------------------------------------------------------- */
@@ -92,6 +136,7 @@ static bool merge_example(campaign_finding *f, json_t *example)
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
+        e->at_limit = json_is_true(json_object_get(example, "at_limit"));
     }
     return true;
 }
@@ -154,7 +199,8 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         return CMD_OK;
     c->merged[shard - 1] = complete;
     if (!complete)
-        cmd_message("fuzz: the shard of %s did not finish; its findings are included", path);
+        cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
+                    json_array_size(findings), sim_plural(json_array_size(findings)));
     c->elapsed += (sim_us)elapsed;
     campaign_add_totals(&c->totals,
                         &(campaign_totals){(uint64_t)runs, (uint64_t)commands, (uint64_t)events,

@@ -25,11 +25,16 @@ jobs:
           submodules: true
       - run: sh -ec "$BUILD"
       # Each night gets a million new seeds.  Findings (exit code 1) fail the merge, not the shard.
+      # A cancellation signals only the shell, which passes it on.  The step's time limit is below
+      # the job's, so that the upload always runs.
       - name: Search
-        run: >
-          build/wavetank fuzz --found shard
-          --seeds ${{ github.run_number }}000000..${{ github.run_number }}999999
-          --shard ${{ matrix.shard }}/${{ strategy.job-total }} || test $? = 1
+        timeout-minutes: 330
+        run: |
+          build/wavetank fuzz --found shard \
+            --seeds ${{ github.run_number }}000000..${{ github.run_number }}999999 \
+            --shard ${{ matrix.shard }}/${{ strategy.job-total }} &
+          trap 'kill $!; wait $!; exit 130' INT TERM
+          wait $! || test $? = 1
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -53,8 +58,9 @@ jobs:
       - name: Merge
         run: build/wavetank fuzz --merge shards --found found
       - uses: actions/upload-artifact@v4
-        if: failure()
+        if: always()
         with:
           name: found
           path: found
+          if-no-files-found: ignore
           overwrite: true

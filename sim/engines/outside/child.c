@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/engines/outside/guard.h"
+#include "sim/engines/outside/output.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
 
@@ -24,8 +25,7 @@ enum {
     EXCHANGES = 4,     /* that are remembered */
     SHOWN_BYTES = 600, /* of each line */
     LINE_BYTES_MAX = 64 << 20,
-    ERROR_BYTES = 4096,        /* of the end of its standard error that are shown */
-    ERROR_BYTES_MAX = 1 << 22, /* that are kept */
+    ERROR_BYTES = 4096, /* of the end of its standard error that are shown */
     READ_BYTES = 1 << 16,
 };
 
@@ -34,11 +34,10 @@ typedef struct exchange {
 } exchange;
 
 struct outside_child {
-    pid_t pid, guard;
+    os_child process;
     int to, from;
-    int errors; /* a file in memory: so nobody has to empty a pipe */
-    int life;   /* closed when this process ends, whatever ended it */
-    char *in;   /* what came and was not taken yet: an answer, as a rule */
+    outside_output errors;
+    char *in; /* what came and was not taken yet: an answer, as a rule */
     size_t in_n, in_capacity, taken;
     exchange last[EXCHANGES];
     unsigned asked;   /* how many exchanges there were */
@@ -50,6 +49,7 @@ struct outside_child {
 /* ---- settings ---------------------------------------------------------------------------- */
 
 static int timeout_s = OUTSIDE_TIMEOUT_S, log_file = -1;
+static sim_text unanswered; /* the last line at which a program has hung */
 
 bool outside_set(const char *log, int seconds, sim_error *error)
 {
@@ -71,6 +71,8 @@ static void become(char *const *argv, int in, int out, int errors)
         dup2(files[i], i);
     os_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
+    signal(SIGINT, SIG_DFL);
+    signal(SIGTERM, SIG_DFL);
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
@@ -80,48 +82,22 @@ static void become(char *const *argv, int in, int out, int errors)
     _exit(127);
 }
 
-/* It belongs to the group itself, so that the group's number is not given to another. */
-static void guard(pid_t group, int life)
-{
-    if (setpgid(0, group) != 0 && getpgrp() != group)
-        _exit(0);
-    dup2(life, STDIN_FILENO);
-    os_close_from(STDIN_FILENO + 1);
-    char none;
-    while (read(STDIN_FILENO, &none, 1) < 0 && errno == EINTR)
-        ;
-    kill(-group, SIGKILL);
-    _exit(0);
-}
-
 outside_child *outside_child_start(char *const *argv)
 {
     outside_child *c = sim_alloc(sizeof *c);
-    *c = (outside_child){.to = -1, .from = -1, .errors = -1, .life = -1};
-    int in[2] = {-1, -1}, out[2] = {-1, -1}, life[2] = {-1, -1};
-    c->errors = os_scratch_file();
-    if (c->errors < 0 || fcntl(c->errors, F_SETFL, O_APPEND) != 0 || !os_pipe(in) ||
-        !os_pipe(out) || !os_pipe(life)) {
+    int in[2] = {-1, -1}, out[2] = {-1, -1};
+    const int errors = outside_output_open(&c->errors);
+    const pid_t pid =
+        errors >= 0 && os_pipe(in) && os_pipe(out) ? os_child_start(&c->process, true) : -1;
+    if (pid == 0)
+        become(argv, in[0], out[1], errors);
+    if (pid < 0)
         outside_child_blame(c, "cannot be started: %s", strerror(errno));
-    } else if ((c->pid = fork()) == 0) {
-        setpgid(0, 0);
-        become(argv, in[0], out[1], c->errors);
-    } else if (c->pid < 0) {
-        outside_child_blame(c, "cannot be started: %s", strerror(errno));
-    } else {
-        setpgid(c->pid, c->pid); /* both do it: nobody knows who comes first */
-        c->guard = fork();
-        if (c->guard == 0)
-            guard(c->pid, life[0]);
-        if (c->guard > 0)
-            setpgid(c->guard, c->pid);
-    }
     close(in[0]);
     close(out[1]);
-    close(life[0]);
+    close(errors);
     c->to = in[1];
     c->from = out[0];
-    c->life = life[1];
     fcntl(c->to, F_SETFL, O_NONBLOCK);
     fcntl(c->from, F_SETFL, O_NONBLOCK);
     return c;
@@ -129,33 +105,37 @@ outside_child *outside_child_start(char *const *argv)
 
 /* ---- ending ------------------------------------------------------------------------------ */
 
-static void wait_for(pid_t pid, int *status)
+/* Real time: a program that hangs does so in ours.  No event depends on it. */
+static int64_t now_ms(void)
 {
-    while (pid > 0 && waitpid(pid, status, 0) < 0 && errno == EINTR)
-        ;
+    struct timespec t;
+    clock_gettime(CLOCK_MONOTONIC, &t);
+    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
-static void close_all(outside_child *c)
+/* Like poll() on one file.  Meanwhile it reads the standard error, whose pipe would fill. */
+static int poll_until(outside_child *c, int file, short events, int64_t now, int64_t until_ms)
 {
-    const int files[] = {c->to, c->from, c->errors, c->life};
-    for (size_t i = 0; i < sizeof files / sizeof *files; i++)
-        if (files[i] >= 0)
-            close(files[i]);
+    for (; now < until_ms; now = now_ms()) {
+        struct pollfd files[] = {{.fd = file, .events = events},
+                                 {.fd = c->errors.pipe, .events = POLLIN}};
+        const int ready = poll(files, 2, (int)(until_ms - now));
+        if (ready < 0 || files[0].revents)
+            return ready;
+        outside_output_read(&c->errors);
+    }
+    return 0;
 }
 
 void outside_child_end(outside_child *c)
 {
-    if (c->pid > 0) {
-        close(c->to);
-        c->to = -1;
-        struct pollfd out = {.fd = c->from}; /* closed when it has ended */
-        if (!c->trouble.len)
-            poll(&out, 1, END_MS);
-        kill(-c->pid, SIGKILL);
-        wait_for(c->pid, NULL);
-        wait_for(c->guard, NULL);
-    }
-    close_all(c);
+    const int64_t now = now_ms();
+    close(c->to);
+    if (!c->trouble.len) /* its output is closed when it has ended */
+        poll_until(c, c->from, 0, now, now + END_MS);
+    os_child_end(&c->process);
+    close(c->from);
+    outside_output_close(&c->errors);
     for (int i = 0; i < EXCHANGES; i++) {
         sim_text_free(&c->last[i].asked);
         sim_text_free(&c->last[i].answered);
@@ -207,14 +187,12 @@ static char *find_panic(char *text)
     return found;
 }
 
-void outside_child_errors(const outside_child *c, size_t most, sim_text *out)
+void outside_child_errors(outside_child *c, size_t most, sim_text *out)
 {
-    enum { RAW_BYTES = 1 << 20 }; /* the headers can be many times longer than the text */
-    char *text = sim_alloc(RAW_BYTES + 1);
-    const off_t end = lseek(c->errors, 0, SEEK_END);
-    const ssize_t got =
-        pread(c->errors, text, RAW_BYTES, end > RAW_BYTES ? end - RAW_BYTES : 0);
-    const size_t n = keep_text(text, got > 0 ? (size_t)got : 0);
+    outside_output_read(&c->errors);
+    const sim_text *kept = &c->errors.kept;
+    char *text = sim_alloc(kept->len + 1);
+    const size_t n = kept->len ? keep_text(memcpy(text, kept->at, kept->len), kept->len) : 0;
     text[n] = '\0';
     char *tail = text + (n > most ? n - most : 0);
     char *newline = tail > text ? strchr(tail, '\n') : NULL; /* whole lines, if there are any */
@@ -227,7 +205,7 @@ void outside_child_errors(const outside_child *c, size_t most, sim_text *out)
     free(text);
 }
 
-static void add_errors(const outside_child *c, sim_text *out)
+static void add_errors(outside_child *c, sim_text *out)
 {
     sim_text errors = {0};
     outside_child_errors(c, ERROR_BYTES, &errors);
@@ -272,20 +250,16 @@ const char *outside_child_trouble(outside_child *c)
 /* It has closed its output, as a rule because it has ended. */
 static void blame_end(outside_child *c)
 {
-    int status = 0;
-    pid_t ended = 0;
-    for (int ms = 0; ms < END_MS && ended == 0; ms += 10) {
-        ended = waitpid(c->pid, &status, WNOHANG);
-        if (ended == 0)
-            poll(NULL, 0, 10);
+    const int64_t until_ms = now_ms() + END_MS;
+    while (!os_child_has_ended(&c->process)) {
+        const int64_t now = now_ms();
+        if (now >= until_ms) {
+            outside_child_blame(c, "closed its standard output and goes on running");
+            return;
+        }
+        poll_until(c, -1, 0, now, now + 10);
     }
-    if (ended == 0) {
-        outside_child_blame(c, "closed its standard output and goes on running");
-        return;
-    }
-    kill(-c->pid, SIGKILL);
-    wait_for(c->guard, NULL);
-    c->pid = 0;
+    const int status = os_child_end(&c->process);
     if (WIFSIGNALED(status))
         outside_child_blame(c, "died of signal %d (%s)", WTERMSIG(status),
                             strsignal(WTERMSIG(status)));
@@ -295,25 +269,22 @@ static void blame_end(outside_child *c)
 
 /* ---- asking ------------------------------------------------------------------------------ */
 
-/* Real time: a program that hangs does so in ours.  No event depends on it. */
-static int64_t now_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 /* The limit is for the whole of an exchange, which begins with the first wait. */
 static bool wait_on(outside_child *c, int file, short events)
 {
-    struct pollfd p = {.fd = file, .events = events};
     /* Its first answer comes when it has started, which takes what it takes. */
     const int s = c->asked > 1 || timeout_s > OUTSIDE_TIMEOUT_S ? timeout_s : OUTSIDE_TIMEOUT_S;
     const int64_t now = now_ms();
+    /* A run that hung is repeated for its report, which need not wait as long again. */
+    const char *asked = c->last[(c->asked - 1) % EXCHANGES].asked.at;
+    const bool hung_before = c->asked > 1 && unanswered.len && !strcmp(asked, unanswered.at);
     if (!c->until_ms)
-        c->until_ms = now + INT64_C(1000) * s;
-    const int64_t left = c->until_ms - now;
-    const int n = left > 0 ? poll(&p, 1, (int)left) : 0;
+        c->until_ms = now + INT64_C(1000) * (hung_before ? OUTSIDE_REPEATED_HANG_S : s);
+    const int n = poll_until(c, file, events, now, c->until_ms);
+    if (n == 0) {
+        sim_text_clear(&unanswered);
+        sim_text_put(&unanswered, asked);
+    }
     if (n == 0)
         outside_child_blame(c, "has not answered for %d s%s", s,
                             c->in_n ? ": its line has no end" : "");
@@ -378,15 +349,6 @@ static void write_log(const char *before, const char *s, size_t len)
     sim_text_free(&line);
 }
 
-/* Its errors are read only when something is wrong; one that writes them all the time must not
- * fill the memory. */
-static void limit_errors(const outside_child *c)
-{
-    if (c->asked % 4096 == 0 && lseek(c->errors, 0, SEEK_END) > ERROR_BYTES_MAX &&
-        ftruncate(c->errors, 0) != 0)
-        errno = 0;
-}
-
 char *outside_child_ask(outside_child *c, const char *line, size_t len, size_t *answer_len)
 {
     if (c->trouble.len || !take_more(c) || !outside_child_is_silent(c))
@@ -397,7 +359,6 @@ char *outside_child_ask(outside_child *c, const char *line, size_t len, size_t *
     remember(&e->asked, line, len - 1);
     sim_text_clear(&e->answered);
     write_log("> ", line, len);
-    limit_errors(c);
     if (!say(c, line, len))
         return NULL;
     const char *newline = NULL;

@@ -42,6 +42,6 @@ bool outside_child_is_well(const outside_child *c);
 const char *outside_child_trouble(outside_child *c);
 
 /* The last lines of its standard error, at most so many bytes. */
-void outside_child_errors(const outside_child *c, size_t most, sim_text *out);
+void outside_child_errors(outside_child *c, size_t most, sim_text *out);
 
 #endif

@@ -6,6 +6,7 @@
 #include "sim/engines/outside/guard.h"
 #include "sim/base/hints.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/outside.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -44,23 +45,41 @@ typedef struct server {
 /* ---- signals -------------------------------------------------------------------------- */
 
 static jmp_buf way_out;
-static volatile sig_atomic_t is_inside;
 static pthread_t caller;
-static volatile uint64_t calls; /* while it stands still, one call goes on */
+static outside_watch own_watch = {.timeout_s = OUTSIDE_TIMEOUT_S}, *watch = &own_watch;
 static uint64_t calls_before;
-static int seconds, patience, allowed;
-static const server *called; /* the last one, and the function */
-static const char *function;
+static int seconds;
+static const server *called; /* the last one */
 
 void outside_guard_patience(int s)
 {
-    patience = allowed = s;
+    watch->timeout_s = s;
+    watch->hung_in = NULL;
+}
+
+void outside_guard_share(outside_watch *shared)
+{
+    *shared = (outside_watch){.timeout_s = watch->timeout_s, .hung_in = watch->hung_in};
+    watch = shared;
+}
+
+/* A run that hung is repeated for its report, which need not wait as long again. */
+int outside_watch_limit_s(const outside_watch *w)
+{
+    return w->function == w->hung_in ? OUTSIDE_REPEATED_HANG_S : w->timeout_s;
+}
+
+void outside_guard_loading(bool loading)
+{
+    watch->calls++;
+    watch->function = "dlopen";
+    watch->state = loading ? OUTSIDE_LOADING : OUTSIDE_IDLE;
 }
 
 static void leave(int number)
 {
-    if (is_inside && pthread_equal(pthread_self(), caller)) {
-        is_inside = 0;
+    if (watch->state == OUTSIDE_CALLING && pthread_equal(pthread_self(), caller)) {
+        watch->state = OUTSIDE_IDLE;
         longjmp(way_out, number);
     }
 }
@@ -78,7 +97,7 @@ static void on_fault(int number)
         say("wavetank died of what the engine '");
         say(called->real->name);
         say("' left in ");
-        say(function);
+        say(watch->function);
         say("() of ");
         say(called->name);
         say(", or of a bug of its own\n");
@@ -87,11 +106,15 @@ static void on_fault(int number)
     raise(number);
 }
 
-static void on_second(int number)
+static void on_alarm(int number)
 {
-    seconds = calls == calls_before ? seconds + 1 : 0;
-    calls_before = calls;
-    if (seconds >= patience)
+    if (watch == &own_watch) {
+        seconds = watch->calls == calls_before ? seconds + 1 : 0;
+        calls_before = watch->calls;
+        if (seconds >= outside_watch_limit_s(watch))
+            watch->overdue = watch->calls;
+    }
+    if (watch->overdue == watch->calls)
         leave(number);
 }
 
@@ -106,7 +129,8 @@ static void catch (int number, void (*handler)(int), int flags)
 static void set_clock(int every)
 {
     const struct itimerval time = {.it_interval.tv_sec = every, .it_value.tv_sec = every};
-    setitimer(ITIMER_REAL, &time, NULL);
+    if (watch == &own_watch)
+        setitimer(ITIMER_REAL, &time, NULL);
 }
 
 static void begin_to_watch(void)
@@ -114,7 +138,7 @@ static void begin_to_watch(void)
     static char stack[STACK_BYTES]; /* one that has overflown cannot take a handler */
     sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
     catch (SIGABRT, on_fault, SA_ONSTACK);
-    catch (SIGALRM, on_second, SA_ONSTACK | SA_RESTART);
+    catch (SIGALRM, on_alarm, SA_ONSTACK | SA_RESTART);
 #ifndef OUTSIDE_SANITIZED /* they say more about the others */
     catch (SIGSEGV, on_fault, SA_ONSTACK);
     catch (SIGBUS, on_fault, SA_ONSTACK);
@@ -145,11 +169,11 @@ SIM_COLD static void fell(server *s, int number)
 {
     s->fell = true;
     if (number == SIGALRM) {
-        patience = 1; /* the same run again will come to the same */
-        give_up(s, "did not return from %s() within %d s (node %s)", function, allowed,
-                s->name);
+        watch->hung_in = watch->function;
+        give_up(s, "did not return from %s() within %d s (node %s)", watch->function,
+                watch->timeout_s, s->name);
     } else {
-        give_up(s, "died in %s(): %s (node %s)", function, strsignal(number), s->name);
+        give_up(s, "died in %s(): %s (node %s)", watch->function, strsignal(number), s->name);
     }
 }
 
@@ -165,16 +189,16 @@ static void check_messages(server *s)
             give_up(s,
                     "sends what it has sent before, in %s() of %s: does that call "
                     "sim_outbox_begin()?",
-                    function, s->name);
+                    watch->function, s->name);
         else if (m->type >= s->real->type_count)
             give_up(s, "sends a message of type %u in %s() of %s, and its table has %u types",
-                    m->type, function, s->name, s->real->type_count);
+                    m->type, watch->function, s->name, s->real->type_count);
         else if (!m->to || m->to > s->nodes)
             give_up(s, "sends a %.40s to node %u in %s() of %s: there are 1 to %u",
-                    s->real->types[m->type].name, m->to, function, s->name, s->nodes);
+                    s->real->types[m->type].name, m->to, watch->function, s->name, s->nodes);
         else if (m->bytes < s->real->types[m->type].bytes)
             give_up(s, "sends a %.40s of %u bytes in %s() of %s, and its table says %zu",
-                    s->real->types[m->type].name, m->bytes, function, s->name,
+                    s->real->types[m->type].name, m->bytes, watch->function, s->name,
                     s->real->types[m->type].bytes);
     }
 }
@@ -207,12 +231,12 @@ static void forget_messages(const server *s)
             fell(s, fault);                                                                    \
             break;                                                                             \
         }                                                                                      \
-        calls++;                                                                               \
+        watch->calls++;                                                                        \
         called = s;                                                                            \
-        function = #name;                                                                      \
-        is_inside = 1;                                                                         \
+        watch->function = #name;                                                               \
+        watch->state = OUTSIDE_CALLING;                                                        \
         __VA_ARGS__;                                                                           \
-        is_inside = 0;                                                                         \
+        watch->state = OUTSIDE_IDLE;                                                           \
     } while (0)
 
 /* Passes on what it was given, and looks at once what came of it. */

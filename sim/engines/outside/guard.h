@@ -18,4 +18,22 @@ const sim_engine *outside_guard(const sim_engine *real);
 /* So many seconds a call may take. */
 void outside_guard_patience(int seconds);
 
+/* What a plug-in is doing.  Normally a timer in this process looks at it.  A parent process can
+ * do so instead, and can then also kill a plug-in that blocks signals. */
+typedef struct outside_watch {
+    volatile enum { OUTSIDE_IDLE, OUTSIDE_CALLING, OUTSIDE_LOADING } state;
+    volatile uint64_t calls;       /* while it stands still, one call goes on */
+    volatile uint64_t overdue;     /* SIGALRM ends the call that has this number */
+    const char *volatile function; /* a string literal */
+    const char *volatile hung_in;  /* the function that last did not return */
+    volatile int timeout_s;
+} outside_watch;
+
+/* Call this in a child, with memory that its parent shares.  The child then uses no timer. */
+void outside_guard_share(outside_watch *shared);
+/* Returns the seconds that the current call may take. */
+int outside_watch_limit_s(const outside_watch *watch);
+/* Shows the parent when a library is being loaded, which can hang as well. */
+void outside_guard_loading(bool loading);
+
 #endif

@@ -2,7 +2,7 @@
 # has none of that.
 outside_lib = static_library('outside', 'answer.c', 'child.c',
   'entries.c', 'greeting.c', 'guard.c',
-  'lines.c', 'messages.c',
+  'lines.c', 'messages.c', 'output.c',
   'plugin.c', 'process.c',
   c_args: '-DWAVETANK_VERSION="@0@"'.format(meson.project_version()), include_directories: root,
   dependencies: os_dep, link_with: sim_lib)

@@ -16,7 +16,7 @@ const sim_engine *outside_plugin(const char *path, sim_error *error);
 const sim_engine *outside_process(const char *command, sim_error *error);
 /* For all programs: log, a file that gets all that is said, or NULL; seconds that an answer may
  * take. False: the file cannot be written. */
-enum { OUTSIDE_TIMEOUT_S = 10 };
+enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1 };
 bool outside_set(const char *log, int seconds, sim_error *error);
 
 /* While on, a program that offers the call "reset" serves one run after another.  Turning it

@@ -103,7 +103,9 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
 {
     char here[4096]; /* else the system's folders are searched for it */
     snprintf(here, sizeof here, "%s%s", strchr(path, '/') ? "" : "./", path);
+    outside_guard_loading(true);
     void *library = os_load_library(here, OWN_SYMBOLS_FIRST);
+    outside_guard_loading(false);
     if (!library)
         return outside_fail(error, "a plug-in is built with: cc -shared -fPIC", "%s",
                             dlerror());

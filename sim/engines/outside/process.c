@@ -195,9 +195,10 @@ static struct {
 
 void outside_reuse(bool on)
 {
-    if (idle.child)
+    if (idle.child && !on) {
         outside_child_end(idle.child);
-    idle.child = NULL;
+        idle.child = NULL;
+    }
     idle.wanted = on;
 }
 

@@ -31,31 +31,55 @@ START_TEST(only_the_higher_descriptors_are_closed)
 }
 END_TEST
 
-/* Starts a child that reports on the pipe and then waits for a signal.  Does not return. */
-static void be_parent(int report)
+/* Starts a child that blocks all signals, reports on the pipe and waits.  In a group, the child
+ * starts another process that does so.  Does not return. */
+static void be_parent(int report, bool own_group)
 {
-    const pid_t parent = getpid();
-    signal(SIGTERM, SIG_DFL);
-    if (fork() == 0 && write(report, os_end_with_parent(parent) ? "y" : "n", 1) != 1)
+    os_child child;
+    sigset_t all;
+    sigfillset(&all);
+    int guarded[2];
+    if (!os_pipe(guarded))
         _exit(1);
+    const bool is_child = os_child_start(&child, own_group) == 0;
+    char byte;
+    close(guarded[1]); /* the child reads the end of this pipe once the guard exists */
+    if (is_child && read(guarded[0], &byte, 1) == 0 && (!own_group || fork() == 0)) {
+        sigprocmask(SIG_SETMASK, &all, NULL);
+        if (write(report, "y", 1) != 1)
+            _exit(1);
+    }
     for (;;)
         pause();
 }
 
-START_TEST(a_child_ends_when_its_parent_is_killed)
+START_TEST(children_end_when_their_parent_is_killed)
 {
     int ends[2];
     char byte = 0;
     ck_assert(os_pipe(ends));
     const pid_t parent = fork();
     if (parent == 0)
-        be_parent(ends[1]);
+        be_parent(ends[1], _i);
     ck_assert_int_gt(parent, 0);
     close(ends[1]);
     ck_assert(read(ends[0], &byte, 1) == 1 && byte == 'y');
     kill(parent, SIGKILL);
     waitpid(parent, NULL, 0);
-    ck_assert_int_eq(read(ends[0], &byte, 1), 0); /* the child held the last writing end */
+    ck_assert_int_eq(read(ends[0], &byte, 1), 0); /* the children held the last writing ends */
+}
+END_TEST
+
+START_TEST(a_child_that_has_ended_keeps_its_exit_code)
+{
+    os_child child;
+    if (os_child_start(&child, _i) == 0)
+        _exit(7);
+    while (!os_child_has_ended(&child))
+        ;
+    const int status = os_child_end(&child);
+    ck_assert(WIFEXITED(status) && WEXITSTATUS(status) == 7);
+    ck_assert_int_eq(waitpid(-1, NULL, WNOHANG), -1); /* the guard is gone, too */
 }
 END_TEST
 
@@ -74,7 +98,8 @@ int main(void)
     TCase *calls = tcase_create("calls");
     tcase_add_test(calls, a_scratch_file_has_no_name_and_keeps_its_bytes);
     tcase_add_test(calls, only_the_higher_descriptors_are_closed);
-    tcase_add_test(calls, a_child_ends_when_its_parent_is_killed);
+    tcase_add_loop_test(calls, children_end_when_their_parent_is_killed, 0, 2);
+    tcase_add_loop_test(calls, a_child_that_has_ended_keeps_its_exit_code, 0, 2);
     tcase_add_test(calls, the_program_finds_its_own_file);
     suite_add_tcase(suite, calls);
     return suite_main(suite);

@@ -1,0 +1,122 @@
+"""A shard that is killed loses no finding, and a merge says which shards are missing."""
+
+import json
+import os
+import random
+import re
+import shutil
+import signal
+import subprocess
+import textwrap
+import time
+from pathlib import Path
+from xml.etree import ElementTree
+
+from harness import PROGRAM, ROOT, check, main, needs_bugs, test
+
+BUGS = ("--bug", "term_not_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
+ENDLESS = ("--seeds", "1..1000000000")
+PIPES = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE, "text": True}
+
+
+def start(t, shard, folder):
+    needs_bugs(t)
+    command = [PROGRAM, "fuzz", *BUGS, *ENDLESS, "--shard", shard, "--found", folder]
+    return subprocess.Popen(command, cwd=t.folder, **PIPES)
+
+
+def printed(text):
+    return set(re.findall(r"; see \S*/(\S+\.scenario)\n", text))
+
+
+def names(t, folder):
+    return {path.name for path in Path(t.path(folder)).rglob("*.scenario")}
+
+
+def merge(t, *options):
+    """Returns the names of the merged findings, and the summary."""
+    shown = t.wavetank("fuzz", "--merge", "shards", "--json", "--found", "merged", *options)
+    *findings, summary = map(json.loads, shown.out.splitlines())
+    shown.expect(1 if findings else 0)
+    return {Path(finding["file"]).name for finding in findings}, summary
+
+
+@test
+def a_search_that_is_killed_at_random_moments_loses_no_finding(t):
+    draw = random.Random(1)
+    for _ in range(12):
+        seen = set()
+        # A shard is also killed more than once, in the same folder.
+        for shard in (1, 2, draw.randint(1, 2)):
+            with start(t, f"{shard}/2", f"shards/{shard}") as search:
+                said = "".join(search.stderr.readline() for _ in range(draw.randint(0, 3)))
+                if not seen and not said:
+                    said = search.stderr.readline()
+                time.sleep(draw.choice((0, 0.001, 0.01, 0.05)) * draw.random())
+                search.kill()
+                seen |= printed(said + search.stderr.read())
+        merged, summary = merge(t)
+        check(seen and seen | names(t, "shards") <= merged, (seen, names(t, "shards"), merged))
+        check(summary["missing_shards"] == [1, 2] and not summary["complete"], summary)
+        t.wavetank("run", "--no-trace", *BUGS, "merged").expect(1, out="0 passed")
+        for folder in ("shards", "merged"):
+            shutil.rmtree(t.path(folder))
+
+
+@test
+def only_the_same_search_inherits_the_findings_of_a_killed_one(t):
+    with start(t, "1/1", "shards") as search:
+        search.stderr.readline()
+        search.kill()
+    t.wavetank("fuzz", "--merge", "shards").expect(1, err="did not finish; it recorded")
+    t.wavetank("fuzz", "--seeds", "1..5", "--shard", "1/1", "--found", "shards").expect(0)
+    merged, summary = merge(t)
+    check(not merged and summary["complete"], summary)
+
+
+@test
+def a_missing_shard_is_a_skipped_test(t):
+    t.wavetank("fuzz", "--seeds", "1..9", "--shard", "2/3", "--found", "shards").expect(0)
+    merge(t, "--junit", "merge.xml")
+    suite = ElementTree.parse(t.path("merge.xml")).getroot()
+    skipped = [case.get("name") for case in suite if case.find("skipped") is not None]
+    check(skipped == ["shard 1/3", "shard 3/3"], skipped)
+    check((suite.get("tests"), suite.get("skipped")) == ("3", "2"), suite.attrib)
+
+
+def step(workflow, name):
+    """The shell text of a step, and the keys of the upload after it."""
+    script, upload = re.search(
+        rf"- name: {name}\n.*?run: \|?\n?(.*?)\n +- uses: actions/upload(.*?)with:",
+        workflow,
+        re.DOTALL,
+    ).groups()
+    check("if: always()" in upload, f"a cancellation skips the upload after {name}")
+    values = {"github.run_number": "1", "matrix.shard": "1", "strategy.job-total": "4"}
+    return re.sub(r"\$\{\{ (\S+) \}\}", lambda found: values[found[1]], textwrap.dedent(script))
+
+
+@test
+def the_ci_recipe_survives_a_cancellation(t):
+    needs_bugs(t)
+    workflow = Path(ROOT, "docs/examples/many_machines/fuzz_matrix.yml").read_text("utf-8")
+    script = step(workflow, "Search").replace(" fuzz ", f" fuzz {' '.join(BUGS)} ")
+    Path(t.path("build")).mkdir()
+    Path(t.path("build/wavetank")).symlink_to(PROGRAM)
+    # The runner signals the step's shell, and in the end kills all its processes.
+    for cancel, number in ((os.kill, signal.SIGTERM), (os.killpg, signal.SIGKILL)):
+        command = ["bash", "-e", "-c", script]
+        with subprocess.Popen(command, cwd=t.folder, start_new_session=True, **PIPES) as shell:
+            said = shell.stderr.readline() + shell.stderr.readline()
+            cancel(shell.pid, number)
+            seen = printed(said + shell.stderr.read())
+        check(shell.returncode in (130, -signal.SIGKILL), f"exit code {shell.returncode}")
+        shutil.move(t.path("shard"), t.path("shards/shard-1"))
+        command[-1] = step(workflow, "Merge")
+        merged = subprocess.run(command, cwd=t.folder, check=False, **PIPES)
+        check(merged.returncode == 1 and seen and seen <= names(t, "found"), (seen, merged))
+        for folder in ("shards", "found"):
+            shutil.rmtree(t.path(folder))
+
+
+main()

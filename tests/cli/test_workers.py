@@ -1,0 +1,196 @@
+"""The worker pool, through run, fuzz, shrink and conformance: hangs, signals and much output."""
+
+import fcntl
+import json
+import os
+import re
+import resource
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+from harness import PROGRAM, Skipped, check, main, test
+
+ELECTION = "cluster 3\ntimeout n1\n"
+BLOCK = "sigset_t all; sigfillset(&all); sigprocmask(SIG_SETMASK, &all, 0);"
+WAIT = "for (;;) pause();"
+# Each process that holds the lock is alive.  The pipe tells the test that the engine has it.
+HOLD = 'flock(open("lock", O_RDWR | O_CREAT, 0600), LOCK_SH); close(open("ready", O_WRONLY));'
+HEADERS = "assert.h fcntl.h signal.h stdio.h string.h sys/file.h unistd.h"
+PROGRAM_ENGINE = """
+import fcntl, json, os, signal, sys
+for line in sys.stdin:
+    call, out = json.loads(line)["call"], {"do": []}
+    if call == "hello":
+        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "can": []}
+    elif call == "start":
+        out = {"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}
+    elif call == "timer":
+        %s
+    print(json.dumps(out), flush=True)
+"""
+
+
+def plugin(t, statement, addition="", name="mine"):
+    """The C template, with a statement at the start of an election."""
+    if not shutil.which("cc") or not shutil.which("make"):
+        raise Skipped("cc and make are not both installed")
+    t.wavetank("new", "--engine", "c", name).expect(0)
+    text = t.read(f"{name}/raft.c")
+    head = re.search(r"void raft_elect\(.*\n\{", text)[0]
+    includes = "".join(f"#include <{header}>\n" for header in HEADERS.split())
+    text = text.replace(head, head + statement)
+    t.write(f"{name}/raft.c", f"#define _GNU_SOURCE\n{includes}{text}{addition}")
+    subprocess.run(["make", "-sC", t.path(name), "CFLAGS="], check=True, capture_output=True)
+    return f"{name}/{name}.so"
+
+
+def program(t, statement):
+    t.write("mock.py", PROGRAM_ENGINE % statement)
+    return f"{shlex.quote(sys.executable)} -S mock.py"
+
+
+def commands(t, engine, timeout):
+    """The arguments of all four subcommands."""
+    t.scenario("a.scenario", ELECTION)
+    limit = ("--engine-timeout", str(timeout))
+    return {
+        "run": ("run", "--engine", engine, *limit, "a.scenario"),
+        "fuzz": ("fuzz", "--engine", engine, *limit, "--seeds", "1..1"),
+        "shrink": ("shrink", "--engine", engine, *limit, "a.scenario"),
+        "conformance": ("conformance", engine, *limit, "--seeds=none", "--scenarios=a.scenario"),
+    }
+
+
+@test
+def a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
+    engine = plugin(t, f'fputs("last words\\n", stderr); {BLOCK} {WAIT}')
+    all_four = commands(t, engine, 1)
+    all_four["fuzz"] = (*all_four["fuzz"][:-2], "--for", "100ms", "-j1")
+    for name, arguments in all_four.items():
+        shown = t.wavetank(*arguments)
+        shown.expect(1, out=["engine hang", "did not return from timer() within 1 s"])
+        check(name != "run" or "The engine printed\nlast words" in shown.out, shown.story())
+    (finding,) = Path(t.path("found")).glob("engine_hang-*")
+    t.wavetank(*all_four["run"][:-1], str(finding)).expect(1, out="engine hang")
+
+
+@test
+def a_hang_costs_only_its_own_scenario(t):
+    engine = plugin(t, f"if (r->id == 1) {{ {BLOCK} {WAIT} }}")
+    t.scenario("b.scenario", "cluster 3\nelect n2\n")
+    t.wavetank(*commands(t, engine, 1)["run"], "b.scenario", "-j1").expect(
+        1, out=["passed       b", "1 passed, 1 failed"]
+    )
+
+
+@test
+def a_long_run_of_calls_within_the_timeout_is_no_hang(t):
+    engine = plugin(t, f"{BLOCK} usleep(100000);")
+    t.scenario("slow.scenario", "cluster 3\nrepeat 12\ntimeout n1\nend\n")
+    t.wavetank("run", "--engine", engine, "--engine-timeout", "2", "slow.scenario").expect(0)
+
+
+@test
+def a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
+    loading = "__attribute__((constructor)) static void load(void) { %s }\n"
+    hangs = plugin(t, "", loading % (BLOCK + WAIT), "hangs")
+    dies = plugin(t, "", loading % 'fputs("no licence\\n", stderr); _exit(7);', "dies")
+    for name in ("run", "fuzz", "shrink"):
+        t.wavetank(*commands(t, hangs, 1)[name]).expect(2, err=["engine hang", "dlopen()"])
+        t.wavetank(*commands(t, dies, 9)[name]).expect(2, err=["code 7", "no licence"])
+
+
+@test
+def a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
+    engine = plugin(t, f"if (fork()) _exit(7); {WAIT}")
+    t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="ended with code 7")
+
+
+def signal_while_it_hangs(t, arguments, number):
+    """Returns when the engine's processes have ended, and never if one stays."""
+    os.mkfifo(t.path("ready"))
+    quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+    with subprocess.Popen([PROGRAM, *arguments], cwd=t.folder, **quiet) as running:
+        t.read("ready")
+        running.send_signal(number)
+    check(running.returncode in (-number, 130), f"{arguments}: {running.returncode}")
+    with Path(t.path("lock")).open("rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+    Path(t.path("ready")).unlink()
+
+
+@test
+def no_program_outlives_its_parent(t):
+    engine = program(
+        t,
+        "f = open('lock', 'w'); fcntl.flock(f, fcntl.LOCK_SH); "
+        "signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals()); "
+        "os.fork() or open('ready', 'w').close(); signal.pause()",
+    )
+    for arguments in commands(t, engine, 100000).values():
+        for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGKILL):
+            signal_while_it_hangs(t, arguments, number)
+
+
+@test
+def no_plugin_and_no_child_of_it_outlives_its_parent(t):
+    engine = plugin(t, f"{BLOCK} if (!fork()) {{ {HOLD} }} {WAIT}")
+    for name, arguments in commands(t, engine, 100000).items():
+        # After one SIGTERM, `run` waits for the scenario's call to return or to time out.
+        for number in (signal.SIGHUP, signal.SIGKILL, signal.SIGTERM)[: 2 if name == "run" else 3]:
+            signal_while_it_hangs(t, arguments, number)
+
+
+def held_mib(t):
+    """The engine has written how much memory its standard error and its parents take."""
+    return max(int(line) for line in t.lines("held")) >> 20
+
+
+@test
+def only_the_end_of_a_programs_output_is_kept(t):
+    engine = program(
+        t,
+        "[os.write(2, b'x' * 1023 + b'\\n') for _ in range(64 << 10)]; "
+        "open('held', 'a').write(f'{os.fstat(2).st_size}\\n'); sys.exit('last words')",
+    )
+    shown = t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="last words")
+    check(held_mib(t) <= 2 and len(shown.out) < 20_000, (held_mib(t), len(shown.out)))
+
+
+@test
+def only_the_end_of_a_plugins_output_is_kept(t):
+    flood = (
+        "static char line[1024]; memset(line, 'x', 1023); line[1023] = 10; "
+        "for (int i = 0; i < 8 << 10; i++) assert(write(2, line, 1024) == 1024); "
+        'assert(!"last words");'
+    )
+    all_four = commands(t, plugin(t, flood), 500)
+    shown = t.wavetank(*all_four["run"]).expect(1, out=["earlier bytes left out", "last words"])
+    check(1 << 20 < len(shown.out) < (1 << 20) + 20_000, len(shown.out))
+    finding = json.loads(t.wavetank(*all_four["shrink"], "--json").expect(1).out)
+    check("last words" in finding["cause"], finding)
+
+
+@test
+def earlier_output_is_no_part_of_a_crash(t):
+    engine = plugin(t, 'if (r->id == 1) puts("Error: harmless"); else raise(SIGABRT);')
+    t.scenario("b.scenario", "cluster 3\ntimeout n1\ntimeout n2\n")
+    # One worker tries both `timeout n1` alone, which only prints, and `timeout n2` alone.
+    noisy = json.loads(t.wavetank("shrink", "--json", "--engine", engine, "b.scenario").out)
+    check("harmless" in noisy["cause"], noisy)
+    t.wavetank("run", "--engine", engine, noisy["file"]).expect(1, out="harmless")
+
+
+@test
+def more_jobs_than_descriptors_only_means_fewer_jobs(t):
+    def limit():
+        resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
+
+    t.wavetank("fuzz", "--seeds", "1..200", "-j500", limits=limit).expect(0, out="200 runs")
+
+
+main(at_once=4)

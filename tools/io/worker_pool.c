@@ -1,0 +1,521 @@
+/* worker_pool.c - starts, watches and ends worker processes (see worker_pool.h). */
+#include "tools/io/worker_pool.h"
+#include "sim/base/memory.h"
+#include "sim/engines/outside/guard.h"
+#include "sim/engines/outside/output.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/cmd.h"
+#include "tools/io/terminal.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+    MS = 1000,
+    SECOND = 1000 * MS,
+    TICK_US = 100 * MS,
+    GRACE_US = 500 * MS,  /* from the signal that should end a call to SIGKILL */
+    EXIT_US = 3 * SECOND, /* that an idle worker has to end by itself */
+};
+
+typedef struct shared_state {
+    outside_watch watch;
+    atomic_bool has_output; /* the parent holds output of the worker */
+} shared_state;
+
+typedef struct process {
+    pool_worker worker; /* first, so that process_of() can convert */
+    struct supervisor *supervisor;
+    os_child child;
+    int channel;
+    outside_output output;
+    shared_state *shared;
+    uint64_t call, call_us; /* the plug-in's current call, and its duration so far */
+    uint64_t task_us, limit_us;
+} process;
+
+typedef struct supervisor {
+    const pool_client *client;
+    process *processes;
+    size_t jobs;
+    int refusal; /* errno of a start that failed in this turn */
+} supervisor;
+
+/* In a worker: its connection to the parent. */
+static struct {
+    shared_state *shared; /* NULL in the main process */
+    int channel, output;  /* output: the reading end, only to see whether the pipe is empty */
+} parent;
+
+static bool progress_shown;
+
+static process *process_of(pool_worker *w)
+{
+    return (process *)w;
+}
+
+/* ---- messages ---------------------------------------------------------------------------- */
+
+/* The struct itself goes first, for its sizes.  One write wakes the receiver once. */
+static bool send_message(int channel, const pool_message *m)
+{
+    sim_text bytes = {0};
+    sim_text_add(&bytes, (const char *)m, sizeof *m);
+    sim_text_add(&bytes, m->head, m->head_bytes);
+    for (int i = 0; i < POOL_TEXTS; i++)
+        sim_text_add(&bytes, m->texts[i].at, m->texts[i].len);
+    const bool sent = cmd_write(channel, bytes.at, bytes.len);
+    sim_text_free(&bytes);
+    return sent;
+}
+
+static bool read_fully(int channel, void *to, size_t len)
+{
+    for (size_t done = 0; done < len;) {
+        const ssize_t n = read(channel, (char *)to + done, len - done);
+        if (n > 0)
+            done += (size_t)n;
+        else if (n == 0 || errno != EINTR)
+            return false;
+    }
+    return true;
+}
+
+/* False: the other process has ended.  The caller frees the message in either case. */
+static bool receive_message(int channel, pool_message *m)
+{
+    bool whole = read_fully(channel, m, sizeof *m);
+    if (!whole)
+        *m = (pool_message){0};
+    m->head = sim_alloc(m->head_bytes + 1);
+    whole = whole && read_fully(channel, m->head, m->head_bytes);
+    for (int i = 0; i < POOL_TEXTS; i++) {
+        const size_t len = m->texts[i].len;
+        m->texts[i] = (sim_text){.at = sim_alloc(len + 1), .len = len, .capacity = len + 1};
+        whole = whole && read_fully(channel, m->texts[i].at, len);
+    }
+    return whole;
+}
+
+static void free_message(pool_message *m)
+{
+    free(m->head);
+    for (int i = 0; i < POOL_TEXTS; i++)
+        sim_text_free(&m->texts[i]);
+}
+
+/* ---- the worker -------------------------------------------------------------------------- */
+
+void pool_reply(const pool_message *reply)
+{
+    assert(parent.shared);
+    if (!send_message(parent.channel, reply))
+        _exit(CMD_SYSTEM);
+}
+
+void pool_take_output(sim_text *out)
+{
+    fflush(stdout);
+    /* The parent sets the flag before it empties the pipe, so this order misses nothing. */
+    struct pollfd unread = {.fd = parent.output, .events = POLLIN};
+    if (!parent.shared || (poll(&unread, 1, 0) == 0 && !parent.shared->has_output))
+        return;
+    pool_message answer = {.about_output = true};
+    pool_reply(&answer);
+    if (!receive_message(parent.channel, &answer))
+        _exit(CMD_SYSTEM);
+    if (out)
+        sim_text_add(out, answer.texts[0].at, answer.texts[0].len);
+    free_message(&answer);
+}
+
+/* A worker must not keep another one's pipes open, or that one would not see them close. */
+static void close_inherited(const supervisor *s)
+{
+    for (const process *p = s->processes; p < s->processes + s->jobs; p++) {
+        if (!p->worker.running)
+            continue;
+        close(p->channel);
+        close(p->output.pipe);
+        if (p->child.guard)
+            close(p->child.life);
+    }
+    if (parent.shared) {
+        close(parent.channel);
+        close(parent.output);
+    }
+}
+
+/* If the program was started without standard streams, a new descriptor can have their number.
+ */
+static int above_streams(int fd)
+{
+    return fd > STDERR_FILENO ? fd : fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+}
+
+static _Noreturn void serve(const process *p, int channel, int output)
+{
+    const pool_client *client = p->supervisor->client;
+    close_inherited(p->supervisor);
+    parent.shared = p->shared;
+    parent.channel = above_streams(channel);
+    parent.output = above_streams(p->output.pipe);
+    output = above_streams(output);
+    dup2(output, STDOUT_FILENO);
+    dup2(output, STDERR_FILENO);
+    close(output);
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    outside_guard_share(&p->shared->watch);
+    if (client->interactive) {
+        cmd_interrupt_once();
+        cmd_catch_interrupt();
+    } else {
+        signal(SIGINT, SIG_IGN);
+        signal(SIGTERM, SIG_IGN);
+        cmd_interrupted = false;
+        setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+    }
+    pool_message task;
+    for (; receive_message(parent.channel, &task); free_message(&task))
+        client->work(client->self, &task);
+    free_message(&task);
+    outside_reuse(false);
+    exit(CMD_OK);
+}
+
+/* ---- starting and ending ----------------------------------------------------------------- */
+
+static void release(process *p)
+{
+    close(p->channel);
+    outside_output_close(&p->output);
+    if (p->shared)
+        munmap(p->shared, sizeof *p->shared);
+    *p = (process){.worker.index = p->worker.index, .supervisor = p->supervisor};
+}
+
+bool pool_start(pool_worker *w, bool foreign)
+{
+    process *p = process_of(w);
+    if (w->running)
+        return true;
+    int ends[2] = {-1, -1};
+    fflush(NULL);
+    p->shared = os_shared_memory(sizeof *p->shared);
+    const int output = outside_output_open(&p->output);
+    const bool prepared =
+        p->shared && output >= 0 && socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0;
+    /* The child of a worker stays in that worker's process group. */
+    const pid_t pid = prepared ? os_child_start(&p->child, foreign && !parent.shared) : -1;
+    if (pid == 0) {
+        close(ends[0]);
+        serve(p, ends[1], output);
+    }
+    if (pid < 0)
+        p->supervisor->refusal = errno;
+    close(ends[1]);
+    close(output);
+    p->channel = ends[0];
+    w->running = pid > 0;
+    if (!w->running)
+        release(p);
+    return w->running;
+}
+
+void pool_assign(pool_worker *w, const pool_message *task, uint64_t limit_s)
+{
+    process *p = process_of(w);
+    assert(w->running && !w->busy);
+    w->busy = true;
+    p->task_us = 0;
+    p->limit_us = limit_s * SECOND;
+    send_message(p->channel, task); /* the next wait notices a failure */
+}
+
+static void await_exit(process *p)
+{
+    struct pollfd files[] = {{.fd = p->channel, .events = POLLIN}, {.events = POLLIN}};
+    const uint64_t until = cmd_wall_us() + EXIT_US;
+    shutdown(p->channel, SHUT_WR);
+    while (!files[0].revents && cmd_wall_us() < until) {
+        files[1].fd = p->output.pipe;
+        poll(files, 2, TICK_US / MS);
+        outside_output_read(&p->output);
+    }
+}
+
+void pool_stop(pool_worker *w)
+{
+    process *p = process_of(w);
+    if (!w->running)
+        return;
+    if (!w->busy)
+        await_exit(p);
+    const int status = os_child_end(&p->child);
+    /* For example, a sanitizer's report of leaks. */
+    if (!w->busy && WIFEXITED(status) && WEXITSTATUS(status) && p->output.kept.len)
+        fputs(p->output.kept.at, stderr);
+    release(p);
+}
+
+/* `overdue`: the pool has decided to kill it. */
+static void lose(process *p, bool overdue)
+{
+    const pool_client *client = p->supervisor->client;
+    const outside_watch *watch = &p->shared->watch;
+    pool_loss loss = {.status = os_child_end(&p->child)};
+    const int number = WIFSIGNALED(loss.status) ? WTERMSIG(loss.status) : 0;
+    /* SIGALRM itself kills a worker that has no handler for it, as while a library loads. */
+    if (watch->state != OUTSIDE_IDLE && watch->overdue == watch->calls &&
+        (overdue || number == SIGALRM))
+        loss.call = watch->function;
+    loss.hung = overdue || loss.call;
+    if (loss.call)
+        snprintf(loss.reason, sizeof loss.reason,
+                 "it was killed because it did not return from %s() within %d s", loss.call,
+                 outside_watch_limit_s(watch));
+    else if (overdue)
+        strcpy(loss.reason, "it was killed at the time limit; see --engine-timeout");
+    else if (number)
+        snprintf(loss.reason, sizeof loss.reason, "died of signal %d (%s)", number,
+                 strsignal(number));
+    else
+        snprintf(loss.reason, sizeof loss.reason, "ended with code %d",
+                 WEXITSTATUS(loss.status));
+    sim_text_put(&loss.output, "");
+    outside_output_take(&p->output, &loss.output);
+    release(p);
+    client->lose(client->self, &p->worker, &loss);
+    sim_text_free(&loss.output);
+}
+
+/* ---- watching ---------------------------------------------------------------------------- */
+
+/* A call that is overdue first gets SIGALRM, with which the guard ends only the current run and
+ * can report its events.  A plug-in can block that signal, so SIGKILL follows. */
+static void enforce_deadline(process *p, uint64_t passed_us)
+{
+    outside_watch *watch = &p->shared->watch;
+    const uint64_t call = watch->calls;
+    p->call_us = watch->state != OUTSIDE_IDLE && call == p->call ? p->call_us + passed_us : 0;
+    p->call = call;
+    p->task_us += passed_us;
+    const uint64_t allowed_us = (uint64_t)outside_watch_limit_s(watch) * SECOND;
+    if (p->call_us > allowed_us && watch->overdue != call) {
+        watch->overdue = call;
+        kill(p->child.pid, SIGALRM);
+    } else if (p->call_us > allowed_us + GRACE_US ||
+               (p->limit_us && p->task_us > p->limit_us)) {
+        lose(p, true);
+    }
+}
+
+static void receive(process *p)
+{
+    const pool_client *client = p->supervisor->client;
+    pool_message m;
+    if (!receive_message(p->channel, &m)) {
+        lose(p, false);
+    } else if (m.about_output) {
+        outside_output_take(&p->output, &m.texts[0]);
+        p->shared->has_output = false;
+        send_message(p->channel, &m);
+    } else {
+        p->worker.busy = m.more;
+        client->receive(client->self, &p->worker, &m);
+    }
+    free_message(&m);
+}
+
+/* `files`: the results of poll() for its channel and its output.  `tick_us`: the time that
+ * counts toward deadlines, or 0 between two ticks. */
+static void attend(process *p, const struct pollfd files[2], uint64_t tick_us)
+{
+    if (files[1].revents) {
+        p->shared->has_output = true;
+        outside_output_read(&p->output);
+    }
+    /* A process that a plug-in has started can keep the channel of a dead worker open. */
+    const bool ended = tick_us && !files[0].revents && os_child_has_ended(&p->child) &&
+                       poll(&(struct pollfd){.fd = p->channel, .events = POLLIN}, 1, 0) == 0;
+    if (!p->worker.busy) {
+        if (files[0].revents || ended)
+            pool_stop(&p->worker);
+    } else if (files[0].revents) {
+        receive(p);
+    } else if (ended) {
+        lose(p, false);
+    }
+    if (p->worker.busy && cmd_interrupted)
+        kill(p->child.pid, SIGTERM);
+    if (p->worker.busy && tick_us)
+        enforce_deadline(p, tick_us);
+}
+
+/* ---- the progress line ------------------------------------------------------------------- */
+
+bool pool_can_show_progress(void)
+{
+    return isatty(STDOUT_FILENO) && !terminal_is_dumb();
+}
+
+void pool_clear_progress(void)
+{
+    if (progress_shown)
+        terminal_clear_line();
+    progress_shown = false;
+}
+
+static void show_progress(const pool_client *client)
+{
+    sim_text line = {0};
+    int rows, columns;
+    sim_text_put(&line, "");
+    client->describe(client->self, &line);
+    terminal_size(&rows, &columns);
+    terminal_clear_line();
+    printf("%.*s", (int)terminal_fitting(line.at, strcspn(line.at, "\n"), columns - 1),
+           line.at);
+    fflush(stdout);
+    progress_shown = true;
+    sim_text_free(&line);
+}
+
+/* ---- the loop ---------------------------------------------------------------------------- */
+
+static bool must_stop(const pool_client *client)
+{
+    return cmd_interrupted && !client->interactive;
+}
+
+/* Fills two `files` for each worker.  Returns whether any is busy. */
+static bool schedule_all(supervisor *s, struct pollfd *files)
+{
+    const pool_client *client = s->client;
+    bool busy = false;
+    s->refusal = 0;
+    for (size_t i = 0; i < s->jobs; i++)
+        client->schedule(client->self, &s->processes[i].worker);
+    for (const process *p = s->processes; p < s->processes + s->jobs; p++) {
+        const bool running = p->worker.running;
+        *files++ = (struct pollfd){.fd = running ? p->channel : -1, .events = POLLIN};
+        *files++ = (struct pollfd){.fd = running ? p->output.pipe : -1, .events = POLLIN};
+        busy |= p->worker.busy;
+    }
+    return busy;
+}
+
+bool pool_run(const pool_client *client)
+{
+    /* A worker takes three descriptors, and this process needs some for its own files. */
+    const size_t descriptors = (size_t)sysconf(_SC_OPEN_MAX), most = descriptors / 4 + 1;
+    const size_t jobs = client->jobs < most ? client->jobs : most;
+    supervisor s = {
+        .client = client, .jobs = jobs, .processes = sim_alloc(jobs * sizeof *s.processes)};
+    struct pollfd *files = sim_alloc(2 * jobs * sizeof *files);
+    for (size_t i = 0; i < jobs; i++)
+        s.processes[i] = (process){.worker.index = i, .supervisor = &s};
+    const bool shows = client->describe && pool_can_show_progress();
+    uint64_t ticked = cmd_wall_us(), tick_us = 0;
+    while (!must_stop(client) && schedule_all(&s, files)) {
+        if (shows && (tick_us || !progress_shown))
+            show_progress(client);
+        poll(files, (nfds_t)(2 * jobs), TICK_US / MS);
+        /* A tick counts at most double.  While this process is suspended or cannot print, a
+         * worker may be waiting for it, which is no hang. */
+        const uint64_t passed = cmd_wall_us() - ticked;
+        tick_us = passed < TICK_US ? 0 : passed < 2 * TICK_US ? passed : 2 * TICK_US;
+        ticked += tick_us ? passed : 0;
+        for (size_t i = 0; i < jobs && !must_stop(client); i++)
+            if (s.processes[i].worker.running)
+                attend(&s.processes[i], &files[2 * i], tick_us);
+    }
+    for (size_t i = 0; i < jobs; i++)
+        pool_stop(&s.processes[i].worker);
+    if (shows)
+        pool_clear_progress();
+    free(files);
+    free(s.processes);
+    errno = s.refusal;
+    return !s.refusal || must_stop(client);
+}
+
+int pool_report_refusal(void)
+{
+    cmd_message("cannot start a process for the engine: %s", strerror(errno));
+    return CMD_SYSTEM;
+}
+
+/* ---- a single call ----------------------------------------------------------------------- */
+
+typedef struct single_call {
+    void (*function)(void *data);
+    pool_message data;
+    pool_loss *loss;
+    bool assigned, answered;
+} single_call;
+
+static void schedule_call(void *self, pool_worker *w)
+{
+    single_call *call = self;
+    if (!call->assigned && pool_start(w, true)) {
+        pool_assign(w, &(pool_message){0}, 0);
+        call->assigned = true;
+    }
+}
+
+static void make_call(void *self, pool_message *task)
+{
+    (void)task;
+    const single_call *call = self;
+    call->function(call->data.head);
+    pool_reply(&call->data);
+    _exit(CMD_OK); /* exit handlers would cost more than most calls */
+}
+
+static void receive_call(void *self, pool_worker *w, pool_message *reply)
+{
+    single_call *call = self;
+    assert(reply->head_bytes == call->data.head_bytes);
+    memcpy(call->data.head, reply->head, reply->head_bytes);
+    call->answered = true;
+    w->busy = true; /* there is no orderly exit to wait for */
+    pool_stop(w);
+}
+
+static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
+{
+    (void)w;
+    const single_call *call = self;
+    *call->loss = *loss;
+    call->loss->output = (sim_text){0};
+    sim_text_add(&call->loss->output, loss->output.at, loss->output.len);
+}
+
+bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
+{
+    single_call call = {
+        .function = function, .data = {.head = data, .head_bytes = bytes}, .loss = loss};
+    assert(!cmd_interrupted); /* the caller could not tell that from a loss */
+    outside_reuse(false);     /* the child must not share a waiting program with this process */
+    *loss = (pool_loss){0};
+    if (!pool_run(&(pool_client){.jobs = 1,
+                                 .self = &call,
+                                 .schedule = schedule_call,
+                                 .work = make_call,
+                                 .receive = receive_call,
+                                 .lose = lose_call}))
+        exit(pool_report_refusal());
+    return call.answered;
+}

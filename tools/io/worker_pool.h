@@ -1,0 +1,104 @@
+/* worker_pool.h - the child processes in which engines run.
+ *
+ * `run`, `fuzz`, `shrink` and `conformance` decide what the tasks are.  The pool starts the
+ * workers, passes messages, collects what the workers print, ends calls that take too long, and
+ * draws the progress line.
+ *
+ *     static void schedule(void *self, pool_worker *w)
+ *     {
+ *         if (!w->busy && has_work(self) && pool_start(w, false))
+ *             pool_assign(w, &task, 0);
+ *     }
+ *     pool_run(&(pool_client){.jobs = 4, .schedule = schedule, .work = work, ...});
+ *
+ * A worker is a copy of the parent at the time of pool_start().  It has one task at a time, and
+ * is killed when the parent ends, by whatever signal. */
+#ifndef TOOLS_IO_WORKER_POOL_H
+#define TOOLS_IO_WORKER_POOL_H
+#include "sim/base/text.h"
+
+#include <string.h>
+
+enum { POOL_TEXTS = 5 };
+
+/* A struct of plain data, and texts.  The pool frees a message that it has received when the
+ * callback returns, so the callback may move texts out.  Received texts are never NULL. */
+typedef struct pool_message {
+    void *head;
+    size_t head_bytes;
+    sim_text texts[POOL_TEXTS];
+    bool more;         /* of a reply: the task goes on */
+    bool about_output; /* the pool's own, for pool_take_output() */
+} pool_message;
+
+/* Lends a string to a message that is to be sent. */
+static inline sim_text pool_text(const char *string)
+{
+    return (sim_text){.at = (char *)string, .len = strlen(string)};
+}
+
+/* How a worker ended in the middle of a task. */
+typedef struct pool_loss {
+    bool hung;        /* the pool killed it */
+    const char *call; /* if it hung: the plug-in's function, or NULL for the task's limit */
+    int status;       /* otherwise: as from waitpid() */
+    char reason[128]; /* "it was killed because …", or "… died of signal 11 (…)" */
+    sim_text output;  /* what it printed, as from pool_take_output() */
+} pool_loss;
+
+typedef struct pool_worker {
+    size_t index; /* below the number of jobs */
+    bool running, busy;
+} pool_worker;
+
+typedef struct pool_client {
+    size_t jobs;
+    void *self; /* for all callbacks */
+    /* Called for each worker, before each wait and at least ten times a second.  The pool ends
+     * when no worker is busy afterwards. */
+    void (*schedule)(void *self, pool_worker *w);
+    /* Runs in the worker, and ends with a pool_reply() without `more`. */
+    void (*work)(void *self, pool_message *task);
+    void (*receive)(void *self, pool_worker *w, pool_message *reply);
+    /* The worker is no longer running.  It can be started again. */
+    void (*lose)(void *self, pool_worker *w, const pool_loss *loss);
+    /* Appends the progress line, for a terminal.  NULL: there is none. */
+    void (*describe)(void *self, sim_text *line);
+    /* true: an interrupt is passed on, and the workers still reply.  false: it kills them, and
+     * because their engine is expected to crash often, they dump no core. */
+    bool interactive;
+} pool_client;
+
+/* Runs until no work is left, or until an interrupt.  Returns false and sets errno if work is
+ * left because no process can be started.  If only some cannot, the others do the work. */
+bool pool_run(const pool_client *p);
+/* Prints why pool_run() has just returned false.  Returns CMD_SYSTEM. */
+int pool_report_refusal(void);
+/* Whether standard output is a terminal that can show a progress line. */
+bool pool_can_show_progress(void);
+/* Call this before printing from a callback. */
+void pool_clear_progress(void);
+
+/* ---- for `schedule`, `receive` and `lose` ------------------------------------------------ */
+
+/* Starts the worker unless it is running.  `foreign`: it runs a user's engine, so the processes
+ * that it starts are killed with it. */
+bool pool_start(pool_worker *w, bool foreign);
+/* `limit_s` bounds the whole task; 0: only each call of the engine has its timeout. */
+void pool_assign(pool_worker *w, const pool_message *task, uint64_t limit_s);
+/* Ends the worker if it is running.  A busy one is killed, without a call of `lose`. */
+void pool_stop(pool_worker *w);
+
+/* ---- for `work` -------------------------------------------------------------------------- */
+
+void pool_reply(const pool_message *reply);
+/* Appends the end of what this worker has printed since the last call.  NULL discards it. */
+void pool_take_output(sim_text *out);
+
+/* ---- a single call ----------------------------------------------------------------------- */
+
+/* Calls `function` in a new worker, and copies the `bytes` at `data` back.  Returns false if
+ * the worker was lost; the caller then frees loss->output.  A worker may call this, too. */
+bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
+
+#endif
