@@ -60,6 +60,18 @@ int cmd_system_failed(const char *why)
     return CMD_SYSTEM;
 }
 
+int cmd_write_failed(const files_error *error)
+{
+    return error->refused ? cmd_mistake(CMD_REFUSED_HINT, "%s", error->text)
+                          : cmd_system_failed(error->text);
+}
+
+int cmd_check_output(const char *path, file_kind kind)
+{
+    files_error error;
+    return !path || files_may_write(path, kind, &error) ? CMD_OK : cmd_write_failed(&error);
+}
+
 const char *cmd_hint_near(const char *near, const char *otherwise)
 {
     static char hint[160];
@@ -124,6 +136,7 @@ static void interrupt(int number)
         clock_gettime(CLOCK_MONOTONIC, &interrupted_at);
         cmd_interrupted = true;
     } else if (!once && is_another()) {
+        files_abandon();
         signal(number, SIG_DFL);
         raise(number);
     }

@@ -14,6 +14,7 @@
 #define TOOLS_CMD_H
 #include "sim/base/text.h"
 #include "sim/os/os.h" /* replaces stdout and stderr on musl */
+#include "tools/io/write.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -112,6 +113,11 @@ int cmd_mistake(const char *hint, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* The same about a file that cannot be read or written.  Returns CMD_SYSTEM. */
 int cmd_system_failed(const char *why);
+/* Reports why a write failed.  Returns CMD_USAGE if it was refused, otherwise CMD_SYSTEM. */
+int cmd_write_failed(const files_error *error);
+#define CMD_REFUSED_HINT "choose another name or folder, or move that file away"
+/* Before long work: reports if the path, unless NULL, would be refused.  Returns the code. */
+int cmd_check_output(const char *path, file_kind kind);
 
 /* "did you mean 'NEAR'?", or another hint when there is no near one.  Valid until the next
  * call. */

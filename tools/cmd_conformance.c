@@ -106,14 +106,25 @@ static void choose_label(const conformance *c, conformance_engine *e)
 }
 
 static int write_report(const conformance *c, void (*make)(const conformance *, sim_text *),
-                        const char *path)
+                        const char *path, file_kind kind)
 {
     sim_text text = {0};
     files_error error;
     make(c, &text);
-    const bool written = files_write(path, text.at, text.len, &error);
+    const bool written = files_write(path, kind, text.at, text.len, &error);
     sim_text_free(&text);
-    return written ? CMD_OK : cmd_system_failed(error.text);
+    return written ? CMD_OK : cmd_write_failed(&error);
+}
+
+static int check_outputs(const conformance *c, const cmd_args *args)
+{
+    sim_text usual = {0};
+    files_join(&usual, c->out, "conformance.html");
+    int code = cmd_check_output(args->value[HTML] ? args->value[HTML] : usual.at,
+                                FILE_CONFORMANCE_PAGE);
+    cmd_worsen(&code, cmd_check_output(args->value[JUNIT], FILE_JUNIT));
+    sim_text_free(&usual);
+    return code;
 }
 
 static int report(conformance *c, const cmd_args *args)
@@ -131,11 +142,11 @@ static int report(conformance *c, const cmd_args *args)
     sim_text usual = {0};
     files_join(&usual, c->out, "conformance.html");
     const char *page = args->value[HTML] ? args->value[HTML] : usual.at;
-    int code = write_report(c, conformance_html, page);
+    int code = write_report(c, conformance_html, page, FILE_CONFORMANCE_PAGE);
     if (code == CMD_OK && !args->value[JSON])
         printf("\nThe page with pictures is %s\n", page);
     if (args->value[JUNIT])
-        cmd_worsen(&code, write_report(c, conformance_junit, args->value[JUNIT]));
+        cmd_worsen(&code, write_report(c, conformance_junit, args->value[JUNIT], FILE_JUNIT));
     cmd_worsen(&code, failed ? CMD_FAILED : CMD_OK);
     sim_text_free(&usual);
     return code;
@@ -165,7 +176,9 @@ static int action(const cmd_args *args)
         .timeout_s = OUTSIDE_TIMEOUT_S,
     };
     const char *paths[CMD_GIVEN_MAX];
-    int code = read_options(&c, args);
+    int code = check_outputs(&c, args);
+    if (code == CMD_OK)
+        code = read_options(&c, args);
     if (code == CMD_OK)
         code = conformance_read_scenarios(&c, paths, (int)cmd_values(args, PATHS, paths));
     if (code == CMD_OK) {

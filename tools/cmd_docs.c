@@ -10,7 +10,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { OUT, FROM, INTO, MAP, CHECK, PLAYGROUND, FEATURES, QUIET };
 
@@ -248,7 +247,7 @@ static void read_stale(docs *d, const outputs *made)
             s->made =
                 outputs_write(d->pages.out, s->place, t, made->wanted[k], &written, &error);
         if (error.text[0])
-            code = cmd_system_failed(error.text);
+            code = cmd_write_failed(&error);
         cmd_worsen(&d->code, code);
         d->written += s->made;
         d->pages.place = NULL;
@@ -278,10 +277,10 @@ static bool write_shared(void *self, const char *place, const sim_text *page)
     if (!same && d->check) {
         report_outdated(d, path.at, place);
     } else if (!same) {
-        good = files_write(path.at, page->at, page->len, &error);
+        good = files_write(path.at, FILE_RST, page->at, page->len, &error);
         d->written += good;
         if (!good)
-            cmd_worsen(&d->code, cmd_system_failed(error.text));
+            cmd_worsen(&d->code, cmd_write_failed(&error));
     }
     files_list_add(&d->places, place);
     sim_text_free(&path);
@@ -311,7 +310,7 @@ static void remove_old(docs *d)
             if (d->check && files_exists(path.at))
                 report_outdated(d, path.at, place.at);
             else if (!d->check)
-                unlink(path.at);
+                files_remove(path.at, FILE_RST);
         }
         s += len + (s[len] == '\n');
     }
@@ -334,8 +333,8 @@ static void write_keys(docs *d)
         sim_text_format(&text, " %s\n", d->places.at[i]);
     }
     keys_path(d, &path);
-    if (!files_write(path.at, text.at, text.len, &error))
-        cmd_worsen(&d->code, cmd_system_failed(error.text));
+    if (!files_write(path.at, FILE_DOCS_KEYS, text.at, text.len, &error))
+        cmd_worsen(&d->code, cmd_write_failed(&error));
     sim_text_free(&text);
     sim_text_free(&path);
 }

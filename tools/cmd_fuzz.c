@@ -82,7 +82,9 @@ static int action(const cmd_args *args)
         .shards = 1,
         .jobs = os_cores(),
     };
-    int code = read_options(&c, args);
+    int code = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
+    if (code == CMD_OK)
+        code = read_options(&c, args);
     if (code == CMD_OK)
         code = args->value[MERGE] ? campaign_merge(&c, args->rest, args->rest_n)
                                   : search(&c, args);

@@ -24,7 +24,7 @@ static const cmd_option options[] = {
 static const char exit_codes[] =
     "0   all passed\n"
     "1   an expectation failed, an invariant was violated, or a run differs\n"
-    "2   usage, or a mistake in a scenario or trace\n"
+    "2   usage, a mistake in a scenario or trace, or a file that would be lost\n"
     "3   no progress: a limit was reached\n"
     "4   the system failed: a disk is full, a file unreadable, no memory\n"
     "130 interrupted\n";

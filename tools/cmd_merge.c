@@ -4,10 +4,8 @@
 #include "tools/load.h"
 #include "tools/ticker.h"
 #include "traces/merge.h"
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 enum { OUT, QUIET };
 
@@ -35,49 +33,34 @@ static void print_result(const char *path, const merge_result *r)
                 "messages arrived that nobody recorded as sent, and are left out");
 }
 
-static bool is_same_file(const char *a, const char *b)
-{
-    struct stat one, other;
-    return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev &&
-           one.st_ino == other.st_ino;
-}
-
-/* The result is written beside its place, and replaces an old one only when it is whole. A
- * device or a link is written through, at the end. */
 static int merge(const merge_file *files, uint32_t n, const char *path, bool quiet)
 {
-    struct stat status;
-    const bool through = lstat(path, &status) == 0 && !S_ISREG(status.st_mode);
-    sim_text part = {0}, whole = {0};
-    files_stream stream = {0};
+    files_stream stream;
     merge_result result = {0};
-    int code = CMD_OK;
-    sim_text_format(&part, "%s.part", path);
-    bool merged = true, written = through || files_stream_open(&stream, part.at);
-    if (written) {
-        ticker_start("merging into", path, &result.percent);
-        merged = trace_merge(
-            files, n, through ? trace_text_sink(&whole) : files_stream_sink(&stream), &result);
-        ticker_stop();
-        written = through ? merged && files_write(path, whole.at, whole.len, &stream.error)
-                          : files_stream_close(&stream);
-        load_print_trace_warning(files[result.warning_file].path, &result.warning);
-    }
-    if (!merged) {
-        code = load_print_trace_error(files[result.file].path, &result.error);
-    } else if (!written) {
-        code = cmd_system_failed(stream.error.text);
-    } else if (!through && rename(part.at, path) != 0) {
-        cmd_message("cannot write %s: %s", path, strerror(errno));
-        code = CMD_SYSTEM;
-    } else if (!quiet) {
-        print_result(path, &result);
-    }
-    if (code != CMD_OK && !through)
-        remove(part.at);
-    sim_text_free(&part);
+    if (!files_stream_open(&stream, path, FILE_MERGED))
+        return cmd_write_failed(&stream.error);
+    /* What a device or a pipe has received cannot be taken back, so it gets only a whole one.
+     */
+    const bool through = !stream.temporary.len;
+    const trace_sink sink = files_stream_sink(&stream);
+    sim_text whole = {0};
+    ticker_start("merging into", path, &result.percent);
+    const bool merged =
+        trace_merge(files, n, through ? trace_text_sink(&whole) : sink, &result);
+    ticker_stop();
+    if (merged && through)
+        sink.write(sink.self, whole.at, whole.len);
     sim_text_free(&whole);
-    return code;
+    load_print_trace_warning(files[result.warning_file].path, &result.warning);
+    if (!merged && !stream.failed) {
+        files_stream_discard(&stream);
+        return load_print_trace_error(files[result.file].path, &result.error);
+    }
+    if (!files_stream_close(&stream))
+        return cmd_write_failed(&stream.error);
+    if (!quiet)
+        print_result(path, &result);
+    return CMD_OK;
 }
 
 static int action(const cmd_args *args)
@@ -86,7 +69,7 @@ static int action(const cmd_args *args)
     const char *out = args->value[OUT] ? args->value[OUT] : "out/merged.trace.jsonl";
     int code = CMD_OK;
     for (uint32_t i = 0; i < n; i++)
-        if (is_same_file(out, args->rest[i]))
+        if (files_are_same(out, args->rest[i]))
             return cmd_mistake("give the result a name of its own",
                                "merge: %s is one of the recordings, and would be lost", out);
     if (!n)

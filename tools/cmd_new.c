@@ -111,7 +111,7 @@ static int write_scenario(const char *name)
                            "new: '%s' is no name for a file", name);
     } else if (files_exists(path.at)) {
         code = refuse_overwriting(path.at);
-    } else if (!files_write(path.at, text.at, text.len, &error)) {
+    } else if (!files_write(path.at, FILE_TEMPLATE, text.at, text.len, &error)) {
         code = cmd_system_failed(error.text);
     } else {
         printf("wrote %s\n", path.at);
@@ -181,7 +181,7 @@ static bool copy(const char *from, const char *to, const placeholder *placeholde
     bool good = files_read(from, FILE_BYTES_MAX, &text, error);
     if (good && text.len && sim_text_utf8(text.at, text.len, &bad)) {
         fill(text.at, placeholders, &filled);
-        good = files_write(to, filled.at, filled.len, error);
+        good = files_write(to, FILE_TEMPLATE, filled.at, filled.len, error);
     }
     if (good && files_ends_in(from, "/README.md"))
         sim_text_put(readme, filled.at);
@@ -301,7 +301,7 @@ static int copy_lab(const char *adapter, const char *path, const lab_solution *s
         return cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
                            solution->from);
     sim_text_format(&to, "%s/lab.json", path);
-    bool good = files_write(to.at, settings.at, settings.len, &error);
+    bool good = files_write(to.at, FILE_TEMPLATE, settings.at, settings.len, &error);
     for (size_t i = 0; good && i < sizeof parts / sizeof *parts; i++) {
         sim_text_clear(&from);
         sim_text_clear(&to);

@@ -156,10 +156,10 @@ static void write_page(page_job *m, const char *path, bool quiet)
     sim_text text = {0};
     files_error error;
     page_write(&m->page, m->wasm.len ? &m->wasm : NULL, trace_text_sink(&text));
-    const bool good = files_write(path, text.at, text.len, &error);
+    const bool good = files_write(path, FILE_PAGE, text.at, text.len, &error);
     sim_text_free(&text);
     if (!good) {
-        cmd_worsen(&m->code, cmd_system_failed(error.text));
+        cmd_worsen(&m->code, cmd_write_failed(&error));
         return;
     }
     if (!quiet)
@@ -178,7 +178,9 @@ static int action(const cmd_args *args)
     if (files_ends_in(out, ".jsonl"))
         return cmd_mistake("for example: wavetank page --out run.html x.trace.jsonl",
                            "page: --out FILE is the page, and '%s' is a trace", out);
-    const int given = outside_given("page", args, ENGINE);
+    int given = cmd_check_output(out, FILE_PAGE);
+    if (given == CMD_OK)
+        given = outside_given("page", args, ENGINE);
     if (given != CMD_OK)
         return given;
     page_job m = {0};

@@ -59,7 +59,7 @@ static void print_unwritten(render *r, const files_error *error)
 {
     if (!error->text[0]) /* it was interrupted */
         return;
-    cmd_worsen(&r->code, cmd_system_failed(error->text));
+    cmd_worsen(&r->code, cmd_write_failed(error));
 }
 
 /* The nodes that were asked for, in this trace. */

@@ -241,7 +241,8 @@ const cmd cmd_replay = {
         "through the trace in the terminal; press h there for the keys. A colon opens a "
         "command line: go to a condition (:until, :back), stop on one (:break, :watch), ask "
         "for "
-        "causes (:why), or try an alternative (:do, :resume, :save). Piped input takes the "
+        "causes (:why), or try an alternative (:do, :resume, :save). :save refuses to "
+        "replace a file that you wrote or edited, and :save! does it. Piped input takes the "
         "same "
         "keys and commands, one per line.",
     .examples =

@@ -4,6 +4,7 @@
 #include "tools/io/fit.h"
 #include "tools/io/worker_pool.h"
 #include "tools/outside.h"
+#include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 #include "tools/run/watch.h"
 #include <inttypes.h>
@@ -176,8 +177,8 @@ static int write_results(const cmd_args *args, const load_list *list, run_result
     if (args->value[JUNIT]) {
         sim_text_clear(&text);
         results_junit(rows, list->n, args->value[JUNIT_STRICT] != NULL, &text);
-        if (!files_write(args->value[JUNIT], text.at, text.len, &error)) {
-            code = cmd_system_failed(error.text);
+        if (!files_write(args->value[JUNIT], FILE_JUNIT, text.at, text.len, &error)) {
+            code = cmd_write_failed(&error);
         }
     }
     sim_text_free(&text);
@@ -328,8 +329,11 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
     int code = load_find_overridden(args->rest, args->rest_n, &settings.over, &list);
     if (args->value[FILTER])
         filter(&list, args->value[FILTER]);
+    const char *found = args->value[EVERY_ORDER] ? settings.variations->found : NULL;
+    if (found)
+        run_order_files_skip(found, args->rest, args->rest_n, &list);
     if (watch)
-        run_watch_begin(watch, &list);
+        run_watch_begin(watch, &list, found);
     if (list.n > 0)
         cmd_worsen(&code, run_list(args, &settings, &list, jobs, &made));
     else if (code == CMD_OK)
@@ -363,7 +367,9 @@ static int action(const cmd_args *args)
     if (check_options(args, &made) != CMD_OK || !read_numbers(args, &seed, &jobs) ||
         !read_variations(args, &variations))
         return CMD_USAGE;
-    const int given = outside_given("run", args, ENGINE);
+    int given = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
+    if (given == CMD_OK)
+        given = outside_given("run", args, ENGINE);
     if (given != CMD_OK)
         return given;
     if (!bugs_given("run", args, BUG, &bugs))

@@ -37,6 +37,7 @@ static void no_memory(size_t bytes)
 {
     static const char text[] = "wavetank: out of memory\n";
     (void)bytes;
+    files_abandon();
     if (write(STDERR_FILENO, text, sizeof text - 1) < 0)
         _exit(CMD_SYSTEM);
     _exit(CMD_SYSTEM);

@@ -215,7 +215,10 @@ def a_trace_is_no_scenario(t):
 def a_merge_that_fails_leaves_what_was_there(t):
     t.write("n1.jsonl", "[]\n[]\n")
     t.write("notes", "of an earlier day\n")
-    for command, out, why in (("merge", "notes", "n1.jsonl:1: error:"),
+    t.write("a.jsonl", '{"format":"wavetank-trace/1","node":"a","nodes":["a"]}\n')
+    t.wavetank("merge", "--out", "earlier", "a.jsonl").expect(0)
+    for command, out, why in (("merge", "earlier", "n1.jsonl:1: error:"),
+                              ("merge", "notes", "would overwrite notes"),
                               ("merge", "n1.jsonl", "n1.jsonl is one of the recordings"),
                               ("page", "n1.jsonl", "'n1.jsonl' is a trace")):
         before = t.read(out)
@@ -422,6 +425,18 @@ def workers_of(parent):
     return [int(pid) for pid in os.listdir("/proc") if pid.isdigit() and parent_of(pid) == parent]
 
 
+def unfinished(t, folder):
+    """The size of the hidden file that is being written there."""
+    try:
+        return sum(e.stat().st_size for e in os.scandir(t.path(folder)) if e.name.startswith("."))
+    except FileNotFoundError:
+        return 0
+
+
+def earlier_run(t, name, *options):
+    t.wavetank("run", *options, t.write(f"earlier/scenarios/{name}.scenario", PASSING)).expect(0)
+
+
 @test
 def an_interrupt_keeps_what_was_finished(t):
     t.write("scenarios/a.scenario", PASSING)
@@ -429,11 +444,11 @@ def an_interrupt_keeps_what_was_finished(t):
     t.write("scenarios/c.scenario", PASSING)
     for jobs in ("1", "2"):
         out = f"out{jobs}"
-        t.write(f"{out}/csv/b.csv", "of an earlier run\n")
+        earlier_run(t, "b", "--csv", "--out", out)
         running = start(t, "run", "--jobs", jobs, "--out", out, "scenarios")
         trace = t.path(f"{out}/json/b.trace.jsonl")
         # Of two workers, the one with the others ends when they are finished.
-        wait_until(lambda: os.path.exists(trace) and os.path.getsize(trace) > 50_000 and
+        wait_until(lambda: unfinished(t, f"{out}/json") > 50_000 and
                    len(workers_of(running.pid)) == 1, "the long one to be alone")
         # Some signal the program and then its group, too: that is one interrupt.  Both come at
         # once here, however busy the machine is: while it is stopped, they wait.
@@ -485,7 +500,7 @@ def an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
     sections = 8000
     t.write("scenarios/a.scenario", 'scenario "many"\ncluster 3\nelect n1\n'
             f'repeat {sections}\n  section "s"\n  heartbeat n1\nend\n')
-    t.write("out/csv/a.csv", "of an earlier run\n")
+    earlier_run(t, "a", "--csv")
     pictures = t.path("out/svg")
     running = start(t, "run", "--svg", "scenarios")
     wait_until(lambda: os.path.isdir(pictures) and len(os.listdir(pictures)) > 20, "pictures")
@@ -502,14 +517,15 @@ def an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
 @test
 def an_interrupt_leaves_no_table_in_half(t):
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nelect n1\nadvance 20min\n')
-    t.write("out/digest_csv/a.csv", "of an earlier run\n")
+    earlier_run(t, "a", "--digest-csv")
     running = start(t, "run", "--csv", "--digest-csv", "scenarios")
-    wait_until(lambda: t.exists("out/csv/a.csv"), "a table")
+    wait_until(lambda: unfinished(t, "out/csv"), "a table")
     running.terminate()
     out, err = (s.decode() for s in running.communicate(timeout=60))
     check(running.returncode == 130, f"exit code {running.returncode}\n{out}{err}")
     check("not all that is made from its trace was written" in out, out)
-    check(not t.exists("out/csv/a.csv"), "half a table")
+    check(not os.listdir(t.path("out/csv")), "half a table")
+    check(t.exists("out/metadata/a.json"), "what was finished is gone")
     check(not t.exists("out/digest_csv/a.csv"), "a table of an earlier run")
     with open(t.path("out/json/a.trace.jsonl"), "rb") as trace:
         trace.seek(-1000, os.SEEK_END)

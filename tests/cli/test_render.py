@@ -145,8 +145,9 @@ def half_a_picture_is_a_failure_whatever_plantuml_returns(t):
 @test
 def diagrams_of_sections_that_are_gone_are_removed(t):
     env = prepare(t)
+    t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(0)
     for name in ("story_9.puml", "story_9.svg", "story_long_9.svg"):
-        t.write("o/plantuml/deep/" + name, "old")
+        t.write("o/plantuml/deep/" + name, t.read("o/plantuml/deep/story_1" + name[name.index("."):]))
     t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(0)
     left = sorted(os.listdir(t.path("o/plantuml/deep")))
     check(left == ["story_1.puml", "story_1.svg", "story_2.puml", "story_2.svg",

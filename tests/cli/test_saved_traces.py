@@ -100,7 +100,8 @@ def diagnostics_show_the_text_and_the_allowed_values(t):
 
 @test
 def merge_takes_no_whole_line_for_a_cut_one(t):
-    t.write("m.jsonl", "an earlier result")
+    t.wavetank("merge", "-o", "m.jsonl", t.write("a.jsonl", jsonl(SERVER))).expect(0)
+    earlier = t.read("m.jsonl")
     send = {"kind": "send", "to": "a", "type": "X"}
     for last, said in (
         ({"kind": "append", "entries": ['1@1 command "\0"']}, "holds a NUL"),
@@ -109,7 +110,7 @@ def merge_takes_no_whole_line_for_a_cut_one(t):
         t.wavetank("merge", "-o", "m.jsonl", t.write("a.jsonl", jsonl([*SERVER, last]))).expect(
             2, err=["a.jsonl:4:", said]
         )
-        check(t.read("m.jsonl") == "an earlier result" and not t.exists("m.jsonl.part"), "files")
+        check(t.read("m.jsonl") == earlier and len(os.listdir(t.folder)) == 2, "files")
     for number in (str(2**64 - 1), -5, 0):
         t.write(
             "a.jsonl", jsonl([*SERVER, {**send, "id": number}, {"kind": "deliver", "id": number}])

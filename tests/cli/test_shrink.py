@@ -26,14 +26,14 @@ WORK = 'define work n\n  pause $n\n  propose n1 "add 1"\n  resume $n\n  settle\n
 
 
 def shrink(t, text, *options):
-    """Returns the lines of the result after its title."""
+    """Returns the lines of the result between its title and its checksum."""
     t.write("work.inc", WORK)
     t.write("long.scenario", text)
     result = json.loads(t.wavetank("shrink", "--json", "long.scenario", *options).expect(1).out)
     check(result["file"] == SHORT and t.read("long.scenario") == text, result)
     check(result["shrunk"], result)
     t.wavetank("run", "--no-trace", SHORT, *options).expect(1)
-    return t.lines(SHORT)[2:]
+    return t.lines(SHORT)[2:-1]
 
 
 @test

@@ -3,6 +3,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
+#include "tools/io/write_scenario.h"
 #include "tools/search/campaign.h"
 
 #include <ctype.h>
@@ -116,18 +117,24 @@ static void put_folder(const conformance *c, const conformance_engine *e, sim_te
 int conformance_save(const conformance *c, const conformance_engine *e,
                      conformance_cause *cause, const conformance_result *result)
 {
-    sim_text folder = {0}, file = {0};
+    sim_text folder = {0}, usual = {0}, file = {0}, note = {0};
     files_error error;
     put_folder(c, e, &folder);
-    campaign_finding_path(folder.at, result->title, result->key, &cause->saved);
+    campaign_finding_path(folder.at, result->title, result->key, &usual);
     sim_text_format(&file, "# %s\nscenario \"%s\"\n%s", result->message, result->title,
                     cause->script.at);
-    const bool written = files_write(cause->saved.at, file.at, file.len, &error);
+    const bool written = files_write_finding(usual.at, file.at, &cause->saved, &error);
+    if (written)
+        files_explain_finding(usual.at, cause->saved.at, &note);
+    if (note.len)
+        (void)fputs(note.at, stderr);
+    sim_text_free(&note);
+    sim_text_free(&usual);
     sim_text_free(&folder);
     sim_text_free(&file);
     if (!written) {
         sim_text_free(&cause->saved);
-        return cmd_system_failed(error.text);
+        return cmd_write_failed(&error);
     }
     const conformance_scenario saved = {.path = cause->saved,
                                         .name = cause->saved,

@@ -157,11 +157,11 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
     trace *t = trace_reader_finish(reader);
     if (t)
         warn_of_contradiction(import, t);
-    const bool written = files_write(path, bytes->at, bytes->len, &failure);
+    const bool written = files_write(path, FILE_IMPORTED, bytes->at, bytes->len, &failure);
     ticker_stop();
     int code = CMD_OK;
     if (!written)
-        code = cmd_system_failed(failure.text);
+        code = cmd_write_failed(&failure);
     else if (!t)
         code = load_print_trace_error(path, &error);
     else
@@ -199,6 +199,8 @@ int import_run(const cmd_args *args)
     int code = read_options(args, servers, &options);
     if (code == CMD_OK)
         code = log_files_find(args, args->value[IMPORT_FORMAT], out, &logs);
+    if (code == CMD_OK)
+        code = cmd_check_output(out, FILE_IMPORTED);
     if (code == CMD_OK)
         code = import_logs(args, &options, &logs, out);
     for (uint32_t i = 0; i < options.formats_n; i++)

@@ -67,10 +67,7 @@ int log_files_find(const cmd_args *args, const char *format, const char *out, fi
         code = add_logs(args->rest[i], logs);
     if (!*out || is_stdin(out) || files_is_folder(out))
         return cmd_mistake(own_name, "import: --out needs the name of a file");
-    /* `--out *.log` makes the first log the output. */
-    bool is_input =
-        (format && is_same_file(format, out)) ||
-        (files_exists(out) && (files_ends_in(out, ".log") || files_ends_in(out, ".gz")));
+    bool is_input = format && is_same_file(format, out);
     for (size_t i = 0; i < logs->n; i++)
         is_input = is_input || is_same_file(logs->at[i], out);
     return is_input ? cmd_mistake(own_name, "import: the recording would overwrite %s", out)

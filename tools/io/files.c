@@ -1,4 +1,4 @@
-/* files.c - reading, writing and walking files (see files.h). */
+/* files.c - reading and walking files (see files.h). */
 #include "tools/io/files.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
@@ -11,12 +11,12 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-static bool fail(files_error *error, const char *what, const char *path)
+bool files_fail(files_error *error, const char *what, const char *path)
 {
     int reason = errno;
     snprintf(error->text, sizeof error->text, "cannot %s %s: %s", what, *path ? path : "''",
              strerror(reason));
-    error->too_large = false;
+    error->too_large = error->refused = false;
     return false;
 }
 
@@ -30,7 +30,7 @@ static int by_bytes(const void *a, const void *b)
 static bool fail_to_read(files_error *error, const char *path)
 {
     const bool missing = errno == ENOENT;
-    fail(error, "read", path);
+    files_fail(error, "read", path);
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
     sim_text folder = {0};
     sim_text_add(&folder, path, (size_t)(name - path));
@@ -59,6 +59,27 @@ static bool fail_to_read(files_error *error, const char *path)
 bool files_exists(const char *path)
 {
     return access(path, F_OK) == 0;
+}
+
+bool files_are_same(const char *a, const char *b)
+{
+    struct stat one, other;
+    return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev &&
+           one.st_ino == other.st_ino;
+}
+
+#ifdef __APPLE__
+#define st_mtim st_mtimespec
+#endif
+
+bool files_is_older(const char *a, const char *b)
+{
+    struct stat one, other;
+    if (stat(a, &one) != 0 || stat(b, &other) != 0)
+        return false;
+    return one.st_mtim.tv_sec != other.st_mtim.tv_sec
+               ? one.st_mtim.tv_sec < other.st_mtim.tv_sec
+               : one.st_mtim.tv_nsec < other.st_mtim.tv_nsec;
 }
 
 bool files_is_folder(const char *path)
@@ -120,7 +141,7 @@ bool files_absolute(const char *path, sim_text *out, files_error *error)
 {
     char *cwd = path[0] == '/' ? NULL : getcwd(NULL, 0);
     if (path[0] != '/' && !cwd)
-        return fail(error, "find", "the current folder");
+        return files_fail(error, "find", "the current folder");
     files_join(out, cwd ? cwd : "", path);
     free(cwd);
     files_tidy(out);
@@ -139,6 +160,7 @@ static bool too_large(files_error *error, const char *path, size_t max)
         snprintf(error->text, sizeof error->text, "%s is too large: more than %zu bytes", path,
                  max);
     error->too_large = true;
+    error->refused = false;
     return false;
 }
 
@@ -154,7 +176,7 @@ static bool read_all(FILE *f, const char *path, size_t max, sim_text *out, files
             sim_text_add(out, piece, n);
     }
     if (good && ferror(f))
-        good = fail(error, "read", path);
+        good = files_fail(error, "read", path);
     if (good && !out->at)
         sim_text_put(out, "");
     return good;
@@ -166,7 +188,7 @@ bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
         return read_all(stdin, "standard input", max, out, error);
     if (files_is_folder(path)) {
         errno = EISDIR;
-        return fail(error, "read", path);
+        return files_fail(error, "read", path);
     }
     FILE *f = fopen(path, "rb");
     if (!f)
@@ -294,140 +316,4 @@ bool files_walk(const char *path, const char *suffix, files_list *out, files_err
     }
     files_list_free(&found);
     return good;
-}
-
-/* ---- writing ---------------------------------------------------------------------- */
-
-static bool make_folder(const char *path, files_error *error)
-{
-    char *copy = copy_of(path);
-    const size_t len = strlen(path);
-    bool good = true;
-    for (size_t i = 1; good && i <= len; i++) {
-        if (copy[i] != '/' && copy[i] != '\0')
-            continue;
-        char kept = copy[i];
-        copy[i] = '\0';
-        if (mkdir(copy, 0777) != 0 && !(errno == EEXIST && files_is_folder(copy))) {
-            if (errno == EEXIST)
-                errno = ENOTDIR;
-            good = fail(error, "make the folder", copy);
-        }
-        copy[i] = kept;
-    }
-    free(copy);
-    return good;
-}
-
-bool files_make_folder_of(const char *path, files_error *error)
-{
-    const char *slash = strrchr(path, '/');
-    if (!slash || slash == path)
-        return true;
-    sim_text folder = {0};
-    sim_text_add(&folder, path, (size_t)(slash - path));
-    bool good = make_folder(folder.at, error);
-    sim_text_free(&folder);
-    return good;
-}
-
-/* Opens for writing what messages call `named`.  Folders are made when they turn out to be
- * missing, which is seldom. */
-static FILE *open_new(const char *path, const char *named, files_error *error)
-{
-    FILE *f = fopen(path, "wb");
-    if (!f && (errno == ENOENT || errno == ENOTDIR)) {
-        if (!files_make_folder_of(path, error))
-            return NULL;
-        f = fopen(path, "wb");
-    }
-    if (!f)
-        fail(error, "write", named);
-    return f;
-}
-
-static const char *volatile unfinished; /* the path of the file that is being written */
-
-void files_abandon(void)
-{
-    if (unfinished)
-        unlink(unfinished);
-}
-
-/* A device, a pipe or a link is written through, never replaced. */
-static bool is_special(const char *path)
-{
-    struct stat st;
-    return lstat(path, &st) == 0 && !S_ISREG(st.st_mode);
-}
-
-bool files_write(const char *path, const char *bytes, size_t len, files_error *error)
-{
-    bool through = is_special(path);
-    sim_text beside = {0};
-    sim_text_put(&beside, path);
-    sim_text_put(&beside, through ? "" : ".part");
-    unfinished = through ? NULL : beside.at;
-    FILE *f = open_new(beside.at, path, error);
-    bool good = f != NULL;
-    if (f) {
-        good = fwrite(bytes, 1, len, f) == len;
-        good = fclose(f) == 0 && good;
-        good = good && (through || rename(beside.at, path) == 0);
-        if (!good)
-            fail(error, "write", path);
-        if (!good && !through)
-            unlink(beside.at);
-    }
-    unfinished = NULL;
-    sim_text_free(&beside);
-    return good;
-}
-
-bool files_stream_open(files_stream *s, const char *path)
-{
-    *s = (files_stream){0};
-    s->path = copy_of(path);
-    /* A new file, not the old one emptied: ext4 writes that to the disk as soon as it is
-     * closed. */
-    if (!is_special(path)) {
-        unfinished = s->path;
-        unlink(path);
-    }
-    s->file = open_new(path, path, &s->error);
-    s->failed = s->file == NULL;
-    if (s->failed) {
-        unfinished = NULL;
-        free(s->path);
-        s->path = NULL;
-    }
-    return !s->failed;
-}
-
-static bool stream_write(void *self, const char *bytes, size_t len)
-{
-    files_stream *s = self;
-    if (!s->failed && fwrite(bytes, 1, len, s->file) != len) {
-        fail(&s->error, "write", s->path);
-        s->failed = true;
-    }
-    return !s->failed;
-}
-
-trace_sink files_stream_sink(files_stream *s)
-{
-    return (trace_sink){stream_write, s};
-}
-
-bool files_stream_close(files_stream *s)
-{
-    if (s->file && fclose(s->file) != 0 && !s->failed) {
-        fail(&s->error, "write", s->path);
-        s->failed = true;
-    }
-    s->file = NULL;
-    unfinished = NULL;
-    free(s->path);
-    s->path = NULL;
-    return !s->failed;
 }

@@ -1,4 +1,4 @@
-/* files.h - the only place where wavetank touches the file system.
+/* files.h - reads files, walks folders and joins paths.  write.h writes files.
  *
  * Every function that can fail returns false and leaves one line in *error ("cannot read
  * out/x: No such file or directory"), which the caller prints or passes on.
@@ -16,22 +16,15 @@
 typedef struct files_error {
     char text[1024];
     bool too_large; /* of files_read() */
+    bool refused;   /* of a write: it would have destroyed a file that is not Wavetank's */
 } files_error;
+
+/* Sets "cannot WHAT PATH: " and the text of errno.  Returns false. */
+bool files_fail(files_error *error, const char *what, const char *path);
 
 /* Reads a whole file ("-" is standard input) of at most max bytes into out; a file that is
  * larger is not read at all. */
 bool files_read(const char *path, size_t max, sim_text *out, files_error *error);
-
-/* Makes the folders above a file that another program writes; those here make their own. */
-bool files_make_folder_of(const char *path, files_error *error);
-
-/* Replaces a file as a whole: readers see the old bytes or the new ones.  Makes folders.
- * What is no file, a device or a link, is written through. */
-bool files_write(const char *path, const char *bytes, size_t len, files_error *error);
-
-/* Removes the file that is just being written, if it is one that is good for nothing before it
- * is whole.  For a signal handler that ends the process. */
-void files_abandon(void);
 
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
  * sorted by the bytes of their paths, so that the order is the same on every machine.
@@ -52,6 +45,8 @@ void files_list_free(files_list *list);
 
 bool files_is_folder(const char *path);
 bool files_exists(const char *path);
+bool files_are_same(const char *a, const char *b);        /* both exist, and are one file */
+bool files_is_older(const char *a, const char *b); /* both exist, and a was changed before b */
 bool files_ends_in(const char *path, const char *suffix); /* in upper or lower case */
 /* Whether there is hardly any room left on the disk of a file or folder. */
 bool files_disk_is_full(const char *path);
@@ -62,21 +57,5 @@ void files_join(sim_text *out, const char *a, const char *b);
 void files_tidy(sim_text *path);
 /* The path from the root, without "." and "..", as text only (links are not followed). */
 bool files_absolute(const char *path, sim_text *out, files_error *error);
-
-/* ---- a file that is written as the run goes --------------------------------------- */
-
-typedef struct files_stream {
-    FILE *file;
-    char *path; /* of the file */
-    bool failed;
-    files_error error; /* why, when failed */
-} files_stream;
-
-/* Makes folders and opens for writing.  files_abandon() would remove the file until it is
- * closed. */
-bool files_stream_open(files_stream *s, const char *path);
-trace_sink files_stream_sink(files_stream *s);
-/* False when anything that was written did not arrive; the reason is in s->error. */
-bool files_stream_close(files_stream *s);
 
 #endif

@@ -1,5 +1,6 @@
 # Files, the terminal and other programs.
 tools_files += files(
+  'file_kind.c',
   'files.c',
   'fit.c',
   'junit.c',
@@ -9,4 +10,6 @@ tools_files += files(
   'print.c',
   'terminal.c',
   'worker_pool.c',
+  'write.c',
+  'write_scenario.c',
 )

@@ -43,15 +43,15 @@ static const char *find_jar(void)
     return NULL;
 }
 
-/* Does not return.  What the jar says goes to standard error. */
-static void become_java(char **argv)
+/* Does not return.  What the jar says goes to `output`. */
+static void become_java(char **argv, int output)
 {
     const char *home = getenv("JAVA_HOME");
     sim_text java = {0};
     files_join(&java, home && *home ? home : "", "bin/java");
     int nothing = open("/dev/null", O_RDONLY);
-    if (nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 &&
-        dup2(STDERR_FILENO, STDOUT_FILENO) >= 0) {
+    if (nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
+        dup2(output, STDERR_FILENO) >= 0) {
         if (home && *home)
             execv(java.at, argv);
         execvp("java", argv);
@@ -59,58 +59,126 @@ static void become_java(char **argv)
     _exit(NO_JAVA);
 }
 
+/* Passes on what PlantUML said, with the names of the texts instead of those of their copies.
+ */
+static void print_output(int file)
+{
+    const char *prefix = files_scratch_prefix();
+    sim_text said = {0};
+    char piece[1 << 12];
+    for (ssize_t n; (n = pread(file, piece, sizeof piece, (off_t)said.len)) > 0;)
+        sim_text_add(&said, piece, (size_t)n);
+    const char *at = said.len ? said.at : "";
+    for (const char *next; (next = strstr(at, prefix)); at = next + strlen(prefix))
+        fwrite(at, 1, (size_t)(next - at), stderr);
+    fputs(at, stderr);
+    sim_text_free(&said);
+}
+
 /* The exit code of java; -1 when it ended otherwise. */
 static int run_java(char **argv)
 {
     int status = 0;
+    const int output = os_scratch_file();
     fflush(NULL);
     pid_t pid = fork();
     if (pid == 0)
-        become_java(argv);
+        become_java(argv, output < 0 ? STDERR_FILENO : output);
     while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
         if (cmd_interrupted)
             kill(pid, SIGTERM);
     }
+    if (output >= 0) {
+        print_output(output);
+        close(output);
+    }
     return pid > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-/* PlantUML succeeds also when half of a picture found no room. */
-static bool is_whole(const char *svg)
+enum { FILE_BYTES_MAX = 64 << 20 };
+
+static void picture_path(const char *text, sim_text *svg)
 {
-    enum { PICTURE_BYTES_MAX = 64 << 20 };
+    sim_text_add(svg, text, strlen(text) - strlen("puml"));
+    sim_text_put(svg, "svg");
+}
+
+/* PlantUML draws beside its input, whatever is there.  So it gets hidden copies of the texts.
+ */
+static int copy_texts(const files_list *texts, files_list *copies)
+{
+    int code = CMD_OK;
+    for (size_t i = 0; i < texts->n && code == CMD_OK; i++) {
+        sim_text copy = {0}, bytes = {0};
+        files_error error;
+        files_scratch_path(texts->at[i], &copy);
+        if (files_read(texts->at[i], FILE_BYTES_MAX, &bytes, &error) &&
+            files_write(copy.at, FILE_PLANTUML, bytes.at, bytes.len, &error))
+            files_list_add(copies, copy.at);
+        else
+            code = cmd_write_failed(&error);
+        sim_text_free(&copy);
+        sim_text_free(&bytes);
+    }
+    return code;
+}
+
+static void remove_copies(const files_list *copies)
+{
+    for (size_t i = 0; i < copies->n; i++) {
+        sim_text svg = {0};
+        picture_path(copies->at[i], &svg);
+        unlink(svg.at);
+        unlink(copies->at[i]);
+        sim_text_free(&svg);
+    }
+}
+
+/* Reads the picture of a copy and marks it.  PlantUML succeeds also when half of a picture
+ * found no room. */
+static bool read_picture(const char *copy, sim_text *bytes)
+{
     static const char end[] = "</svg>";
     files_error error;
-    sim_text text = {0};
-    bool whole = files_read(svg, PICTURE_BYTES_MAX, &text, &error);
-    while (whole && text.len && strchr("\r\n", text.at[text.len - 1]))
-        text.at[--text.len] = '\0';
-    whole = whole && text.len && files_ends_in(text.at, end);
-    sim_text_free(&text);
+    sim_text svg = {0};
+    picture_path(copy, &svg);
+    bool whole = files_read(svg.at, FILE_BYTES_MAX, bytes, &error);
+    while (whole && bytes->len && strchr("\r\n", bytes->at[bytes->len - 1]))
+        bytes->at[--bytes->len] = '\0';
+    whole = whole && bytes->len && files_ends_in(bytes->at, end);
+    if (whole) {
+        bytes->len -= strlen(end);
+        sim_text_format(bytes, "%s%s", FILE_SVG_MARK, end);
+    }
+    sim_text_free(&svg);
     return whole;
 }
 
-/* Lists the pictures, up to the first one that is not whole. */
-static int list_pictures(const files_list *texts, files_list *written)
+/* Puts the pictures in their places, up to the first one that is not whole. */
+static int keep_pictures(const files_list *texts, const files_list *copies, files_list *written)
 {
-    for (size_t i = 0; i < texts->n; i++) {
-        sim_text svg = {0};
-        sim_text_add(&svg, texts->at[i], strlen(texts->at[i]) - strlen("puml"));
-        sim_text_put(&svg, "svg");
-        const bool whole = is_whole(svg.at);
-        if (whole)
-            files_list_add(written, svg.at);
-        else
+    int code = CMD_OK;
+    for (size_t i = 0; i < texts->n && code != CMD_SYSTEM; i++) {
+        sim_text svg = {0}, bytes = {0};
+        files_error error;
+        picture_path(texts->at[i], &svg);
+        if (!read_picture(copies->at[i], &bytes)) {
             cmd_message("PlantUML did not finish %s: %s", svg.at,
                         files_disk_is_full(texts->at[i]) ? strerror(ENOSPC)
                                                          : "what it said stands above");
+            code = CMD_SYSTEM;
+        } else if (files_write(svg.at, FILE_PLANTUML_SVG, bytes.at, bytes.len, &error)) {
+            files_list_add(written, svg.at);
+        } else {
+            code = cmd_write_failed(&error);
+        }
         sim_text_free(&svg);
-        if (!whole)
-            return CMD_SYSTEM;
+        sim_text_free(&bytes);
     }
-    return CMD_OK;
+    return code;
 }
 
-int plantuml_draw(const char *out, const files_list *texts, files_list *written)
+static int draw(const char *jar, const files_list *texts)
 {
     /* A short life: no second compiler, no collector beside it.  failfast2: PlantUML draws
      * nothing when it does not understand a text, instead of a picture of its mistake. */
@@ -126,10 +194,6 @@ int plantuml_draw(const char *out, const files_list *texts, files_list *written)
                                           "UTF-8",
                                           "-nometadata"};
     enum { OPTIONS = sizeof options / sizeof *options, JAR = 5 };
-    (void)out; /* each picture stands beside its text */
-    const char *jar = find_jar();
-    if (!jar)
-        return CMD_SYSTEM;
     files_list argv = {0};
     for (size_t i = 0; i < OPTIONS; i++)
         files_list_add(&argv, i == JAR ? jar : options[i]);
@@ -146,5 +210,22 @@ int plantuml_draw(const char *out, const files_list *texts, files_list *written)
                     "java is needed for PlantUML's pictures, and it did not start");
     else if (code != 0)
         cmd_message("PlantUML failed with the exit code %d; what it said stands above", code);
-    return code == 0 ? list_pictures(texts, written) : CMD_SYSTEM;
+    return code == 0 ? CMD_OK : CMD_SYSTEM;
+}
+
+int plantuml_draw(const char *out, const files_list *texts, files_list *written)
+{
+    (void)out; /* each picture stands beside its text */
+    const char *jar = find_jar();
+    if (!jar)
+        return CMD_SYSTEM;
+    files_list copies = {0};
+    int code = copy_texts(texts, &copies);
+    if (code == CMD_OK)
+        code = draw(jar, &copies);
+    if (code == CMD_OK)
+        code = keep_pictures(texts, &copies, written);
+    remove_copies(&copies);
+    files_list_free(&copies);
+    return code;
 }

@@ -17,16 +17,47 @@ static void png_path(const char *out, const char *svg, sim_text *path)
     sim_text_free(&folder);
 }
 
-/* What is there when all have ended was made by them. */
 static bool start(const char *svg, const char *png)
 {
-    unlink(png);
+    sim_text scratch = {0};
+    files_scratch_path(png, &scratch);
     const pid_t pid = fork();
     if (pid == 0) {
-        execlp("rsvg-convert", "rsvg-convert", "--zoom=2", "-o", png, "--", svg, (char *)NULL);
+        execlp("rsvg-convert", "rsvg-convert", "--zoom=2", "-o", scratch.at, "--", svg,
+               (char *)NULL);
         _exit(NO_PROGRAM);
     }
+    sim_text_free(&scratch);
     return pid > 0;
+}
+
+/* Moves what rsvg-convert has drawn to its place, with a mark before the last chunk.  If one
+ * of the programs failed, a picture without that chunk may be cut, and is dropped. */
+static int keep(const char *png, bool all_succeeded, files_list *written)
+{
+    enum { PICTURE_BYTES_MAX = 1 << 30 };
+    static const char last[] = "\0\0\0\0IEND\xae\x42\x60\x82";
+    const size_t last_len = sizeof last - 1;
+    sim_text scratch = {0}, bytes = {0};
+    files_error error;
+    files_scratch_path(png, &scratch);
+    const bool drawn = files_read(scratch.at, PICTURE_BYTES_MAX, &bytes, &error);
+    const bool has_last =
+        bytes.len >= last_len && memcmp(bytes.at + bytes.len - last_len, last, last_len) == 0;
+    unlink(scratch.at);
+    int code = CMD_OK;
+    if (drawn && (has_last || all_succeeded)) {
+        bytes.len -= has_last ? last_len : 0;
+        sim_text_add(&bytes, FILE_PNG_MARK, sizeof FILE_PNG_MARK - 1);
+        sim_text_add(&bytes, last, has_last ? last_len : 0);
+        if (files_write(png, FILE_PNG, bytes.at, bytes.len, &error))
+            files_list_add(written, png);
+        else
+            code = cmd_write_failed(&error);
+    }
+    sim_text_free(&scratch);
+    sim_text_free(&bytes);
+    return code;
 }
 
 /* The exit code of whichever ends next; -1 when it ended otherwise. */
@@ -74,12 +105,12 @@ int png_draw(const char *out, const files_list *svgs, files_list *written)
         }
         sim_text_free(&png);
     }
+    int code = report_exit(failed);
     for (size_t i = 0; i < svgs->n; i++) {
         sim_text png = {0};
         png_path(out, svgs->at[i], &png);
-        if (files_exists(png.at))
-            files_list_add(written, png.at);
+        cmd_worsen(&code, keep(png.at, !failed, written));
         sim_text_free(&png);
     }
-    return report_exit(failed);
+    return code;
 }

@@ -274,7 +274,8 @@ static void lose(process *p, bool overdue)
 {
     const pool_client *client = p->supervisor->client;
     const outside_watch *watch = &p->shared->watch;
-    pool_loss loss = {.status = os_child_end(&p->child)};
+    pool_loss loss = {.pid = p->child.pid};
+    loss.status = os_child_end(&p->child);
     const int number = WIFSIGNALED(loss.status) ? WTERMSIG(loss.status) : 0;
     /* SIGALRM itself kills a worker that has no handler for it, as while a library loads. */
     if (watch->state != OUTSIDE_IDLE && watch->overdue == watch->calls &&

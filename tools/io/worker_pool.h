@@ -18,6 +18,7 @@
 #include "sim/base/text.h"
 
 #include <string.h>
+#include <sys/types.h>
 
 enum { POOL_TEXTS = 5 };
 
@@ -44,6 +45,7 @@ typedef struct pool_loss {
     int status;       /* otherwise: as from waitpid() */
     char reason[128]; /* "it was killed because …", or "… died of signal 11 (…)" */
     sim_text output;  /* what it printed, as from pool_take_output() */
+    pid_t pid;        /* that it had */
 } pool_loss;
 
 typedef struct pool_worker {

@@ -34,15 +34,15 @@ static const char *from_top(const char *path)
 
 static void complain(placer *p, const files_error *error)
 {
-    p->code = cmd_system_failed(error->text);
+    cmd_worsen(&p->code, cmd_write_failed(error));
 }
 
-static void write_file(placer *p, const char *name, const sim_text *bytes)
+static void write_file(placer *p, const char *name, file_kind kind, const sim_text *bytes)
 {
     files_error error;
     sim_text path = {0};
     files_join(&path, p->into, name);
-    if (!files_write(path.at, bytes->at, bytes->len, &error))
+    if (!files_write(path.at, kind, bytes->at, bytes->len, &error))
         complain(p, &error);
     else
         puts(path.at);
@@ -50,22 +50,22 @@ static void write_file(placer *p, const char *name, const sim_text *bytes)
     sim_text_free(&path);
 }
 
-/* All pages that we make begin with this; one that does not was written by somebody. */
-static bool is_of_others(const placer *p, const char *place)
+/* A page that is refused gets no pictures either. */
+static bool may_place(placer *p, const char *place)
 {
-    static const char ours[] = ":orphan:\n";
     files_error error;
-    sim_text path = {0}, old = {0};
+    sim_text path = {0};
     files_join(&path, p->into, place);
     sim_text_put(&path, pages_rst.ending);
-    const bool is = files_exists(path.at) && files_read(path.at, 1 << 30, &old, &error) &&
-                    strncmp(old.at, ours, strlen(ours)) != 0;
-    if (is)
-        cmd_mistake("give the page another folder in wavetank.map",
-                    "docs: %s was not made by wavetank, and is kept", path.at);
+    const bool may = files_may_write(path.at, FILE_RST, &error);
+    if (!may && error.refused)
+        cmd_worsen(&p->code,
+                   cmd_mistake("give the page another folder in wavetank.map",
+                               "docs: %s was not made by wavetank, and is kept", path.at));
+    else if (!may)
+        complain(p, &error);
     sim_text_free(&path);
-    sim_text_free(&old);
-    return is;
+    return may;
 }
 
 /* The picture stands beside its page, by a name that no other one has. */
@@ -83,7 +83,7 @@ static void place_picture(placer *p, const char *to, const char *path, size_t le
     for (char *c = name.at + begin; *c; c++)
         *c = *c == '/' ? '-' : *c;
     if (files_read(from.at, 64 << 20, &bytes, &error))
-        write_file(p, name.at, &bytes);
+        write_file(p, name.at, FILE_SVG, &bytes);
     else
         complain(p, &error);
     rst_path(&p->page, "", name.at + begin);
@@ -160,13 +160,11 @@ int pages_place(const char *out, const files_list *places, const char *into, con
             complain(&p, &error);
             continue;
         }
-        if (is_of_others(&p, to.at)) {
-            cmd_worsen(&p.code, CMD_USAGE);
+        if (!may_place(&p, to.at))
             continue;
-        }
         place_page(&p, to.at, text.at);
         sim_text_put(&to, pages_rst.ending);
-        write_file(&p, to.at, &p.page);
+        write_file(&p, to.at, FILE_RST, &p.page);
     }
     if (!p.written && !p.code)
         cmd_message("docs: the rules name no page that there is");

@@ -3,7 +3,8 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
-#include "tools/io/files.h"
+#include "tools/io/write_scenario.h"
+#include "tools/load.h"
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/probe.h"
@@ -12,7 +13,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 /* Returns the word's position among the names, or -1 with a hint in the answer. */
 static int choose(debugger *d, const char *kind, const char *word, size_t len,
@@ -354,13 +354,6 @@ static bool command_undo(debugger *d, const char *unused)
     return true;
 }
 
-static bool is_same_file(const char *a, const char *b)
-{
-    struct stat one, other;
-    return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev &&
-           one.st_ino == other.st_ino;
-}
-
 /* No shell has seen the argument, so quotes and ~/ are handled here. */
 static void expand_path(const char *argument, sim_text *path)
 {
@@ -374,25 +367,65 @@ static void expand_path(const char *argument, sim_text *path)
         sim_text_put(path, argument);
 }
 
-static bool command_save(debugger *d, const char *argument)
+/* An unchanged finding could be replaced, but saving a part of its own run would cut it.  A
+ * trace does not say where its scenario is, so the text identifies it. */
+static bool would_replace_source(const debugger *d, const char *path, const char *text)
+{
+    const trace_header *h = &d->branches.original->header;
+    bool is_source = files_are_same(path, d->path);
+    for (uint32_t i = 0; i < h->source_n && !is_source; i++)
+        is_source = files_has_text(path, h->source[i].text, h->source[i].len);
+    sim_text file = {0};
+    files_add_checksum(text, &file);
+    const bool changes = is_source && !files_has_text(path, file.at, file.len);
+    sim_text_free(&file);
+    return changes;
+}
+
+static bool write_saved(debugger *d, const char *path, const char *text, bool force,
+                        const char *argument)
+{
+    files_error error = {.refused = !force && would_replace_source(d, path, text)};
+    if (error.refused) {
+        sim_text_format(&d->answer, "%s is the file being replayed\n", path);
+    } else if (files_write_scenario(path, text, force, &error)) {
+        sim_text_format(&d->answer, "saved %s\n", path);
+        return true;
+    } else {
+        sim_text_format(&d->answer, "%s\n", error.text);
+    }
+    if (error.refused)
+        sim_text_format(&d->answer, "  = choose another name, or replace it with :save! %s\n",
+                        argument);
+    return false;
+}
+
+static bool save(debugger *d, const char *argument, bool force)
 {
     sim_text path = {0}, text = {0};
-    files_error error;
     bool saved = false;
     expand_path(argument, &path);
-    if (is_same_file(path.at, d->path)) {
+    if (files_are_same(path.at, d->path) && !load_is_scenario(d->path)) {
         sim_text_format(&d->answer, "%s is the file being replayed\n  = choose another name\n",
                         path.at);
     } else if (branches_write(&d->branches, d->seq, &text, &d->answer)) {
         if (d->trace->header.keep_going)
             sim_text_put(&text, "# Run this scenario with --keep-going.\n");
-        saved = files_write(path.at, text.at, text.len, &error);
-        sim_text_format(&d->answer, saved ? "saved %s\n" : "%s\n",
-                        saved ? path.at : error.text);
+        saved = write_saved(d, path.at, text.len ? text.at : "", force, argument);
     }
     sim_text_free(&path);
     sim_text_free(&text);
     return saved;
+}
+
+static bool command_save(debugger *d, const char *argument)
+{
+    return save(d, argument, false);
+}
+
+static bool command_save_forced(debugger *d, const char *argument)
+{
+    return save(d, argument, true);
 }
 
 /* ---- the table ---------------------------------------------------------------------- */
@@ -439,6 +472,8 @@ static const struct command {
     {"resume", "", "run the rest of the scenario on this branch", command_resume, true, 0},
     {"undo", "", "remove the last step of the branch", command_undo, true, 0},
     {"save", "FILE", "write the branch as a scenario", command_save, false, 0},
+    {"save!", "FILE", "the same, even over a file that you wrote or edited",
+     command_save_forced, false, 0},
     {"help", "[WORD]", "show this list, or explain a word of the language", command_help, false,
      'h'},
     {"quit", "", "quit", command_quit, false, 'q'},
@@ -543,7 +578,8 @@ void debugger_complete(void *self, const char *start, sim_text *out)
         sim_text_format(out, "%s\n", commands[i].name);
     const struct command *c = command_of(start);
     const bool is_first = !*next_word(start);
-    if (!c || !*c->arguments || c->run == command_save || c->run == command_delete)
+    if (!c || !*c->arguments || c->run == command_save || c->run == command_save_forced ||
+        c->run == command_delete)
         return;
     if (c->run == command_help || (c->run == command_do && is_first)) {
         scenario_names(

@@ -1,9 +1,11 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
 #include "sim/engines/outside/outside.h"
+#include "tools/io/write_scenario.h"
+#include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 
 #include <inttypes.h>
-#include <sys/stat.h>
+#include <string.h>
 
 static void describe_success(const orders_options *options, const orders_result *result,
                              sim_text *out)
@@ -26,14 +28,6 @@ static void report_limit(const orders_result *result, const char *limit, const c
                     result->states, advice);
 }
 
-static bool is_same_file(const char *a, const char *b)
-{
-    struct stat first;
-    struct stat second;
-    return stat(a, &first) == 0 && stat(b, &second) == 0 && first.st_dev == second.st_dev &&
-           first.st_ino == second.st_ino;
-}
-
 /* A plain run of the written file gives the report, and confirms that the file fails. */
 static void run_found(const run_settings *s, const load_name *found, run_result *out)
 {
@@ -42,7 +36,7 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
     run_one(&plain, found, out);
     if (out->verdict == RUN_NOT_APPLICABLE) {
-        remove(found->path.at);
+        files_remove(found->path.at, FILE_SCENARIO);
         return;
     }
     if (out->verdict == RUN_PASSED) {
@@ -59,24 +53,29 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
 static void report_failure(const run_settings *s, const load_name *name, const sim_text *script,
                            run_result *out)
 {
-    sim_text path = {0};
+    sim_text usual = {0}, path = {0};
     files_error error;
     load_name found;
-    files_join(&path, s->variations->found, name->short_name.at);
-    sim_text_put(&path, ".scenario");
-    if (is_same_file(path.at, name->path.at)) {
+    run_order_file(s->variations->found, name, &usual);
+    if (files_are_same(usual.at, name->path.at)) {
         run_result_set(out, RUN_MISTAKES, CMD_USAGE);
         sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
                                 "another folder with --found");
-    } else if (files_write(path.at, script->at, script->len, &error) &&
+    } else if (files_write_finding(usual.at, script->at, &path, &error) &&
                load_name_of(&found, path.at, path.at, &error)) {
+        /* The ".2" of a second file belongs to the name of its trace too. */
+        const char *number = path.at + usual.len - strlen(".scenario");
         sim_text_clear(&found.short_name);
-        sim_text_format(&found.short_name, "found/%s", name->short_name.at);
+        sim_text_format(&found.short_name, "found/%s%.*s", name->short_name.at,
+                        (int)(path.len - usual.len), number);
         run_found(s, &found, out);
+        if (out->verdict != RUN_NOT_APPLICABLE)
+            files_explain_finding(usual.at, path.at, &out->mistakes);
         load_name_free(&found);
     } else {
-        run_result_system_failed(out, name, error.text);
+        run_result_write_failed(out, name, &error);
     }
+    sim_text_free(&usual);
     sim_text_free(&path);
 }
 

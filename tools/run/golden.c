@@ -42,7 +42,7 @@ bool golden_check(const run_settings *s, const load_name *name, const sim_text *
     if (good && exists && !same) /* --bless also renews a trace that only lacks newer fields */
         same = agree(&golden, bytes, s->colour, &difference) && !s->bless;
     if (good && !same && s->bless)
-        good = files_write(path.at, bytes->at, bytes->len, error);
+        good = files_write(path.at, FILE_TRACE, bytes->at, bytes->len, error);
     if (good && !same) {
         good = s->bless;
         if (exists) {

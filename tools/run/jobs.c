@@ -100,6 +100,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     batch *b = self;
     const size_t i = b->running[w->index];
     run_result *r = &b->results[i];
+    run_keep_cut_trace(b->settings, &b->list->at[i], loss->pid);
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
     } else if (b->settings->foreign) {

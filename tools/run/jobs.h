@@ -56,6 +56,8 @@ typedef struct run_result {
 
 void run_result_set(run_result *out, run_verdict verdict, int code);
 void run_result_system_failed(run_result *out, const load_name *name, const char *text);
+/* A refusal concerns only this scenario; any other failure is the system's. */
+void run_result_write_failed(run_result *out, const load_name *name, const files_error *error);
 void run_result_free(run_result *r);
 /* Adds the files that were made of its trace to those of all. */
 void run_result_files(const run_result *r, outputs *all);
@@ -66,6 +68,9 @@ const char *run_verdict_name(run_verdict v); /* "passed", "failed", "no progress
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
 void run_one(const run_settings *s, const load_name *name, run_result *out);
 run_loaded_fn run_loaded; /* one ordinary run */
+/* For the parent of a worker that ended in the middle of a scenario: puts the cut trace in its
+ * place, and removes what was made of an earlier one. */
+void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker);
 
 /* Runs them all, at most jobs at a time, each in a process of its own.  done is called for each
  * in the order of the list, as soon as that is possible.  It calls pool_clear_progress() before

@@ -5,6 +5,7 @@ tools_files += files(
   'golden.c',
   'jobs.c',
   'one.c',
+  'order_files.c',
   'outputs.c',
   'repeat.c',
   'results.c',

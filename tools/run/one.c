@@ -63,6 +63,16 @@ void run_result_system_failed(run_result *out, const load_name *name, const char
     sim_text_put(&out->why, text);
 }
 
+void run_result_write_failed(run_result *out, const load_name *name, const files_error *error)
+{
+    run_result_system_failed(out, name, error->text);
+    if (!error->refused)
+        return;
+    run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+    out->fatal = false;
+    sim_text_put(&out->mistakes, "          = " CMD_REFUSED_HINT "\n");
+}
+
 static void print_mistakes(const load *l, const load_name *name, run_result *out)
 {
     int code = load_add_mistakes(l, false, &out->mistakes);
@@ -85,8 +95,8 @@ static void compare(const run_settings *s, const load_name *name, const sim_text
     if (golden_check(s, name, bytes, &out->report, &error))
         return;
     if (error.text[0]) {
-        run_result_system_failed(out, name, error.text);
-        out->fatal = s->bless; /* one that cannot be read is no matter to the others */
+        run_result_write_failed(out, name, &error);
+        out->fatal &= s->bless; /* one that cannot be read is no matter to the others */
         return;
     }
     out->verdict = RUN_FAILED;
@@ -253,6 +263,7 @@ static bool write_outputs(const run_settings *s, const load_name *name, const tr
                           bool is_whole, run_result *out, files_error *error)
 {
     files_list written = {0};
+    outputs_remove(s->out, name->short_name.at, is_whole ? s->outputs : &(outputs){0});
     bool good =
         outputs_write(s->out, name->short_name.at, t, &outputs_metadata, &written, error);
     files_list_free(&written); /* it is there always: nobody asks where */
@@ -284,18 +295,20 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
     if (s->out && !write_outputs(s, name, ran->trace, is_whole, out, &error))
-        run_result_system_failed(out, name, error.text);
+        run_result_write_failed(out, name, &error);
     else if (s->golden)
         compare(s, name, bytes, out);
 }
 
-/* What was made from an earlier trace goes before that does. */
-static void remove_old(const run_settings *s, const load_name *name)
+void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker)
 {
-    cmd_makes_files = true;
-    if (!cmd_interrupted)
-        outputs_remove(s->out, name->short_name.at);
-    cmd_makes_files = false;
+    if (!s->out)
+        return;
+    sim_text path = {0};
+    outputs_path(s->out, "json", name->short_name.at, ".trace.jsonl", &path);
+    files_keep_cut(path.at, worker);
+    outputs_remove_older(s->out, name->short_name.at, path.at);
+    sim_text_free(&path);
 }
 
 void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out)
@@ -311,34 +324,39 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
     if (scenario_config(l->scenario)->engine->unrepeatable)
         options.record = TRACE_TYPED;
     if (s->out) {
-        remove_old(s, name);
         outputs_path(s->out, "json", name->short_name.at, ".trace.jsonl", &out->trace);
-        if (!files_stream_open(&file, out->trace.at)) {
-            run_result_system_failed(out, name, file.error.text);
+        if (!files_stream_open(&file, out->trace.at, FILE_TRACE)) {
+            sim_text_clear(&out->trace);
+            run_result_write_failed(out, name, &file.error);
             sim_arena_free(&arena);
             return;
         }
+        file.keep_if_cut = true;
     }
     run ran;
-    const bool has_run = run_scenario(l->scenario, &options, &l->diags, &ran);
-    const bool closed = !s->out || files_stream_close(&file);
-    if (!has_run) {
+    if (!run_scenario(l->scenario, &options, &l->diags, &ran)) {
+        files_stream_discard(&file);
         print_mistakes(l, name, out);
-        if (s->out)
-            unlink(out->trace.at);
+        if (s->out) {
+            outputs_remove(s->out, name->short_name.at, NULL);
+            files_remove(out->trace.at, FILE_TRACE);
+        }
     } else {
         say_outcome(&ran, out);
-        if (!closed || !ran.written) {
+        if (!files_stream_close(&file) || !ran.written) {
             run_result_system_failed(out, name, file.error.text);
             sim_text_format(&out->mistakes,
-                            "          = what was finished before is kept; %s ends early\n",
-                            out->trace.at);
-        } else if (out->verdict != RUN_STOPPED) {
+                            "          = what was finished before is kept; %s %s\n",
+                            out->trace.at, file.replaces ? "is unchanged" : "ends early");
+        } else {
             cmd_makes_files = true;
-            if (cmd_interrupted)
-                run_result_unfinished(out);
-            else
+            const bool stopped = out->verdict == RUN_STOPPED || cmd_interrupted;
+            if (!stopped)
                 after_run(s, name, l, &options, &bytes, &ran, out);
+            else if (s->out)
+                outputs_remove(s->out, name->short_name.at, NULL);
+            if (stopped && out->verdict != RUN_STOPPED)
+                run_result_unfinished(out);
             cmd_makes_files = false;
         }
         run_free(&ran);

@@ -6,31 +6,34 @@
 #include "tools/web/page.h"
 #include <dirent.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { PATHS_SHOWN = 24 };
 
 /* ---- what there is ---------------------------------------------------------------------- */
 
-const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata,
-                                         .typed = true},
-                     outputs_svg = {"svg", ".svg", .draw = trace_export_pictures,
+const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
+                                         .whole = trace_export_metadata, .typed = true},
+                     outputs_svg = {"svg", ".svg", FILE_SVG, .draw = trace_export_pictures,
                                     .typed = true},
-                     outputs_logs = {"logs", ".svg", .draw = trace_export_logs, .paged = true,
-                                     .typed = true},
-                     outputs_plantuml = {"plantuml", ".puml", .sections = trace_export_plantuml,
-                                         .typed = true};
+                     outputs_logs = {"logs",        ".svg",
+                                     FILE_SVG,      .draw = trace_export_logs,
+                                     .paged = true, .typed = true},
+                     outputs_plantuml = {"plantuml", ".puml", FILE_PLANTUML,
+                                         .sections = trace_export_plantuml, .typed = true};
 static const outputs_export
-    png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
-    timeline = {"timeline", ".svg", .draw = trace_export_timeline, .paged = true,
-                .typed = true},
-    html = {"html", ".html", .whole = page_of_trace, .typed = true},
-    csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
-    digest_csv = {"digest_csv", ".csv", .whole = trace_export_digest_csv, .typed = true},
-    plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw, .from = &outputs_plantuml},
-    mermaid = {"mermaid", ".mmd", .sections = trace_export_mermaid, .typed = true},
-    shiviz = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true},
-    chrome = {"chrome", ".json", .whole = trace_export_chrome, .typed = true};
+    png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
+    timeline = {"timeline",    ".svg",       FILE_SVG, .draw = trace_export_timeline,
+                .paged = true, .typed = true},
+    html = {"html", ".html", FILE_PAGE, .whole = page_of_trace, .typed = true},
+    csv = {"csv", ".csv", FILE_CSV, .whole = trace_export_csv, .typed = true},
+    digest_csv = {"digest_csv", ".csv", FILE_DIGEST_CSV, .whole = trace_export_digest_csv,
+                  .typed = true},
+    plantuml_svg = {"plantuml", ".svg", FILE_PLANTUML_SVG, .convert = plantuml_draw,
+                    .from = &outputs_plantuml},
+    mermaid = {"mermaid", ".mmd", FILE_MERMAID, .sections = trace_export_mermaid,
+               .typed = true},
+    shiviz = {"shiviz", ".log", FILE_SHIVIZ, .whole = trace_export_shiviz, .typed = true},
+    chrome = {"chrome", ".json", FILE_CHROME, .whole = trace_export_chrome, .typed = true};
 
 const cmd_option outputs_options[] = {
     {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
@@ -196,19 +199,21 @@ static bool write_whole(const char *path, const outputs_export *is, const trace 
                         files_error *error)
 {
     files_stream stream;
-    if (!files_stream_open(&stream, path)) {
+    if (!files_stream_open(&stream, path, is->file)) {
         *error = stream.error;
         return false;
     }
     ticker_start("writing", path, NULL);
     bool made = is->whole(t, files_stream_sink(&stream));
     ticker_stop();
-    bool closed = files_stream_close(&stream);
-    if (!closed)
-        *error = stream.error;
-    else if (!made)
+    if (made)
+        files_stream_close(&stream);
+    else
+        files_stream_discard(&stream);
+    *error = stream.error;
+    if (!made && !stream.failed)
         snprintf(error->text, sizeof error->text, "cannot write %.900s", path);
-    return made && closed;
+    return made && !stream.failed;
 }
 
 /* ---- diagrams: one file for each section ------------------------------------------------ */
@@ -233,7 +238,7 @@ static bool diagram_open(void *self, const char *suffix, trace_sink *sink)
     sim_text_put(&ending, d->is->ending);
     outputs_path(d->out, d->is->kind, d->name, ending.at, &d->path);
     sim_text_free(&ending);
-    bool good = files_stream_open(&d->stream, d->path.at);
+    bool good = files_stream_open(&d->stream, d->path.at, d->is->file);
     if (good)
         *sink = files_stream_sink(&d->stream);
     else
@@ -245,12 +250,10 @@ static bool diagram_close(void *self)
 {
     diagrams *d = self;
     bool good = files_stream_close(&d->stream);
-    if (good) {
+    if (good)
         files_list_add(d->written, d->path.at);
-    } else {
+    else
         d->error = d->stream.error;
-        unlink(d->path.at); /* half a picture is none */
-    }
     return good;
 }
 
@@ -265,23 +268,39 @@ static bool is_old_diagram(const char *file, const char *base, size_t base_len,
                strlen(file + base_len + 1) - strlen(suffix);
 }
 
-/* Removes OUT/KIND/NAME_N + suffix, whatever N: a section that is gone must not leave its
- * diagram behind. */
-static void remove_old(const char *out, const char *kind, const char *name, const char *suffix)
+/* Whether the file exists from which another program draws NAME + suffix, such as "_2.png". */
+static bool has_source(const char *out, const char *name, const char *suffix,
+                       const outputs_export *is)
+{
+    sim_text path = {0};
+    outputs_path(out, is->from->kind, name, suffix, &path);
+    cut_end(&path, is->ending);
+    sim_text_put(&path, is->from->ending);
+    const bool exists = files_exists(path.at);
+    sim_text_free(&path);
+    return exists;
+}
+
+/* Removes OUT/KIND/NAME_N + ending, whatever N: a section that is gone must not leave its
+ * diagram behind.  Those of `current` stay, or for a converted export, those with a source. */
+static void remove_old(const char *out, const char *name, const outputs_export *is,
+                       const files_list *current)
 {
     sim_text folder = {0}, path = {0};
-    outputs_path(out, kind, name, "", &folder);
+    outputs_path(out, is->kind, name, "", &folder);
     char *slash = strrchr(folder.at, '/');
     const char *base = slash + 1;
     size_t base_len = strlen(base);
     *slash = '\0';
     DIR *at = opendir(folder.at);
     for (struct dirent *e; at && (e = readdir(at));) {
-        if (!is_old_diagram(e->d_name, base, base_len, suffix))
+        if (!is_old_diagram(e->d_name, base, base_len, is->ending))
             continue;
         sim_text_clear(&path);
         files_join(&path, folder.at, e->d_name);
-        unlink(path.at);
+        if (is->from ? !has_source(out, name, e->d_name + base_len, is)
+                     : !files_list_has(current, path.at))
+            files_remove(path.at, is->file);
     }
     if (at)
         closedir(at);
@@ -289,14 +308,14 @@ static void remove_old(const char *out, const char *kind, const char *name, cons
     sim_text_free(&path);
 }
 
-static void remove_later_pages(const char *out, const char *name, const outputs_export *is)
+static void remove_pages_from(const char *out, const char *name, const outputs_export *is,
+                              size_t number)
 {
     sim_text path = {0};
-    unsigned number = 2;
     do {
         outputs_path(out, is->kind, name, ".page", &path);
-        sim_text_format(&path, "%u%s", number++, is->ending);
-    } while (unlink(path.at) == 0);
+        sim_text_format(&path, "%zu%s", number++, is->ending);
+    } while (files_remove(path.at, is->file));
     sim_text_free(&path);
 }
 
@@ -304,15 +323,17 @@ static bool write_sections(const char *out, const char *name, const trace *t,
                            const outputs_export *is, const trace_picture_options *options,
                            files_list *written, files_error *error)
 {
-    if (is->paged)
-        remove_later_pages(out, name, is);
-    else if (!is->draw || !options || (!options->section && !options->first))
-        remove_old(out, is->kind, name, is->ending);
+    const size_t before = written->n;
     diagrams d = {.out = out, .name = name, .is = is, .written = written};
     const trace_files files = {diagram_open, diagram_close, &d};
     ticker_start("drawing", name, NULL);
     const bool good = is->draw ? is->draw(t, options, files) : is->sections(t, files);
     ticker_stop();
+    const size_t n = written->n - before;
+    if (good && is->paged)
+        remove_pages_from(out, name, is, n ? n + 1 : 2);
+    else if (good && (!is->draw || !options || (!options->section && !options->first)))
+        remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n});
     *error = d.error;
     sim_text_free(&d.path);
     return good;
@@ -331,7 +352,7 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
                         files_list *written, files_error *error)
 {
     if (is->convert)
-        remove_old(out, is->kind, name, is->ending);
+        remove_old(out, name, is, NULL);
     if (is->convert)
         return true; /* its turn comes with outputs_finish() */
     if (!is->typed)
@@ -347,21 +368,32 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
     return good;
 }
 
-static void remove_whole(const char *out, const char *name, const outputs_export *is)
+/* With `trace_path`, only if it is older than that. */
+static void remove_whole(const char *out, const char *name, const outputs_export *is,
+                         const char *trace_path)
 {
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);
-    unlink(path.at);
+    if ((is->whole || is->paged) && (!trace_path || files_is_older(path.at, trace_path))) {
+        files_remove(path.at, is->file);
+        if (is->paged)
+            remove_pages_from(out, name, is, 2);
+    }
     sim_text_free(&path);
 }
 
-void outputs_remove(const char *out, const char *name)
+void outputs_remove(const char *out, const char *name, const outputs *renewed)
 {
-    remove_whole(out, name, &outputs_metadata);
-    for (const cmd_option *o = outputs_options; o->name; o++) {
-        if (o->makes->paged)
-            remove_later_pages(out, name, o->makes);
-        if (o->makes->whole || o->makes->paged)
-            remove_whole(out, name, o->makes);
-    }
+    if (!renewed)
+        remove_whole(out, name, &outputs_metadata, NULL);
+    for (const cmd_option *o = outputs_options; o->name; o++)
+        if (!renewed || place_of(renewed, o->makes) == renewed->n)
+            remove_whole(out, name, o->makes, NULL);
+}
+
+void outputs_remove_older(const char *out, const char *name, const char *trace_path)
+{
+    remove_whole(out, name, &outputs_metadata, trace_path);
+    for (const cmd_option *o = outputs_options; o->name; o++)
+        remove_whole(out, name, o->makes, trace_path);
 }

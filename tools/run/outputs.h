@@ -18,6 +18,7 @@
 
 typedef struct outputs_export {
     const char *kind, *ending; /* OUT/KIND/NAME + ending */
+    file_kind file;
     /* One of these makes it: a file for the whole trace; one for each section, NAME_N + ending;
      * or another program, when all is there, of the files of another export. */
     bool (*whole)(const trace *t, trace_sink sink);
@@ -63,7 +64,10 @@ bool outputs_write(const char *out, const char *name, const trace *t, const outp
 bool outputs_write_with(const char *out, const char *name, const trace *t,
                         const outputs_export *is, const trace_picture_options *options,
                         files_list *written, files_error *error);
-/* Removes what was made of an earlier trace as a whole. */
-void outputs_remove(const char *out, const char *name);
+/* Removes what was made of an earlier trace as a whole.  Unless `renewed` is NULL, its exports
+ * and the metadata stay, because they are about to be replaced. */
+void outputs_remove(const char *out, const char *name, const outputs *renewed);
+/* The same when it is unknown which were replaced: removes those older than the trace. */
+void outputs_remove_older(const char *out, const char *name, const char *trace_path);
 
 #endif

@@ -2,6 +2,7 @@
 #include "tools/run/watch.h"
 #include "sim/base/hash.h"
 #include "tools/cmd.h"
+#include "tools/run/order_files.h"
 
 #include <poll.h>
 #include <string.h>
@@ -21,18 +22,24 @@ static uint64_t hash_contents(const run_watch *watch)
             hash = sim_hash_bytes(hash + (uint64_t)status.st_mtime, text.at, text.len);
         sim_text_free(&text);
     }
+    files_list written = {0};
+    run_order_files_existing(&watch->order_files, &written);
     for (int i = 0; i < watch->paths_n; i++) {
         files_list found = {0};
         files_walk(watch->paths[i], ".scenario", &found, &error);
         for (size_t k = 0; k < found.n; k++)
-            hash = sim_hash_bytes(hash, found.at[k], strlen(found.at[k]));
+            if (!run_order_files_include(&written, found.at[k]))
+                hash = sim_hash_bytes(hash, found.at[k], strlen(found.at[k]));
         files_list_free(&found);
     }
+    files_list_free(&written);
     return hash;
 }
 
-void run_watch_begin(run_watch *watch, const load_list *scenarios)
+void run_watch_begin(run_watch *watch, const load_list *scenarios, const char *found)
 {
+    if (found)
+        run_order_files_list(found, scenarios, &watch->order_files);
     for (size_t i = 0; i < scenarios->n; i++) {
         load loaded;
         load_scenario(&loaded, scenarios->at[i].path.at, NULL);
@@ -60,5 +67,6 @@ bool run_watch_wait(run_watch *watch)
         previous = hash;
     }
     files_list_free(&watch->files);
+    files_list_free(&watch->order_files);
     return !cmd_interrupted;
 }

@@ -30,6 +30,7 @@ typedef struct campaign_finding {
     uint64_t runs; /* that failed with this cause */
     uint32_t examples_n, examples_max;
     campaign_example examples[CAMPAIGN_EXAMPLES_MAX]; /* by ascending seed */
+    sim_text usual_path; /* `path` before the first write, which may have gone beside it */
 } campaign_finding;
 
 typedef struct campaign_totals {
@@ -87,8 +88,10 @@ campaign_example *campaign_add_example(campaign_finding *f, uint64_t seed, const
 const campaign_example *campaign_best_example(const campaign_finding *f);
 /* Appends `wavetank run … FILE`. */
 void campaign_reproducer(const campaign *c, const campaign_finding *f, sim_text *out);
-/* Writes the scenario file of a finding, unless it is known. */
-int campaign_write_finding(const campaign *c, const campaign_finding *f);
+/* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
+int campaign_write_finding(const campaign *c, campaign_finding *f);
+/* After the last write: says so if the file went beside an edited one. */
+void campaign_explain_path(const campaign_finding *f);
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
 void campaign_free(campaign *c);
 

@@ -188,9 +188,9 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
     sim_text xml = {0};
     files_error error;
     junit_document(&suite, 1, false, &xml);
-    const bool written = files_write(path, xml.at, xml.len, &error);
+    const bool written = files_write(path, FILE_JUNIT, xml.at, xml.len, &error);
     sim_text_free(&xml);
-    return written ? CMD_OK : cmd_system_failed(error.text);
+    return written ? CMD_OK : cmd_write_failed(&error);
 }
 
 /* New findings first, then known ones, then those that did not occur; each by first seed. */
@@ -208,8 +208,10 @@ int campaign_report(campaign *c, const char *junit)
     int code = fresh ? CMD_FAILED : CMD_OK;
     if (seen)
         qsort(c->findings, c->findings_n, sizeof *c->findings, compare_findings);
-    for (size_t i = 0; i < fresh; i++)
+    for (size_t i = 0; i < fresh; i++) {
         cmd_worsen(&code, campaign_write_finding(c, &c->findings[i]));
+        campaign_explain_path(&c->findings[i]);
+    }
     if (junit)
         cmd_worsen(&code, write_junit(c, seen, junit));
     if (cmd_interrupted) {

@@ -2,7 +2,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/os/os.h"
-#include "tools/io/files.h"
+#include "tools/io/write_scenario.h"
 #include "tools/search/campaign.h"
 
 #include <ctype.h>
@@ -81,10 +81,12 @@ void campaign_reproducer(const campaign *c, const campaign_finding *f, sim_text 
     cmd_shell_word(f->path.at, out);
 }
 
-int campaign_write_finding(const campaign *c, const campaign_finding *f)
+int campaign_write_finding(const campaign *c, campaign_finding *f)
 {
     if (f->known)
         return CMD_OK;
+    if (!f->usual_path.len)
+        sim_text_put(&f->usual_path, f->path.at);
     const campaign_example *e = campaign_best_example(f);
     sim_text comment = {0}, file = {0};
     cmd_clean(e->message.at, e->message.len, false, &comment);
@@ -100,12 +102,22 @@ int campaign_write_finding(const campaign *c, const campaign_finding *f)
     sim_text_lines(&file, comment.at, "# ");
     sim_text_format(&file, "scenario \"%s\"\n%s", f->title.at, e->text.at);
     files_error error;
-    const bool written = files_write(f->path.at, file.at, file.len, &error);
+    const bool written = files_write_finding(f->usual_path.at, file.at, &f->path, &error);
     sim_text_free(&comment);
     sim_text_free(&file);
     if (!written && c->searches)
         cmd_message("seed %" PRIu64 " fails: %s: %s", e->seed, f->title.at, e->message.at);
-    return written ? CMD_OK : cmd_system_failed(error.text);
+    return written ? CMD_OK : cmd_write_failed(&error);
+}
+
+void campaign_explain_path(const campaign_finding *f)
+{
+    sim_text note = {0};
+    if (f->usual_path.len)
+        files_explain_finding(f->usual_path.at, f->path.at, &note);
+    if (note.len)
+        (void)fputs(note.at, stderr);
+    sim_text_free(&note);
 }
 
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
@@ -126,6 +138,7 @@ void campaign_free(campaign *c)
         sim_text_free(&f->cause);
         sim_text_free(&f->title);
         sim_text_free(&f->path);
+        sim_text_free(&f->usual_path);
     }
     for (uint32_t i = 0; i < c->space.starts_n; i++)
         sim_text_free(&c->space.starts[i].text);

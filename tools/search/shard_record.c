@@ -92,12 +92,13 @@ int campaign_write_record(const campaign *c)
     char *text = json_dumps(record, JSON_INDENT(1));
     record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
-    const bool written = text && files_write(path.at, text, strlen(text), &error);
+    const bool written =
+        text && files_write(path.at, FILE_SHARD_RECORD, text, strlen(text), &error);
     free(text);
     json_decref(record);
     sim_text_free(&search);
     sim_text_free(&path);
-    return written ? CMD_OK : cmd_system_failed(error.text);
+    return written ? CMD_OK : cmd_write_failed(&error);
 }
 
 /* The older record is replaced at once, so that it cannot pass for this attempt's. */

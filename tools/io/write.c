@@ -1,0 +1,382 @@
+/* write.c - checks what is at a path, and replaces it atomically (see write.h). */
+#include "tools/io/write.h"
+#include "sim/base/hash.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+    LINKS_MAX = 40,
+    NAMES_MAX = 1000,          /* temporary names to try */
+    HEAD_BYTES = 4096,         /* enough to recognize almost every file */
+    HEAD_BYTES_MAX = 64 << 20, /* read only if that was not enough */
+    PERMISSIONS = 0777,
+};
+
+/* ---- paths ------------------------------------------------------------------------------- */
+
+static size_t folder_len(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? (size_t)(slash - path) + 1 : 0;
+}
+
+bool files_make_folder_of(const char *path, files_error *error)
+{
+    sim_text folder = {0};
+    bool good = true;
+    for (const char *end = path; good && *end && (end = strchr(end + 1, '/'));) {
+        sim_text_clear(&folder);
+        sim_text_add(&folder, path, (size_t)(end - path));
+        if (mkdir(folder.at, PERMISSIONS) != 0 &&
+            !(errno == EEXIST && files_is_folder(folder.at))) {
+            errno = errno == EEXIST ? ENOTDIR : errno;
+            good = files_fail(error, "make the folder", folder.at);
+        }
+    }
+    sim_text_free(&folder);
+    return good;
+}
+
+/* Process IDs repeat on machines that share a folder, hence the attempt. */
+static void name_temporary(const char *target, pid_t writer, unsigned attempt, sim_text *out)
+{
+    const char *name = target + folder_len(target);
+    sim_text_clear(out);
+    sim_text_add(out, target, folder_len(target));
+    sim_text_format(out, ".wavetank-%08" PRIx64 "-%ld-%u.tmp",
+                    sim_hash_bytes(0, name, strlen(name)) >> 32, (long)writer, attempt);
+}
+
+const char *files_scratch_prefix(void)
+{
+    static char prefix[64];
+    struct timespec now;
+    if (!*prefix && clock_gettime(CLOCK_REALTIME, &now) == 0)
+        (void)snprintf(prefix, sizeof prefix, ".wavetank-%ld-%lx-", (long)getpid(),
+                       (unsigned long)now.tv_nsec);
+    return prefix;
+}
+
+void files_scratch_path(const char *path, sim_text *out)
+{
+    sim_text_add(out, path, folder_len(path));
+    sim_text_format(out, "%s%s", files_scratch_prefix(), path + folder_len(path));
+}
+
+/* ---- what is there ----------------------------------------------------------------------- */
+
+typedef enum presence { ABSENT, REGULAR, SPECIAL } presence;
+
+/* /dev/stdout leads here.  The file behind it is open already, so a rename would bypass it. */
+static bool is_descriptor(const char *path)
+{
+    return strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 ||
+           (strncmp(path, "/proc/", strlen("/proc/")) == 0 && strstr(path, "/fd/"));
+}
+
+/* Follows symbolic links, also to a file that does not exist yet.  After too many of them the
+ * target counts as special, so that opening it reports the loop. */
+static presence find_target(const char *path, sim_text *target, struct stat *status)
+{
+    sim_text_put(target, path);
+    for (int links = 0; links < LINKS_MAX && !is_descriptor(target->at); links++) {
+        if (lstat(target->at, status) != 0)
+            return ABSENT;
+        if (!S_ISLNK(status->st_mode))
+            return S_ISREG(status->st_mode) ? REGULAR : SPECIAL;
+        char next[PATH_MAX];
+        const ssize_t len = readlink(target->at, next, sizeof next);
+        if (len <= 0)
+            break;
+        target->len = next[0] == '/' ? 0 : folder_len(target->at);
+        sim_text_add(target, next, (size_t)len);
+    }
+    return SPECIAL;
+}
+
+/* Reads until `bytes` has that many.  Returns 0 at the end of the file, and -1 on failure. */
+static ssize_t read_up_to(int fd, size_t limit, sim_text *bytes)
+{
+    char piece[HEAD_BYTES];
+    ssize_t n = 1;
+    while (n > 0 && bytes->len < limit) {
+        do
+            n = read(fd, piece, sizeof piece);
+        while (n < 0 && errno == EINTR);
+        sim_text_add(bytes, piece, n > 0 ? (size_t)n : 0);
+    }
+    return n;
+}
+
+static bool refuse(const char *path, file_kind kind, files_error *error)
+{
+    *error = (files_error){.refused = true};
+    (void)snprintf(error->text, sizeof error->text,
+                   kind == FILE_SCENARIO
+                       ? "the %s would overwrite %.900s, which was edited or not written by "
+                         "wavetank"
+                       : "the %s would overwrite %.900s, which is not wavetank's own output of "
+                         "that kind",
+                   file_kind_name(kind), path);
+    return false;
+}
+
+/* Whether a regular file is empty or of that kind. */
+static bool is_replaceable(const char *path, file_kind kind, files_error *error)
+{
+    static const size_t limits[] = {HEAD_BYTES, HEAD_BYTES_MAX};
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) /* a concurrent run may have removed it */
+        return errno == ENOENT || files_fail(error, "check the contents of", path);
+    sim_text bytes = {0};
+    bool own = false;
+    ssize_t more = 1;
+    for (size_t i = 0; i < sizeof limits / sizeof *limits && !own && more > 0; i++) {
+        more = read_up_to(fd, limits[i], &bytes);
+        own = more >= 0 &&
+              (!bytes.len || file_kind_matches(kind, (file_head){bytes.at, bytes.len, !more}));
+    }
+    if (more < 0)
+        files_fail(error, "check the contents of", path);
+    else if (!own)
+        refuse(path, kind, error);
+    close(fd);
+    sim_text_free(&bytes);
+    return own;
+}
+
+bool files_may_write(const char *path, file_kind kind, files_error *error)
+{
+    sim_text target = {0};
+    struct stat status;
+    const bool regular = find_target(path, &target, &status) == REGULAR;
+    sim_text_free(&target);
+    return !regular || !status.st_size || is_replaceable(path, kind, error);
+}
+
+bool files_remove(const char *path, file_kind kind)
+{
+    struct stat status;
+    files_error error;
+    return lstat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size &&
+           is_replaceable(path, kind, &error) && unlink(path) == 0;
+}
+
+/* ---- when a process ends early ----------------------------------------------------------- */
+
+static const files_stream *volatile unfinished;
+static volatile pid_t unfinished_owner; /* a forked child must leave its parent's file alone */
+
+void files_abandon(void)
+{
+    const files_stream *s = unfinished;
+    if (s && unfinished_owner == getpid() &&
+        (!s->keep_if_cut || rename(s->temporary.at, s->target.at) != 0))
+        unlink(s->temporary.at);
+}
+
+static void abandon_and_end(int number)
+{
+    files_abandon();
+    (void)signal(number, SIG_DFL);
+    (void)raise(number);
+}
+
+static const int fatal_signals[] = {SIGHUP, SIGINT, SIGTERM};
+enum { FATAL_SIGNALS = sizeof fatal_signals / sizeof *fatal_signals };
+
+static void catch_fatal_signals(void)
+{
+    static bool done;
+    for (size_t i = 0; i < FATAL_SIGNALS && !done; i++) {
+        struct sigaction before;
+        if (sigaction(fatal_signals[i], NULL, &before) == 0 && before.sa_handler == SIG_DFL)
+            (void)signal(fatal_signals[i], abandon_and_end);
+    }
+    done = true;
+}
+
+/* For the moments in which `unfinished` and the folder disagree. */
+static void block_fatal_signals(sigset_t *before)
+{
+    sigset_t fatal;
+    sigemptyset(&fatal);
+    for (size_t i = 0; i < FATAL_SIGNALS; i++)
+        sigaddset(&fatal, fatal_signals[i]);
+    sigprocmask(SIG_BLOCK, &fatal, before);
+}
+
+void files_keep_cut(const char *path, pid_t writer)
+{
+    sim_text target = {0}, temporary = {0};
+    struct stat status;
+    if (find_target(path, &target, &status) != SPECIAL) {
+        name_temporary(target.at, writer, 0, &temporary);
+        if (rename(temporary.at, target.at) != 0)
+            unlink(temporary.at);
+    }
+    sim_text_free(&target);
+    sim_text_free(&temporary);
+}
+
+/* ---- streams ----------------------------------------------------------------------------- */
+
+static bool stream_fail(files_stream *s)
+{
+    if (!s->failed)
+        files_fail(&s->error, "write", s->path.at);
+    s->failed = true;
+    return false;
+}
+
+static int create_temporary(files_stream *s, mode_t mode)
+{
+    sigset_t before;
+    catch_fatal_signals();
+    block_fatal_signals(&before);
+    int fd = -1;
+    errno = EEXIST;
+    for (unsigned attempt = 0; fd < 0 && errno == EEXIST && attempt < NAMES_MAX; attempt++) {
+        name_temporary(s->target.at, getpid(), attempt, &s->temporary);
+        fd = open(s->temporary.at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    }
+    if (fd < 0) {
+        sim_text_clear(&s->temporary);
+    } else {
+        unfinished_owner = getpid();
+        unfinished = s;
+    }
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    return fd;
+}
+
+/* Folders are made when they turn out to be missing, which is seldom. */
+static FILE *open_temporary(files_stream *s, const struct stat *old)
+{
+    const mode_t mode = old ? old->st_mode & PERMISSIONS : 0666;
+    int fd = create_temporary(s, mode);
+    if (fd < 0 && (errno == ENOENT || errno == ENOTDIR)) {
+        s->failed = !files_make_folder_of(s->target.at, &s->error);
+        fd = s->failed ? -1 : create_temporary(s, mode);
+    }
+    if (fd >= 0 && old)
+        (void)fchmod(fd, mode); /* undoes the umask; some file systems have no permissions */
+    FILE *file = fd < 0 ? NULL : fdopen(fd, "wb");
+    if (fd >= 0 && !file)
+        close(fd);
+    return file;
+}
+
+static bool open_unchecked(files_stream *s, const char *path)
+{
+    assert(!unfinished || unfinished_owner != getpid());
+    struct stat status;
+    *s = (files_stream){0};
+    sim_text_put(&s->path, path);
+    const presence found = find_target(path, &s->target, &status);
+    s->replaces = found == REGULAR;
+    if (found == SPECIAL) /* appending keeps what `>> log` has collected */
+        s->file = fopen(path, is_descriptor(s->target.at) ? "ab" : "wb");
+    else
+        s->file = open_temporary(s, s->replaces ? &status : NULL);
+    if (!s->file) {
+        stream_fail(s);
+        files_stream_discard(s);
+    }
+    return !s->failed;
+}
+
+bool files_stream_open(files_stream *s, const char *path, file_kind kind)
+{
+    *s = (files_stream){0};
+    s->failed = !files_may_write(path, kind, &s->error);
+    return !s->failed && open_unchecked(s, path);
+}
+
+static bool stream_write(void *self, const char *bytes, size_t len)
+{
+    files_stream *s = self;
+    return !s->failed && (!len || fwrite(bytes, 1, len, s->file) == len || stream_fail(s));
+}
+
+trace_sink files_stream_sink(files_stream *s)
+{
+    return (trace_sink){stream_write, s};
+}
+
+/* ext4 starts to write a file to the disk when it is renamed over another, which makes a run of
+ * many scenarios several times slower.  Exchanging the two names is as atomic, and does not. */
+static bool put_in_place(const files_stream *s, bool quickly)
+{
+#ifdef RENAME_EXCHANGE
+    if (quickly && s->replaces &&
+        renameat2(AT_FDCWD, s->temporary.at, AT_FDCWD, s->target.at, RENAME_EXCHANGE) == 0) {
+        unlink(s->temporary.at);
+        return true;
+    }
+#else
+    (void)quickly;
+#endif
+    return rename(s->temporary.at, s->target.at) == 0;
+}
+
+typedef enum ending { DISCARD, REPLACE, REPLACE_QUICKLY } ending;
+
+static bool finish(files_stream *s, ending how)
+{
+    if (s->file && fclose(s->file) != 0)
+        stream_fail(s);
+    s->file = NULL;
+    if (s->temporary.len) {
+        sigset_t before;
+        block_fatal_signals(&before);
+        const bool keep = how != DISCARD && (!s->failed || (s->keep_if_cut && !s->replaces));
+        if (!keep || !(put_in_place(s, how == REPLACE_QUICKLY) || stream_fail(s)))
+            unlink(s->temporary.at);
+        unfinished = NULL;
+        sigprocmask(SIG_SETMASK, &before, NULL);
+    }
+    sim_text_free(&s->path);
+    sim_text_free(&s->target);
+    sim_text_free(&s->temporary);
+    return !s->failed;
+}
+
+bool files_stream_close(files_stream *s)
+{
+    return finish(s, REPLACE_QUICKLY);
+}
+
+void files_stream_discard(files_stream *s)
+{
+    finish(s, DISCARD);
+}
+
+/* ---- whole files ------------------------------------------------------------------------- */
+
+bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error)
+{
+    files_stream s;
+    if (open_unchecked(&s, path)) {
+        stream_write(&s, bytes, len);
+        finish(&s, REPLACE);
+    }
+    if (s.failed)
+        *error = s.error;
+    return !s.failed;
+}
+
+bool files_write(const char *path, file_kind kind, const char *bytes, size_t len,
+                 files_error *error)
+{
+    return files_may_write(path, kind, error) && files_overwrite(path, bytes, len, error);
+}

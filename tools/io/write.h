@@ -1,0 +1,71 @@
+/* write.h - the only way in which Wavetank writes or removes a file.
+ *
+ * - A regular file that is not empty is replaced only if it is recognized as Wavetank's own
+ *   output of the same kind (file_kind.h).  Otherwise the call fails with error->refused.
+ * - The bytes go to a hidden temporary file in the same folder, which is then renamed.  Readers
+ *   see the old file or the new one, and of concurrent writers the last one wins.
+ * - The permissions of the old file stay.  A symbolic link stays, and its target is replaced.
+ * - Devices, pipes and /dev/stdout are written through.  Missing folders are made.
+ *
+ *     if (!files_write(path, FILE_JUNIT, xml.at, xml.len, &error))
+ *         return cmd_write_failed(&error);
+ *
+ * A process writes one file at a time.  Nothing is synced: this protects against a failing
+ * process, not against a power failure. */
+#ifndef TOOLS_IO_WRITE_H
+#define TOOLS_IO_WRITE_H
+#include "tools/io/file_kind.h"
+#include "tools/io/files.h"
+#include <sys/types.h>
+
+/* Whether the path may be written as that kind.  Call it before long work. */
+bool files_may_write(const char *path, file_kind kind, files_error *error);
+bool files_write(const char *path, file_kind kind, const char *bytes, size_t len,
+                 files_error *error);
+/* Replaces whatever is there.  Only for a file that the user has named with that intent. */
+bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error);
+/* Removes a regular file if it is recognized as that kind.  Returns whether it did. */
+bool files_remove(const char *path, file_kind kind);
+
+/* ---- a file that is written piece by piece ----------------------------------------------- */
+
+typedef struct files_stream {
+    FILE *file;
+    sim_text path;      /* as it was given */
+    sim_text target;    /* the same after symbolic links */
+    sim_text temporary; /* empty: the target is written through */
+    bool replaces;      /* the target was a regular file */
+    /* Set by the caller if a part is of use.  It is then put in its place by files_abandon(),
+     * and also after a failed write unless that would cost the old file. */
+    bool keep_if_cut;
+    bool failed;
+    files_error error; /* why, when failed */
+} files_stream;
+
+/* The stream must not move until it is closed or discarded. */
+bool files_stream_open(files_stream *s, const char *path, file_kind kind);
+trace_sink files_stream_sink(files_stream *s);
+/* Puts the file in its place.  On failure the old file stays, and s->error says why. */
+bool files_stream_close(files_stream *s);
+/* Closes the stream and leaves the old file. */
+void files_stream_discard(files_stream *s);
+
+/* ---- when a process ends early ----------------------------------------------------------- */
+
+/* Removes the temporary file of the open stream.  Safe in a signal handler.  SIGHUP, SIGINT and
+ * SIGTERM call it by themselves, unless the program handles or ignores them. */
+void files_abandon(void);
+/* Puts in its place what a dead child process had written of this path, if anything. */
+void files_keep_cut(const char *path, pid_t writer);
+
+/* ---- files that another program writes --------------------------------------------------- */
+
+/* Appends a path for the other program to use instead of `path`: the same, with
+ * files_scratch_prefix() before its name.  The caller removes that file. */
+void files_scratch_path(const char *path, sim_text *out);
+/* It begins with a dot, and is unique to this process. */
+const char *files_scratch_prefix(void);
+/* Makes the folders above a path. */
+bool files_make_folder_of(const char *path, files_error *error);
+
+#endif
