@@ -1,7 +1,7 @@
 """An engine whose answers come from a JSON file, so that a test controls their exact order.
 
-The file has additions to the `greeting`, and `answers`. Each election timeout and each change
-takes the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
+The file has additions to the `greeting`, and `answers`. Each timeout, proposal and change takes
+the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
 """
 
 import json
@@ -31,7 +31,7 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] == "snapshot":
             snapshot = call["data"]
             answer = {"do": [{"do": "compact", "last": call["last"]}]}
-        elif call["call"] in ("timer", "change"):
+        elif call["call"] in ("timer", "propose", "change"):
             answer = next(answers)
             answer["do"].append(TIMER)
             for action in answer["do"]:

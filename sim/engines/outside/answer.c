@@ -140,15 +140,51 @@ static sim_membership members_now(const outside_node *n)
                             .manual_leave = n->manual_leave};
 }
 
-sim_membership outside_members_at(const outside_node *n, uint64_t index)
+/* The newest entry about members up to there: the library may say that more is committed than
+ * its log has. */
+static uint64_t last_change(const outside_node *n, uint64_t index)
 {
-    if (n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY)
-        return members_now(n);
-    for (; index >= n->out.view.first; index--)
-        if (place(n, index)->change)
-            return place(n, index)->change->has_members ? place(n, index)->change->members
-                                                        : members_now(n);
-    return n->base_members;
+    if (index > n->out.view.last.index)
+        index = n->out.view.last.index;
+    while (index >= n->out.view.first && !place(n, index)->change)
+        index--;
+    return index >= n->out.view.first ? index : 0;
+}
+
+/* The entry of the membership that the node uses with this commit index; 0: the snapshot's. */
+static uint64_t change_in_force(const outside_node *n, uint64_t commit)
+{
+    const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
+    return last_change(n, applies ? commit : n->out.view.last.index);
+}
+
+/* An application can lag behind its library, so later changes may be in force already. */
+bool outside_members_at(const outside_node *n, uint64_t index, sim_membership *out)
+{
+    const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
+    const uint64_t at = last_change(n, index);
+    const outside_entry *change = at ? place(n, at)->change : NULL;
+    const bool is_in_force = at == change_in_force(n, n->out.view.commit);
+    if (is_in_force && (applies || (change && !change->has_members)))
+        *out = members_now(n);
+    else if (!change)
+        *out = n->base_members;
+    else if (change->has_members || change->has_result)
+        *out = change->has_members ? change->members : change->result;
+    else
+        return false;
+    return true;
+}
+
+/* All logs share the entry, so this also serves a node that passes several changes in one call.
+ */
+static void note_result(const outside_node *n, uint64_t index, const sim_membership *members)
+{
+    outside_entry *change = index ? (outside_entry *)place(n, index)->change : NULL;
+    if (!change || change->has_result)
+        return;
+    change->has_result = true;
+    change->result = *members;
 }
 
 static void drop_log(outside_node *n, sim_entry_id last, const sim_membership *members)
@@ -174,7 +210,7 @@ static void compact(outside_node *n, const sim_json *a)
                             last.index, last.term);
         return;
     }
-    const sim_membership members = outside_members_at(n, last.index);
+    const sim_membership members = n->snapshot_members;
     sim_action *done = add_write(n, SIM_DO_COMPACT);
     done->point = last;
     done->membership = members;
@@ -306,17 +342,6 @@ static sim_role role_of(outside_node *n, const char *name)
     return SIM_FOLLOWER;
 }
 
-/* The newest entry about members up to there: the library may say that more is committed than
- * its log has. */
-static uint64_t last_change(const outside_node *n, uint64_t index)
-{
-    if (index > n->out.view.last.index)
-        index = n->out.view.last.index;
-    while (index >= n->out.view.first && !place(n, index)->change)
-        index--;
-    return index >= n->out.view.first ? index : 0;
-}
-
 /* What it says; of the log and the members' entry we know ourselves. */
 static void read_state(outside_node *n, const sim_json *a, sim_view *v)
 {
@@ -443,14 +468,15 @@ static void read_answer(outside_node *n, const sim_json *a)
     read_state(n, a, &now);
     if (carry_out(n, sim_json_get(a, "do")))
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
-    const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
     if (starts && (now.role == SIM_FOLLOWER || now.role == SIM_LEARNER))
         v->role = now.role;
     if (starts || !same_members(&before, &now)) {
         n->out.members = &members;
-        n->out.members_index = last_change(n, applies ? now.commit : v->last.index);
+        n->out.members_index = change_in_force(n, now.commit);
     }
+    if (!same_members(&before, &now))
+        note_result(n, n->out.members_index, &members);
     n->out.stands =
         strcmp(n->call, "timer") == 0 ? "election timeout" : "told to stand for election";
     v->term = now.term;

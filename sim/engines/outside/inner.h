@@ -43,6 +43,9 @@ typedef struct outside_entry {
     sim_entry_id at; /* where it came into a log first; 0@0: nowhere yet */
     bool has_members;
     sim_membership members;
+    /* Of a change without members: what the first node that used it has reported. */
+    bool has_result;
+    sim_membership result;
     struct outside_entry *next;
     char prefix[24]; /* "17 " at its end, for data */
     uint8_t bytes[];
@@ -93,6 +96,7 @@ typedef struct outside_node {
     const char *call;                    /* the running one */
     uint64_t ticket;                     /* that it is about; 0: none */
     sim_entry_id snapshot;               /* that it gives */
+    sim_membership snapshot_members;     /* at that entry */
     outside_snapshot *given, *stands_on; /* its bytes; and those that the log begins behind */
     /* Its writes: the disk does some answers in several.  asked: the number of the last one,
      * with the last vote: save.  last_of: the last of each answer that is not durable. */
@@ -175,8 +179,8 @@ void outside_put_message(outside_cluster *c, const sim_message *m);
 
 /* The node boots with this. */
 void outside_know_disk(outside_node *n, const sim_durable *disk);
-/* By the log up to there. */
-sim_membership outside_members_at(const outside_node *n, uint64_t index);
+/* The membership by the log up to there.  False: no node has reported it. */
+bool outside_members_at(const outside_node *n, uint64_t index, sim_membership *out);
 /* Asks what stands in the cluster's line, and makes actions and the view of the answer. */
 void outside_ask(outside_node *n);
 

@@ -168,10 +168,11 @@ static void process_snapshot(void *self, sim_us now, uint64_t index, const uint8
     sim_text *to = begin(n, now, "snapshot", 0);
     if (index < n->out.view.first || index > n->out.view.last.index)
         return; /* it has one of that already */
-    const sim_membership members = outside_members_at(n, index);
+    if (!outside_members_at(n, index, &n->snapshot_members))
+        return; /* a guess could break a correct library */
     n->snapshot = (sim_entry_id){index, n->log[index - n->out.view.first].term};
     sim_text_char(to, ',');
-    put_snapshot(n, n->snapshot, &members, bytes, bytes_n);
+    put_snapshot(n, n->snapshot, &n->snapshot_members, bytes, bytes_n);
     outside_ask(n);
     n->snapshot = (sim_entry_id){0};
 }
