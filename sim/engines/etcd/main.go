@@ -10,6 +10,7 @@ import (
 	"math"
 	"runtime/debug"
 	"slices"
+	"time"
 
 	"engine/wavetank"
 
@@ -61,8 +62,11 @@ type server struct {
 	change  uint64   // the ticket of the one that is under way; 0: none is
 }
 
-// read is an open read, and the term in which it was last submitted.
-type read struct{ ticket, term uint64 }
+// read is an open read, with the term and the time of its last submission.
+type read struct {
+	ticket, term uint64
+	at           time.Duration
+}
 
 type hardState struct{ term, vote, commit uint64 }
 
@@ -183,12 +187,14 @@ func (s *server) Read(ticket uint64, lease bool) error {
 	return nil
 }
 
-// submitReads repeats an open read in each term: the library drops it when the leader changes,
-// and leaves the retry to its user.
+// submitReads repeats an open read in each term and after each election timeout. The library may
+// drop a read without notice, and leaves the retry to its user.
 func (s *server) submitReads() {
 	for i, r := range s.reads {
-		if status := s.raft.BasicStatus(); status.Lead != raft.None && r.term != status.GetTerm() {
-			s.reads[i].term = status.GetTerm()
+		status, now := s.raft.BasicStatus(), s.node.Now()
+		due := r.term != status.GetTerm() || (now-r.at).Abs() >= s.node.ElectionMax
+		if status.Lead != raft.None && due {
+			s.reads[i] = read{r.ticket, status.GetTerm(), now}
 			s.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, r.ticket))
 		}
 	}

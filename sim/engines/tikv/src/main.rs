@@ -27,6 +27,14 @@ struct Write {
     vote_requests: Vec<Message>,
 }
 
+/// The last submission of an open read.
+#[derive(Default)]
+struct Read {
+    term: u64,
+    at: u64,
+    attempt: u64,
+}
+
 struct Server {
     node: Node,
     raft: RawNode<Disk>,
@@ -43,8 +51,8 @@ struct Server {
     /// term, vote and commit index, as they were written last
     saved: (u64, u64, u64),
     applied: u64,
-    /// the tickets of open reads, and the term in which each was last submitted
-    reads: BTreeMap<u64, u64>,
+    /// by ticket
+    reads: BTreeMap<u64, Read>,
     /// the ticket of the change of members that is under way
     change: Option<u64>,
     /// the log is gone up to here
@@ -160,7 +168,7 @@ impl wavetank::Server for Server {
         if self.raft.raft.leader_id == 0 {
             return Err("no_leader_yet".into());
         }
-        self.reads.insert(ticket, 0);
+        self.reads.insert(ticket, Read::default());
         Ok(())
     }
 
@@ -220,7 +228,7 @@ impl wavetank::Server for Server {
                 }
             }
             for read in ready.take_read_states() {
-                let ticket = read.request_ctx.try_into().expect("the bytes of a ticket");
+                let ticket = read.request_ctx[..8].try_into().expect("the bytes of a ticket");
                 self.reads.remove(&u64::from_le_bytes(ticket));
                 answer.ready(u64::from_le_bytes(ticket), read.index);
             }
@@ -271,16 +279,21 @@ impl Server {
         result
     }
 
-    /// The library drops a read when the leader changes or has not yet committed in its term.
+    /// Repeats an open read in each term and after each election timeout.  The library drops it
+    /// when the leader changes or has not yet committed in its term, and a message may be lost.
     fn submit_reads(&mut self) {
         let raft = &self.raft.raft;
         if raft.leader_id == 0 || !raft.commit_to_current_term() {
             return;
         }
         let term = raft.term;
-        for (ticket, submitted) in self.reads.iter_mut().filter(|read| *read.1 != term) {
-            *submitted = term;
-            self.raft.read_index(ticket.to_le_bytes().to_vec());
+        for (ticket, read) in &mut self.reads {
+            if read.term == term && now().abs_diff(read.at) < self.node.election.1 {
+                continue;
+            }
+            *read = Read { term, at: now(), attempt: read.attempt + 1 };
+            // The library matches heartbeat replies by context, so each attempt needs its own.
+            self.raft.read_index([ticket.to_le_bytes(), read.attempt.to_le_bytes()].concat());
         }
     }
 
