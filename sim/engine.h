@@ -334,6 +334,9 @@ typedef struct sim_engine {
     /* A clean shutdown.  All earlier writes are durable and confirmed.  The writes and messages
      * of this call are completed, and only free() follows. */
     void (*shutdown)(void *self, sim_us now);
+    /* By type, or NULL.  A type with an alias has the name of another type, as a heartbeat is
+     * an AppendEntries.  In a scenario the name selects both, and the alias only this one. */
+    const char *const *type_aliases;
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

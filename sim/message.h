@@ -4,9 +4,29 @@
 #define SIM_MESSAGE_H
 #include "sim/engine.h"
 
+#include <string.h>
+
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* The type's alias, or NULL. */
+static inline const char *sim_message_alias(const sim_engine *e, uint32_t type)
+{
+    return e->type_aliases ? e->type_aliases[type] : NULL;
+}
+/* The word by which a scenario selects the type. */
+static inline const char *sim_message_word(const sim_engine *e, uint32_t type)
+{
+    const char *alias = sim_message_alias(e, type);
+    return alias ? alias : e->types[type].name;
+}
+/* Whether the word of the type `selector` selects the other type. */
+static inline bool sim_message_selects(const sim_engine *e, uint32_t selector, uint32_t type)
+{
+    return selector == type || (sim_message_alias(e, type) && !sim_message_alias(e, selector) &&
+                                strcmp(e->types[selector].name, e->types[type].name) == 0);
+}
 
 /* Of type, term and every value. */
 uint64_t sim_message_hash(const sim_engine *e, const sim_message *m);

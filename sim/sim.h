@@ -189,6 +189,8 @@ uint64_t sim_queue_length(const sim *t);
  * *cursor 0; false at the end.  Nothing may move between calls. */
 bool sim_queue_next(const sim *t, uint64_t *cursor, sim_queued_message *out);
 bool sim_matches(const sim_filter *f, uint64_t id, const sim_message *m);
+/* The same, but the filter's type includes its aliases (sim_engine.type_aliases). */
+bool sim_selects(const sim *t, const sim_filter *f, uint64_t id, const sim_message *m);
 
 /* ---- links and nodes ----------------------------------------------------------- */
 

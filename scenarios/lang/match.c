@@ -16,7 +16,7 @@ bool lang_parse_type(lang_parser *p, uint32_t *out)
     const char *names[257] = {0};
     uint32_t type;
     for (uint32_t i = 0; i < e->type_count && i < 256; i++)
-        names[i] = e->types[i].name;
+        names[i] = sim_message_word(e, i);
     const char *called = t && !lang_type_of(p, t) ? lang_message_called(t->text) : NULL;
     if (called && lang_is_in(names, e->type_count, called))
         return lang_mistake(p, t, lang_format(p->arena, "here it is '%s'", called),
@@ -338,13 +338,20 @@ static bool end_matches(const lang_run *r, lang_nodes nodes, sim_id id)
     return lang_resolve(r, nodes, 0, &set, NULL) && sim_has(set, id);
 }
 
+/* Only an engine that runs has aliases, so the message's type is one of its table then. */
+static bool type_matches(const lang_run *r, uint32_t type, const sim_message *m)
+{
+    const sim_engine *e = r->s->config.engine;
+    return sim_message_alias(e, type)
+               ? m->type == type
+               : !strcmp(e->types[type].name, r->source->message_type(r->self, m));
+}
+
 static bool head_matches(const lang_run *r, const lang_filter *f, uint64_t id,
                          const sim_message *m)
 {
     return (!f->id || f->id == id) && end_matches(r, f->from, m->from) &&
-           end_matches(r, f->to, m->to) &&
-           (!f->type || !strcmp(r->s->config.engine->types[f->type - 1].name,
-                                r->source->message_type(r->self, m)));
+           end_matches(r, f->to, m->to) && (!f->type || type_matches(r, f->type - 1, m));
 }
 
 bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_message *f)
@@ -353,14 +360,23 @@ bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_m
            message_matches(r, m->fields, m->fields_n, f->message);
 }
 
+/* The message's type, or its alias if the script asks for that. */
+static const char *type_to_match(const matcher *m, const sim_message *message)
+{
+    const char *alias = sim_message_alias(m->r->s->config.engine, message->type);
+    for (uint32_t i = 0; alias && i < m->n; i++)
+        if (!strcmp(m->fields[i].name, "type") && !strcmp(m->fields[i].value, alias))
+            return alias;
+    return m->r->source->message_type(m->r->self, message);
+}
+
 /* Only the source can read a message, so the event is described with the bare head. */
 static void match_message_event(matcher *m, sim_event event)
 {
     static const sim_message_value no_values[] = {{0}};
     const sim_message *message = event.as.message.message;
     const sim_message head = {.from = message->from, .to = message->to, .term = message->term};
-    const sim_message_type type = {m->r->source->message_type(m->r->self, message), no_values,
-                                   sizeof head};
+    const sim_message_type type = {type_to_match(m, message), no_values, sizeof head};
     event.as.message.message = &head;
     sim_event_describe(&(sim_engine){.types = &type, .type_count = 1}, &event, match_field, m);
     match_message(m, message);

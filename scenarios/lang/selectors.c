@@ -93,7 +93,7 @@ uint32_t lang_type_of(const lang_parser *p, const lang_token *t)
 {
     const sim_engine *e = p->s->config.engine;
     for (uint32_t i = 0; i < e->type_count; i++)
-        if (lang_is_word(t, e->types[i].name))
+        if (lang_is_word(t, sim_message_word(e, i)))
             return i + 1;
     return 0;
 }

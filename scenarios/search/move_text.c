@@ -28,7 +28,7 @@ static void write_value(char placeholder, const search_move *m, const sim_config
         sim_text_put(out, " -> ");
         write_node(config, m->other, out);
         if (m->type)
-            sim_text_format(out, " %s", config->engine->types[m->type - 1].name);
+            sim_text_format(out, " %s", sim_message_word(config->engine, m->type - 1U));
         break;
     case 't':
         sim_text_us(out, (sim_us)m->amount);

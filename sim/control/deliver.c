@@ -7,7 +7,7 @@
 static bool fits(const sim *t, uint32_t slot, const sim_filter *f)
 {
     const sim_in_flight *fl = &t->network.slots[slot];
-    return sim_matches(f, fl->id, fl->message);
+    return sim_selects(t, f, fl->id, fl->message);
 }
 
 static uint32_t younger(const sim *t, uint32_t slot)
@@ -36,7 +36,7 @@ static void put_filter(const sim *t, const sim_filter *f, sim_text *out)
     if (f->from || f->to)
         put_link(t, f->from, f->to, out);
     if (f->type)
-        sim_text_format(out, " %s", t->engine->types[f->type - 1].name);
+        sim_text_format(out, " %s", sim_message_word(t->engine, f->type - 1));
 }
 
 static void put_message(const sim *t, const sim_in_flight *f, sim_text *out)

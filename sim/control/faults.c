@@ -24,7 +24,7 @@ static bool for_messages(sim *t, const sim_filter *f, bool all, message_fn *fn, 
     while (slot) {
         const uint32_t next = t->network.slots[slot].younger;
         const sim_in_flight *fl = &t->network.slots[slot];
-        if (fl->id <= newest && sim_matches(f, fl->id, fl->message)) {
+        if (fl->id <= newest && sim_selects(t, f, fl->id, fl->message)) {
             fn(t, slot, delay);
             if (!all)
                 break;

@@ -43,11 +43,10 @@ static bool set_held_links(const sim *t, sim_set *matrix, const sim_filter *f, b
 static bool set_hold_rule(sim *t, const sim_filter *f, bool hold)
 {
     sim_network *w = &t->network;
-    if (f->type)
-        return set_held_links(t, w->held_types[f->type - 1], f, hold);
-    bool changed = set_held_links(t, w->held, f, hold);
-    for (uint32_t type = 0; !hold && w->held_types && type < t->engine->type_count; type++)
-        changed |= set_held_links(t, w->held_types[type], f, false);
+    bool changed = !f->type && set_held_links(t, w->held, f, hold);
+    for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
+        if (f->type ? sim_message_selects(t->engine, f->type - 1, type) : !hold)
+            changed |= set_held_links(t, w->held_types[type], f, hold);
     return changed;
 }
 
@@ -62,7 +61,7 @@ static bool fail_unchanged_hold(const sim *t, const sim_filter *f, bool both, bo
         sim_text_format(&what, "%s %s %s ", t->names[f->from], both ? "<->" : "->",
                         t->names[f->to]);
     if (f->type)
-        sim_text_format(&what, "%s ", t->engine->types[f->type - 1].name);
+        sim_text_format(&what, "%s ", sim_message_word(t->engine, f->type - 1));
     if (f->id)
         sim_text_format(&what, "#%" PRIu64 " ", f->id);
     sim_fail(error, "%sis %s", what.at, hold ? "held already" : "not held");
@@ -90,8 +89,8 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
     const sim_network *w = &t->network;
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         sim_in_flight *it = &w->slots[slot];
-        if (sim_matches(f, it->id, it->message) ||
-            (both && sim_matches(&back, it->id, it->message)))
+        if (sim_selects(t, f, it->id, it->message) ||
+            (both && sim_selects(t, &back, it->id, it->message)))
             changed |= set_hold_bits(t, it, bits, hold);
     }
     return changed || fail_unchanged_hold(t, f, both, hold, error);

@@ -233,6 +233,12 @@ bool sim_matches(const sim_filter *f, uint64_t id, const sim_message *m)
            (!f->type || f->type == m->type + 1U) && (!f->id || f->id == id);
 }
 
+bool sim_selects(const sim *t, const sim_filter *f, uint64_t id, const sim_message *m)
+{
+    return sim_matches(&(sim_filter){.from = f->from, .to = f->to, .id = f->id}, id, m) &&
+           (!f->type || sim_message_selects(t->engine, f->type - 1, m->type));
+}
+
 bool sim_reachable(const sim *t, sim_id from, sim_id to)
 {
     return !sim_network_is_cut(&t->network, from, to);

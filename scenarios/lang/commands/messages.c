@@ -43,7 +43,7 @@ static bool is_in_flight(const sim *t, const sim_filter *f)
 {
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
-        if (sim_matches(f, queued.id, queued.message))
+        if (sim_selects(t, f, queued.id, queued.message))
             return true;
     return false;
 }

@@ -154,7 +154,7 @@ static bool value_is_valid(lang_parser *p, sim_event_kind kind, const char *fiel
         return lang_node_of(p, t) || lang_is_word(t, "nobody") || lang_no_node(p, t);
     if (v && v->type == SIM_TYPE_MESSAGE) {
         for (uint32_t n = 0; n < e->type_count && n < FIELD_NAMES_MAX - 1; n++)
-            types[n] = e->types[n].name;
+            types[n] = sim_message_word(e, n);
         words = types;
     }
     lang_token bare = *t;

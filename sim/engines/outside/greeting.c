@@ -113,7 +113,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     if (sim_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))
         e->lacks |= SIM_LACKS_NO_OP;
     read_abilities(c, sim_json_get(a, "can"), e);
-    outside_read_messages(c, sim_json_get(a, "messages"), e);
+    outside_read_messages(c, a, e);
 }
 
 bool outside_greet(outside_child *c, outside_program *out)

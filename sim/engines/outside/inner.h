@@ -167,7 +167,7 @@ void outside_forget(void *shared, uint64_t first, uint64_t last);
 /* ---- messages.c ------------------------------------------------------------------------ */
 
 /* The table of the greeting's messages; false: it is to blame. */
-bool outside_read_messages(outside_child *c, const sim_json *messages, sim_engine *out);
+bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engine *out);
 /* What `send` says; NULL: it is to blame. */
 sim_message *outside_message(outside_node *n, const sim_json *action);
 const char *outside_reason(const sim_message *m);

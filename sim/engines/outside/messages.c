@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
+#include "sim/message.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -117,10 +118,44 @@ static bool read_type(outside_child *c, const sim_json *of, sim_message_type *ou
     return true;
 }
 
-bool outside_read_messages(outside_child *c, const sim_json *messages, sim_engine *out)
+/* The type that the library and scenarios call so; type_count: none. */
+static uint32_t type_called(const sim_engine *e, const char *word)
 {
+    uint32_t type = 0;
+    while (type < e->type_count && strcmp(sim_message_word(e, type), word) != 0)
+        type++;
+    return type;
+}
+
+/* Each alias becomes a copy of its type, after the declared ones. */
+static bool read_aliases(outside_child *c, const sim_json *aliases, sim_message_type *types,
+                         sim_engine *out)
+{
+    const uint32_t declared = out->type_count;
+    const char **names = sim_alloc((declared + aliases->n) * sizeof *names);
+    out->type_aliases = names;
+    for (const sim_json *alias = aliases->first; alias; alias = alias->next) {
+        const uint32_t type = type_called(out, alias->text);
+        if (type >= declared || type_called(out, alias->name) < out->type_count) {
+            outside_child_blame(c,
+                                "greets with the alias '%s' of '%s': 'messages' must have the "
+                                "second name, and not the first",
+                                alias->name, alias->text);
+            return false;
+        }
+        names[out->type_count] = strdup(alias->name);
+        types[out->type_count++] = types[type];
+    }
+    return true;
+}
+
+bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engine *out)
+{
+    const sim_json *messages = sim_json_get(greeting, "messages");
+    const sim_json *aliases = sim_json_get(greeting, "aliases");
     const bool named = messages->kind == SIM_JSON_OBJECT;
-    const size_t n = named ? messages->n : 0;
+    const bool has_aliases = aliases->kind == SIM_JSON_OBJECT && aliases->n;
+    const size_t n = named ? messages->n + (has_aliases ? aliases->n : 0) : 0;
     if (!named || n > TYPES_MAX) {
         outside_child_blame(c, n ? "greets with too many types of messages"
                                  : "greets without 'messages', the types that it sends");
@@ -132,7 +167,7 @@ bool outside_read_messages(outside_child *c, const sim_json *messages, sim_engin
     for (const sim_json *of = messages->first; of; of = of->next)
         if (!read_type(c, of, &types[out->type_count++]))
             return false;
-    return true;
+    return !has_aliases || read_aliases(c, aliases, types, out);
 }
 
 /* ---- sent -------------------------------------------------------------------------------- */
@@ -224,9 +259,7 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
 {
     const sim_engine *e = &n->cluster->program->engine;
     const char *name = outside_text(n->child, a, "type", NULL);
-    uint32_t type = 0;
-    while (type < e->type_count && strcmp(e->types[type].name, name) != 0)
-        type++;
+    const uint32_t type = type_called(e, name);
     if (type == e->type_count) {
         outside_child_blame(n->child, "sends a '%s', which its greeting does not name", name);
         return NULL;
@@ -322,7 +355,8 @@ void outside_put_message(outside_cluster *c, const sim_message *head)
     sim_text_put(to, ",\"from\":");
     outside_put_text(to, from, strlen(from));
     sim_text_put(to, ",\"type\":");
-    outside_put_text(to, t->name, strlen(t->name));
+    const char *type = sim_message_word(&c->program->engine, head->type);
+    outside_put_text(to, type, strlen(type));
     if (m->raw_n) {
         sim_text_put(to, ",\"raw\":");
         outside_put_text(to, (const char *)m + head->bytes - m->raw_n, m->raw_n);

@@ -398,6 +398,7 @@ fn main() {
         name: "tikv",
         version: version(),
         messages: messages::TYPES,
+        aliases: messages::ALIASES,
         members_count: "applied",
         reset: true,
         can: &[

@@ -12,12 +12,14 @@ pub const TYPES: wavetank::Messages = &[
     ("AppendEntries", &[("prev", "entry"), ("commit", "number"), ("entries", "entries")]),
     ("AppendEntriesReply", &[("ok", "yesno"), ("match", "number")]),
     ("InstallSnapshot", &[("last", "entry"), ("config", "members")]),
-    ("Heartbeat", &[("commit", "number")]),
-    ("HeartbeatReply", &[]),
     ("TimeoutNow", &[]),
     ("ReadIndex", &[]),
     ("ReadIndexReply", &[("index", "number")]),
 ];
+
+/// A heartbeat of this library is an AppendEntries without `prev`, and its reply has no `match`.
+pub const ALIASES: &[(&str, &str)] =
+    &[("Heartbeat", "AppendEntries"), ("HeartbeatReply", "AppendEntriesReply")];
 
 pub fn to_entries(entries: &[Entry]) -> Vec<wavetank::Entry> {
     let kind = |e: &Entry| match e.entry_type {
@@ -51,7 +53,7 @@ fn values_of(node: &Node, m: &Message) -> (&'static str, Json) {
             ("InstallSnapshot", object([("last", last.into()), ("config", config.into())]))
         }
         MessageType::MsgHeartbeat => ("Heartbeat", object([("commit", m.commit.into())])),
-        MessageType::MsgHeartbeatResponse => ("HeartbeatReply", object([])),
+        MessageType::MsgHeartbeatResponse => ("HeartbeatReply", object([("ok", yes())])),
         MessageType::MsgTimeoutNow => ("TimeoutNow", object([])),
         MessageType::MsgReadIndex => ("ReadIndex", object([])),
         MessageType::MsgReadIndexResp => ("ReadIndexReply", object([("index", m.index.into())])),

@@ -178,6 +178,8 @@ pub struct About {
     pub always_pre_vote: bool,
     /// Half of an even number of voters can commit an entry.
     pub commits_with_half: bool,
+    /// Own names for some messages of a type, such as `("Heartbeat", "AppendEntries")`.
+    pub aliases: &'static [(&'static str, &'static str)],
 }
 
 impl Default for About {
@@ -197,6 +199,7 @@ impl Default for About {
             ordered_links: false,
             always_pre_vote: false,
             commits_with_half: false,
+            aliases: &[],
         }
     }
 }
