@@ -145,6 +145,7 @@ typedef struct sim_node {
     uint32_t due;   /* SIM_DUE_ bits: what the node does before anything else */
     uint64_t cause; /* of its last step */
     struct sim_annotations *annotations; /* NULL without observers; never affects the run */
+    uint64_t boots;                      /* so far */
 } sim_node;
 
 enum {
@@ -270,6 +271,7 @@ struct sim {
     const char **bugs;    /* planted, by name; NULL: none */
     const char **names;   /* by id; a NULL behind the last */
     uint64_t seed;
+    bool seeds_by_event; /* see sim_config */
     const volatile bool *stop;
     sim_arena arena;
     sim_violation_info violation; /* invariant NULL: none */

@@ -92,6 +92,9 @@ typedef struct sim_config {
     uint32_t presets_n;
     const sim_observer *observers; /* attached before the nodes boot; copied */
     uint32_t observers_n;          /* at most SIM_OBSERVERS_MAX */
+    /* For traces of 0.2.0 and earlier: an engine's seed depends on the restart's event number.
+     */
+    bool seeds_by_event;
 } sim_config;
 
 typedef struct sim_error {

@@ -158,6 +158,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
     const char **bugs = NULL;
     if (o) {
         config.seed = o->seed ? *o->seed : config.seed;
+        config.seeds_by_event = o->seeds_by_event;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.bugs = bugs = all_bugs(s, o);

@@ -139,6 +139,7 @@ typedef struct scenario_overrides {
     const char *const *options; /* each "NAME=VALUE"; of two for one option, the later wins */
     uint32_t options_n;
     bool keep_going; /* a failed expectation does not end the run */
+    bool seeds_by_event; /* see sim_config */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

@@ -190,6 +190,8 @@ static void fold_node(hasher *h, const sim_node *n)
              n->snapshot_at, n->app_fails, n->app_retriable, n->app_stuck, n->noop_held,
              n->noop_withheld,
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
+    if (h->t->hosted) /* the built-in core does not use its seed */
+        SIM_FOLD(&h->hash, n->boots);
     if (n->engine)
         SIM_FOLD(&h->hash, sim_app_hash(h->t, n->id),
                  h->scope.engines ? h->scope.engines[n->id]

@@ -412,6 +412,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->answer.pool = t->wrong.pool = t->config.pool = t->entry.pool = pool;
     t->nodes = c->nodes;
     t->seed = c->seed;
+    t->seeds_by_event = c->seeds_by_event;
     t->chooser = c->chooser;
     t->first.learners = c->learners & ~c->spares;
     t->first.voters = sim_first_nodes(c->nodes) & ~c->spares & ~c->learners;

@@ -6,6 +6,14 @@
 
 /* ---- booting ----------------------------------------------------------------------- */
 
+/* An added `expect` has an event too, and must not change the run.  So only the first boot,
+ * which precedes all commands, may use the event number. */
+static uint64_t boot_seed(const sim *t, const sim_node *n)
+{
+    const uint64_t boot = n->boots && !t->seeds_by_event ? ~n->boots : t->seq;
+    return sim_hash_final(sim_hash_mix(t->seed + n->id, boot)) | 1;
+}
+
 static sim_engine_config engine_config(sim *t, const sim_node *n)
 {
     const sim_options *o = &t->options;
@@ -36,7 +44,7 @@ static sim_engine_config engine_config(sim *t, const sim_node *n)
         .memory = n->memory,
         .arena = &t->arena,
         .names = t->names,
-        .seed = sim_hash_final(sim_hash_mix(t->seed + n->id, t->seq)) | 1,
+        .seed = boot_seed(t, n),
         .engine = t->engine,
         .shared = &t->engine_shared,
         .take_message = sim_pool_take,
@@ -86,6 +94,7 @@ sim_durable sim_node_boot(sim *t, sim_node *n, uint64_t cause)
     const sim_disk *d = &n->disk;
     n->memory = sim_pool_new(t->pool);
     const sim_engine_config config = engine_config(t, n);
+    n->boots++;
     sim_node_inspect_disk(t, n);
     n->lifecycle = SIM_UP;
     n->due = 0;

@@ -55,6 +55,11 @@ static bool use_engine(const trace_header *header, sim_text *error)
     return false;
 }
 
+static bool has_seeds_by_event(const char *version)
+{
+    return strncmp(version, "0.1.", 4) == 0 || strncmp(version, "0.2.", 4) == 0;
+}
+
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
     return (scenario_overrides){.seed = &header->seed,
@@ -62,7 +67,8 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
-                                .keep_going = header->keep_going};
+                                .keep_going = header->keep_going,
+                                .seeds_by_event = has_seeds_by_event(header->program)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
