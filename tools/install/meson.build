@@ -44,7 +44,12 @@ foreach header : [
 endforeach
 
 # jansson is in Libs instead of Requires: a plug-in needs only --cflags, and must build without it.
-link_flags = ['-lwavetank', '-L' + jansson.get_variable('libdir'), '-ljansson']
+link_flags = ['-lwavetank']
+# The linker searches the system's folders anyway, and lintian rejects a file that names one.
+if not jansson.get_variable('libdir').startswith('/usr/lib')
+  link_flags += '-L' + jansson.get_variable('libdir')
+endif
+link_flags += '-ljansson'
 if get_option('b_sanitize') != 'none'
   link_flags += '-fsanitize=' + get_option('b_sanitize')
 endif
