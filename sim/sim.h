@@ -144,6 +144,8 @@ void sim_command_with(sim *t, uint32_t line, const char *text, const char *op,
 void sim_remark(sim *t, uint32_t line, const char *text);
 /* Tells what was expected, what was found, and whether that passed.  Returns passed. */
 bool sim_expect(sim *t, uint32_t line, const char *condition, const char *actual, bool passed);
+/* The same for a COMMAND, a NOTE or an EXPECT with all of its values. */
+void sim_script_event(sim *t, uint32_t line, sim_event_kind kind, const sim_event_data *values);
 
 /* ---- messages ------------------------------------------------------------------ */
 
@@ -392,6 +394,8 @@ typedef struct sim_violation_info {
     const char *one, *other; /* the two facts that contradict each other */
     uint64_t seq;
     uint64_t one_seq, other_seq; /* the events that caused each; 0: it was so from the start */
+    const char *rule;            /* as in the event; NULL if the engine has failed */
+    sim_id one_node; /* whose act the first fact is; 0: it describes a log or a state */
 } sim_violation_info;
 const sim_violation_info *sim_violation(const sim *t);
 /* For a run that is meant to show the damage of a bug.  A false acknowledgment, or an older

@@ -2,6 +2,8 @@
 cross_env = environment({'ROOT': meson.project_source_root(), 'PYTHONDONTWRITEBYTECODE': '1'})
 test('layers', python, args: files('layers/layers.py'), protocol: 'tap', env: cross_env,
   suite: 'tree')
+test('text readers', python, args: files('layers/text_readers.py'), protocol: 'tap',
+  env: cross_env, suite: 'tree')
 test('hygiene', python, args: files('hygiene/hygiene.py'), protocol: 'tap', env: cross_env,
   suite: 'tree')
 if planted_bugs # else some are left out on purpose

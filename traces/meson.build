@@ -19,6 +19,7 @@ trace_data_files = files(
   'model/named_values.c',
   'model/reason.c',
   'model/rules.c',
+  'model/typed_fields.c',
   'picture/bands.c',
   'picture/cuts.c',
   'picture/effect.c',

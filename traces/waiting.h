@@ -1,7 +1,7 @@
 /* waiting.h - explains why something has not happened (docs/waiting.md).
  *
  *     trace_waiting why;
- *     if (trace_why_waiting(t, trace_failing_seq(t), NULL, NULL, &why))
+ *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
  *         trace_waiting_print(&why, false, &report);
  *
  * It reads only the events, so it works for every engine and for recordings. */
@@ -31,11 +31,12 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
  *
- * expected, actual: a condition that is false and what was found, as in a scenario_outcome.
- * If they are NULL and event seq is a failed expectation, they come from that event. Otherwise
- * the cluster is examined for a missing leader, an open request or a server that is behind. */
-bool trace_why_waiting(const trace *t, uint64_t seq, const char *expected, const char *actual,
-                       trace_waiting *out);
+ * If that event is a failed expectation, its condition is explained. Otherwise the cluster is
+ * examined for a missing leader, an open request or a server that is behind. */
+bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
+/* Explains what the last command waits for at the end of the trace, if it has this verb:
+ * "elect" or "never". Neither leaves a failed expectation when its goal is not reached. */
+bool trace_why_command_waits(const trace *t, const char *verb, trace_waiting *out);
 /* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
  * its last event. A recording that merely stops in the middle of its work is not stuck. */
 bool trace_ends_stuck(const trace *t, trace_waiting *out);

@@ -2,6 +2,8 @@
 #include "scenarios/lang/conditions/conditions.h"
 #include "sim/base/memory.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -29,11 +31,16 @@ static bool fail(lang_run *r, scenario_result result, const char *hint, const ch
     return false;
 }
 
-void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed)
+void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed,
+                           const lang_parts *parts)
 {
     if (!passed && sim_violation_raise_deferred(r->t))
         return; /* that violation came first, and decides the result */
-    sim_expect(r->t, r->step->trace_line, condition, actual, passed);
+    const uint32_t n = parts->n;
+    const sim_event_data values = {.expect = {condition, actual, passed, parts->subjects,
+                                              parts->about, parts->wanted, parts->found, n, n,
+                                              n, n}};
+    sim_script_event(r->t, r->step->trace_line, SIM_EVENT_EXPECT, &values);
     r->out->expects++;
     r->failed_seq = passed ? 0 : sim_seq(r->t);
 }
@@ -81,7 +88,8 @@ static bool was_expected(lang_run *r)
         return false;
     start_sections(r, step->section + 1);
     r->step = step;
-    lang_tell_expectation(r, c->text, c->text, true);
+    lang_parts parts;
+    lang_tell_expectation(r, c->text, c->text, true, lang_deciding_parts(r, c, &parts));
     return true;
 }
 
@@ -90,17 +98,20 @@ static bool was_expected(lang_run *r)
 static void report_condition(lang_run *r)
 {
     sim_text expected = {0}, actual = {0};
+    lang_parts parts;
     lang_describe(r, r->awaited, &expected, &actual);
     r->out->expected = lang_keep(&r->out->arena, &expected);
     r->out->actual = lang_keep(&r->out->arena, &actual);
     if (!r->step->what->ops->own_event)
-        lang_tell_expectation(r, r->awaited->text, r->out->actual, false);
+        lang_tell_expectation(r, r->awaited->text, r->out->actual, false,
+                              lang_deciding_parts(r, r->awaited, &parts));
 }
 
 /* The engine says in a line what is wrong, and then what may help to see why. */
 static bool engine_failed(lang_run *r, const char *text)
 {
     const size_t line = strcspn(text, "\n");
+    r->out->engine_failed = true;
     if (text[line])
         r->out->details =
             sim_arena_text(&r->out->arena, text + line + 1, strlen(text + line + 1));
@@ -198,23 +209,51 @@ static sim_set meant(const lang_run *r, const lang_args *a)
     return set && (a->nodes.words & LANG_ALL) ? set : r->nodes;
 }
 
+/* Sets the nodes of a command's event, unless one of its selectors matches no node. */
+static void add_targets(lang_run *r, const lang_args *a, sim_event_data *out)
+{
+    const bool has_filter = a->filter.from.fixed || a->filter.from.words;
+    const lang_args *sides =
+        has_filter ? &(lang_args){.nodes = a->filter.from, .to = a->filter.to} : a;
+    sim_set from = 0, to = 0;
+    if (!lang_resolve_link(r, sides, &from, &to, NULL) || !(from | to))
+        return;
+    sim_text_clear(&r->targets);
+    lang_put_set(r, from, &r->targets);
+    sim_text_put(&r->targets, !from || !to ? "" : a->both ? " <-> " : " -> ");
+    lang_put_set(r, to, &r->targets);
+    out->command.on = r->targets.at;
+    out->command.node = sim_next(from, 0);
+    out->command.other = sim_next(to, 0);
+}
+
 static void emit_command(lang_run *r, const lang_step *step)
 {
     const lang_args *a = step->args;
-    sim_set from = 0, to = 0;
-    const bool filtered = a->filter.type || a->filter.id; /* `links` would mean whole links */
-    if (!a->effect || filtered || !lang_resolve_link(r, a, &from, &to, NULL)) {
-        sim_command_with(r->t, step->trace_line, step->text, filtered ? a->effect : NULL, NULL,
-                         NULL);
-        return;
+    sim_event_data out = {.command = {.head.text = step->text,
+                                      .verb = step->what->name,
+                                      .request = lang_request_name(r, a),
+                                      .duration = a->us,
+                                      .fault = a->fault}};
+    add_targets(r, a, &out);
+    char number[sizeof "#18446744073709551615"];
+    if (a->filter.id) {
+        snprintf(number, sizeof number, "#%" PRIu64, a->filter.id);
+        out.command.messages = number;
+    } else if (a->filter.type) {
+        out.command.messages = r->s->config.engine->types[a->filter.type - 1].name;
     }
-    sim_text target = {0};
-    lang_put_set(r, from, &target);
-    sim_text_put(&target, !to ? "" : a->both ? " <-> " : " -> ");
-    lang_put_set(r, to, &target);
-    sim_command_with(r->t, step->trace_line, step->text, a->effect, to ? target.at : NULL,
-                     to ? NULL : target.at);
-    sim_text_free(&target);
+    sim_event_text *head = &out.command.head;
+    if (out.command.messages || out.command.on)
+        head->op = a->effect;
+    if (a->effect && !out.command.messages) /* `links` means whole links */
+        *(out.command.other ? &head->links : &head->nodes) = out.command.on;
+    lang_parts parts;
+    if (a->passes_unmet && lang_deciding_parts(r, a->condition, &parts)->n &&
+        strcmp(parts.found[0], "holds") != 0)
+        out.command.awaited = (sim_condition_part){parts.subjects[0], parts.about[0],
+                                                   parts.wanted[0], parts.found[0]};
+    sim_script_event(r->t, step->trace_line, SIM_EVENT_COMMAND, &out);
 }
 
 static bool on_each(lang_run *r, const lang_args *a)
@@ -234,7 +273,9 @@ static bool skip_step(lang_run *r)
     if (!r->tolerant || expects || r->error.no_progress || sim_violation(r->t))
         return false;
     const char *why = r->refusal ? r->refusal : r->error.text;
-    sim_remark(r->t, step->trace_line, lang_format(&r->out->arena, SCENARIO_SKIPPED "%s", why));
+    const char *text = lang_format(&r->out->arena, SCENARIO_SKIPPED "%s", why);
+    sim_script_event(r->t, step->trace_line, SIM_EVENT_NOTE,
+                     &(sim_event_data){.text = {.text = text, .skipped = true}});
     r->refusal = NULL;
     return true;
 }
@@ -281,7 +322,7 @@ lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
     r->out = out;
     *out = (scenario_outcome){.result = SCENARIO_PASSED};
     r->tolerant = s->tolerant;
-    r->scratch.pool = a->pool;
+    r->scratch.pool = r->targets.pool = a->pool;
     r->requests = sim_arena_take(a, (s->names_n + 1) * sizeof *r->requests);
     lang_history_init(r, a);
     if (s->counters_n || s->followed_n)

@@ -197,6 +197,8 @@ typedef struct lang_args { /* which members mean something is each command's own
     bool ends; /* it expects a violation: the run passes when that comes, and ends there */
     bool manual_leave; /* joint consensus is left by hand */
     sim_need needs;    /* of the engine */
+    sim_fault fault;
+    bool passes_unmet; /* no `expect` event follows if its condition stays false */
 } lang_args;
 
 typedef struct lang_step {
@@ -274,6 +276,8 @@ typedef struct lang_ops {
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
     bool definable;     /* a `define` may take its name: required of every new command */
     sim_need needs;     /* of the engine; parse may say more */
+    sim_fault fault;    /* that no event shows; parse may say more */
+    bool depends_on_engine; /* whether it is possible depends on what the engine has done */
     /* All conditions. */
     uint32_t reads;                                   /* SIM_STATE_ bits */
     bool (*available)(const scenario_source *source); /* NULL: with every source */
@@ -290,6 +294,7 @@ typedef struct lang_ops {
     bool (*cluster_parse)(lang_parser *p, lang_predicate *out);
     bool (*cluster_holds)(lang_run *r, const lang_predicate *t);
     void (*cluster_actual)(lang_run *r, const lang_predicate *t, sim_text *out);
+    bool (*cluster_pending)(lang_run *r, const lang_predicate *t); /* nothing yet; or NULL */
 } lang_ops;
 
 /* Whether the word, in small letters, stands in the forms of a row. */

@@ -95,7 +95,9 @@ void lang_parse_line(lang_parser *p)
     }
     if (p->dry && p->command->ops->phase != LANG_ACT)
         return;
-    lang_args args = {.each = p->command->ops->each, .needs = p->command->ops->needs};
+    lang_args args = {.each = p->command->ops->each,
+                      .needs = p->command->ops->needs,
+                      .fault = p->command->ops->fault};
     const bool parsed = in_phase(p) && p->command->ops->parse(p, &args);
     p->hints_forms = false;
     if (!parsed || !lang_engine_can(p, tokens, args.needs))

@@ -45,6 +45,7 @@ struct lang_run {
     size_t counters, counters_end; /* those of the section at hand */
     lang_commit *commits;          /* parallel to the scenario's `followed` */
     sim_text scratch;
+    sim_text targets; /* of the command that is being emitted */
 };
 
 extern const scenario_source lang_simulated_source; /* its self is a sim */
@@ -65,8 +66,18 @@ static inline bool lang_refuse(lang_run *r, const char *why)
     return false;
 }
 
+/* The lists of an `expect` event. */
+enum { LANG_PARTS_MAX = 32 };
+typedef struct lang_parts {
+    const char *subjects[LANG_PARTS_MAX], *about[LANG_PARTS_MAX];
+    const char *wanted[LANG_PARTS_MAX], *found[LANG_PARTS_MAX];
+    char digits[LANG_PARTS_MAX][sizeof "18446744073709551615"];
+    uint32_t n;
+} lang_parts;
+
 /* The trace says what was expected, and what was found. */
-void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed);
+void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed,
+                           const lang_parts *parts);
 
 /* ---- interpreter.c: the parts of scenario_run(), as stepper.h describes them ---------- */
 

@@ -184,6 +184,7 @@ typedef struct scenario_outcome {
     size_t failures_n, failures_capacity;
     sim_text shown; /* the output of `show` */
     bool not_applicable; /* it ended at something that the engine cannot do; see `where` */
+    bool engine_failed;  /* the engine broke, or refused a call that it does not support */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between
@@ -219,6 +220,14 @@ extern const scenario_group scenario_commands[], scenario_conditions[];
  * NULL after the last. */
 const scenario_command_info *scenario_row(const scenario_group *groups, uint32_t at,
                                           const char **title);
+
+enum {                                      /* the classes of a command */
+       SCENARIO_SETS_UP = 1 << 0,           /* it stands before the first action */
+       SCENARIO_OBSERVES = 1 << 1,          /* it changes nothing in the cluster */
+       SCENARIO_DEPENDS_ON_ENGINE = 1 << 2, /* a change of the engine can make it impossible */
+};
+/* The classes of the command on a line of scenario_flatten(); 0 if there is no such command. */
+uint32_t scenario_line_classes(const char *line);
 
 /* Plain text for a terminal about a command, a condition or an option.  False, with the
  * nearest name in out when there is one, for a name that is none of these. */

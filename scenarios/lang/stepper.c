@@ -71,7 +71,8 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
                          .section = step->section,
                          .amount = a->number,
                          .has_condition = a->condition != NULL,
-                         .details = details_of(step)};
+                         .details = details_of(step),
+                         .verb = step->what->name};
     if (out.kind == SCENARIO_STEP_FLOW) {
         out.amount = a->us;
         out.details |= SIM_DETAIL_LATENCIES;

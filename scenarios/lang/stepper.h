@@ -30,6 +30,7 @@ typedef struct scenario_step {
     /* What its outcome can depend on, as in sim_fingerprint_scope. */
     uint32_t details;
     sim_set timers;
+    const char *verb; /* the name of the command */
 } scenario_step;
 
 size_t scenario_steps_n(const scenario *s);

@@ -140,21 +140,10 @@ static void add_failure(const scenario_failure *failure, bool colour, sim_text *
 /* A failed `elect` has waited for a leader, but leaves no expectation in the trace. */
 static void explain_elect(const run *r, bool colour, sim_text *out)
 {
-    const trace *t = r->trace;
-    uint64_t seq = t->events_n;
-    while (seq && t->events[seq - 1].kind != SIM_EVENT_COMMAND)
-        seq--;
-    const char *command = seq ? t->events[seq - 1].as->text.text : "";
-    if (strncmp(command, "elect ", strlen("elect ")) != 0 ||
-        strstr(r->outcome.where.text, "engine"))
-        return;
-    const char *node = command + strlen("elect ");
-    sim_text expected = {0};
-    sim_text_format(&expected, "%s leader", node);
     trace_waiting why;
-    if (trace_why_waiting(t, t->events_n, expected.at, node, &why) && !why.unknown)
+    if (!r->outcome.engine_failed && !r->outcome.not_applicable &&
+        trace_why_command_waits(r->trace, "elect", &why) && !why.unknown)
         trace_waiting_print(&why, colour, out);
-    sim_text_free(&expected);
 }
 
 /* The facts and the citation of a violation follow in a paragraph of their own. */

@@ -1,5 +1,6 @@
 /* flat_text.c - splits, classifies and folds the lines of a flat scenario. */
 #include "scenarios/search/flat_text.h"
+#include "scenarios/lang/scenario.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -35,8 +36,7 @@ bool search_line_is(const char *line, const char *words)
 
 bool search_line_is_setup(const char *line)
 {
-    return search_line_is(line,
-                          "cluster spare learner bug option app engine seed preset tolerant");
+    return scenario_line_classes(line) & SCENARIO_SETS_UP;
 }
 
 uint32_t search_count_commands(const char *text)

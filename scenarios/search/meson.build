@@ -1,14 +1,15 @@
 # The search for failures: random runs, every message order, shrinking.
 subdir('orders')
 search_lib = static_library('search', 'fairness.c', 'flat_text.c', 'generator.c', 'move_text.c',
-  'moves.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c', 'verdict.c',
+  'moves.c', 'probe_matcher.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c',
+  'verdict.c',
   include_directories: root, link_with: scenario_lib, override_options: fast_options)
 search_dep = declare_dependency(link_with: search_lib, include_directories: root)
 
 if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['fairness', 'shrinker'] + (planted_bugs ? ['verdicts'] : [])
+  foreach t : ['fairness', 'shrinker'] + (planted_bugs ? ['verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
   endforeach

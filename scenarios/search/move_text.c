@@ -1,8 +1,7 @@
-/* move_text.c - converts between moves and scenario text. */
+/* move_text.c - writes moves as scenario text. */
 #include "scenarios/search/moves.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 static void write_node(const sim_config *config, sim_id id, sim_text *out)
@@ -63,40 +62,4 @@ void search_move_write(const search_move *move, const sim_config *config, sim_te
             sim_text_char(out, *at);
     }
     sim_text_char(out, '\n');
-}
-
-/* Returns the text after the value, or NULL if the value is not there. */
-static const char *read_value(char placeholder, const char *text, const sim *t, search_move *m)
-{
-    static const char commit[] = " commit ";
-    const size_t len = strcspn(text, " \n");
-    if (strchr("wq", placeholder)) {
-        const char *quote = *text == '"' ? strchr(text + 1, '"') : NULL;
-        return quote ? quote + 1 : NULL;
-    }
-    if (placeholder == 'p') {
-        char *end = NULL;
-        if (sim_parse_point(text, len, &m->entry) &&
-            strncmp(text + len, commit, strlen(commit)) == 0)
-            m->amount = strtoll(text + len + strlen(commit), &end, 10);
-        return end;
-    }
-    const sim_id id = sim_node_named(t, text, len);
-    if (!id || (placeholder == 'i' && id != m->node))
-        return NULL;
-    *(strchr("oa", placeholder) ? &m->other : &m->node) = id;
-    return text + len;
-}
-
-uint32_t search_move_read(const char *text, const sim *cluster, search_move *move)
-{
-    uint32_t lines = 1;
-    for (const char *at = search_verbs[move->verb].text; *at && text; at++) {
-        lines += *at == '\n';
-        if (*at == '%')
-            text = read_value(*++at, text, cluster, move);
-        else if (*text++ != *at)
-            return 0;
-    }
-    return text && *text == '\n' ? lines : 0;
 }

@@ -1,6 +1,7 @@
 /* moves.c - plays a move exactly as the interpreter would run its text. */
 #include "scenarios/search/moves.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -111,14 +112,23 @@ static bool settle(search_player *p, const search_move *m, sim_until_fn *until)
 static uint64_t transfer_under_load(search_player *p, const search_move *m)
 {
     const uint64_t id = sim_transfer(p->cluster, m->node, m->other, NULL, NULL);
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < SEARCH_LOAD_ROUNDS; i++) {
         propose(p, m->node);
-        sim_advance(p->cluster, 4000, &p->error);
+        sim_advance(p->cluster, SEARCH_LOAD_US, &p->error);
     }
     return id;
 }
 
-static bool probe(search_player *p, const search_move *m, sim_until_fn *until, sim_us seconds)
+sim_us search_probe_time(search_verb probe)
+{
+    static const sim_us seconds[MOVE_COUNT] = {
+        [MOVE_PROBE_WRITE] = 60, [MOVE_PROBE_CATCH_UP] = 60, [MOVE_PROBE_READ] = 5,
+        [MOVE_PROBE_ADD] = 60,   [MOVE_PROBE_TRANSFER] = 1,  [MOVE_PROBE_RESIGN] = 5};
+    assert(search_is_probe(probe));
+    return seconds[probe] * SEARCH_SECOND;
+}
+
+static bool probe(search_player *p, const search_move *m, sim_until_fn *until)
 {
     sim *t = p->cluster;
     const uint64_t term = m->node ? sim_view_of(t, m->node)->term : 0;
@@ -131,7 +141,8 @@ static bool probe(search_player *p, const search_move *m, sim_until_fn *until, s
         g.request = change(t, m, SIM_CHANGE_ADD_VOTER);
     else if (m->verb == MOVE_PROBE_TRANSFER)
         g.request = transfer_under_load(p, m);
-    if (!sim_await(t, seconds * SEARCH_SECOND, until, &g, &p->error) && !p->error.no_progress) {
+    if (!sim_await(t, search_probe_time(m->verb), until, &g, &p->error) &&
+        !p->error.no_progress) {
         p->timed_out = true;
         p->stuck = search_stuck_reason(t, m, term, g.request) != NULL;
     }
@@ -247,12 +258,12 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_ENTER_JOINT: return change(t, m, SIM_CHANGE_RECONFIGURE);
     case MOVE_LEAVE_JOINT: return change(t, m, SIM_CHANGE_LEAVE);
     case MOVE_SNAPSHOT: return sim_snapshot_now(t, node, NULL, NULL);
-    case MOVE_PROBE_WRITE: return probe(p, m, is_ok, 60);
-    case MOVE_PROBE_CATCH_UP: return probe(p, m, has_caught_up, 60);
-    case MOVE_PROBE_READ: return probe(p, m, is_answered, 5);
-    case MOVE_PROBE_ADD: return probe(p, m, is_answered, 60);
-    case MOVE_PROBE_TRANSFER: return probe(p, m, is_ok, 1);
-    case MOVE_PROBE_RESIGN: return probe(p, m, has_resigned, 5);
+    case MOVE_PROBE_WRITE: return probe(p, m, is_ok);
+    case MOVE_PROBE_CATCH_UP: return probe(p, m, has_caught_up);
+    case MOVE_PROBE_READ:
+    case MOVE_PROBE_ADD: return probe(p, m, is_answered);
+    case MOVE_PROBE_TRANSFER: return probe(p, m, is_ok);
+    case MOVE_PROBE_RESIGN: return probe(p, m, has_resigned);
     case MOVE_COUNT: break;
     }
     return false;

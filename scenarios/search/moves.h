@@ -99,6 +99,7 @@ typedef struct search_verb_info {
 extern const search_verb_info search_verbs[MOVE_COUNT];
 
 enum { SEARCH_CLIENTS = 3, SEARCH_MS = 1000, SEARCH_SECOND = 1000000 };
+enum { SEARCH_LOAD_ROUNDS = 50, SEARCH_LOAD_US = 4000 }; /* as in the text of PROBE_TRANSFER */
 
 typedef struct search_move {
     search_verb verb;
@@ -123,6 +124,9 @@ typedef struct search_workload {
 } search_workload;
 const search_workload *search_workload_of(const sim_app *app);
 
+/* How long a probe waits, as in its text. */
+sim_us search_probe_time(search_verb probe);
+
 /* A cluster on which moves are played. */
 typedef struct search_player {
     sim *cluster;
@@ -140,9 +144,6 @@ bool search_play(search_player *player, const search_move *move);
 
 /* Appends the move's scenario lines. */
 void search_move_write(const search_move *move, const sim_config *config, sim_text *out);
-/* Checks whether `text` starts with the lines of move->verb, and reads their nodes, entry ID
- * and commit index into the move.  Returns the number of lines, or 0. */
-uint32_t search_move_read(const char *text, const sim *cluster, search_move *move);
 
 /* ---- fairness.c -------------------------------------------------------------------------- */
 

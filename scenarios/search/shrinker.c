@@ -3,6 +3,7 @@
  * An edit need not be valid: the parser rejects those that are not.  The scenario is `tolerant`
  * meanwhile, so removing a command does not invalidate the commands that depend on it. */
 #include "scenarios/search/shrinker.h"
+#include "scenarios/lang/scenario.h"
 #include "scenarios/search/flat_text.h"
 
 #include <stdio.h>
@@ -290,11 +291,9 @@ static void remove_nodes(shrinker *s)
 static bool depends_on_engine(const shrinker *s)
 {
     for (size_t i = s->setup_n; i < s->lines.n; i++)
-        if (search_line_is(s->lines.at[i],
-                           "deliver drop duplicate delay reorder elect timeout "
-                           "heartbeat campaign step_down retry torn disk reconfigure"))
+        if (scenario_line_classes(s->lines.at[i]) & SCENARIO_DEPENDS_ON_ENGINE)
             return true;
-    return strstr(s->best.at, " until ") != NULL;
+    return false;
 }
 
 static search_shrink_end run_passes(shrinker *s)

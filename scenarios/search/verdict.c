@@ -1,62 +1,96 @@
 /* verdict.c - judges a scenario through the real interpreter, as `wavetank run` would. */
 #include "scenarios/search/verdict.h"
 #include "scenarios/lang/scenario.h"
-#include "scenarios/search/flat_text.h"
 #include "scenarios/search/moves.h"
+#include "scenarios/search/probe_matcher.h"
+#include "sim/checker/rules.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* ---- watching the run -------------------------------------------------------------------- */
 
-typedef struct witness {
+typedef struct run_state {
     const search_trial *trial;
     search_verdict *verdict;
-    search_lines lines;
     sim *cluster;
     bool stop;
     bool deviated; /* an expectation has failed */
     search_excuse lease_excuse;
-    search_move probe;  /* the latest fair one */
-    uint32_t probe_end; /* its last line */
-    uint64_t probe_request;
-    uint64_t probe_term; /* of its node, when it began */
-    sim_id culprit;      /* the node of the violation */
-    bool forgot_lease;   /* a node heard a leader, restarted, and voted too soon */
+    search_probe_matcher probes;
+    sim_id culprit;    /* the node of the violation */
+    bool forgot_lease; /* a node heard a leader, restarted, and voted too soon */
     struct node_history {
         uint64_t restarted,
             heard; /* the latest restart, and message from a leader, as events */
         sim_us heard_at;
     } nodes[SIM_NODES_MAX + 1];
-} witness;
+} run_state;
 
-static bool ends_with(const char *text, const char *word)
+/* A field that a heartbeat does not have makes the move invalid. */
+static void read_heartbeat_field(void *self, const sim_field *f)
 {
-    const char *last = strrchr(text, ' ');
-    return last && strcmp(last + 1, word) == 0;
+    search_move *move = self;
+    if (f->kind == SIM_FIELD_POINT && strcmp(f->name, "prev") == 0)
+        move->entry = f->point;
+    else if (f->kind == SIM_FIELD_NUMBER && strcmp(f->name, "commit") == 0)
+        move->amount = (int64_t)f->number;
+    else if (f->kind == SIM_FIELD_ENTRIES ? f->n : f->number || f->point.index || f->len)
+        move->verb = MOVE_COUNT;
 }
 
-static search_excuse excuse_of(const sim *t, const char *line, const char *command)
+static bool is_legal_heartbeat(const sim *t, const sim_message *m)
 {
-    if (search_line_is(line, "inject torn")) {
-        search_move move = {.verb = *command == 'i' ? MOVE_INJECT : MOVE_TORN_CRASH};
-        if (search_move_read(line, t, &move) && search_is_fair(t, &move))
-            return EXCUSE_NONE;
-        return move.verb == MOVE_INJECT ? EXCUSE_FORGERY : EXCUSE_DISK;
-    }
-    if (search_line_is(line, "skew drift") &&
-        !search_is_fair(t, &(search_move){.verb = MOVE_DRIFT}))
-        return EXCUSE_CLOCK;
-    if (strncmp(command, "corrupt disk ", 13) == 0 ||
-        (search_line_is(line, "restart") && ends_with(command, "wiped")))
-        return EXCUSE_DISK;
-    return search_line_is(line, "campaign") && ends_with(command, "anyway") ? EXCUSE_CAMPAIGN
-                                                                            : EXCUSE_NONE;
+    const sim_engine *engine = sim_engine_of(t);
+    search_move move = {.verb = MOVE_INJECT, .node = m->from, .other = m->to};
+    sim_message_describe(engine, m, read_heartbeat_field, &move);
+    return move.verb == MOVE_INJECT && m->term == sim_view_of(t, m->from)->term &&
+           strcmp(engine->types[m->type].name, "AppendEntries") == 0 &&
+           search_is_fair(t, &move);
 }
 
-static void note_deviation(witness *w)
+static bool loses_durable_data(const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_RESTART)
+        return e->as.lifecycle.how && strcmp(e->as.lifecycle.how, "wiped") == 0;
+    /* A torn write without a number hits an entry that was durable already. */
+    return e->kind == SIM_EVENT_DISK && !e->as.disk.write &&
+           (strcmp(e->as.disk.op, "torn") == 0 || strcmp(e->as.disk.op, "damaged") == 0);
+}
+
+static search_excuse excuse_of(const sim *t, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_SEND && e->as.message.forged)
+        return is_legal_heartbeat(t, e->as.message.message) ? EXCUSE_NONE : EXCUSE_FORGERY;
+    if (e->kind != SIM_EVENT_COMMAND)
+        return loses_durable_data(e) ? EXCUSE_DISK : EXCUSE_NONE;
+    if (e->as.command.fault == SIM_FAULT_CLOCK)
+        return search_is_fair(t, &(search_move){.verb = MOVE_DRIFT}) ? EXCUSE_NONE
+                                                                     : EXCUSE_CLOCK;
+    return e->as.command.fault == SIM_FAULT_FORCED_ELECTION ? EXCUSE_CAMPAIGN : EXCUSE_NONE;
+}
+
+static void note_excuse(run_state *w, const sim_event *e)
+{
+    const search_excuse excuse = excuse_of(w->cluster, e);
+    if (excuse && !w->verdict->unfair_line)
+        w->verdict->unfair_line = e->line;
+    if (excuse)
+        *(excuse < EXCUSE_CLOCK ? &w->verdict->excuse : &w->lease_excuse) = excuse;
+}
+
+static void note_subject(run_state *w, const char *subject, const char *found)
+{
+    search_verdict *v = w->verdict;
+    if (w->deviated)
+        return;
+    snprintf(v->subject, sizeof v->subject, "%s", subject);
+    v->pending = strcmp(found, "pending") == 0;
+}
+
+static void note_deviation(run_state *w)
 {
     search_verdict *v = w->verdict;
     if (!w->deviated && !v->unfair_line) {
@@ -67,26 +101,7 @@ static void note_deviation(witness *w)
     w->deviated = true;
 }
 
-static void before_command(witness *w, const sim_event *e)
-{
-    const char *line = w->lines.at[e->line - 1];
-    const search_excuse excuse = excuse_of(w->cluster, line, e->as.text.text);
-    if (excuse && !w->verdict->unfair_line)
-        w->verdict->unfair_line = e->line;
-    if (excuse)
-        *(excuse < EXCUSE_CLOCK ? &w->verdict->excuse : &w->lease_excuse) = excuse;
-    for (search_verb verb = MOVE_PROBE_WRITE; verb < MOVE_COUNT; verb++) {
-        search_move probe = {.verb = verb};
-        const uint32_t lines = search_move_read(line, w->cluster, &probe);
-        if (lines && search_is_fair(w->cluster, &probe)) {
-            w->probe = probe;
-            w->probe_end = e->line + lines - 1;
-            w->probe_term = probe.node ? sim_view_of(w->cluster, probe.node)->term : 0;
-        }
-    }
-}
-
-static void follow_node(witness *w, const sim_event *e)
+static void follow_node(run_state *w, const sim_event *e)
 {
     struct node_history *node = &w->nodes[e->node];
     if (e->kind == SIM_EVENT_RESTART) {
@@ -105,23 +120,25 @@ static void follow_node(witness *w, const sim_event *e)
 
 static void observe(void *self, const sim_event *e)
 {
-    witness *w = self;
+    run_state *w = self;
     search_verdict *v = w->verdict;
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
     follow_node(w, e);
-    if (e->kind == SIM_EVENT_COMMAND)
-        before_command(w, e);
-    else if (e->kind == SIM_EVENT_REQUEST && e->as.request.name &&
-             strcmp(e->as.request.name, "probe") == 0)
-        w->probe_request = e->as.request.id;
-    else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed)
+    note_excuse(w, e);
+    search_probe_observe(&w->probes, w->cluster, e);
+    if (e->kind == SIM_EVENT_COMMAND) {
+        note_subject(w, e->as.command.verb, "");
+    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed) {
+        assert(e->as.expect.subjects_n);
+        note_subject(w, e->as.expect.subjects[0], e->as.expect.found[0]);
         note_deviation(w);
-    else if (e->kind == SIM_EVENT_VIOLATION)
+    } else if (e->kind == SIM_EVENT_VIOLATION) {
         w->culprit = e->node;
-    else if (e->kind == SIM_EVENT_NOTE && v->skipped_n < SEARCH_SKIPPED_MAX &&
-             strncmp(e->as.text.text, SCENARIO_SKIPPED, strlen(SCENARIO_SKIPPED)) == 0 &&
-             (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line))
+    } else if (e->kind == SIM_EVENT_NOTE && e->as.text.skipped &&
+               v->skipped_n < SEARCH_SKIPPED_MAX &&
+               (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line)) {
         v->skipped[v->skipped_n++] = e->line;
+    }
 }
 
 /* ---- causes ------------------------------------------------------------------------------ */
@@ -157,17 +174,15 @@ static void append_wording(char *cause, const char *text, const char *stops, con
     }
 }
 
-static void append_fact(char *cause, const char *fact, const sim *t)
+static void append_rule(char *cause, const sim_violation_info *violation, const sim *t)
 {
-    /* The wording of this fact varies with the number of disks, which is incidental. */
-    if (strstr(fact, " is durable o"))
-        fact = strstr(fact, "discarded it") ? "a disk gave it up" : "too few disks hold it";
-    /* So is the name of a request. */
-    const char *named = strstr(fact, "request '");
-    const char *end = named ? strchr(named + strlen("request '"), '\'') : NULL;
-    if (end)
-        append_wording(cause, fact, "'", t);
-    append_wording(cause, end ? end : fact, "(:", t);
+    check_rule rule = 0;
+    while (strcmp(check_rules[rule].id, violation->rule) != 0)
+        rule++;
+    search_append_line(cause, " ");
+    search_append_line(cause, check_rules[rule].cause);
+    if (rule == RULE_invalid_state) /* only the application's own words say what is wrong */
+        append_wording(cause, violation->other, "(:", t);
 }
 
 static void begin(search_verdict *v, search_result result, const char *name, const char *detail)
@@ -185,14 +200,13 @@ static bool is_about_leases(const sim *t, const sim_violation_info *violation)
 
 /* Different bugs can lead to the same two facts.  A node that contradicts itself across a
  * restart has lost state, for example, while one that does so without has a logic error. */
-static const char *circumstance(const witness *w, const sim_violation_info *violation)
+static const char *circumstance(const run_state *w, const sim_violation_info *violation)
 {
     const sim *t = w->cluster;
     const sim_id id = w->culprit;
     if (is_about_leases(t, violation))
         return w->forgot_lease ? ", with a lease forgotten in a restart" : ", with leases";
-    const sim_id first = sim_node_named(t, violation->one, strcspn(violation->one, " "));
-    return id && first == id && violation->one_seq &&
+    return id && violation->one_node == id && violation->one_seq &&
                    violation->one_seq < w->nodes[id].restarted
                ? ", after a restart"
                : "";
@@ -217,7 +231,8 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
         return;
     /* Rust's first line has only a thread and a path, and ends with a colon. */
     const char *end = latest + strcspn(latest, "\n");
-    if (search_line_is(latest, "thread") && end[-1] == ':' && end[0] && end[1])
+    if (strncmp(latest, "thread ", strlen("thread ")) == 0 && end[-1] == ':' && end[0] &&
+        end[1])
         latest = end + strspn(end, "\n ");
     search_append_line(verdict->message, ": ");
     search_append_line(verdict->message, latest);
@@ -261,16 +276,13 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
     search_append_line(v->cause, v->message);
 }
 
-static void describe(witness *w, const scenario_outcome *outcome)
+static void describe(run_state *w, const scenario_outcome *outcome)
 {
     const sim *t = w->cluster;
     search_verdict *v = w->verdict;
     const sim_violation_info *violation = sim_violation(t);
-    const bool probe_failed =
-        outcome->ending == SCENARIO_FAILED && w->probe_end && outcome->line == w->probe_end;
-    const char *stuck = probe_failed
-                            ? search_stuck_reason(t, &w->probe, w->probe_term, w->probe_request)
-                            : NULL;
+    const char *stuck =
+        outcome->ending == SCENARIO_FAILED ? search_probe_stuck_reason(&w->probes, t) : NULL;
     v->events = sim_seq(t);
     v->line = outcome->line;
     if (outcome->result == SCENARIO_PASSED) {
@@ -286,9 +298,7 @@ static void describe(witness *w, const scenario_outcome *outcome)
         if (!v->excuse && is_about_leases(t, violation))
             v->excuse = sim_options_of(t)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
         begin(v, VERDICT_VIOLATION, violation->invariant, circumstance(w, violation));
-        append_fact(v->cause, violation->one, t);
-        search_append_line(v->cause, ";");
-        append_fact(v->cause, violation->other, t);
+        append_rule(v->cause, violation, t);
         search_append_line(v->message, violation->one);
         search_append_line(v->message, "; ");
         search_append_line(v->message, violation->other);
@@ -321,20 +331,18 @@ static sim *new_cluster(const scenario *s, const search_trial *trial,
 void search_judge(const search_trial *trial, search_verdict *out)
 {
     memset(out, 0, sizeof *out);
-    witness w = {.trial = trial, .verdict = out};
+    run_state w = {.trial = trial, .verdict = out};
     scenario_diagnostics mistakes = {0};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     w.cluster = mistakes.errors ? NULL : new_cluster(s, trial, &mistakes);
     if (w.cluster) {
         scenario_outcome outcome;
-        search_lines_split(&w.lines, trial->text);
         sim_observe(w.cluster, (sim_observer){observe, &w});
         scenario_run_with(s, w.cluster, &(scenario_overrides){.keep_going = trial->keep_going},
                           &w.stop, &outcome);
         describe(&w, &outcome);
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
-        free(w.lines.at);
     } else if (mistakes.n) {
         search_append_line(out->message, mistakes.at[0].text);
     }

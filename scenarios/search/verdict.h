@@ -1,4 +1,4 @@
-/* verdict.h - runs a flat scenario and names the cause of its failure.
+/* verdict.h - runs a scenario and names the cause of its failure.
  *
  * A cause is a text without node names and numbers.  Two failures with equal causes count as
  * one finding, and the shrinker never changes the cause. */
@@ -7,7 +7,7 @@
 #include "sim/sim.h"
 
 typedef struct search_trial {
-    const char *text;        /* a flat scenario */
+    const char *text;        /* a scenario without includes */
     const char *const *bugs; /* to plant besides its own, NULL-terminated; or NULL */
     bool without_bugs;       /* plant none, not even its own */
     uint64_t events_max;     /* 0: no limit */
@@ -35,7 +35,7 @@ typedef enum search_excuse {
     EXCUSE_CAMPAIGN, /* `campaign anyway` */
 } search_excuse;
 
-enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SKIPPED_MAX = 64 };
+enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
 
 /* Plain data, so that processes can exchange it.  Lines count from 1. */
 typedef struct search_verdict {
@@ -48,6 +48,9 @@ typedef struct search_verdict {
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
     search_excuse excuse; /* an earlier fault that can explain this failure */
     /* For VERDICT_UNMET, at its line: */
+    /* The name of the condition that failed first, else of the command. */
+    char subject[SEARCH_SUBJECT_BYTES];
+    bool pending;                   /* what that condition asks about has not happened yet */
     bool endless;                   /* the command passed its limit of events */
     bool must_write, must_catch_up; /* these probes would be fair */
     uint32_t skipped_n;

@@ -18,6 +18,15 @@ void sim_section(sim *t, uint32_t line, bool prepare, const char *title,
     sim_emit(t, &n);
 }
 
+void sim_script_event(sim *t, uint32_t line, sim_event_kind kind, const sim_event_data *values)
+{
+    assert(kind == SIM_EVENT_COMMAND || kind == SIM_EVENT_NOTE || kind == SIM_EVENT_EXPECT);
+    sim_emit_from(t, t->section, line);
+    const uint64_t seq = sim_emit(t, &(sim_event){.kind = kind, .as = *values});
+    if (kind == SIM_EVENT_COMMAND)
+        t->command = seq;
+}
+
 void sim_command(sim *t, uint32_t line, const char *text)
 {
     sim_command_with(t, line, text, NULL, NULL, NULL);
@@ -26,31 +35,23 @@ void sim_command(sim *t, uint32_t line, const char *text)
 void sim_command_with(sim *t, uint32_t line, const char *text, const char *op,
                       const char *links, const char *nodes)
 {
-    sim_emit_from(t, t->section, line);
-    sim_event n = {.kind = SIM_EVENT_COMMAND};
-    n.as.text.text = text;
-    n.as.text.op = op;
-    n.as.text.links = links;
-    n.as.text.nodes = nodes;
-    t->command = sim_emit(t, &n);
+    sim_script_event(
+        t, line, SIM_EVENT_COMMAND,
+        &(sim_event_data){
+            .command.head = {.text = text, .op = op, .links = links, .nodes = nodes}});
 }
 
 void sim_remark(sim *t, uint32_t line, const char *text)
 {
-    sim_emit_from(t, t->section, line);
-    sim_event n = {.kind = SIM_EVENT_NOTE};
-    n.as.text.text = text;
-    sim_emit(t, &n);
+    sim_script_event(t, line, SIM_EVENT_NOTE, &(sim_event_data){.text.text = text});
 }
 
 bool sim_expect(sim *t, uint32_t line, const char *condition, const char *actual, bool passed)
 {
-    sim_emit_from(t, t->section, line);
-    sim_event n = {.kind = SIM_EVENT_EXPECT};
-    n.as.expect.condition = condition;
-    n.as.expect.actual = actual;
-    n.as.expect.passed = passed;
-    sim_emit(t, &n);
+    sim_script_event(
+        t, line, SIM_EVENT_EXPECT,
+        &(sim_event_data){
+            .expect = {.condition = condition, .actual = actual, .passed = passed}});
     return passed;
 }
 

@@ -131,6 +131,8 @@ void sim_violated(sim *t, sim_id node, uint64_t cause)
         .other = found->other,
         .one_seq = found->one_seq,
         .other_seq = found->other_seq,
+        .rule = check_rules[found->rule].id,
+        .one_node = found->one_node,
     };
     sim_event n = {.kind = SIM_EVENT_VIOLATION, .node = node, .cause = cause};
     n.as.violation.invariant = t->violation.invariant;
@@ -139,6 +141,9 @@ void sim_violated(sim *t, sim_id node, uint64_t cause)
     n.as.violation.other = t->violation.other;
     n.as.violation.one_seq = t->violation.one_seq;
     n.as.violation.other_seq = t->violation.other_seq;
+    n.as.violation.rule = t->violation.rule;
+    n.as.violation.one_index = found->one_index;
+    n.as.violation.other_index = found->other_index;
     t->violation.seq = sim_emit(t, &n);
 }
 

@@ -69,6 +69,8 @@ static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_a
     ROW("type", MESSAGE, sim_message_type, name, "RequestVote, AppendEntries, ...", \
         .in_message = true, __VA_ARGS__)
 #define HOW(...) MAY("how", TEXT, lifecycle.how, "the circumstances", USUAL(__VA_ARGS__))
+#define PARTS(member, meaning) VALUE(#member, TEXTS, expect.member, meaning, \
+    COUNT(expect.member##_n), IF(expect.member##_n), EXTRA)
 #define LINKS VALUE("links", TEXT, links.text, "n1 n2 | n3, n1 -> n2, n1 <-> n2, or all")
 
 const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
@@ -82,12 +84,20 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         VALUE("text", TEXT, text.text, "the remark", EXPLAINS),
         MAY("observed", WORD, text.observed, "what the node has logged", .words = observations, LOGGED),
         MAY("peer", NODE, text.peer, "the node that the observation is about", LOGGED),
-        MAY("term", NUMBER, text.term, "the term of an observed leader", LOGGED)),
-    KIND(COMMAND, text, "The scenario runs a command, which is the cause of its effects.",
+        MAY("term", NUMBER, text.term, "the term of an observed leader", LOGGED),
+        MAY("skipped", YESNO, text.skipped, "the command was impossible and is skipped", EXTRA)),
+    KIND(COMMAND, command, "The scenario runs a command, which is the cause of its effects.",
         VALUE("text", TEXT, text.text, "the command as a scenario would write it"),
         MAY("op", TEXT, text.op, "an effect that has no event", .usual = command_ops, EXTRA),
         MAY("links", TEXT, text.links, "the links that are held or released", EXTRA),
-        MAY("nodes", MEMBERS, text.nodes, "the nodes whose application fails or recovers", EXTRA)),
+        MAY("nodes", MEMBERS, text.nodes, "the nodes whose application fails or recovers", EXTRA),
+        MAY("verb", TEXT, command.verb, "the name of the command", EXTRA),
+        MAY("on", TEXT, command.on, "its nodes or links, with selectors resolved", EXTRA),
+        MAY("request", TEXT, command.request, "the name of its request", EXTRA),
+        MAY("messages", TEXT, command.messages, "the type or number that it selects", EXTRA),
+        MAY("subject", TEXT, command.awaited.subject, "never: as in expect, at its start", EXTRA),
+        MAY("about", TEXT, command.awaited.about, "never: as in expect", EXTRA),
+        MAY("wanted", TEXT, command.awaited.wanted, "never: as in expect", EXTRA)),
     KIND(TIMER, timer, "A timer of the node fires.",
         VALUE("timer", WORD, timer.timer, "which timer", .words = timers),
         MAY("ignored", TEXT, timer.ignored, "why it had no effect", EXPLAINS)),
@@ -196,14 +206,22 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
     KIND(EXPECT, expect, "The scenario checks an expectation.",
         VALUE("condition", TEXT, expect.condition, "as in the scenario"),
         VALUE("actual", TEXT, expect.actual, "what was found", EXPLAINS),
-        VALUE("passed", YESNO, expect.passed, "the condition holds")),
+        VALUE("passed", YESNO, expect.passed, "the condition holds"),
+        PARTS(subjects, "the name of each part of the condition that decides the result"),
+        PARTS(about, "for each part: its node or request, or empty"),
+        PARTS(wanted, "for each part: the number, node, request or status, or empty"),
+        PARTS(found, "for each part, ignoring any not: holds, differs or pending")),
     KIND(VIOLATION, violation, "An invariant is violated: two facts contradict each other.",
         VALUE("invariant", TEXT, violation.invariant, "its name"),
         VALUE("cite", TEXT, violation.cite, "its source", EXPLAINS),
         VALUE("one", TEXT, violation.one, "the first fact", EXPLAINS),
         VALUE("other", TEXT, violation.other, "the second fact", EXPLAINS),
         MAY("one_seq", NUMBER, violation.one_seq, "the event of the first fact", EXPLAINS),
-        MAY("other_seq", NUMBER, violation.other_seq, "the event of the second fact", EXPLAINS)),
+        MAY("other_seq", NUMBER, violation.other_seq, "the event of the second fact", EXPLAINS),
+        MAY("rule", TEXT, violation.rule, "which way the invariant is violated", EXTRA),
+        MAY("one_index", NUMBER, violation.one_index, "the log index of the first fact", EXTRA),
+        MAY("other_index", NUMBER, violation.other_index, "that of the second fact", EXTRA),
+        MAY("indirect", YESNO, violation.indirect, "a fact is from another node's log", LOGGED)),
 };
 
 /* In the order of the SIM_STATE_ bits. */

@@ -120,6 +120,30 @@ typedef struct sim_state {
     uint16_t round, rounds;  /* of that server's catch-up: round 3 of 10 */
 } sim_state;
 
+typedef struct sim_event_text {
+    const char *text;
+    /* A COMMAND whose effect has no event of its own; NULL for all others. */
+    const char *op;    /* "hold", "release", "fail_app", "mend_app" */
+    const char *links; /* hold, release: "n1 -> n2", as in PARTITION */
+    const char *nodes; /* fail_app, mend_app: "n1 n2" */
+    /* A NOTE of an imported recording; zero in all others. */
+    sim_observation observed;
+    sim_id peer;
+    uint64_t term;
+    bool skipped; /* a NOTE that a `tolerant` scenario has skipped its line's command */
+} sim_event_text;
+
+/* A fault of a command that no other event shows. */
+typedef enum sim_fault { SIM_FAULT_NONE, SIM_FAULT_CLOCK, SIM_FAULT_FORCED_ELECTION } sim_fault;
+
+/* A part of a condition, such as `commit 2` of `n1 leader commit 2`.  No member is NULL. */
+typedef struct sim_condition_part {
+    const char *subject; /* the name of the condition: "commit" */
+    const char *about;   /* a node or a request, or "" */
+    const char *wanted;  /* a number to reach, a node, a request, a status, "equal", or "" */
+    const char *found;   /* without any `not`: "holds", "differs", or "pending" for not yet */
+} sim_condition_part;
+
 /* The values of each kind. A new one needs a member here and a row in event.c. */
 typedef union sim_event_data {
     struct {
@@ -128,17 +152,7 @@ typedef union sim_event_data {
         const char *const *uses, *const *tests;
         uint32_t uses_n, tests_n;
     } section;
-    struct { /* NOTE, COMMAND */
-        const char *text;
-        /* A COMMAND whose effect has no event of its own; NULL for all others. */
-        const char *op;    /* "hold", "release", "fail_app", "mend_app" */
-        const char *links; /* hold, release: "n1 -> n2", as in PARTITION */
-        const char *nodes; /* fail_app, mend_app: "n1 n2" */
-        /* A NOTE of an imported recording; zero in all others. */
-        sim_observation observed;
-        sim_id peer;
-        uint64_t term;
-    } text;
+    sim_event_text text; /* NOTE, COMMAND */
     struct {
         sim_timer timer;
         const char *ignored; /* why nothing came of it, or NULL */
@@ -232,6 +246,9 @@ typedef union sim_event_data {
     struct {
         const char *condition, *actual;
         bool passed;
+        /* The parts that decide the result: one list for each member of sim_condition_part. */
+        const char *const *subjects, *const *about, *const *wanted, *const *found;
+        uint32_t subjects_n, about_n, wanted_n, found_n;
     } expect;
     struct { /* SNAPSHOT: op "taken", "chunk", "arrived", "installed"; "restored" by a
               * node that starts */
@@ -250,7 +267,22 @@ typedef union sim_event_data {
     struct {
         const char *invariant, *cite, *one, *other;
         uint64_t one_seq, other_seq; /* the events that caused each; 0: so from the start */
+        const char *rule;            /* which way the invariant is violated: "two_votes" */
+        uint64_t one_index, other_index; /* the log index that each fact is about, or 0 */
+        bool indirect;                   /* a fact comes from another server's log */
     } violation;
+    struct { /* COMMAND.  Without a verb, only its text is known, and the rest is zero. */
+        sim_event_text head;  /* the same as `text` */
+        const char *verb;     /* the name of the command */
+        const char *on;       /* "n1 n2" or "n1 -> n2", with selectors resolved; or NULL */
+        const char *request;  /* the name of its request, or NULL */
+        const char *messages; /* the type or the "#12" that it selects, or NULL */
+        sim_condition_part awaited; /* `never`: a part that is false at its start, or zero */
+        /* A trace does not keep the rest. */
+        sim_id node, other; /* the first node on each side of `on`, or 0 */
+        sim_us duration;
+        sim_fault fault;
+    } command;
 } sim_event_data;
 
 typedef struct sim_event {

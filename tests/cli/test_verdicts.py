@@ -36,4 +36,27 @@ def drifting_clocks_excuse_only_a_run_that_needs_them(t):
     check(found == [("safety", "linearizable, with leases")], found)
 
 
+@test
+def a_selector_does_not_excuse_a_double_vote(t):
+    needs_bugs(t)
+    script = ELECTED + 'hold disk n1\npropose n1 "add 1"\ntorn crash leader\nrelease disk n1\n'
+    script += "restart n1\ndrop all\ntimeout n2\ntimeout n3\nsettle\n"
+    found = causes(t, script, "--bug", "vote_twice")
+    check(found == [("safety", "Election Safety")], found)
+
+
+@test
+def a_difference_is_named_after_the_part_that_fails(t):
+    for line, title in {
+        "expect n1 commit at least 1 term 2": "elections take another course",
+        "expect leader term 1 commit 2": "entries are committed or applied at another moment",
+        'propose n1 "add 1" as commit_it\nexpect commit_it ok': "a request is not answered yet",
+        'propose n2 "add 1" as w\nexpect w ok': "a request gets another answer",
+        "deliver n1 -> n2": "other messages are sent",
+        "restart n1": "a server takes other internal steps",
+    }.items():
+        found = causes(t, f"{ELECTED}{line}\n")
+        check(found == [("differs", title)], (line, found))
+
+
 main()

@@ -1,7 +1,7 @@
 """A scenario file and the same story told in C leave the same events.
 
-The two traces differ in their headers (the C program has no scenario text) and in the line
-numbers of the scenario; everything else must be equal, event by event.
+The two traces differ in their headers (the C program has no scenario text), in the line numbers
+and in the typed form of commands and conditions; everything else must be equal.
 
     same_events.py EXAMPLE WAVETANK
 """
@@ -19,7 +19,9 @@ def events(path):
     with open(path, encoding="utf-8") as file:
         records = [json.loads(line) for line in file]
     for record in records:
-        record.pop("line", None)
+        typed = {"command": "verb on request messages", "expect": "subjects about wanted found"}
+        for field in ["line", *typed.get(record.get("kind"), "").split()]:
+            record.pop(field, None)
     return records[1:-1]
 
 

@@ -3,7 +3,6 @@
  * Violations, crashes and lack of progress have the causes of `wavetank fuzz`.  Any other
  * failure is grouped by the subject of the first deviation, because later ones follow from it.
  */
-#include "scenarios/search/flat_text.h"
 #include "tools/conformance/conformance.h"
 
 #include <string.h>
@@ -27,58 +26,38 @@ static const char *const excuses[] = {
 
 /* The conditions and commands of the scenario language, by subject. */
 static const struct {
-    const char *title, *words;
+    const char *title, *names;
 } subjects[] = {
     {"elections take another course",
      "follower pre_candidate candidate leader term vote follows role_changes transferring "
-     "elect elected campaign step_down transfer"},
+     "elect timeout heartbeat campaign step_down transfer"},
     {"entries are committed or applied at another moment",
      "commit committed applied state sessions converge"},
     {"logs or snapshots hold other entries", "last first durable log logs has sees snapshot"},
     {"a membership change takes effect at another moment", "config learner learners"},
     {"other messages are sent",
      "message sent queue deliver drop duplicate delay reorder corrupt"},
-    {"a request gets another answer", "pending ok failed redirect retry timeout refused"},
-    {"a server takes other internal steps", "event up crashed paused"},
+    {"a request gets another answer", "pending retry"},
+    {"a server takes other internal steps", "" /* all others */},
 };
 enum { SUBJECTS = sizeof subjects / sizeof *subjects };
 
-/* Uses the last keyword of the line that starts at or before `position`, else the next one. */
-static const char *subject_at(const char *line, const char *position)
+static bool is_among(const char *name, const char *names)
 {
-    const char *title = NULL;
-    for (const char *at = line; *at && *at != '\n' && (at <= position || !title);) {
-        for (size_t i = 0; i < SUBJECTS; i++)
-            if (search_line_is(at, subjects[i].words))
-                title = subjects[i].title;
-        if (search_line_is(at, "message sent event")) /* its fields follow */
-            break;
-        at += strcspn(at, " \n");
-        at += *at == ' ';
-    }
-    return title ? title : subjects[SUBJECTS - 1].title;
+    for (size_t len; (len = strcspn(names, " ")); names += len + (names[len] != '\0'))
+        if (strlen(name) == len && memcmp(name, names, len) == 0)
+            return true;
+    return false;
 }
 
-/* "expected n1 leader commit 2, found n1 leader commit 1" is about `commit`. */
-static const char *subject_of(const search_verdict *verdict, const char *text)
+static const char *subject_title(const search_verdict *verdict)
 {
-    char message[SEARCH_CAUSE_BYTES];
-    memcpy(message, verdict->message, sizeof message);
-    char *found = strstr(message, ", found ");
-    if (!found || !search_line_is(message, "expected")) {
-        for (uint32_t line = 1; line < verdict->line; line++)
-            text += strcspn(text, "\n") + 1;
-        return search_line_is(text, "timeout heartbeat") ? subjects[0].title
-                                                         : subject_at(text, text);
-    }
-    *found = '\0';
-    found += strlen(", found ");
-    if (search_line_is(found + strcspn(found, " "), "pending"))
+    if (verdict->pending && strcmp(verdict->subject, "pending") == 0)
         return "a request is not answered yet";
-    const char *difference = message + strlen("expected ");
-    while (*difference && *difference == *found++)
-        difference++;
-    return subject_at(message, difference);
+    size_t i = 0;
+    while (i < SUBJECTS - 1 && !is_among(verdict->subject, subjects[i].names))
+        i++;
+    return subjects[i].title;
 }
 
 bool conformance_same_cause(const conformance_result *a, const conformance_result *b)
@@ -134,6 +113,7 @@ static conformance_result classify_endless(const search_verdict *v)
 
 conformance_result conformance_classify(const search_verdict *verdict, const char *text)
 {
+    (void)text;
     switch (verdict->result) {
     case VERDICT_INVALID:
     case VERDICT_NOT_APPLICABLE:
@@ -143,8 +123,7 @@ conformance_result conformance_classify(const search_verdict *verdict, const cha
     case VERDICT_UNMET:
         if (verdict->endless)
             return classify_endless(verdict);
-        return conformance_result_of(CLASS_DIFFERS, subject_of(verdict, text),
-                                     verdict->message);
+        return conformance_result_of(CLASS_DIFFERS, subject_title(verdict), verdict->message);
     case VERDICT_VIOLATION:
         return classify_finding(verdict, CLASS_SAFETY);
     case VERDICT_STUCK:

@@ -383,7 +383,8 @@ static bool split_settle(splitter *s)
 static bool split_time(splitter *s)
 {
     const char *command = s->command.text;
-    const bool awaits = starts_with(command, "await "), never = starts_with(command, "never ");
+    const bool awaits = strcmp(s->command.verb, "await") == 0;
+    const bool never = strcmp(s->command.verb, "never") == 0;
     sim_text line = {0};
     if (s->failed && s->seq == s->last && !never) { /* the rest gets the whole time again */
         add_timed(s, &line, "advance ", s->command.amount);
@@ -489,12 +490,11 @@ static bool split_command(splitter *s)
         return has_begun ? split_settle(s) : split_before(s);
     if (s->command.kind == SCENARIO_STEP_DELIVER_N)
         return has_begun ? split_deliveries(s) : split_before(s);
-    if ((s->command.kind == SCENARIO_STEP_ELECT || starts_with(command, "converge")) &&
+    if ((s->command.kind == SCENARIO_STEP_ELECT || s->command.kind == SCENARIO_STEP_CONVERGE) &&
         (s->seq < s->last || s->failed))
         return has_begun && compare_is_of_cluster(event_at(s, s->first + 1)) ? split_rounds(s)
                                                                              : split_before(s);
-    if (starts_with(command, "advance ") || starts_with(command, "await ") ||
-        starts_with(command, "never "))
+    if (s->command.kind == SCENARIO_STEP_FLOW)
         return has_begun ? split_time(s) : split_before(s);
     return s->failed ? split_before(s) : split_after(s);
 }

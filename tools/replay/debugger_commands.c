@@ -286,7 +286,7 @@ static bool command_why(debugger *d, const char *unused)
     trace_waiting why;
     const bool at_failure = trace_is_failure(e) || d->seq == t->events_n;
     const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
-                           ? trace_why_waiting(t, d->seq, NULL, NULL, &why)
+                           ? trace_why_waiting(t, d->seq, &why)
                            : trace_ends_stuck(t, &why);
     if (waits && at_failure)
         add_waiting(d, &why);

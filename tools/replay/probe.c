@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "tools/replay/sampled_state.h"
 #include "traces/model/rules.h"
+#include "traces/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -278,10 +279,7 @@ static const char *request_name(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
         return trace_or_empty(e->as->request.name);
-    if (e->kind != SIM_EVENT_COMMAND || strncmp(e->as->text.text, "request ", 8) != 0)
-        return "";
-    const char *last_word = strrchr(e->as->text.text, ' ');
-    return strncmp(last_word - 3, " as", 3) == 0 ? last_word + 1 : "";
+    return trace_command_is(e, "request") ? trace_command_request(e) : "";
 }
 
 static void update_request(tracked_request *request, const trace_event *e)

@@ -172,7 +172,8 @@ void trace_mark_violation(trace *t)
     const trace_event at = *j.at;
     trace_record record = {
         {at.seq + 1, at.seq, at.at_us, SIM_EVENT_VIOLATION, at.node_id, at.section, at.line,
-         .as.violation = {f->invariant, f->cite, f->one, f->other, f->one_seq, f->other_seq}},
+         .as.violation = {f->invariant, f->cite, f->one, f->other, f->one_seq, f->other_seq,
+                          check_rules[f->rule].id, f->one_index, f->other_index, j.indirect}},
         .file_line = at.file_line};
     if (t->imported)
         record.origin = (trace_origin){at.origin->wall_us, .source = at.origin->source};

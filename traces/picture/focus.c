@@ -3,6 +3,7 @@
 #include "traces/picture/focus.h"
 #include "sim/base/memory.h"
 #include "traces/reason.h"
+#include "traces/typed_fields.h"
 #include <stdlib.h>
 
 enum { FAILURES_MAX = 16 }; /* of a run that keeps going; each one costs a pass */
@@ -32,48 +33,15 @@ static uint64_t take_number(const char **at)
     return number;
 }
 
-/* The first index in a fact: "n1 committed 3@2", "n1 applied up to index 3". */
-static uint64_t named_index(const char *fact)
-{
-    for (const char *at = fact; (at = strchr(at, ' ')); at++) {
-        const char *end = at + 1;
-        const uint64_t number = take_number(&end);
-        if (number && (*end == '@' || (at - fact >= 5 && strncmp(at - 5, "index", 5) == 0)))
-            return number;
-    }
-    return 0;
-}
-
-/* Explains the condition of a last command "never CONDITION within TIME". */
-static bool explain_never(const trace *t, trace_waiting *out)
-{
-    static const char never[] = "never ";
-    uint64_t seq = t->events_n;
-    while (seq && t->events[seq - 1].kind != SIM_EVENT_COMMAND)
-        seq--;
-    const char *command = seq ? t->events[seq - 1].as->text.text : "";
-    if (strncmp(command, never, strlen(never)) != 0)
-        return false;
-    command += strlen(never);
-    const char *within = strstr(command, " within ");
-    sim_text expected = {0}, actual = {0};
-    sim_text_format(&expected, "%.*s",
-                    (int)(within ? (size_t)(within - command) : strlen(command)), command);
-    sim_text_format(&actual, "%.*s pending", (int)strcspn(command, " "), command);
-    const bool waits = trace_why_waiting(t, t->events_n, expected.at, actual.at, out);
-    sim_text_free(&expected);
-    sim_text_free(&actual);
-    return waits;
-}
-
 static void find_end(const trace *t, trace_focus *f)
 {
     f->end = t->first_failure;
     bool stuck = trace_ends_stuck(t, &f->waiting);
     const bool stopped = t->complete && *trace_or_empty(t->footer.why);
     if (!f->end && !trace_is_recording(t))
-        stuck = stopped ? trace_why_waiting(t, t->events_n, NULL, NULL, &f->waiting)
-                        : t->complete && t->header.bugs_n && explain_never(t, &f->waiting);
+        stuck = stopped ? trace_why_waiting(t, t->events_n, &f->waiting)
+                        : t->complete && t->header.bugs_n &&
+                              trace_why_command_waits(t, "never", &f->waiting);
     if (!stuck)
         f->waiting.lines_n = 0;
     if (!f->end && (stuck || stopped))
@@ -133,7 +101,7 @@ static bool select_origins(const trace *t, trace_focus *f)
             if (violated)
                 continue;
             f->facts[i] = fact;
-            f->evidence[i] = named_index(i ? e->as->violation.other : e->as->violation.one);
+            f->evidence[i] = trace_violation_index(e, i);
         }
         if (f->evidence[1] < f->evidence[0]) /* it only says where a server stopped */
             f->evidence[1] = 0;

@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "traces/origin.h"
 #include "traces/picture/excerpt.h"
+#include "traces/typed_fields.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -287,12 +288,10 @@ static bool is_again(attempt *last, const round *r)
 /* The first one that the script asks for is there to be seen. */
 static bool is_example(const excerpt *s, const moment *m, sim_set *shown)
 {
-    static const char command[] = "heartbeat";
     const trace_event *cause =
         m->head.first->cause ? &s->t->events[m->head.first->cause - 1] : NULL;
     const sim_set one = UINT64_C(1) << m->column;
-    if (!cause || cause->kind != SIM_EVENT_COMMAND || (*shown & one) ||
-        strncmp(cause->as->text.text, command, strlen(command)) != 0)
+    if (!trace_command_is(cause, "heartbeat") || (*shown & one))
         return false;
     *shown |= one;
     return true;

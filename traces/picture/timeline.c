@@ -7,6 +7,7 @@
 #include "traces/origin.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
+#include "traces/typed_fields.h"
 
 #include <stdlib.h>
 
@@ -422,20 +423,15 @@ static void draw_axis(timeline *l, int32_t top, int32_t y)
     }
 }
 
-static bool is_indirect(const trace_event *violation)
-{
-    return strstr(violation->as->violation.one, TRACE_INDIRECT) ||
-           strstr(violation->as->violation.other, TRACE_INDIRECT);
-}
-
 static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
 {
     const trace_event *e = l->failure;
     const int32_t x = l->left + pixel_of(l, e) * PX;
-    const char *words = e->kind == SIM_EVENT_VIOLATION
-                            ? words_join(&l->arena, "Violated: ", e->as->violation.invariant,
-                                         is_indirect(e) ? " (indirect)" : "", NULL)
-                            : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
+    const char *words =
+        e->kind == SIM_EVENT_VIOLATION
+            ? words_join(&l->arena, "Violated: ", e->as->violation.invariant,
+                         trace_violation_is_indirect(e) ? " (indirect)" : "", NULL)
+            : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
     const bool before = x > l->sheet.width / 2;
     svg_line(&l->sheet.body, "r", x, top, x, y - SHEET_LINE);
     svg_cross(&l->sheet.body, x, y + 7 * PX, 6 * PX);

@@ -131,7 +131,7 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
         trace_violation_report(t, e, colour, out);
     trace_waiting why;
     if (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
-        trace_why_waiting(t, e->seq, e->as->expect.condition, e->as->expect.actual, &why))
+        trace_why_waiting(t, e->seq, &why))
         trace_waiting_print(&why, colour, out);
     const uint64_t seq = e->kind == SIM_EVENT_EXPECT ? trace_reason(t, e) : 0;
     if (!seq)

@@ -1,38 +1,11 @@
-/* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for.
- *
- * A stored trace has only the text of a condition. Its words select the explanation; whether
- * the condition holds was decided by the run. */
+/* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for. */
 #include "traces/model/rules.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-enum { WORDS_MAX = 256 };
-
-/* Splits at blanks outside quotes. Unused places hold "", so looking ahead is safe. */
-static const char **split(inquiry *q, const char *text)
+static bool is(const char *word, const char *other)
 {
-    enum { PLACES = WORDS_MAX + 4 };
-    const char **words = (const char **)sim_arena_take(&q->arena, PLACES * sizeof *words);
-    for (int i = 0; i < PLACES; i++) {
-        size_t len = 0;
-        text += strspn(text, " ");
-        for (bool quoted = false; i < WORDS_MAX && text[len] && (quoted || text[len] != ' ');
-             len++) {
-            quoted ^= text[len] == '"';
-            len += text[len] == '\\' && text[len + 1];
-        }
-        words[i] = sim_arena_text(&q->arena, text, len);
-        text += len;
-    }
-    return words;
-}
-
-/* list: words with a blank between them. */
-static bool is(const char *word, const char *list)
-{
-    for (size_t len; (len = strcspn(list, " ")); list += len + (list[len] != '\0'))
-        if (strlen(word) == len && memcmp(word, list, len) == 0)
-            return true;
-    return false;
+    return strcmp(word, other) == 0;
 }
 
 static bool has_findings(const inquiry *q)
@@ -72,8 +45,17 @@ static void explain_cluster(inquiry *q)
 
 /* ---- conditions ---- */
 
-static void explain_membership(inquiry *q, sim_id id)
+/* A part of a condition that is false, with its names looked up. */
+typedef struct goal {
+    const sim_condition_part *part;
+    sim_id id, named; /* the nodes that it is about and that it wants, or 0 */
+    uint64_t number;  /* that it wants, or 0 */
+    uint32_t stage;   /* of its row */
+} goal;
+
+static void explain_membership(inquiry *q, const goal *g)
 {
+    const sim_id id = g->id;
     const wait_server *leader = &q->servers[q->leader];
     const wait_request open = wait_find_request(q, NULL);
     if (q->leader && leader->members.outgoing && !open.attempt &&
@@ -91,159 +73,208 @@ static void explain_membership(inquiry *q, sim_id id)
     }
 }
 
-static void explain_role(inquiry *q, sim_id id, const char *role)
+static void explain_role(inquiry *q, const goal *g)
 {
-    if (!wait_node(q, id)->crashed && strcmp(wait_node(q, id)->role, role) == 0)
+    if (!wait_node(q, g->id)->crashed && is(wait_node(q, g->id)->role, g->part->subject))
         return;
-    if (wait_role_is(q, id, SIM_LEADER))
-        wait_for_step_down(q, id);
-    else if (is(role, "follower"))
-        wait_for_contact(q, id);
+    if (wait_role_is(q, g->id, SIM_LEADER))
+        wait_for_step_down(q, g->id);
+    else if (is(g->part->subject, "follower"))
+        wait_for_contact(q, g->id);
     else
-        wait_for_leadership(q, id);
+        wait_for_leadership(q, g->id);
 }
 
-/* Of a quoted log, such as "1@1 2@1". */
-static uint64_t last_index_in(const char *log)
+static void explain_leader(inquiry *q, const goal *g)
 {
-    const char *blank = strrchr(log, ' ');
-    uint64_t index = 0;
-    trace_parse_u64(blank ? blank + 1 : log + (*log == '"'), &index);
-    return index;
-}
-
-/* Says nothing if the server has reached or passed what the predicate at `word` asks for. */
-static void explain_predicate(inquiry *q, sim_id id, const char *const *word)
-{
-    const trace_node *n = wait_node(q, id);
-    const struct {
-        const char *word;
-        uint32_t stage;
-        uint64_t value;
-    } indexes[] = {{"last", SIM_STATE_LAST, n->last.index},
-                   {"durable", SIM_STATE_DURABLE, n->durable},
-                   {"commit", SIM_STATE_COMMIT, n->commit},
-                   {"applied", SIM_STATE_APPLIED, n->applied}};
-    uint64_t number = 0;
-    trace_parse_u64(is(word[1], "at") && is(word[2], "least") ? word[3] : word[1], &number);
-    for (size_t i = 0; i < sizeof indexes / sizeof *indexes; i++)
-        if (is(*word, indexes[i].word) && indexes[i].value < number)
-            wait_for_entry(q, id, indexes[i].stage, number);
-    const sim_id named = is(word[1], "leader") ? q->leader : wait_id(q, word[1]);
-    if (is(*word, "leader follower candidate pre_candidate")) {
-        explain_role(q, id, *word);
-    } else if (is(*word, "term") && n->term < number) {
-        if (!q->leader)
-            wait_for_leadership(q, id);
-        else if (wait_node(q, q->leader)->term >= number)
-            wait_for_contact(q, id);
-    } else if (is(*word, "follows") && named && named != wait_id(q, n->leader)) {
-        if (named == q->leader)
-            wait_for_contact(q, id);
-        else
-            wait_for_leadership(q, named);
-    } else if (is(*word, "vote") && named && !*n->vote) {
-        if (wait_blame_paths(q, named, sim_one(id), false) && named != q->leader)
-            wait_for_leadership(q, named);
-    } else if ((is(*word, "log") && (q->leader || last_index_in(word[1]) > n->last.index)) ||
-               (is(*word, "last") && number == n->last.index && q->leader)) {
-        wait_for_entry(q, id, SIM_STATE_LAST, number);
-    } else if (is(*word, "state sessions snapshot first")) {
-        wait_for_entry(q, id, SIM_STATE_APPLIED, 0);
-        if (!has_findings(q) && wait_find_request(q, NULL).attempt)
-            wait_for_request(q, wait_find_request(q, NULL));
-    } else if (is(*word, "config learners learner")) {
-        explain_membership(q, id);
-    } else if (is(*word, "transferring") && !named && q->servers[id].transfer) {
-        wait_for_step_down(q, id);
-    } else if (is(*word, "has")) {
-        const wait_request request = wait_find_request(q, word[1]);
-        if (request.index)
-            wait_for_entry(q, id, SIM_STATE_LAST, request.index);
-        else if (request.attempt)
-            wait_for_request(q, request);
-    } else if (is(*word, "sees") && named && id == q->leader && !is(word[4], "most")) {
-        wait_for_entry(q, named, SIM_STATE_LAST, 0);
-        wait_blame_paths(q, id, sim_one(named), true);
-    } else if (is(*word, "up")) {
-        wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_PAUSED);
-    }
-}
-
-static bool ends_atom(const char *word)
-{
-    return !*word || is(word, "and or");
-}
-
-/* One part of a condition. Says nothing unless `found` is about that part. */
-static void explain_atom(inquiry *q, const char *const *word, const char *const *found)
-{
-    const sim_id subject = wait_id(q, found[0]);
-    const bool of_leader = is(found[0], "leader") || (!subject && !q->leader);
-    if (is(word[0], "no not")) {
-        const sim_id id = subject ? subject : wait_id(q, found[1]);
-        if (id && (is(word[1], "leader") || is(word[2], "leader")) &&
-            wait_role_is(q, id, SIM_LEADER))
-            wait_for_step_down(q, id);
-    } else if (is(word[0], "leader") && wait_id(q, word[1]) && ends_atom(word[2])) {
-        if (of_leader && wait_id(q, word[1]) != q->leader)
-            wait_for_leadership(q, wait_id(q, word[1]));
-    } else if (is(word[0], "leader") && of_leader && !q->leader) {
+    if (g->named && g->named != q->leader)
+        wait_for_leadership(q, g->named);
+    else if (!g->named && g->id)
+        explain_role(q, g);
+    else if (!q->leader)
         wait_for_election(q, q->all);
-    } else if (is(word[1], "equal") || is(word[2], "equal")) {
-        explain_laggard(q, is(word[0], "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
+}
+
+static void explain_term(inquiry *q, const goal *g)
+{
+    if (wait_node(q, g->id)->term >= g->number)
+        return;
+    if (!q->leader)
+        wait_for_leadership(q, g->id);
+    else if (wait_node(q, q->leader)->term >= g->number)
+        wait_for_contact(q, g->id);
+}
+
+static void explain_follows(inquiry *q, const goal *g)
+{
+    if (!g->named || g->named == wait_id(q, wait_node(q, g->id)->leader))
+        return;
+    if (g->named == q->leader)
+        wait_for_contact(q, g->id);
+    else
+        wait_for_leadership(q, g->named);
+}
+
+static void explain_vote(inquiry *q, const goal *g)
+{
+    if (g->named && !*wait_node(q, g->id)->vote &&
+        wait_blame_paths(q, g->named, sim_one(g->id), false) && g->named != q->leader)
+        wait_for_leadership(q, g->named);
+}
+
+static void explain_index(inquiry *q, const goal *g)
+{
+    const trace_node *n = wait_node(q, g->id);
+    const uint64_t reached = g->stage == SIM_STATE_LAST      ? n->last.index
+                             : g->stage == SIM_STATE_DURABLE ? n->durable
+                             : g->stage == SIM_STATE_COMMIT  ? n->commit
+                                                             : n->applied;
+    const bool may_be_other_term =
+        g->stage == SIM_STATE_LAST && reached == g->number && q->leader;
+    if (reached < g->number || may_be_other_term)
+        wait_for_entry(q, g->id, g->stage, g->number);
+}
+
+static void explain_log(inquiry *q, const goal *g)
+{
+    if (q->leader || g->number > wait_node(q, g->id)->last.index)
+        wait_for_entry(q, g->id, SIM_STATE_LAST, 0);
+}
+
+static void explain_application(inquiry *q, const goal *g)
+{
+    wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
+    if (!has_findings(q) && wait_find_request(q, NULL).attempt)
+        wait_for_request(q, wait_find_request(q, NULL));
+}
+
+static void explain_transfer(inquiry *q, const goal *g)
+{
+    if (!g->named && q->servers[g->id].transfer)
+        wait_for_step_down(q, g->id);
+}
+
+static void explain_has(inquiry *q, const goal *g)
+{
+    const wait_request request = wait_find_request(q, g->part->wanted);
+    if (request.index)
+        wait_for_entry(q, g->id, SIM_STATE_LAST, request.index);
+    else if (request.attempt)
+        wait_for_request(q, request);
+}
+
+static void explain_match(inquiry *q, const goal *g)
+{
+    if (!g->named || g->id != q->leader)
+        return;
+    wait_for_entry(q, g->named, SIM_STATE_LAST, 0);
+    wait_blame_paths(q, g->id, sim_one(g->named), true);
+}
+
+static void explain_up(inquiry *q, const goal *g)
+{
+    wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_PAUSED);
+}
+
+static void explain_request(inquiry *q, const goal *g)
+{
+    const bool pending = is(g->part->found, "pending");
+    wait_request request = wait_find_request(q, g->part->about);
+    const bool is_ok =
+        request.response && request.response->as->request.status == SIM_STATUS_OK;
+    if (!pending &&
+        (is_ok || !(is(g->part->wanted, "ok") || is(g->part->subject, "committed"))))
+        return;
+    if (!request.attempt && pending) {
+        wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
+                 g->part->about);
+        request = wait_find_request(q, NULL);
+    }
+    if (request.attempt)
+        wait_for_request(q, request);
+}
+
+/* Each function says nothing if its server has reached or passed the goal. */
+static const struct {
+    const char *subject;
+    void (*explain)(inquiry *q, const goal *g);
+    uint32_t stage;
+    bool needs_no_node;
+} explanations[] = {
+    {"leader", .explain = explain_leader, .needs_no_node = true},
+    {"follower", .explain = explain_role},
+    {"candidate", .explain = explain_role},
+    {"pre_candidate", .explain = explain_role},
+    {"term", .explain = explain_term},
+    {"follows", .explain = explain_follows},
+    {"vote", .explain = explain_vote},
+    {"last", .explain = explain_index, .stage = SIM_STATE_LAST},
+    {"durable", .explain = explain_index, .stage = SIM_STATE_DURABLE},
+    {"commit", .explain = explain_index, .stage = SIM_STATE_COMMIT},
+    {"applied", .explain = explain_index, .stage = SIM_STATE_APPLIED},
+    {"log", .explain = explain_log},
+    {"state", .explain = explain_application},
+    {"sessions", .explain = explain_application},
+    {"snapshot", .explain = explain_application},
+    {"first", .explain = explain_application},
+    {"config", .explain = explain_membership},
+    {"learners", .explain = explain_membership},
+    {"learner", .explain = explain_membership},
+    {"transferring", .explain = explain_transfer},
+    {"has", .explain = explain_has},
+    {"sees", .explain = explain_match},
+    {"up", .explain = explain_up},
+    {"pending", .explain = explain_request, .needs_no_node = true},
+    {"committed", .explain = explain_request, .needs_no_node = true},
+};
+
+static void explain_part(inquiry *q, const sim_condition_part *part)
+{
+    goal g = {part, .id = wait_id(q, part->about), .named = wait_id(q, part->wanted)};
+    trace_parse_u64(part->wanted, &g.number);
+    if (is(part->wanted, "leader")) /* a selector in a trace without typed fields */
+        g.named = q->leader;
+    if (is(part->found, "holds")) { /* it is negated */
+        if (is(part->subject, "leader") && g.id && wait_role_is(q, g.id, SIM_LEADER))
+            wait_for_step_down(q, g.id);
+        return;
+    }
+    if (is(part->wanted, "equal") && !is(part->subject, "has")) {
+        explain_laggard(q, is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
         wait_blame(q, members_of_leader(q), WAIT_DOWN, WAIT_PAUSED);
-    } else if (subject) {
-        bool meant = is(*word, "leader") && subject == q->leader;
-        for (word += is(*word, "leader");
-             wait_id(q, *word) || is(*word, "all others followers"); word++)
-            meant |= !wait_id(q, *word) || wait_id(q, *word) == subject;
-        for (; meant && !ends_atom(*word) && !has_findings(q);
-             word += is(*word, "follows vote has") ? 2 : 1)
-            explain_predicate(q, subject, word);
-    } else if (strcmp(word[0], found[0]) == 0 && !is(found[1], "ok") &&
-               (is(word[1], "ok committed") || is(found[1], "pending"))) {
-        wait_request request = wait_find_request(q, word[0]);
-        if (!request.attempt && is(found[1], "pending")) {
-            wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
-                     word[0]);
-            request = wait_find_request(q, NULL);
-        }
-        if (request.attempt)
-            wait_for_request(q, request);
+        return;
+    }
+    for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {
+        g.stage = explanations[i].stage;
+        if (is(part->subject, explanations[i].subject) &&
+            (g.id || explanations[i].needs_no_node))
+            explanations[i].explain(q, &g);
     }
 }
 
-static const char **next_atom(const char **word)
+/* e: as for trace_parts_of().  Returns whether the explanation is known to be about it. */
+static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
 {
-    while (!ends_atom(*word))
-        word++;
-    return word + (**word != '\0');
-}
-
-/* Returns whether the explanation is known to be about the condition. */
-static bool explain_condition(inquiry *q, const char *expected, const char *actual, bool *waits)
-{
-    const char **words = split(q, expected);
-    const trace_event *last = q->seq ? &q->t->events[q->seq - 1] : NULL;
-    const char *command =
-        last && q->command && q->command->line == last->line ? q->command->as->text.text : "";
-    if (wait_starts_with(command, "never") && last->kind == SIM_EVENT_EXPECT)
-        return true;
+    const bool in_command = q->command && q->command->line == e->line;
+    if (in_command && e->kind == SIM_EVENT_EXPECT && trace_command_is(q->command, "never"))
+        return true; /* it fails because something has happened */
+    trace_parts parts;
+    trace_parts_of(q->t, e, &q->arena, &parts);
     bool explained = false;
-    for (const char **found = split(q, actual); **found; found = next_atom(found)) {
-        q->earlier_sentences = q->sentences_n;
-        q->explained = false;
-        for (const char **word = words; **word && !has_findings(q); word = next_atom(word))
-            explain_atom(q, word, found);
+    for (uint32_t i = 0; i < parts.n; i++) {
+        if (i && !is(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
+            q->earlier_sentences = q->sentences_n;
+            q->explained = false;
+        }
+        if (!has_findings(q))
+            explain_part(q, &parts.at[i]);
         explained |= q->explained;
     }
     q->earlier_sentences = 0;
     q->explained = explained;
     if (has_findings(q))
         return true;
-    *waits = *command || (is(words[0], "sent event message") &&
-                          (wait_starts_with(actual, "no ") || strstr(actual, " 0 times")));
+    *waits = in_command || (parts.n && !*parts.at[0].about && is(parts.at[0].found, "pending"));
     if (*waits)
         explain_cluster(q);
     return false;
@@ -264,24 +295,33 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     return waits;
 }
 
-bool trace_why_waiting(const trace *t, uint64_t seq, const char *expected, const char *actual,
-                       trace_waiting *out)
+/* awaiting: as for trace_parts_of(), or NULL. */
+static bool explain_moment(const trace *t, uint64_t seq, const trace_event *awaiting,
+                           trace_waiting *out)
 {
-    seq = seq < t->events_n ? seq : t->events_n;
-    const trace_event *e = seq ? &t->events[seq - 1] : NULL;
-    if (!expected && e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed) {
-        expected = e->as->expect.condition;
-        actual = e->as->expect.actual;
-    }
     inquiry *q = wait_open(t, seq);
     bool waits = false, certain = true;
     if (t->imported)
         waits = wait_for_logged_leader(q);
-    else if (expected)
-        certain = explain_condition(q, expected, trace_or_empty(actual), &waits);
+    else if (awaiting)
+        certain = explain_condition(q, awaiting, &waits);
     else
         explain_cluster(q);
     return conclude(q, waits || has_findings(q), certain, out);
+}
+
+bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out)
+{
+    seq = seq < t->events_n ? seq : t->events_n;
+    const trace_event *e = seq ? &t->events[seq - 1] : NULL;
+    const bool failed = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed;
+    return explain_moment(t, seq, failed ? e : NULL, out);
+}
+
+bool trace_why_command_waits(const trace *t, const char *verb, trace_waiting *out)
+{
+    const trace_event *command = trace_last_command(t);
+    return trace_command_is(command, verb) && explain_moment(t, t->events_n, command, out);
 }
 
 /* ---- recordings ---- */
@@ -340,10 +380,10 @@ bool trace_ends_stuck(const trace *t, trace_waiting *out)
 {
     *out = (trace_waiting){0};
     if (t->imported)
-        return trace_why_waiting(t, t->events_n, NULL, NULL, out);
+        return trace_why_waiting(t, t->events_n, out);
     if (t->first_failure)
         return t->events[t->first_failure - 1].kind == SIM_EVENT_EXPECT &&
-               trace_why_waiting(t, t->first_failure, NULL, NULL, out);
+               trace_why_waiting(t, t->first_failure, out);
     if (!trace_is_recording(t) || !t->has[SIM_EVENT_ROLE])
         return false;
     inquiry *q = wait_open(t, t->events_n);

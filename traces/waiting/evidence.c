@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/model/rules.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -36,10 +37,10 @@ static void set_links(inquiry *q, const trace_event *e, const sim_set *links,
 
 static void read_command(inquiry *q, const trace_event *e)
 {
-    const char *text = e->as->text.text, *op = e->as->text.op, *nodes = e->as->text.nodes;
+    const char *op = e->as->text.op, *nodes = e->as->text.nodes;
     q->command = e;
-    q->timers_run = wait_starts_with(text, "advance") || wait_starts_with(text, "await") ||
-                    wait_starts_with(text, "never");
+    q->timers_run = trace_command_is(e, "advance") || trace_command_is(e, "await") ||
+                    trace_command_is(e, "never");
     if (e->as->text.links) {
         sim_set links[SIM_NODES_MAX] = {0};
         trace_parse_links(&q->t->header, e->as->text.links, links);

@@ -1,6 +1,7 @@
 /* replies.c - says what became of a server's recent calls. Peers with the same fate share a
  * clause. */
 #include "traces/model/rules.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
 
@@ -125,22 +126,22 @@ static const char *loss(inquiry *q, const wait_link *link, const trace_event *dr
                        wait_place(q, drop));
 }
 
-/* A hold by type or number leaves only its text in the trace. Returns `hold` if none fits. */
+/* A hold by type or number has no event of its own. Returns `hold` if none fits. */
 static const trace_event *hold_command(inquiry *q, const trace_event *hold)
 {
     const trace_envelope *m = trace_envelope_of(hold);
     const char *number = wait_format(q, "#%" PRIu64, hold->as->message.id);
     for (uint64_t seq = hold->seq; seq > 0; seq--) {
         const trace_event *e = &q->t->events[seq - 1];
-        if (e->kind != SIM_EVENT_COMMAND || !wait_starts_with(e->as->text.text, "hold "))
+        if (!trace_command_is(e, "hold"))
             continue;
-        const char *last = strrchr(e->as->text.text, ' ') + 1;
+        const char *filter = trace_command_messages(q->t, e);
         sim_set links[SIM_NODES_MAX] = {0}, any = 0;
-        trace_parse_links(&q->t->header, e->as->text.text + strlen("hold "), links);
+        trace_parse_links(&q->t->header, trace_command_on(e), links);
         for (int i = 0; i < SIM_NODES_MAX; i++)
             any |= links[i];
-        const bool selected = strcmp(last, m->type) == 0 || strcmp(last, number) == 0;
-        if (any ? sim_has(links[m->head.from - 1], m->head.to) && (selected || wait_id(q, last))
+        const bool selected = strcmp(filter, m->type) == 0 || strcmp(filter, number) == 0;
+        if (any ? sim_has(links[m->head.from - 1], m->head.to) && (selected || !*filter)
                 : selected)
             return e;
     }

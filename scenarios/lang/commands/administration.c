@@ -162,7 +162,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "elect n1\n"
                 "expect n1 leader term 1 commit 1\n"
                 "expect others commit 0 and n1 last 1\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one, .each = sim_elect}},
+     .ops = &(const lang_ops){.parse = lang_parse_one,
+                              .each = sim_elect,
+                              .depends_on_engine = true}},
     {.name = "step_down",
      .forms = "step_down NODE",
      .summary = "A leader or candidate becomes a follower of its own will.",
@@ -174,7 +176,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect no leader\n",
      .ops = &(const lang_ops){.parse = lang_parse_one,
                               .each = sim_step_down,
-                              .needs = SIM_NEEDS_STEP_DOWN}},
+                              .needs = SIM_NEEDS_STEP_DOWN,
+                              .depends_on_engine = true}},
     {.name = "transfer",
      .forms = "transfer NODE -> NODE [as NAME]\ntransfer NODE [as NAME]",
      .summary = "A leader hands leadership over (thesis 3.10).",
@@ -253,7 +256,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect it pending\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n4\n",
-     .ops = &(const lang_ops){.parse = parse_reconfigure, .run = run_change}},
+     .ops = &(const lang_ops){.parse = parse_reconfigure,
+                              .run = run_change,
+                              .depends_on_engine = true}},
     {.name = "leave",
      .forms = "leave [at NODE] [as NAME]",
      .summary = "Leaves a joint configuration that was entered by hand.",

@@ -183,7 +183,8 @@ const scenario_command_info lang_client_commands[] = {
                 "retry one\n"
                 "settle\n"
                 "expect one ok \"1\" and n1 state \"1\"\n",
-     .ops = &(const lang_ops){.parse = parse_retry, .run = run_retry}},
+     .ops =
+         &(const lang_ops){.parse = parse_retry, .run = run_retry, .depends_on_engine = true}},
     {.name = "read",
      .forms = "read NODE \"query\" [index|lease|stale] [as NAME]",
      .summary = "Asks the application without a place in the log (thesis 6.4).",

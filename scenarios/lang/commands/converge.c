@@ -54,13 +54,13 @@ static char *describe(lang_run *r, sim_id node, sim_id leader, const sim_view *v
 }
 
 /* The failure becomes a failed expectation, from which the report explains the cause. */
-static bool give_up(lang_run *r, char *expected, char *actual)
+static bool give_up(lang_run *r, char *expected, char *actual, const lang_parts *parts)
 {
     if (r->tolerant || sim_violation_raise_deferred(r->t))
         return false;
     r->out->expected = expected;
     r->out->actual = actual;
-    lang_tell_expectation(r, "converge", actual, false);
+    lang_tell_expectation(r, "converge", actual, false, parts);
     return false;
 }
 
@@ -74,17 +74,34 @@ static bool fail_without_leader(lang_run *r)
     r->error =
         (sim_error){.text = "converge cannot finish: no leader is running",
                     .hint = "it starts no election; use 'elect' or 'await leader within 5s'"};
-    return give_up(r, lang_keep(&r->out->arena, &expected), lang_keep(&r->out->arena, &actual));
+    lang_parts parts = {0};
+    lang_add_part(
+        &parts,
+        (sim_condition_part){paused ? "up" : "leader", lang_name(r, paused), "", "differs"}, 0);
+    return give_up(r, lang_keep(&r->out->arena, &expected), lang_keep(&r->out->arena, &actual),
+                   &parts);
 }
 
 static bool fail_lagging(lang_run *r, sim_id leader, sim_id follower)
 {
-    const sim_view *behind = lang_view(r, follower);
+    const sim_view *behind = lang_view(r, follower), *ahead = lang_view(r, leader);
     snprintf(r->error.text, sizeof r->error.text,
              "converge cannot finish: %s is still behind %s after %d heartbeats",
              lang_name(r, follower), lang_name(r, leader), HEARTBEATS_MAX);
-    return give_up(r, describe(r, follower, leader, lang_view(r, leader)),
-                   describe(r, follower, behind->leader, behind));
+    lang_parts parts = {0};
+    sim_condition_part part = {"follows", lang_name(r, follower), lang_name(r, leader),
+                               "differs"};
+    uint64_t index = 0;
+    if (behind->last.index != ahead->last.index || behind->last.term != ahead->last.term) {
+        part.subject = "last";
+        index = ahead->last.index;
+    } else if (behind->commit < ahead->commit) {
+        part.subject = "commit";
+        index = ahead->commit;
+    }
+    lang_add_part(&parts, part, index);
+    return give_up(r, describe(r, follower, leader, ahead),
+                   describe(r, follower, behind->leader, behind), &parts);
 }
 
 bool lang_converge_next(lang_run *r, sim_id *leader)

@@ -11,10 +11,12 @@ static bool parse_expect(lang_parser *p, lang_args *out)
 static bool run_expect(lang_run *r, const lang_args *a)
 {
     sim_text expected = {0}, actual = {0};
+    lang_parts parts;
     const bool holds = lang_holds(r, a->condition);
     r->awaited = a->condition;
     lang_describe(r, a->condition, &expected, &actual);
-    lang_tell_expectation(r, a->condition->text, actual.at ? actual.at : "", holds);
+    lang_tell_expectation(r, a->condition->text, actual.at ? actual.at : "", holds,
+                          lang_deciding_parts(r, a->condition, &parts));
     sim_text_free(&expected);
     sim_text_free(&actual);
     return holds;

@@ -571,7 +571,7 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n2 crashed\n"
                 "expect one ok\n",
-     .ops = &(const lang_ops){.parse = parse_disk, .run = run_disk}},
+     .ops = &(const lang_ops){.parse = parse_disk, .run = run_disk, .depends_on_engine = true}},
     {.name = "torn",
      .forms = "torn crash NODES",
      .summary = "Crashes nodes in the middle of a write.",
@@ -586,7 +586,8 @@ const scenario_command_info lang_link_commands[] = {
                 "torn crash n2\n"
                 "restart n2\n"
                 "expect n2 last 1\n",
-     .ops = &(const lang_ops){.parse = parse_torn, .each = crash_torn}},
+     .ops =
+         &(const lang_ops){.parse = parse_torn, .each = crash_torn, .depends_on_engine = true}},
     {.name = "skew",
      .forms = "skew NODES +DURATION\nskew NODES -DURATION",
      .summary = "Sets a node's clock forward or back.",
@@ -598,7 +599,7 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "skew n2 +200ms\n"
                 "await leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_skew, .run = run_skew}},
+     .ops = &(const lang_ops){.parse = parse_skew, .run = run_skew, .fault = SIM_FAULT_CLOCK}},
     {.name = "drift",
      .forms = "drift NODES PERCENT",
      .summary = "Makes a node's clock run fast or, with a minus, slow.",
@@ -607,6 +608,7 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "drift n2 -5%\n"
                 "await leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_drift, .run = run_drift}},
+     .ops =
+         &(const lang_ops){.parse = parse_drift, .run = run_drift, .fault = SIM_FAULT_CLOCK}},
     {0},
 };

@@ -184,7 +184,9 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n2 vote n1\n"
                 "deliver n2 -> n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){.parse = parse_deliver, .run = run_deliver}},
+     .ops = &(const lang_ops){.parse = parse_deliver,
+                              .run = run_deliver,
+                              .depends_on_engine = true}},
     {.name = "settle",
      .forms = "settle [only NODES] [until CONDITION]",
      .summary = "Delivers messages, oldest first, until nothing can move.",
@@ -232,7 +234,7 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "drop all n1 -> n2 n3\n"
                 "expect queue 0\n",
-     .ops = &(const lang_ops){.parse = parse_drop, .run = run_drop}},
+     .ops = &(const lang_ops){.parse = parse_drop, .run = run_drop, .depends_on_engine = true}},
     {.name = "duplicate",
      .forms = "duplicate [all] [A -> B] [TYPE] [#ID]",
      .summary = "The network doubles a message: the copy joins the end of the queue.",
@@ -245,7 +247,8 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n1 leader term 1\n",
      .ops = &(const lang_ops){.parse = parse_drop,
                               .run = run_duplicate,
-                              .needs = SIM_NEEDS_UNORDERED}},
+                              .needs = SIM_NEEDS_UNORDERED,
+                              .depends_on_engine = true}},
     {.name = "delay",
      .forms = "delay [all] [A -> B] [TYPE] [#ID] DURATION",
      .summary = "Keeps a message from moving for so long from now on.",
@@ -257,7 +260,8 @@ const scenario_command_info lang_message_commands[] = {
                 "settle\n"
                 "expect n2 vote nobody\n"
                 "expect message n1 -> n2 RequestVote\n",
-     .ops = &(const lang_ops){.parse = parse_delay, .run = run_delay}},
+     .ops =
+         &(const lang_ops){.parse = parse_delay, .run = run_delay, .depends_on_engine = true}},
     {.name = "reorder",
      .forms = "reorder A -> B",
      .summary = "The newest message of the link overtakes all others.",
@@ -275,7 +279,8 @@ const scenario_command_info lang_message_commands[] = {
                 "expect all last 3 commit 3\n",
      .ops = &(const lang_ops){.parse = parse_reorder,
                               .run = run_reorder,
-                              .needs = SIM_NEEDS_UNORDERED}},
+                              .needs = SIM_NEEDS_UNORDERED,
+                              .depends_on_engine = true}},
     {.name = "inject",
      .forms = "inject A -> B TYPE [FIELD VALUE]…",
      .summary = "Puts a forged message into the queue, as if A had sent it to B.",

@@ -18,6 +18,12 @@ static bool parse_await(lang_parser *p, lang_args *out)
            lang_parse_us(p, "the time", &out->us) && lang_parse_done(p);
 }
 
+static bool parse_never(lang_parser *p, lang_args *out)
+{
+    out->passes_unmet = true;
+    return parse_await(p, out);
+}
+
 static bool run_await(lang_run *r, const lang_args *a)
 {
     r->awaited = a->condition;
@@ -32,9 +38,11 @@ static bool run_never(lang_run *r, const lang_args *a)
     if (!came)
         return !r->error.no_progress;
     sim_text expected = {0}, actual = {0};
+    lang_parts parts;
     lang_describe(r, a->condition, &expected, &actual);
     lang_tell_expectation(r, lang_format(&r->out->arena, "never %s", a->condition->text),
-                          actual.at ? actual.at : "", false);
+                          actual.at ? actual.at : "", false,
+                          lang_deciding_parts(r, a->condition, &parts));
     sim_text_free(&expected);
     sim_text_free(&actual);
     return lang_refuse(r,
@@ -72,6 +80,6 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_await, .run = run_never}},
+     .ops = &(const lang_ops){.parse = parse_never, .run = run_never}},
     {0},
 };

@@ -3,8 +3,11 @@
 
 static bool parse_campaign(lang_parser *p, lang_args *out)
 {
-    return lang_parse_node(p, &out->nodes) &&
-           lang_parse_last_word(p, "anyway", sim_campaign_anyway, out);
+    const bool valid = lang_parse_node(p, &out->nodes) &&
+                       lang_parse_last_word(p, "anyway", sim_campaign_anyway, out);
+    if (out->each == sim_campaign_anyway)
+        out->fault = SIM_FAULT_FORCED_ELECTION;
+    return valid;
 }
 
 /* ---- the table --------------------------------------------------------------------- */
@@ -20,7 +23,9 @@ const scenario_command_info lang_timer_commands[] = {
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
                 "expect queue 2\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one, .each = sim_timeout}},
+     .ops = &(const lang_ops){.parse = lang_parse_one,
+                              .each = sim_timeout,
+                              .depends_on_engine = true}},
     {.name = "heartbeat",
      .forms = "heartbeat NODE",
      .summary = "Fires the heartbeat timer of a leader now: it sends to every follower.",
@@ -31,7 +36,9 @@ const scenario_command_info lang_timer_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect n2 commit 1\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one, .each = sim_heartbeat}},
+     .ops = &(const lang_ops){.parse = lang_parse_one,
+                              .each = sim_heartbeat,
+                              .depends_on_engine = true}},
     {.name = "campaign",
      .forms = "campaign NODE [anyway]",
      .summary = "Starts an election now; the clock stays.",
@@ -47,6 +54,7 @@ const scenario_command_info lang_timer_commands[] = {
                 "expect n3 candidate term 2\n",
      .ops = &(const lang_ops){.parse = parse_campaign,
                               .each = sim_campaign,
-                              .needs = SIM_NEEDS_CAMPAIGN}},
+                              .needs = SIM_NEEDS_CAMPAIGN,
+                              .depends_on_engine = true}},
     {0},
 };

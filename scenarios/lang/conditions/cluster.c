@@ -95,6 +95,13 @@ static bool has_message(lang_run *r, const lang_predicate *t)
     return false;
 }
 
+static bool link_is_empty(lang_run *r, const lang_predicate *t)
+{
+    lang_match link = {.message = t->match->message};
+    link.message.type = 0;
+    return !has_message(r, &(lang_predicate){.match = &link});
+}
+
 typedef struct shower {
     const lang_run *r;
     sim_text *out;
@@ -173,7 +180,8 @@ const scenario_command_info lang_cluster_conditions[] = {
                 "expect no message n2 -> n1\n",
      .ops = &(const lang_ops){.cluster_parse = parse_message,
                               .cluster_holds = has_message,
-                              .cluster_actual = show_message}},
+                              .cluster_actual = show_message,
+                              .cluster_pending = link_is_empty}},
     {.name = "queue",
      .forms = "queue [at least|most] N",
      .summary = "So many messages are in flight.",

@@ -2,6 +2,8 @@
  * the groups of them that there are. */
 #include "scenarios/lang/conditions/conditions.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum { ATOMS_MAX = 32, PREDICATES_MAX = 16 };
@@ -497,4 +499,84 @@ void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim
         sim_text_put(actual, part.atoms->after_or ? " and " : "");
         show_atom(r, first_failing(r, &part), named_nodes(r, &part), expected, actual);
     }
+}
+
+/* ---- typed parts ------------------------------------------------------------------- */
+
+void lang_add_part(lang_parts *parts, sim_condition_part part, uint64_t number)
+{
+    const uint32_t i = parts->n;
+    if (i == LANG_PARTS_MAX)
+        return;
+    if (number)
+        snprintf(parts->digits[i], sizeof parts->digits[i], "%" PRIu64, number);
+    parts->subjects[i] = part.subject;
+    parts->about[i] = part.about;
+    parts->wanted[i] = number ? parts->digits[i] : part.wanted;
+    parts->found[i] = part.found;
+    parts->n++;
+}
+
+/* node: 0 for a condition on the cluster. */
+static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, bool holds,
+                          lang_parts *out)
+{
+    const lang_ops *ops = t->what->ops;
+    sim_condition_part part = {t->what->name, lang_name(r, node), "",
+                               holds ? "holds" : "differs"};
+    uint64_t number = t->points_n ? t->points[t->points_n - 1].index : t->point.index;
+    sim_set named = 0;
+    if (ops->available == lang_has_requests) {
+        *(node ? &part.wanted : &part.about) = r->s->names[t->request];
+        if (ops->cluster_pending)
+            part.wanted = t->status == LANG_REFUSED ? "refused" : sim_status_name(t->status);
+    } else if (!t->at_most && lang_resolve(r, t->node, 0, &named, NULL) && named) {
+        part.wanted = sim_count(named) == 1 ? lang_name(r, sim_next(named, 0)) : "";
+    } else if (!t->at_most && !number) {
+        number = t->number;
+    }
+    if (!node && ops->reads == SIM_STATE_ROLE) {
+        part.about = lang_name(r, lang_leader(r));
+    } else if (!node && ops->reads &&
+               !*part.about) { /* all members are compared with the first */
+        part.about = lang_name(r, sim_next(lang_members(r), 0));
+        part.wanted = "equal";
+    }
+    if (!node && ops->cluster_pending && ops->cluster_pending(r, t))
+        part.found = "pending";
+    lang_add_part(out, part, number);
+}
+
+static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts *out)
+{
+    sim_id node;
+    sim_set set = 0;
+    const bool is = atom_is(r, a, named, &node);
+    if (!a->of_nodes) {
+        add_predicate(r, a->predicates, 0, is, out);
+    } else if (lang_resolve(r, a->nodes, named, &set, NULL)) {
+        node = is ? sim_next(set, 0) : node;
+        for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)
+            if (is || !t->what->ops->node_holds(r, t, node))
+                add_predicate(r, t, node, is, out);
+    } else if (a->nodes.words & LANG_LEADER && !lang_leader(r)) {
+        lang_add_part(out, (sim_condition_part){"leader", "", "", "differs"}, 0);
+    } else {
+        lang_add_part(out, (sim_condition_part){a->predicates->what->name, "", "", "differs"},
+                      0);
+    }
+}
+
+const lang_parts *lang_deciding_parts(lang_run *r, const lang_condition *c, lang_parts *out)
+{
+    out->n = 0;
+    for (lang_condition part = {0}; next_alternative(c, &part);) {
+        const lang_atom *failing = first_failing(r, &part);
+        if (!failing)
+            out->n = 0;
+        add_atom(r, failing ? failing : part.atoms, named_nodes(r, &part), out);
+        if (!failing)
+            break;
+    }
+    return out;
 }

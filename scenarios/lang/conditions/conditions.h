@@ -36,6 +36,11 @@ bool lang_is_met(void *run); /* what the step waits for: a sim_until_fn */
 /* What is so, in the words of the condition; and what was expected of the first atom that
  * does not hold, in each alternative (the whole alternative when one holds). */
 void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim_text *actual);
+/* The parts that decide the result: in each alternative those of the first atom that does not
+ * hold, or the first atom of an alternative that holds.  Returns out. */
+const lang_parts *lang_deciding_parts(lang_run *r, const lang_condition *c, lang_parts *out);
+/* Adds a part, unless there is no room.  A number other than 0 stands for `wanted`. */
+void lang_add_part(lang_parts *parts, sim_condition_part part, uint64_t number);
 
 /* Translates `FIELD VALUE` of `expect event` into the fields to match, and returns their
  * number. Warns if the field cannot have the value. */

@@ -206,6 +206,11 @@ static bool was_counted(lang_run *r, const lang_predicate *t)
     return t->given ? lang_number_is(t, n) : n > 0;
 }
 
+static bool has_not_happened(lang_run *r, const lang_predicate *t)
+{
+    return !r->counts[t->match->counter];
+}
+
 static void show_counted(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     uint64_t n = r->counts[t->match->counter];
@@ -330,7 +335,8 @@ const scenario_command_info lang_history_conditions[] = {
                 "expect sent n1 -> n2 AppendEntries at least 10 times\n",
      .ops = &(const lang_ops){.cluster_parse = parse_sent,
                               .cluster_holds = was_counted,
-                              .cluster_actual = show_counted}},
+                              .cluster_actual = show_counted,
+                              .cluster_pending = has_not_happened}},
     {.name = "event",
      .forms = "event KIND [NODE] [FIELD VALUE]… [[at least|most] N times]\n"
               "no event KIND [NODE] [FIELD VALUE]…",
@@ -341,7 +347,8 @@ const scenario_command_info lang_history_conditions[] = {
                 "expect event vote candidate n1 3 times\nexpect no event crash\n",
      .ops = &(const lang_ops){.cluster_parse = parse_event,
                               .cluster_holds = was_counted,
-                              .cluster_actual = show_counted}},
+                              .cluster_actual = show_counted,
+                              .cluster_pending = has_not_happened}},
     {.name = "violation",
      .forms = "violation \"INVARIANT\"",
      .summary = "This invariant was broken: how a scenario with a planted bug ends.",

@@ -119,6 +119,12 @@ static bool is_request(lang_run *r, const lang_predicate *t)
     return !t->given || (lang_resolve(r, t->node, 0, &to, NULL) && sim_has(to, q.leader));
 }
 
+static bool is_unanswered(lang_run *r, const lang_predicate *t)
+{
+    sim_request q;
+    return lang_request_of(r, t->request, &q) && q.status == SIM_STATUS_PENDING;
+}
+
 static void show_request(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     sim_request q;
@@ -158,6 +164,7 @@ const scenario_command_info lang_request_conditions[] = {
                               .available = lang_has_requests,
                               .cluster_parse = parse_status,
                               .cluster_holds = is_request,
-                              .cluster_actual = show_request}},
+                              .cluster_actual = show_request,
+                              .cluster_pending = is_unanswered}},
     {0},
 };

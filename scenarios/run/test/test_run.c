@@ -51,7 +51,7 @@ START_TEST(each_line_of_a_wait_rests_on_earlier_events)
     ck_assert(r.trace->events[why.lines[0].events[0] - 1].kind == SIM_EVENT_CRASH);
     ck_assert(r.trace->events[why.lines[1].events[0] - 1].kind == SIM_EVENT_PARTITION);
     for (uint64_t seq = 0; seq < r.trace->events_n; seq++) {
-        ck_assert(trace_why_waiting(r.trace, seq, NULL, NULL, &why));
+        ck_assert(trace_why_waiting(r.trace, seq, &why));
         for (const trace_waiting_line *l = why.lines; l < why.lines + why.lines_n; l++)
             ck_assert(!l->events_n || l->events[l->events_n - 1] <= seq);
     }

@@ -18,8 +18,7 @@ static void observe(void *transcript, const sim_event *e)
 {
     orders_transcript *to = transcript;
     if (e->kind == SIM_EVENT_NOTE && !to->step_is_replaced)
-        to->needs_tolerance |=
-            strncmp(e->as.text.text, SCENARIO_SKIPPED, strlen(SCENARIO_SKIPPED)) == 0;
+        to->needs_tolerance |= e->as.text.skipped;
     else if (to->candidate && e->kind == SIM_EVENT_TIMER)
         orders_transcript_node(to, "timeout", e->node, "");
     else if (to->candidate && e->kind == SIM_EVENT_REQUEST && e->seq == to->election_seq + 1)

@@ -33,6 +33,9 @@ static const struct {
     {"a torn durable entry", DOUBLE_VOTE("", "torn crash n1\nrestart n1\n"), EXCUSE_DISK},
     {"a torn pending write", DOUBLE_VOTE("", PENDING_WRITE "torn crash n1\n" REBOOT),
      EXCUSE_NONE},
+    {"a torn pending write, by selector",
+     DOUBLE_VOTE("", PENDING_WRITE "torn crash leader\n" REBOOT), EXCUSE_NONE},
+    {"a wipe that is skipped", DOUBLE_VOTE("tolerant\n", "restart n1 wiped\n"), EXCUSE_NONE},
     {"a wiped disk", DOUBLE_VOTE("", "crash n1\nrestart n1 wiped\n"), EXCUSE_DISK},
     {"a restart", DOUBLE_VOTE("", "crash n1\nrestart n1\n"), EXCUSE_NONE},
     {"a corrupt entry", DOUBLE_VOTE("", "corrupt disk n1 entry 1\n"), EXCUSE_DISK},
@@ -49,6 +52,9 @@ static const struct {
      EXCUSE_FORGERY},
     {"an overtaken heartbeat",
      DOUBLE_VOTE("", "inject n1 -> n2 AppendEntries prev 1@1 commit 1\ndrop all\n"),
+     EXCUSE_NONE},
+    {"the same in another order",
+     DOUBLE_VOTE("", "inject leader -> n2 AppendEntries term 1 commit 1 prev 1@1\ndrop all\n"),
      EXCUSE_NONE},
     {"a clock jump under a lease", STALE_LEASE("", "skew n3 +1ms\n"), EXCUSE_CLOCK},
     {"a drifting clock under a lease", STALE_LEASE("", "drift n3 1%\n"), EXCUSE_CLOCK},
@@ -107,6 +113,42 @@ START_TEST(a_cause_has_the_rule_and_its_circumstance_only)
 }
 END_TEST
 
+#define NO_RESIGNATION                                                                         \
+    "cluster 3\noption check_quorum on\nbug quorum_heard_once\npreset elected n1\nisolate "    \
+    "n1\n"
+#define NO_TRANSFER                                                                            \
+    "cluster 3\nbug transfer_never_ends\npreset elected n1\nisolate n2\ntransfer n1 -> "       \
+    "n2\nadvance 1s\nheal\ncrash n2\n"
+#define WRITE "request client_z \"add 1\" as probe\n"
+
+static const struct {
+    const char *text;
+    search_result result;
+} waits[] = {
+    {NO_RESIGNATION "await not n1 leader within 5s\n", VERDICT_STUCK},
+    {NO_RESIGNATION "await not n1 leader within 50ms\n", VERDICT_UNMET},
+    {NO_RESIGNATION "await n2 leader within 5s\nexpect not n1 leader\n", VERDICT_UNMET},
+    {NO_TRANSFER WRITE "await probe ok within 1min\n", VERDICT_STUCK},
+    {NO_TRANSFER WRITE "await probe ok within 1s\n", VERDICT_UNMET},
+    {NO_TRANSFER WRITE "crash n3\nrestart n3\nawait probe ok within 1min\n", VERDICT_UNMET},
+    {"cluster 3\n" WRITE "await probe ok \"2\" within 1min\n", VERDICT_UNMET},
+};
+
+START_TEST(only_a_whole_probe_shows_that_a_cluster_is_stuck)
+{
+    ck_assert_int_eq(judge(waits[_i].text).result, waits[_i].result);
+}
+END_TEST
+
+START_TEST(a_note_of_the_author_is_no_skipped_command)
+{
+    const search_verdict v =
+        judge("cluster 3\ntolerant\nnote \"skipped: nothing\"\nrestart n1\n");
+    ck_assert_uint_eq(v.skipped_n, 1);
+    ck_assert_uint_eq(v.skipped[0], 4);
+}
+END_TEST
+
 /* Few runs reach this bug without the tactic that deposes a leader unnoticed. */
 START_TEST(the_search_asks_a_deposed_leader_to_read)
 {
@@ -126,6 +168,8 @@ int main(void)
     tcase_add_loop_test(all, only_a_fault_outside_the_model_excuses_a_violation, 0,
                         COUNT(excuses));
     tcase_add_loop_test(all, a_cause_has_the_rule_and_its_circumstance_only, 0, COUNT(causes));
+    tcase_add_loop_test(all, only_a_whole_probe_shows_that_a_cluster_is_stuck, 0, COUNT(waits));
+    tcase_add_test(all, a_note_of_the_author_is_no_skipped_command);
     tcase_add_test(all, the_search_asks_a_deposed_leader_to_read);
     suite_add_tcase(suite, all);
     return suite_main(suite);

@@ -1,0 +1,246 @@
+/* typed_fields.c - see typed_fields.h.  The words here are those of release 0.2.0, so a new
+ * command or condition needs no change. */
+#include "traces/typed_fields.h"
+#include "traces/model/rules.h"
+#include "traces/origin.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* ---- commands ---- */
+
+bool trace_command_is(const trace_event *e, const char *verb)
+{
+    if (!e || e->kind != SIM_EVENT_COMMAND)
+        return false;
+    const char *name = e->as->command.verb ? e->as->command.verb : e->as->text.text;
+    return strcspn(name, " ") == strlen(verb) && strncmp(name, verb, strlen(verb)) == 0;
+}
+
+const trace_event *trace_last_command(const trace *t)
+{
+    for (uint64_t i = t->events_n; i--;)
+        if (t->events[i].kind == SIM_EVENT_COMMAND)
+            return &t->events[i];
+    return NULL;
+}
+
+const char *trace_command_on(const trace_event *command)
+{
+    if (command->as->command.verb)
+        return trace_or_empty(command->as->command.on);
+    const char *blank = strchr(command->as->text.text, ' ');
+    return blank ? blank + 1 : "";
+}
+
+const char *trace_command_request(const trace_event *command)
+{
+    if (command->as->command.verb)
+        return trace_or_empty(command->as->command.request);
+    const char *text = command->as->text.text;
+    const char *last = strrchr(text, ' ');
+    return last && last - text >= 3 && strncmp(last - 3, " as", 3) == 0 ? last + 1 : "";
+}
+
+const char *trace_command_messages(const trace *t, const trace_event *command)
+{
+    if (command->as->command.verb)
+        return trace_or_empty(command->as->command.messages);
+    const char *last = strrchr(command->as->text.text, ' ');
+    return last && trace_node_of(t, last + 1) < 0 ? last + 1 : "";
+}
+
+/* ---- conditions ---- */
+
+typedef const char *const *words;
+
+/* Splits at blanks outside quotes. Unused places hold "", so looking ahead is safe. */
+static words split(sim_arena *arena, const char *text)
+{
+    enum { WORDS_MAX = 256, PLACES = WORDS_MAX + 8 };
+    const char **all = (const char **)sim_arena_take(arena, PLACES * sizeof *all);
+    for (int i = 0; i < PLACES; i++) {
+        size_t len = 0;
+        text += strspn(text, " ");
+        for (bool quoted = false; i < WORDS_MAX && text[len] && (quoted || text[len] != ' ');
+             len++) {
+            quoted ^= text[len] == '"';
+            len += text[len] == '\\' && text[len + 1];
+        }
+        all[i] = len ? sim_arena_text(arena, text, len) : "";
+        text += len;
+    }
+    return all;
+}
+
+/* list: words with a blank between them. */
+static bool is(const char *word, const char *list)
+{
+    for (size_t len; (len = strcspn(list, " ")); list += len + (list[len] != '\0'))
+        if (strlen(word) == len && memcmp(word, list, len) == 0)
+            return true;
+    return false;
+}
+
+static bool ends_atom(const char *word)
+{
+    return !*word || is(word, "and or within");
+}
+
+static words next_atom(words word)
+{
+    while (!ends_atom(*word))
+        word++;
+    return word + (**word != '\0');
+}
+
+static const char *node_or_empty(const trace *t, const char *word)
+{
+    return trace_node_of(t, word) < 0 ? "" : word;
+}
+
+static void add(trace_parts *out, sim_condition_part part)
+{
+    if (out->n < TRACE_PARTS_MAX)
+        out->at[out->n++] = part;
+}
+
+#define STATES "follower pre_candidate candidate leader learner up crashed paused"
+#define VALUES                                                                                 \
+    "term vote follows commit applied last first durable log snapshot config learners "        \
+    "transferring sessions state role_changes has sees"
+
+static const char *wanted_by(words word)
+{
+    if (is(*word, STATES) || is(word[2], "most") || (is(*word, "sees") && is(word[4], "most")))
+        return "";
+    if (!is(*word, "log"))
+        return is(word[1], "at") ? word[3] : word[1];
+    const char *blank = strrchr(word[1], ' ');
+    return blank ? blank + 1 : word[1] + (*word[1] == '"');
+}
+
+/* Adds the predicates of an atom on the node found[0].  Of a false atom, only those count that
+ * `found` does not repeat. */
+static void add_predicates(const trace *t, words word, words found, bool holds,
+                           trace_parts *out)
+{
+    bool meant = is(*word, "leader");
+    for (word += meant; *node_or_empty(t, *word) || is(*word, "all others followers"); word++)
+        meant |= !*node_or_empty(t, *word) || strcmp(*word, *found) == 0;
+    holds ^= is(*word, "not");
+    for (; meant && !ends_atom(*word); word += is(*word, "follows vote has") ? 2 : 1) {
+        bool repeated = false;
+        for (words at = found + 1; !holds && !ends_atom(*at); at++)
+            repeated |= at != word && strcmp(*at, *word) == 0 &&
+                        !is(*word, "sees config learners") &&
+                        (is(*word, STATES) || strcmp(at[1], word[1]) == 0);
+        if (!repeated && is(*word, STATES " " VALUES))
+            add(out, (sim_condition_part){*word, *found, wanted_by(word),
+                                          holds ? "holds" : "differs"});
+    }
+}
+
+/* Adds nothing unless `found` can be the actual value of this atom. */
+static void add_atom(const trace *t, words word, words found, bool holds, trace_parts *out)
+{
+    for (; is(*word, "no not"); word++)
+        holds = !holds;
+    const char *node = node_or_empty(t, *found);
+    const char *named = node_or_empty(t, word[1]);
+    sim_condition_part part = {*word, "", "", holds ? "holds" : "differs"};
+    if (is(*word, "leader") && (ends_atom(word[*named ? 2 : 1]) || is(*found, "there"))) {
+        part.about = is(*found, "leader") ? node_or_empty(t, found[1]) : "";
+        part.wanted = named;
+        if (!is(*found, "leader there") && !is(found[1], "leader"))
+            return;
+    } else if (is(word[1], "equal") || is(word[2], "equal")) {
+        part = (sim_condition_part){is(*word, "logs") ? "logs" : "applied", node, "equal",
+                                    part.found};
+    } else if (is(*word, "sent event message")) {
+        if (is(*found, "no") || is(found[1], "0") || is(found[2], "0"))
+            part.found = "pending";
+    } else if (*node) {
+        add_predicates(t, word, found, holds, out);
+        return;
+    } else if (strcmp(*word, *found) == 0) {
+        part = (sim_condition_part){is(word[1], "committed") ? "committed" : "pending", *word,
+                                    word[1], is(found[1], "pending") ? "pending" : part.found};
+    } else {
+        return;
+    }
+    add(out, part);
+}
+
+static void parts_from_text(const trace *t, const trace_event *e, sim_arena *arena,
+                            trace_parts *out)
+{
+    const bool is_command = e->kind == SIM_EVENT_COMMAND;
+    words condition = split(arena, is_command ? e->as->text.text : e->as->expect.condition);
+    const bool never = is(*condition, "never");
+    condition += never;
+    words actual = is_command ? (const char *const[]){*condition, "pending", "", "", ""}
+                              : split(arena, e->as->expect.actual);
+    const bool holds = !is_command && e->as->expect.passed != never;
+    if (is(*condition, "converge"))
+        condition = actual;
+    for (words found = actual; **found; found = next_atom(found))
+        for (words word = condition; **word; word = next_atom(word))
+            add_atom(t, word, found, holds, out);
+}
+
+static const char *item(const char *const *list, uint32_t n, uint32_t i)
+{
+    return i < n ? list[i] : "";
+}
+
+void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out)
+{
+    const sim_event_data *as = e->as;
+    assert(e->kind == SIM_EVENT_EXPECT || trace_command_is(e, "elect") ||
+           trace_command_is(e, "never"));
+    out->n = 0;
+    if (trace_command_is(e, "elect")) {
+        add(out, (sim_condition_part){"leader", trace_command_on(e), "", "differs"});
+    } else if (e->kind == SIM_EVENT_COMMAND && as->command.verb) {
+        const sim_condition_part *part = &as->command.awaited;
+        add(out,
+            (sim_condition_part){trace_or_empty(part->subject), trace_or_empty(part->about),
+                                 trace_or_empty(part->wanted), "pending"});
+    } else if (e->kind == SIM_EVENT_EXPECT && as->expect.subjects_n) {
+        for (uint32_t i = 0; i < as->expect.subjects_n; i++)
+            add(out, (sim_condition_part){as->expect.subjects[i],
+                                          item(as->expect.about, as->expect.about_n, i),
+                                          item(as->expect.wanted, as->expect.wanted_n, i),
+                                          item(as->expect.found, as->expect.found_n, i)});
+    } else {
+        parts_from_text(t, e, arena, out);
+    }
+}
+
+/* ---- violations ---- */
+
+uint64_t trace_violation_index(const trace_event *violation, int fact)
+{
+    const sim_event_data *as = violation->as;
+    if (as->violation.rule)
+        return fact ? as->violation.other_index : as->violation.one_index;
+    /* "n1 committed 3@2", "n1 applied up to index 3" */
+    const char *text = fact ? as->violation.other : as->violation.one;
+    for (const char *at = text; (at = strchr(at, ' ')); at++) {
+        uint64_t number = 0;
+        const char *end = trace_parse_u64(at + 1, &number);
+        if (end && number &&
+            (*end == '@' || (at - text >= 5 && strncmp(at - 5, "index", 5) == 0)))
+            return number;
+    }
+    return 0;
+}
+
+bool trace_violation_is_indirect(const trace_event *violation)
+{
+    const sim_event_data *as = violation->as;
+    return as->violation.rule ? as->violation.indirect
+                              : strstr(as->violation.one, TRACE_INDIRECT) ||
+                                    strstr(as->violation.other, TRACE_INDIRECT);
+}

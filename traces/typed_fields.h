@@ -1,0 +1,31 @@
+/* typed_fields.h - what a command, an expectation or a violation means, in any trace.
+ *
+ * Traces of 0.2.0 and earlier have only the texts of these events, and so do runs that are
+ * driven from C.  These functions then recover the fields from the text.  No other code does.
+ */
+#ifndef TRACES_TYPED_FIELDS_H
+#define TRACES_TYPED_FIELDS_H
+#include "traces/trace.h"
+
+/* Whether e is a command with this name.  e may be NULL. */
+bool trace_command_is(const trace_event *e, const char *verb);
+const trace_event *trace_last_command(const trace *t); /* or NULL */
+/* The members of sim_event_data.command with the same names, or "". */
+const char *trace_command_on(const trace_event *command);
+const char *trace_command_request(const trace_event *command);
+const char *trace_command_messages(const trace *t, const trace_event *command);
+
+enum { TRACE_PARTS_MAX = 32 };
+typedef struct trace_parts {
+    sim_condition_part at[TRACE_PARTS_MAX];
+    uint32_t n;
+} trace_parts;
+/* The parts that decide an expectation, or that an `elect` or a `never` waits for.  They live
+ * as long as both the trace and the arena. */
+void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out);
+
+/* fact: 0 or 1.  The log index that it is about, or 0. */
+uint64_t trace_violation_index(const trace_event *violation, int fact);
+bool trace_violation_is_indirect(const trace_event *violation);
+
+#endif
