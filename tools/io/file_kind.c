@@ -14,15 +14,12 @@
 #define DIGITS "\002" /* one or more hex digits */
 #define END    "\003" /* the end of the file */
 
-/* Bounds the backtracking over one long line. */
-enum { LINE_BYTES_MAX = 1 << 16 };
-
 static bool matches_at(const char *pattern, file_head head, size_t at)
 {
     for (; *pattern; pattern++) {
         if (*pattern == *ANY) {
             for (; !matches_at(pattern + 1, head, at); at++)
-                if (at == head.len || head.at[at] == '\n' || at > LINE_BYTES_MAX)
+                if (at == head.len || head.at[at] == '\n')
                     return false;
             return true;
         }
@@ -79,15 +76,17 @@ static bool is_trace(file_head head)
              head.at[head.len - 1] != '}'));
 }
 
-/* The header is a server's own, without its "node".  The events begin with the merge's keys. */
+/* The header is a server's own, without its "node".  The first event has the keys of the merge,
+ * in the order of this version or of 0.1.0. */
 static bool is_merged(file_head head)
 {
+#define FIRST_EVENT ANY "\n{\"seq\":1,\"at_us\":0,\"cause\":0,"
     const file_head header = first_line(head);
     return matches("{" ANY FORMAT, head) && !contains(header, "\"node\":") &&
            !contains(header, "\"source\":") && !contains(header, "\"logs\":") &&
            (matches(ANY "\n" END, head) ||
-            matches(ANY "\n{\"seq\":1,\"at_us\":0,\"cause\":0,\"kind\":\"" ANY "\"source\":",
-                    head));
+            matches(FIRST_EVENT "\"kind\":\"" ANY "\"source\":", head) ||
+            matches(FIRST_EVENT "\"node\":\"" ANY "\",\"kind\":\"", head));
 }
 
 #define COUNTS                                                                                 \
@@ -107,27 +106,41 @@ static bool is_junit_of_engines(file_head head)
     return strncmp(next, empty, strlen(empty)) == 0;
 }
 
-/* Without the mark, only the chunks of rsvg-convert tell: 8-bit color, then a white background
- * and the pixels. */
+/* Without the mark, only the chunks tell.  rsvg-convert writes a white background and then the
+ * pixels.  PlantUML, which drew them in early 0.1.0, writes only pixels, at a rare zlib level.
+ */
 static bool is_png(file_head head)
 {
-    enum { DEPTH_AT = 24, SECOND_CHUNK_AT = 33, LENGTH_BYTES = 4 };
+    enum { SECOND_CHUNK_AT = 33, LENGTH_BYTES = 4 };
     static const char background[] = "\0\0\0\6bKGD\0\xff\0\xff\0\xff\xa0\xbd\xa7\x93";
     const size_t third_type_at = SECOND_CHUNK_AT + sizeof background - 1 + LENGTH_BYTES;
     if (memmem(head.at, head.len, FILE_PNG_MARK, sizeof FILE_PNG_MARK - 1))
         return true;
-    return matches("\x89PNG\r\n", head) && head.len > third_type_at && head.at[DEPTH_AT] == 8 &&
-           memcmp(head.at + SECOND_CHUNK_AT, background, sizeof background - 1) == 0 &&
-           matches_at("IDAT", head, third_type_at);
+    if (!matches("\x89PNG\r\n", head) || head.len <= third_type_at)
+        return false;
+    return memcmp(head.at + SECOND_CHUNK_AT, background, sizeof background - 1) == 0
+               ? matches_at("IDAT", head, third_type_at)
+               : matches_at("IDATx^", head, SECOND_CHUNK_AT + LENGTH_BYTES);
 }
 
-/* Without the mark: PlantUML embeds a diagram's source, unless it is called as here. */
+/* PlantUML embeds a diagram's source, unless it is called as Wavetank does. */
+static bool is_plantuml_without_source(file_head head)
+{
+    return head.is_whole && contains(head, " zoomAndPan=\"magnify\"") &&
+           contains(head, "lengthAdjust=\"spacing") && !contains(head, "@startuml") &&
+           !contains(head, "<!--SRC=") && !contains(head, "<?plantuml-src");
+}
+
 static bool is_plantuml_svg(file_head head)
 {
-    return contains(head, FILE_SVG_MARK) ||
-           (head.is_whole && contains(head, " zoomAndPan=\"magnify\"") &&
-            contains(head, "lengthAdjust=\"spacing") && !contains(head, "@startuml") &&
-            !contains(head, "<!--SRC=") && !contains(head, "<?plantuml-src"));
+    return contains(head, FILE_SVG_MARK) || is_plantuml_without_source(head);
+}
+
+/* In early 0.1.0, PlantUML drew the pictures, with this font and line color. */
+static bool is_early_picture(file_head head)
+{
+    return is_plantuml_without_source(head) && contains(head, "\"DejaVu Sans\"") &&
+           contains(head, "#3C4650");
 }
 
 static bool is_docs_keys(file_head head)
@@ -168,9 +181,11 @@ static const struct {
                      .patterns = {"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n"
                                   "{\"ph\":\"M\",\"pid\":1,\"tid\":" DIGITS
                                   ",\"ts\":0,\"name\":\"process_name\""}},
-    [FILE_SVG] = {"picture", .patterns = {"<svg xmlns=\"http://www.w3.org/2000/svg\" " ANY
-                                          " role=\"img\" xml:space=\"preserve\"" ANY
-                                          "</title><style>text{font:"}},
+    [FILE_SVG] = {"picture",
+                  .patterns = {"<svg xmlns=\"http://www.w3.org/2000/svg\" " ANY
+                               " role=\"img\" xml:space=\"preserve\"" ANY
+                               "</title><style>text{font:"},
+                  .recognize = is_early_picture},
     [FILE_PNG] = {"PNG picture", .recognize = is_png},
     [FILE_PLANTUML] = {"PlantUML diagram",
                        .patterns = {PLANTUML "ParticipantPadding 20\n",
