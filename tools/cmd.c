@@ -2,6 +2,7 @@
 #include "tools/cmd.h"
 #include "sim/base/text.h"
 #include "tools/io/files.h"
+#include "tools/io/unfinished.h"
 #include "tools/load.h"
 #include <errno.h>
 #include <signal.h>
@@ -129,14 +130,14 @@ static bool is_another(void)
 static void interrupt(int number)
 {
     if (cmd_makes_files) {
-        files_abandon();
+        unfinished_abandon();
         _exit(CMD_INTERRUPTED);
     }
     if (!cmd_interrupted) {
         clock_gettime(CLOCK_MONOTONIC, &interrupted_at);
         cmd_interrupted = true;
     } else if (!once && is_another()) {
-        files_abandon();
+        unfinished_abandon();
         signal(number, SIG_DFL);
         raise(number);
     }

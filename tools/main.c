@@ -3,6 +3,7 @@
 #include "sim/base/text.h"
 #include "tools/cmd.h"
 #include "tools/io/files.h"
+#include "tools/io/unfinished.h"
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +38,7 @@ static void no_memory(size_t bytes)
 {
     static const char text[] = "wavetank: out of memory\n";
     (void)bytes;
-    files_abandon();
+    unfinished_abandon();
     if (write(STDERR_FILENO, text, sizeof text - 1) < 0)
         _exit(CMD_SYSTEM);
     _exit(CMD_SYSTEM);

@@ -9,6 +9,7 @@ tools_files += files(
   'png.c',
   'print.c',
   'terminal.c',
+  'unfinished.c',
   'worker_pool.c',
   'write.c',
   'write_scenario.c',

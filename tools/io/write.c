@@ -1,13 +1,10 @@
 /* write.c - checks what is at a path, and replaces it atomically (see write.h). */
 #include "tools/io/write.h"
-#include "sim/base/hash.h"
+#include "tools/io/unfinished.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <limits.h>
-#include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -47,13 +44,11 @@ bool files_make_folder_of(const char *path, files_error *error)
 }
 
 /* Process IDs repeat on machines that share a folder, hence the attempt. */
-static void name_temporary(const char *target, pid_t writer, unsigned attempt, sim_text *out)
+static void name_temporary(const char *target, unsigned attempt, sim_text *out)
 {
-    const char *name = target + folder_len(target);
     sim_text_clear(out);
     sim_text_add(out, target, folder_len(target));
-    sim_text_format(out, ".wavetank-%08" PRIx64 "-%ld-%u.tmp",
-                    sim_hash_bytes(0, name, strlen(name)) >> 32, (long)writer, attempt);
+    sim_text_format(out, ".wavetank-%ld-%u.tmp", (long)getpid(), attempt);
 }
 
 const char *files_scratch_prefix(void)
@@ -171,63 +166,6 @@ bool files_remove(const char *path, file_kind kind)
            is_replaceable(path, kind, &error) && unlink(path) == 0;
 }
 
-/* ---- when a process ends early ----------------------------------------------------------- */
-
-static const files_stream *volatile unfinished;
-static volatile pid_t unfinished_owner; /* a forked child must leave its parent's file alone */
-
-void files_abandon(void)
-{
-    const files_stream *s = unfinished;
-    if (s && unfinished_owner == getpid() &&
-        (!s->keep_if_cut || rename(s->temporary.at, s->target.at) != 0))
-        unlink(s->temporary.at);
-}
-
-static void abandon_and_end(int number)
-{
-    files_abandon();
-    (void)signal(number, SIG_DFL);
-    (void)raise(number);
-}
-
-static const int fatal_signals[] = {SIGHUP, SIGINT, SIGTERM};
-enum { FATAL_SIGNALS = sizeof fatal_signals / sizeof *fatal_signals };
-
-static void catch_fatal_signals(void)
-{
-    static bool done;
-    for (size_t i = 0; i < FATAL_SIGNALS && !done; i++) {
-        struct sigaction before;
-        if (sigaction(fatal_signals[i], NULL, &before) == 0 && before.sa_handler == SIG_DFL)
-            (void)signal(fatal_signals[i], abandon_and_end);
-    }
-    done = true;
-}
-
-/* For the moments in which `unfinished` and the folder disagree. */
-static void block_fatal_signals(sigset_t *before)
-{
-    sigset_t fatal;
-    sigemptyset(&fatal);
-    for (size_t i = 0; i < FATAL_SIGNALS; i++)
-        sigaddset(&fatal, fatal_signals[i]);
-    sigprocmask(SIG_BLOCK, &fatal, before);
-}
-
-void files_keep_cut(const char *path, pid_t writer)
-{
-    sim_text target = {0}, temporary = {0};
-    struct stat status;
-    if (find_target(path, &target, &status) != SPECIAL) {
-        name_temporary(target.at, writer, 0, &temporary);
-        if (rename(temporary.at, target.at) != 0)
-            unlink(temporary.at);
-    }
-    sim_text_free(&target);
-    sim_text_free(&temporary);
-}
-
 /* ---- streams ----------------------------------------------------------------------------- */
 
 static bool stream_fail(files_stream *s)
@@ -241,20 +179,17 @@ static bool stream_fail(files_stream *s)
 static int create_temporary(files_stream *s, mode_t mode)
 {
     sigset_t before;
-    catch_fatal_signals();
-    block_fatal_signals(&before);
+    unfinished_block_signals(&before);
     int fd = -1;
     errno = EEXIST;
     for (unsigned attempt = 0; fd < 0 && errno == EEXIST && attempt < NAMES_MAX; attempt++) {
-        name_temporary(s->target.at, getpid(), attempt, &s->temporary);
+        name_temporary(s->target.at, attempt, &s->temporary);
         fd = open(s->temporary.at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
     }
-    if (fd < 0) {
+    if (fd < 0)
         sim_text_clear(&s->temporary);
-    } else {
-        unfinished_owner = getpid();
-        unfinished = s;
-    }
+    else
+        unfinished_begin(s->temporary.at, s->keep_if_cut ? s->target.at : NULL);
     sigprocmask(SIG_SETMASK, &before, NULL);
     return fd;
 }
@@ -278,9 +213,7 @@ static FILE *open_temporary(files_stream *s, const struct stat *old)
 
 static bool open_unchecked(files_stream *s, const char *path)
 {
-    assert(!unfinished || unfinished_owner != getpid());
     struct stat status;
-    *s = (files_stream){0};
     sim_text_put(&s->path, path);
     const presence found = find_target(path, &s->target, &status);
     s->replaces = found == REGULAR;
@@ -297,7 +230,7 @@ static bool open_unchecked(files_stream *s, const char *path)
 
 bool files_stream_open(files_stream *s, const char *path, file_kind kind)
 {
-    *s = (files_stream){0};
+    *s = (files_stream){.keep_if_cut = kind == FILE_TRACE};
     s->failed = !files_may_write(path, kind, &s->error);
     return !s->failed && open_unchecked(s, path);
 }
@@ -338,11 +271,11 @@ static bool finish(files_stream *s, ending how)
     s->file = NULL;
     if (s->temporary.len) {
         sigset_t before;
-        block_fatal_signals(&before);
+        unfinished_block_signals(&before);
         const bool keep = how != DISCARD && (!s->failed || (s->keep_if_cut && !s->replaces));
         if (!keep || !(put_in_place(s, how == REPLACE_QUICKLY) || stream_fail(s)))
             unlink(s->temporary.at);
-        unfinished = NULL;
+        unfinished_end();
         sigprocmask(SIG_SETMASK, &before, NULL);
     }
     sim_text_free(&s->path);
@@ -365,7 +298,7 @@ void files_stream_discard(files_stream *s)
 
 bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error)
 {
-    files_stream s;
+    files_stream s = {0};
     if (open_unchecked(&s, path)) {
         stream_write(&s, bytes, len);
         finish(&s, REPLACE);

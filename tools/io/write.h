@@ -16,7 +16,6 @@
 #define TOOLS_IO_WRITE_H
 #include "tools/io/file_kind.h"
 #include "tools/io/files.h"
-#include <sys/types.h>
 
 /* Whether the path may be written as that kind.  Call it before long work. */
 bool files_may_write(const char *path, file_kind kind, files_error *error);
@@ -35,28 +34,19 @@ typedef struct files_stream {
     sim_text target;    /* the same after symbolic links */
     sim_text temporary; /* empty: the target is written through */
     bool replaces;      /* the target was a regular file */
-    /* Set by the caller if a part is of use.  It is then put in its place by files_abandon(),
-     * and also after a failed write unless that would cost the old file. */
-    bool keep_if_cut;
+    bool keep_if_cut;   /* a part is of use */
     bool failed;
     files_error error; /* why, when failed */
 } files_stream;
 
-/* The stream must not move until it is closed or discarded. */
+/* A part of a trace can be replayed.  So it is put in its place if the process ends early
+ * (unfinished.h), and after a failed write unless that would cost the old file. */
 bool files_stream_open(files_stream *s, const char *path, file_kind kind);
 trace_sink files_stream_sink(files_stream *s);
 /* Puts the file in its place.  On failure the old file stays, and s->error says why. */
 bool files_stream_close(files_stream *s);
 /* Closes the stream and leaves the old file. */
 void files_stream_discard(files_stream *s);
-
-/* ---- when a process ends early ----------------------------------------------------------- */
-
-/* Removes the temporary file of the open stream.  Safe in a signal handler.  SIGHUP, SIGINT and
- * SIGTERM call it by themselves, unless the program handles or ignores them. */
-void files_abandon(void);
-/* Puts in its place what a dead child process had written of this path, if anything. */
-void files_keep_cut(const char *path, pid_t writer);
 
 /* ---- files that another program writes --------------------------------------------------- */
 

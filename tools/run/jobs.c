@@ -3,6 +3,7 @@
  * A worker that dies or hangs costs only the scenario that it was running. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
+#include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
 #include <stdlib.h>
 #include <string.h>
@@ -133,6 +134,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
 {
     batch b = {.settings = s, .list = list, .results = results, .done = done, .self = self};
     b.finished = sim_alloc(list->n * sizeof *b.finished);
+    unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
                             .schedule = schedule,

@@ -1,4 +1,5 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
+#include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
@@ -306,7 +307,7 @@ void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t work
         return;
     sim_text path = {0};
     outputs_path(s->out, "json", name->short_name.at, ".trace.jsonl", &path);
-    files_keep_cut(path.at, worker);
+    unfinished_abandon_of(worker);
     outputs_remove_older(s->out, name->short_name.at, path.at);
     sim_text_free(&path);
 }
@@ -331,7 +332,6 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
             sim_arena_free(&arena);
             return;
         }
-        file.keep_if_cut = true;
     }
     run ran;
     if (!run_scenario(l->scenario, &options, &l->diags, &ran)) {

@@ -1,0 +1,28 @@
+/* unfinished.h - cleans up the temporary file of a process that ends in the middle of a write.
+ *
+ * Each process records its one temporary file.  A worker's record is in shared memory, because
+ * a worker may be killed without a chance to act: then its parent cleans up. */
+#ifndef TOOLS_IO_UNFINISHED_H
+#define TOOLS_IO_UNFINISHED_H
+#include <signal.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* Call it before starting workers that write files. */
+void unfinished_share(void);
+/* Removes this process's temporary file, or puts it in its place if a part is of use.  In the
+ * parent of workers it does so for them too.  Safe in a signal handler.  SIGHUP, SIGINT and
+ * SIGTERM call it by themselves, unless the program handles or ignores them. */
+void unfinished_abandon(void);
+/* The same for one worker that has died. */
+void unfinished_abandon_of(pid_t worker);
+
+/* ---- for write.c ------------------------------------------------------------------------- */
+
+/* Blocks those three signals, for a moment in which the record and the folder disagree. */
+void unfinished_block_signals(sigset_t *before);
+/* `target`: where a part of the file belongs, or NULL if a part is of no use. */
+void unfinished_begin(const char *temporary, const char *target);
+void unfinished_end(void);
+
+#endif
