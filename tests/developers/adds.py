@@ -99,10 +99,11 @@ def main():
         build(folder, files)
         write(folder, "scenarios/a.scenario", SCENARIO)
         program = os.path.join(folder, "wavetank")
-        run(program, "run", "--leaders", "scenarios", cwd=folder)
+        for _ in range(2):
+            run(program, "run", "--leaders", "scenarios", cwd=folder)
         with open(os.path.join(folder, "out/leaders/a.txt"), encoding="utf-8") as f:
             leaders = [line.split()[1] for line in f]
-        assert leaders == ["n1", "n2"], leaders
+        assert leaders == ["leader", "n1", "n2"], leaders
         count = run(program, "count", "--kind", "section", "out/json/a.trace.jsonl", cwd=folder)
         assert count == "1\n", count
         assert "count the events" in run(program, "help", cwd=folder)
