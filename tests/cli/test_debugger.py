@@ -326,6 +326,7 @@ def the_command_line_has_history_and_completion(t):
     for keys, wanted in (
         (":unt\tn1 lead\t\r", "n1    leader*"),
         (":until n1 leader\r:\x1b[A" + "\x1b[D" * 7 + "\x7f2\r", "n2    leader*"),
+        (":until n1 leader\r:sa\t! f\r", "saved f"),
         (':do not\t"größer"\r', 'step 1: note "größer"'),
     ):
         shown = frame(t, 80, keys, trace)

@@ -1,0 +1,161 @@
+"""Concurrent commands, failed writes and signals leave whole files and no temporary ones."""
+
+import os
+import resource
+import signal
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from harness import PROGRAM, check, main, needs_bugs, test
+
+SHORT = 'cluster 3\nsection "s"\nelect n1\n'
+ENDLESS = "cluster 3\nadvance 20000min\n"
+TRACE = "out/json/x.trace.jsonl"
+SERVER = '{"format":"wavetank-trace/1","node":"a","nodes":["a"]}\n'
+
+
+def contents(t):
+    return {p: p.read_bytes() for p in Path(t.folder).rglob("*") if p.is_file()}
+
+
+def hidden(t):
+    return list(Path(t.folder).rglob(".*"))
+
+
+def start(t, *arguments):
+    quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+    return subprocess.Popen([PROGRAM, *arguments], cwd=t.folder, env=t.environment(), **quiet)
+
+
+def await_temporary(t, process, size):
+    """Returns the temporary file of a process, once that has the size."""
+    while True:
+        check(process.poll() is None, "it has ended")
+        for path in hidden(t):
+            if path.stat().st_size >= size:
+                return path
+        time.sleep(0.01)
+
+
+def together(t, code, command):
+    with ThreadPoolExecutor(4) as pool:
+        for result in pool.map(lambda _: t.wavetank(*command.split()), range(8)):
+            result.expect(code, not_err=["cannot", "beside"])
+    check(not hidden(t), hidden(t))
+
+
+@test
+def commands_can_share_their_folders(t):
+    needs_bugs(t)
+    for i in range(12):
+        t.write(f"s/{i}.scenario", SHORT)
+    together(t, 0, "run --svg --csv --logs --junit out/junit.xml --golden g --bless s")
+    t.wavetank("check", "out/json", "g").expect(0)
+    together(t, 1, "fuzz --bug vote_twice --seeds 7..7 --jobs 1 --shard 1/1")
+    check(len(list(Path(t.path("found")).glob("*.scenario"))) == 1, "a second copy")
+
+
+@test
+def a_second_writer_does_not_disturb_the_first(t):
+    t.write("x.scenario", ENDLESS)
+    with start(t, "run", "x.scenario") as first:
+        try:
+            temporary = await_temporary(t, first, 1)
+            t.write("x.scenario", SHORT)
+            t.wavetank("run", "x.scenario").expect(0)
+            t.wavetank("check", "out").expect(0)  # a walk does not see the temporary file
+            check(temporary.exists(), "the second has taken the file of the first")
+        finally:
+            first.terminate()
+    check(first.returncode == 130 and not hidden(t), f"{first.returncode} {hidden(t)}")
+    check("20000min" in t.read(TRACE), "the last writer did not win")
+
+
+@test
+def a_failed_write_leaves_the_old_files(t):
+    def limits():
+        resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))
+
+    t.write("x.scenario", SHORT)
+    t.write("a.jsonl", SERVER + '{"at_us":5,"kind":"term","to":1}\n')
+    for command in (
+        "run --csv x.scenario",
+        "run --no-trace --junit junit.xml x.scenario",
+        f"render --svg {TRACE}",
+        f"render --csv {TRACE}",
+        f"page {TRACE}",
+        "merge a.jsonl",
+    ):
+        t.wavetank(*command.split()).expect(0)
+        before = contents(t)
+        t.wavetank(*command.split(), limits=limits).expect(4, err="File too large")
+        check(contents(t) == before, f"{command}: a file has changed, or a new one is left")
+
+
+@test
+def a_signal_leaves_the_cut_trace_in_its_place(t):
+    t.write("x.scenario", ENDLESS)
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        with start(t, "run", "x.scenario") as process:
+            await_temporary(t, process, 50_000)
+            process.send_signal(number)
+        check(not hidden(t), f"{number}: {hidden(t)}")
+        t.wavetank("check", TRACE).expect(2, err="cut short")
+        Path(t.path(TRACE)).unlink()
+
+
+@test
+def a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
+    t.wavetank("run", "--csv", t.write("x.scenario", SHORT)).expect(0)
+    t.write("x.scenario", ENDLESS)
+    with start(t, "run", "x.scenario") as process:
+        worker = await_temporary(t, process, 50_000).name.split("-")[1]
+        os.kill(int(worker), signal.SIGKILL)
+    check(process.returncode == 4 and not hidden(t), f"{process.returncode} {hidden(t)}")
+    check("20000min" in t.read(TRACE) and not t.exists("out/csv/x.csv"), "the earlier run's files")
+
+
+@test
+def sigkill_leaves_the_old_trace(t):
+    t.wavetank("run", t.write("x.scenario", SHORT)).expect(0)
+    before = t.read(TRACE)
+    t.write("x.scenario", ENDLESS)
+    with start(t, "run", "x.scenario") as process:
+        await_temporary(t, process, 50_000)
+        process.kill()
+    check(t.read(TRACE) == before, "it is lost")
+
+
+@test
+def a_signal_removes_the_temporary_file_of_a_command_without_workers(t):
+    t.write("a.jsonl", SERVER + '{"at_us":5,"kind":"note","text":"x"}\n' * 500_000)
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        with start(t, "merge", "a.jsonl") as process:
+            await_temporary(t, process, 0)
+            process.send_signal(number)
+        check(not hidden(t), f"{number}: {hidden(t)}")
+
+
+@test
+def standard_output_is_written_through_even_if_it_is_a_file(t):
+    t.write("x.scenario", SHORT)
+    t.write("log", "earlier lines\n")
+    with Path(t.path("log")).open("ab") as log:
+        command = [PROGRAM, "run", "--junit", "/dev/stdout", "x.scenario"]
+        subprocess.run(command, cwd=t.folder, env=t.environment(), stdout=log, check=True)
+    text = t.read("log")
+    check(text.startswith("earlier lines\n") and "<testsuite" in text and "1 passed" in text, text)
+    t.wavetank("run", "--junit", "/dev/stdout", "x.scenario").expect(0, out="<testsuite")
+
+
+@test
+def a_loop_of_links_is_an_error(t):
+    Path(t.path("loop")).symlink_to("loop")
+    t.wavetank("run", "--junit", "loop", t.write("x.scenario", SHORT)).expect(
+        4, err="cannot write loop"
+    )
+
+
+main()
