@@ -49,7 +49,10 @@
       "a read is answered with a state that has all that was committed when the read began") \
     X(APPLICATION, "application", "Raft thesis 2.1, 5.1", "apply", \
       "what the application promises of its own state holds (money is conserved, no message is " \
-      "lost or doubled, a lock has one owner), and it can read every snapshot that it is given")
+      "lost or doubled, a lock has one owner), and it can read every snapshot that it is given") \
+    X(KNOWN_LEARNERS, "known learners", "Raft thesis 4.1, 4.2.1", "append", \
+      "a node's learners are those of the newest configuration in its log; a difference in them " \
+      "alone changes no majority")
 /* clang-format on */
 
 #define SIM_NAME(constant, name, cite, needs, meaning) constant,

@@ -180,8 +180,8 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
         return true;
     if (n->config.forgotten)
         n->config.members = n->active_members;
-    if (log->voters == says->voters && log->outgoing == says->outgoing &&
-        log->learners == says->learners)
+    const bool same_voters = log->voters == says->voters && log->outgoing == says->outgoing;
+    if (same_voters && log->learners == says->learners)
         return true;
     sim_text text[2] = {{0}, {0}};
     put_for_contrast(c, log, says, &text[0]);
@@ -194,9 +194,12 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
         check_say_one(c, n->log_seq, 0, 0,
                       "no configuration is in the log of %s: it began with %s",
                       check_name(c, node), text[0].at);
-    check_say_other(c, seq, 0, "%s counts quorums with %s", check_name(c, node), text[1].at);
+    check_say_other(c, seq, 0, "%s %s %s", check_name(c, node),
+                    same_voters ? "uses" : "counts quorums with", text[1].at);
     sim_text_free(&text[0]);
     sim_text_free(&text[1]);
+    if (same_voters)
+        return check_violated(c, RULE_other_learners);
     return check_violated(c, n->config.index ? RULE_ignores_logged_members
                                              : RULE_ignores_first_members);
 }

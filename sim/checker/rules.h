@@ -101,7 +101,8 @@
       "with its state after index") \
     X(invalid_state, APPLICATION, "has applied up to index which must leave a valid state;") \
     X(unreadable_snapshot, APPLICATION, \
-      "committed; the application of cannot read the snapshot of what is committed up to there")
+      "committed; the application of cannot read the snapshot of what is committed up to there") \
+    X(other_learners, KNOWN_LEARNERS, "the log names other learners than the node uses")
 /* clang-format on */
 
 #define SIM_NAME(id, invariant, cause) RULE_##id,

@@ -360,7 +360,7 @@ START_TEST(table_is_whole)
         for (const sim_invariant_info *j = sim_invariants; j < i; j++)
             ck_assert_str_ne(i->name, j->name);
     }
-    ck_assert_uint_eq(n, 14);
+    ck_assert_uint_eq(n, 15);
 }
 END_TEST
 

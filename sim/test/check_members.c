@@ -343,6 +343,18 @@ static void put_members(world *w, const char *text)
     show(w, 1);
 }
 
+START_TEST(a_difference_in_learners_alone_has_its_own_invariant)
+{
+    world w = led(5, N123, N12);
+    sim_entry entry = entry_of(1, _i ? "n1 n2 n3 n4 learners n5" : "n1 n2 n3 learners n5");
+    entry.kind = SIM_ENTRY_CONFIG;
+    write_this(&w, 1, entry);
+    show(&w, 1);
+    ck_assert(violates(&w, _i ? "Election Safety" : "known learners"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(only_pending_changes_of_voters_count)
 {
     world w = led(5, N123, N12);
@@ -436,6 +448,7 @@ static Suite *suite(void)
     tcase_add_test(t, configuration_is_used_only_when_committed);
     tcase_add_test(t, configuration_survives_its_truncation);
     tcase_add_test(t, truncation_brings_back_the_one_before);
+    tcase_add_loop_test(t, a_difference_in_learners_alone_has_its_own_invariant, 0, 2);
     tcase_add_test(t, two_nodes_read_an_entry_otherwise);
     tcase_add_test(t, snapshot_with_an_old_configuration);
     tcase_add_test(t, snapshot_brings_the_configuration);

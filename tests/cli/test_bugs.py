@@ -73,8 +73,8 @@ def every_invariant_is_tripped(t):
     part = reference(t).split("## Invariants\n")[1].split("\n## ")[0]
     invariants = re.findall(r"^\| `([^`]+)`", part, re.M)
     check(len(invariants) > 10, f"only {invariants}")
-    tripped = {m for name in scenarios()
-               for m in re.findall(r'expect violation "([^"]+)"', text_of(name))}
+    texts = [*map(text_of, scenarios()), *UNUSUAL.values()]
+    tripped = {m for text in texts for m in re.findall(r'expect violation "([^"]+)"', text)}
     missing = [i for i in invariants if i not in tripped]
     check(not missing, "no planted bug trips " + ", ".join(missing))
 
@@ -97,6 +97,12 @@ snapshot n1                        # it was asked before anybody could know
 remove n2 at n1
 resume n1
 expect violation "monotonic applied"
+""",
+    "config_at_commit_only": """
+spare n4
+preset elected n1
+add n4 learner                     # no majority changes
+expect violation "known learners"
 """,
     "chunks_mixed": """
 option snapshot_chunk 15
