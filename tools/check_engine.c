@@ -7,6 +7,7 @@
  * nothing else is tried. */
 #include "tools/check_engine.h"
 #include "sim/sim.h"
+#include "tools/check_repeatable.h"
 #include "tools/cmd.h"
 
 #include <inttypes.h>
@@ -577,18 +578,23 @@ static bool try_time(trial *a)
 
 static bool try_again(trial *a)
 {
+    static const char causes[] =
+        "it looks at a clock, rolls dice of its own, or walks a table in no order (or greet "
+        "with \"deterministic\": false)";
     uint64_t first, second;
     if (!by_chance(a, &first))
         return false;
     sim_free(a->t);
     a->t = NULL;
-    return by_chance(a, &second) &&
-           expect(
-               a, first == second,
-               "the same run took another course the second time: it looks at a clock, rolls "
-               "dice of its own, or walks a table in no order (or greet with "
-               "\"deterministic\": "
-               "false)");
+    sim_text difference = {0};
+    const bool good = by_chance(a, &second) &&
+                      expect(a, first == second,
+                             "the same run took another course the second time: %s", causes);
+    const bool same = good && check_repeatable(&difference);
+    if (good)
+        expect(a, same, "%s the second time: %s", same ? "" : difference.at, causes);
+    sim_text_free(&difference);
+    return same;
 }
 
 /* ---- all of them ---------------------------------------------------------------------------
@@ -637,7 +643,7 @@ static const struct {
     {"shutdown", "all nodes shut down cleanly and keep their data", try_shutdown, false,
      OFFERED(shutdown), 0},
     {"time", "14 seconds with crashes and partitions", try_time, false, 0, 0},
-    {"deterministic", "the same run again takes the same course", try_again, false, 0, 0},
+    {"deterministic", "the same runs again take the same course", try_again, false, 0, 0},
 };
 enum { TRIALS = sizeof trials / sizeof *trials, NAME_COLUMN = 8, SAYS_COLUMN = 26 };
 

@@ -3,6 +3,7 @@
 tools_files = files(
   'bugs.c',
   'check_engine.c',
+  'check_repeatable.c',
   'check_trace.c',
   'cmd.c',
   'cmd_check.c',
