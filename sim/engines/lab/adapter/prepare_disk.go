@@ -87,7 +87,8 @@ func (s *server) dictate(kind string, term uint64, sender int, log []entry) {
 	s.finish(spawn(rpc.Method, func() {
 		defer func() {
 			// The request may break the solution's own conventions, so a panic is not its fault.
-			if recover() != nil || kind == shape.Vote && (rpc.Sender == nil || !isTrue(reply, rpc.Accepted)) {
+			granted := isTrue(reply, rpc.Accepted) || rpc.Accepted == nil && s.votedFor() == int64(sender)
+			if recover() != nil || kind == shape.Vote && (rpc.Sender == nil || !granted) {
 				s.fail("refused")
 			}
 		}()

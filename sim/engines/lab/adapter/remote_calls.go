@@ -65,6 +65,7 @@ type outgoing struct {
 	*request
 	wavetank.Message
 	accepted bool
+	partial  bool // the reply may say that only a part of the request was stored
 }
 
 // Call IDs are unique in a run, so a reply to a server's earlier life matches no call.
@@ -150,7 +151,7 @@ func (s *server) call(to, name string, args, reply any) bool {
 	decode(raw, reply)
 	decode(raw, ownReply.Interface())
 	if c.term == s.stoodIn && (rpc.Accepted == nil || isTrue(ownReply, rpc.Accepted)) {
-		if c.kind == shape.Vote && s.voters != nil {
+		if c.kind == shape.Vote && s.voters != nil && disks[to].mayHaveGranted(s.node.Name, c.request) {
 			s.voters[to] = true
 		} else if c.kind == shape.Append && s.matches != nil {
 			s.matches[to] = max(s.matches[to], c.end())
@@ -193,12 +194,17 @@ func (s *server) Receive(m *wavetank.Message) error {
 	decode(m.Raw, args.Interface())
 	r, committed := readRequest(rpc, args), uint64(0)
 	handling := spawn(rpc.Method, func() {
+		before := s.ballot()
 		s.handle(method, args, reply)
 		received := newValue(reply.Type())
 		raw := encode(m.Raw[:headerBytes], reply.Interface(), received.Interface())
 		out := outgoing{request: r, Message: wavetank.Message{To: m.From, Type: r.kind + "Reply",
 			Term: s.currentTerm(), Raw: raw}}
 		out.accepted = isTrue(received, rpc.Accepted)
+		if r.kind == shape.Vote && rpc.Accepted == nil {
+			out.accepted = s.hasVotedFor(m.From, r, before)
+		}
+		out.partial = slices.ContainsFunc(rpc.Progress, func(p shape.Path) bool { return number(received, p) > 0 })
 		s.outbox = append(s.outbox, out)
 		if (r.kind == shape.Append || r.kind == shape.Install) && r.term >= out.Term {
 			s.leader, s.restartElection = leadership{m.From, r.term}, true
@@ -210,6 +216,26 @@ func (s *server) Receive(m *wavetank.Message) error {
 	}
 	s.clock.RunUntil(pollMax, func() bool { return handling.done && s.appliedIndex() >= committed })
 	return nil
+}
+
+// ballot is the solution's term and its votedFor.
+type ballot struct {
+	term     uint64
+	votedFor int64
+}
+
+func (s *server) ballot() ballot { return ballot{s.currentTerm(), s.votedFor()} }
+
+// hasVotedFor reads the result of a vote from votedFor, for a reply that has no boolean. An
+// unchanged votedFor may hold the leader, so it counts only if it repeats a known vote.
+func (s *server) hasVotedFor(candidate string, r *request, before ballot) bool {
+	after := ballot{r.term, int64(slices.Index(s.node.Members.Voters, candidate))}
+	return s.ballot() == after && (before != after || s.disk.mayHaveGranted(candidate, r))
+}
+
+// mayHaveGranted is false if the reply to a RequestVote has no boolean and the vote is not known.
+func (d *disk) mayHaveGranted(candidate string, r *request) bool {
+	return r.rpc.Accepted != nil || d.term == r.term && d.vote == candidate
 }
 
 // learnedCommit returns the index that a follower may apply after this reply to its leader.
@@ -285,7 +311,8 @@ func (s *server) reportMessages(a *wavetank.Answer) {
 }
 
 // acknowledgment returns ok and match of an AppendEntriesReply. The lab's replies have no match
-// index, and some solutions accept every heartbeat, so match is given only if the log confirms it.
+// index, and some solutions accept every heartbeat, so match is given only if the log confirms it
+// or the leader can commit by this reply.
 func (s *server) acknowledgment(out outgoing) []any {
 	lastTerm := out.at.Term
 	if len(out.entries) > 0 {
@@ -294,8 +321,15 @@ func (s *server) acknowledgment(out outgoing) []any {
 	holds := out.term == out.Term && s.disk.entryAt(out.end()).term == lastTerm &&
 		out.end() <= s.disk.lastIndex()
 	ok := out.accepted || out.rpc.Accepted == nil && holds
-	if ok && holds {
+	if ok && holds || out.promisesOwnTerm() && out.end() > s.disk.base.Index {
 		return []any{true, out.end()}
 	}
 	return []any{ok, nil}
+}
+
+// promisesOwnTerm reports a plain yes to commands that end in the leader's term.
+func (out outgoing) promisesOwnTerm() bool {
+	return out.accepted && !out.partial && out.term == out.Term &&
+		slices.ContainsFunc(out.entries, func(e entry) bool { return e.command != nil }) &&
+		out.entries[len(out.entries)-1].term == out.term
 }

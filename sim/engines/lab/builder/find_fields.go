@@ -180,11 +180,11 @@ func (f *finder) find(in types.Type, name string, report *[]string) field {
 }
 
 func reportMissing(report *[]string, what, role string, candidates []string) {
-	choice := "nothing there has a suitable type yet"
+	hint := "nothing there has a suitable type" // --field would refuse every name
 	if len(candidates) > 0 {
-		choice = "candidates: " + strings.Join(candidates, ", ")
+		hint = fmt.Sprintf("name it with --field %s=NAME (candidates: %s)", role, strings.Join(candidates, ", "))
 	}
-	message := fmt.Sprintf("cannot find %s\n  hint: name it with --field %s=NAME (%s)", what, role, choice)
+	message := fmt.Sprintf("cannot find %s\n  hint: %s", what, hint)
 	if !slices.Contains(*report, message) {
 		*report = append(*report, message)
 	}

@@ -200,6 +200,8 @@ func (f *finder) kindOf(method string, args types.Type) string {
 	return shape.Other
 }
 
+const progressNames = `.*(match|next|last|ack|append|replicated|stored|count).*|(log)?(index|idx|len.*)`
+
 func (f *finder) describeRPC(method string, args, reply types.Type, replicates bool) shape.RPC {
 	rpc := shape.RPC{Method: method, Kind: f.kindOf(method, args)}
 	var required, useful *[]string
@@ -216,13 +218,18 @@ func (f *finder) describeRPC(method string, args, reply types.Type, replicates b
 		rpc.Index = f.find(args, "LastLogIndex", useful).path
 		rpc.IndexTerm = f.find(args, "LastLogTerm", useful).path
 		rpc.IsPreVote = f.find(args, "PreVote", nil).path
-		rpc.Accepted = f.find(reply, "VoteGranted", required).path
+		rpc.Accepted = f.find(reply, "VoteGranted", &f.notes).path
 	case shape.Append:
 		rpc.Sender = f.find(args, "LeaderId", nil).path
 		rpc.Index = f.find(args, "PrevLogIndex", useful).path
 		rpc.IndexTerm = f.find(args, "PrevLogTerm", useful).path
 		rpc.Commit = f.find(args, "LeaderCommit", useful).path
 		rpc.Accepted = f.find(reply, "Success", useful).path
+		for _, number := range fields(reply, isNumber) {
+			if name := number.lastName(); matches(progressNames, name) && !matches(".*(conflict|term).*", name) {
+				rpc.Progress = append(rpc.Progress, number.path)
+			}
+		}
 		if replicates {
 			rpc.Log = f.findLog(args, "Entries", useful)
 		}

@@ -17,6 +17,7 @@ func init() {
 	os.Stdout = os.Stderr
 	runtime.GOMAXPROCS(1)
 	debug.SetMaxStack(64 << 20) // reports endless recursion quickly
+	enterOwnFolder()
 }
 
 // Call replaces the body of labrpc's ClientEnd.Call. The adapter sets it.

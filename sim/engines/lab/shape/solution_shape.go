@@ -29,6 +29,7 @@ type RPC struct {
 	Log                                               Log
 	// In the reply.
 	Accepted Path
+	Progress []Path // numbers that may say how much of the request was stored
 }
 
 // Solution describes the struct Raft and its handlers.

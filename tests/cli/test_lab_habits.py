@@ -1,0 +1,82 @@
+"""Lab solutions that the adapter could misread: false acknowledgments, enums and debug files."""
+
+from harness import check, main, test
+from lab_variants import FIRST, VOTE, build, judge, layout, new, replaced, write
+
+INSIDE_SNAPSHOT = """cluster 3
+elect n1
+hold n3 -> n1
+propose n1 "add 1"
+repeat 3
+  settle
+  heartbeat n1
+end
+settle
+snapshot n3
+isolate n2
+drop all n3 -> n1
+release n3 -> n1
+propose n1 "add 2" as two
+settle
+"""
+KEEPS_THE_REST = "offered = History{r.Base, offered.Log[r.Base-offered.Base:], r.Image}"
+STORES_NOTHING = """if fault == "says_yes" || fault == "says_how_far" {
+    if out.Term = r.CurrentTerm; fault == "says_how_far" { out.MatchIndex = r.Base }
+    return
+}
+"""
+DEBUG_FILE = """func init() {
+    if _, err := os.OpenFile("debug.log", os.O_CREATE|os.O_EXCL, 0666); err != nil { panic(err) }
+}"""
+
+
+@test
+def a_yes_without_the_entries_is_reported_when_it_is_sent(t):
+    files = replaced(
+        layout(2025),
+        (KEEPS_THE_REST, STORES_NOTHING + KEEPS_THE_REST),
+        ("Yes  bool", "Yes bool; MatchIndex int"),
+        ("&& response.Yes {", "&& response.Yes && response.MatchIndex == 0 {"),
+    )
+    run = ["run", "--engine", build(t, write(t, "lab", files), "x")]
+    run.append(t.scenario("inside.scenario", INSIDE_SNAPSHOT))
+    t.wavetank(*run, env={"FAULT": "says_yes"}).expect(
+        1, out="n3 acknowledged that its log matches that of n1 up to index 3"
+    )
+    for habit in ("", "says_how_far"):
+        t.wavetank(*run, env={"FAULT": habit}).expect(0, out="1 passed")
+
+
+@test
+def a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
+    files = replaced(
+        layout(2025),
+        ("Yes  bool", "Yes string"),
+        ("in.From, true", 'in.From, "yes"'),
+        (
+            "if out.Yes = r.isCurrent(in.Term); out.Yes {",
+            'if r.isCurrent(in.Term) { out.Yes = "yes"',
+        ),
+        ("response.Yes {", 'response.Yes == "yes" {'),
+        ('func init() { fmt.Println("a debug print at start-up") }', DEBUG_FILE),
+    )
+    new(t, write(t, "lab", files), "notes").expect(
+        0, out="note: cannot find the field VoteGranted", not_out="--field"
+    )
+    engine = build(t, "lab", "x")
+    votes = """cluster 3
+        timeout n1
+        timeout n3
+        deliver n1 -> n2
+        deliver n3 -> n2
+        expect message n2 -> n1 RequestVoteReply granted yes
+        expect message n2 -> n3 RequestVoteReply granted no"""
+    t.wavetank("run", "--engine", engine, FIRST, t.scenario("votes.scenario", votes)).expect(0)
+    [result] = judge(t, [engine], [FIRST, VOTE], seeds="1..10")
+    check(result["safe"] == 2, result)
+    [result] = judge(t, [engine], [VOTE], "forgets_vote", code=1)
+    check(any("voted for" in cause["summary"] for cause in result["causes"]), result)
+    check(t.exists("x/scratch/1/debug.log") and not t.exists("debug.log"), "not in its own folder")
+
+
+main()
