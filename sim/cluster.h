@@ -271,6 +271,7 @@ struct sim {
     const char **bugs;    /* planted, by name; NULL: none */
     const char **names;   /* by id; a NULL behind the last */
     uint64_t seed;
+    sim_set removed;     /* by a leader's membership, at any time */
     bool seeds_by_event; /* see sim_config */
     const volatile bool *stop;
     sim_arena arena;

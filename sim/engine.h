@@ -337,6 +337,8 @@ typedef struct sim_engine {
     /* By type, or NULL.  A type with an alias has the name of another type, as a heartbeat is
      * an AppendEntries.  In a scenario the name selects both, and the alias only this one. */
     const char *const *type_aliases;
+    /* A server shuts down when it learns of its removal, so it cannot be added again. */
+    bool stops_when_removed;
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -409,6 +409,9 @@ bool sim_violation_raise_deferred(sim *t);
 const char *sim_failure(const sim *t);
 /* The reason, if that failure is SIM_UNSUPPORTED and so no fault of the engine; else NULL. */
 const char *sim_unsupported(const sim *t);
+/* Whether a change at `node` that makes these servers members would bring back one that has
+ * stopped for good (sim_engine.stops_when_removed). */
+bool sim_adds_stopped(const sim *t, sim_id node, sim_set servers);
 
 /* The invariants by name, for help and for `expect violation`; ends with a NULL name. */
 typedef struct sim_invariant_info {

@@ -30,10 +30,20 @@ void search_draw_mix(search_generator *g, bool timed)
     }
 }
 
+/* The run would end there as not applicable. */
+static bool adds_stopped_server(const sim *t, const search_move *m)
+{
+    if (m->verb == MOVE_ADD || m->verb == MOVE_ADD_LEARNER || m->verb == MOVE_PROBE_ADD)
+        return sim_adds_stopped(t, m->node, sim_one(m->other));
+    return (m->verb == MOVE_RECONFIGURE || m->verb == MOVE_ENTER_JOINT) &&
+           sim_adds_stopped(t, m->node, m->nodes);
+}
+
 bool search_add(search_generator *g, search_move move)
 {
     search_run *run = g->run;
-    if (g->over || !(g->allowed >> move.verb & 1))
+    if (g->over || !(g->allowed >> move.verb & 1) ||
+        adds_stopped_server(g->player.cluster, &move))
         return false;
     run->moves[run->moves_n++] = move;
     const bool played = search_play(&g->player, &move);

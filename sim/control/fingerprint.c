@@ -241,6 +241,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
     assert(scope->engines || t->engine == &sim_engine_native);
     hasher h = {.t = t, .scope = *scope};
     SIM_FOLD(&h.hash, t->now, t->requests_n, sim_check_fingerprint(t->check));
+    if (t->engine->stops_when_removed)
+        SIM_FOLD(&h.hash, t->removed);
     for (uint32_t id = 1; id <= t->nodes; id++)
         fold_node(&h, &t->node[id]);
     fold_network(&h);

@@ -305,6 +305,8 @@ static void give(sim *t, sim_node *n, uint64_t id, uint64_t cause)
         t->engine->read(n->engine, now, id, w->mode == SIM_READ_LEASE);
         break;
     case SIM_REQUEST_CHANGE:
+        if (sim_change_is_unsupported(t, n, w, cause))
+            return;
         t->engine->change(n->engine, now, id, w->what, w->who, &w->wanted);
         break;
     case SIM_REQUEST_TRANSFER:

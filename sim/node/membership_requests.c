@@ -81,3 +81,28 @@ void sim_changes_deposed(sim *t, sim_node *n, uint64_t cause)
     for (uint64_t i = n->pending.first; i < n->pending.last; i++)
         refuse(t, n, SIM_RING_AT(&n->pending, i)->id, cause);
 }
+
+bool sim_adds_stopped(const sim *t, sim_id node, sim_set servers)
+{
+    const sim_view *v = &t->node[node].view;
+    return t->engine->stops_when_removed &&
+           servers & t->removed & ~(v->voters | v->outgoing | v->learners);
+}
+
+bool sim_change_is_unsupported(sim *t, const sim_node *n, const sim_request_args *change,
+                               uint64_t cause)
+{
+    const bool adds =
+        change->what == SIM_CHANGE_ADD_VOTER || change->what == SIM_CHANGE_ADD_LEARNER;
+    const sim_set servers =
+        adds ? sim_one(change->who) : change->wanted.voters | change->wanted.learners;
+    if (!sim_adds_stopped(t, n->id, servers))
+        return false;
+    sim_text text = {0};
+    sim_text_format(
+        &text, SIM_UNSUPPORTED "the engine '%s' cannot add a server again after its removal",
+        t->engine->name);
+    sim_engine_failed(t, n->id, text.at, cause);
+    sim_text_free(&text);
+    return true;
+}

@@ -201,11 +201,19 @@ static void do_role(step *s, const sim_action *a)
         sim_changes_deposed(s->t, s->n, seq);
 }
 
+static sim_set members_of(const sim_membership *m)
+{
+    return m->voters | m->outgoing | m->learners;
+}
+
 static void do_membership(step *s, const sim_action *a)
 {
     sim_node *n = s->n;
     if (sim_membership_equal(&n->reported_config, &a->membership))
         return; /* it starts with what everybody knows, or what its disk holds */
+    /* A follower also loses a member when an uncommitted addition is truncated. */
+    if (n->view.role == SIM_LEADER || s->t->engine->members_count == SIM_MEMBERS_FROM_APPLY)
+        s->t->removed |= members_of(&n->reported_config) & ~members_of(&a->membership);
     n->reported_config = a->membership;
     sim_event event;
     begin_event(s, &event, SIM_EVENT_CONFIG);

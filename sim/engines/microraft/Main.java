@@ -17,12 +17,10 @@ import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import wavetank.About;
@@ -45,13 +43,10 @@ import wavetank.Wavetank;
  * begins at the beginning.
  */
 final class Main implements Server, Transport {
-    /** The nodes removed in this run. A node terminates whenever it applies its removal, so it cannot rejoin. */
-    private static final Set<String> REMOVED = new HashSet<>();
-
     public static void main(String[] args) {
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
-                .reset(REMOVED::clear).commitsWithHalf()
+                .reset().commitsWithHalf().stopsWhenRemoved()
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
                         "disruption_guard", "lease_read");
@@ -204,11 +199,6 @@ final class Main implements Server, Transport {
         changed.thenRun(() -> todo.add(a -> a.done(ticket)));
         ask(changed, Refusal.CHANGE_IN_PROGRESS,
                 !member ? Refusal.UNKNOWN_NODE : removes ? Refusal.LAST_VOTER : Refusal.ALREADY_MEMBER);
-        if (removes) {
-            REMOVED.add(who);
-        } else if (!member && REMOVED.contains(who)) {
-            todo.add(a -> a.unsupported("add a server again after its removal"));
-        }
     }
 
     /** Runs a request. A leader's refusal is reported as `busy` if it is temporary, otherwise as `invalid`. */

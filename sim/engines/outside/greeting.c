@@ -1,40 +1,10 @@
 /* greeting.c - what a program says of itself when it is greeted becomes an engine. */
+#include "sim/engine_traits.h"
 #include "sim/engines/outside/inner.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <string.h>
-
-/* Words of `can`, and what an engine lacks without them. */
-static const struct {
-    const char *word;
-    size_t function; /* its place in sim_engine; 0: none */
-    uint32_t lacks;
-} abilities[] = {
-    {"campaign", offsetof(sim_engine, campaign), 0},
-    {"step_down", offsetof(sim_engine, step_down), 0},
-    {"transfer", offsetof(sim_engine, transfer), 0},
-    {"change", offsetof(sim_engine, change), 0},
-    {"read", offsetof(sim_engine, read), 0},
-    {"snapshot", offsetof(sim_engine, snapshot), 0},
-    {"lease_read", 0, SIM_LACKS_LEASE_READ},
-    {"learners", 0, SIM_LACKS_LEARNERS},
-    {"demote", 0, 0},
-    {"joint", 0, SIM_LACKS_JOINT},
-    {"pre_vote", 0, SIM_LACKS_PRE_VOTE},
-    {"check_quorum", 0, SIM_LACKS_CHECK_QUORUM},
-    {"forged", 0, SIM_LACKS_FORGED},
-    {"disruption_guard", 0, SIM_LACKS_GUARD},
-    {"batch_max", 0, SIM_LACKS_BATCH_MAX},
-    {"batch_bytes_max", 0, SIM_LACKS_BATCH_BYTES_MAX},
-    {"pipeline_max", 0, SIM_LACKS_PIPELINE_MAX},
-    {"inflight_bytes_max", 0, SIM_LACKS_INFLIGHT_BYTES_MAX},
-    {"log_max", 0, SIM_LACKS_LOG_MAX},
-    {"catch_up_rounds", 0, SIM_LACKS_CATCH_UP_ROUNDS},
-    {"busy", offsetof(sim_engine, receive_more), 0},
-    {"shutdown", offsetof(sim_engine, shutdown), 0},
-};
-enum { ABILITIES = sizeof abilities / sizeof *abilities };
 
 static bool has(const sim_json *can, const char *word)
 {
@@ -44,24 +14,24 @@ static bool has(const sim_json *can, const char *word)
     return i != NULL;
 }
 
-static void read_abilities(outside_child *c, const sim_json *can, sim_engine *out)
+static void read_traits(outside_child *c, const sim_json *greeting, sim_engine *out)
 {
+    const sim_json *can = sim_json_get(greeting, "can");
     size_t known = 0;
-    for (size_t i = 0; i < ABILITIES; i++) {
-        if (has(can, abilities[i].word))
-            known++;
-        else if (abilities[i].function) /* every one of them is a pointer to a function */
-            memset((char *)out + abilities[i].function, 0, sizeof out->campaign);
-        else
-            out->lacks |= abilities[i].lacks;
+    for (const sim_trait *t = sim_traits; t->key; t++) {
+        const bool is_word = t->kind != SIM_TRAIT_DEVIATION;
+        const bool declared = is_word ? has(can, t->key)
+                                      : sim_json_get(greeting, t->key)->kind &&
+                                            outside_yes(c, greeting, t->key) != t->negated;
+        sim_trait_set(out, t, declared);
+        known += is_word && declared;
     }
-    if (has(can, "demote"))
-        out->can |= SIM_CAN_DEMOTE;
     if (known == can->n)
         return;
     sim_text all = {0};
-    for (size_t i = 0; i < ABILITIES; i++)
-        sim_text_format(&all, " %s", abilities[i].word);
+    for (const sim_trait *t = sim_traits; t->key; t++)
+        if (t->kind != SIM_TRAIT_DEVIATION)
+            sim_text_format(&all, " %s", t->key);
     outside_child_blame(c, "greets with a word in 'can' that is unknown: known are%s", all.at);
     sim_text_free(&all);
 }
@@ -90,10 +60,6 @@ static size_t one_of(outside_child *c, const sim_json *a, const char *key,
 static void read_greeting(outside_child *c, const sim_json *a, outside_program *out)
 {
     static const char *const processes[] = {"one", "each", NULL};
-    static const char *const counts[] = {[SIM_MEMBERS_FROM_APPEND] = "appended",
-                                         [SIM_MEMBERS_FROM_DURABLE] = "durable",
-                                         [SIM_MEMBERS_FROM_APPLY] = "applied",
-                                         NULL};
     sim_engine *e = &out->engine;
     *e = outside_process_functions;
     e->lacks = SIM_LACKS_SNAPSHOT_CHUNK; /* a short text stands for a snapshot */
@@ -101,18 +67,9 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->version = strdup(outside_text(c, a, "version", NULL));
     out->for_each = one_of(c, a, "processes", processes) == 1;
     out->resets = outside_yes(c, a, "reset");
-    e->members_count = (sim_members_count)one_of(c, a, "members_count", counts);
-    e->always_guards_leader = outside_yes(c, a, "always_guards_leader");
-    e->always_checks_quorum = outside_yes(c, a, "always_checks_quorum");
-    e->synchronous_writes = outside_yes(c, a, "synchronous_writes");
-    e->ordered_links = outside_yes(c, a, "ordered_links");
-    e->always_pre_vote = outside_yes(c, a, "always_pre_vote");
-    e->commits_with_half = outside_yes(c, a, "commits_with_half");
-    e->unrepeatable =
-        sim_json_get(a, "deterministic")->kind && !outside_yes(c, a, "deterministic");
-    if (sim_json_get(a, "no_op")->kind && !outside_yes(c, a, "no_op"))
-        e->lacks |= SIM_LACKS_NO_OP;
-    read_abilities(c, sim_json_get(a, "can"), e);
+    e->members_count =
+        (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
+    read_traits(c, a, e);
     outside_read_messages(c, a, e);
 }
 

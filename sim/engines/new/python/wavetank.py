@@ -129,6 +129,7 @@ class About:
     ordered_links: a link may lose messages, but never reorders or duplicates them, as with TCP.
     always_pre_vote: pre-vote (thesis 9.6) cannot be switched off.
     commits_with_half: half of an even number of voters can commit an entry.
+    stops_when_removed: a server shuts down when it learns of its removal.
     reset: all state is in the servers, so one process can serve many runs of a search.
     can: "learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
@@ -151,6 +152,7 @@ class About:
     ordered_links: bool = False
     always_pre_vote: bool = False
     commits_with_half: bool = False
+    stops_when_removed: bool = False
 
 
 # ---- what you write ------------------------------------------------------------------

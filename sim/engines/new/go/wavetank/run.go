@@ -275,6 +275,7 @@ func (r *runner[S]) greeting() []byte {
 		"ordered_links":        about.OrderedLinks,
 		"always_pre_vote":      about.AlwaysPreVote,
 		"commits_with_half":    about.CommitsWithHalf,
+		"stops_when_removed":   about.StopsWhenRemoved,
 		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),
 	})

@@ -93,6 +93,8 @@ type About struct {
 	AlwaysPreVote bool
 	// Half of an even number of voters can commit an entry.
 	CommitsWithHalf bool
+	// A server shuts down when it learns of its removal.
+	StopsWhenRemoved bool
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

@@ -112,6 +112,12 @@ public final class About {
         return this;
     }
 
+    /** A server shuts down when it learns of its removal. */
+    public About stopsWhenRemoved() {
+        fields.put("stops_when_removed", true);
+        return this;
+    }
+
     /** The same calls may get other answers the next time. Without this Wavetank compares two runs. */
     public About isUnrepeatable() {
         fields.put("deterministic", false);

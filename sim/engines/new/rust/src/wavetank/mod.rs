@@ -178,6 +178,8 @@ pub struct About {
     pub always_pre_vote: bool,
     /// Half of an even number of voters can commit an entry.
     pub commits_with_half: bool,
+    /// A server shuts down when it learns of its removal.
+    pub stops_when_removed: bool,
     /// Own names for some messages of a type, such as `("Heartbeat", "AppendEntries")`.
     pub aliases: &'static [(&'static str, &'static str)],
 }
@@ -199,6 +201,7 @@ impl Default for About {
             ordered_links: false,
             always_pre_vote: false,
             commits_with_half: false,
+            stops_when_removed: false,
             aliases: &[],
         }
     }

@@ -1,0 +1,72 @@
+/* engine_traits.c - the table of traits (see engine_traits.h). */
+#include "sim/engine_traits.h"
+
+#include <string.h>
+
+#define FLAG(name)     .member = #name, .flag = offsetof(sim_engine, name)
+#define FUNCTION(name) .member = #name, .function = offsetof(sim_engine, name)
+#define LACKS(bit)     .member = #bit, .lacks = (bit)
+#define CAN(bit)       .member = #bit, .can = (bit)
+
+const sim_trait sim_traits[] = {
+    {"no_op", SIM_TRAIT_DEVIATION, LACKS(SIM_LACKS_NO_OP), .negated = true,
+     .meaning = "A new leader appends no entry (3.6.2), so Wavetank proposes one."},
+    {"always_guards_leader", SIM_TRAIT_DEVIATION, FLAG(always_guards_leader),
+     .meaning = "Servers always refuse votes while they hear a leader (4.2.3)."},
+    {"always_checks_quorum", SIM_TRAIT_DEVIATION, FLAG(always_checks_quorum),
+     .meaning = "A leader always steps down without a quorum (6.2)."},
+    {"always_pre_vote", SIM_TRAIT_DEVIATION, FLAG(always_pre_vote),
+     .meaning = "Servers always use pre-vote (9.6). Not applicable: `option pre_vote off`."},
+    {"synchronous_writes", SIM_TRAIT_DEVIATION, FLAG(synchronous_writes),
+     .meaning = "Each write is durable before the next action of the same call. Not "
+                "applicable: `hold disk`, `hold persisted` and `disk slow`."},
+    {"ordered_links", SIM_TRAIT_DEVIATION, FLAG(ordered_links),
+     .meaning = "A link keeps order as TCP does. It can lose messages, and a delayed one holds "
+                "up the later ones. Not applicable: `reorder`, `duplicate`, holding a type or "
+                "one message, and a `deliver` that overtakes."},
+    {"commits_with_half", SIM_TRAIT_DEVIATION, FLAG(commits_with_half),
+     .meaning = "Half of an even number of voters can commit. Elections still need a majority. "
+                "This can be unsafe during membership changes, and the checkers report that."},
+    {"stops_when_removed", SIM_TRAIT_DEVIATION, FLAG(stops_when_removed),
+     .meaning = "A server shuts down when it learns of its removal, so random runs never add "
+                "it again. Not applicable: a change that does."},
+    {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
+     .meaning = "Runs may differ, and are not compared."},
+
+    {"campaign", SIM_TRAIT_CAPABILITY, FUNCTION(campaign)},
+    {"step_down", SIM_TRAIT_CAPABILITY, FUNCTION(step_down)},
+    {"transfer", SIM_TRAIT_CAPABILITY, FUNCTION(transfer)},
+    {"change", SIM_TRAIT_CAPABILITY, FUNCTION(change)},
+    {"read", SIM_TRAIT_CAPABILITY, FUNCTION(read)},
+    {"snapshot", SIM_TRAIT_CAPABILITY, FUNCTION(snapshot)},
+    {"lease_read", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEASE_READ)},
+    {"learners", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEARNERS)},
+    {"demote", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_DEMOTE)},
+    {"joint", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_JOINT)},
+    {"pre_vote", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_PRE_VOTE)},
+    {"check_quorum", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_CHECK_QUORUM)},
+    {"forged", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_FORGED)},
+    {"disruption_guard", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_GUARD)},
+    {"batch_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_BATCH_MAX)},
+    {"batch_bytes_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_BATCH_BYTES_MAX)},
+    {"pipeline_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_PIPELINE_MAX)},
+    {"inflight_bytes_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_INFLIGHT_BYTES_MAX)},
+    {"log_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_LOG_MAX)},
+    {"catch_up_rounds", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_CATCH_UP_ROUNDS)},
+    {"busy", SIM_TRAIT_CAPABILITY, FUNCTION(receive_more)},
+    {"shutdown", SIM_TRAIT_CAPABILITY, FUNCTION(shutdown)},
+    {0},
+};
+
+void sim_trait_set(sim_engine *e, const sim_trait *trait, bool declared)
+{
+    const bool is_deviation = trait->kind == SIM_TRAIT_DEVIATION;
+    if (trait->flag)
+        memcpy((char *)e + trait->flag, &declared, sizeof declared);
+    if (trait->function && !declared) /* all of them are pointers to functions */
+        memset((char *)e + trait->function, 0, sizeof e->campaign);
+    if (declared == is_deviation)
+        e->lacks |= trait->lacks;
+    if (declared)
+        e->can |= trait->can;
+}
