@@ -277,6 +277,7 @@ struct sim {
     sim_arena arena;
     sim_violation_info violation; /* invariant NULL: none */
     const char *failure;          /* of the engine, which counts as a violation; or NULL */
+    bool hung;                    /* that failure is a hang */
     void *engine_shared;          /* what the engine keeps for all nodes */
     sim_observer observers[SIM_OBSERVERS_MAX];
 };

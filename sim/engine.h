@@ -131,6 +131,9 @@ typedef enum sim_action_kind {
                         * says how, the others are for the report */
 } sim_action_kind;
 
+/* The `n` of a SIM_DO_FAILED, if the engine did not answer in time. */
+enum { SIM_FAILED_HUNG = 1 };
+
 /* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
  * the library does not support, and ends as not applicable. */
 #define SIM_UNSUPPORTED "unsupported: "

@@ -407,6 +407,8 @@ bool sim_violation_raise_deferred(sim *t);
 /* NULL, or what the engine said when it broke, which stops the cluster as a violation does: a
  * line that says how, and perhaps others that help to find out why. */
 const char *sim_failure(const sim *t);
+/* Whether that failure is a call that did not return in time. */
+bool sim_engine_hung(const sim *t);
 /* The reason, if that failure is SIM_UNSUPPORTED and so no fault of the engine; else NULL. */
 const char *sim_unsupported(const sim *t);
 /* Whether a change at `node` that makes these servers members would bring back one that has

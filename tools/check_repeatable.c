@@ -86,8 +86,7 @@ static uint32_t record_runs(const search_space *space, history *h, search_run *r
     const sim_observer observer = {.event = record_event, .self = h};
     uint32_t runs = 0;
     for (; runs < RUNS_MAX && h->n < EVENTS_MAX && !cmd_interrupted; runs++) {
-        const search_ending ending = search_run_seed(space, runs + 1, &observer, run);
-        if (ending == SEARCH_FAILED && !run->violated && !run->stuck)
+        if (search_run_seed(space, runs + 1, &observer, run) == VERDICT_CRASH)
             break;
         h->ends[runs] = h->n;
     }

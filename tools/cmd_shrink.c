@@ -36,15 +36,15 @@ static int shrink(campaign *c, const char *path)
         code = cmd_mistake("give the --engine and --bug with which it fails",
                            "shrink: %s passes, so there is no failure to shrink", path);
     if (code == CMD_OK) {
-        campaign_finding *f = campaign_finding_of(c, verdict.cause, verdict.title);
+        finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
         f->runs = 1;
         name_result(c->folder, path, &f->path);
-        campaign_add_example(f, 0, text.at, verdict.message);
-        if (verdict.result == VERDICT_HANG)
+        finding_add_example(f, 0, text.at, verdict.message);
+        if (verdict.hung)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",
                         verdict.message);
         code = campaign_run(c);
-        if (code == CMD_OK && c->findings->examples->at_limit)
+        if (code == CMD_OK && c->findings.at->examples->at_limit)
             cmd_message("shrinking reached its limit, so a shorter scenario may exist");
     }
     sim_text_free(&text);

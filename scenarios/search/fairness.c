@@ -42,14 +42,10 @@ static bool is_healthy(const sim *t, sim_id id)
            !sim_app_is_failing(t, id) && !sim_noop_is_held(t, id);
 }
 
-static bool is_majority(sim_set nodes, sim_set voters)
-{
-    return !voters || sim_count(nodes & voters) * 2 > sim_count(voters);
-}
-
+/* For an election.  A node that knows no membership yet demands nothing. */
 static bool is_quorum(sim_set nodes, const sim_view *v)
 {
-    return is_majority(nodes, v->voters) && is_majority(nodes, v->outgoing);
+    return !v->voters || sim_is_quorum(nodes, v->voters, v->outgoing, false);
 }
 
 /* During a membership change, the only nodes with the newest entries may not be voters.  Then
@@ -85,6 +81,12 @@ bool search_is_healed(const sim *cluster)
         if (!is_quorum(present, sim_view_of(cluster, id)))
             return false;
     return can_elect(cluster, present);
+}
+
+bool search_has_no_fault(const sim *cluster)
+{
+    return search_is_healed(cluster) &&
+           present_nodes(cluster) == sim_first_nodes(sim_nodes(cluster));
 }
 
 /* ---- probes ------------------------------------------------------------------------------ */
@@ -158,7 +160,9 @@ static bool probe_is_fair(const sim *t, const search_move *m)
     if (m->verb == MOVE_PROBE_RESIGN)
         return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
                is_healthy(t, m->node) && !sim_has(present_nodes(t), m->node) &&
-               !is_majority(sim_one(m->node), sim_view_of(t, m->node)->voters);
+               sim_view_of(t, m->node)->voters &&
+               !sim_has_quorum_of(sim_one(m->node), sim_view_of(t, m->node)->voters,
+                                  sim_engine_of(t)->commits_with_half);
     if (!search_is_healed(t))
         return false;
     if (m->verb == MOVE_PROBE_WRITE) /* its session must not expire */

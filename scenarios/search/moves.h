@@ -5,6 +5,7 @@
  * progress from a cluster whose faults are healed. */
 #ifndef SCENARIOS_SEARCH_MOVES_H
 #define SCENARIOS_SEARCH_MOVES_H
+#include "sim/quorum.h"
 #include "sim/sim.h"
 
 /* Name, scenario text, what the engine must support, and the usual weight in runs that deliver
@@ -157,6 +158,8 @@ const char *search_stuck_reason(const sim *cluster, const search_move *probe, ui
                                 uint64_t request);
 /* Whether no fault is left, apart from a minority that is crashed or isolated. */
 bool search_is_healed(const sim *cluster);
+/* The same, and no node is crashed or isolated either. */
+bool search_has_no_fault(const sim *cluster);
 /* Returns the running leader with the highest term, or 0. */
 sim_id search_newest_leader(const sim *cluster);
 

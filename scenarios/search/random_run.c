@@ -66,6 +66,9 @@ static void write_config(const search_run *run, sim_text *out)
     for (uint32_t i = 0; i < OPTIONS; i++)
         if (run->options >> i & 1)
             sim_text_format(out, "option %s %s\n", options[i].name, options[i].value);
+    if (run->endless)
+        sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n", SETTLE_LIMIT,
+                        ADVANCE_LIMIT);
     sim_text_put(out, "tolerant\n");
 }
 
@@ -94,7 +97,19 @@ static scenario *parse_start(const search_start *start, const search_run *run)
     return s;
 }
 
-search_ending search_run_seed(const search_space *space, uint64_t seed,
+static search_result result_of(const search_player *p)
+{
+    const sim *t = p->cluster;
+    if (sim_unsupported(t))
+        return VERDICT_NOT_APPLICABLE;
+    if (sim_violation(t))
+        return sim_failure(t) ? VERDICT_CRASH : VERDICT_VIOLATION;
+    if (p->error.no_progress)
+        return search_has_no_fault(t) ? VERDICT_STUCK : VERDICT_UNMET;
+    return p->stuck ? VERDICT_STUCK : VERDICT_PASSED;
+}
+
+search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run)
 {
     memset(run, 0, offsetof(search_run, moves));
@@ -121,16 +136,13 @@ search_ending search_run_seed(const search_space *space, uint64_t seed,
     }
     if (!g.over && !sim_violation(t))
         search_generate(&g);
-    run->unsupported = sim_unsupported(t) != NULL;
-    const bool failed = (sim_violation(t) || g.player.stuck) && !run->unsupported;
-    run->violated = failed && sim_violation(t) && !sim_failure(t);
-    run->stuck = g.player.stuck;
+    const search_result result = result_of(&g.player);
+    run->endless = g.player.error.no_progress;
     run->events = sim_seq(t);
+    run->digest = sim_digest(t);
     sim_free(t);
     scenario_free(opening);
-    if (failed)
-        return SEARCH_FAILED;
-    return g.player.error.no_progress ? SEARCH_CUT_SHORT : SEARCH_PASSED;
+    return result;
 }
 
 void search_run_write(const search_space *space, const search_run *run, sim_text *out)

@@ -2,13 +2,14 @@
  *
  *     search_space space = {0};
  *     search_run run;
- *     if (search_run_seed(&space, seed, NULL, &run) == SEARCH_FAILED)
+ *     if (search_is_finding(search_run_seed(&space, seed, NULL, &run)))
  *         search_run_write(&space, &run, &text); // for search_judge() and search_shrink()
  *
  * A run depends only on the space, the seed and the engine of sim_engine_used(). */
 #ifndef SCENARIOS_SEARCH_RANDOM_RUN_H
 #define SCENARIOS_SEARCH_RANDOM_RUN_H
 #include "scenarios/search/moves.h"
+#include "scenarios/search/verdict.h"
 
 /* A scenario whose beginning runs can continue.  Positions are byte offsets of line starts. */
 typedef struct search_start {
@@ -28,25 +29,19 @@ enum { SEARCH_MOVES_MAX = 1000 };
 /* Plain data.  A move is stored before it is played, so the record is complete even if the
  * engine kills the process. */
 typedef struct search_run {
-    uint64_t seed, events;
+    uint64_t seed, events, digest;
     size_t start_bytes; /* how much of its starting scenario it uses */
     uint32_t nodes, voters;
-    bool learners;        /* the other nodes are learners, not spares */
-    uint32_t options;     /* a bit for each row of the table of options */
-    bool violated, stuck; /* how it failed; neither: the engine broke */
-    bool unsupported;     /* it ended at something that the engine cannot do */
+    bool learners;    /* the other nodes are learners, not spares */
+    uint32_t options; /* a bit for each row of the table of options */
+    bool endless;     /* a command passed its limit of events */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
 } search_run;
 
-typedef enum search_ending {
-    SEARCH_PASSED,
-    SEARCH_FAILED,    /* a violation, a broken engine, or no progress */
-    SEARCH_CUT_SHORT, /* one command passed the event limit */
-} search_ending;
-
-/* Generates and plays the run of a seed.  `observer` may be NULL. */
-search_ending search_run_seed(const search_space *space, uint64_t seed,
+/* Generates and plays the run of a seed.  `observer` may be NULL.  VERDICT_UNMET: the run is
+ * endless, but a fault lasts.  search_judge() has the last word on a finding. */
+search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
 /* Appends the run as a tolerant scenario. */
 void search_run_write(const search_space *space, const search_run *run, sim_text *out);

@@ -20,6 +20,7 @@ enum {
     COST_FAILS_WHEN_FIXED = 1000000,
     EVENTS_PER_TRIAL = 50, /* charged for parsing and booting */
     HANGS_MAX = 20,        /* each takes the engine's whole timeout */
+    ENDLESS_DISCOUNT = 8,  /* each trial that still circles runs up to the limit of events */
     LINE_BYTES = 96,
 };
 
@@ -72,8 +73,9 @@ static void judge(shrinker *s, bool without_bugs, search_verdict *out)
                                 .without_bugs = without_bugs,
                                 .events_max = s->events_max};
     s->job->judge(&trial, out);
-    s->spent += out->result == VERDICT_HANG ? s->job->effort / HANGS_MAX
-                                            : out->events + EVENTS_PER_TRIAL;
+    s->spent += out->hung
+                    ? s->job->effort / HANGS_MAX
+                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
 }
 
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */
@@ -83,7 +85,8 @@ static bool adopt_below(shrinker *s, uint64_t limit)
     judge(s, false, &verdict);
     if (verdict.result <= VERDICT_PASSED ||
         (s->best.len && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
-                         (verdict.unfair_line && !s->verdict.unfair_line))))
+                         (verdict.unfair_line && !s->verdict.unfair_line) ||
+                         (verdict.excuse && verdict.excuse != s->verdict.excuse))))
         return false;
     if (s->planted)
         judge(s, true, &fixed);

@@ -11,8 +11,8 @@
     X(COMMITTED, "a committed entry", NOTHING) \
     X(TRUNCATED, "a truncated log", NOTHING) \
     X(LEADER_CRASH, "a crash of the leader", NOTHING) \
-    X(LOST_WRITE, "a write lost in a crash", NOTHING) \
-    X(TORN_WRITE, "a torn write", NOTHING) \
+    X(LOST_WRITE, "a write lost in a crash", ASYNC_WRITES) \
+    X(TORN_WRITE, "a torn write", ASYNC_WRITES) \
     X(FAILED_WRITE, "a failed write", NOTHING) \
     X(REPEATED, "a client request committed twice", NOTHING) \
     X(READ, "an answered read", READ) \

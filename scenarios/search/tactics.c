@@ -35,7 +35,7 @@ static sim_set bare_majority(search_generator *g, sim_id id)
 {
     const sim_set voters = view(g, id)->voters & sim_first_nodes(g->nodes);
     sim_set chosen = sim_one(id);
-    while (voters && sim_count(chosen & voters) * 2 <= sim_count(voters))
+    while (voters && !sim_has_quorum_of(chosen, voters, false))
         chosen |= sim_one(search_any_node(g)) & voters;
     return chosen;
 }
@@ -266,6 +266,27 @@ static void calm(search_generator *g)
     step(g, MOVE_SETTLE, 0, 0);
 }
 
+/* A leader with a lease is cut off, and is asked to read as soon as it may have a successor.
+ * Time flows meanwhile, because a command that skipped its timers would excuse a stale read. */
+static void expiring_lease(search_generator *g)
+{
+    const sim *t = g->player.cluster;
+    calm(g);
+    const sim_id old = search_newest_leader(t);
+    if (!old || !step(g, MOVE_ISOLATE, old, 0))
+        return;
+    for (int tries = 0; tries < 3 && search_newest_leader(t) == old; tries++) {
+        sim_us due = sim_now(t) + SEARCH_SECOND;
+        for (sim_id id = 1; id <= g->nodes; id++)
+            if (id != old && sim_deadline(t, id, SIM_TIMER_ELECTION) < due)
+                due = sim_deadline(t, id, SIM_TIMER_ELECTION);
+        const sim_us ms = (due > sim_now(t) ? due - sim_now(t) : 0) / SEARCH_MS + 1;
+        search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = (int64_t)ms * SEARCH_MS});
+        step(g, MOVE_SETTLE, 0, 0);
+    }
+    step(g, MOVE_LEASE_READ, old, 0);
+}
+
 /* ---- the end of a run -------------------------------------------------------------------- */
 
 /* Moves a clock to just before a 32-bit count of microseconds or milliseconds overflows. */
@@ -328,6 +349,8 @@ void search_generate(search_generator *g)
     const bool timed = search_one_in(g, 5);
     search_draw_mix(g, timed);
     g->favorite_work = work[search_below(g, COUNT(work))];
+    if (sim_options_of(g->player.cluster)->lease_reads == SIM_ON && g->run->seed % 4 == 1)
+        expiring_lease(g);
     if (search_one_in(g, 2) && !g->run->start_bytes)
         calm(g);
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
@@ -339,4 +362,5 @@ void search_generate(search_generator *g)
          left--)
         chosen[search_below(g, chosen_n)](g);
     probe_progress(g);
+    search_add(g, (search_move){.verb = MOVE_SETTLE}); /* shows messages that still circle */
 }

@@ -1,12 +1,12 @@
 /* verdict.c - judges a scenario through the real interpreter, as `wavetank run` would. */
 #include "scenarios/search/verdict.h"
 #include "scenarios/lang/scenario.h"
-#include "scenarios/search/moves.h"
+#include "scenarios/search/blockers.h"
+#include "scenarios/search/crash_cause.h"
 #include "scenarios/search/probe_matcher.h"
 #include "sim/checker/rules.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,8 +20,11 @@ typedef struct run_state {
     bool deviated; /* an expectation has failed */
     search_excuse lease_excuse;
     search_probe_matcher probes;
-    sim_id culprit;    /* the node of the violation */
-    bool forgot_lease; /* a node heard a leader, restarted, and voted too soon */
+    search_traffic traffic;
+    sim_us now;
+    sim_set timer_skipped; /* leaders, since they were elected */
+    sim_id culprit;        /* the node of the violation */
+    bool forgot_lease;     /* a node heard a leader, restarted, and voted too soon */
     struct node_history {
         uint64_t restarted,
             heard; /* the latest restart, and message from a leader, as events */
@@ -118,6 +121,20 @@ static void follow_node(run_state *w, const sim_event *e)
     }
 }
 
+/* A library that counts ticks measures its lease by them.  When the clock passes a timer that
+ * does not fire, these ticks are missing, as if that node's clock had stopped. */
+static void note_skipped_timers(run_state *w, const sim_event *e)
+{
+    const sim *t = w->cluster;
+    for (sim_id id = 1; e->at > w->now && id <= (sim_id)sim_nodes(t); id++)
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+            if (sim_deadline(t, id, timer) < e->at)
+                w->timer_skipped |= sim_one(id);
+    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
+        w->timer_skipped &= ~sim_one(e->node);
+    w->now = e->at;
+}
+
 static void observe(void *self, const sim_event *e)
 {
     run_state *w = self;
@@ -125,6 +142,8 @@ static void observe(void *self, const sim_event *e)
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
     follow_node(w, e);
     note_excuse(w, e);
+    note_skipped_timers(w, e);
+    search_traffic_observe(&w->traffic, w->cluster, e);
     search_probe_observe(&w->probes, w->cluster, e);
     if (e->kind == SIM_EVENT_COMMAND) {
         note_subject(w, e->as.command.verb, "");
@@ -143,37 +162,6 @@ static void observe(void *self, const sim_event *e)
 
 /* ---- causes ------------------------------------------------------------------------------ */
 
-void search_append_line(char *to, const char *text)
-{
-    size_t used = strlen(to);
-    for (size_t left = strcspn(text, "\n"); left && used + 5 < SEARCH_CAUSE_BYTES;) {
-        bool printable;
-        const size_t len = sim_text_next(text, left, &printable);
-        memcpy(to + used, printable ? text : "?", printable ? len : 1);
-        used += printable ? len : 1;
-        text += len;
-        left -= len;
-    }
-    to[used] = '\0';
-}
-
-/* Appends the words of `text` before the first of `stops`, except numbers and node names. */
-static void append_wording(char *cause, const char *text, const char *stops, const sim *t)
-{
-    for (const char *end = text + strcspn(text, stops); text < end; text++) {
-        size_t len = 0;
-        bool has_digit = false;
-        for (; isalnum((unsigned char)text[len]) || text[len] == '_'; len++)
-            has_digit |= isdigit((unsigned char)text[len]) != 0;
-        char word[64];
-        snprintf(word, sizeof word, " %.*s", (int)len, text);
-        if (len && !has_digit && !(t && sim_node_named(t, text, len)) &&
-            strcmp(word, " learners") != 0)
-            search_append_line(cause, word);
-        text += len;
-    }
-}
-
 static void append_rule(char *cause, const sim_violation_info *violation, const sim *t)
 {
     check_rule rule = 0;
@@ -182,20 +170,20 @@ static void append_rule(char *cause, const sim_violation_info *violation, const 
     search_append_line(cause, " ");
     search_append_line(cause, check_rules[rule].cause);
     if (rule == RULE_invalid_state) /* only the application's own words say what is wrong */
-        append_wording(cause, violation->other, "(:", t);
-}
-
-static void begin(search_verdict *v, search_result result, const char *name, const char *detail)
-{
-    v->result = result;
-    snprintf(v->title, sizeof v->title, "%s%s", name, detail);
-    snprintf(v->cause, sizeof v->cause, "%s:", v->title);
+        search_append_wording(cause, violation->other, "(:", t);
 }
 
 static bool is_about_leases(const sim *t, const sim_violation_info *violation)
 {
-    return strcmp(violation->invariant, "linearizable") == 0 &&
+    return strcmp(violation->rule, check_rules[RULE_stale_read].id) == 0 &&
            sim_options_of(t)->lease_reads == SIM_ON;
+}
+
+static search_excuse lease_excuse(const run_state *w)
+{
+    if (sim_has(w->timer_skipped, w->culprit))
+        return EXCUSE_TIMER;
+    return sim_options_of(w->cluster)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
 }
 
 /* Different bugs can lead to the same two facts.  A node that contradicts itself across a
@@ -212,48 +200,6 @@ static const char *circumstance(const run_state *w, const sim_violation_info *vi
                : "";
 }
 
-void search_add_crash_output(search_verdict *verdict, const char *output)
-{
-    static const char *const signs[] = {"ssert", "panic",     "fatal error",
-                                        "Error", "Exception", "the call \""};
-    const char *latest = NULL;
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
-        for (const char *at = output; (at = strstr(at, signs[i])); at++) {
-            const char *line = at;
-            while (line > output && line[-1] != '\n')
-                line--;
-            const size_t indent = strspn(line, " "); /* stack frames are indented further */
-            if (indent <= 2 && line[indent] != '\t' && (!latest || line > latest))
-                latest = line + indent;
-        }
-    }
-    if (!latest)
-        return;
-    /* Rust's first line has only a thread and a path, and ends with a colon. */
-    const char *end = latest + strcspn(latest, "\n");
-    if (strncmp(latest, "thread ", strlen("thread ")) == 0 && end[-1] == ':' && end[0] &&
-        end[1])
-        latest = end + strspn(end, "\n ");
-    search_append_line(verdict->message, ": ");
-    search_append_line(verdict->message, latest);
-    /* A C assertion begins with the names of the program and the file, which can change. */
-    const char *assertion = strstr(latest, "Assertion ");
-    append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
-}
-
-static void describe_crash(const sim *t, search_verdict *v)
-{
-    const char *text = sim_failure(t), *output = strstr(text, "Its standard error:");
-    search_append_line(v->message, text);
-    if (strstr(v->message, "has not answered for") || strstr(v->message, "did not return from"))
-        begin(v, VERDICT_HANG, "engine hang", "");
-    else
-        begin(v, VERDICT_CRASH, "engine failure", "");
-    append_wording(v->cause, text, "{\n", t);
-    if (output && v->result == VERDICT_CRASH)
-        search_add_crash_output(v, output);
-}
-
 /* A scenario's own expectation keeps its exact values.  Otherwise `expect n1 commit 5` would
  * shrink to a cluster in which nothing happens. */
 static void describe_unmet(const sim *t, const scenario_outcome *outcome, search_verdict *v)
@@ -263,9 +209,9 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
                                      .expected = outcome->expected,
                                      .actual = outcome->actual};
     const scenario_failure *first = outcome->failures_n ? outcome->failures : &ending;
-    begin(v, VERDICT_UNMET, first->expected ? "failed expectation" : "failed command", "");
+    search_begin_verdict(v, VERDICT_UNMET,
+                         first->expected ? "failed expectation" : "failed command", "");
     v->line = first->line;
-    v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (first->expected) {
         search_append_line(v->message, "expected ");
         search_append_line(v->message, first->expected);
@@ -276,6 +222,43 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
     search_append_line(v->cause, v->message);
 }
 
+static void describe_stuck(const run_state *w, const char *symptom, search_verdict *v)
+{
+    const char *blocker = search_blocker(&w->traffic, w->cluster, w->probes.move.verb);
+    search_begin_verdict(v, VERDICT_STUCK, "no progress", "");
+    search_append_wording(v->cause, blocker ? blocker : symptom, "", NULL);
+    search_append_line(v->message, symptom);
+    search_append_line(v->message, blocker ? ": " : "");
+    search_append_line(v->message, blocker ? blocker : "");
+}
+
+/* Call this after a command has passed its limit of events.  That limit may only have been too
+ * low, so this goes on delivering, with no timer firing.  Retries without a pause never end
+ * while a fault lasts, which is wasteful but legal. */
+static bool messages_circle(const run_state *w)
+{
+    enum { DELIVERIES = 15000, DELIVERIES_WHILE_SHRINKING = 500 };
+    sim *t = w->cluster;
+    const uint64_t until =
+        sim_steps(t) + (w->trial->events_max ? DELIVERIES_WHILE_SHRINKING : DELIVERIES);
+    sim_error error = {.no_progress = search_has_no_fault(t)};
+    sim_stop_on(t, NULL);
+    while (error.no_progress && sim_steps(t) < until) {
+        const uint64_t before = sim_steps(t);
+        error.no_progress = false;
+        sim_settle(t, 0, NULL, NULL, &error);
+        error.no_progress &= sim_steps(t) > before;
+    }
+    return error.no_progress;
+}
+
+static void describe_circling(search_verdict *v)
+{
+    search_begin_verdict(v, VERDICT_STUCK, "messages circle forever", "");
+    snprintf(v->message, sizeof v->message,
+             "without any fault or timer, the servers answer each other without end");
+}
+
 static void describe(run_state *w, const scenario_outcome *outcome)
 {
     const sim *t = w->cluster;
@@ -284,7 +267,9 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     const char *stuck =
         outcome->ending == SCENARIO_FAILED ? search_probe_stuck_reason(&w->probes, t) : NULL;
     v->events = sim_seq(t);
+    v->digest = sim_digest(t);
     v->line = outcome->line;
+    v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (outcome->result == SCENARIO_PASSED) {
         v->result = VERDICT_PASSED;
     } else if (outcome->not_applicable && outcome->failures_n) {
@@ -293,22 +278,23 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         v->result = VERDICT_NOT_APPLICABLE;
         search_append_line(v->message, outcome->where.text);
     } else if (sim_failure(t)) {
-        describe_crash(t, v);
+        search_describe_crash(t, v);
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
         if (!v->excuse && is_about_leases(t, violation))
-            v->excuse = sim_options_of(t)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
-        begin(v, VERDICT_VIOLATION, violation->invariant, circumstance(w, violation));
+            v->excuse = lease_excuse(w);
+        search_begin_verdict(v, VERDICT_VIOLATION, violation->invariant,
+                             circumstance(w, violation));
         append_rule(v->cause, violation, t);
         search_append_line(v->message, violation->one);
         search_append_line(v->message, "; ");
         search_append_line(v->message, violation->other);
     } else if (stuck) {
-        begin(v, VERDICT_STUCK, "no progress", "");
-        append_wording(v->cause, stuck, "", NULL);
-        search_append_line(v->message, stuck);
+        describe_stuck(w, stuck, v);
     } else if (outcome->result != SCENARIO_STOPPED) {
         note_deviation(w);
         describe_unmet(t, outcome, v);
+        if (v->endless && messages_circle(w))
+            describe_circling(v);
     }
 }
 

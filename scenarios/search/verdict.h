@@ -14,25 +14,32 @@ typedef struct search_trial {
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
 } search_trial;
 
+/* How a run ended, in rising order of urgency. */
 typedef enum search_result {
-    VERDICT_INVALID,        /* the text has mistakes, or passed events_max */
+    VERDICT_INVALID,        /* the text has mistakes or passed events_max, or has not run yet */
     VERDICT_NOT_APPLICABLE, /* it reached something that the engine cannot do */
     VERDICT_PASSED,
     VERDICT_UNMET, /* an expectation or a command of the scenario failed */
     /* The rest are findings. */
-    VERDICT_VIOLATION,
     VERDICT_STUCK,
-    VERDICT_CRASH,
-    VERDICT_HANG,
+    VERDICT_CRASH, /* or a hang */
+    VERDICT_VIOLATION,
+    VERDICT_COUNT
 } search_result;
 
-/* Faults outside Raft's model.  The last two can only make a lease read stale. */
+static inline bool search_is_finding(search_result result)
+{
+    return result > VERDICT_UNMET;
+}
+
+/* Faults outside Raft's model.  The last three can only make a lease read stale. */
 typedef enum search_excuse {
     EXCUSE_NONE,
     EXCUSE_DISK,     /* durable data was wiped, corrupted or torn */
     EXCUSE_FORGERY,  /* a message that no correct node would send */
     EXCUSE_CLOCK,    /* skew or drift */
     EXCUSE_CAMPAIGN, /* `campaign anyway` */
+    EXCUSE_TIMER,    /* a command moved the clock past a timer of the answering leader */
 } search_excuse;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
@@ -43,15 +50,17 @@ typedef struct search_verdict {
     char title[96]; /* "Election Safety, after a restart" */
     char cause[SEARCH_CAUSE_BYTES];
     char message[SEARCH_CAUSE_BYTES]; /* with names and numbers, for people */
-    uint64_t events;
-    uint32_t line;        /* of the failure, or 0 */
+    uint64_t events, digest;
+    bool hung;     /* VERDICT_CRASH: a call did not return in time */
+    bool endless;  /* a command passed its limit of events */
+    bool is_extra; /* for `conformance`: the scenario is safe, and an extra run of it failed */
+    uint32_t line; /* of the failure, or 0 */
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
     search_excuse excuse; /* an earlier fault that can explain this failure */
     /* For VERDICT_UNMET, at its line: */
     /* The name of the condition that failed first, else of the command. */
     char subject[SEARCH_SUBJECT_BYTES];
     bool pending;                   /* what that condition asks about has not happened yet */
-    bool endless;                   /* the command passed its limit of events */
     bool must_write, must_catch_up; /* these probes would be fair */
     uint32_t skipped_n;
     uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
@@ -61,10 +70,16 @@ typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
 /* Runs the trial in this process, on the engine of sim_engine_used(). */
 search_judge_fn search_judge;
 
+/* ---- cause_text.c ------------------------------------------------------------------------ */
+
+/* Sets the result and the title, and begins the cause with that title. */
+void search_begin_verdict(search_verdict *v, search_result result, const char *name,
+                          const char *detail);
 /* Appends the first line of `text` to a cause or message, as far as SEARCH_CAUSE_BYTES allow.
  * Unprintable characters become '?'. */
 void search_append_line(char *to, const char *text);
-/* Adds the assertion or exception in a crashed engine's output to the message and the cause. */
-void search_add_crash_output(search_verdict *verdict, const char *output);
+/* Appends the words of `text` before the first of `stops`, except numbers and, if there is a
+ * cluster, the names of its nodes. */
+void search_append_wording(char *cause, const char *text, const char *stops, const sim *t);
 
 #endif

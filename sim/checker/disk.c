@@ -1,5 +1,6 @@
 /* disk.c - what is on disks, and whose disks make a majority: Committed stays. */
 #include "sim/checker/inner.h"
+#include "sim/quorum.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -8,21 +9,9 @@
 
 /* ---- majorities ------------------------------------------------------------------------- */
 
-static uint32_t quorum_size(const sim_check *c, sim_set voters)
-{
-    return (sim_count(voters) + 2 - c->commits_with_half) / 2;
-}
-
-static bool is_majority(const sim_check *c, sim_set set, sim_set of)
-{
-    return sim_count(set & of) >= quorum_size(c, of);
-}
-
-/* Joint consensus: of the old and of the new (thesis 4.3). */
 bool check_is_quorum(const sim_check *c, sim_set set)
 {
-    return is_majority(c, set, c->members.voters) &&
-           (!c->members.outgoing || is_majority(c, set, c->members.outgoing));
+    return sim_is_quorum(set, c->members.voters, c->members.outgoing, c->commits_with_half);
 }
 
 /* Whether a log that ended there had the committed entry at index. */
@@ -45,7 +34,7 @@ static inline bool holds(const sim_check *c, const check_node *n, uint64_t index
 
 bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders)
 {
-    const uint32_t quorum = sim_count(c->members.voters) / 2 + 1;
+    const uint32_t quorum = sim_quorum_size(c->members.voters, false);
     uint32_t found = 0;
     *holders = 0;
     for (sim_id id = 0;
@@ -83,7 +72,7 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
         snprintf(why, sizeof why, "after %s discarded it, ", check_name(c, gave_up));
     /* Of the two majorities of joint consensus, one that it lacks. */
     const sim_membership *m = &c->members;
-    const bool old = m->outgoing && is_majority(c, holders, m->voters);
+    const bool old = m->outgoing && sim_has_quorum_of(holders, m->voters, c->commits_with_half);
     const sim_set of = old ? m->outgoing : m->voters;
     const char *which = old ? " outgoing voters" : " incoming voters";
     if (!m->outgoing)
@@ -92,7 +81,7 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     check_say_other(c, seq, index,
                     "%sentry %" PRIu64 "@%" PRIu64 " is durable %s%s; a quorum is %u of %u%s",
                     why, index, at ? at->entry.term : 0, holders ? "only on " : "on no node",
-                    names, quorum_size(c, of), sim_count(of), which);
+                    names, sim_quorum_size(of, c->commits_with_half), sim_count(of), which);
 }
 
 /* ---- what a disk gives up --------------------------------------------------------------- */

@@ -136,6 +136,11 @@ uint64_t sim_bytes(const sim *t)
     return sim_pool_bytes(t->pool);
 }
 
+bool sim_engine_hung(const sim *t)
+{
+    return t->hung;
+}
+
 const char *sim_failure(const sim *t)
 {
     return t->failure;

@@ -285,6 +285,7 @@ SIM_INLINE void do_action(step *s, const sim_action *a)
     case SIM_DO_IGNORED: /* stands in the event of the call */
         break;
     case SIM_DO_FAILED:
+        s->t->hung |= !s->t->violation.invariant && a->n == SIM_FAILED_HUNG;
         sim_engine_failed(s->t, s->n->id, a->text, s->cause);
         break;
     }

@@ -19,6 +19,9 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #endif
+#ifdef __GLIBC__
+#include <execinfo.h>
+#endif
 #ifdef __APPLE__
 #include <crt_externs.h>
 #include <mach-o/dyld.h>
@@ -205,6 +208,17 @@ void *os_load_library(const char *path, bool own_symbols_first)
     const int precedence = 0;
 #endif
     return dlopen(path, RTLD_NOW | RTLD_LOCAL | (own_symbols_first ? precedence : 0));
+}
+
+int os_backtrace(void **frames, int capacity)
+{
+#ifdef __GLIBC__
+    return backtrace(frames, capacity);
+#else
+    (void)frames;
+    (void)capacity;
+    return 0;
+#endif
 }
 
 /* ---- descriptors ------------------------------------------------------------------------- */

@@ -53,6 +53,9 @@ void os_close_from(int first);
  * the program's.  musl does not support that, and macOS always does it. */
 void *os_load_library(const char *path, bool own_symbols_first);
 
+/* Like backtrace().  Returns 0 without glibc. */
+int os_backtrace(void **frames, int capacity);
+
 /* Receives the bytes printed for descriptor `fd`.  Returns false if they cannot be written. */
 typedef bool os_output_filter(int fd, const char *bytes, size_t len);
 

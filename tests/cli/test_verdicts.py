@@ -19,20 +19,10 @@ def causes(t, text, *args):
 
 
 @test
-def endless_messages_are_stuck_only_in_a_healed_cluster(t):
-    script = "cluster 3\noption settle_limit 20\npreset elected n1\n{}"
-    script += 'repeat 30\npropose n1 "add 1"\nheartbeat n1\nend\nsettle\n'
-    found = causes(t, script.format("cut n1 -> n3\n"))
-    check(found == [("differs", "messages are repeated without a pause")], found)
-    found = causes(t, script.format(""))
-    check(found == [("stuck", "messages circle forever")], found)
-
-
-@test
 def drifting_clocks_excuse_only_a_run_that_needs_them(t):
     """This seed draws `clock_drift`, and also fails without it."""
     needs_bugs(t)
-    found = causes(t, ELECTED, "--bug", "lease_ignores_drift", "--seeds", "1923..1923")
+    found = causes(t, ELECTED, "--bug", "lease_ignores_drift", "--seeds", "1249..1249")
     check(found == [("safety", "linearizable, with leases")], found)
 
 

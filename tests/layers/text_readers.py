@@ -23,11 +23,11 @@ READERS = {
     "traces/model/typed_fields.c": "the fallback for traces without typed fields",
     "scenarios/search/shrinker.c": "edits lines",
     "scenarios/search/flat_text.c": "edits lines for the shrinker",
+    "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
     "traces/import/": "reads the lines of logs",
 }
 # These should use typed fields, too.  Do not add to them.
 EXCEPTIONS = {
-    "scenarios/search/verdict.c": "tells a hang from a crash by the text of the failure",
     "scenarios/search/orders/transcript.c": "looks for `tolerant` in the set-up",
     "scenarios/search/random_run.c": "looks for a slow disk in a starting scenario",
     "tools/conformance/": "selects the lines of traps and probes",

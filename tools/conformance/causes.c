@@ -3,9 +3,8 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
-#include "tools/io/write_scenario.h"
-#include "tools/search/campaign.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,34 +24,43 @@ bool conformance_count_runs(const conformance *c, conformance_engine *e)
     while (e->counted < c->runs_n && e->hangs < HANGS_MAX &&
            e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX &&
            (e->counted < c->seeds_from || e->stuck < e->as_expected + STUCK_AHEAD_MAX)) {
-        const conformance_result *result = &e->runs[e->counted].result;
-        if (result->grade == CLASS_NOT_RUN)
+        const search_verdict *result = &e->runs[e->counted].result;
+        if (result->result == VERDICT_INVALID)
             return true;
         /* A mere difference never ends the examination, which would then count as passed. */
-        e->hangs += result->hung && result->grade > CLASS_DIFFERS;
-        e->completed += !result->hung && result->grade != CLASS_NOT_APPLICABLE;
+        const bool slow = conformance_is_slow(result);
+        e->hangs += slow && result->result > VERDICT_UNMET;
+        e->completed += !slow && result->result != VERDICT_NOT_APPLICABLE;
         e->slow_seeds += e->counted >= c->seeds_from &&
-                         (result->grade == CLASS_STUCK || result->grade == CLASS_CRASH);
-        e->stuck += result->grade == CLASS_STUCK;
-        e->as_expected += result->grade == CLASS_AS_EXPECTED;
+                         (result->result == VERDICT_STUCK || result->result == VERDICT_CRASH);
+        e->stuck += result->result == VERDICT_STUCK;
+        e->as_expected += result->result == VERDICT_PASSED;
         e->counted++;
     }
     return false;
 }
 
-conformance_cause *conformance_cause_of(conformance_engine *e, const conformance_result *result,
+conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
                                         size_t run)
 {
-    for (size_t i = 0; i < e->causes_n; i++)
-        if (conformance_same_cause(&e->causes[i].result, result))
-            return &e->causes[i];
-    e->causes = sim_grow(e->causes, &e->causes_capacity, e->causes_n + 1, sizeof *e->causes);
-    e->causes[e->causes_n] = (conformance_cause){.result = *result, .first = run};
-    return &e->causes[e->causes_n++];
+    const finding *f = findings_add(&e->findings, result->cause, result->title);
+    const size_t i = (size_t)(f - e->findings.at);
+    if (i == e->causes_n) {
+        e->causes = sim_grow(e->causes, &e->causes_capacity, ++e->causes_n, sizeof *e->causes);
+        e->causes[i] = (conformance_cause){.result = *result, .finding = i, .first = run};
+    }
+    assert(e->causes[i].finding == i); /* they are not sorted yet */
+    return &e->causes[i];
+}
+
+finding_example *conformance_script(const conformance_engine *e, const conformance_cause *cause)
+{
+    finding *f = &e->findings.at[cause->finding];
+    return f->examples_n ? f->examples : NULL;
 }
 
 static void offer_scenario(conformance_cause *cause, const conformance_scenario *s,
-                           const conformance_result *result)
+                           const search_verdict *result)
 {
     if (!cause->shortest || s->commands < cause->commands) {
         cause->shortest = s->name.at;
@@ -67,10 +75,10 @@ static int compare_urgency(const void *one, const void *other)
     const conformance_cause *a = one, *b = other;
     const size_t a_runs = a->scenarios_n + a->seeds_n + a->traps_n;
     const size_t b_runs = b->scenarios_n + b->seeds_n + b->traps_n;
-    if (a->result.grade != b->result.grade)
-        return a->result.grade > b->result.grade ? -1 : 1;
-    if (a->result.excused != b->result.excused)
-        return a->result.excused ? -1 : 1;
+    if (a->result.result != b->result.result)
+        return a->result.result > b->result.result ? -1 : 1;
+    if (!a->result.excuse != !b->result.excuse)
+        return a->result.excuse ? -1 : 1;
     if (a_runs != b_runs)
         return a_runs > b_runs ? -1 : 1;
     return (a->first > b->first) - (a->first < b->first);
@@ -80,7 +88,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++) {
         conformance_run *run = &e->runs[i];
-        if (run->result.grade < CLASS_DIFFERS)
+        if (run->result.result < VERDICT_UNMET)
             continue;
         if (i >= c->scenarios_n && i < c->seeds_from && !run->script.len) /* it was killed */
             sim_text_put(&run->script, c->traps.at[i - c->scenarios_n]);
@@ -93,10 +101,9 @@ void conformance_group(const conformance *c, conformance_engine *e)
             cause->traps_n++;
         if (!run->script.len && i < c->scenarios_n)
             offer_scenario(cause, &c->scenarios[i], &run->result);
-        if (run->script.len && (!cause->script.len || run->script.len < cause->script.len)) {
-            sim_text_clear(&cause->script);
-            sim_text_put(&cause->script, run->script.at);
-        }
+        if (run->script.len)
+            finding_add_example(&e->findings.at[cause->finding], run->script.len,
+                                run->script.at, run->result.message);
     }
     if (e->causes_n)
         qsort(e->causes, e->causes_n, sizeof *e->causes, compare_urgency);
@@ -114,31 +121,22 @@ static void put_folder(const conformance *c, const conformance_engine *e, sim_te
     sim_text_format(out, "-%06" PRIx64, hash >> 40);
 }
 
-int conformance_save(const conformance *c, const conformance_engine *e,
-                     conformance_cause *cause, const conformance_result *result)
+int conformance_save(const conformance *c, conformance_engine *e, conformance_cause *cause,
+                     const search_verdict *result)
 {
-    sim_text folder = {0}, usual = {0}, file = {0}, note = {0};
-    files_error error;
+    finding *f = &e->findings.at[cause->finding];
+    sim_text folder = {0};
     put_folder(c, e, &folder);
-    campaign_finding_path(folder.at, result->title, result->key, &usual);
-    sim_text_format(&file, "# %s\nscenario \"%s\"\n%s", result->message, result->title,
-                    cause->script.at);
-    const bool written = files_write_finding(usual.at, file.at, &cause->saved, &error);
-    if (written)
-        files_explain_finding(usual.at, cause->saved.at, &note);
-    if (note.len)
-        (void)fputs(note.at, stderr);
-    sim_text_free(&note);
-    sim_text_free(&usual);
+    const int code = finding_write(f, folder.at, "");
     sim_text_free(&folder);
-    sim_text_free(&file);
-    if (!written) {
-        sim_text_free(&cause->saved);
-        return cmd_write_failed(&error);
-    }
-    const conformance_scenario saved = {.path = cause->saved,
-                                        .name = cause->saved,
-                                        .commands = search_count_commands(cause->script.at)};
+    if (code != CMD_OK)
+        return code;
+    finding_explain_path(f);
+    cause->saved = f->path.at;
+    const conformance_scenario saved = {.path = f->path,
+                                        .name = f->path,
+                                        .commands =
+                                            search_count_commands(f->examples->text.at)};
     offer_scenario(cause, &saved, result);
     return CMD_OK;
 }
@@ -150,30 +148,29 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
     for (size_t i = 0; i < c->scenarios_n; i++) {
         if (feature && !files_list_has(&c->scenarios[i].features, feature))
             continue;
-        const conformance_class grade =
-            i < e->counted ? e->runs[i].result.grade : CLASS_NOT_RUN;
+        const search_result grade = i < e->counted ? e->runs[i].result.result : VERDICT_INVALID;
         n.of[grade]++;
-        n.ran += grade >= CLASS_AS_EXPECTED;
+        n.ran += grade >= VERDICT_PASSED;
         n.safe +=
-            grade >= CLASS_AS_EXPECTED && (grade < CLASS_CRASH || e->runs[i].result.in_probe);
-        n.excused += grade == CLASS_DIFFERS && e->runs[i].result.excused;
+            grade >= VERDICT_PASSED && (grade < VERDICT_CRASH || e->runs[i].result.is_extra);
+        n.excused += grade == VERDICT_UNMET && e->runs[i].result.excuse;
         n.worst = grade > n.worst ? grade : n.worst;
     }
     n.safe -= n.excused;
     return n;
 }
 
-size_t conformance_causes_in(const conformance_engine *e, conformance_class grade)
+size_t conformance_causes_in(const conformance_engine *e, search_result grade)
 {
     size_t n = 0;
     for (size_t i = 0; i < e->causes_n; i++)
-        n += e->causes[i].result.grade == grade;
+        n += e->causes[i].result.result == grade;
     return n;
 }
 
 bool conformance_fails(const conformance_engine *e)
 {
-    return e->causes_n && e->causes->result.grade > CLASS_DIFFERS;
+    return e->causes_n && e->causes->result.result > VERDICT_UNMET;
 }
 
 bool conformance_is_native(const conformance_engine *e)
@@ -186,11 +183,10 @@ void conformance_engine_free(const conformance *c, conformance_engine *e)
     for (size_t i = 0; e->runs && i < c->runs_n; i++)
         sim_text_free(&e->runs[i].script);
     for (size_t i = 0; i < e->causes_n; i++) {
-        sim_text_free(&e->causes[i].script);
-        sim_text_free(&e->causes[i].saved);
         sim_text_free(&e->causes[i].report);
         sim_text_free(&e->causes[i].pictures);
     }
+    findings_free(&e->findings);
     sim_text_free(&e->name);
     sim_text_free(&e->version);
     free(e->runs);

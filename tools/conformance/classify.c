@@ -7,14 +7,11 @@
 
 #include <string.h>
 
-const char *const conformance_class_names[CLASS_COUNT] = {
-    [CLASS_NOT_RUN] = "not run",
-    [CLASS_NOT_APPLICABLE] = "not applicable",
-    [CLASS_AS_EXPECTED] = "as expected",
-    [CLASS_DIFFERS] = "differs",
-    [CLASS_STUCK] = "stuck",
-    [CLASS_CRASH] = "crash",
-    [CLASS_SAFETY] = "safety",
+const char *const conformance_class_names[VERDICT_COUNT] = {
+    [VERDICT_INVALID] = "not run",    [VERDICT_NOT_APPLICABLE] = "not applicable",
+    [VERDICT_PASSED] = "as expected", [VERDICT_UNMET] = "differs",
+    [VERDICT_STUCK] = "stuck",        [VERDICT_CRASH] = "crash",
+    [VERDICT_VIOLATION] = "safety",
 };
 
 static const char *const excuses[] = {
@@ -22,6 +19,7 @@ static const char *const excuses[] = {
     [EXCUSE_FORGERY] = "outside Raft's model, a message is forged",
     [EXCUSE_CLOCK] = "outside Raft's model, a clock drifts or jumps under a lease",
     [EXCUSE_CAMPAIGN] = "outside Raft's model, an election is forced under a lease",
+    [EXCUSE_TIMER] = "outside Raft's model, a clock jumps past a leader's timer under a lease",
 };
 
 /* The conditions and commands of the scenario language, by subject. */
@@ -60,22 +58,28 @@ static const char *subject_title(const search_verdict *verdict)
     return subjects[i].title;
 }
 
-bool conformance_same_cause(const conformance_result *a, const conformance_result *b)
+bool conformance_same_cause(const search_verdict *a, const search_verdict *b)
 {
-    return a->grade == b->grade && strcmp(a->key, b->key) == 0;
+    return a->result == b->result && strcmp(a->cause, b->cause) == 0;
 }
 
-bool conformance_keeps_going(const conformance_result *result)
+bool conformance_is_slow(const search_verdict *result)
 {
-    return result->grade >= CLASS_CRASH || result->excused;
+    enum { MANY_EVENTS = 100000 };
+    return result->hung || (result->endless && result->events > MANY_EVENTS);
 }
 
-conformance_result conformance_result_of(conformance_class grade, const char *title,
-                                         const char *message)
+bool conformance_keeps_going(const search_verdict *result)
 {
-    conformance_result result = {.grade = grade};
+    return result->result >= VERDICT_CRASH || result->excuse;
+}
+
+search_verdict conformance_result_of(search_result grade, const char *title,
+                                     const char *message)
+{
+    search_verdict result = {.result = grade};
     snprintf(result.title, sizeof result.title, "%s", title);
-    snprintf(result.key, sizeof result.key, "%s", title);
+    snprintf(result.cause, sizeof result.cause, "%s", title);
     while (*message) {
         search_append_line(result.message, message);
         message += strcspn(message, "\n");
@@ -85,52 +89,25 @@ conformance_result conformance_result_of(conformance_class grade, const char *ti
     return result;
 }
 
-static conformance_result classify_finding(const search_verdict *v, conformance_class grade)
+static const char *difference_title(const search_verdict *v)
 {
-    conformance_result result;
-    if (v->excuse) {
-        result = conformance_result_of(CLASS_DIFFERS, excuses[v->excuse], v->message);
-        result.excused = grade != CLASS_STUCK;
-    } else {
-        result = conformance_result_of(grade, v->title, v->message);
-        memcpy(result.key, v->cause, sizeof result.key);
-    }
-    result.hung = v->result == VERDICT_HANG;
-    return result;
+    if (search_is_finding(v->result))
+        return excuses[v->excuse];
+    return v->endless ? "a command reaches its limit of events" : subject_title(v);
 }
 
-/* Retries without a pause never end while a fault lasts, which is wasteful but legal. */
-static conformance_result classify_endless(const search_verdict *v)
+search_verdict conformance_classify(const search_verdict *verdict)
 {
-    conformance_result result =
-        v->must_catch_up
-            ? conformance_result_of(CLASS_STUCK, "messages circle forever", v->message)
-            : conformance_result_of(CLASS_DIFFERS, "messages are repeated without a pause",
-                                    v->message);
-    result.hung = true;
-    return result;
-}
-
-conformance_result conformance_classify(const search_verdict *verdict, const char *text)
-{
-    (void)text;
-    switch (verdict->result) {
-    case VERDICT_INVALID:
-    case VERDICT_NOT_APPLICABLE:
-        return conformance_result_of(CLASS_NOT_APPLICABLE, "", verdict->message);
-    case VERDICT_PASSED:
-        break;
-    case VERDICT_UNMET:
-        if (verdict->endless)
-            return classify_endless(verdict);
-        return conformance_result_of(CLASS_DIFFERS, subject_title(verdict), verdict->message);
-    case VERDICT_VIOLATION:
-        return classify_finding(verdict, CLASS_SAFETY);
-    case VERDICT_STUCK:
-        return classify_finding(verdict, CLASS_STUCK);
-    case VERDICT_CRASH:
-    case VERDICT_HANG:
-        return classify_finding(verdict, CLASS_CRASH);
+    if (verdict->result < VERDICT_PASSED)
+        return conformance_result_of(VERDICT_NOT_APPLICABLE, "", verdict->message);
+    search_verdict result = *verdict;
+    if (verdict->result <= VERDICT_STUCK)
+        result.excuse = EXCUSE_NONE;
+    if (verdict->result == VERDICT_UNMET ||
+        (search_is_finding(verdict->result) && verdict->excuse)) {
+        result.result = VERDICT_UNMET;
+        snprintf(result.title, sizeof result.title, "%s", difference_title(verdict));
+        snprintf(result.cause, sizeof result.cause, "%s", result.title);
     }
-    return (conformance_result){.grade = CLASS_AS_EXPECTED};
+    return result;
 }

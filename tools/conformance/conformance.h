@@ -14,45 +14,26 @@
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
 #include "tools/io/files.h"
+#include "tools/search/findings.h"
 
-/* In rising order of urgency. */
-typedef enum conformance_class {
-    CLASS_NOT_RUN,
-    CLASS_NOT_APPLICABLE,
-    CLASS_AS_EXPECTED,
-    CLASS_DIFFERS, /* this and the rest have a cause */
-    CLASS_STUCK,   /* this and the rest make the exit code 1 */
-    CLASS_CRASH,
-    CLASS_SAFETY,
-    CLASS_COUNT
-} conformance_class;
-extern const char *const conformance_class_names[CLASS_COUNT];
-
-/* Plain data, so that processes can exchange it. */
-typedef struct conformance_result {
-    conformance_class grade;
-    bool excused;                 /* a violation or crash after a fault outside the model */
-    bool in_probe;                /* only the test for progress failed; the scenario is safe */
-    bool hung;                    /* it used up a timeout or a limit of events */
-    char title[128];              /* the same for all runs of a cause */
-    char key[SEARCH_CAUSE_BYTES]; /* runs with equal keys have one cause */
-    char message[SEARCH_CAUSE_BYTES]; /* what happened in this run */
-} conformance_result;
+/* The classes of the report.  VERDICT_INVALID stands for a run that has not been made, and
+ * VERDICT_UNMET for a difference. */
+extern const char *const conformance_class_names[VERDICT_COUNT];
 
 typedef struct conformance_run {
-    conformance_result result;
+    search_verdict result;
     sim_text script; /* a generated scenario that shows the failure, or empty */
 } conformance_run;
 
 typedef struct conformance_cause {
-    conformance_result result; /* of its shortest scenario */
-    size_t first;              /* the number of its first run */
+    search_verdict result; /* of its shortest scenario */
+    size_t finding;        /* its place in the engine's findings */
+    size_t first;          /* the number of its first run */
     size_t scenarios_n, seeds_n, traps_n;
     const char *shortest; /* the name of that scenario; NULL: there is none */
     const char *path;     /* where that scenario is read from */
     uint32_t commands;    /* its length */
-    sim_text script;      /* the shortest generated scenario, or empty */
-    sim_text saved;       /* the file of `script` */
+    const char *saved;    /* the file of the shortest generated scenario, or NULL */
     sim_text report, pictures;
     bool unconfirmed; /* its replay ended differently */
 } conformance_cause;
@@ -64,7 +45,8 @@ typedef struct conformance_engine {
     conformance_run *runs; /* NULL: it did not start */
     size_t counted;        /* runs before this one count; the rest were given up */
     size_t hangs, completed, slow_seeds, stuck, as_expected; /* among the counted runs */
-    conformance_cause *causes;                               /* the most urgent first */
+    finding_list findings;     /* the runs by cause; the examples are generated scenarios */
+    conformance_cause *causes; /* the most urgent first */
     size_t causes_n, causes_capacity;
     bool finished;
 } conformance_engine;
@@ -113,8 +95,8 @@ typedef enum conformance_task_kind {
 typedef struct conformance_task {
     conformance_task_kind kind;
     size_t engine;
-    size_t index;             /* of the run or the cause */
-    conformance_result cause; /* for the last two kinds */
+    size_t index;         /* of the run or the cause */
+    search_verdict cause; /* for the last two kinds */
 } conformance_task;
 
 /* Carries out a task in a worker, and replies.  All tasks of a worker have one engine. */
@@ -122,41 +104,48 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
 
 /* ---- classify.c -------------------------------------------------------------------------- */
 
-#define CONFORMANCE_NO_START "the engine does not start"
+#define CONFORMANCE_NO_START          "the engine does not start"
+#define CONFORMANCE_NOT_DETERMINISTIC "the engine is not deterministic"
 
 /* Whether two results have one cause. */
-bool conformance_same_cause(const conformance_result *a, const conformance_result *b);
+bool conformance_same_cause(const search_verdict *a, const search_verdict *b);
+/* Whether the run has used up a timeout, or a high limit of events. */
+bool conformance_is_slow(const search_verdict *result);
 /* Whether a replay must go past failed expectations to reach this result. */
-bool conformance_keeps_going(const conformance_result *result);
-/* Makes a result whose key is its title.  The message becomes one printable line. */
-conformance_result conformance_result_of(conformance_class grade, const char *title,
-                                         const char *message);
-/* Classifies the verdict of the flat scenario `text`. */
-conformance_result conformance_classify(const search_verdict *verdict, const char *text);
+bool conformance_keeps_going(const search_verdict *result);
+/* Makes a result whose cause is its title.  The message becomes one printable line. */
+search_verdict conformance_result_of(search_result grade, const char *title,
+                                     const char *message);
+/* Turns an excused finding into a difference, and names a difference after its subject.  In the
+ * result, `excuse` is set only for a violation or a crash that is excused. */
+search_verdict conformance_classify(const search_verdict *verdict);
 
 /* ---- causes.c ---------------------------------------------------------------------------- */
 
 typedef struct conformance_counts {
-    size_t of[CLASS_COUNT];
+    size_t of[VERDICT_COUNT];
     size_t ran, safe, excused;
-    conformance_class worst;
+    search_result worst;
 } conformance_counts;
 
 /* Counts the runs that have arrived without a gap.  Returns whether more runs are wanted. */
 bool conformance_count_runs(const conformance *c, conformance_engine *e);
 /* Returns the engine's cause for a result, and adds it if it is new. */
-conformance_cause *conformance_cause_of(conformance_engine *e, const conformance_result *result,
+conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
                                         size_t run);
 /* Groups the counted runs into causes, and sorts these. */
 void conformance_group(const conformance *c, conformance_engine *e);
 /* Writes the cause's script, which has this result, below c->out.  Returns an exit code. */
-int conformance_save(const conformance *c, const conformance_engine *e,
-                     conformance_cause *cause, const conformance_result *result);
+int conformance_save(const conformance *c, conformance_engine *e, conformance_cause *cause,
+                     const search_verdict *result);
+/* Returns the cause's shortest generated scenario, or NULL. */
+finding_example *conformance_script(const conformance_engine *e,
+                                    const conformance_cause *cause);
 /* Counts the scenarios that test a feature, or all if it is NULL. */
 conformance_counts conformance_count(const conformance *c, const conformance_engine *e,
                                      const char *feature);
 /* Counts the engine's causes of a class. */
-size_t conformance_causes_in(const conformance_engine *e, conformance_class grade);
+size_t conformance_causes_in(const conformance_engine *e, search_result grade);
 /* Whether the engine has a cause that is more than a difference. */
 bool conformance_fails(const conformance_engine *e);
 /* Whether it is Wavetank's own core. */

@@ -38,10 +38,12 @@ static const char *next_text(const task_queue *q)
     if (q->phase <= TASK_RUN)
         return "";
     const conformance_cause *cause = &q->engine->causes[q->next];
-    if (q->phase == TASK_REPLAY)
-        return cause->path;
-    return cause->result.hung && cause->path ? NULL
-                                             : cause->script.at; /* hangs shrink slowly */
+    const finding_example *script = conformance_script(q->engine, cause);
+    if (q->phase == TASK_REPLAY) /* one replay cannot show that runs differ */
+        return strcmp(cause->result.title, CONFORMANCE_NOT_DETERMINISTIC) ? cause->path : NULL;
+    /* Hangs shrink slowly. */
+    return !script || (conformance_is_slow(&cause->result) && cause->path) ? NULL
+                                                                           : script->text.at;
 }
 
 /* Moves on to the next task that can begin.  Returns its text, or NULL if there is none now. */
@@ -105,7 +107,7 @@ static void work(void *self, pool_message *task)
 /* ---- answers ----------------------------------------------------------------------------- */
 
 typedef struct answer {
-    conformance_result result;
+    search_verdict result;
     sim_text *text, *extra;
 } answer;
 
@@ -121,13 +123,13 @@ static void take_text(sim_text *to, sim_text *from)
 
 static void record_start(const conformance *c, conformance_engine *e, answer *got)
 {
-    if (got->result.grade == CLASS_AS_EXPECTED) {
+    if (got->result.result == VERDICT_PASSED) {
         take_text(&e->name, got->text);
         take_text(&e->version, got->extra);
         e->runs = sim_alloc(c->runs_n * sizeof *e->runs);
     } else {
-        const conformance_result result =
-            conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, got->result.message);
+        const search_verdict result =
+            conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, got->result.message);
         conformance_cause_of(e, &result, 0);
     }
 }
@@ -153,13 +155,14 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
             give_up_runs(d, q);
     } else if (q->phase == TASK_SHRINK) {
         conformance_cause *cause = &e->causes[index];
-        const conformance_result result = got->text->len ? got->result : cause->result;
-        take_text(&cause->script, got->text);
+        const search_verdict result = got->text->len ? got->result : cause->result;
+        if (got->text->len)
+            finding_improve(conformance_script(e, cause), got->text->at, result.message);
         pool_clear_progress();
         cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
     } else {
         conformance_cause *cause = &e->causes[index];
-        cause->unconfirmed = got->result.grade == CLASS_AS_EXPECTED;
+        cause->unconfirmed = got->result.result == VERDICT_PASSED;
         take_text(&cause->report, got->text);
         take_text(&cause->pictures, got->extra);
     }
@@ -169,7 +172,7 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     dispatcher *d = self;
     const job *j = &d->jobs[w->index];
-    answer got = {*(conformance_result *)reply->head, &reply->texts[0], &reply->texts[1]};
+    answer got = {*(search_verdict *)reply->head, &reply->texts[0], &reply->texts[1]};
     /* A replay runs a plug-in in the worker's own process. */
     if ((j->queue->phase == TASK_REPLAY && outside_names_plugin(j->queue->engine->command)) ||
         strcmp(got.result.title, CONFORMANCE_NO_START) == 0)
@@ -184,7 +187,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     search_verdict verdict;
     sim_text none = {0};
     worker_describe_loss(loss, &verdict);
-    record(d, j->queue, j->index, &(answer){conformance_classify(&verdict, ""), &none, &none});
+    record(d, j->queue, j->index, &(answer){conformance_classify(&verdict), &none, &none});
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */

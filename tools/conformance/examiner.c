@@ -19,6 +19,8 @@ enum {
     SHRINK_EFFORT = 200000,
     TRIAL_COST = 200,
     RESTART_COST = 3000,
+    REPEATED_SEEDS = 24, /* that are played twice, to see that they recur exactly */
+    EXTRA_REPEATS = 8,   /* each scenario is repeated once; these are shared if there are few */
     PICTURE_EVENTS = 80, /* that are drawn before a failure */
 };
 
@@ -27,7 +29,7 @@ typedef struct examiner {
     search_space space;
     search_run *played; /* shared memory, which outlives a plug-in's process */
     /* The answer to the current task. */
-    conformance_result result;
+    search_verdict result;
     sim_text text, extra;
 } examiner;
 
@@ -40,7 +42,7 @@ static void judge(const search_trial *trial, search_verdict *out)
 {
     (is_plugin() ? worker_judge_isolated : search_judge)(trial, out);
     if (outside_is_process(sim_engine_used()))
-        out->events += out->result == VERDICT_CRASH ? RESTART_COST : TRIAL_COST;
+        out->events += out->result == VERDICT_CRASH && !out->hung ? RESTART_COST : TRIAL_COST;
 }
 
 /* Makes the script the answer if it shows more than a difference. */
@@ -48,12 +50,25 @@ static search_result try_script(examiner *x, const char *script)
 {
     search_verdict verdict;
     judge(&(search_trial){.text = script, .bugs = x->space.bugs}, &verdict);
-    if (verdict.result >= VERDICT_VIOLATION) {
-        x->result = conformance_classify(&verdict, script);
+    if (search_is_finding(verdict.result)) {
+        x->result = conformance_classify(&verdict);
         sim_text_clear(&x->text);
         sim_text_put(&x->text, script);
     }
     return verdict.result;
+}
+
+static bool must_repeat_exactly(void)
+{
+    return sim_engine_used() != &sim_engine_native && !sim_engine_used()->unrepeatable;
+}
+
+static void report_nondeterminism(examiner *x)
+{
+    x->result = conformance_result_of(
+        VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
+        "the same run took another course; the engine may use a clock, its own random numbers, "
+        "the order of a hash table, or state from an earlier run");
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */
@@ -75,11 +90,11 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
     if (deviation->must_catch_up)
         search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
                           &script);
-    const conformance_result difference = x->result;
+    const search_verdict difference = x->result;
     const search_result probed = try_script(x, script.at);
-    x->result.in_probe = true;
+    x->result.is_extra = true;
     const bool intended = probed == VERDICT_VIOLATION && strstr(flat, "\nexpect violation");
-    if (intended || (probed != VERDICT_STUCK && x->result.grade <= CLASS_DIFFERS)) {
+    if (intended || (probed != VERDICT_STUCK && x->result.result <= VERDICT_UNMET)) {
         x->result = difference;
         sim_text_clear(&x->text);
     }
@@ -87,23 +102,41 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
     free(lines.at);
 }
 
+/* `run` fails such an engine, and no cause of it can be trusted to replay. */
+static bool takes_another_course(const examiner *x, const search_trial *trial,
+                                 const search_verdict *first)
+{
+    const size_t repeats = first->endless ? 0 : 1 + EXTRA_REPEATS / x->c->scenarios_n;
+    search_verdict again = *first;
+    for (size_t i = 0; i < repeats && again.digest == first->digest; i++)
+        judge(trial, &again);
+    return again.digest != first->digest;
+}
+
 static void examine_scenario(examiner *x, const char *path)
 {
     load file;
     if (!load_scenario(&file, path, NULL)) { /* syllabus.c has refused other mistakes */
-        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "",
+        x->result = conformance_result_of(VERDICT_NOT_APPLICABLE, "",
                                           file.diags.n ? file.diags.at->text : file.error.text);
     } else if (scenario_config(file.scenario)->engine != sim_engine_used()) {
-        x->result = conformance_result_of(CLASS_NOT_APPLICABLE, "", "it names another engine");
+        x->result =
+            conformance_result_of(VERDICT_NOT_APPLICABLE, "", "it names another engine");
     } else {
         sim_text flat = {0};
         search_verdict verdict;
         scenario_flatten(file.scenario, &flat);
-        judge(&(search_trial){.text = flat.at, .bugs = x->space.bugs, .keep_going = true},
-              &verdict);
-        x->result = conformance_classify(&verdict, flat.at);
-        if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless)
+        const search_trial trial = {.text = flat.at, .bugs = x->space.bugs, .keep_going = true};
+        judge(&trial, &verdict);
+        x->result = conformance_classify(&verdict);
+        const bool has_ended =
+            verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET;
+        if (has_ended && must_repeat_exactly() && takes_another_course(x, &trial, &verdict)) {
+            report_nondeterminism(x);
+            x->result.is_extra = true;
+        } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
+        }
         sim_text_free(&flat);
     }
     load_free(&file);
@@ -112,8 +145,8 @@ static void examine_scenario(examiner *x, const char *path)
 /* A trap whose failure is outside Raft's model is left out. */
 static void examine_trap(examiner *x, const char *trap)
 {
-    if (try_script(x, trap) < VERDICT_PASSED || x->result.grade == CLASS_DIFFERS)
-        x->result.grade = CLASS_NOT_APPLICABLE;
+    if (try_script(x, trap) < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
+        x->result.result = VERDICT_NOT_APPLICABLE;
 }
 
 /* ---- random runs ------------------------------------------------------------------------- */
@@ -121,46 +154,58 @@ static void examine_trap(examiner *x, const char *trap)
 typedef struct seed_call {
     examiner *x;
     uint64_t seed;
-    search_ending ending;
+    search_result result;
 } seed_call;
 
-static void play_seed(void *data)
+static void call_seed(void *data)
 {
     seed_call *call = data;
-    call->ending = search_run_seed(&call->x->space, call->seed, NULL, call->x->played);
+    call->result = search_run_seed(&call->x->space, call->seed, NULL, call->x->played);
 }
 
-static void report_unrepeatable(examiner *x, const char *script)
+static search_result play_seed(examiner *x, uint64_t seed)
 {
-    const search_run *played = x->played;
-    const conformance_class broken = played->stuck ? CLASS_STUCK : CLASS_CRASH;
+    seed_call call = {x, seed, VERDICT_CRASH};
+    pool_loss loss = {0};
+    if (is_plugin())
+        pool_call(call_seed, &call, sizeof call, &loss);
+    else
+        call_seed(&call);
+    sim_text_free(&loss.output);
+    return call.result;
+}
+
+static void report_unrepeatable(examiner *x, search_result played, const char *script)
+{
     x->result = conformance_result_of(
-        played->violated ? CLASS_SAFETY : broken, "not repeatable",
+        played, "not repeatable",
         "a random run failed only once; the engine may use a clock, its own random numbers, or "
         "state from an earlier run");
-    search_append_line(x->result.key, conformance_class_names[x->result.grade]);
+    search_append_line(x->result.cause, conformance_class_names[played]);
     sim_text_put(&x->text, script);
 }
 
 static void examine_seed(examiner *x, uint64_t seed)
 {
-    seed_call call = {x, seed, SEARCH_FAILED};
-    pool_loss loss = {0};
-    if (is_plugin())
-        pool_call(play_seed, &call, sizeof call, &loss);
-    else
-        play_seed(&call);
-    sim_text_free(&loss.output);
-    if (x->played->unsupported)
-        x->result.grade = CLASS_NOT_APPLICABLE;
-    if (call.ending != SEARCH_FAILED)
+    const search_result played = play_seed(x, seed);
+    const uint64_t digest = x->played->digest;
+    if (played == VERDICT_NOT_APPLICABLE)
+        x->result.result = played;
+    if (played == VERDICT_PASSED && seed - x->c->first_seed < REPEATED_SEEDS &&
+        must_repeat_exactly() &&
+        (play_seed(x, seed) != played || x->played->digest != digest)) {
+        report_nondeterminism(x);
+        search_run_write(&x->space, x->played, &x->text);
+    }
+    if (!search_is_finding(played))
         return;
     sim_text script = {0};
     search_run_write(&x->space, x->played, &script);
-    if (try_script(x, script.at) < VERDICT_VIOLATION)
-        report_unrepeatable(x, script.at);
+    if (!search_is_finding(try_script(x, script.at)) && !x->played->endless)
+        report_unrepeatable(x, played, script.at);
     /* Drifting clocks are no excuse if the run also fails without them. */
-    char *drift = x->result.excused ? strstr(script.at, "option clock_drift ") : NULL;
+    char *drift =
+        x->result.excuse == EXCUSE_CLOCK ? strstr(script.at, "option clock_drift ") : NULL;
     if (drift) {
         const char *rest = drift + strcspn(drift, "\n") + 1;
         memmove(drift, rest, strlen(rest) + 1);
@@ -176,8 +221,8 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
 {
     (void)cost;
     examiner *x = self;
-    const conformance_result result = conformance_classify(verdict, text);
-    if (strcmp(result.key, x->result.key) != 0)
+    const search_verdict result = conformance_classify(verdict);
+    if (strcmp(result.cause, x->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
         x->result = result;
@@ -228,14 +273,14 @@ static void draw_failure(const run *ran, sim_text *out)
                           (trace_files){open_picture, close_picture, out});
 }
 
-static bool confirms(const scenario_outcome *outcome, conformance_class grade)
+static bool confirms(const scenario_outcome *outcome, search_result grade)
 {
-    if (grade == CLASS_SAFETY)
+    if (grade == VERDICT_VIOLATION)
         return outcome->ending == SCENARIO_VIOLATION;
     return outcome->ending != SCENARIO_PASSED;
 }
 
-/* Does what the printed command does.  The result becomes CLASS_AS_EXPECTED if the failure does
+/* Does what the printed command does.  The result becomes VERDICT_PASSED if the failure does
  * not recur. */
 static void replay(examiner *x, const char *path)
 {
@@ -251,7 +296,7 @@ static void replay(examiner *x, const char *path)
     outside_reuse(false);
     if (load_scenario(&file, path, NULL) &&
         run_scenario(file.scenario, &options, &file.diags, &ran)) {
-        confirmed = confirms(&ran.outcome, x->result.grade);
+        confirmed = confirms(&ran.outcome, x->result.result);
         if (confirmed) {
             run_report(&ran, false, &x->text);
             draw_failure(&ran, &x->extra);
@@ -259,7 +304,7 @@ static void replay(examiner *x, const char *path)
         run_free(&ran);
     }
     if (!confirmed)
-        x->result.grade = CLASS_AS_EXPECTED;
+        x->result.result = VERDICT_PASSED;
     load_free(&file);
 }
 
@@ -271,8 +316,8 @@ static void report_late_hang(examiner *x, const char *call)
     char message[SEARCH_CAUSE_BYTES];
     snprintf(message, sizeof message,
              "it does not answer the final call '%s', which `run` does not check", call);
-    if (x->result.grade <= CLASS_DIFFERS)
-        x->result = conformance_result_of(CLASS_CRASH, "engine hang after a run", message);
+    if (x->result.result <= VERDICT_UNMET)
+        x->result = conformance_result_of(VERDICT_CRASH, "engine hang after a run", message);
     x->result.hung = true;
 }
 
@@ -281,7 +326,7 @@ static void carry_out(examiner *x, const conformance_task *task, const char *tex
     const conformance *c = x->c;
     const sim_engine *engine = sim_engine_used();
     x->result =
-        task->kind > TASK_RUN ? task->cause : (conformance_result){.grade = CLASS_AS_EXPECTED};
+        task->kind > TASK_RUN ? task->cause : (search_verdict){.result = VERDICT_PASSED};
     if (task->kind == TASK_START) {
         const char *version =
             engine == &sim_engine_native ? TRACE_PROGRAM_VERSION : engine->version;
@@ -312,7 +357,7 @@ static bool start_engine(examiner *x, const char *command)
     if (!engine) {
         sim_text text = {0};
         sim_text_format(&text, "%s\n%s", error.text, error.hint);
-        x->result = conformance_result_of(CLASS_CRASH, CONFORMANCE_NO_START, text.at);
+        x->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
         sim_text_free(&text);
         return false;
     }

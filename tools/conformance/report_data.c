@@ -29,13 +29,13 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
         if (conformance_same_cause(&cause->result, &e->runs[i].result) &&
             c->scenarios[i].name.at != cause->shortest)
             json_array_append_new(scenarios, json_text(c->scenarios[i].name.at));
-    if (cause->saved.len && cause->saved.at != cause->shortest)
-        json_array_append_new(scenarios, json_text(cause->saved.at));
+    if (cause->saved && cause->saved != cause->shortest)
+        json_array_append_new(scenarios, json_text(cause->saved));
     sim_text summary = {0};
     sim_text_format(&summary, "%s: %s%s", cause->result.title, cause->result.message,
                     cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
     json_t *object =
-        json_pack("{s:s, s:o, s:o}", "class", conformance_class_names[cause->result.grade],
+        json_pack("{s:s, s:o, s:o}", "class", conformance_class_names[cause->result.result],
                   "summary", json_text(summary.at), "scenarios", scenarios);
     sim_text_free(&summary);
     return object;
@@ -49,8 +49,8 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
         json_array_append_new(causes, json_cause(c, e, &e->causes[i]));
     return json_pack("{s:o, s:o, s:i, s:i, s:i, s:o}", "name", json_text(e->name.at), "version",
                      json_text(e->version.at), "safe", (int)n.safe, "as_expected",
-                     (int)n.of[CLASS_AS_EXPECTED], "not_applicable",
-                     (int)n.of[CLASS_NOT_APPLICABLE], "causes", causes);
+                     (int)n.of[VERDICT_PASSED], "not_applicable",
+                     (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
 }
 
 void conformance_print_json(const conformance *c)
@@ -67,20 +67,20 @@ void conformance_print_json(const conformance *c)
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
-                     const conformance_result *result, junit_suite *suite)
+                     const search_verdict *result, junit_suite *suite)
 {
     junit_case test = {.group = e->label,
                        .name = name,
                        .outcome =
-                           result->grade < CLASS_AS_EXPECTED ? JUNIT_SKIPPED : JUNIT_PASSED,
-                       .type = conformance_class_names[result->grade],
+                           result->result < VERDICT_PASSED ? JUNIT_SKIPPED : JUNIT_PASSED,
+                       .type = conformance_class_names[result->result],
                        .message = result->message};
     sim_text message = {0}, details = {0};
     for (size_t i = 0; i < e->causes_n; i++) {
         if (!conformance_same_cause(result, &e->causes[i].result))
             continue;
         sim_text_format(&message, "%s: %s", result->title, result->message);
-        if (result->grade > CLASS_DIFFERS)
+        if (result->result > VERDICT_UNMET)
             test.outcome = JUNIT_FAILURE;
         else
             sim_text_format(&details, "%s: %s\n", test.type, message.at);
@@ -97,7 +97,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
 /* A suite has one case for each scenario, and one for each cause that no scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
 {
-    static const conformance_result not_run = {.message = "not run"};
+    static const search_verdict not_run = {.message = "not run"};
     junit_suite *suites = sim_alloc(c->engines_n * sizeof *suites), *suite = suites;
     for (const conformance_engine *e = c->engines; e < c->engines + c->engines_n;
          e++, suite++) {
@@ -107,7 +107,7 @@ void conformance_junit(const conformance *c, sim_text *out)
                      i < e->counted ? &e->runs[i].result : &not_run, suite);
         for (size_t i = 0; i < e->causes_n; i++)
             if (!e->causes[i].scenarios_n)
-                add_case(c, e, e->causes[i].result.key, &e->causes[i].result, suite);
+                add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, suite);
     }
     junit_document(suites, c->engines_n, true, out);
     free(suites);

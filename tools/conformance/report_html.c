@@ -72,8 +72,8 @@ static void put_totals(const conformance *c, sim_text *out)
         begin_row(c, i, out);
         put(out, " <small>", e->version.at, "</small>");
         sim_text_format(out, "<td>%zu<td>%zu<td>%zu<td>%zu", n.ran, n.safe,
-                        n.of[CLASS_AS_EXPECTED], n.of[CLASS_NOT_APPLICABLE]);
-        for (conformance_class grade = CLASS_SAFETY; grade >= CLASS_DIFFERS; grade--) {
+                        n.of[VERDICT_PASSED], n.of[VERDICT_NOT_APPLICABLE]);
+        for (search_result grade = VERDICT_VIOLATION; grade >= VERDICT_UNMET; grade--) {
             const size_t causes = conformance_causes_in(e, grade);
             sim_text_format(out, "<td data-class=\"%s\">%zu",
                             causes ? conformance_class_names[grade] : "", causes);
@@ -103,7 +103,7 @@ static void put_features(const conformance *c, sim_text *out)
             const char *worst = conformance_class_names[n.worst];
             sim_text_format(out, "<td data-class=\"%s\" title=\"%s\">", worst, worst);
             if (n.ran)
-                sim_text_format(out, "%zu/%zu/%zu", n.of[CLASS_AS_EXPECTED], n.safe, n.ran);
+                sim_text_format(out, "%zu/%zu/%zu", n.of[VERDICT_PASSED], n.safe, n.ran);
             else
                 sim_text_put(out, "-");
         }
@@ -115,7 +115,7 @@ static void put_features(const conformance *c, sim_text *out)
 
 /* Lists the scenarios whose result has the class and the key of `like`, if there are any. */
 static void put_scenarios(const conformance *c, const conformance_engine *e,
-                          const conformance_result *like, const char *heading, sim_text *out)
+                          const search_verdict *like, const char *heading, sim_text *out)
 {
     size_t listed = 0;
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
@@ -133,7 +133,7 @@ static void put_scenarios(const conformance *c, const conformance_engine *e,
 static void put_cause(const conformance *c, const conformance_engine *e,
                       const conformance_cause *cause, sim_text *out)
 {
-    const char *grade = conformance_class_names[cause->result.grade];
+    const char *grade = conformance_class_names[cause->result.result];
     sim_text frequency = {0}, command = {0}, source = {0}, path = {0};
     conformance_frequency(cause, &frequency);
     conformance_replay_command(c, e, cause, &command);
@@ -164,7 +164,7 @@ static void put_cause(const conformance *c, const conformance_engine *e,
 
 static void put_engine(const conformance *c, const conformance_engine *e, sim_text *out)
 {
-    static const conformance_result not_applicable = {.grade = CLASS_NOT_APPLICABLE};
+    static const search_verdict not_applicable = {.result = VERDICT_NOT_APPLICABLE};
     sim_text extent = {0};
     conformance_extent(c, e, &extent);
     sim_text_format(out, "<section id=\"engine-%td\">", e - c->engines + 1);

@@ -64,7 +64,7 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     const size_t left = c->runs_n - e->counted;
     size_t seeds = 0, traps = 0;
     for (size_t i = c->scenarios_n; i < e->counted; i++)
-        if (e->runs[i].result.grade != CLASS_NOT_APPLICABLE)
+        if (e->runs[i].result.result != VERDICT_NOT_APPLICABLE)
             ++*(i >= c->seeds_from ? &seeds : &traps);
     for (const char *const *bug = c->bugs; *bug && conformance_is_native(e); bug++)
         sim_text_format(out, "The bug %s is planted. ", *bug);
@@ -87,9 +87,9 @@ static const char *style(const char *sequence)
     return cmd_colour(stdout) ? sequence : "";
 }
 
-static const char *color_of(conformance_class grade)
+static const char *color_of(search_result grade)
 {
-    return style(grade > CLASS_DIFFERS ? "\033[31m" : "");
+    return style(grade > VERDICT_UNMET ? "\033[31m" : "");
 }
 
 static void print_paragraph(sim_text *text)
@@ -108,9 +108,9 @@ static void print_causes(const conformance *c, const conformance_engine *e)
     print_paragraph(&text);
     for (size_t i = 0; i < e->causes_n; i++) {
         const conformance_cause *cause = &e->causes[i];
-        const conformance_result *result = &cause->result;
-        sim_text_format(&text, "\n%s%-7s%s  %s", color_of(result->grade),
-                        conformance_class_names[result->grade], style("\033[0m"),
+        const search_verdict *result = &cause->result;
+        sim_text_format(&text, "\n%s%-7s%s  %s", color_of(result->result),
+                        conformance_class_names[result->result], style("\033[0m"),
                         result->title);
         if (e->runs) {
             sim_text_put(&text, " (");
@@ -151,8 +151,7 @@ static void print_feature_rows(const conformance *c, size_t from, size_t to, int
             const conformance_counts n = conformance_count(c, e, c->features.at[i]);
             char cell[64] = "-";
             if (n.ran)
-                snprintf(cell, sizeof cell, "%zu/%zu/%zu", n.of[CLASS_AS_EXPECTED], n.safe,
-                         n.ran);
+                snprintf(cell, sizeof cell, "%zu/%zu/%zu", n.of[VERDICT_PASSED], n.safe, n.ran);
             printf("%s%*s%s", color_of(n.worst), column_of(e), cell, style("\033[0m"));
         }
     }
@@ -190,8 +189,8 @@ static void print_totals(const conformance *c)
         const conformance_engine *e = &c->engines[i];
         const conformance_counts n = conformance_count(c, e, NULL);
         printf("%s%*s%5zu%5zu%12zu%4zu ", e->label, margin - width_of(e->label, 0), "", n.ran,
-               n.safe, n.of[CLASS_AS_EXPECTED], n.of[CLASS_NOT_APPLICABLE]);
-        for (conformance_class grade = CLASS_SAFETY; grade >= CLASS_DIFFERS; grade--) {
+               n.safe, n.of[VERDICT_PASSED], n.of[VERDICT_NOT_APPLICABLE]);
+        for (search_result grade = VERDICT_VIOLATION; grade >= VERDICT_UNMET; grade--) {
             const size_t causes = conformance_causes_in(e, grade);
             printf(" %s%*zu%s", causes ? color_of(grade) : "",
                    width_of(conformance_class_names[grade], 0), causes, style("\033[0m"));

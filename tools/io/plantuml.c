@@ -81,7 +81,7 @@ static int run_java(char **argv)
     int status = 0;
     const int output = os_scratch_file();
     fflush(NULL);
-    pid_t pid = fork();
+    pid_t pid = os_fork();
     if (pid == 0)
         become_java(argv, output < 0 ? STDERR_FILENO : output);
     while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {

@@ -21,7 +21,7 @@ static bool start(const char *svg, const char *png)
 {
     sim_text scratch = {0};
     files_scratch_path(png, &scratch);
-    const pid_t pid = fork();
+    const pid_t pid = os_fork();
     if (pid == 0) {
         execlp("rsvg-convert", "rsvg-convert", "--zoom=2", "-o", scratch.at, "--", svg,
                (char *)NULL);

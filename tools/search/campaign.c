@@ -4,6 +4,7 @@
 #include "tools/search/search_worker.h"
 
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 
@@ -45,7 +46,7 @@ static void add_up(const scheduler *all)
 
 /* The record comes first, so that a merge has every finding that the user can have seen, even
  * after SIGKILL.  `changed`: a finding whose scenario file is to be written, or NULL. */
-static void save(scheduler *all, campaign_finding *changed)
+static void save(scheduler *all, finding *changed)
 {
     campaign *c = all->campaign;
     pool_clear_progress();
@@ -64,13 +65,13 @@ static void record_failure(scheduler *all, const worker_message *found, const ch
         .message = "a run failed, but not when it was repeated; the engine may use a clock, "
                    "its own random numbers, or state from an earlier run",
     };
-    const bool repeats = found->verdict.result >= VERDICT_VIOLATION;
+    const bool repeats = search_is_finding(found->verdict.result);
     const search_verdict *v = repeats ? &found->verdict : &unrepeatable;
-    campaign_finding *f = campaign_finding_of(all->campaign, v->cause, v->title);
-    if (repeats && v->result != VERDICT_HANG && !found->isolate)
+    finding *f = findings_add(&all->campaign->findings, v->cause, v->title);
+    if (repeats && !v->hung && !found->isolate)
         f->examples_max =
-            outside_is_process(sim_engine_used()) ? EXAMPLES_SLOW : CAMPAIGN_EXAMPLES_MAX;
-    campaign_example *e = campaign_add_example(f, found->seed, text, v->message);
+            outside_is_process(sim_engine_used()) ? EXAMPLES_SLOW : FINDING_EXAMPLES_MAX;
+    finding_example *e = finding_add_example(f, found->seed, text, v->message);
     if (e) {
         e->isolate = found->isolate;
         e->taken = e->shrunk = f->known || !repeats;
@@ -79,17 +80,16 @@ static void record_failure(scheduler *all, const worker_message *found, const ch
         return;
     save(all, f);
     /* A shard may never print its report, and shrinking a hang takes several timeouts. */
-    if (!all->code && !f->known && (all->campaign->sharded || v->result == VERDICT_HANG))
+    if (!all->code && !f->known && (all->campaign->sharded || v->hung))
         cmd_message("seed %" PRIu64 ": %s; see %s", found->seed, v->title, f->path.at);
 }
 
 /* NULL if the job is not shrinking, or if lower seeds have displaced its example. */
-static campaign_example *example_of(const scheduler *all, const job *j)
+static finding_example *example_of(const scheduler *all, const job *j)
 {
-    campaign_finding *f =
-        j->task == WORKER_SHRINK ? &all->campaign->findings[j->finding] : NULL;
+    finding *f = j->task == WORKER_SHRINK ? &all->campaign->findings.at[j->finding] : NULL;
     for (uint32_t i = 0; f && i < f->examples_n; i++)
-        if (f->examples[i].seed == j->seed)
+        if (f->examples[i].rank == j->seed)
             return &f->examples[i];
     return NULL;
 }
@@ -100,7 +100,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     scheduler *all = self;
     job *j = &all->jobs[w->index];
     const worker_slot *slot = &all->board->slots[w->index];
-    campaign_example *e = example_of(all, j);
+    finding_example *e = example_of(all, j);
     if (e) {
         e->taken = e->at_limit = e->isolate; /* the second loss gives it up */
         e->isolate = true;
@@ -124,23 +124,20 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     scheduler *all = self;
     job *j = &all->jobs[w->index];
-    campaign_example *e = example_of(all, j);
+    finding_example *e = example_of(all, j);
     const worker_message *message = reply->head;
     const char *text = reply->texts[0].at;
     if (message->kind == WORKER_FOUND) {
-        j->crashes += message->verdict.result == VERDICT_CRASH;
+        j->crashes += message->verdict.result == VERDICT_CRASH && !message->verdict.hung;
         record_failure(all, message, text);
     } else if (message->kind == WORKER_IMPROVED && e) {
-        sim_text_clear(&e->text);
-        sim_text_put(&e->text, text);
-        sim_text_clear(&e->message);
-        sim_text_put(&e->message, message->verdict.message);
+        finding_improve(e, text, message->verdict.message);
         e->cost = message->cost;
     } else if (message->kind == WORKER_DONE) {
         if (e) {
             e->at_limit = message->at_limit;
             e->shrunk = !e->at_limit;
-            save(all, &all->campaign->findings[j->finding]);
+            save(all, &all->campaign->findings.at[j->finding]);
         }
         *(j->task == WORKER_SHRINK ? &all->shrinking_us : &all->searching_us) +=
             cmd_wall_us() - j->since;
@@ -169,11 +166,11 @@ static bool may_shrink(const campaign *c)
 }
 
 /* Every finding's first example comes before any second one. */
-static campaign_example *next_example(const campaign *c, size_t *finding)
+static finding_example *next_example(const campaign *c, size_t *which)
 {
-    for (uint32_t rank = 0; rank < CAMPAIGN_EXAMPLES_MAX; rank++) {
-        for (*finding = 0; *finding < c->findings_n; ++*finding) {
-            campaign_finding *f = &c->findings[*finding];
+    for (uint32_t rank = 0; rank < FINDING_EXAMPLES_MAX; rank++) {
+        for (*which = 0; *which < c->findings.n; ++*which) {
+            finding *f = &c->findings.at[*which];
             if (rank < f->examples_n && !f->examples[rank].taken)
                 return &f->examples[rank];
         }
@@ -189,16 +186,16 @@ static void assign(scheduler *all, pool_worker *w)
     const bool searches = may_search(all), repeats = j->must_repeat;
     const bool shrinks = searches ? all->shrinking_us <= all->searching_us : may_shrink(c);
     const uint32_t crashes = w->running ? j->crashes : 0;
-    size_t finding = 0;
-    campaign_example *e = shrinks && !repeats ? next_example(c, &finding) : NULL;
+    size_t which = 0;
+    finding_example *e = shrinks && !repeats ? next_example(c, &which) : NULL;
     if ((!e && !searches && !repeats) ||
         !pool_start(w, sim_engine_used() != &sim_engine_native))
         return;
     *j = (job){.task = repeats ? WORKER_REPEAT
                        : e     ? WORKER_SHRINK
                                : WORKER_SEARCH,
-               .finding = finding,
-               .seed = e ? e->seed : 0,
+               .finding = which,
+               .seed = e ? e->rank : 0,
                .runs_before = all->board->slots[w->index].totals.runs,
                .since = cmd_wall_us(),
                .crashes = crashes};
@@ -241,7 +238,7 @@ static void describe(void *self, sim_text *line)
 
 static bool all_examples_are_done(const campaign *c)
 {
-    for (const campaign_finding *f = c->findings; f && f < c->findings + c->findings_n; f++)
+    for (const finding *f = c->findings.at; f && f < c->findings.at + c->findings.n; f++)
         for (uint32_t i = 0; i < f->examples_n; i++)
             if (!f->examples[i].shrunk && !f->examples[i].at_limit)
                 return false;
@@ -271,4 +268,15 @@ int campaign_run(campaign *c)
     munmap(all.board, board_bytes);
     free(all.jobs);
     return all.code;
+}
+
+void campaign_free(campaign *c)
+{
+    findings_free(&c->findings);
+    for (uint32_t i = 0; i < c->space.starts_n; i++)
+        sim_text_free(&c->space.starts[i].text);
+    free(c->space.starts);
+    free(c->merged);
+    json_decref(c->earlier);
+    sim_text_free(&c->subject);
 }

@@ -11,31 +11,14 @@
 #include "scenarios/search/random_run.h"
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
+#include "tools/search/findings.h"
 
-enum { CAMPAIGN_EXAMPLES_MAX = 8, CAMPAIGN_SHARDS_MAX = 100000 };
-
-typedef struct campaign_example {
-    uint64_t seed, cost;
-    sim_text text, message;
-    bool taken;    /* a worker has begun to shrink it */
-    bool shrunk;   /* and has finished */
-    bool at_limit; /* or has given up, because its effort is spent */
-    bool isolate;  /* it can kill its process, so each trial needs a new one */
-} campaign_example;
-
-typedef struct campaign_finding {
-    sim_text cause, title;
-    sim_text path; /* its scenario file */
-    bool known;    /* the file is one of --known */
-    uint64_t runs; /* that failed with this cause */
-    uint32_t examples_n, examples_max;
-    campaign_example examples[CAMPAIGN_EXAMPLES_MAX]; /* by ascending seed */
-    sim_text usual_path; /* `path` before the first write, which may have gone beside it */
-} campaign_finding;
+enum { CAMPAIGN_SHARDS_MAX = 100000 };
 
 typedef struct campaign_totals {
-    uint64_t runs, commands, events, cut_short;
-    uint32_t reached; /* situations */
+    uint64_t runs, commands, events;
+    uint64_t cut_short, excused; /* runs that ended early, and are no findings */
+    uint32_t reached;            /* situations */
 } campaign_totals;
 
 typedef struct campaign {
@@ -52,8 +35,7 @@ typedef struct campaign {
     uint32_t situations; /* that the engine supports */
 
     /* What came of it. */
-    campaign_finding *findings;
-    size_t findings_n, findings_capacity;
+    finding_list findings;
     campaign_totals totals;
     sim_us elapsed;
     bool complete;          /* all seeds were run, and all examples shrunk */
@@ -74,34 +56,15 @@ int campaign_read_starts(campaign *c, char **paths, int n);
 /* Runs the scenarios of a folder, and marks the causes of their failures as known. */
 int campaign_read_known(campaign *c, const char *folder);
 
-/* ---- findings.c -------------------------------------------------------------------------- */
-
-/* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
-campaign_finding *campaign_finding_of(campaign *c, const char *cause, const char *title);
-/* Appends "FOLDER/election_safety-1a2b3c.scenario".  A cause always has the same name. */
-void campaign_finding_path(const char *folder, const char *title, const char *cause,
-                           sim_text *out);
-/* Returns NULL if the finding has this seed already, or enough lower ones. */
-campaign_example *campaign_add_example(campaign_finding *f, uint64_t seed, const char *text,
-                                       const char *message);
-/* Returns the cheapest example.  The finding must have one. */
-const campaign_example *campaign_best_example(const campaign_finding *f);
-/* Appends `wavetank run … FILE`. */
-void campaign_reproducer(const campaign *c, const campaign_finding *f, sim_text *out);
-/* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
-int campaign_write_finding(const campaign *c, campaign_finding *f);
-/* After the last write: says so if the file went beside an edited one. */
-void campaign_explain_path(const campaign_finding *f);
-void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
-void campaign_free(campaign *c);
-
 /* ---- campaign.c -------------------------------------------------------------------------- */
 
 /* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
 int campaign_run(campaign *c);
+void campaign_free(campaign *c);
 
 /* ---- shard_record.c ---------------------------------------------------------------------- */
 
+void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
 /* Writes the shard's first record.  It keeps the findings of an earlier attempt, which stay in
  * the record until this attempt has found them again or is complete. */
 int campaign_begin_record(campaign *c);
@@ -112,6 +75,8 @@ int campaign_merge(campaign *c, char **folders, int n);
 
 /* ---- campaign_report.c ------------------------------------------------------------------- */
 
+/* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
+int campaign_write_finding(const campaign *c, finding *f);
 /* Appends the progress line. */
 void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns

@@ -118,8 +118,8 @@ int campaign_read_known(campaign *c, const char *folder)
         sim_text text = {0};
         search_verdict verdict;
         code = campaign_judge_file(c, files.at[i], &text, &verdict);
-        if (verdict.result >= VERDICT_VIOLATION) {
-            campaign_finding *f = campaign_finding_of(c, verdict.cause, verdict.title);
+        if (search_is_finding(verdict.result)) {
+            finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
             f->known = true;
             sim_text_clear(&f->path);
             sim_text_put(&f->path, files.at[i]);

@@ -13,14 +13,42 @@
 static size_t count_findings(const campaign *c, bool known)
 {
     size_t n = 0;
-    for (size_t i = 0; i < c->findings_n; i++)
-        n += c->findings[i].runs && c->findings[i].known == known;
+    for (size_t i = 0; i < c->findings.n; i++)
+        n += c->findings.at[i].runs && c->findings.at[i].known == known;
     return n;
 }
 
 static uint32_t never_reached(const campaign *c)
 {
     return c->situations & ~c->totals.reached;
+}
+
+static void campaign_reproducer(const campaign *c, const finding *f, sim_text *out)
+{
+    cmd_shell_word(os_program_name(), out);
+    sim_text_format(out, " run%s ", c->subject.at);
+    cmd_shell_word(f->path.at, out);
+}
+
+int campaign_write_finding(const campaign *c, finding *f)
+{
+    if (f->known)
+        return CMD_OK;
+    const finding_example *e = finding_best_example(f);
+    sim_text remarks = {0};
+    sim_text_put(&remarks, "");
+    if (c->searches)
+        sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
+    if (e->at_limit)
+        sim_text_format(&remarks, "\nShrinking reached its limit%s.",
+                        c->searches ? "; wavetank shrink has a higher one" : "");
+    else if (!e->shrunk)
+        sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
+    const int code = finding_write(f, c->folder, remarks.at);
+    sim_text_free(&remarks);
+    if (code != CMD_OK && c->searches)
+        cmd_message("seed %" PRIu64 " fails: %s: %s", e->rank, f->title.at, e->message.at);
+    return code;
 }
 
 /* ---- text -------------------------------------------------------------------------------- */
@@ -42,14 +70,14 @@ void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *lin
         add_counts(c, line);
     else
         sim_text_format(line, "%" PRIu32 " commands left",
-                        search_count_commands(c->findings->examples->text.at));
+                        search_count_commands(c->findings.at->examples->text.at));
     if (count_findings(c, false))
-        sim_text_format(line, " (%s)", c->findings[c->findings_n - 1].title.at);
+        sim_text_format(line, " (%s)", c->findings.at[c->findings.n - 1].title.at);
 }
 
-static void print_finding(const campaign *c, const campaign_finding *f)
+static void print_finding(const campaign *c, const finding *f)
 {
-    const campaign_example *e = campaign_best_example(f);
+    const finding_example *e = finding_best_example(f);
     const uint32_t commands = search_count_commands(e->text.at);
     const bool red = !f->known && cmd_colour(stdout);
     printf("%-7s%s%s%s: %s\n       %s", f->known ? "known" : "found", red ? "\033[1;31m" : "",
@@ -70,8 +98,14 @@ static void print_summary(const campaign *c)
             printf("missing shard %" PRIu64 "/%" PRIu64 "\n", i + 1, c->shards);
     add_counts(c, &text);
     if (c->totals.cut_short)
-        sim_text_format(&text, "\ncut short because messages circled without end: %" PRIu64,
+        sim_text_format(&text,
+                        "\ncut short at a limit of events, but not shown to be wrong: %" PRIu64,
                         c->totals.cut_short);
+    if (c->totals.excused)
+        sim_text_format(&text,
+                        "\nstale lease reads after the clock skipped a leader's timer, which "
+                        "is a clock fault: %" PRIu64,
+                        c->totals.excused);
     sim_text_put(&text, "\nsituations never reached:");
     const char *separator = " ";
     for (uint32_t bit = 0; search_situation_name(bit); bit++) {
@@ -87,12 +121,12 @@ static void print_summary(const campaign *c)
 static void print_text(const campaign *c, size_t seen)
 {
     for (size_t i = 0; i < seen; i++)
-        print_finding(c, &c->findings[i]);
+        print_finding(c, &c->findings.at[i]);
     if (c->searches)
         print_summary(c);
     if (count_findings(c, false)) {
         sim_text command = {0};
-        campaign_reproducer(c, c->findings, &command);
+        campaign_reproducer(c, c->findings.at, &command);
         printf("to reproduce:\n%s\n", command.at);
         sim_text_free(&command);
     }
@@ -107,9 +141,9 @@ static void print_line(json_t *object)
     json_decref(object);
 }
 
-static void print_json_finding(const campaign *c, const campaign_finding *f)
+static void print_json_finding(const campaign *c, const finding *f)
 {
-    const campaign_example *e = campaign_best_example(f);
+    const finding_example *e = finding_best_example(f);
     sim_text command = {0};
     campaign_reproducer(c, f, &command);
     print_line(json_pack("{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?}", "kind",
@@ -117,7 +151,7 @@ static void print_json_finding(const campaign *c, const campaign_finding *f)
                          f->cause.at, "known", f->known, "file", json_string(f->path.at),
                          "commands", (int)search_count_commands(e->text.at), "shrunk",
                          e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
-                         c->searches ? json_sprintf("%" PRIu64, f->examples->seed) : NULL,
+                         c->searches ? json_sprintf("%" PRIu64, f->examples->rank) : NULL,
                          "reproduce", json_string(command.at)));
     sim_text_free(&command);
 }
@@ -125,7 +159,7 @@ static void print_json_finding(const campaign *c, const campaign_finding *f)
 static void print_json(const campaign *c, size_t seen)
 {
     for (size_t i = 0; i < seen; i++)
-        print_json_finding(c, &c->findings[i]);
+        print_json_finding(c, &c->findings.at[i]);
     if (!c->searches)
         return;
     json_t *unreached = json_array(), *missing = json_array();
@@ -136,18 +170,18 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
-    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind",
+    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind",
                          "summary", "runs", (json_int_t)t->runs, "commands",
                          (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
-                         (json_int_t)t->cut_short, "seconds", (double)c->elapsed / 1e6, "new",
-                         (int)count_findings(c, false), "known", (int)count_findings(c, true),
-                         "complete", c->complete, "never_reached", unreached, "missing_shards",
-                         missing));
+                         (json_int_t)t->cut_short, "excused", (json_int_t)t->excused, "seconds",
+                         (double)c->elapsed / 1e6, "new", (int)count_findings(c, false),
+                         "known", (int)count_findings(c, true), "complete", c->complete,
+                         "never_reached", unreached, "missing_shards", missing));
 }
 
-static void add_finding_case(const campaign *c, const campaign_finding *f, junit_suite *suite)
+static void add_finding_case(const campaign *c, const finding *f, junit_suite *suite)
 {
-    const campaign_example *e = campaign_best_example(f);
+    const finding_example *e = finding_best_example(f);
     const char *slash = strrchr(f->path.at, '/');
     sim_text message = {0}, details = {0};
     sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
@@ -169,7 +203,7 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
 {
     junit_suite suite = {.name = "wavetank", .timed = true};
     for (size_t i = 0; i < seen; i++)
-        add_finding_case(c, &c->findings[i], &suite);
+        add_finding_case(c, &c->findings.at[i], &suite);
     junit_add(&suite, &(junit_case){.group = "fuzz",
                                     .name = "search",
                                     .outcome = cmd_interrupted ? JUNIT_SKIPPED : JUNIT_PASSED,
@@ -196,9 +230,9 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
 /* New findings first, then known ones, then those that did not occur; each by first seed. */
 static int compare_findings(const void *left, const void *right)
 {
-    const campaign_finding *a = left, *b = right;
+    const finding *a = left, *b = right;
     const int rank = (a->runs ? a->known : 2) - (b->runs ? b->known : 2);
-    const uint64_t first = a->examples->seed, second = b->examples->seed;
+    const uint64_t first = a->examples->rank, second = b->examples->rank;
     return rank ? rank : (first > second) - (first < second);
 }
 
@@ -207,10 +241,10 @@ int campaign_report(campaign *c, const char *junit)
     const size_t fresh = count_findings(c, false), seen = fresh + count_findings(c, true);
     int code = fresh ? CMD_FAILED : CMD_OK;
     if (seen)
-        qsort(c->findings, c->findings_n, sizeof *c->findings, compare_findings);
+        qsort(c->findings.at, c->findings.n, sizeof *c->findings.at, compare_findings);
     for (size_t i = 0; i < fresh; i++) {
-        cmd_worsen(&code, campaign_write_finding(c, &c->findings[i]));
-        campaign_explain_path(&c->findings[i]);
+        cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
+        finding_explain_path(&c->findings.at[i]);
     }
     if (junit)
         cmd_worsen(&code, write_junit(c, seen, junit));

@@ -1,116 +1,102 @@
 /* findings.c - groups failing runs by cause, and writes one scenario file for each group. */
+#include "tools/search/findings.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "sim/os/os.h"
+#include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
-#include "tools/search/campaign.h"
 
 #include <ctype.h>
 #include <inttypes.h>
-#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-void campaign_finding_path(const char *folder, const char *title, const char *cause,
-                           sim_text *out)
+static void choose_path(finding *f, const char *folder)
 {
     sim_text name = {0};
-    for (const char *at = title; *at && *at != ','; at++) {
+    for (const char *at = f->title.at; *at && *at != ','; at++) {
         const unsigned char letter = (unsigned char)*at;
         sim_text_char(&name, (char)(isalnum(letter) ? tolower(letter) : '_'));
     }
     sim_text_format(&name, "-%06" PRIx64 ".scenario",
-                    sim_hash_bytes(0, cause, strlen(cause)) >> 40);
-    files_join(out, folder, name.at);
+                    sim_hash_bytes(0, f->cause.at, f->cause.len) >> 40);
+    files_join(&f->path, folder, name.at);
     sim_text_free(&name);
 }
 
-campaign_finding *campaign_finding_of(campaign *c, const char *cause, const char *title)
+finding *findings_add(finding_list *list, const char *cause, const char *title)
 {
-    for (size_t i = 0; i < c->findings_n; i++)
-        if (strcmp(c->findings[i].cause.at, cause) == 0)
-            return &c->findings[i];
-    c->findings =
-        sim_grow(c->findings, &c->findings_capacity, c->findings_n + 1, sizeof *c->findings);
-    campaign_finding *f = &c->findings[c->findings_n++];
-    *f = (campaign_finding){.examples_max = 1};
+    for (size_t i = 0; i < list->n; i++)
+        if (strcmp(list->at[i].cause.at, cause) == 0)
+            return &list->at[i];
+    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
+    finding *f = &list->at[list->n++];
+    *f = (finding){.examples_max = 1};
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
-    campaign_finding_path(c->folder, title, cause, &f->path);
     return f;
 }
 
-static void drop_last_example(campaign_finding *f)
+static void drop_last_example(finding *f)
 {
-    campaign_example *e = &f->examples[--f->examples_n];
+    finding_example *e = &f->examples[--f->examples_n];
     sim_text_free(&e->text);
     sim_text_free(&e->message);
 }
 
-campaign_example *campaign_add_example(campaign_finding *f, uint64_t seed, const char *text,
-                                       const char *message)
+void finding_improve(finding_example *e, const char *text, const char *message)
+{
+    sim_text_clear(&e->text);
+    sim_text_put(&e->text, text);
+    sim_text_clear(&e->message);
+    sim_text_put(&e->message, message);
+}
+
+finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
+                                     const char *message)
 {
     uint32_t at = 0;
-    while (at < f->examples_n && f->examples[at].seed < seed)
+    while (at < f->examples_n && f->examples[at].rank < rank)
         at++;
-    if (at >= f->examples_max || (at < f->examples_n && f->examples[at].seed == seed))
+    if (at >= f->examples_max || (at < f->examples_n && f->examples[at].rank == rank))
         return NULL;
     if (f->examples_n >= f->examples_max)
         drop_last_example(f);
-    campaign_example *e = &f->examples[at];
+    finding_example *e = &f->examples[at];
     memmove(e + 1, e, (f->examples_n++ - at) * sizeof *e);
-    *e = (campaign_example){.seed = seed, .cost = INT32_MAX};
-    sim_text_put(&e->text, text);
-    sim_text_put(&e->message, message);
+    *e = (finding_example){.rank = rank, .cost = INT32_MAX};
+    finding_improve(e, text, message);
     return e;
 }
 
-const campaign_example *campaign_best_example(const campaign_finding *f)
+const finding_example *finding_best_example(const finding *f)
 {
-    const campaign_example *best = f->examples;
+    const finding_example *best = f->examples;
     for (uint32_t i = 1; i < f->examples_n; i++)
         if (f->examples[i].cost < best->cost)
             best = &f->examples[i];
     return best;
 }
 
-void campaign_reproducer(const campaign *c, const campaign_finding *f, sim_text *out)
+int finding_write(finding *f, const char *folder, const char *remarks)
 {
-    cmd_shell_word(os_program_name(), out);
-    sim_text_format(out, " run%s ", c->subject.at);
-    cmd_shell_word(f->path.at, out);
-}
-
-int campaign_write_finding(const campaign *c, campaign_finding *f)
-{
-    if (f->known)
-        return CMD_OK;
+    if (!f->path.len)
+        choose_path(f, folder);
     if (!f->usual_path.len)
         sim_text_put(&f->usual_path, f->path.at);
-    const campaign_example *e = campaign_best_example(f);
+    const finding_example *e = finding_best_example(f);
     sim_text comment = {0}, file = {0};
     cmd_clean(e->message.at, e->message.len, false, &comment);
-    if (c->searches)
-        sim_text_format(&comment, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->seed);
-    if (e->at_limit)
-        sim_text_put(&comment,
-                     c->searches
-                         ? "\nShrinking reached its limit; wavetank shrink has a higher one."
-                         : "\nShrinking reached its limit.");
-    else if (!e->shrunk)
-        sim_text_put(&comment, "\nShrinking was cut short; wavetank shrink continues it.");
+    sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
     sim_text_format(&file, "scenario \"%s\"\n%s", f->title.at, e->text.at);
     files_error error;
     const bool written = files_write_finding(f->usual_path.at, file.at, &f->path, &error);
     sim_text_free(&comment);
     sim_text_free(&file);
-    if (!written && c->searches)
-        cmd_message("seed %" PRIu64 " fails: %s: %s", e->seed, f->title.at, e->message.at);
     return written ? CMD_OK : cmd_write_failed(&error);
 }
 
-void campaign_explain_path(const campaign_finding *f)
+void finding_explain_path(const finding *f)
 {
     sim_text note = {0};
     if (f->usual_path.len)
@@ -120,19 +106,9 @@ void campaign_explain_path(const campaign_finding *f)
     sim_text_free(&note);
 }
 
-void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
+void findings_free(finding_list *list)
 {
-    sum->runs += part->runs;
-    sum->commands += part->commands;
-    sum->events += part->events;
-    sum->cut_short += part->cut_short;
-    sum->reached |= part->reached;
-}
-
-void campaign_free(campaign *c)
-{
-    for (size_t i = 0; i < c->findings_n; i++) {
-        campaign_finding *f = &c->findings[i];
+    for (finding *f = list->at; list->n; f++, list->n--) {
         while (f->examples_n)
             drop_last_example(f);
         sim_text_free(&f->cause);
@@ -140,11 +116,6 @@ void campaign_free(campaign *c)
         sim_text_free(&f->path);
         sim_text_free(&f->usual_path);
     }
-    for (uint32_t i = 0; i < c->space.starts_n; i++)
-        sim_text_free(&c->space.starts[i].text);
-    free(c->space.starts);
-    free(c->findings);
-    free(c->merged);
-    json_decref(c->earlier);
-    sim_text_free(&c->subject);
+    free(list->at);
+    *list = (finding_list){0};
 }

@@ -1,5 +1,6 @@
 /* search_worker.c - runs seeds and shrinks scenarios in a child process. */
 #include "tools/search/search_worker.h"
+#include "scenarios/search/crash_cause.h"
 #include "scenarios/search/shrinker.h"
 #include "scenarios/search/situations.h"
 #include "sim/engines/outside/outside.h"
@@ -28,7 +29,7 @@ static void judge_here(const search_trial *trial, search_verdict *out)
     sim_text output = {0};
     pool_take_output(NULL);
     search_judge(trial, out);
-    if (out->result == VERDICT_CRASH)
+    if (out->result == VERDICT_CRASH && !out->hung)
         pool_take_output(&output);
     add_output(&output, out);
     sim_text_free(&output);
@@ -37,7 +38,7 @@ static void judge_here(const search_trial *trial, search_verdict *out)
 void worker_describe_loss(const pool_loss *loss, search_verdict *out)
 {
     if (loss->hung) {
-        *out = (search_verdict){.result = VERDICT_HANG, .title = "engine hang"};
+        *out = (search_verdict){.result = VERDICT_CRASH, .title = "engine hang", .hung = true};
         search_append_line(out->message, loss->reason);
         snprintf(out->cause, sizeof out->cause, "engine hang: killed in %s",
                  loss->call ? loss->call : "a long task");
@@ -90,14 +91,19 @@ static void reply(worker_message message, const char *text)
                                .more = message.kind != WORKER_DONE});
 }
 
-static void report_failure(const campaign *c, const search_run *run, bool isolate)
+static void report_failure(const campaign *c, worker_slot *slot, bool isolate)
 {
-    worker_message found = {.kind = WORKER_FOUND, .seed = run->seed, .isolate = isolate};
+    worker_message found = {.kind = WORKER_FOUND, .seed = slot->run.seed, .isolate = isolate};
     sim_text text = {0};
-    search_run_write(&c->space, run, &text);
+    search_run_write(&c->space, &slot->run, &text);
     (isolate ? worker_judge_isolated
              : judge_here)(&(search_trial){.text = text.at, .bugs = c->bugs}, &found.verdict);
-    reply(found, text.at);
+    if (found.verdict.result == VERDICT_UNMET && found.verdict.endless)
+        slot->totals.cut_short++;
+    else if (found.verdict.excuse == EXCUSE_TIMER)
+        slot->totals.excused++;
+    else
+        reply(found, text.at);
     sim_text_free(&text);
 }
 
@@ -112,14 +118,14 @@ static void search(const campaign *c, worker_board *board, worker_slot *slot)
         const sim_observer observer = search_coverage_observer(&coverage);
         const bool observed = c->situations & ~coverage.reached;
         totals->runs++;
-        const search_ending ending =
+        const search_result result =
             search_run_seed(&c->space, seed, observed ? &observer : NULL, &slot->run);
         totals->commands += slot->run.moves_n;
         totals->events += slot->run.events;
-        totals->cut_short += ending == SEARCH_CUT_SHORT;
+        totals->cut_short += result == VERDICT_UNMET;
         totals->reached = coverage.reached;
-        if (ending == SEARCH_FAILED)
-            report_failure(c, &slot->run, false);
+        if (search_is_finding(result))
+            report_failure(c, slot, false);
     }
 }
 
@@ -155,7 +161,7 @@ void worker_carry_out(const campaign *c, worker_board *board, const worker_messa
     if (task->kind == WORKER_SEARCH)
         search(c, board, slot);
     else if (task->kind == WORKER_REPEAT)
-        report_failure(c, &slot->run, true);
+        report_failure(c, slot, true);
     else
         done.at_limit = !shrink(c, text, task->isolate);
     reply(done, "");

@@ -16,6 +16,16 @@ enum { RECORD_BYTES_MAX = 256 << 20 };
 #define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
 #define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
 
+void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
+{
+    sum->runs += part->runs;
+    sum->commands += part->commands;
+    sum->events += part->events;
+    sum->cut_short += part->cut_short;
+    sum->excused += part->excused;
+    sum->reached |= part->reached;
+}
+
 /* ---- writing ----------------------------------------------------------------------------- */
 
 /* All that the shards of one search must have in common. */
@@ -34,12 +44,12 @@ static void describe_search(const campaign *c, sim_text *out)
         sim_text_format(out, ", starting scenarios %016" PRIx64, hash);
 }
 
-static json_t *pack_finding(const campaign_finding *f)
+static json_t *pack_finding(const finding *f)
 {
     json_t *examples = json_array();
-    for (const campaign_example *e = f->examples; e < f->examples + f->examples_n; e++) {
+    for (const finding_example *e = f->examples; e < f->examples + f->examples_n; e++) {
         char seed[24];
-        snprintf(seed, sizeof seed, "%" PRIu64, e->seed);
+        snprintf(seed, sizeof seed, "%" PRIu64, e->rank);
         json_t *example =
             json_pack(EXAMPLE, "seed", seed, "cost", (json_int_t)e->cost, "shrunk", e->shrunk,
                       "message", e->message.at, "text", e->text.at);
@@ -60,8 +70,8 @@ static void record_path(const campaign *c, sim_text *out)
 
 static bool was_found(const campaign *c, const char *cause)
 {
-    for (size_t i = 0; i < c->findings_n; i++)
-        if (c->findings[i].runs && strcmp(c->findings[i].cause.at, cause) == 0)
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (c->findings.at[i].runs && strcmp(c->findings.at[i].cause.at, cause) == 0)
             return true;
     return false;
 }
@@ -71,14 +81,14 @@ int campaign_write_record(const campaign *c)
     if (!c->sharded)
         return CMD_OK;
     json_t *findings = json_array();
-    for (size_t i = 0; i < c->findings_n; i++)
-        if (c->findings[i].runs)
-            json_array_append_new(findings, pack_finding(&c->findings[i]));
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (c->findings.at[i].runs)
+            json_array_append_new(findings, pack_finding(&c->findings.at[i]));
     for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
-        json_t *finding = json_array_get(c->earlier, i);
-        const char *cause = json_string_value(json_object_get(finding, "cause"));
+        json_t *stored = json_array_get(c->earlier, i);
+        const char *cause = json_string_value(json_object_get(stored, "cause"));
         if (cause && !was_found(c, cause))
-            json_array_append(findings, finding);
+            json_array_append(findings, stored);
     }
     sim_text search = {0}, path = {0};
     describe_search(c, &search);
@@ -89,6 +99,8 @@ int campaign_write_record(const campaign *c)
         (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
         (json_int_t)t->cut_short, "microseconds", (json_int_t)c->elapsed, "situations",
         (int)c->situations, "reached", (int)t->reached, "findings", findings);
+    if (t->excused)
+        json_object_set_new(record, "excused", json_integer((json_int_t)t->excused));
     char *text = json_dumps(record, JSON_INDENT(1));
     record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
@@ -123,7 +135,7 @@ int campaign_begin_record(campaign *c)
 
 /* ---- merging ----------------------------------------------------------------------------- */
 
-static bool merge_example(campaign_finding *f, json_t *example)
+static bool merge_example(finding *f, json_t *example)
 {
     const char *digits, *message, *text;
     json_int_t cost;
@@ -133,7 +145,7 @@ static bool merge_example(campaign_finding *f, json_t *example)
                     "message", &message, "text", &text) != 0 ||
         !sim_parse_u64(digits, strlen(digits), &seed))
         return false;
-    campaign_example *e = campaign_add_example(f, seed, text, message);
+    finding_example *e = finding_add_example(f, seed, text, message);
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
@@ -142,17 +154,17 @@ static bool merge_example(campaign_finding *f, json_t *example)
     return true;
 }
 
-static bool merge_finding(campaign *c, json_t *finding)
+static bool merge_finding(campaign *c, json_t *stored)
 {
     const char *cause, *title, *known;
     json_t *examples;
     json_int_t runs;
     int most;
-    if (json_unpack(finding, FINDING, "cause", &cause, "title", &title, "known", &known, "runs",
+    if (json_unpack(stored, FINDING, "cause", &cause, "title", &title, "known", &known, "runs",
                     &runs, "examples_max", &most, "examples", &examples) != 0 ||
-        most < 1 || most > CAMPAIGN_EXAMPLES_MAX)
+        most < 1 || most > FINDING_EXAMPLES_MAX)
         return false;
-    campaign_finding *f = campaign_finding_of(c, cause, title);
+    finding *f = findings_add(&c->findings, cause, title);
     f->runs += (uint64_t)runs;
     f->examples_max = (uint32_t)most;
     if (*known && !f->known) {
@@ -203,9 +215,11 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
                     json_array_size(findings), sim_plural(json_array_size(findings)));
     c->elapsed += (sim_us)elapsed;
-    campaign_add_totals(&c->totals,
-                        &(campaign_totals){(uint64_t)runs, (uint64_t)commands, (uint64_t)events,
-                                           (uint64_t)cut_short, (uint32_t)reached});
+    campaign_add_totals(&c->totals, &(campaign_totals){(uint64_t)runs, (uint64_t)commands,
+                                                       (uint64_t)events, (uint64_t)cut_short,
+                                                       (uint64_t)json_integer_value(
+                                                           json_object_get(record, "excused")),
+                                                       (uint32_t)reached});
     for (size_t i = 0; i < json_array_size(findings); i++)
         if (!merge_finding(c, json_array_get(findings, i)))
             return damaged(path);

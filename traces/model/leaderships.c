@@ -1,5 +1,6 @@
 /* leaderships.c - see traces/leaderships.h. */
 #include "traces/leaderships.h"
+#include "sim/quorum.h"
 
 #include "sim/base/memory.h"
 #include "traces/origin.h"
@@ -61,10 +62,10 @@ static void end_if_silent(const succession *s)
 
 static bool majority_remains(const succession *s)
 {
-    uint32_t remaining = 0;
+    sim_set remaining = 0;
     for (sim_id id = 0; (id = sim_next(s->voters, id));)
-        remaining += !s->servers[id].left;
-    return 2 * remaining > sim_count(s->voters);
+        remaining |= s->servers[id].left ? 0 : sim_one(id);
+    return sim_has_quorum_of(remaining, s->voters, false);
 }
 
 static void read_follower(succession *s, trace_leadership *l, const trace_event *e)

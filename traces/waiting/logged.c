@@ -2,6 +2,7 @@
  *
  * A log omits most messages, so a missing line proves nothing. Each cause here is one that a
  * server has logged. Anything else is stated as an absence. */
+#include "sim/quorum.h"
 #include "traces/leaderships.h"
 #include "traces/origin.h"
 #include "traces/waiting/inquiry.h"
@@ -79,7 +80,9 @@ static void say_campaign(const outage *o)
     wait_say(q, WAIT_SUBJECT, "%s started %" PRIu64 " election%s without winning (%s%s)%s",
              wait_name(q, o->candidate), s->elections, sim_plural(s->elections),
              s->elections > 1 ? "the last at " : "", wait_place(q, s->campaign),
-             voters ? wait_format(q, "; a quorum is %u of %u", voters / 2 + 1, voters) : "");
+             voters ? wait_format(q, "; a quorum is %u of %u",
+                                  sim_quorum_size(o->voters, false), voters)
+                    : "");
 }
 
 static void say_answers(const outage *o)

@@ -5,6 +5,7 @@
  *     a follower, a newcomer, a transfer     the leader calls that server
  *
  * Without a leader, each of these waits for an election. */
+#include "sim/quorum.h"
 #include "traces/waiting/inquiry.h"
 
 enum {
@@ -14,26 +15,34 @@ enum {
 
 /* ---- quorums ---- */
 
-/* The voters, new or outgoing, of which the set is no majority; 0: it is a quorum. */
-static sim_set lacking_majority(const inquiry *q, sim_id id, sim_set set)
+/* Some engines commit with fewer servers than they need for an election. */
+static bool half_suffices(const inquiry *q, bool to_commit)
 {
-    const sim_membership *m = &q->servers[id].members;
-    if (sim_count(set & m->voters) <= sim_count(m->voters) / 2)
-        return m->voters;
-    return sim_count(set & m->outgoing) <= sim_count(m->outgoing) / 2 ? m->outgoing : 0;
+    return to_commit && q->t->header.commits_with_half;
 }
 
-static const char *quorum_of(inquiry *q, sim_set voters)
+/* The voters, new or outgoing, of which the set is no quorum; 0: it is one of both. */
+static sim_set lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit)
 {
-    return wait_format(q, "a quorum is %u of %s", sim_count(voters) / 2 + 1,
-                       voters == q->all
-                           ? wait_format(q, "%u", sim_count(voters))
-                           : wait_format(q, "the voters %s", wait_names(q, voters)));
+    const sim_membership *m = &q->servers[id].members;
+    const bool half = half_suffices(q, to_commit);
+    if (!sim_has_quorum_of(set, m->voters, half))
+        return m->voters;
+    return sim_has_quorum_of(set, m->outgoing, half) ? 0 : m->outgoing;
+}
+
+static const char *quorum_of(inquiry *q, sim_set voters, bool to_commit)
+{
+    return wait_format(
+        q, "a quorum is %u of %s", sim_quorum_size(voters, half_suffices(q, to_commit)),
+        voters == q->all ? wait_format(q, "%u", sim_count(voters))
+                         : wait_format(q, "the voters %s", wait_names(q, voters)));
 }
 
 bool wait_reaches_quorum(const inquiry *q, sim_id id)
 {
-    return !lacking_majority(q, id, wait_reachable(q, id, q->all, true));
+    return !lacking_quorum(q, id, wait_reachable(q, id, q->all, true),
+                           wait_role_is(q, id, SIM_LEADER));
 }
 
 static void say_no_timer(inquiry *q, const char *command, sim_id id)
@@ -160,13 +169,13 @@ void wait_for_election(inquiry *q, sim_set candidates)
 {
     const sim_id newest = most_up_to_date(q, q->all);
     const sim_set voters = wait_voters(q, newest),
-                  lacking = lacking_majority(q, newest, q->running);
+                  lacking = lacking_quorum(q, newest, q->running, false);
     wait_blame(q, voters, WAIT_DOWN, WAIT_SILENT);
     if (lacking) {
         const sim_set left = lacking & q->running;
         wait_say(q, WAIT_DETAIL, "%s %s left to vote; %s",
                  left ? wait_format(q, "only %s", wait_names(q, left)) : "no server",
-                 sim_count(left) > 1 ? "are" : "is", quorum_of(q, lacking));
+                 sim_count(left) > 1 ? "are" : "is", quorum_of(q, lacking, false));
         return;
     }
     sim_set able = 0, started = 0;
@@ -209,7 +218,7 @@ static void explain_no_leader(inquiry *q)
 static void explain_no_successor(inquiry *q, sim_id leader)
 {
     if (q->timers_run && leader == q->leader && !wait_reaches_quorum(q, leader) &&
-        !lacking_majority(q, leader, q->running & ~sim_one(leader)))
+        !lacking_quorum(q, leader, q->running & ~sim_one(leader), false))
         wait_for_election(q, q->all & ~sim_one(leader));
 }
 
@@ -371,13 +380,13 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
             *(q->t->without_disks || wait_node(q, id)->durable >= index ? &durable
                                                                         : &writing) |=
                 sim_one(id);
-    const sim_set lacking = lacking_majority(q, leader, durable);
+    const sim_set lacking = lacking_quorum(q, leader, durable, true);
     const uint64_t since = appended_at(q, leader, index);
     const char *stored = q->t->without_disks ? "stored" : "durable";
     if (lacking)
         wait_say(q, WAIT_SUBJECT, "entry %s is %s %s%s; %s", wait_entry(q, entry), stored,
                  durable ? "only on " : "on no server", wait_names(q, durable),
-                 quorum_of(q, lacking));
+                 quorum_of(q, lacking, true));
     else
         wait_say(q, WAIT_SUBJECT, "entry %s is %s on %s, but %s has not committed it",
                  wait_entry(q, entry), stored, wait_names(q, durable), n->name);

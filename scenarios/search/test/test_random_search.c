@@ -1,5 +1,6 @@
 /* test_random_search.c - the generator, the judge of progress, and flat text. */
 #include "scenarios/lang/scenario.h"
+#include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/random_run.h"
 #include "scenarios/search/verdict.h"
@@ -45,7 +46,7 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
         uint64_t hash = 0;
         sim_text text = {0};
         ck_assert(search_run_seed(&space, seed, &(sim_observer){hash_event, &hash}, &run) ==
-                  SEARCH_PASSED);
+                  VERDICT_PASSED);
         search_run_write(&space, &run, &text);
         ck_assert_msg(hash == hash_of_text(&text), "seed %d", (int)seed);
         for (uint32_t i = 0; i < run.moves_n; i++)

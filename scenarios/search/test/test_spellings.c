@@ -132,7 +132,7 @@ START_TEST(a_random_run_has_one_verdict_in_every_spelling)
     search_lines lines = {0};
     int shown = 0;
     for (uint64_t seed = 1; shown < FAILURES && seed <= SEEDS_MAX; seed++) {
-        if (search_run_seed(&space, seed, NULL, &run) != SEARCH_FAILED && seed > PASSES)
+        if (!search_is_finding(search_run_seed(&space, seed, NULL, &run)) && seed > PASSES)
             continue;
         sim_text text = {0};
         sim_text other = {0};

@@ -38,9 +38,8 @@ START_TEST(a_removed_server_comes_back_only_without_the_trait)
     for (uint64_t seed = 1; seed <= 400; seed++) {
         memberships m = {0};
         const sim_observer observer = {.event = watch_leaders, .self = &m};
-        ck_assert_int_ne(search_run_seed(&(search_space){0}, seed, &observer, &run),
-                         SEARCH_FAILED);
-        ck_assert(!run.unsupported);
+        ck_assert_int_eq(search_run_seed(&(search_space){0}, seed, &observer, &run),
+                         VERDICT_PASSED);
         removals += m.removed != 0;
         returns += m.added_again;
     }

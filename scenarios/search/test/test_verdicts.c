@@ -156,7 +156,7 @@ START_TEST(the_search_asks_a_deposed_leader_to_read)
     const search_space space = {.bugs = (const char *const[]){"read_unconfirmed", NULL}};
     int found = 0;
     for (uint64_t seed = 1; seed <= 600; seed++)
-        found += search_run_seed(&space, seed, NULL, &run) == SEARCH_FAILED;
+        found += search_is_finding(search_run_seed(&space, seed, NULL, &run));
     ck_assert_int_ge(found, 8);
 }
 END_TEST

@@ -501,7 +501,9 @@ static void give_up(outside_node *n, const sim_view *before)
     sim_text_format(&text, "the engine '%s' %.*s (call '%s', node %s)%s",
                     n->config.engine->name, (int)line, trouble, n->call,
                     n->cluster->names[n->config.id], trouble + line);
-    sim_outbox_add(&n->out, SIM_DO_FAILED)->text = sim_arena_text(&n->step, text.at, text.len);
+    sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
+    failed->text = sim_arena_text(&n->step, text.at, text.len);
+    failed->n = outside_child_hung(n->child) ? SIM_FAILED_HUNG : 0;
     sim_text_free(&text);
 }
 

@@ -43,7 +43,7 @@ struct outside_child {
     unsigned asked;   /* how many exchanges there were */
     int64_t until_ms; /* when the running one must be over; 0: nothing was waited for yet */
     sim_text trouble; /* a line; all the others once somebody reads it */
-    bool is_told;
+    bool is_told, hung;
 };
 
 /* ---- settings ---------------------------------------------------------------------------- */
@@ -236,6 +236,11 @@ bool outside_child_is_well(const outside_child *c)
     return !c->trouble.len;
 }
 
+bool outside_child_hung(const outside_child *c)
+{
+    return c->hung;
+}
+
 const char *outside_child_trouble(outside_child *c)
 {
     if (c->trouble.len && !c->is_told) {
@@ -282,6 +287,7 @@ static bool wait_on(outside_child *c, int file, short events)
         c->until_ms = now + INT64_C(1000) * (hung_before ? OUTSIDE_REPEATED_HANG_S : s);
     const int n = poll_until(c, file, events, now, c->until_ms);
     if (n == 0) {
+        c->hung = true;
         sim_text_clear(&unanswered);
         sim_text_put(&unanswered, asked);
     }

@@ -37,6 +37,8 @@ const char *outside_child_said(const outside_child *c);
 void outside_child_blame(outside_child *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 bool outside_child_is_well(const outside_child *c);
+/* Whether its trouble is that it did not answer in time. */
+bool outside_child_hung(const outside_child *c);
 /* NULL, or a line that says what is wrong ("died of signal 6 (Aborted)"), and behind it lines
  * with the last exchanges and what it wrote on its standard error. */
 const char *outside_child_trouble(outside_child *c);

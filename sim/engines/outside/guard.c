@@ -6,6 +6,7 @@
 #include "sim/engines/outside/guard.h"
 #include "sim/base/hints.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/outside.h"
 #include <pthread.h>
 #include <setjmp.h>
@@ -39,7 +40,7 @@ typedef struct server {
     bool fell; /* in a call: its memory is in disorder */
     sim_action last_word;
     sim_actions last_words;
-    char text[200];
+    sim_text text;
 } server;
 
 /* ---- signals -------------------------------------------------------------------------- */
@@ -92,6 +93,12 @@ static void say(const char *text)
 
 static void on_fault(int number)
 {
+    static volatile bool capturing; /* reading a damaged stack can fault again */
+    if (!capturing && watch->state == OUTSIDE_CALLING) {
+        capturing = true;
+        outside_backtrace_capture();
+    }
+    capturing = false;
     leave(number);
     if (called) {
         say("wavetank died of what the engine '");
@@ -137,6 +144,7 @@ static void begin_to_watch(void)
 {
     static char stack[STACK_BYTES]; /* one that has overflown cannot take a handler */
     sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
+    outside_backtrace_capture(); /* loads the unwinder, which a signal handler must not do */
     catch (SIGABRT, on_fault, SA_ONSTACK);
     catch (SIGALRM, on_alarm, SA_ONSTACK | SA_RESTART);
 #ifndef OUTSIDE_SANITIZED /* they say more about the others */
@@ -156,11 +164,11 @@ SIM_COLD static void give_up(server *s, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    const int n = snprintf(s->text, sizeof s->text, "the engine '%.50s' ", s->real->name);
-    vsnprintf(s->text + n, sizeof s->text - (size_t)n, format, args);
+    sim_text_format(&s->text, "the engine '%.50s' ", s->real->name);
+    sim_text_vformat(&s->text, format, args);
     va_end(args);
     s->broken = true;
-    s->last_word = (sim_action){.kind = SIM_DO_FAILED, .text = s->text};
+    s->last_word = (sim_action){.kind = SIM_DO_FAILED, .text = s->text.at};
     s->last_words = (sim_actions){.at = &s->last_word, .n = 1};
     s->todo = &s->last_words;
 }
@@ -172,8 +180,14 @@ SIM_COLD static void fell(server *s, int number)
         watch->hung_in = watch->function;
         give_up(s, "did not return from %s() within %d s (node %s)", watch->function,
                 watch->timeout_s, s->name);
+        s->last_word.n = SIM_FAILED_HUNG;
     } else {
-        give_up(s, "died in %s(): %s (node %s)", watch->function, strsignal(number), s->name);
+        sim_text stack = {0};
+        sim_text_put(&stack, "");
+        outside_backtrace_describe(&stack);
+        give_up(s, "died in %s(): %s (node %s)%s", watch->function, strsignal(number), s->name,
+                stack.at);
+        sim_text_free(&stack);
     }
 }
 
@@ -322,6 +336,7 @@ static void watched_free(void *self)
     if (!--servers)
         set_clock(0);
     called = NULL;
+    sim_text_free(&s->text);
     free(s);
 }
 

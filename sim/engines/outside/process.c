@@ -220,7 +220,7 @@ static bool ask_to_clean_up(outside_child *c, const char *call, const char *line
         return false;
     if (outside_child_ask(c, line, strlen(line), &len))
         return true;
-    if (strstr(outside_child_trouble(c), "has not answered for"))
+    if (outside_child_hung(c))
         unanswered_call = call;
     return false;
 }

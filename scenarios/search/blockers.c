@@ -1,0 +1,127 @@
+/* blockers.c - see blockers.h. */
+#include "scenarios/search/blockers.h"
+
+#include <string.h>
+
+static void count_entries(void *entries, const sim_field *field)
+{
+    *(uint64_t *)entries += field->kind == SIM_FIELD_ENTRIES ? field->n : 0;
+}
+
+static bool is_candidate(const sim *t, sim_id id)
+{
+    const sim_role role = sim_view_of(t, id)->role;
+    return role == SIM_CANDIDATE || role == SIM_PRE_CANDIDATE;
+}
+
+void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
+        traffic->elected = e->at;
+    if (e->kind != SIM_EVENT_SEND)
+        return;
+    const sim_message *m = e->as.message.message;
+    const sim_engine *engine = sim_engine_of(cluster);
+    const char *type = engine->types[m->type].name;
+    struct search_node_traffic *to = &traffic->nodes[m->to];
+    uint64_t entries = 0;
+    if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
+        sim_message_describe(engine, m, count_entries, &entries);
+        *(strstr(type, "Snap") ? &to->snapshot
+          : entries            ? &to->entries
+                               : &to->heartbeat) = e->at;
+    } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
+        traffic->nodes[m->from].answered = e->at;
+    } else if (strstr(type, "Reply") || strstr(type, "Resp") ||
+               !is_candidate(cluster, m->from)) {
+        traffic->answered_candidate = e->at;
+    } else {
+        traffic->asked_for_votes = e->at;
+    }
+}
+
+static const char *election_blocker(const search_traffic *traffic, sim_us since)
+{
+    if (traffic->asked_for_votes <= since)
+        return "no server asks for votes";
+    return traffic->answered_candidate <= since ? "candidates get no answers"
+                                                : "elections fail again and again";
+}
+
+/* Of a member that lacks entries. */
+static const char *replication_blocker(const struct search_node_traffic *node, sim_us since)
+{
+    const bool answers = node->answered > since;
+    if (node->snapshot > since)
+        return answers ? "the leader sends snapshots again and again"
+                       : "a member does not answer snapshots";
+    if (node->entries > since)
+        return answers ? "the leader sends entries again and again"
+                       : "a member does not answer entries";
+    if (node->heartbeat > since)
+        return answers ? "the leader sends only heartbeats to a member that lacks entries"
+                       : "a member does not answer heartbeats";
+    return "the leader sends nothing to a member that lacks entries";
+}
+
+/* The members that the leader can reach, or only its voters. */
+static sim_set reachable_members(const sim *t, sim_id leader, bool only_voters)
+{
+    const sim_view *l = sim_view_of(t, leader);
+    sim_set members = l->voters | l->outgoing | (only_voters ? 0 : l->learners);
+    members &= sim_first_nodes(sim_nodes(t));
+    for (sim_id id = 0; (id = sim_next(members, id));)
+        if (sim_lifecycle_of(t, id) != SIM_UP ||
+            (id != leader && !sim_reachable(t, leader, id)))
+            members &= ~sim_one(id);
+    return members;
+}
+
+static const char *leader_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
+                                  bool all_must_apply, sim_us since)
+{
+    const sim_view *l = sim_view_of(t, leader);
+    const bool uncommitted = l->commit < l->last.index;
+    const sim_set members = reachable_members(t, leader, uncommitted);
+    sim_set holders = 0, informed = 0, applied = 0, answering = sim_one(leader);
+    for (sim_id id = 0; (id = sim_next(members, id));) {
+        const sim_view *v = sim_view_of(t, id);
+        if (v->term > l->term)
+            return "a member stays in a higher term than the leader";
+        /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
+        const uint64_t wanted = l->commit + uncommitted;
+        sim_entry own, leaders;
+        const bool differs = sim_entry_of(t, id, wanted, &own) &&
+                             sim_entry_of(t, leader, wanted, &leaders) &&
+                             own.term != leaders.term;
+        holders |= v->last.index >= wanted && !differs ? sim_one(id) : 0;
+        answering |= traffic->nodes[id].answered > since ? sim_one(id) : 0;
+        informed |= v->commit >= l->commit ? sim_one(id) : 0;
+        applied |= sim_applied(t, id) >= v->commit ? sim_one(id) : 0;
+    }
+    const bool has_quorum =
+        sim_is_quorum(holders, l->voters, l->outgoing, sim_engine_of(t)->commits_with_half);
+    if (uncommitted && has_quorum)
+        return holders & ~answering ? "a member has the entries, but does not answer"
+                                    : "the leader does not commit an entry that a quorum has";
+    if ((uncommitted || all_must_apply) && holders != members)
+        return replication_blocker(&traffic->nodes[sim_next(members & ~holders, 0)], since);
+    if (all_must_apply && informed != members)
+        return "a member does not learn that its entries are committed";
+    if ((all_must_apply ? members : members & sim_one(leader)) & ~applied)
+        return "committed entries are not applied";
+    return l->transferring_to ? "a leadership transfer never ends" : NULL;
+}
+
+const char *search_blocker(const search_traffic *traffic, const sim *cluster, search_verb probe)
+{
+    if (probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER)
+        return NULL;
+    const sim_us since = sim_now(cluster) - search_probe_time(probe) / 2;
+    const sim_id leader = search_newest_leader(cluster);
+    if (traffic->elected > since)
+        return "leaders keep changing";
+    return leader
+               ? leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since)
+               : election_blocker(traffic, since);
+}

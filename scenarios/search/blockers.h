@@ -1,0 +1,25 @@
+/* blockers.h - names what keeps a healed cluster from making progress.
+ *
+ * Many bugs have the same symptom, such as a write that is never answered, and one bug can have
+ * several symptoms.  So stuck runs are grouped by the first step of the protocol that does not
+ * happen.  It follows from the final state and from the messages of the last half of the wait.
+ */
+#ifndef SCENARIOS_SEARCH_BLOCKERS_H
+#define SCENARIOS_SEARCH_BLOCKERS_H
+#include "scenarios/search/moves.h"
+
+/* When each thing last happened; 0: never.  Start with all zero. */
+typedef struct search_traffic {
+    sim_us elected, asked_for_votes, answered_candidate;
+    struct search_node_traffic {
+        sim_us heartbeat, entries, snapshot; /* that a leader sent to the node */
+        sim_us answered;                     /* the node sent a message to a leader */
+    } nodes[SIM_NODES_MAX + 1];
+} search_traffic;
+
+void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
+/* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
+const char *search_blocker(const search_traffic *traffic, const sim *cluster,
+                           search_verb probe);
+
+#endif

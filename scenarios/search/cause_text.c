@@ -1,0 +1,44 @@
+/* cause_text.c - builds the texts of a verdict, which have a fixed size (see verdict.h). */
+#include "scenarios/search/verdict.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+void search_begin_verdict(search_verdict *v, search_result result, const char *name,
+                          const char *detail)
+{
+    v->result = result;
+    snprintf(v->title, sizeof v->title, "%s%s", name, detail);
+    snprintf(v->cause, sizeof v->cause, "%s:", v->title);
+}
+
+void search_append_line(char *to, const char *text)
+{
+    size_t used = strlen(to);
+    for (size_t left = strcspn(text, "\n"); left && used + 5 < SEARCH_CAUSE_BYTES;) {
+        bool printable;
+        const size_t len = sim_text_next(text, left, &printable);
+        memcpy(to + used, printable ? text : "?", printable ? len : 1);
+        used += printable ? len : 1;
+        text += len;
+        left -= len;
+    }
+    to[used] = '\0';
+}
+
+void search_append_wording(char *cause, const char *text, const char *stops, const sim *t)
+{
+    for (const char *end = text + strcspn(text, stops); text < end; text++) {
+        size_t len = 0;
+        bool has_digit = false;
+        for (; isalnum((unsigned char)text[len]) || text[len] == '_'; len++)
+            has_digit |= isdigit((unsigned char)text[len]) != 0;
+        char word[64];
+        snprintf(word, sizeof word, " %.*s", (int)len, text);
+        if (len && !has_digit && !(t && sim_node_named(t, text, len)) &&
+            strcmp(word, " learners") != 0)
+            search_append_line(cause, word);
+        text += len;
+    }
+}

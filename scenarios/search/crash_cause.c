@@ -1,0 +1,147 @@
+/* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
+#include "scenarios/search/crash_cause.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { LINE_BYTES = 400, PLACE_BYTES = 96 };
+
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* Copies the line at *text without its leading spaces, and moves on.  False: there is none. */
+static bool next_line(const char **text, char line[LINE_BYTES], size_t *indent)
+{
+    if (!**text)
+        return false;
+    *indent = strspn(*text, " ");
+    const size_t len = strcspn(*text, "\n");
+    snprintf(line, LINE_BYTES, "%.*s", (int)(len - *indent), *text + *indent);
+    *text += len + ((*text)[len] == '\n');
+    return true;
+}
+
+/* ---- what happened ----------------------------------------------------------------------- */
+
+static bool names_failure(const char *line)
+{
+    static const char *const signs[] = {"ssert",     "panic",       "fatal error", "Error",
+                                        "Exception", "the call \"", "SUMMARY: "};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (strstr(line, signs[i]))
+            return true;
+    return false;
+}
+
+void search_add_crash_output(search_verdict *verdict, const char *output)
+{
+    char line[LINE_BYTES], latest[LINE_BYTES] = "";
+    bool follows = false;
+    for (size_t indent; next_line(&output, line, &indent);) {
+        /* Stack frames are indented further, and the protocol's lines begin with < or >. */
+        const bool is_prose =
+            indent <= 2 && !strchr("\t<>", *line) && !starts_with(line, "at ");
+        if (*line && (follows || (is_prose && names_failure(line)))) {
+            memcpy(latest, line, sizeof latest);
+            /* Rust's first line has only a thread and a path, and ends with a colon. */
+            follows = !follows && starts_with(line, "thread ") && line[strlen(line) - 1] == ':';
+        }
+    }
+    if (!*latest)
+        return;
+    search_append_line(verdict->message, ": ");
+    search_append_line(verdict->message, latest);
+    /* A C assertion begins with the names of the program and the file, which can change. */
+    const char *assertion = strstr(latest, "Assertion ");
+    search_append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
+}
+
+/* ---- where it happened ------------------------------------------------------------------- */
+
+/* Functions that only report a failure.  Their callers tell bugs apart. */
+static bool only_reports(const char *function)
+{
+    static const char *const signs[] = {"anic",  "atal",     "ssert",    "abort",
+                                        " die ", "runtime.", "testing.", "java.base/"};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (strstr(function, signs[i]))
+            return true;
+    return false;
+}
+
+/* Sets "FILE:LINE" from "PATH:LINE" and anything after that. */
+static void set_place(char place[PLACE_BYTES], const char *path)
+{
+    size_t len = strcspn(path, ":)");
+    if (path[len] == ':')
+        len += 1 + strspn(path + len + 1, "0123456789");
+    size_t from = len;
+    while (from && path[from - 1] != '/')
+        from--;
+    snprintf(place, PLACE_BYTES, "%.*s", (int)(len - from), path + from);
+}
+
+/* File "PATH", line N, in FUNCTION.  The innermost frame comes last. */
+static void read_python_frame(const char *line, char place[PLACE_BYTES])
+{
+    static const char middle[] = "\", line ";
+    const char *path = line + strlen("File \""), *end = strstr(path, middle);
+    const bool is_standard = strstr(path, "/lib/python3") && !strstr(path, "-packages/");
+    char both[LINE_BYTES];
+    if (!end || is_standard || only_reports(end))
+        return;
+    snprintf(both, sizeof both, "%.*s:%s", (int)(end - path), path, end + strlen(middle));
+    set_place(place, both);
+}
+
+/* Leaves `place` empty if the text has no stack trace. */
+static void find_place(const char *text, char place[PLACE_BYTES])
+{
+    char line[LINE_BYTES], previous[LINE_BYTES] = "";
+    bool in_goroutine = false;
+    for (size_t indent; next_line(&text, line, &indent); memcpy(previous, line, sizeof line)) {
+        const char *rust = strstr(line, "panicked at "), *frame = line + (*line == '\t');
+        if (starts_with(line, "File \"")) {
+            read_python_frame(line, place);
+        } else if (starts_with(line, "Caused by: ")) { /* Java's innermost exception is last */
+            *place = '\0';
+        } else if (starts_with(line, "goroutine ")) {
+            in_goroutine = strstr(line, "[running") != NULL;
+        } else if (*place) {
+            continue;
+        } else if (rust) {
+            set_place(place, rust + strlen("panicked at "));
+        } else if (starts_with(frame, "at ") && strchr(frame, '(')) { /* C and Java */
+            char *open = strrchr(line, '(');
+            *open = '\0';
+            if (!only_reports(frame))
+                set_place(place, open + 1);
+        } else if (in_goroutine && *line == '\t' && !only_reports(previous)) {
+            set_place(place, frame);
+        }
+    }
+}
+
+void search_describe_crash(const sim *cluster, search_verdict *verdict)
+{
+    const char *text = sim_failure(cluster), *rest = text + strcspn(text, "\n");
+    char place[PLACE_BYTES] = "";
+    verdict->hung = sim_engine_hung(cluster);
+    search_begin_verdict(verdict, VERDICT_CRASH,
+                         verdict->hung ? "engine hang" : "engine failure", "");
+    if (!verdict->hung)
+        find_place(rest, place);
+    if (*place) {
+        search_append_line(verdict->message, place);
+        search_append_line(verdict->message, ": ");
+        search_append_line(verdict->cause, " at ");
+        search_append_line(verdict->cause, place);
+    } else {
+        search_append_wording(verdict->cause, text, "{\n", cluster);
+    }
+    search_append_line(verdict->message, text);
+    if (!verdict->hung)
+        search_add_crash_output(verdict, rest);
+}

@@ -1,0 +1,107 @@
+/* backtrace.c - turns the stack of a crashed plug-in into names and lines (see backtrace.h). */
+#include "sim/engines/outside/backtrace.h"
+#include "sim/os/os.h"
+
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { FRAMES_MAX = 32, FRAMES_SHOWN = 6, CACHED = 64, LINE_BYTES = 256 };
+
+static void *frames[FRAMES_MAX];
+static int frames_n;
+
+void outside_backtrace_capture(void)
+{
+    frames_n = 0; /* in case the stack is too damaged to be read */
+    frames_n = os_backtrace(frames, FRAMES_MAX);
+}
+
+static const char *file_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? slash + 1 : path;
+}
+
+/* addr2line prints a function and a place for the address, and for each call that it inlined.
+ */
+static void ask_addr2line(const char *library, const char *offset, sim_text *out)
+{
+    int ends[2];
+    os_child child;
+    if (!os_pipe(ends))
+        return;
+    if (os_child_start(&child, false) == 0) {
+        dup2(ends[1], STDOUT_FILENO);
+        dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+        execlp("addr2line", "addr2line", "-Cfis", "-e", library, offset, (char *)NULL);
+        _exit(1);
+    }
+    close(ends[1]);
+    FILE *answer = fdopen(ends[0], "r");
+    char function[LINE_BYTES], place[LINE_BYTES];
+    while (answer && fgets(function, sizeof function, answer) &&
+           fgets(place, sizeof place, answer) && !strchr(place, '?'))
+        sim_text_format(out, "  at %.*s (%.*s)\n", (int)strcspn(function, "(\n"), function,
+                        (int)strcspn(place, " \n"), place);
+    if (answer)
+        fclose(answer);
+    os_child_end(&child);
+}
+
+/* A search meets the same crash many times. */
+static const char *describe_frame(const char *address, const Dl_info *info)
+{
+    static struct {
+        const char *address;
+        sim_text lines;
+    } cache[CACHED];
+    const size_t slot = (uintptr_t)address % CACHED;
+    sim_text *lines = &cache[slot].lines;
+    if (cache[slot].address == address)
+        return lines->at;
+    char offset[32];
+    snprintf(offset, sizeof offset, "0x%" PRIxPTR,
+             (uintptr_t)address - (uintptr_t)info->dli_fbase);
+    cache[slot].address = address;
+    sim_text_clear(lines);
+    ask_addr2line(info->dli_fname, offset, lines);
+    if (!lines->len)
+        sim_text_format(lines, "  at %s (%s+%s)\n", info->dli_sname ? info->dli_sname : "?",
+                        file_name(info->dli_fname), offset);
+    return lines->at;
+}
+
+static bool is_runtime(const char *library)
+{
+    static const char *const names[] = {"libc.so", "libgcc_s.", "libstdc++.", "libasan.",
+                                        "linux-vdso."};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strncmp(file_name(library), names[i], strlen(names[i])) == 0)
+            return true;
+    return false;
+}
+
+/* The stack has the signal handler, the kernel's trampoline, and the frame that was
+ * interrupted.  Only that one has its own address; the callers have those after their calls. */
+void outside_backtrace_describe(sim_text *out)
+{
+    Dl_info program = {0}, info;
+    dladdr(frames, &program);
+    int shown = 0, handlers = 0;
+    for (int i = 0; i < frames_n && shown < FRAMES_SHOWN; i++) {
+        const char *address = (const char *)frames[i] - (i != handlers + 1);
+        const bool known = dladdr(address, &info);
+        const bool ours = known && info.dli_fbase == program.dli_fbase;
+        if (ours && shown)
+            break;
+        if (i == handlers && (ours || (known && strstr(info.dli_fname, "libasan.")))) {
+            handlers++;
+        } else if (known && !ours && !is_runtime(info.dli_fname)) {
+            sim_text_put(out, shown++ ? "" : "\nBacktrace:\n");
+            sim_text_put(out, describe_frame(address, &info));
+        }
+    }
+}

@@ -1,0 +1,238 @@
+"""Different bugs get different causes, one bug gets few, and nothing that went wrong is dropped."""
+
+import json
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from harness import Skipped, check, main, needs_bugs, test
+
+ELECTED = "cluster 3\nelect n1\n"
+ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
+ON_APPEND = "    const uint64_t agreed"
+ON_VOTE = "    const uint64_t last_term"
+ON_REPLY = "    if (m->yes && m->index > r->match"
+# Ends with the given text on its standard error, at the first election timeout.
+DYING = """
+import json, sys
+for line in sys.stdin:
+    call, out = json.loads(line)["call"], {"do": []}
+    if call == "hello":
+        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "can": []}
+    elif call == "start":
+        out = {"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}
+    elif call == "timer":
+        sys.exit(open("stack.txt").read())
+    print(json.dumps(out), flush=True)
+"""
+STACKS = {
+    "log.py:40": (
+        'Traceback (most recent call last):\n  File "/a b/main.py", line 7, in timer\n    go()\n'
+        '  File "/a b/log.py", line 40, in get\n    return copy(x[9])\n'
+        '  File "/usr/lib/python3.11/copy.py", line 8, in copy\nIndexError: out of range'
+    ),
+    "log.go:324": (
+        "panic: out of range\n\ngoroutine 1 [running]:\nlog.(*Logger).Panicf(0x1, {0x2, 0x3})\n"
+        "\t/go/src/log/log.go:395 +0x5d\nraft.(*DefaultLogger).Panicf(0x1)\n"
+        "\t/raft/logger.go:135 +0x2c\nraft.(*raftLog).commitTo(0xc0, 0x5)\n"
+        "\t/raft/log.go:324 +0xf3\nmain.main()\n\t/mine/main.go:9 +0x1"
+    ),
+    "raft_log.rs:61": "thread 'main' (7) panicked at /raft/src/raft_log.rs:61:13:\nout of range",
+    "Log.java:88": (
+        "java.lang.RuntimeException: wrapped\n\tat mine.Main.timer(Main.java:5)\n"
+        "Caused by: java.lang.IndexOutOfBoundsException: out of range\n"
+        "\tat java.base/java.util.ArrayList.get(ArrayList.java:427)\n"
+        "\tat raft.Log.get(Log.java:88)\n\tat mine.Main.timer(Main.java:4)"
+    ),
+}
+
+
+def plugin(t, name, flags="-g -O2", **changes):
+    """The C template.  Each change is a line's beginning and the text to put before it."""
+    if not shutil.which("cc") or not shutil.which("make"):
+        raise Skipped("cc and make are not both installed")
+    t.wavetank("new", "--engine", "c", name).expect(0)
+    text = t.read(f"{name}/raft.c")
+    for before, addition in changes.values():
+        check(before in text, before)
+        text = text.replace(before, f"{addition} {before}", 1)
+    t.write(f"{name}/raft.c", text)
+    build = ["make", "-sC", t.path(name), f"CFLAGS={flags}"]
+    subprocess.run(build, check=True, capture_output=True)
+    return f"{name}/{name}.so"
+
+
+def fuzz(t, *arguments, code=1):
+    shown = t.wavetank("fuzz", "--json", *arguments).expect(code)
+    *findings, summary = map(json.loads, shown.out.splitlines())
+    return findings, summary
+
+
+def causes(t, engine, script, *options, seeds="none"):
+    t.scenario("own.scenario", script)
+    arguments = (engine, "--json", "--scenarios", "own.scenario", "--seeds", seeds, *options)
+    (result,) = json.loads(t.wavetank("conformance", *arguments).out)["engines"]
+    return [(cause["class"], cause["summary"].split(":")[0]) for cause in result["causes"]]
+
+
+@test
+def circling_messages_are_a_shrunk_finding(t):
+    echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
+    engine = plugin(t, "echo", echo=echo)
+    (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..40")
+    check(finding["title"] == "messages circle forever" and finding["commands"] <= 6, finding)
+    t.wavetank("run", "--no-trace", "--engine", engine, finding["file"]).expect(3)
+    t.wavetank("run", "--no-trace", "--engine", plugin(t, "fixed"), finding["file"]).expect(0)
+    found = causes(t, engine, ELECTED, seeds="1..40")
+    check(found == [("stuck", "messages circle forever")], found)
+
+    writes = ELECTED + '{}\npropose n1 "add 1"\npropose n1 "add 1"\nsettle\n'
+    limit = "option settle_limit 300\n"
+    found = causes(t, engine, limit + writes.format(""))
+    check(found == [("stuck", "messages circle forever")], found)
+    found = causes(t, engine, limit + writes.format("cut n1 -> n3"))
+    check(found == [("differs", "a command reaches its limit of events")], found)
+
+
+@test
+def a_long_exchange_that_ends_does_not_circle(t):
+    script = "cluster 3\noption settle_limit 20\npreset elected n1\n"
+    found = causes(
+        t, "native", script + 'repeat 30\npropose n1 "add 1"\nheartbeat n1\nend\nsettle\n'
+    )
+    check(found == [("differs", "a command reaches its limit of events")], found)
+
+
+def two_crashes(t, flags):
+    """Returns the findings of a plug-in with two crashes, of which the first is known."""
+    first = (ON_APPEND, "if (r->last == 4) abort();")
+    second = (ON_VOTE, "if (r->term == 3) abort();")
+    engine = plugin(t, "mine", flags, first=first)
+    fuzz(t, "--engine", engine, "--seeds", "1..30", "--found", "accepted")
+    shutil.rmtree(t.path("mine"))
+    engine = plugin(t, "mine", flags, first=first, second=second)
+    return engine, fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")[0]
+
+
+@test
+def a_known_crash_hides_no_crash_at_another_line(t):
+    if not shutil.which("addr2line"):
+        raise Skipped("addr2line is not installed")
+    engine, (new, known) = two_crashes(t, "-g -O0")
+    lines = t.lines("mine/raft.c")
+    for finding, condition in ((new, "r->term == 3"), (known, "r->last == 4")):
+        number = int(re.match(r"raft\.c:(\d+): the engine 'mine' died", finding["message"])[1])
+        check(condition in lines[number - 1] and finding["known"] == (finding is known), finding)
+    shown = t.wavetank("run", "--engine", engine, known["file"])
+    shown.expect(1, out=["Backtrace:", "at on_append (raft.c:", "at receive (mine.c:"])
+
+
+@test
+def crashes_stay_apart_without_debug_information(t):
+    _, (new, known) = two_crashes(t, "-O0 -s")
+    check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
+
+
+@test
+def one_crash_in_two_calls_is_one_cause(t):
+    save = "static void save(raft *r, uint64_t term, int vote)\n{\n"
+    engine = plugin(t, "mine")
+    t.write("mine/raft.c", t.read("mine/raft.c").replace(save, save + "if (r->id == 2) abort();"))
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    for call, script in (("timer", "timeout n2"), ("receive", "elect n1")):
+        name = t.scenario(f"{call}.scenario", f"cluster 3\n{script}\n")
+        t.wavetank("run", "--engine", engine, name).expect(1, out=f"died in {call}()")
+    found = causes(t, engine, ELECTED, "--scenarios", "timer.scenario")
+    check(found == [("crash", "engine failure")], found)
+
+
+@test
+def a_programs_crash_has_the_place_of_its_stack_trace(t):
+    t.write("mock.py", DYING)
+    t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
+    options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
+    for place, stack in STACKS.items():
+        t.write("stack.txt", stack)
+        finding = json.loads(t.wavetank("shrink", *options).expect(1).out)
+        check(finding["message"].startswith(f"{place}: "), finding)
+        check(re.fullmatch(f"engine failure: at {place} .*out of range", finding["cause"]), finding)
+
+
+@test
+def no_progress_is_divided_by_what_blocks_it(t):
+    bugs = {
+        "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),
+        "commit an entry that a quorum has": (ON_REPLY, "if (r->last > 2) return;"),
+        "candidates get no answers": (ON_VOTE, "if (m->term > 1) return;"),
+    }
+    files = set()
+    for number, (blocker, bug) in enumerate(bugs.items()):
+        engine = plugin(t, f"bug{number}", bug=bug)
+        options = ("--engine", engine, "--seeds", "1..8", "--found", f"found{number}")
+        findings, _ = fuzz(t, *options)
+        check(any(finding["message"].endswith(blocker) for finding in findings), findings)
+        check(len(findings) <= 2, findings)
+        files |= {Path(finding["file"]).name for finding in findings}
+    check(len(files) >= len(bugs), files)
+
+
+@test
+def an_engine_that_is_not_deterministic_is_a_crash_cause(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
+    check(causes(t, engine, ELECTED, seeds="1..2") == [], "the template is deterministic")
+    shuffled = "in sorted(ready.messages, key=lambda _: __import__('os').urandom(4)):"
+    t.write("mine/main.py", t.read("mine/main.py").replace("in ready.messages:", shuffled))
+    wanted = [("crash", "the engine is not deterministic")]
+    for script, seeds in ((ELECTED, "none"), ("cluster 1\n", "1..4")):
+        check(causes(t, engine, script, seeds=seeds) == wanted, script)
+    declared = t.read("mine/main.py").replace(", reset=True", ", deterministic=False")
+    t.write("mine/main.py", declared)
+    check(causes(t, engine, ELECTED) == [], "it has declared that")
+
+
+@test
+def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
+    needs_bugs(t)
+    script = "cluster 3\noption lease_reads on\n{}elect n1\nheartbeat n1\nsettle\n"
+    script += "transfer n1 -> n2\ndeliver n1 -> n2\nisolate n1\nsettle\n{}"
+    script += 'read n1 "get" lease\n'
+    bug = ("--bug", "lease_survives_transfer")
+    fair = [("safety", "linearizable, with leases")]
+    check(causes(t, "native", script.format("", ""), *bug) == fair, "no timer is skipped")
+    found = causes(t, "native", script.format("timeout n3\nsettle\n", ""), *bug)
+    check(found == fair, f"the timer was skipped before it led: {found}")
+    found = causes(t, "native", script.format("", "pause n1\nadvance 60ms\nresume n1\n"), *bug)
+    check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
+    found = causes(t, "native", script.format("", "advance 60ms\n"), *bug)
+    check(found == fair, f"its timer fires: {found}")
+
+
+@test
+def a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
+    needs_bugs(t)
+    bug = ("--bug", "lease_ignores_drift")
+    (finding,), summary = fuzz(t, *bug, "--seeds", "1..500")
+    check(summary["excused"] > 0, summary)
+    found = causes(t, "native", t.read(finding["file"]), *bug)
+    check(found == [("safety", "linearizable, with leases")], f"shrinking made it unfair: {found}")
+
+
+@test
+def synchronous_writes_leave_no_write_to_tear(t):
+    engine = plugin(t, "mine")
+    head = "const sim_engine wavetank_engine = {"
+    unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
+    check("a torn write" in unreached, unreached)
+    t.write(
+        "mine/mine.c", t.read("mine/mine.c").replace(head, head + ".synchronous_writes = true,")
+    )
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
+    check(not {"a torn write", "a write lost in a crash"} & set(unreached), unreached)
+
+
+main(at_once=2)

@@ -1,0 +1,54 @@
+/* findings.h - failing runs grouped by cause, for `fuzz`, `shrink` and `conformance`.
+ *
+ * A finding keeps a few of its runs as examples, and writes the best one as a scenario file.
+ * The list owns all texts until findings_free(). */
+#ifndef TOOLS_SEARCH_FINDINGS_H
+#define TOOLS_SEARCH_FINDINGS_H
+#include "sim/base/text.h"
+
+enum { FINDING_EXAMPLES_MAX = 8 };
+
+typedef struct finding_example {
+    uint64_t rank; /* the lowest are kept: a seed in `fuzz`, a length in `conformance` */
+    uint64_t cost;
+    sim_text text, message;
+    bool taken;    /* a worker has begun to shrink it */
+    bool shrunk;   /* and has finished */
+    bool at_limit; /* or has given up, because its effort is spent */
+    bool isolate;  /* it can kill its process, so each trial needs a new one */
+} finding_example;
+
+typedef struct finding {
+    sim_text cause, title;
+    sim_text path;       /* its scenario file; empty until that is chosen or written */
+    sim_text usual_path; /* `path` before the first write, which may have gone beside it */
+    bool known;          /* the file is one of --known */
+    uint64_t runs;       /* that failed with this cause */
+    uint32_t examples_n, examples_max;
+    finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
+} finding;
+
+typedef struct finding_list {
+    finding *at;
+    size_t n, capacity;
+} finding_list;
+
+/* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
+finding *findings_add(finding_list *list, const char *cause, const char *title);
+void findings_free(finding_list *list);
+
+/* Returns NULL if the finding has this rank already, or enough lower ones. */
+finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
+                                     const char *message);
+/* Gives an example a shorter text. */
+void finding_improve(finding_example *e, const char *text, const char *message);
+/* Returns the cheapest example.  The finding must have one. */
+const finding_example *finding_best_example(const finding *f);
+/* Writes the best example, with its message and then `remarks` as a comment.  Unless f->path is
+ * set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a cause always has the same name.
+ * It may change f->path.  Returns an exit code, and has reported any problem. */
+int finding_write(finding *f, const char *folder, const char *remarks);
+/* After the last write: says so if the file went beside an edited one. */
+void finding_explain_path(const finding *f);
+
+#endif
