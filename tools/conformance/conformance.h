@@ -1,11 +1,11 @@
 /* conformance.h - the parts of `wavetank conformance` (docs/conformance.md).
  *
- *     syllabus.c    reads what is run
- *     dispatcher.c  hands tasks to the worker pool; the main process never loads an engine
- *     examiner.c    a worker: runs scenarios and seeds, shrinks and draws
- *     classify.c    names the class and the cause of one run
- *     causes.c      counts an engine's runs and groups them by cause
- *     report_*.c    the outputs
+ *     read_scenarios.c  reads what is run
+ *     dispatcher.c      hands tasks to the worker pool; the main process never loads an engine
+ *     worker.c          a worker: runs scenarios and seeds, shrinks and draws
+ *     classify.c        names the class and the cause of one run
+ *     causes.c          counts an engine's runs and groups them by cause
+ *     report_*.c        the outputs
  *
  * Runs are numbered: the scenarios, the traps, then the seeds.  They are counted in that order,
  * so the result does not depend on the number of jobs. */
@@ -70,7 +70,7 @@ typedef struct conformance {
     const char *out;
 } conformance;
 
-/* ---- syllabus.c -------------------------------------------------------------------------- */
+/* ---- read_scenarios.c -------------------------------------------------------------------- */
 
 /* Reads the scenarios below `paths`, or the catalogue and its traps if there is no path. Prints
  * mistakes, and returns an exit code. */
@@ -81,7 +81,7 @@ int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
 /* Examines all engines, unless it is interrupted.  Returns CMD_OK or CMD_SYSTEM. */
 int conformance_dispatch(conformance *c, bool shows_progress);
 
-/* ---- examiner.c -------------------------------------------------------------------------- */
+/* ---- worker.c ---------------------------------------------------------------------------- */
 
 /* A task comes with one text.  Its answer is a result and two texts. */
 typedef enum conformance_task_kind {

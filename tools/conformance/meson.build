@@ -4,9 +4,9 @@ tools_files += files(
   'causes.c',
   'classify.c',
   'dispatcher.c',
-  'examiner.c',
+  'read_scenarios.c',
   'report_data.c',
   'report_html.c',
   'report_terminal.c',
-  'syllabus.c',
+  'worker.c',
 )

@@ -1,4 +1,4 @@
-/* syllabus.c - reads the scenarios that every engine is given. */
+/* read_scenarios.c - reads the scenarios that every engine is given. */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/search/flat_text.h"
 #include "sim/base/memory.h"

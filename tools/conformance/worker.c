@@ -1,4 +1,4 @@
-/* examiner.c - carries out the tasks of one engine in a worker.
+/* worker.c - carries out the tasks of one engine in a worker.
  *
  * A program is reset between runs.  A plug-in gets a new process for each run, so that its
  * static variables and its damage to memory cannot reach the next one. */
@@ -24,14 +24,14 @@ enum {
     PICTURE_EVENTS = 80, /* that are drawn before a failure */
 };
 
-typedef struct examiner {
+typedef struct task_state {
     const conformance *c;
     search_space space;
     search_run *played; /* shared memory, which outlives a plug-in's process */
     /* The answer to the current task. */
     search_verdict result;
     sim_text text, extra;
-} examiner;
+} task_state;
 
 static bool is_plugin(void)
 {
@@ -46,7 +46,7 @@ static void judge(const search_trial *trial, search_verdict *out)
 }
 
 /* Makes the script the answer if it shows more than a difference. */
-static search_result try_script(examiner *x, const char *script)
+static search_result try_script(task_state *x, const char *script)
 {
     search_verdict verdict;
     judge(&(search_trial){.text = script, .bugs = x->space.bugs}, &verdict);
@@ -63,7 +63,7 @@ static bool must_repeat_exactly(void)
     return sim_engine_used() != &sim_engine_native && !sim_engine_used()->unrepeatable;
 }
 
-static void report_nondeterminism(examiner *x)
+static void report_nondeterminism(task_state *x)
 {
     x->result = conformance_result_of(
         VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
@@ -75,7 +75,7 @@ static void report_nondeterminism(examiner *x)
 
 /* A failed expectation does not show that the engine is stuck.  This repeats the scenario up to
  * that line, and then gives the cluster ample time for a write. */
-static void probe_progress(examiner *x, const scenario *s, const char *flat,
+static void probe_progress(task_state *x, const scenario *s, const char *flat,
                            const search_verdict *deviation)
 {
     search_lines lines = {0};
@@ -103,7 +103,7 @@ static void probe_progress(examiner *x, const scenario *s, const char *flat,
 }
 
 /* `run` fails such an engine, and no cause of it can be trusted to replay. */
-static bool takes_another_course(const examiner *x, const search_trial *trial,
+static bool takes_another_course(const task_state *x, const search_trial *trial,
                                  const search_verdict *first)
 {
     const size_t repeats = first->endless ? 0 : 1 + EXTRA_REPEATS / x->c->scenarios_n;
@@ -113,10 +113,10 @@ static bool takes_another_course(const examiner *x, const search_trial *trial,
     return again.digest != first->digest;
 }
 
-static void examine_scenario(examiner *x, const char *path)
+static void examine_scenario(task_state *x, const char *path)
 {
     load file;
-    if (!load_scenario(&file, path, NULL)) { /* syllabus.c has refused other mistakes */
+    if (!load_scenario(&file, path, NULL)) { /* read_scenarios.c has refused other mistakes */
         x->result = conformance_result_of(VERDICT_NOT_APPLICABLE, "",
                                           file.diags.n ? file.diags.at->text : file.error.text);
     } else if (scenario_config(file.scenario)->engine != sim_engine_used()) {
@@ -143,7 +143,7 @@ static void examine_scenario(examiner *x, const char *path)
 }
 
 /* A trap whose failure is outside Raft's model is left out. */
-static void examine_trap(examiner *x, const char *trap)
+static void examine_trap(task_state *x, const char *trap)
 {
     if (try_script(x, trap) < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
         x->result.result = VERDICT_NOT_APPLICABLE;
@@ -152,7 +152,7 @@ static void examine_trap(examiner *x, const char *trap)
 /* ---- random runs ------------------------------------------------------------------------- */
 
 typedef struct seed_call {
-    examiner *x;
+    task_state *x;
     uint64_t seed;
     search_result result;
 } seed_call;
@@ -163,7 +163,7 @@ static void call_seed(void *data)
     call->result = search_run_seed(&call->x->space, call->seed, NULL, call->x->played);
 }
 
-static search_result play_seed(examiner *x, uint64_t seed)
+static search_result play_seed(task_state *x, uint64_t seed)
 {
     seed_call call = {x, seed, VERDICT_CRASH};
     pool_loss loss = {0};
@@ -175,7 +175,7 @@ static search_result play_seed(examiner *x, uint64_t seed)
     return call.result;
 }
 
-static void report_unrepeatable(examiner *x, search_result played, const char *script)
+static void report_unrepeatable(task_state *x, search_result played, const char *script)
 {
     x->result = conformance_result_of(
         played, "not repeatable",
@@ -185,7 +185,7 @@ static void report_unrepeatable(examiner *x, search_result played, const char *s
     sim_text_put(&x->text, script);
 }
 
-static void examine_seed(examiner *x, uint64_t seed)
+static void examine_seed(task_state *x, uint64_t seed)
 {
     const search_result played = play_seed(x, seed);
     const uint64_t digest = x->played->digest;
@@ -220,7 +220,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
                              uint64_t cost)
 {
     (void)cost;
-    examiner *x = self;
+    task_state *x = self;
     const search_verdict result = conformance_classify(verdict);
     if (strcmp(result.cause, x->result.cause) != 0)
         return;
@@ -230,7 +230,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     sim_text_put(&x->text, text);
 }
 
-static void shrink_script(examiner *x, const char *script)
+static void shrink_script(task_state *x, const char *script)
 {
     if (x->result.hung)
         outside_set(NULL, 1, NULL);
@@ -282,7 +282,7 @@ static bool confirms(const scenario_outcome *outcome, search_result grade)
 
 /* Does what the printed command does.  The result becomes VERDICT_PASSED if the failure does
  * not recur. */
-static void replay(examiner *x, const char *path)
+static void replay(task_state *x, const char *path)
 {
     run_options options = {
         .over = {.bugs = x->space.bugs, .keep_going = conformance_keeps_going(&x->result)},
@@ -311,7 +311,7 @@ static void replay(examiner *x, const char *path)
 /* ---- serving ----------------------------------------------------------------------------- */
 
 /* Without a cause, an engine that hangs after every run would never be given up. */
-static void report_late_hang(examiner *x, const char *call)
+static void report_late_hang(task_state *x, const char *call)
 {
     char message[SEARCH_CAUSE_BYTES];
     snprintf(message, sizeof message,
@@ -321,7 +321,7 @@ static void report_late_hang(examiner *x, const char *call)
     x->result.hung = true;
 }
 
-static void carry_out(examiner *x, const conformance_task *task, const char *text)
+static void carry_out(task_state *x, const conformance_task *task, const char *text)
 {
     const conformance *c = x->c;
     const sim_engine *engine = sim_engine_used();
@@ -349,7 +349,7 @@ static void carry_out(examiner *x, const conformance_task *task, const char *tex
 }
 
 /* If the engine does not start, that is the answer to the task. */
-static bool start_engine(examiner *x, const char *command)
+static bool start_engine(task_state *x, const char *command)
 {
     sim_error error = {0};
     outside_set(NULL, (int)x->c->timeout_s, NULL);
@@ -371,7 +371,7 @@ static bool start_engine(examiner *x, const char *command)
 
 void conformance_work(const conformance *c, const conformance_task *task, const char *text)
 {
-    static examiner x; /* of this process */
+    static task_state x; /* of this process */
     x.c = c;
     if (x.played || start_engine(&x, c->engines[task->engine].command))
         carry_out(&x, task, text);
