@@ -138,16 +138,11 @@ def no_program_outlives_its_parent(t):
 
 @test
 def no_plugin_and_no_child_of_it_outlives_its_parent(t):
-    engine = plugin(t, f"{BLOCK} if (!fork()) {{ {HOLD} }} {WAIT}")
-    for name, arguments in commands(t, engine, 100000).items():
-        # After one SIGTERM, `run` waits for the scenario's call to return or to time out.
-        for number in (signal.SIGHUP, signal.SIGKILL, signal.SIGTERM)[: 2 if name == "run" else 3]:
+    loading = f"__attribute__((constructor)) static void load(void) {{ {BLOCK} }}\n"
+    engine = plugin(t, f"{BLOCK} if (!fork()) {{ {HOLD} }} {WAIT}", loading)
+    for arguments in commands(t, engine, 100000).values():
+        for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGKILL):
             signal_while_it_hangs(t, arguments, number)
-
-
-def held_mib(t):
-    """The engine has written how much memory its standard error and its parents take."""
-    return max(int(line) for line in t.lines("held")) >> 20
 
 
 @test
@@ -155,10 +150,11 @@ def only_the_end_of_a_programs_output_is_kept(t):
     engine = program(
         t,
         "[os.write(2, b'x' * 1023 + b'\\n') for _ in range(64 << 10)]; "
-        "open('held', 'a').write(f'{os.fstat(2).st_size}\\n'); sys.exit('last words')",
+        "open('held', 'w').write(str(os.fstat(2).st_size)); sys.exit('last words')",
     )
     shown = t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="last words")
-    check(held_mib(t) <= 2 and len(shown.out) < 20_000, (held_mib(t), len(shown.out)))
+    held = int(t.read("held"))
+    check(held <= 2 << 20 and len(shown.out) < 20_000, (held, len(shown.out)))
 
 
 @test

@@ -304,7 +304,8 @@ static void lose(process *p, bool overdue)
 /* ---- watching ---------------------------------------------------------------------------- */
 
 /* A call that is overdue first gets SIGALRM, with which the guard ends only the current run and
- * can report its events.  A plug-in can block that signal, so SIGKILL follows. */
+ * can report its events.  A plug-in can block that signal, so SIGKILL follows.  After an
+ * interrupt, a long call is not awaited. */
 static void enforce_deadline(process *p, uint64_t passed_us)
 {
     outside_watch *watch = &p->shared->watch;
@@ -316,7 +317,7 @@ static void enforce_deadline(process *p, uint64_t passed_us)
     if (p->call_us > allowed_us && watch->overdue != call) {
         watch->overdue = call;
         kill(p->child.pid, SIGALRM);
-    } else if (p->call_us > allowed_us + GRACE_US ||
+    } else if (p->call_us > (cmd_interrupted ? 0 : allowed_us) + GRACE_US ||
                (p->limit_us && p->task_us > p->limit_us)) {
         lose(p, true);
     }

@@ -41,7 +41,7 @@ static inline sim_text pool_text(const char *string)
 /* How a worker ended in the middle of a task. */
 typedef struct pool_loss {
     bool hung;        /* the pool killed it */
-    const char *call; /* if it hung: the plug-in's function, or NULL for the task's limit */
+    const char *call; /* if it hung: the plug-in's function, or NULL if it was not overdue */
     int status;       /* otherwise: as from waitpid() */
     char reason[128]; /* "it was killed because …", or "… died of signal 11 (…)" */
     sim_text output;  /* what it printed, as from pool_take_output() */

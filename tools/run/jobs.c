@@ -104,6 +104,9 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     run_keep_cut_trace(b->settings, &b->list->at[i], loss->pid);
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
+    } else if (loss->hung && !loss->call) { /* a task of `run` has no other limit */
+        run_result_set(r, RUN_STOPPED, CMD_INTERRUPTED);
+        sim_text_put(&r->why, "during a call of the engine");
     } else if (b->settings->foreign) {
         run_result_set(r, RUN_FAILED, CMD_FAILED);
         sim_text_format(&r->why,

@@ -6,6 +6,7 @@
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
 #include <dlfcn.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -103,9 +104,12 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
 {
     char here[4096]; /* else the system's folders are searched for it */
     snprintf(here, sizeof here, "%s%s", strchr(path, '/') ? "" : "./", path);
+    sigset_t blocked; /* a constructor must not make this process deaf to interrupts */
+    sigprocmask(SIG_SETMASK, NULL, &blocked);
     outside_guard_loading(true);
     void *library = os_load_library(here, OWN_SYMBOLS_FIRST);
     outside_guard_loading(false);
+    sigprocmask(SIG_SETMASK, &blocked, NULL);
     if (!library)
         return outside_fail(error, "a plug-in is built with: cc -shared -fPIC", "%s",
                             dlerror());
