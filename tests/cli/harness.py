@@ -113,6 +113,8 @@ class Case:
         return {k: v for k, v in env.items() if v is not None}
 
     def wavetank(self, *args, stdin="", env=None, cwd=None, limits=None, program=PROGRAM):
+        if limits:  # a write that a limit cuts off would corrupt the coverage data of all tests
+            env = dict(env or {}, GCOV_PREFIX=os.devnull, GCOV_ERROR_FILE=os.devnull)
         before = cpu_of_children()
         done = subprocess.run([program, *args], cwd=cwd or self.folder, capture_output=True,
                               env=self.environment(**(env or {})), input=stdin.encode(),

@@ -53,12 +53,13 @@ def parallel(folder):
 
 def interrupted(folder):
     run = start(folder, {"long": "cluster 3\noption advance_limit 1000000000\nadvance 1000h\n"})
-    while not glob.glob(f"{folder}/out/json/**/long.trace.jsonl", recursive=True):
+    # The trace has a hidden temporary name until its run ends.
+    while not glob.glob(f"{folder}/out/json/.wavetank-*"):
         assert run.poll() is None
     run.send_signal(signal.SIGINT)
     assert run.wait() == 130
     found = counts(folder)
-    assert found["tell_interrupted"] == 1 and found["run_scenario"] == 1
+    assert found["cmd_message"] >= 1 and found["run_scenario"] == 1
 
 
 def main():

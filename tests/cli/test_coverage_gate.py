@@ -1,0 +1,81 @@
+"""The thresholds of tools/coverage, on small data."""
+import json
+import subprocess
+import sys
+
+from harness import ROOT, Result, check, main, test
+
+# Covered and total lines.  Half of each file's branches are covered.
+FILES = {"core/a.c": (700, 700), "core/b.c": (200, 300), "core/small/c.c": (8, 10)}
+THRESHOLDS = "core lines 90\ncore branches 50\ncore/small lines 80\ntotal lines 89\n"
+
+
+def gate(t, thresholds=THRESHOLDS, files=FILES, bless=""):
+    for name in [*files, "core/test/unit.c", "build-x/generated.c"]:
+        t.write(name, "")
+    t.write("tests/coverage-exclusions.cfg", "# Tests.\nexclude .*/test/.*\n")
+    t.write("tests/coverage-thresholds.cfg", thresholds)
+    t.write("summary.json", json.dumps({"files": [
+        {"filename": name, "line_covered": covered, "line_total": total, "branch_covered": 100,
+         "branch_total": 200} for name, (covered, total) in files.items()]}))
+    done = subprocess.run(
+        [sys.executable, f"{ROOT}/tools/testing/coverage_gate.py", "summary.json"], cwd=t.folder,
+        env=t.environment(BLESS=bless), capture_output=True, text=True, check=False)
+    return Result(["summary.json"], done.returncode, done.stdout, done.stderr, 0)
+
+
+def expect_failures(result, *wanted):
+    failed = [" ".join(line.split()[1:3]) for line in result.out.splitlines()
+              if line.startswith("failed")]
+    check(failed == list(wanted) and result.code == int(bool(wanted)), result.story())
+
+
+@test
+def a_figure_that_equals_its_threshold_passes(t):
+    expect_failures(gate(t))
+
+
+@test
+def one_line_less_fails_its_folder_alone(t):
+    expect_failures(gate(t, files={**FILES, "core/small/c.c": (7, 10)}), "core/small lines")
+    r = gate(t, files={**FILES, "core/b.c": (199, 300)})
+    expect_failures(r, "core lines")
+    r.expect(1, out="89.9 % of 1000, wanted 90 %")
+
+
+@test
+def branches_and_the_total_have_thresholds(t):
+    expect_failures(gate(t, THRESHOLDS.replace("50", "51")), "core branches")
+    expect_failures(gate(t, THRESHOLDS.replace("89", "90")), "total lines")
+
+
+@test
+def a_folder_without_a_threshold_fails(t):
+    expect_failures(gate(t, files={**FILES, "pool/p.c": (5, 5)}), "pool lines")
+
+
+@test
+def a_folder_without_data_fails_unless_it_is_optional(t):
+    t.write("plugin/p.c", "")
+    expect_failures(gate(t), "plugin lines")
+    expect_failures(gate(t, THRESHOLDS + "plugin lines 50\n"), "plugin lines")
+    optional = THRESHOLDS + "plugin lines 50 optional\n"
+    expect_failures(gate(t, optional))
+    expect_failures(gate(t, optional, {**FILES, "plugin/p.c": (0, 1)}), "plugin lines")
+
+
+@test
+def a_malformed_row_is_an_error(t):
+    gate(t, THRESHOLDS + "core 95\n").expect(1, err="coverage-thresholds.cfg:5: expected")
+
+
+@test
+def blessing_sets_each_threshold_a_little_below_its_figure(t):
+    old = "# Heading.\ncore branches 1\ngone lines 9\nplugin lines 70 optional\n"
+    expect_failures(gate(t, old, bless="1"))
+    rows = [" ".join(line.split()) for line in t.lines("tests/coverage-thresholds.cfg")]
+    check(rows == ["# Heading.", "", "core branches 49", "core lines 89", "core/small lines 50",
+                   "plugin lines 70 optional", "total lines 88"], rows)
+
+
+main()
