@@ -1,7 +1,8 @@
 /* typed_fields.h - what a command, an expectation or a violation means, in any trace.
  *
  * Traces of 0.2.0 and earlier have only the texts of these events, and so do runs that are
- * driven from C.  These functions then recover the fields from the text.  No other code does.
+ * driven from C.  A few other facts are text in every trace.  These functions then recover the
+ * fields from the text.  No other code does.
  */
 #ifndef TRACES_TYPED_FIELDS_H
 #define TRACES_TYPED_FIELDS_H
@@ -27,5 +28,19 @@ void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trac
 /* fact: 0 or 1.  The log index that it is about, or 0. */
 uint64_t trace_violation_index(const trace_event *violation, int fact);
 bool trace_violation_is_indirect(const trace_event *violation);
+/* The sentence of that fact, without the number of its event. */
+const char *trace_violation_words(const trace_event *violation, int fact, sim_arena *arena);
+
+/* ---- what every trace has only as text ---- */
+
+bool trace_texts_are_equal(const trace_event *a, const trace_event *b); /* commands or notes */
+/* Whether a note of a log is the other note, followed by the library's error. */
+bool trace_note_adds_error(const trace_event *note, const trace_event *other);
+/* Whether an engine's reason for a refusal is that it knows a leader. */
+bool trace_reason_is_leader(const char *why);
+/* The other servers that a transfer or a membership change waits for; 0 for other requests. */
+sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
+/* The line of the scenario that sets the option, or 0. */
+uint32_t trace_option_line(const trace *t, const char *name);
 
 #endif

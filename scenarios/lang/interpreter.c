@@ -134,6 +134,8 @@ static bool goes_on(lang_run *r, bool done)
         return engine_failed(r, unsupported ? unsupported : sim_failure(r->t));
     }
     if (v)
+        r->out->violated = v->invariant;
+    if (v)
         return !was_expected(r) && fail(r, SCENARIO_VIOLATION, v->cite,
                                         lang_format(&r->out->arena, "%s is violated: %s; %s",
                                                     v->invariant, v->one, v->other));

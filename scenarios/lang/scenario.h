@@ -185,6 +185,7 @@ typedef struct scenario_outcome {
     sim_text shown; /* the output of `show` */
     bool not_applicable; /* it ended at something that the engine cannot do; see `where` */
     bool engine_failed;  /* the engine broke, or refused a call that it does not support */
+    const char *violated; /* the invariant, if the result is SCENARIO_VIOLATION */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between
@@ -225,9 +226,26 @@ enum {                                      /* the classes of a command */
        SCENARIO_SETS_UP = 1 << 0,           /* it stands before the first action */
        SCENARIO_OBSERVES = 1 << 1,          /* it changes nothing in the cluster */
        SCENARIO_DEPENDS_ON_ENGINE = 1 << 2, /* a change of the engine can make it impossible */
+       SCENARIO_NAMES_NODES = 1 << 3,
+       SCENARIO_NAMES_ENGINE = 1 << 4,
+       SCENARIO_PLANTS_BUG = 1 << 5,
+       SCENARIO_TOLERATES = 1 << 6,
+       SCENARIO_PRESETS_LEADER = 1 << 7,
+       SCENARIO_DRIFTS_CLOCKS = 1 << 8,
+       SCENARIO_STARTS_SECTION = 1 << 9,
+       SCENARIO_SLOWS_DISK = 1 << 10,
+       SCENARIO_EXPECTS_VIOLATION = 1 << 11,
+       /* What a search leaves out of a scenario to reuse its commands. */
+       SCENARIO_NOT_REUSED = SCENARIO_OBSERVES | SCENARIO_PLANTS_BUG | SCENARIO_TOLERATES |
+                             SCENARIO_STARTS_SECTION,
 };
 /* The classes of the command on a line of scenario_flatten(); 0 if there is no such command. */
 uint32_t scenario_line_classes(const char *line);
+/* The first line with one of the classes, or NULL. */
+const char *scenario_find_line(const char *text, uint32_t classes);
+/* Removes that line, and appends its last word unless last_word is NULL.  False: there is none.
+ */
+bool scenario_remove_line(sim_text *text, uint32_t classes, sim_text *last_word);
 
 /* Plain text for a terminal about a command, a condition or an option.  False, with the
  * nearest name in out when there is one, for a name that is none of these. */

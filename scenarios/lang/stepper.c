@@ -73,6 +73,10 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
                          .has_condition = a->condition != NULL,
                          .details = details_of(step),
                          .verb = step->what->name};
+    const char *cut = out.kind == SCENARIO_STEP_FLOW     ? strrchr(out.text, ' ')
+                      : out.kind == SCENARIO_STEP_SETTLE ? strstr(out.text, " until ")
+                                                         : NULL;
+    out.stem_len = (int)(cut ? (size_t)(cut - out.text) : strlen(out.text));
     if (out.kind == SCENARIO_STEP_FLOW) {
         out.amount = a->us;
         out.details |= SIM_DETAIL_LATENCIES;
@@ -84,6 +88,11 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
         out.timers = any_node ? UINT64_MAX : a->nodes.fixed;
     }
     return out;
+}
+
+bool scenario_step_is_line(const scenario_step *step, const char *line)
+{
+    return strncmp(line + strspn(line, " \t"), step->text, strlen(step->text)) == 0;
 }
 
 static bool is_among(const char *name, const char *const *names, size_t n)

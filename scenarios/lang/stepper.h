@@ -31,10 +31,14 @@ typedef struct scenario_step {
     uint32_t details;
     sim_set timers;
     const char *verb; /* the name of the command */
+    /* The length of `text` without the condition of a SETTLE or the duration of a FLOW. */
+    int stem_len;
 } scenario_step;
 
 size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);
+/* Whether a line of the source spells the step as its `text` does. */
+bool scenario_step_is_line(const scenario_step *step, const char *line);
 /* Appends the set-up commands, with the seed, bugs and options of the overrides. */
 void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out);
 /* Appends a line with a command and one quoted text. */

@@ -131,7 +131,7 @@ search_result search_run_seed(const search_space *space, uint64_t seed,
         scenario_outcome outcome;
         scenario_run(opening, t, NULL, &outcome);
         g.over = outcome.result != SCENARIO_PASSED || run->start_bytes > start->fair_end;
-        g.slow_disk = strstr(start->text.at, " slow ") != NULL;
+        g.slow_disk = scenario_find_line(start->text.at, SCENARIO_SLOWS_DISK) != NULL;
         scenario_outcome_free(&outcome);
     }
     if (!g.over && !sim_violation(t))

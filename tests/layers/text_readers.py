@@ -14,31 +14,25 @@ TEXT = (
     r"(?:\bas(?:\.|->)text\.text|\bcommand\.text|\bexpect\.(?:condition|actual)|\bwhere\.text"
     r"|\bviolation(?:\.|->)(?:one|other)|\bverdict->message|\bsim_failure\(\w+\)(?=[,;]))(?!\w)"
 )
+# These texts may be compared and cut for display, but not searched for a word.
+SHOWN = r"\b(?:(?:role|message)\.why|message\.ignored|request\.command|source\[\w+\]\.text)\b"
 INSPECTING = r"str(?:n?cmp|str|r?chr|cspn|toul+)|memcmp|sscanf|\w*starts_with"
 KEYWORDS = "bug|cluster|expect|option|preset|slow|tolerant|until|within"
 KEYWORD_SEARCH = rf'\bsearch_line_is\(|\bstrstr\([^,]*, "(?:\\n| )?(?:{KEYWORDS})[ \\]'
 
 READERS = {
     "scenarios/lang/": "the language",
-    "traces/model/typed_fields.c": "the fallback for traces without typed fields",
+    "traces/model/typed_fields.c": "the fallback for what a trace has only as text",
     "scenarios/search/shrinker.c": "edits lines",
     "scenarios/search/flat_text.c": "edits lines for the shrinker",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
-    "traces/import/": "reads the lines of logs",
 }
-# These should use typed fields, too.  Do not add to them.
-EXCEPTIONS = {
-    "scenarios/search/orders/transcript.c": "looks for `tolerant` in the set-up",
-    "scenarios/search/random_run.c": "looks for a slow disk in a starting scenario",
-    "tools/conformance/": "selects the lines of traps and probes",
-    "tools/search/": "selects the lines of starting scenarios",
-    "tools/replay/branch_point.c": "splits a command into two",
-    "tools/replay/branches.c": "looks for `expect violation` in the rest of a scenario",
-    "tools/run/one.c": "cuts the facts off the message of a violation",
-    "traces/picture/bands.c": "removes the event's number from a fact",
-    "traces/picture/excerpt.c": "folds equal commands",
-    "traces/waiting/logged.c": "folds equal remarks of a log",
-}
+
+
+def holders(text, body):
+    """A pattern for the text, and for the variables of the function that hold it."""
+    variables = re.findall(rf"\*(\w+) =[^;]*?{text}", body)
+    return "|".join([text, *(rf"(?<![\w.>]){v}\b" for v in variables)])
 
 
 def readers(source):
@@ -50,8 +44,9 @@ def readers(source):
     call = rf"\b(?:{'|'.join([INSPECTING, *helpers])})\((?:[^;()]|\([^;()]*\))*?"
     found = []
     for name, body in bodies.items():
-        variables = [rf"(?<![\w.>]){v}\b" for v in re.findall(rf"\*(\w+) =[^;]*?{TEXT}", body)]
-        if re.search(f"{call}(?:{'|'.join([TEXT, *variables])})|{KEYWORD_SEARCH}", body):
+        read = f"{call}(?:{holders(TEXT, body)})"
+        searched = rf'\b(?:strstr|strn?cmp|\w*starts_with)\([^;,]*(?:{holders(SHOWN, body)}), "\w'
+        if re.search(f"{read}|{searched}|{KEYWORD_SEARCH}", body):
             found.append(name)
     return found
 
@@ -70,15 +65,16 @@ def function(body, name="planted"):
 
 def main():
     found = list(readers_in_tree())
-    allowed = (*READERS, *EXCEPTIONS)
-    unexpected = [f"{path}: {name}()" for path, name in found if not path.startswith(allowed)]
+    unexpected = [f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,))]
     files = {path for path, _ in found}
-    stale = [path for path in EXCEPTIONS if path.endswith(".c") and path not in files]
+    stale = [reader for reader in READERS if not any(path.startswith(reader) for path in files)]
     helper = function("strchr(e, '@')", "helper")
     planted = [
         function('strncmp(e->as->text.text, "crash", 5)'),
         function('strstr(e->as->violation.other, "durable")'),
         function('0;\n    const char *line = e->as->text.text;\n    return strchr(line, 32)'),
+        function('strstr(e->as->role.why, "removed")'),
+        function('strncmp(e->as->request.command, "add ", 4)'),
         function('search_line_is(line, "torn")'),
         function('strstr(flat, "\\nbug ")'),
         helper + function("helper(e->as->expect.actual)"),
@@ -86,7 +82,7 @@ def main():
     missed = [source for source in planted if readers(source) != ["planted"]]
     results = {
         "no other file reads scenario text or a report": unexpected,
-        "each exception is still needed": stale,
+        "each listed reader still reads": stale,
         "planted readers are found": missed,
         "printing is no reading": readers(helper + function("puts(e->as->text.text)")),
     }

@@ -98,8 +98,11 @@ static const char *difference_title(const search_verdict *v)
 
 search_verdict conformance_classify(const search_verdict *verdict)
 {
-    if (verdict->result < VERDICT_PASSED)
-        return conformance_result_of(VERDICT_NOT_APPLICABLE, "", verdict->message);
+    if (verdict->result < VERDICT_PASSED) {
+        search_verdict skipped = {.result = VERDICT_NOT_APPLICABLE};
+        memcpy(skipped.message, verdict->message, sizeof skipped.message);
+        return skipped;
+    }
     search_verdict result = *verdict;
     if (verdict->result <= VERDICT_STUCK)
         result.excuse = EXCUSE_NONE;

@@ -44,7 +44,8 @@ static void name_scenario(const load_name *name, const char *catalogue, sim_text
 static bool names_engine(const load *file)
 {
     for (uint32_t i = 0; i < file->diags.n; i++)
-        if (file->diags.at[i].source && search_line_is(file->diags.at[i].source, "engine"))
+        if (file->diags.at[i].source &&
+            scenario_find_line(file->diags.at[i].source, SCENARIO_NAMES_ENGINE))
             return true;
     return false;
 }
@@ -80,9 +81,9 @@ static void add_trap(conformance *c, const char *path)
         scenario_flatten(file.scenario, &flat);
         search_lines_split(&lines, flat.at);
         for (size_t i = 0; i < lines.n; i++) {
-            if (!search_line_is(lines.at[i], "bug tolerant expect note show section"))
+            if (!(scenario_line_classes(lines.at[i]) & SCENARIO_NOT_REUSED))
                 search_lines_copy(&lines, i, i + 1, &trap);
-            if (search_line_is(lines.at[i], "cluster"))
+            if (scenario_line_classes(lines.at[i]) & SCENARIO_NAMES_NODES)
                 sim_text_put(&trap, "tolerant\n");
         }
         files_list_add(&c->traps, trap.at);

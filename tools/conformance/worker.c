@@ -83,7 +83,7 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
     search_lines_split(&lines, flat);
     for (size_t i = 0; i < lines.n; i++)
         if (i + 1 < deviation->line
-                ? !search_line_is(lines.at[i], "expect note show")
+                ? !(scenario_line_classes(lines.at[i]) & SCENARIO_OBSERVES)
                 : i + 1 > deviation->line && search_line_is_setup(lines.at[i]))
             search_lines_copy(&lines, i, i + 1, &script);
     search_move_write(&(search_move){.verb = MOVE_PROBE_WRITE}, scenario_config(s), &script);
@@ -93,7 +93,8 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
     const search_verdict difference = x->result;
     const search_result probed = try_script(x, script.at);
     x->result.is_extra = true;
-    const bool intended = probed == VERDICT_VIOLATION && strstr(flat, "\nexpect violation");
+    const bool intended =
+        probed == VERDICT_VIOLATION && scenario_find_line(flat, SCENARIO_EXPECTS_VIOLATION);
     if (intended || (probed != VERDICT_STUCK && x->result.result <= VERDICT_UNMET)) {
         x->result = difference;
         sim_text_clear(&x->text);
@@ -204,13 +205,9 @@ static void examine_seed(task_state *x, uint64_t seed)
     if (!search_is_finding(try_script(x, script.at)) && !x->played->endless)
         report_unrepeatable(x, played, script.at);
     /* Drifting clocks are no excuse if the run also fails without them. */
-    char *drift =
-        x->result.excuse == EXCUSE_CLOCK ? strstr(script.at, "option clock_drift ") : NULL;
-    if (drift) {
-        const char *rest = drift + strcspn(drift, "\n") + 1;
-        memmove(drift, rest, strlen(rest) + 1);
+    if (x->result.excuse == EXCUSE_CLOCK &&
+        scenario_remove_line(&script, SCENARIO_DRIFTS_CLOCKS, NULL))
         try_script(x, script.at);
-    }
     sim_text_free(&script);
 }
 

@@ -3,6 +3,7 @@
 #include "scenarios/lang/stepper.h"
 #include "tools/cmd.h"
 #include "tools/replay/compare.h"
+#include "traces/typed_fields.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -43,11 +44,6 @@ static void free_texts(splitter *s)
     sim_text_free(&s->after);
     sim_text_free(&s->line);
     sim_text_free(&s->part);
-}
-
-static bool starts_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 static void append(sim_text *out, const sim_text *text)
@@ -141,7 +137,7 @@ static bool divide_source(splitter *s)
     for (uint32_t i = 1; i < number && *line; line++)
         i += *line == '\n';
     const size_t indent = strspn(line, " \t"), len = strcspn(line, "\n");
-    if (s->command.text && !starts_with(line + indent, s->command.text))
+    if (s->command.text && !scenario_step_is_line(&s->command, line))
         return false;
     sim_text_format(&s->before, "%.*s%s", (int)(line - text), text,
                     line > text && line[-1] != '\n' ? "\n" : "");
@@ -254,20 +250,16 @@ static bool split_after(splitter *s)
 
 /* ---- commands of many steps --------------------------------------------------------- */
 
-/* Adds a command that ends in a duration, with another duration. */
-static void add_timed(const splitter *s, sim_text *out, const char *command, sim_us us)
+/* Adds the command with another duration, or only an `advance`. */
+static void add_timed(const splitter *s, sim_text *out, bool only_advance, sim_us us)
 {
     sim_text duration = {0};
     sim_text_us(&duration, us);
-    add_line(s, out, "%.*s %s", (int)(strrchr(command, ' ') - command), command, duration.at);
+    if (only_advance)
+        add_line(s, out, "advance %s", duration.at);
+    else
+        add_line(s, out, "%.*s %s", s->command.stem_len, s->command.text, duration.at);
     sim_text_free(&duration);
-}
-
-/* The length of "settle" or "settle only n1 n2". */
-static int settle_len(const char *command)
-{
-    const char *until = strstr(command, " until ");
-    return (int)(until ? (size_t)(until - command) : strlen(command));
 }
 
 /* Tries to stop the command at a condition. Frees the condition. */
@@ -276,9 +268,9 @@ static bool try_condition(splitter *s, sim_text *condition, uint64_t low, uint64
     const char *command = s->command.text;
     sim_text line = {0};
     if (s->command.kind == SCENARIO_STEP_SETTLE)
-        add_line(s, &line, "%.*s until %s", settle_len(command), command, condition->at);
+        add_line(s, &line, "%.*s until %s", s->command.stem_len, command, condition->at);
     else
-        add_line(s, &line, "await %s within%s", condition->at, strrchr(command, ' '));
+        add_line(s, &line, "await %s within%s", condition->at, command + s->command.stem_len);
     sim_text_free(condition);
     return try_part(s, &line, low, high);
 }
@@ -366,7 +358,7 @@ static bool split_settle(splitter *s)
 {
     sim_text line = {0};
     if (s->failed && s->seq == s->last) {
-        add_line(s, &line, "%.*s", settle_len(s->command.text), s->command.text);
+        add_line(s, &line, "%.*s", s->command.stem_len, s->command.text);
         if (!try_part(s, &line, s->last, s->last))
             return split_before(s);
     } else if (!stop_by_count(s)) {
@@ -382,12 +374,11 @@ static bool split_settle(splitter *s)
 
 static bool split_time(splitter *s)
 {
-    const char *command = s->command.text;
     const bool awaits = strcmp(s->command.verb, "await") == 0;
     const bool never = strcmp(s->command.verb, "never") == 0;
     sim_text line = {0};
     if (s->failed && s->seq == s->last && !never) { /* the rest gets the whole time again */
-        add_timed(s, &line, "advance ", s->command.amount);
+        add_timed(s, &line, true, s->command.amount);
         if (!try_part(s, &line, s->last, s->last))
             return split_before(s);
         append(&s->point->rest, &s->line);
@@ -401,10 +392,10 @@ static bool split_time(splitter *s)
         return split_after(s);
     const sim_us elapsed = event_at(s, s->end)->at_us - event_at(s, s->first)->at_us;
     if (never || !stop_by_change(s)) {
-        add_timed(s, &line, never ? command : "advance ", elapsed);
+        add_timed(s, &line, !never, elapsed);
         try_part(s, &line, s->end, s->end);
     }
-    add_timed(s, &s->point->rest, command, s->command.amount - elapsed);
+    add_timed(s, &s->point->rest, false, s->command.amount - elapsed);
     return true;
 }
 
@@ -429,7 +420,7 @@ static bool split_expanded(splitter *s, sim_text *lines)
 static bool split_rounds(splitter *s)
 {
     const bool elects = s->command.kind == SCENARIO_STEP_ELECT;
-    const char *candidate = s->command.text + strlen("elect ");
+    const char *candidate = trace_command_on(event_at(s, s->first));
     sim_text lines = {0};
     bool has_delivered = false;
     for (uint64_t seq = s->first + 1; seq <= s->last; seq++) {
@@ -458,19 +449,14 @@ static bool split_rounds(splitter *s)
 
 static bool split_setup(splitter *s)
 {
-    static const char preset[] = "\npreset elected ";
-    char *line = strstr(s->before.at, preset);
-    if (!line)
+    sim_text leader = {0}, lines = {0};
+    if (!scenario_remove_line(&s->before, SCENARIO_PRESETS_LEADER, &leader))
         return split_before(s);
-    const char *leader = line + strlen(preset);
-    const int len = (int)strcspn(leader, "\n");
-    sim_text lines = {0};
-    sim_text_format(&lines, "\nprepare \"%.*s is elected\"\n", len, leader);
-    add_line(s, &lines, "elect %.*s", len, leader);
-    add_line(s, &lines, "heartbeat %.*s", len, leader);
+    sim_text_format(&lines, "\nprepare \"%s is elected\"\n", leader.at);
+    add_line(s, &lines, "elect %s", leader.at);
+    add_line(s, &lines, "heartbeat %s", leader.at);
     add_line(s, &lines, "settle");
-    memmove(line, leader + len, strlen(leader + len) + 1);
-    s->before.len = strlen(s->before.at);
+    sim_text_free(&leader);
     return split_expanded(s, &lines);
 }
 

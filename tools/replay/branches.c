@@ -105,7 +105,7 @@ bool branches_resume(branches *b, uint64_t seq, sim_text *error)
     branch_point point = {.events =
                               compare_cluster_count(t, t->events_n) - (t->violated != NULL)};
     sim_text_format(&point.head, "%s%s", text_of(&b->top->run), b->top->rest.at);
-    if (!strstr(b->top->rest.at, "expect violation"))
+    if (!scenario_find_line(b->top->rest.at, SCENARIO_EXPECTS_VIOLATION))
         point.awaited = b->top->run.options.awaited;
     const bool added =
         push(b, &point, (branch_step){.from_seq = seq, .resumed = true}, "resume", error);

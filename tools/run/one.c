@@ -193,7 +193,7 @@ static void say_outcome(const run *ran, run_result *out)
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
     sim_text text = {0};
     if (brief.result == SCENARIO_VIOLATION) {
-        sim_text_add(&text, brief.where.text, strcspn(brief.where.text, ":"));
+        sim_text_format(&text, "%s is violated", brief.violated);
         brief.where.text = text.at;
     }
     run_why(&brief, &out->why);

@@ -144,8 +144,8 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
             sim_text_put(&out->text, "tolerant\n");
             out->setup_end = out->text.len;
         }
-        if (i < lines.n &&
-            !search_line_is(lines.at[i], "bug engine tolerant expect note show section"))
+        if (i < lines.n && !(scenario_line_classes(lines.at[i]) &
+                             (SCENARIO_NOT_REUSED | SCENARIO_NAMES_ENGINE)))
             search_lines_copy(&lines, i, i + 1, &out->text);
     }
     search_verdict verdict;
@@ -172,10 +172,8 @@ int campaign_read_starts(campaign *c, char **paths, int n)
         const char *path = list.at[i].path.at;
         sim_text flat = {0};
         code = read_flat(path, list.n > 1, &flat);
-        const bool fails_on_purpose = search_line_is(flat.at, "bug") ||
-                                      strstr(flat.at, "\nbug ") ||
-                                      strstr(flat.at, "\nexpect violation ");
-        if (flat.len && !fails_on_purpose)
+        const uint32_t fails_on_purpose = SCENARIO_PLANTS_BUG | SCENARIO_EXPECTS_VIOLATION;
+        if (flat.len && !scenario_find_line(flat.at, fails_on_purpose))
             code = make_start(c, path, flat.at, &space->starts[space->starts_n++]);
         sim_text_free(&flat);
     }

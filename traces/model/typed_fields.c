@@ -244,3 +244,64 @@ bool trace_violation_is_indirect(const trace_event *violation)
                               : strstr(as->violation.one, TRACE_INDIRECT) ||
                                     strstr(as->violation.other, TRACE_INDIRECT);
 }
+
+const char *trace_violation_words(const trace_event *violation, int fact, sim_arena *arena)
+{
+    const char *text = fact ? violation->as->violation.other : violation->as->violation.one;
+    const char *event = NULL;
+    for (const char *at = text; (at = strstr(at, " (event ")); at++)
+        event = at;
+    return event ? sim_arena_text(arena, text, (size_t)(event - text)) : text;
+}
+
+/* ---- what every trace has only as text ---- */
+
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+bool trace_texts_are_equal(const trace_event *a, const trace_event *b)
+{
+    return strcmp(a->as->text.text, b->as->text.text) == 0;
+}
+
+bool trace_note_adds_error(const trace_event *note, const trace_event *other)
+{
+    const char *text = other->as->text.text;
+    return note->node_id == other->node_id && note->kind == SIM_EVENT_NOTE &&
+           starts_with(note->as->text.text, text) && note->as->text.text[strlen(text)] == ':';
+}
+
+bool trace_reason_is_leader(const char *why)
+{
+    return strstr(why, "lead") != NULL;
+}
+
+sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)
+{
+    sim_arena arena = {0};
+    words word = split(&arena, request->as->request.command);
+    const sim_set asked = sim_one(request->node_id);
+    sim_set named = 0;
+    for (words at = word + 1; is(*word, "transfer add promote reconfigure") && **at; at++)
+        named |= sim_one((sim_id)(trace_node_of(t, *at) + 1));
+    if (named == asked && is(*word, "transfer"))
+        named = voters;
+    sim_arena_free(&arena);
+    return named & ~asked;
+}
+
+uint32_t trace_option_line(const trace *t, const char *name)
+{
+    const char *at = t->header.source_n ? t->header.source[0].text : "";
+    for (uint32_t line = 1; *at; line++) {
+        at += strspn(at, " \t");
+        const char *rest = starts_with(at, "option") ? at + strlen("option") : "";
+        if (starts_with(rest + strspn(rest, " \t"), name))
+            return line;
+        at += strcspn(at, "\n");
+        at += *at != '\0';
+    }
+    return 0;
+}

@@ -1,5 +1,6 @@
 /* bands.c - moments that go across all columns: folds, notes, failures and their reasons. */
 #include "traces/picture/page.h"
+#include "traces/typed_fields.h"
 
 static int32_t count_lines(const moment *m)
 {
@@ -31,13 +32,11 @@ static void add_paragraph(layout *l, moment *m, look as, const char *number, con
     }
 }
 
-/* Removes "(event 12)" from a fact, and names its section if that is another one. */
-static const char *fact_words(const excerpt *s, sim_arena *a, const char *fact, uint64_t seq)
+/* A fact of a violation, with its section if that is another one. */
+static const char *fact_words(const excerpt *s, sim_arena *a, const trace_event *e, int fact)
 {
-    const char *event = NULL;
-    for (const char *at = fact; (at = strstr(at, " (event ")); at++)
-        event = at;
-    const char *words = event ? sim_arena_text(a, fact, (size_t)(event - fact)) : fact;
+    const uint64_t seq = fact ? e->as->violation.other_seq : e->as->violation.one_seq;
+    const char *words = trace_violation_words(e, fact, a);
     const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
     if (section == s->section->section)
         return words_join(a, words, seq >= s->first ? NULL : "  (earlier)", NULL);
@@ -65,10 +64,8 @@ static void place_failure(layout *l, moment *m)
     add_paragraph(l, m, LOOK_TROUBLE, NULL,
                   words_join(a, "Violated: ", e->as->violation.invariant, "  (",
                              e->as->violation.cite, ")", NULL));
-    add_paragraph(l, m, LOOK_PLAIN, "1",
-                  fact_words(l->s, a, e->as->violation.one, e->as->violation.one_seq));
-    add_paragraph(l, m, LOOK_PLAIN, "2",
-                  fact_words(l->s, a, e->as->violation.other, e->as->violation.other_seq));
+    add_paragraph(l, m, LOOK_PLAIN, "1", fact_words(l->s, a, e, 0));
+    add_paragraph(l, m, LOOK_PLAIN, "2", fact_words(l->s, a, e, 1));
 }
 
 int32_t band_place(layout *l, moment *m)

@@ -4,6 +4,7 @@
 #include "traces/picture/excerpt.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/typed_fields.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -492,9 +493,8 @@ static void read_turn(excerpt *s, uint32_t line)
 
 static void read_script(excerpt *s, const trace_event *e)
 {
-    const char *text = e->as->text.text;
     read_turn(s, e->line);
-    if (s->script_last && strcmp(s->script_last->e->as->text.text, text) == 0) {
+    if (s->script_last && trace_texts_are_equal(s->script_last->e, e)) {
         s->script_last->count++;
         return;
     }

@@ -5,6 +5,7 @@
 #include "sim/quorum.h"
 #include "traces/leaderships.h"
 #include "traces/origin.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -141,15 +142,6 @@ static bool is_open_complaint(outage *o, const trace_event *e)
     return what != SIM_OBSERVED_REFUSED || e->seq >= wait_seq(o->last.ended);
 }
 
-/* "cannot reach s1: connection refused" says more than a later "cannot reach s1". */
-static bool adds_the_error(const trace_event *earlier, const trace_event *later)
-{
-    const char *text = later->as->text.text;
-    return earlier->node_id == later->node_id && earlier->kind == SIM_EVENT_NOTE &&
-           wait_starts_with(earlier->as->text.text, text) &&
-           earlier->as->text.text[strlen(text)] == ':';
-}
-
 static void say_complaints(outage *o)
 {
     inquiry *q = o->q;
@@ -161,8 +153,9 @@ static void say_complaints(outage *o)
         const trace_event *e = &q->t->events[seq - 1];
         if (e->at_us + LEAD_UP_US < lost_us || e->section != o->section)
             break;
+        /* "cannot reach s1: connection refused" says more than a later "cannot reach s1". */
         for (uint32_t i = 0; i < n; i++)
-            found[i] = adds_the_error(e, found[i]) ? e : found[i];
+            found[i] = trace_note_adds_error(e, found[i]) ? e : found[i];
         if (!is_open_complaint(o, e))
             continue;
         const sim_set peer =

@@ -100,9 +100,10 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
         return verbs(q, "had voted for itself", "had voted for themselves", "");
     if (vote && vote != m->head.from)
         return verbs(q, "had voted for ", "had voted for ", wait_name(q, vote));
-    if (call->voter.leader == m->head.to && (!why || strstr(why, "lead")))
+    const bool has_leader = call->voter.leader && (!why || trace_reason_is_leader(why));
+    if (has_leader && call->voter.leader == m->head.to)
         return verbs(q, "refuses, because it leads", "refuse, because they lead", "");
-    if (call->voter.leader && (!why || strstr(why, "lead")))
+    if (has_leader)
         return verbs(q, "refuses, because it still follows ",
                      "refuse, because they still follow ", wait_name(q, call->voter.leader));
     if (!answered)

@@ -1,5 +1,6 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
 #include "traces/origin.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum { NAMES_MAX = 8 };
@@ -107,19 +108,8 @@ const char *wait_places(inquiry *q)
 
 const char *wait_option(inquiry *q, const char *name)
 {
-    const char *at = q->t->header.source_n ? q->t->header.source[0].text : "";
-    for (uint32_t line = 1; *at; line++) {
-        at += strspn(at, " \t");
-        if (wait_starts_with(at, "option")) {
-            at += strlen("option");
-            at += strspn(at, " \t");
-            if (wait_starts_with(at, name))
-                return wait_format(q, " (option %s, line %u)", name, line);
-        }
-        at += strcspn(at, "\n");
-        at += *at != '\0';
-    }
-    return "";
+    const uint32_t line = trace_option_line(q->t, name);
+    return line ? wait_format(q, " (option %s, line %u)", name, line) : "";
 }
 
 /* ---- lines ---- */

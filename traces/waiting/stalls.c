@@ -6,6 +6,7 @@
  *
  * Without a leader, each of these waits for an election. */
 #include "sim/quorum.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum {
@@ -75,12 +76,25 @@ static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes,
 
 /* ---- elections ---- */
 
+/* The server whose higher term ended a leadership, or 0.  A message can also end it by
+ * committing the leader's removal, or an entry on which its application fails. */
+static sim_id rival_of(inquiry *q, const trace_event *step_down)
+{
+    const trace_event *e = wait_delivery_behind(q, step_down);
+    if (!e)
+        return 0;
+    const trace_envelope *m = trace_envelope_of(e);
+    while (!m->term_unknown && e > q->t->events)
+        if ((--e)->node_id == step_down->node_id && e->delta->changed & SIM_STATE_TERM)
+            return m->head.term > e->delta->term ? m->head.from : 0;
+    return m->head.from;
+}
+
 static void explain_step_down(inquiry *q, const trace_event *e)
 {
-    const trace_event *delivery = wait_delivery_behind(q, e);
-    const sim_id rival = delivery ? trace_envelope_of(delivery)->head.from : 0;
+    const sim_id rival = rival_of(q, e);
     const char *why = *e->as->role.why ? wait_format(q, ": %s", e->as->role.why) : "";
-    if (rival && !strstr(why, "application") && !strstr(why, "removed")) {
+    if (rival) {
         why = wait_format(q, ": %s had a higher term", wait_name(q, rival));
         wait_blame_paths(q, e->node_id, sim_one(rival), false);
     }
@@ -519,30 +533,6 @@ void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
 
 /* ---- requests ---- */
 
-static bool is_administration(const char *command)
-{
-    static const char *const verbs[] = {"transfer ", "add ", "promote ", "reconfigure "};
-    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
-        if (wait_starts_with(command, verbs[i]))
-            return true;
-    return false;
-}
-
-/* The other servers that an administrative request names. */
-static sim_set targets_of(const inquiry *q, const trace_event *attempt)
-{
-    const char *command = attempt->as->request.command;
-    sim_set named = 0;
-    for (const char *at = command; is_administration(command) && *at; at += strspn(at, " ")) {
-        const size_t len = strcspn(at, " ");
-        named |= sim_one((sim_id)(trace_node_index(&q->t->header, at, len) + 1));
-        at += len;
-    }
-    if (named == sim_one(attempt->node_id) && wait_starts_with(command, "transfer "))
-        named = wait_voters(q, attempt->node_id);
-    return named & ~sim_one(attempt->node_id);
-}
-
 static void explain_moving_target(inquiry *q, wait_request r, sim_set targets)
 {
     uint64_t appended = 0;
@@ -559,7 +549,8 @@ static void explain_moving_target(inquiry *q, wait_request r, sim_set targets)
 static void explain_leader(inquiry *q, sim_id id, wait_request r)
 {
     const trace_node *n = wait_node(q, id);
-    const sim_set targets = targets_of(q, r.attempt);
+    const sim_set targets =
+        trace_request_targets(q->t, r.attempt, wait_voters(q, r.attempt->node_id));
     if (!r.index && explain_administration(q, id))
         return;
     if (n->applied < n->commit && !(n->unknown & SIM_STATE_APPLIED)) {

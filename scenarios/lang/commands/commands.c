@@ -26,15 +26,62 @@ const scenario_command_info *lang_command_named(const char *name, size_t len)
     return lang_row_named(scenario_commands, name, len);
 }
 
+/* The classes that only one command, or one form of it, has. */
+static const struct {
+    const char *start, *part;
+    uint32_t classes;
+} forms[] = {
+    {"settle ", " until ", SCENARIO_DEPENDS_ON_ENGINE},
+    {"cluster ", "", SCENARIO_NAMES_NODES},
+    {"engine ", "", SCENARIO_NAMES_ENGINE},
+    {"bug ", "", SCENARIO_PLANTS_BUG},
+    {"tolerant", "", SCENARIO_TOLERATES},
+    {"preset elected ", "", SCENARIO_PRESETS_LEADER},
+    {"option clock_drift ", "", SCENARIO_DRIFTS_CLOCKS},
+    {"section ", "", SCENARIO_STARTS_SECTION},
+    {"disk ", " slow ", SCENARIO_SLOWS_DISK},
+    {"expect violation", "", SCENARIO_EXPECTS_VIOLATION},
+};
+
 uint32_t scenario_line_classes(const char *line)
 {
-    line += strspn(line, " ");
+    line += strspn(line, " \t");
     const scenario_command_info *row = lang_command_named(line, strcspn(line, " \n"));
     if (!row)
         return 0;
-    const char *until = strcmp(row->name, "settle") == 0 ? strstr(line, " until ") : NULL;
-    const bool stops_early = until && until < line + strcspn(line, "\n");
-    return (row->ops->phase == LANG_SETUP ? SCENARIO_SETS_UP : 0U) |
-           (row->ops->own_event ? SCENARIO_OBSERVES : 0U) |
-           (row->ops->depends_on_engine || stops_early ? SCENARIO_DEPENDS_ON_ENGINE : 0U);
+    uint32_t classes = (row->ops->phase == LANG_SETUP ? SCENARIO_SETS_UP : 0U) |
+                       (row->ops->own_event ? SCENARIO_OBSERVES : 0U) |
+                       (row->ops->depends_on_engine ? SCENARIO_DEPENDS_ON_ENGINE : 0U);
+    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
+        const bool starts = strncmp(line, forms[i].start, strlen(forms[i].start)) == 0;
+        const char *part = starts ? strstr(line, forms[i].part) : NULL;
+        if (part && part < line + strcspn(line, "\n"))
+            classes |= forms[i].classes;
+    }
+    return classes;
+}
+
+const char *scenario_find_line(const char *text, uint32_t classes)
+{
+    while (*text && !(scenario_line_classes(text) & classes)) {
+        text += strcspn(text, "\n");
+        text += *text != '\0';
+    }
+    return *text ? text : NULL;
+}
+
+bool scenario_remove_line(sim_text *text, uint32_t classes, sim_text *last_word)
+{
+    const char *line = scenario_find_line(text->at, classes);
+    if (!line)
+        return false;
+    const char *end = line + strcspn(line, "\n"), *word = end;
+    while (word > line && word[-1] != ' ')
+        word--;
+    if (last_word)
+        sim_text_add(last_word, word, (size_t)(end - word));
+    end += *end != '\0';
+    text->len -= (size_t)(end - line);
+    memmove(text->at + (line - text->at), end, strlen(end) + 1);
+    return true;
 }

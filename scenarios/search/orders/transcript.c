@@ -106,7 +106,7 @@ void orders_transcript_finish(orders_transcript *to, const scenario_overrides *o
     sim_text_put(&text, "# A failing order, found by wavetank run --every-order.\n");
     scenario_write_quoted("scenario", scenario_title(to->scenario), &text);
     scenario_write_setup(to->scenario, over, &text);
-    if (to->needs_tolerance && !strstr(text.at, "\ntolerant\n"))
+    if (to->needs_tolerance && !scenario_find_line(text.at, SCENARIO_TOLERATES))
         sim_text_put(&text, "tolerant\n");
     if (next_line(to)->len)
         sim_text_put(&text, to->commands.at);
