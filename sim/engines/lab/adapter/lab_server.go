@@ -77,11 +77,15 @@ type server struct {
 	restartElection, heartbeatRuns, reportedLeads bool
 
 	silentFor time.Duration // spent in consecutive election timeouts without an election
+
+	now          time.Duration // the simulator's time
+	lagging      bool          // it has heard its leader since it last accepted an AppendEntries
+	laggingSince time.Duration // in the simulator's time
 }
 
-// Pass precedes every call. The simulator's time does not matter to the server's clock.
-func (s *server) Pass(time.Duration) {
-	running, hooks.Current = s, &s.clock
+// Pass precedes every call. The simulator's time does not move the server's clock.
+func (s *server) Pass(now time.Duration) {
+	running, hooks.Current, s.now = s, &s.clock, now
 	collectGarbage()
 }
 
@@ -112,7 +116,7 @@ func (s *server) Timer(timer wavetank.Timer) error {
 		}
 		return nil
 	}
-	s.restartElection = true
+	s.restartElection, s.lagging = true, false
 	stands := func() bool { return s.stoodIn > s.term || s.hasSent(shape.PreVote) }
 	if len(s.calls) == 0 || !s.clock.RunUntil(electionMax/2, stands) {
 		s.failBlockingCalls(0)

@@ -192,7 +192,7 @@ func (s *server) Receive(m *wavetank.Message) error {
 	rpc := &solution.RPCs[m.Raw[headerBytes-1]]
 	method, args, reply := handler(rpc)
 	decode(m.Raw, args.Interface())
-	r, committed := readRequest(rpc, args), uint64(0)
+	r, committed, lagsLong := readRequest(rpc, args), uint64(0), false
 	handling := spawn(rpc.Method, func() {
 		before := s.ballot()
 		s.handle(method, args, reply)
@@ -209,13 +209,29 @@ func (s *server) Receive(m *wavetank.Message) error {
 		if (r.kind == shape.Append || r.kind == shape.Install) && r.term >= out.Term {
 			s.leader, s.restartElection = leadership{m.From, r.term}, true
 			s.disk.followed, committed = s.leader, out.learnedCommit()
+			lagsLong = s.noteLag(r.kind == shape.Append && (out.accepted || rpc.Accepted == nil))
 		}
 	})
 	if s.oldestHandler == nil || s.oldestHandler.done {
 		s.oldestHandler = handling
 	}
-	s.clock.RunUntil(pollMax, func() bool { return handling.done && s.appliedIndex() >= committed })
+	s.clock.RunUntil(pollMax, func() bool { return handling.done && s.appliedIndex() >= committed && !lagsLong })
 	return nil
+}
+
+// noteLag records a message from the leader. It reports whether the follower has received only
+// snapshots and rejected entries for longer than any election timeout.
+//
+// Every message from the leader restarts the simulator's election timer. A solution may not restart
+// its own for these messages; it would then start an election, which can end the exchange. So its
+// clock must run, or it would be reported as never catching up. A solution that restarts its timer
+// gets too little time between two messages to notice.
+func (s *server) noteLag(accepted bool) bool {
+	if !s.lagging {
+		s.laggingSince = s.now
+	}
+	s.lagging = !accepted
+	return s.lagging && s.now-s.laggingSince > electionMax
 }
 
 // ballot is the solution's term and its votedFor.
