@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, BUG, TIMEOUT };
+enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, BUG, TIMEOUT, DIFFERS };
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
 
 static const cmd_option options[] = {
@@ -23,6 +23,8 @@ static const cmd_option options[] = {
     [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
                  "seconds that an engine has for an answer (default: 10)"},
+    [DIFFERS] = {"differs", 0, NULL,
+                 "for a student's lab: also show the causes that only differ"},
     {0},
 };
 
@@ -130,6 +132,7 @@ static int check_outputs(const conformance *c, const cmd_args *args)
 static int report(conformance *c, const cmd_args *args)
 {
     bool failed = false;
+    conformance_judge_labs(c);
     for (size_t i = 0; i < c->engines_n; i++) {
         conformance_engine *e = &c->engines[i];
         choose_label(c, e);
@@ -174,6 +177,7 @@ static int action(const cmd_args *args)
         .first_seed = 1,
         .jobs = os_cores(),
         .timeout_s = OUTSIDE_TIMEOUT_S,
+        .shows_differences = args->value[DIFFERS] != NULL,
     };
     const char *paths[CMD_GIVEN_MAX];
     int code = check_outputs(&c, args);
@@ -205,6 +209,8 @@ const cmd cmd_conformance = {
         "classes safety, crash, stuck and differs. Each cause comes with its shortest "
         "scenario and the command that replays it. A failure after a fault outside Raft's "
         "model, such as a wiped disk, only differs.\n\n"
+        "An engine from `new --engine lab` gets one verdict for each part of the lab instead "
+        "of the counts, and a class gets one row for each student (docs/lab.md).\n\n"
         "The exit code is 1 if there is a cause of any class but differs. An engine that "
         "does not start, hangs or dies costs only its own results. See docs/conformance.md.",
     .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"

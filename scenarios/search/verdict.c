@@ -1,6 +1,7 @@
 /* verdict.c - judges a scenario through the real interpreter, as `wavetank run` would. */
 #include "scenarios/search/verdict.h"
 #include "scenarios/lang/scenario.h"
+#include "scenarios/search/activity.h"
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/probe_matcher.h"
@@ -21,6 +22,7 @@ typedef struct run_state {
     search_excuse lease_excuse;
     search_probe_matcher probes;
     search_traffic traffic;
+    search_activity activity;
     sim_us now;
     sim_set timer_skipped; /* leaders, since they were elected */
     sim_id culprit;        /* the node of the violation */
@@ -145,6 +147,7 @@ static void observe(void *self, const sim_event *e)
     note_skipped_timers(w, e);
     search_traffic_observe(&w->traffic, w->cluster, e);
     search_probe_observe(&w->probes, w->cluster, e);
+    search_activity_follow(&w->activity, w->cluster, e);
     if (e->kind == SIM_EVENT_COMMAND) {
         note_subject(w, e->as.command.verb, "");
     } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed) {
@@ -268,6 +271,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         outcome->ending == SCENARIO_FAILED ? search_probe_stuck_reason(&w->probes, t) : NULL;
     v->events = sim_seq(t);
     v->digest = sim_digest(t);
+    v->activity = search_activity_end(&w->activity, t);
     v->line = outcome->line;
     v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (outcome->result == SCENARIO_PASSED) {
@@ -323,6 +327,7 @@ void search_judge(const search_trial *trial, search_verdict *out)
     w.cluster = mistakes.errors ? NULL : new_cluster(s, trial, &mistakes);
     if (w.cluster) {
         scenario_outcome outcome;
+        w.activity = search_activity_begin(w.cluster);
         sim_observe(w.cluster, (sim_observer){observe, &w});
         scenario_run_with(s, w.cluster, &(scenario_overrides){.keep_going = trial->keep_going},
                           &w.stop, &outcome);

@@ -54,7 +54,8 @@ typedef struct search_verdict {
     bool hung;     /* VERDICT_CRASH: a call did not return in time */
     bool endless;  /* a command passed its limit of events */
     bool is_extra; /* for `conformance`: the scenario is safe, and an extra run of it failed */
-    uint32_t line; /* of the failure, or 0 */
+    uint32_t activity;    /* the bits of activity.h */
+    uint32_t line;        /* of the failure, or 0 */
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
     search_excuse excuse; /* an earlier fault that can explain this failure */
     /* For VERDICT_UNMET, at its line: */

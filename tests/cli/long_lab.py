@@ -30,11 +30,13 @@ def the_manuals_script_lists_every_student_and_can_be_repeated(t):
     script = re.search(r"    engines=.*(\n    .*)+", manual)[0] + " --scenarios a --seeds none"
     t.scenario("a/a.scenario", "cluster 3\nelect n1\n")
     t.write("submissions/empty/README", "")
-    for files, row in [(layout(2025), "Bo_Li +1 +1 "),
-                       (replaced(layout(2025), ("r.Log[7]", "typo")), "class/Bo Li/engine +0 ")]:
+    for files, row in [(layout(2025), "Bo_Li +passed +not tried "),
+                       (replaced(layout(2025), ("r.Log[7]", "typo")),
+                        "class/Bo Li/engine +not judged ")]:
         write(t, "submissions/Bo Li", files)
         done = shell(t, [script])
-        check(done.returncode == 1 and re.search(f"{row}.*\nclass/empty/engine", done.stdout), done)
+        rows = f"{row}.*\nclass/empty/engine +not judged"
+        check(done.returncode == 1 and re.search(rows, done.stdout), done)
 
 
 @test

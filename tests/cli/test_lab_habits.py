@@ -1,7 +1,7 @@
-"""Lab solutions that the adapter could misread: false acknowledgments, enums and debug files."""
+"""Lab solutions that the adapter could misread: false acknowledgments, enums, files and timers."""
 
 from harness import check, main, test
-from lab_variants import FIRST, VOTE, build, judge, layout, new, replaced, write
+from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
 
 INSIDE_SNAPSHOT = """cluster 3
 elect n1
@@ -28,6 +28,17 @@ STORES_NOTHING = """if fault == "says_yes" || fault == "says_how_far" {
 DEBUG_FILE = """func init() {
     if _, err := os.OpenFile("debug.log", os.O_CREATE|os.O_EXCL, 0666); err != nil { panic(err) }
 }"""
+
+INSTALLS = """func (r *Raft) InstallSnapshot(in *Request, out *Response) {
+    if r.isCurrent(in.Term) && fault == "restarts_timer" { r.wait() }
+    out.Term = r.CurrentTerm
+}
+"""
+SENDS_ONLY_SNAPSHOTS = """if r.CurrentTerm == 1 && r.Base > 0 {
+    r.ask("Raft.InstallSnapshot", func(Request) {})
+    return
+}
+"""
 
 
 @test
@@ -77,6 +88,40 @@ def a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     [result] = judge(t, [engine], [VOTE], "forgets_vote", code=1)
     check(any("voted for" in cause["summary"] for cause in result["causes"]), result)
     check(t.exists("x/scratch/1/debug.log") and not t.exists("debug.log"), "not in its own folder")
+
+
+@test
+def a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
+    heartbeat, tick = 'r.ask("Raft.AppendEntries"', "func (r *Raft) tick"
+    files = replaced(
+        layout(2025), (heartbeat, SENDS_ONLY_SNAPSHOTS + heartbeat), (tick, INSTALLS + tick)
+    )
+    engine = build(t, write(t, "lab", files), "x")
+    stalls = t.scenario(
+        "stalls.scenario",
+        """cluster 3
+        elect n1
+        converge
+        snapshot n1
+        advance 8s
+        expect all term 1""",
+    )
+    t.wavetank("run", "--engine", engine, stalls, env={"FAULT": "restarts_timer"}).expect(0)
+    t.wavetank("run", "--engine", engine, stalls).expect(1, out="term 2")
+
+
+@test
+def a_solution_that_does_not_build_is_not_judged(t):
+    done = paste(t, new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x"), 2)
+    check(done.returncode, done)
+    [result] = judge(t, ["x/engine"], [FIRST], code=1)
+    for part in result["parts"]:
+        check(part["verdict"] == "not judged" and "undefined: typo" in part["reason"], result)
+    write(t, "lab", layout(2025))
+    done = shell(t, ["cd x && go run ./builder"])
+    check(done.returncode == 0 and not t.exists("x/build_errors.txt"), done)
+    [result] = judge(t, ["x/engine"], [VOTE], "forgets_vote", code=1)
+    check(result["parts"][2]["verdict"] == "unsafe", result)
 
 
 main()

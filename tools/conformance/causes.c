@@ -59,10 +59,15 @@ finding_example *conformance_script(const conformance_engine *e, const conforman
     return f->examples_n ? f->examples : NULL;
 }
 
-static void offer_scenario(conformance_cause *cause, const conformance_scenario *s,
-                           const search_verdict *result)
+/* For a lab engine, a scenario that needs an earlier part is better than a shorter one. */
+static void offer_scenario(const conformance_engine *e, conformance_cause *cause,
+                           const conformance_scenario *s, const search_verdict *result)
 {
-    if (!cause->shortest || s->commands < cause->commands) {
+    const unsigned started = lab_started_parts(e->version.at);
+    const lab_part offered = lab_part_needed(started, result);
+    const lab_part kept = lab_part_needed(started, &cause->result);
+    if (!cause->shortest ||
+        (offered == kept ? s->commands < cause->commands : offered < kept)) {
         cause->shortest = s->name.at;
         cause->path = s->path.at;
         cause->commands = s->commands;
@@ -100,7 +105,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
         else
             cause->traps_n++;
         if (!run->script.len && i < c->scenarios_n)
-            offer_scenario(cause, &c->scenarios[i], &run->result);
+            offer_scenario(e, cause, &c->scenarios[i], &run->result);
         if (run->script.len)
             finding_add_example(&e->findings.at[cause->finding], run->script.len,
                                 run->script.at, run->result.message);
@@ -137,7 +142,7 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
                                         .name = f->path,
                                         .commands =
                                             search_count_commands(f->examples->text.at)};
-    offer_scenario(cause, &saved, result);
+    offer_scenario(e, cause, &saved, result);
     return CMD_OK;
 }
 

@@ -5,6 +5,7 @@
  *     worker.c          a worker: runs scenarios and seeds, shrinks and draws
  *     classify.c        names the class and the cause of one run
  *     causes.c          counts an engine's runs and groups them by cause
+ *     lab_parts.c       gives a student's solution one verdict for each part of the lab
  *     report_*.c        the outputs
  *
  * Runs are numbered: the scenarios, the traps, then the seeds.  They are counted in that order,
@@ -13,6 +14,7 @@
 #define TOOLS_CONFORMANCE_CONFORMANCE_H
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
+#include "tools/conformance/lab_parts.h"
 #include "tools/io/files.h"
 #include "tools/search/findings.h"
 
@@ -36,6 +38,7 @@ typedef struct conformance_cause {
     const char *saved;    /* the file of the shortest generated scenario, or NULL */
     sim_text report, pictures;
     bool unconfirmed; /* its replay ended differently */
+    lab_part part;    /* of a lab engine */
 } conformance_cause;
 
 typedef struct conformance_engine {
@@ -49,6 +52,7 @@ typedef struct conformance_engine {
     conformance_cause *causes; /* the most urgent first */
     size_t causes_n, causes_capacity;
     bool finished;
+    lab_result lab;
 } conformance_engine;
 
 typedef struct conformance_scenario {
@@ -68,6 +72,7 @@ typedef struct conformance {
     uint64_t first_seed, jobs, timeout_s;
     const char *bugs[CMD_GIVEN_MAX + 1]; /* for `native`, NULL-terminated */
     const char *out;
+    bool shows_differences; /* of lab engines too */
 } conformance;
 
 /* ---- read_scenarios.c -------------------------------------------------------------------- */
@@ -152,6 +157,18 @@ bool conformance_fails(const conformance_engine *e);
 bool conformance_is_native(const conformance_engine *e);
 /* Frees what the engine owns. */
 void conformance_engine_free(const conformance *c, conformance_engine *e);
+
+/* ---- lab_parts.c ------------------------------------------------------------------------- */
+
+/* Sets `lab` of every engine, and the parts of its causes.  The engines must be finished. */
+void conformance_judge_labs(conformance *c);
+size_t conformance_count_labs(const conformance *c);
+/* Returns how many of the engine's first causes a report for people shows. */
+size_t conformance_causes_shown(const conformance *c, const conformance_engine *e);
+/* Returns "3B", or NULL if the cause counts against no part of a lab. */
+const char *conformance_part_of(const conformance_engine *e, const conformance_cause *cause);
+/* Returns the last column of a class's table: what to fix first, or "". */
+const char *conformance_lab_remark(const conformance_engine *e);
 
 /* ---- report_terminal.c, with the sentences that all reports share ------------------------ */
 

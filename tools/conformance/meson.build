@@ -4,6 +4,7 @@ tools_files += files(
   'causes.c',
   'classify.c',
   'dispatcher.c',
+  'lab_parts.c',
   'read_scenarios.c',
   'report_data.c',
   'report_html.c',

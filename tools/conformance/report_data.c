@@ -37,8 +37,21 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
     json_t *object =
         json_pack("{s:s, s:o, s:o}", "class", conformance_class_names[cause->result.result],
                   "summary", json_text(summary.at), "scenarios", scenarios);
+    if (conformance_part_of(e, cause))
+        json_object_set_new(object, "part", json_string(conformance_part_of(e, cause)));
     sim_text_free(&summary);
     return object;
+}
+
+static json_t *json_parts(const lab_result *lab)
+{
+    json_t *parts = json_array();
+    for (lab_part part = 0; part < LAB_PARTS; part++)
+        json_array_append_new(parts,
+                              json_pack("{s:s, s:s, s:o}", "part", lab_part_names[part],
+                                        "verdict", lab_verdict_names[lab->parts[part].verdict],
+                                        "reason", json_text(lab->parts[part].reason)));
+    return parts;
 }
 
 static json_t *json_engine(const conformance *c, const conformance_engine *e)
@@ -47,10 +60,13 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     json_t *causes = json_array();
     for (size_t i = 0; i < e->causes_n; i++)
         json_array_append_new(causes, json_cause(c, e, &e->causes[i]));
-    return json_pack("{s:o, s:o, s:i, s:i, s:i, s:o}", "name", json_text(e->name.at), "version",
-                     json_text(e->version.at), "safe", (int)n.safe, "as_expected",
-                     (int)n.of[VERDICT_PASSED], "not_applicable",
-                     (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
+    json_t *object = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o}", "name", json_text(e->name.at),
+                               "version", json_text(e->version.at), "safe", (int)n.safe,
+                               "as_expected", (int)n.of[VERDICT_PASSED], "not_applicable",
+                               (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
+    if (e->lab.is_lab)
+        json_object_set_new(object, "parts", json_parts(&e->lab));
+    return object;
 }
 
 void conformance_print_json(const conformance *c)
@@ -76,7 +92,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
                        .type = conformance_class_names[result->result],
                        .message = result->message};
     sim_text message = {0}, details = {0};
-    for (size_t i = 0; i < e->causes_n; i++) {
+    for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
         if (!conformance_same_cause(result, &e->causes[i].result))
             continue;
         sim_text_format(&message, "%s: %s", result->title, result->message);
@@ -94,7 +110,36 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
     sim_text_free(&details);
 }
 
-/* A suite has one case for each scenario, and one for each cause that no scenario has. */
+static void add_part(const conformance *c, const conformance_engine *e, lab_part part,
+                     junit_suite *suite)
+{
+    const lab_part_result *result = &e->lab.parts[part];
+    sim_text name = {0}, message = {0}, details = {0};
+    sim_text_format(&name, "%s %s", lab_part_names[part], lab_part_topics[part]);
+    sim_text_format(&message, "%s: %s", lab_verdict_names[result->verdict], result->reason);
+    for (const conformance_cause *cause = e->causes; cause < e->causes + e->causes_n; cause++) {
+        if (cause->part != part || !search_is_finding(cause->result.result))
+            continue;
+        sim_text_format(&details, "%s: %s\n", cause->result.title, cause->result.message);
+        conformance_replay_command(c, e, cause, &details);
+        sim_text_char(&details, '\n');
+    }
+    junit_add(suite, &(junit_case){.group = e->label,
+                                   .name = name.at,
+                                   .outcome = result->verdict == LAB_NOT_JUDGED ? JUNIT_ERROR
+                                              : result->verdict < LAB_PASSED    ? JUNIT_SKIPPED
+                                              : result->verdict == LAB_PASSED   ? JUNIT_PASSED
+                                                                                : JUNIT_FAILURE,
+                                   .type = lab_verdict_names[result->verdict],
+                                   .message = message.at,
+                                   .details = details.at});
+    sim_text_free(&name);
+    sim_text_free(&message);
+    sim_text_free(&details);
+}
+
+/* A suite has one case for each part of a lab, for each scenario, and for each cause that no
+ * scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
 {
     static const search_verdict not_run = {.message = "not run"};
@@ -102,10 +147,12 @@ void conformance_junit(const conformance *c, sim_text *out)
     for (const conformance_engine *e = c->engines; e < c->engines + c->engines_n;
          e++, suite++) {
         suite->name = e->label;
+        for (lab_part part = 0; e->lab.is_lab && part < LAB_PARTS; part++)
+            add_part(c, e, part, suite);
         for (size_t i = 0; i < c->scenarios_n; i++)
             add_case(c, e, c->scenarios[i].name.at,
                      i < e->counted ? &e->runs[i].result : &not_run, suite);
-        for (size_t i = 0; i < e->causes_n; i++)
+        for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
             if (!e->causes[i].scenarios_n)
                 add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, suite);
     }

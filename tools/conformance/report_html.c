@@ -27,19 +27,27 @@ static const char head[] =
     "b[data-class]{display:inline-block;width:4.2em;text-align:center;border-radius:3px}\n"
     "[data-class=safety]{background:#e5484d66}[data-class=crash]{background:#f7801566}\n"
     "[data-class=stuck]{background:#ffd00066}[data-class=differs]{background:#8882}\n"
-    "[data-class='as expected']{background:#30a46c33}\n";
+    "[data-class='as expected']{background:#30a46c33}\n"
+    ".parts th,.parts td{text-align:left}.parts [data-verdict]{white-space:nowrap}\n"
+    "[data-verdict=passed]{background:#30a46c55}[data-verdict=unsafe]{background:#e5484d66}\n"
+    "[data-verdict=crash]{background:#f7801566}[data-verdict=stuck]{background:#ffd00066}\n";
 
-static const char introduction[] =
-    "</style>\n<h1>Raft conformance</h1>\n"
+static const char about_counts[] =
     "<p>A scenario is <em>safe</em> if no invariant was violated and the engine did not crash. "
-    "It is <em>as expected</em> if the engine also behaved like Wavetank's own core. "
-    "Failed scenarios and random runs are grouped by cause, the most urgent first. A "
+    "It is <em>as expected</em> if the engine also behaved like Wavetank's own core.</p>\n";
+
+static const char about_causes[] =
+    "<p>Failed scenarios and random runs are grouped by cause, the most urgent first. A "
     "<em>trap</em> is a script that exposes a known Raft bug.</p>\n"
     "<p><b data-class=\"safety\">safety</b> An invariant of Raft is violated.<br>\n"
     "<b data-class=\"crash\">crash</b> The engine dies, hangs or does not start.<br>\n"
-    "<b data-class=\"stuck\">stuck</b> A healthy majority makes no progress.<br>\n"
-    "<b data-class=\"differs\">differs</b> The behavior is different, but not shown to be "
-    "wrong.</p>\n"
+    "<b data-class=\"stuck\">stuck</b> A healthy majority makes no progress.";
+
+static const char about_differences[] = "<br>\n<b data-class=\"differs\">differs</b> The "
+                                        "behavior is different, but not shown to be "
+                                        "wrong.";
+
+static const char about_permissions[] =
     "<p><code>wavetank conformance</code> and the replay commands run each engine with your "
     "permissions and without a sandbox. For a course, this runs the students' code: use a "
     "container or a separate account.</p>\n";
@@ -68,6 +76,8 @@ static void put_totals(const conformance *c, sim_text *out)
                       "<th colspan=\"1\">fix first<tbody>");
     for (size_t i = 0; i < c->engines_n; i++) {
         const conformance_engine *e = &c->engines[i];
+        if (e->lab.is_lab)
+            continue;
         const conformance_counts n = conformance_count(c, e, NULL);
         begin_row(c, i, out);
         put(out, " <small>", e->version.at, "</small>");
@@ -96,6 +106,8 @@ static void put_features(const conformance *c, sim_text *out)
             out->at[i] = ' ';
     sim_text_put(out, "<tbody>");
     for (size_t engine = 0; engine < c->engines_n; engine++) {
+        if (c->engines[engine].lab.is_lab)
+            continue;
         begin_row(c, engine, out);
         for (size_t i = 0; i < c->features.n; i++) {
             const conformance_counts n =
@@ -107,6 +119,43 @@ static void put_features(const conformance *c, sim_text *out)
             else
                 sim_text_put(out, "-");
         }
+    }
+    sim_text_put(out, "</table></figure>\n");
+}
+
+static void put_verdict(const lab_part_result *result, sim_text *out)
+{
+    const char *name = lab_verdict_names[result->verdict];
+    put(out, "<td title=\"", result->reason, "\"");
+    sim_text_format(out, " data-verdict=\"%s\">%s", name, name);
+}
+
+static void put_class(const conformance *c, sim_text *out)
+{
+    sim_text_put(out, "<figure><table class=\"parts\" id=\"class\"><thead><tr><th>student");
+    for (lab_part part = 0; part < LAB_PARTS; part++)
+        sim_text_format(out, "<th>%s %s", lab_part_names[part], lab_part_topics[part]);
+    sim_text_put(out, "<th>fix first<tbody>");
+    for (size_t i = 0; i < c->engines_n; i++) {
+        const conformance_engine *e = &c->engines[i];
+        if (!e->lab.is_lab)
+            continue;
+        begin_row(c, i, out);
+        for (lab_part part = 0; part < LAB_PARTS; part++)
+            put_verdict(&e->lab.parts[part], out);
+        put(out, "<td>", conformance_lab_remark(e), "");
+    }
+    put(out, "</table></figure>\n<p>", LAB_NEVER_TRIED, "</p>\n");
+}
+
+static void put_parts(const conformance_engine *e, sim_text *out)
+{
+    sim_text_put(out, "<figure><table class=\"parts\">");
+    for (lab_part part = 0; part < LAB_PARTS; part++) {
+        sim_text_format(out, "\n<tr><th scope=\"row\">%s %s", lab_part_names[part],
+                        lab_part_topics[part]);
+        put_verdict(&e->lab.parts[part], out);
+        put(out, "<td>", e->lab.parts[part].reason, "");
     }
     sim_text_put(out, "</table></figure>\n");
 }
@@ -139,6 +188,8 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     conformance_replay_command(c, e, cause, &command);
     sim_text_format(out, "<details%s><summary><b data-class=\"%s\">%s</b> ",
                     cause == e->causes && conformance_fails(e) ? " open" : "", grade, grade);
+    if (conformance_part_of(e, cause))
+        put(out, "", conformance_part_of(e, cause), ": ");
     put(out, "", cause->result.title, " ");
     put(out, "<small>", frequency.at, "</small>");
     put(out, "<span>", cause->result.message, "</span></summary>\n");
@@ -171,7 +222,9 @@ static void put_engine(const conformance *c, const conformance_engine *e, sim_te
     put(out, "<h2>", e->label, " ");
     put(out, "<small>", e->version.at, "</small></h2>\n");
     put(out, "<p>", extent.at, "</p>\n");
-    for (size_t i = 0; i < e->causes_n; i++)
+    if (e->lab.is_lab && !e->lab.not_judged)
+        put_parts(e, out);
+    for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
         put_cause(c, e, &e->causes[i], out);
     put_scenarios(c, e, &not_applicable, "Scenarios that are not applicable", out);
     sim_text_put(out, "</section>\n");
@@ -182,9 +235,17 @@ void conformance_html(const conformance *c, sim_text *out)
 {
     sim_text_put(out, head);
     trace_picture_style(TRACE_PICTURE_AUTO, out);
-    sim_text_put(out, introduction);
-    put_totals(c, out);
-    if (c->features.n)
+    const size_t labs = conformance_count_labs(c);
+    const bool has_counts = labs < c->engines_n;
+    sim_text_put(out, "</style>\n<h1>Raft conformance</h1>\n");
+    if (labs)
+        put_class(c, out);
+    sim_text_format(out, "%s%s%s</p>\n%s", has_counts ? about_counts : "", about_causes,
+                    has_counts || c->shows_differences ? about_differences : "",
+                    about_permissions);
+    if (has_counts)
+        put_totals(c, out);
+    if (has_counts && c->features.n)
         put_features(c, out);
     for (size_t i = 0; i < c->engines_n; i++)
         put_engine(c, &c->engines[i], out);

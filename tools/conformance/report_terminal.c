@@ -1,10 +1,12 @@
-/* report_terminal.c - the result in words: each engine's causes, then two tables. */
+/* report_terminal.c - the result in words: each engine's causes, then the tables. */
+#include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/conformance/conformance.h"
 #include "tools/io/fit.h"
 #include "tools/io/terminal.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -54,14 +56,34 @@ void conformance_replay_command(const conformance *c, const conformance_engine *
     }
 }
 
+static void put_lab_omissions(const conformance *c, const conformance_engine *e, sim_text *out)
+{
+    const size_t hidden = e->causes_n - conformance_causes_shown(c, e);
+    size_t inapplicable = 0;
+    for (size_t i = 0; i < e->counted; i++)
+        inapplicable += e->runs[i].result.result == VERDICT_NOT_APPLICABLE;
+    if (inapplicable)
+        sim_text_format(
+            out, " Not tried: %zu run%s that the started parts or the adapter cannot do.",
+            inapplicable, sim_plural(inapplicable));
+    if (hidden)
+        sim_text_format(out, " --differs shows %zu difference%s from Wavetank's own core.",
+                        hidden, sim_plural(hidden));
+}
+
 void conformance_extent(const conformance *c, const conformance_engine *e, sim_text *out)
 {
+    if (e->lab.not_judged) {
+        sim_text_format(out, "Not judged: %s", e->lab.parts->reason);
+        return;
+    }
     if (!e->runs) {
         sim_text_put(out, "Nothing was run.");
         return;
     }
     const conformance_counts n = conformance_count(c, e, NULL);
     const size_t left = c->runs_n - e->counted;
+    const size_t shown = conformance_causes_shown(c, e);
     size_t seeds = 0, traps = 0;
     for (size_t i = c->scenarios_n; i < e->counted; i++)
         if (e->runs[i].result.result != VERDICT_NOT_APPLICABLE)
@@ -70,14 +92,16 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         sim_text_format(out, "The bug %s is planted. ", *bug);
     sim_text_format(
         out, "%zu scenario%s, %zu random run%s and %zu trap%s for known bugs gave %zu cause%s.",
-        n.ran, sim_plural(n.ran), seeds, sim_plural(seeds), traps, sim_plural(traps),
-        e->causes_n, sim_plural(e->causes_n));
+        n.ran, sim_plural(n.ran), seeds, sim_plural(seeds), traps, sim_plural(traps), shown,
+        sim_plural(shown));
     if (n.excused)
         sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
                         sim_plural(n.excused));
     if (left)
         sim_text_format(out, " The engine fails so often that %zu run%s left out.", left,
                         left == 1 ? " was" : "s were");
+    if (e->lab.is_lab)
+        put_lab_omissions(c, e, out);
 }
 
 /* ---- causes ------------------------------------------------------------------------------ */
@@ -99,6 +123,22 @@ static void print_paragraph(sim_text *text)
     sim_text_clear(text);
 }
 
+static const char *color_of_part(lab_verdict verdict)
+{
+    return style(verdict > LAB_PASSED ? "\033[31m" : verdict == LAB_PASSED ? "\033[32m" : "");
+}
+
+static void print_parts(const conformance_engine *e)
+{
+    putchar('\n');
+    for (lab_part part = 0; part < LAB_PARTS; part++) {
+        const lab_part_result *result = &e->lab.parts[part];
+        printf("%s %-*s  %s%-*s%s  %s\n", lab_part_names[part], CELL_COLUMNS,
+               lab_part_topics[part], color_of_part(result->verdict), CELL_COLUMNS,
+               lab_verdict_names[result->verdict], style("\033[0m"), result->reason);
+    }
+}
+
 static void print_causes(const conformance *c, const conformance_engine *e)
 {
     sim_text text = {0};
@@ -106,12 +146,15 @@ static void print_causes(const conformance *c, const conformance_engine *e)
                     e->version.len ? " " : "", e->version.at, style("\033[0m"));
     conformance_extent(c, e, &text);
     print_paragraph(&text);
-    for (size_t i = 0; i < e->causes_n; i++) {
+    if (e->lab.is_lab && !e->lab.not_judged)
+        print_parts(e);
+    for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
         const conformance_cause *cause = &e->causes[i];
+        const char *part = conformance_part_of(e, cause);
         const search_verdict *result = &cause->result;
-        sim_text_format(&text, "\n%s%-7s%s  %s", color_of(result->result),
+        sim_text_format(&text, "\n%s%-7s%s  %s%s%s", color_of(result->result),
                         conformance_class_names[result->result], style("\033[0m"),
-                        result->title);
+                        part ? part : "", part ? ": " : "", result->title);
         if (e->runs) {
             sim_text_put(&text, " (");
             conformance_frequency(cause, &text);
@@ -199,11 +242,59 @@ static void print_totals(const conformance *c)
     }
 }
 
+static void print_class(const conformance *c)
+{
+    const conformance_engine *const end = c->engines + c->engines_n;
+    int margin = width_of("student", 0);
+    for (const conformance_engine *e = c->engines; e < end; e++)
+        margin = e->lab.is_lab ? width_of(e->label, margin) : margin;
+    printf("%s%-*s", style("\033[1m"), margin, "student");
+    for (lab_part part = 0; part < LAB_PARTS; part++)
+        printf("  %-*s", CELL_COLUMNS, lab_part_names[part]);
+    printf("  fix first%s\n", style("\033[0m"));
+    for (const conformance_engine *e = c->engines; e < end; e++) {
+        if (!e->lab.is_lab)
+            continue;
+        printf("%s", e->label);
+        int padding = margin - width_of(e->label, 0);
+        for (lab_part part = 0; part < LAB_PARTS; part++) {
+            const lab_verdict verdict = e->lab.parts[part].verdict;
+            printf("%*s  %s%s%s", padding, "", color_of_part(verdict),
+                   lab_verdict_names[verdict], style("\033[0m"));
+            padding = CELL_COLUMNS - width_of(lab_verdict_names[verdict], 0);
+        }
+        const char *remark = conformance_lab_remark(e);
+        printf("%*s%s\n", *remark ? padding + 2 : 0, "", remark);
+    }
+    fit_print("\n" LAB_NEVER_TRIED "\n", stdout);
+}
+
+/* Counts of scenarios say how like Wavetank's core an engine is, so they would misrank
+ * students.
+ */
+static void print_counts(const conformance *c)
+{
+    conformance others = *c;
+    others.engines = sim_alloc(c->engines_n * sizeof *c->engines);
+    others.engines_n = 0;
+    for (size_t i = 0; i < c->engines_n; i++)
+        if (!c->engines[i].lab.is_lab)
+            others.engines[others.engines_n++] = c->engines[i];
+    if (c->features.n)
+        print_features(&others);
+    print_totals(&others);
+    free(others.engines);
+}
+
 void conformance_print(const conformance *c)
 {
     for (size_t i = 0; i < c->engines_n; i++)
         print_causes(c, &c->engines[i]);
-    if (c->features.n)
-        print_features(c);
-    print_totals(c);
+    const size_t labs = conformance_count_labs(c);
+    if (labs < c->engines_n)
+        print_counts(c);
+    if (labs && labs < c->engines_n)
+        putchar('\n');
+    if (labs)
+        print_class(c);
 }

@@ -2,6 +2,7 @@
  *
  * A program is reset between runs.  A plug-in gets a new process for each run, so that its
  * static variables and its damage to memory cannot reach the next one. */
+#include "scenarios/search/activity.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/shrinker.h"
 #include "sim/engines/outside/outside.h"
@@ -54,6 +55,8 @@ static search_result try_script(task_state *x, const char *script)
         x->result = conformance_classify(&verdict);
         sim_text_clear(&x->text);
         sim_text_put(&x->text, script);
+    } else if (x->result.result == VERDICT_PASSED) {
+        x->result.activity = verdict.activity;
     }
     return verdict.result;
 }
@@ -161,7 +164,10 @@ typedef struct seed_call {
 static void call_seed(void *data)
 {
     seed_call *call = data;
-    call->result = search_run_seed(&call->x->space, call->seed, NULL, call->x->played);
+    const sim_observer observer = {search_activity_observe, &call->x->result.activity};
+    const bool is_lab = lab_started_parts(sim_engine_used()->version) != 0;
+    call->result = search_run_seed(&call->x->space, call->seed, is_lab ? &observer : NULL,
+                                   call->x->played);
 }
 
 static search_result play_seed(task_state *x, uint64_t seed)

@@ -17,7 +17,10 @@ import (
 	"lab/shape"
 )
 
-const settingsFile = "lab.json"
+const (
+	settingsFile = "lab.json"
+	errorsFile   = "build_errors.txt" // `wavetank conformance` reports it if the engine is missing
+)
 
 type settings struct {
 	Name   string   `json:"name"`
@@ -46,6 +49,10 @@ func main() {
 		cause := recover()
 		if message, expected := cause.(problem); expected {
 			fmt.Fprintln(os.Stderr, "wavetank:", message)
+			if len(os.Args) == 1 {
+				// The message has been printed, so a folder that is not writable loses nothing.
+				_ = os.WriteFile(errorsFile, []byte(message+"\n"), 0o644)
+			}
 			os.Exit(2)
 		} else if cause != nil {
 			panic(cause)
@@ -101,8 +108,10 @@ func main() { adapter.Run[solution.Raft](%#v, solution.Make, %s) }
 
 func build(chosen settings) {
 	// A failed build must not leave an older engine to be judged.
-	if err := os.Remove("engine"); !os.IsNotExist(err) {
-		check(err)
+	for _, name := range []string{"engine", errorsFile} {
+		if err := os.Remove(name); !os.IsNotExist(err) {
+			check(err)
+		}
 	}
 	source := load(chosen.From)
 	solution := describe(source, chosen.Fields)

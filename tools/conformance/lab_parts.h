@@ -1,0 +1,54 @@
+/* lab_parts.h - a verdict for each part of a solution of the 6.5840 Raft lab (docs/lab.md).
+ *
+ * A lab engine is one whose version lists its started parts, such as "3A 3B". */
+#ifndef TOOLS_CONFORMANCE_LAB_PARTS_H
+#define TOOLS_CONFORMANCE_LAB_PARTS_H
+#include "scenarios/search/verdict.h"
+
+typedef enum lab_part {
+    LAB_ELECTIONS,
+    LAB_REPLICATION,
+    LAB_PERSISTENCE,
+    LAB_SNAPSHOTS,
+    LAB_PARTS /* of a cause: unknown */
+} lab_part;
+
+typedef enum lab_verdict {
+    LAB_NOT_JUDGED, /* there is no engine */
+    LAB_NOT_STARTED,
+    LAB_NOT_TRIED,
+    LAB_UNDECIDED, /* it has no cause of its own, but not all its runs came to an end */
+    LAB_PASSED,
+    /* The rest are failures. */
+    LAB_STUCK,
+    LAB_CRASH,
+    LAB_UNSAFE,
+    LAB_VERDICTS
+} lab_verdict;
+
+typedef struct lab_part_result {
+    lab_verdict verdict;
+    size_t runs; /* that used the part and had no finding */
+    char reason[SEARCH_CAUSE_BYTES];
+} lab_part_result;
+
+typedef struct lab_result {
+    bool is_lab;
+    const char *not_judged; /* why, in a few words; or NULL */
+    lab_part_result parts[LAB_PARTS];
+} lab_result;
+
+extern const char *const lab_part_names[LAB_PARTS]; /* "3A" */
+extern const char *const lab_part_topics[LAB_PARTS];
+extern const char *const lab_verdict_names[LAB_VERDICTS];
+
+#define LAB_NEVER_TRIED                                                                        \
+    "\"passed\" means that these runs found no fault. Wavetank does not try a solution's own " \
+    "timeouts, data races or RPC counts, so run the lab's tests too."
+
+/* Returns a bit for each part that a version lists; 0 if it is not a lab engine's. */
+unsigned lab_started_parts(const char *version);
+/* Returns the last of the started parts that a failed run needs, or LAB_PARTS. */
+lab_part lab_part_needed(unsigned started, const search_verdict *run);
+
+#endif
