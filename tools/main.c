@@ -1,6 +1,7 @@
 /* main.c - the program: which subcommands there are, and the way to each. */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
 #include "tools/io/files.h"
 #include "tools/io/unfinished.h"
@@ -77,5 +78,7 @@ int main(int argc, char **argv)
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0)
         argv[1] = version;
     const cmd *c = cmd_find(all, argv[1]);
-    return cmd_flush(c ? cmd_call(c, all, argc - 1, argv + 1) : unknown(argv[1]));
+    const int code = cmd_flush(c ? cmd_call(c, all, argc - 1, argv + 1) : unknown(argv[1]));
+    outside_limit_exit(code == CMD_OK ? CMD_FAILED : code);
+    return code;
 }

@@ -69,7 +69,9 @@ def only_the_same_search_inherits_the_findings_of_a_killed_one(t):
         search.stderr.readline()
         search.kill()
     t.wavetank("fuzz", "--merge", "shards").expect(1, err="did not finish; it recorded")
-    t.wavetank("fuzz", "--seeds", "1..5", "--shard", "1/1", "--found", "shards").expect(0)
+    t.wavetank("fuzz", "--seeds", "1..5", "--shard", "1/1", "--found", "shards").expect(
+        0, err="the record of another search"
+    )
     merged, summary = merge(t)
     check(not merged and summary["complete"], summary)
 

@@ -105,6 +105,41 @@ def a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
 
 
 @test
+def a_plugin_that_hangs_at_the_exit_is_a_hang(t):
+    engine = plugin(t, "", f"__attribute__((destructor)) static void end(void) {{ {WAIT} }}\n")
+    t.wavetank(*commands(t, engine, 1)["run"]).expect(1, out="1 passed", err="engine hang")
+
+
+@test
+def a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
+    engine = program(t, "open('lock', 'w'); open('ready', 'w').close(); signal.pause()")
+    arguments = commands(t, engine, 100000)["run"]
+    t.wavetank("run", "a.scenario").expect(0)
+    before = t.read("out/json/a.trace.jsonl")
+    signal_while_it_hangs(t, arguments, signal.SIGHUP)
+    check(t.read("out/json/a.trace.jsonl") == before, "the trace is lost")
+
+
+@test
+def output_to_a_standard_stream_keeps_what_else_goes_there(t):
+    t.write("log", "precious\n")
+    run = shlex.join([PROGRAM, *commands(t, program(t, "pass"), 500)["run"]])
+    script = f"{run} --engine-log /dev/stderr 2>>log; {run} -q --junit /dev/stdout >both"
+    subprocess.run(["sh", "-ec", script], cwd=t.folder, check=True, capture_output=True)
+    check(t.read("log").startswith('precious\n> {"call":'), t.read("log")[:99])
+    check(
+        re.fullmatch(r"<\?xml.*</testsuite>\n1 passed.*", t.read("both"), re.DOTALL), t.read("both")
+    )
+
+
+@test
+def a_folder_is_refused_as_a_report_before_the_work(t):
+    for folder in (".", "new/"):
+        shown = t.wavetank("run", "--junit", folder, t.scenario("a.scenario", ELECTION))
+        shown.expect(4, err="Is a directory", not_out="passed")
+
+
+@test
 def a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
     engine = plugin(t, f"if (fork()) _exit(7); {WAIT}")
     t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="ended with code 7")

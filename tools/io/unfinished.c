@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <limits.h>
 #include <stdatomic.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum { SHARED_RECORDS = 128 }; /* a worker that finds none free keeps its record to itself */
@@ -25,13 +26,23 @@ static void abandon(record *r)
         unlink(r->temporary);
 }
 
+/* The writer's buffer is lost with the signal.  If that was all, the old file is worth more. */
+static void abandon_at_signal(record *r)
+{
+    struct stat status;
+    if (r->complete && stat(r->temporary, &status) == 0 && status.st_size == 0)
+        unlink(r->temporary);
+    else
+        abandon(r);
+}
+
 void unfinished_abandon(void)
 {
     const pid_t self = getpid();
     if (current && current->writer == self)
-        abandon(current);
+        abandon_at_signal(current);
     for (size_t i = 0; self == parent && shared && i < SHARED_RECORDS; i++)
-        abandon(&shared[i]);
+        abandon_at_signal(&shared[i]);
 }
 
 static void release(record *r)

@@ -177,6 +177,8 @@ static _Noreturn void serve(const process *p, int channel, int output)
     close(output);
     setvbuf(stdout, NULL, _IOLBF, 0);
     outside_guard_share(&p->shared->watch);
+    signal(SIGTTIN,
+           SIG_IGN); /* in its own group, reading the terminal would look like a hang */
     if (client->interactive) {
         cmd_interrupt_once();
         cmd_catch_interrupt();

@@ -1,10 +1,12 @@
 /* write.c - checks what is at a path, and replaces it atomically (see write.h). */
 #include "tools/io/write.h"
+#include "sim/os/os.h"
 #include "tools/io/unfinished.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -153,9 +155,13 @@ bool files_may_write(const char *path, file_kind kind, files_error *error)
 {
     sim_text target = {0};
     struct stat status;
-    const bool regular = find_target(path, &target, &status) == REGULAR;
+    const presence found = find_target(path, &target, &status);
     sim_text_free(&target);
-    return !regular || !status.st_size || is_replaceable(path, kind, error);
+    if ((found == SPECIAL && files_is_folder(path)) || files_ends_in(path, "/")) {
+        errno = EISDIR;
+        return files_fail(error, "write", path);
+    }
+    return found != REGULAR || !status.st_size || is_replaceable(path, kind, error);
 }
 
 bool files_remove(const char *path, file_kind kind)
@@ -211,14 +217,34 @@ static FILE *open_temporary(files_stream *s, const struct stat *old)
     return file;
 }
 
+/* Our own descriptor is shared, so that its other output and this file do not overwrite each
+ * other.  Otherwise, appending keeps what `>> log` has collected. */
+static FILE *open_descriptor(const char *path, const char *target)
+{
+    const char *number = strrchr(target, '/') + 1;
+    const bool is_ours = strncmp(target, "/proc/self/", strlen("/proc/self/")) == 0 ||
+                         strncmp(target, "/dev/", strlen("/dev/")) == 0;
+    char *end;
+    const unsigned long fd = strtoul(number, &end, 10);
+    if (!is_ours || end == number || *end || fd > INT_MAX)
+        return fopen(path, "ab");
+    (void)fflush(stdout);
+    const int copy = fcntl((int)fd, F_DUPFD_CLOEXEC, 0);
+    FILE *file = copy < 0 ? NULL : fdopen(copy, "wb");
+    if (copy >= 0 && !file)
+        close(copy);
+    return file;
+}
+
 static bool open_unchecked(files_stream *s, const char *path)
 {
     struct stat status;
     sim_text_put(&s->path, path);
     const presence found = find_target(path, &s->target, &status);
     s->replaces = found == REGULAR;
-    if (found == SPECIAL) /* appending keeps what `>> log` has collected */
-        s->file = fopen(path, is_descriptor(s->target.at) ? "ab" : "wb");
+    if (found == SPECIAL)
+        s->file = is_descriptor(s->target.at) ? open_descriptor(path, s->target.at)
+                                              : fopen(path, "wb");
     else
         s->file = open_temporary(s, s->replaces ? &status : NULL);
     if (!s->file) {

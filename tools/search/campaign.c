@@ -81,7 +81,9 @@ static void record_failure(scheduler *all, const worker_message *found, const ch
     save(all, f);
     /* A shard may never print its report, and shrinking a hang takes several timeouts. */
     if (!all->code && !f->known && (all->campaign->sharded || v->hung))
-        cmd_message("seed %" PRIu64 ": %s; see %s", found->seed, v->title, f->path.at);
+        cmd_message("seed %" PRIu64 ": %s; see %s", found->seed, v->title,
+                    /* A file beside the usual one goes if it turns out to be a copy. */
+                    strcmp(f->path.at, f->usual_path.at) ? all->campaign->folder : f->path.at);
 }
 
 /* NULL if the job is not shrinking, or if lower seeds have displaced its example. */

@@ -124,8 +124,15 @@ int campaign_begin_record(campaign *c)
                          ? json_loadb(bytes.at, bytes.len, 0, NULL)
                          : NULL;
     const char *described = json_string_value(json_object_get(record, "search"));
+    json_t *findings = json_object_get(record, "findings");
+    const size_t n = json_array_size(findings);
     if (described && strcmp(described, search.at) == 0)
-        c->earlier = json_incref(json_object_get(record, "findings"));
+        c->earlier = json_incref(findings);
+    else if (described && n)
+        cmd_message(
+            "fuzz: replacing %s, the record of another search (%s); a merge will no longer "
+            "have its %zu finding%s, but the scenario files stay",
+            path.at, described, n, sim_plural(n));
     json_decref(record);
     sim_text_free(&search);
     sim_text_free(&path);

@@ -55,8 +55,12 @@ bool outside_set(const char *log, int seconds, sim_error *error)
 {
     timeout_s = seconds;
     outside_guard_patience(seconds);
+    /* The file behind /dev/stderr may be one to which the shell appends. */
+    const bool is_stream = log && (!strncmp(log, "/dev/std", 8) ||
+                                   !strncmp(log, "/dev/fd/", 8) || !strncmp(log, "/proc/", 6));
     if (log)
-        log_file = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
+        log_file = open(
+            log, O_WRONLY | O_CREAT | (is_stream ? 0 : O_TRUNC) | O_APPEND | O_CLOEXEC, 0666);
     return !log || log_file >= 0 || outside_fail(error, NULL, "%s: %s", log, strerror(errno));
 }
 

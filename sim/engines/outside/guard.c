@@ -155,6 +155,24 @@ static void begin_to_watch(void)
 #endif
 }
 
+static int exit_code;
+
+static void on_late_exit(int number)
+{
+    (void)number;
+    say("wavetank: engine hang: a destructor of the plug-in did not return\n");
+    _exit(exit_code);
+}
+
+void outside_limit_exit(int code)
+{
+    if (!all)
+        return;
+    exit_code = code;
+    catch (SIGALRM, on_late_exit, 0);
+    alarm((unsigned)watch->timeout_s);
+}
+
 /* ---- calls ------------------------------------------------------------------------------ */
 
 /* "the engine 'mine' ", and what it did. */

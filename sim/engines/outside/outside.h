@@ -26,6 +26,9 @@ void outside_reuse(bool on);
 /* Returns "stop" or "reset" if a program has hung in that call since this function last
  * returned, else NULL.  At the end of a run, such a hang is not part of the run's result. */
 const char *outside_take_unanswered_call(void);
+/* Call this just before the program exits.  If a plug-in's destructor then takes longer than
+ * the timeout, the program says so and ends with this code. */
+void outside_limit_exit(int code);
 /* Whether the engine is a program, whose calls are far slower than a plug-in's. */
 bool outside_is_process(const sim_engine *engine);
 
