@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const inFlightMax = 128 // stands for "unlimited"
+const inFlightMax = 256 // the highest pipeline_max
 
 // A pipeline sends AppendEntries to one peer without waiting, and returns the results in order.
 type pipeline struct {

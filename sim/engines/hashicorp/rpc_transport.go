@@ -150,9 +150,11 @@ func (t *transport) serve(from string, h *header, request any) {
 
 // failOverdueCalls ends the calls that have waited for two round trips. The simulator does not
 // retransmit as TCP does, so a long fixed timeout would silence a link after each lost message.
+// A round trip can take no time in a scenario, so each call gets at least a heartbeat interval.
 func (t *transport) failOverdueCalls() {
 	t.waiting = slices.DeleteFunc(t.waiting, func(c *call) bool {
-		overdue := t.node.Now()-c.SentAt >= min(2*t.roundTrip[c.to], t.node.ElectionMax)
+		timeout := max(min(2*t.roundTrip[c.to], t.node.ElectionMax), t.node.HeartbeatEvery)
+		overdue := t.node.Now()-c.SentAt >= timeout
 		if overdue {
 			c.finish(os.ErrDeadlineExceeded)
 		}
