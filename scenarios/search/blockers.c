@@ -94,7 +94,10 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
         const bool differs = sim_entry_of(t, id, wanted, &own) &&
                              sim_entry_of(t, leader, wanted, &leaders) &&
                              own.term != leaders.term;
-        holders |= v->last.index >= wanted && !differs ? sim_one(id) : 0;
+        /* A member that still gets snapshots has not confirmed the entries that it holds. */
+        const bool holds =
+            v->last.index >= wanted && !differs && traffic->nodes[id].snapshot <= since;
+        holders |= holds ? sim_one(id) : 0;
         answering |= traffic->nodes[id].answered > since ? sim_one(id) : 0;
         informed |= v->commit >= l->commit ? sim_one(id) : 0;
         applied |= sim_applied(t, id) >= v->commit ? sim_one(id) : 0;
