@@ -342,6 +342,11 @@ typedef struct sim_engine {
     const char *const *type_aliases;
     /* A server shuts down when it learns of its removal, so it cannot be added again. */
     bool stops_when_removed;
+    /* The library's documentation says that its lease reads are not linearizable. */
+    bool stale_lease_reads;
+    /* Where the adapter departs from the library's defaults, such as "PreVote=true if
+     * pre_vote=on" (docs/engines.md).  NULL-terminated, or NULL. */
+    const char *const *settings;
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -30,6 +30,9 @@ const sim_trait sim_traits[] = {
     {"stops_when_removed", SIM_TRAIT_DEVIATION, FLAG(stops_when_removed),
      .meaning = "A server shuts down when it learns of its removal, so random runs never add "
                 "it again. Not applicable: a change that does."},
+    {"stale_lease_reads", SIM_TRAIT_DEVIATION, FLAG(stale_lease_reads),
+     .meaning = "The library documents its lease reads as not linearizable. A stale `read … "
+                "lease` is then `differs` in `conformance`, and no finding of `fuzz`."},
     {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
      .meaning = "Runs may differ, and are not compared."},
 

@@ -42,6 +42,7 @@ sim_files = files(
   'control/run.c',
   'devices/disk.c',
   'engine.c',
+  'engine_settings.c',
   'engine_traits.c',
   'engines/native.c',
   'engines/native_fingerprint.c',

@@ -343,6 +343,7 @@ typedef struct sim_request {
      * pending, but for a request of a session: what came of the attempt that it will make
      * again. */
     const char *answer;
+    bool lease; /* it is a read that asked for the lease */
 } sim_request;
 /* False: there was none; or it had no name, was answered, and is forgotten after some
  * thousand others, so that a long run does not grow by what nobody asks for. */

@@ -39,7 +39,7 @@ static int shrink(campaign *c, const char *path)
         finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
         f->runs = 1;
         name_result(c->folder, path, &f->path);
-        finding_add_example(f, 0, text.at, verdict.message);
+        finding_add_example(f, 0, text.at, verdict.message, verdict.library);
         if (verdict.hung)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",
                         verdict.message);

@@ -1,5 +1,6 @@
 /* cause_text.c - builds the texts of a verdict, which have a fixed size (see verdict.h). */
 #include "scenarios/search/verdict.h"
+#include "sim/engine_settings.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -11,6 +12,24 @@ void search_begin_verdict(search_verdict *v, search_result result, const char *n
     v->result = result;
     snprintf(v->title, sizeof v->title, "%s%s", name, detail);
     snprintf(v->cause, sizeof v->cause, "%s:", v->title);
+}
+
+void search_name_library(search_verdict *v, const sim_engine *engine,
+                         const sim_options *options)
+{
+    if (engine == &sim_engine_native)
+        return;
+    sim_text text = {0};
+    sim_engine_describe(engine, options, &text);
+    *v->library = '\0';
+    search_append_line(v->library, text.at);
+    if (strlen(v->library) + 5 >= sizeof v->library) { /* it was cut off */
+        size_t len = sizeof v->library - 8;
+        while (((unsigned char)v->library[len] & 0xC0) == 0x80) /* inside a character */
+            len--;
+        memcpy(v->library + len, "...", sizeof "...");
+    }
+    sim_text_free(&text);
 }
 
 void search_append_line(char *to, const char *text)

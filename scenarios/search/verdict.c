@@ -26,6 +26,7 @@ typedef struct run_state {
     sim_us now;
     sim_set timer_skipped; /* leaders, since they were elected */
     sim_id culprit;        /* the node of the violation */
+    uint64_t answered;     /* the latest request that was answered before the violation */
     bool forgot_lease;     /* a node heard a leader, restarted, and voted too soon */
     struct node_history {
         uint64_t restarted,
@@ -156,6 +157,8 @@ static void observe(void *self, const sim_event *e)
         note_deviation(w);
     } else if (e->kind == SIM_EVENT_VIOLATION) {
         w->culprit = e->node;
+    } else if (e->kind == SIM_EVENT_RESPONSE && !w->culprit) {
+        w->answered = e->as.request.id;
     } else if (e->kind == SIM_EVENT_NOTE && e->as.text.skipped &&
                v->skipped_n < SEARCH_SKIPPED_MAX &&
                (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line)) {
@@ -176,14 +179,23 @@ static void append_rule(char *cause, const sim_violation_info *violation, const 
         search_append_wording(cause, violation->other, "(:", t);
 }
 
-static bool is_about_leases(const sim *t, const sim_violation_info *violation)
+/* With `lease_reads`, some libraries use the lease for every read.  One that gives its lease
+ * reads a weaker guarantee must keep the others apart. */
+static bool is_about_leases(const run_state *w, const sim_violation_info *violation)
 {
-    return strcmp(violation->rule, check_rules[RULE_stale_read].id) == 0 &&
-           sim_options_of(t)->lease_reads == SIM_ON;
+    const sim *t = w->cluster;
+    sim_request read;
+    if (strcmp(violation->rule, check_rules[RULE_stale_read].id) != 0)
+        return false;
+    if (sim_engine_of(t)->stale_lease_reads)
+        return sim_request_of(t, w->answered, &read) && read.lease;
+    return sim_options_of(t)->lease_reads == SIM_ON;
 }
 
 static search_excuse lease_excuse(const run_state *w)
 {
+    if (sim_engine_of(w->cluster)->stale_lease_reads)
+        return EXCUSE_DOCUMENTED;
     if (sim_has(w->timer_skipped, w->culprit))
         return EXCUSE_TIMER;
     return sim_options_of(w->cluster)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
@@ -193,9 +205,8 @@ static search_excuse lease_excuse(const run_state *w)
  * restart has lost state, for example, while one that does so without has a logic error. */
 static const char *circumstance(const run_state *w, const sim_violation_info *violation)
 {
-    const sim *t = w->cluster;
     const sim_id id = w->culprit;
-    if (is_about_leases(t, violation))
+    if (is_about_leases(w, violation))
         return w->forgot_lease ? ", with a lease forgotten in a restart" : ", with leases";
     return id && violation->one_node == id && violation->one_seq &&
                    violation->one_seq < w->nodes[id].restarted
@@ -284,7 +295,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     } else if (sim_failure(t)) {
         search_describe_crash(t, v);
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
-        if (!v->excuse && is_about_leases(t, violation))
+        if (!v->excuse && is_about_leases(w, violation))
             v->excuse = lease_excuse(w);
         search_begin_verdict(v, VERDICT_VIOLATION, violation->invariant,
                              circumstance(w, violation));
@@ -300,6 +311,8 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         if (v->endless && messages_circle(w))
             describe_circling(v);
     }
+    if (v->result >= VERDICT_UNMET)
+        search_name_library(v, sim_engine_of(t), sim_options_of(t));
 }
 
 /* ---- running ----------------------------------------------------------------------------- */

@@ -32,14 +32,16 @@ static inline bool search_is_finding(search_result result)
     return result > VERDICT_UNMET;
 }
 
-/* Faults outside Raft's model.  The last three can only make a lease read stale. */
+/* Why a failure is not the engine's fault.  From EXCUSE_CLOCK on, each covers only a stale
+ * lease read. */
 typedef enum search_excuse {
     EXCUSE_NONE,
-    EXCUSE_DISK,     /* durable data was wiped, corrupted or torn */
-    EXCUSE_FORGERY,  /* a message that no correct node would send */
-    EXCUSE_CLOCK,    /* skew or drift */
-    EXCUSE_CAMPAIGN, /* `campaign anyway` */
-    EXCUSE_TIMER,    /* a command moved the clock past a timer of the answering leader */
+    EXCUSE_DISK,       /* durable data was wiped, corrupted or torn */
+    EXCUSE_FORGERY,    /* a message that no correct node would send */
+    EXCUSE_CLOCK,      /* skew or drift */
+    EXCUSE_CAMPAIGN,   /* `campaign anyway` */
+    EXCUSE_TIMER,      /* a command moved the clock past a timer of the answering leader */
+    EXCUSE_DOCUMENTED, /* no fault: the engine declares stale_lease_reads */
 } search_excuse;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
@@ -65,6 +67,8 @@ typedef struct search_verdict {
     bool must_write, must_catch_up; /* these probes would be fair */
     uint32_t skipped_n;
     uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
+    /* Of a failure: the library's name, version and settings.  Empty for the built-in core. */
+    char library[SEARCH_CAUSE_BYTES];
 } search_verdict;
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
@@ -76,6 +80,9 @@ search_judge_fn search_judge;
 /* Sets the result and the title, and begins the cause with that title. */
 void search_begin_verdict(search_verdict *v, search_result result, const char *name,
                           const char *detail);
+/* Sets v->library.  `options` are those of the run, or NULL if they are unknown. */
+void search_name_library(search_verdict *v, const sim_engine *engine,
+                         const sim_options *options);
 /* Appends the first line of `text` to a cause or message, as far as SEARCH_CAUSE_BYTES allow.
  * Unprintable characters become '?'. */
 void search_append_line(char *to, const char *text);

@@ -187,7 +187,9 @@ bool sim_request_of(const sim *t, uint64_t id, sim_request *out)
                          .status = (sim_status)r->status,
                          .leader = r->leader,
                          .point = r->point,
-                         .answer = r->answer};
+                         .answer = r->answer,
+                         .lease = r->kind == SIM_REQUEST_READ &&
+                                  r->args->mode == SIM_READ_LEASE};
     return true;
 }
 

@@ -46,10 +46,38 @@ def the_adapter_times_and_ends_the_librarys_calls(t):
         "leader_stops_during_a_transfer": """
             cluster 3; isolate n3; elect n1; transfer n1 -> n3; crash n1; restart n1
             expect n1 follower""",
+        "call_does_not_fail_after_no_time": """
+            cluster 3; preset elected n1; heartbeat n1; settle; advance 49ms; propose n1 "add 1"
+            heartbeat n1; deliver n1 -> n2; deliver n2 -> n1; expect n1 commit 2""",
         "deposed_leader_refuses_its_reads": """
             cluster 3; preset elected n1; isolate n1; read n1 "get" as answer
             await answer refused no_leader_yet within 1s""",
     })
+
+
+@test
+def the_snapshot_loop_has_one_cause_also_when_it_blocks_a_write(t):
+    scenario = t.scenario("loop.scenario", """
+cluster 3
+option latency 40ms
+preset elected n1
+isolate n3
+propose n1 "add 1"
+settle
+snapshot n1
+heal
+heartbeat n1
+settle
+isolate n2
+propose n1 "add 1"
+deliver n1 -> n3
+drop n3 -> n1
+request client_z "add 1" as probe
+await probe ok within 1min
+""")
+    result = t.wavetank("conformance", "--json", "--seeds", "none", "--scenarios", scenario, engine())
+    result.expect(1, out=["a write is never answered: the leader sends snapshots again and again",
+                          "with TrailingLogs=0, PreVoteDisabled=true, "])
 
 
 @test

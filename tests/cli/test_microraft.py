@@ -180,6 +180,14 @@ def what_was_found_in_microraft_is_found_again(t):
 
 
 @test
+def a_stale_lease_read_is_a_documented_difference(t):
+    path = os.path.join(ROOT, "scenarios/reads/lease_outlives_a_crash_of_its_voter.scenario")
+    t.wavetank("conformance", "--seeds", "none", "--scenarios", path, engine()).expect(
+        0, out=["differs  the library documents its lease reads as not linearizable",
+                "microraft 0.9 with maxLogEntryCountToKeepAfterSnapshot=1"])
+
+
+@test
 def the_adapter_adds_no_faults(t):
     for name, text in ADAPTER_SCENARIOS.items():
         t.scenario(f"{name}.scenario", text)

@@ -1,6 +1,6 @@
 """The Python template with the habits and bugs of real libraries.
 
-Each argument is a variant that this file looks for, or a declaration of the greeting.
+Each argument is a variant that this file looks for, a declaration of the greeting, or a setting.
 """
 
 import sys
@@ -14,7 +14,13 @@ import wavetank
 import raft
 
 VARIANTS = set(sys.argv[1:])
-DECLARATIONS = {"synchronous_writes", "ordered_links", "always_pre_vote", "commits_with_half"}
+DECLARATIONS = {
+    "synchronous_writes",
+    "ordered_links",
+    "always_pre_vote",
+    "commits_with_half",
+    "stale_lease_reads",
+}
 CONFIGURATION = b"n1"  # free text, although it looks like a membership
 
 
@@ -117,6 +123,24 @@ class SlowReader(Server):
             self.ticket = 0
 
 
+class HastyReader(Server):
+    """A leader answers lease reads at once. It refuses the others, unless it treats them alike."""
+
+    ticket = 0
+
+    def read(self, ticket, lease):
+        if self.raft.role != "leader" or not (lease or "all_reads" in VARIANTS):
+            return "not_leader"
+        self.ticket = ticket
+        return None
+
+    def answer(self, answer):
+        super().answer(answer)
+        if self.ticket:
+            answer.ready(self.ticket, self.raft.commit)
+            self.ticket = 0
+
+
 class Remover(Server):
     """Only the leader learns of a removal, which is enough for one call."""
 
@@ -141,8 +165,9 @@ if __name__ == "__main__":
         reset=True,
         no_op="no_noop" not in VARIANTS,
         always_guards_leader="guards" in VARIANTS,
-        can=tuple(VARIANTS & {"busy"}),
+        can=tuple(VARIANTS & {"busy", "lease_read"}),
+        settings=tuple(word for word in sys.argv[1:] if "=" in word),
         **dict.fromkeys(VARIANTS & DECLARATIONS, True),
     )
-    servers = {"slow_reads": SlowReader, "removes": Remover}
+    servers = {"slow_reads": SlowReader, "removes": Remover, "hasty_reads": HastyReader}
     wavetank.run(about, next((servers[word] for word in VARIANTS if word in servers), Server))

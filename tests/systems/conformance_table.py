@@ -36,8 +36,8 @@ def totals(engine):
 
 
 def brief(summary):
-    """Without event numbers, paths and the host's own words."""
-    return re.sub(r" \(event \d+\)| at event \d+|\S+/|the engine '\w+' ", "", summary)
+    """Without event numbers, paths, addresses and the host's own words."""
+    return re.sub(r" \(event \d+\)| at event \d+|\S+/|\+0x\w+|the engine '\w+' ", "", summary)
 
 
 def main():

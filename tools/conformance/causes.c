@@ -108,7 +108,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
             offer_scenario(e, cause, &c->scenarios[i], &run->result);
         if (run->script.len)
             finding_add_example(&e->findings.at[cause->finding], run->script.len,
-                                run->script.at, run->result.message);
+                                run->script.at, run->result.message, run->result.library);
     }
     if (e->causes_n)
         qsort(e->causes, e->causes_n, sizeof *e->causes, compare_urgency);
@@ -159,9 +159,11 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
         n.safe +=
             grade >= VERDICT_PASSED && (grade < VERDICT_CRASH || e->runs[i].result.is_extra);
         n.excused += grade == VERDICT_UNMET && e->runs[i].result.excuse;
+        n.documented += grade == VERDICT_UNMET && e->runs[i].result.excuse == EXCUSE_DOCUMENTED;
         n.worst = grade > n.worst ? grade : n.worst;
     }
     n.safe -= n.excused;
+    n.excused -= n.documented;
     return n;
 }
 
@@ -194,6 +196,7 @@ void conformance_engine_free(const conformance *c, conformance_engine *e)
     findings_free(&e->findings);
     sim_text_free(&e->name);
     sim_text_free(&e->version);
+    sim_text_free(&e->library);
     free(e->runs);
     free(e->causes);
 }

@@ -20,6 +20,7 @@ static const char *const excuses[] = {
     [EXCUSE_CLOCK] = "outside Raft's model, a clock drifts or jumps under a lease",
     [EXCUSE_CAMPAIGN] = "outside Raft's model, an election is forced under a lease",
     [EXCUSE_TIMER] = "outside Raft's model, a clock jumps past a leader's timer under a lease",
+    [EXCUSE_DOCUMENTED] = "the library documents its lease reads as not linearizable",
 };
 
 /* The conditions and commands of the scenario language, by subject. */

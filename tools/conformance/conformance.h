@@ -44,6 +44,7 @@ typedef struct conformance_cause {
 typedef struct conformance_engine {
     const char *command; /* as it was given */
     sim_text name, version;
+    sim_text library;      /* as in search_verdict, for a run whose options are unknown */
     const char *label;     /* the name; the command if several engines have that name */
     conformance_run *runs; /* NULL: it did not start */
     size_t counted;        /* runs before this one count; the rest were given up */
@@ -129,7 +130,8 @@ search_verdict conformance_classify(const search_verdict *verdict);
 
 typedef struct conformance_counts {
     size_t of[VERDICT_COUNT];
-    size_t ran, safe, excused;
+    size_t ran, safe;
+    size_t excused, documented; /* unsafe after a fault outside the model, or by contract */
     search_result worst;
 } conformance_counts;
 

@@ -126,6 +126,7 @@ static void record_start(const conformance *c, conformance_engine *e, answer *go
     if (got->result.result == VERDICT_PASSED) {
         take_text(&e->name, got->text);
         take_text(&e->version, got->extra);
+        sim_text_put(&e->library, got->result.library);
         e->runs = sim_alloc(c->runs_n * sizeof *e->runs);
     } else {
         const search_verdict result =
@@ -146,6 +147,8 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
 {
     conformance_engine *e = q->engine;
     q->pending--;
+    if (!*got->result.library && e->library.len)
+        search_append_line(got->result.library, e->library.at);
     if (q->phase == TASK_START) {
         record_start(d->c, e, got);
     } else if (q->phase == TASK_RUN) {
@@ -157,7 +160,8 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
         conformance_cause *cause = &e->causes[index];
         const search_verdict result = got->text->len ? got->result : cause->result;
         if (got->text->len)
-            finding_improve(conformance_script(e, cause), got->text->at, result.message);
+            finding_improve(conformance_script(e, cause), got->text->at, result.message,
+                            result.library);
         pool_clear_progress();
         cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
     } else {

@@ -39,6 +39,8 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
                   "summary", json_text(summary.at), "scenarios", scenarios);
     if (conformance_part_of(e, cause))
         json_object_set_new(object, "part", json_string(conformance_part_of(e, cause)));
+    if (*cause->result.library)
+        json_object_set_new(object, "library", json_text(cause->result.library));
     sim_text_free(&summary);
     return object;
 }

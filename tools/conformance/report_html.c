@@ -193,6 +193,8 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     put(out, "", cause->result.title, " ");
     put(out, "<small>", frequency.at, "</small>");
     put(out, "<span>", cause->result.message, "</span></summary>\n");
+    if (*cause->result.library)
+        put(out, "<p>", cause->result.library, "</p>\n");
     put(out, "<pre>", command.at, "</pre>\n");
     if (cause->path)
         load_source_path(cause->path, &path);

@@ -97,6 +97,9 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     if (n.excused)
         sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
                         sim_plural(n.excused));
+    if (n.documented)
+        sim_text_format(out, " Behavior that the library documents ended %zu scenario%s.",
+                        n.documented, sim_plural(n.documented));
     if (left)
         sim_text_format(out, " The engine fails so often that %zu run%s left out.", left,
                         left == 1 ? " was" : "s were");
@@ -161,6 +164,8 @@ static void print_causes(const conformance *c, const conformance_engine *e)
             sim_text_put(&text, ")");
         }
         sim_text_format(&text, "\n  %s", result->message);
+        if (*result->library)
+            sim_text_format(&text, "\n  %s", result->library);
         print_paragraph(&text);
         conformance_replay_command(c, e, cause, &text);
         printf("  %s\n", text.at); /* unwrapped, so that it can be copied */

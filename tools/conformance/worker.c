@@ -334,6 +334,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         const char *version =
             engine == &sim_engine_native ? TRACE_PROGRAM_VERSION : engine->version;
         sim_text_put(&x->text, engine->name);
+        search_name_library(&x->result, engine, NULL);
         sim_text_put(&x->extra, version ? version : "");
     } else if (task->kind == TASK_SHRINK) {
         shrink_script(x, text);

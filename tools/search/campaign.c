@@ -57,6 +57,15 @@ static void save(scheduler *all, finding *changed)
         cmd_worsen(&all->code, campaign_write_finding(c, changed));
 }
 
+/* A run that killed its process, or passed when it was repeated, has not named its library. */
+static search_verdict with_library(const search_verdict *verdict)
+{
+    search_verdict named = *verdict;
+    if (!*named.library)
+        search_name_library(&named, sim_engine_used(), NULL);
+    return named;
+}
+
 static void record_failure(scheduler *all, const worker_message *found, const char *text)
 {
     static const search_verdict unrepeatable = {
@@ -71,7 +80,8 @@ static void record_failure(scheduler *all, const worker_message *found, const ch
     if (repeats && !v->hung && !found->isolate)
         f->examples_max =
             outside_is_process(sim_engine_used()) ? EXAMPLES_SLOW : FINDING_EXAMPLES_MAX;
-    finding_example *e = finding_add_example(f, found->seed, text, v->message);
+    const search_verdict named = with_library(&found->verdict);
+    finding_example *e = finding_add_example(f, found->seed, text, v->message, named.library);
     if (e) {
         e->isolate = found->isolate;
         e->taken = e->shrunk = f->known || !repeats;
@@ -133,7 +143,8 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
         j->crashes += message->verdict.result == VERDICT_CRASH && !message->verdict.hung;
         record_failure(all, message, text);
     } else if (message->kind == WORKER_IMPROVED && e) {
-        finding_improve(e, text, message->verdict.message);
+        const search_verdict named = with_library(&message->verdict);
+        finding_improve(e, text, named.message, named.library);
         e->cost = message->cost;
     } else if (message->kind == WORKER_DONE) {
         if (e) {

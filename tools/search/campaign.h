@@ -19,6 +19,7 @@ typedef struct campaign_totals {
     uint64_t runs, commands, events;
     uint64_t cut_short, excused; /* runs that ended early, and are no findings */
     uint32_t reached;            /* situations */
+    uint64_t documented;         /* runs that ended in what the library documents */
 } campaign_totals;
 
 typedef struct campaign {

@@ -88,6 +88,8 @@ static void print_finding(const campaign *c, const finding *f)
     if (c->searches)
         printf(", seen %" PRIu64 " time%s", f->runs, sim_plural(f->runs));
     putchar('\n');
+    if (e->library.len)
+        printf("       %s\n", e->library.at);
 }
 
 static void print_summary(const campaign *c)
@@ -106,6 +108,10 @@ static void print_summary(const campaign *c)
                         "\nstale lease reads after the clock skipped a leader's timer, which "
                         "is a clock fault: %" PRIu64,
                         c->totals.excused);
+    if (c->totals.documented)
+        sim_text_format(
+            &text, "\nstale lease reads, which the library documents as possible: %" PRIu64,
+            c->totals.documented);
     sim_text_put(&text, "\nsituations never reached:");
     const char *separator = " ";
     for (uint32_t bit = 0; search_situation_name(bit); bit++) {
@@ -146,13 +152,13 @@ static void print_json_finding(const campaign *c, const finding *f)
     const finding_example *e = finding_best_example(f);
     sim_text command = {0};
     campaign_reproducer(c, f, &command);
-    print_line(json_pack("{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?}", "kind",
-                         "finding", "title", f->title.at, "message", e->message.at, "cause",
-                         f->cause.at, "known", f->known, "file", json_string(f->path.at),
-                         "commands", (int)search_count_commands(e->text.at), "shrunk",
-                         e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
-                         c->searches ? json_sprintf("%" PRIu64, f->examples->rank) : NULL,
-                         "reproduce", json_string(command.at)));
+    print_line(json_pack(
+        "{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?, s:s*}", "kind", "finding",
+        "title", f->title.at, "message", e->message.at, "cause", f->cause.at, "known", f->known,
+        "file", json_string(f->path.at), "commands", (int)search_count_commands(e->text.at),
+        "shrunk", e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
+        c->searches ? json_sprintf("%" PRIu64, f->examples->rank) : NULL, "reproduce",
+        json_string(command.at), "library", e->library.len ? e->library.at : NULL));
     sim_text_free(&command);
 }
 
@@ -170,13 +176,14 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
-    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o}", "kind",
-                         "summary", "runs", (json_int_t)t->runs, "commands",
+    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o, s:I}",
+                         "kind", "summary", "runs", (json_int_t)t->runs, "commands",
                          (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
                          (json_int_t)t->cut_short, "excused", (json_int_t)t->excused, "seconds",
                          (double)c->elapsed / 1e6, "new", (int)count_findings(c, false),
                          "known", (int)count_findings(c, true), "complete", c->complete,
-                         "never_reached", unreached, "missing_shards", missing));
+                         "never_reached", unreached, "missing_shards", missing, "documented",
+                         (json_int_t)t->documented));
 }
 
 static void add_finding_case(const campaign *c, const finding *f, junit_suite *suite)
@@ -186,6 +193,8 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     sim_text message = {0}, details = {0};
     sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
                     f->title.at, e->message.at);
+    if (e->library.len)
+        sim_text_format(&details, "# %s\n", e->library.at);
     sim_text_format(&details, "%s\n", e->text.at);
     campaign_reproducer(c, f, &details);
     junit_add(suite, &(junit_case){.group = "fuzz",

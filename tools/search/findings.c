@@ -41,18 +41,22 @@ static void drop_last_example(finding *f)
     finding_example *e = &f->examples[--f->examples_n];
     sim_text_free(&e->text);
     sim_text_free(&e->message);
+    sim_text_free(&e->library);
 }
 
-void finding_improve(finding_example *e, const char *text, const char *message)
+void finding_improve(finding_example *e, const char *text, const char *message,
+                     const char *library)
 {
     sim_text_clear(&e->text);
     sim_text_put(&e->text, text);
     sim_text_clear(&e->message);
     sim_text_put(&e->message, message);
+    sim_text_clear(&e->library);
+    sim_text_put(&e->library, library);
 }
 
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
-                                     const char *message)
+                                     const char *message, const char *library)
 {
     uint32_t at = 0;
     while (at < f->examples_n && f->examples[at].rank < rank)
@@ -64,7 +68,7 @@ finding_example *finding_add_example(finding *f, uint64_t rank, const char *text
     finding_example *e = &f->examples[at];
     memmove(e + 1, e, (f->examples_n++ - at) * sizeof *e);
     *e = (finding_example){.rank = rank, .cost = INT32_MAX};
-    finding_improve(e, text, message);
+    finding_improve(e, text, message, library);
     return e;
 }
 
@@ -86,6 +90,10 @@ int finding_write(finding *f, const char *folder, const char *remarks)
     const finding_example *e = finding_best_example(f);
     sim_text comment = {0}, file = {0};
     cmd_clean(e->message.at, e->message.len, false, &comment);
+    if (e->library.len) {
+        sim_text_char(&comment, '\n');
+        cmd_clean(e->library.at, e->library.len, false, &comment);
+    }
     sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
     sim_text_format(&file, "scenario \"%s\"\n%s", f->title.at, e->text.at);

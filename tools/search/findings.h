@@ -12,10 +12,11 @@ typedef struct finding_example {
     uint64_t rank; /* the lowest are kept: a seed in `fuzz`, a length in `conformance` */
     uint64_t cost;
     sim_text text, message;
-    bool taken;    /* a worker has begun to shrink it */
-    bool shrunk;   /* and has finished */
-    bool at_limit; /* or has given up, because its effort is spent */
-    bool isolate;  /* it can kill its process, so each trial needs a new one */
+    sim_text library; /* as in search_verdict */
+    bool taken;       /* a worker has begun to shrink it */
+    bool shrunk;      /* and has finished */
+    bool at_limit;    /* or has given up, because its effort is spent */
+    bool isolate;     /* it can kill its process, so each trial needs a new one */
 } finding_example;
 
 typedef struct finding {
@@ -39,14 +40,15 @@ void findings_free(finding_list *list);
 
 /* Returns NULL if the finding has this rank already, or enough lower ones. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
-                                     const char *message);
+                                     const char *message, const char *library);
 /* Gives an example a shorter text. */
-void finding_improve(finding_example *e, const char *text, const char *message);
+void finding_improve(finding_example *e, const char *text, const char *message,
+                     const char *library);
 /* Returns the cheapest example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
-/* Writes the best example, with its message and then `remarks` as a comment.  Unless f->path is
- * set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a cause always has the same name.
- * It may change f->path.  Returns an exit code, and has reported any problem. */
+/* Writes the best example, with its message, its library and `remarks` as a comment.  Unless
+ * f->path is set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a cause always has the
+ * same name.  It may change f->path.  Returns an exit code, and has reported any problem. */
 int finding_write(finding *f, const char *folder, const char *remarks);
 /* After the last write: says so if the file went beside an edited one. */
 void finding_explain_path(const finding *f);

@@ -102,6 +102,8 @@ static void report_failure(const campaign *c, worker_slot *slot, bool isolate)
         slot->totals.cut_short++;
     else if (found.verdict.excuse == EXCUSE_TIMER)
         slot->totals.excused++;
+    else if (found.verdict.excuse == EXCUSE_DOCUMENTED)
+        slot->totals.documented++;
     else
         reply(found, text.at);
     sim_text_free(&text);

@@ -23,6 +23,7 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
     sum->events += part->events;
     sum->cut_short += part->cut_short;
     sum->excused += part->excused;
+    sum->documented += part->documented;
     sum->reached |= part->reached;
 }
 
@@ -55,6 +56,8 @@ static json_t *pack_finding(const finding *f)
                       "message", e->message.at, "text", e->text.at);
         if (e->at_limit)
             json_object_set_new(example, "at_limit", json_true());
+        if (e->library.len)
+            json_object_set_new(example, "library", json_string(e->library.at));
         json_array_append_new(examples, example);
     }
     return json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
@@ -101,6 +104,8 @@ int campaign_write_record(const campaign *c)
         (int)c->situations, "reached", (int)t->reached, "findings", findings);
     if (t->excused)
         json_object_set_new(record, "excused", json_integer((json_int_t)t->excused));
+    if (t->documented)
+        json_object_set_new(record, "documented", json_integer((json_int_t)t->documented));
     char *text = json_dumps(record, JSON_INDENT(1));
     record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
@@ -152,7 +157,8 @@ static bool merge_example(finding *f, json_t *example)
                     "message", &message, "text", &text) != 0 ||
         !sim_parse_u64(digits, strlen(digits), &seed))
         return false;
-    finding_example *e = finding_add_example(f, seed, text, message);
+    const char *library = json_string_value(json_object_get(example, "library"));
+    finding_example *e = finding_add_example(f, seed, text, message, library ? library : "");
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
@@ -222,11 +228,12 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
                     json_array_size(findings), sim_plural(json_array_size(findings)));
     c->elapsed += (sim_us)elapsed;
-    campaign_add_totals(&c->totals, &(campaign_totals){(uint64_t)runs, (uint64_t)commands,
-                                                       (uint64_t)events, (uint64_t)cut_short,
-                                                       (uint64_t)json_integer_value(
-                                                           json_object_get(record, "excused")),
-                                                       (uint32_t)reached});
+    campaign_add_totals(
+        &c->totals,
+        &(campaign_totals){
+            (uint64_t)runs, (uint64_t)commands, (uint64_t)events, (uint64_t)cut_short,
+            (uint64_t)json_integer_value(json_object_get(record, "excused")), (uint32_t)reached,
+            (uint64_t)json_integer_value(json_object_get(record, "documented"))});
     for (size_t i = 0; i < json_array_size(findings); i++)
         if (!merge_finding(c, json_array_get(findings, i)))
             return damaged(path);

@@ -148,6 +148,19 @@ static void craft_free(void *self)
     free(s);
 }
 
+/* Where craft_start() departs from the library's defaults. */
+static const char *const settings[] = {
+    "snapshot_trailing=0",
+    "snapshot_threshold=1",
+    "pre_vote=true if pre_vote=on",
+    "max_catch_up_rounds={catch_up_rounds} if catch_up_rounds!=10",
+    "election_timeout={election_timeout}",
+    "heartbeat_timeout={heartbeat}",
+    "install_snapshot_timeout=the shortest election timeout",
+    "max_catch_up_round_duration=10 times the longest",
+    NULL,
+};
+
 static void craft_start(void *self, sim_us now, const sim_durable *disk)
 {
     server *s = begin(self, now);
@@ -529,5 +542,6 @@ const sim_engine wavetank_engine = {
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
+    .settings = settings,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

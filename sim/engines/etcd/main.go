@@ -37,7 +37,7 @@ func main() {
 		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
 			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy"},
-		Messages: messageTypes,
+		Messages: messageTypes, Settings: settings,
 	}, start)
 }
 
@@ -80,6 +80,24 @@ func batchBytes(n *wavetank.Node) uint64 {
 		}
 	}
 	return most
+}
+
+// settings lists the fields of start's raft.Config that are not zero, which is their default.
+var settings = []string{
+	"AsyncStorageWrites=true",
+	"PreVote=true if pre_vote=on",
+	"CheckQuorum=true if check_quorum=on",
+	"CheckQuorum=true if lease_reads=on",
+	"ReadOnlyOption=ReadOnlyLeaseBased if lease_reads=on",
+	"StepDownOnRemoval=true",
+	"DisableProposalForwarding=true",
+	"MaxSizePerMsg={batch_bytes_max} (0: unlimited; at most MaxInflightBytes) if inflight_bytes_max!=0",
+	"MaxSizePerMsg=unlimited if batch_bytes_max=0",
+	"MaxSizePerMsg={batch_bytes_max}",
+	"MaxInflightMsgs={pipeline_max}",
+	"MaxInflightBytes={inflight_bytes_max} if inflight_bytes_max!=0",
+	"election timeout={election_timeout}",
+	"heartbeat={heartbeat}",
 }
 
 func start(n *wavetank.Node) *server {

@@ -24,7 +24,7 @@ func main() {
 			Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 				"batch_max", "pipeline_max"},
 			AlwaysGuardsLeader: true, AlwaysChecksQuorum: true,
-			SynchronousWrites: true, OrderedLinks: true,
+			SynchronousWrites: true, OrderedLinks: true, Settings: settings,
 		}, func(n *wavetank.Node) *server { return start(newBubble(t), n) })
 	})
 }
@@ -61,6 +61,21 @@ type server struct {
 }
 
 const batchMax = 1024 // the library rejects a larger MaxAppendEntries
+
+// settings lists where start and the transport depart from DefaultConfig and NetworkTransport.
+var settings = []string{
+	"TrailingLogs=0",
+	"PreVoteDisabled=true if pre_vote=off",
+	"ShutdownOnRemove=false",
+	"MaxAppendEntries=1 if batch_max=1",
+	"MaxAppendEntries=min({batch_max}, 1024) if batch_max!=64",
+	"MaxRPCsInFlight={pipeline_max} if pipeline_max!=2",
+	"SnapshotThreshold=never",
+	"HeartbeatTimeout and ElectionTimeout={election_timeout}",
+	"LeaderLeaseTimeout=the shortest of these",
+	"CommitTimeout={heartbeat}",
+	"RPC timeout=two round trips (at least {heartbeat})",
+}
 
 func start(b bubble, n *wavetank.Node) *server {
 	s := &server{bubble: b, node: n, store: loadStore(n)}

@@ -46,7 +46,11 @@ final class Main implements Server, Transport {
     public static void main(String[] args) {
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
-                .reset().commitsWithHalf().stopsWhenRemoved()
+                .reset().commitsWithHalf().stopsWhenRemoved().staleLeaseReads()
+                .settings("maxLogEntryCountToKeepAfterSnapshot=1", "leaderHeartbeatPeriod={heartbeat}",
+                        "leaderElectionTimeout={election_timeout}",
+                        "leaderHeartbeatTimeout=the shortest election timeout in whole periods",
+                        "raftNodeReportPublishPeriod=never")
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
                         "disruption_guard", "lease_read");

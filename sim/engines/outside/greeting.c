@@ -1,4 +1,6 @@
 /* greeting.c - what a program says of itself when it is greeted becomes an engine. */
+#include "sim/base/memory.h"
+#include "sim/engine_settings.h"
 #include "sim/engine_traits.h"
 #include "sim/engines/outside/inner.h"
 
@@ -36,6 +38,28 @@ static void read_traits(outside_child *c, const sim_json *greeting, sim_engine *
     sim_text_free(&all);
 }
 
+static void read_settings(outside_child *c, const sim_json *greeting, sim_engine *out)
+{
+    const sim_json *list = sim_json_get(greeting, "settings");
+    if (!list->kind)
+        return;
+    bool are_texts = list->kind == SIM_JSON_LIST;
+    for (const sim_json *i = list->first; i; i = i->next)
+        are_texts &= i->kind == SIM_JSON_TEXT;
+    if (!are_texts) {
+        outside_child_blame(c, "greets with 'settings' that are no list of strings");
+        return;
+    }
+    const char **next = sim_alloc((list->n + 1) * sizeof *next);
+    out->settings = next;
+    for (const sim_json *i = list->first; i; i = i->next)
+        *next++ = strdup(i->text);
+    sim_text mistake = {0};
+    if (!sim_engine_settings_check(out, &mistake))
+        outside_child_blame(c, "greets, but %s", mistake.at);
+    sim_text_free(&mistake);
+}
+
 /* Scenarios say `engine NAME`. */
 static const char *name_of(outside_child *c, const sim_json *a)
 {
@@ -70,6 +94,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->members_count =
         (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
     read_traits(c, a, e);
+    read_settings(c, a, e);
     outside_read_messages(c, a, e);
 }
 

@@ -2,6 +2,7 @@
  *
  * It is loaded apart: what it calls is its own first, whatever this program or its libraries
  * call the same, and nothing of it is seen by anybody else. */
+#include "sim/engine_settings.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
@@ -85,6 +86,17 @@ static const sim_engine *check_types(const char *path, const sim_engine *e, sim_
     return e;
 }
 
+static bool check_settings(const char *path, const sim_engine *e, sim_error *error)
+{
+    sim_text mistake = {0};
+    const bool valid = sim_engine_settings_check(e, &mistake);
+    if (!valid)
+        outside_fail(error, "for example: PreVote=true if pre_vote=on", "%s: %s", path,
+                     mistake.at);
+    sim_text_free(&mistake);
+    return valid;
+}
+
 /* The length of a plug-in's sim_engine in bytes; 0 if its structs have another layout. */
 static size_t engine_bytes(uint32_t version)
 {
@@ -131,5 +143,6 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
     if (lacks)
         return outside_fail(error, "sim/engine.h says which parts are required",
                             "%s: its engine has no '%s'", path, lacks);
-    return check_types(path, e, error) ? outside_guard(e) : NULL;
+    return check_types(path, e, error) && check_settings(path, e, error) ? outside_guard(e)
+                                                                         : NULL;
 }

@@ -60,6 +60,20 @@ struct Server {
     shutting_down: bool,
 }
 
+/// Where `Server::new` departs from `Config::default()`.
+const SETTINGS: &[&str] = &[
+    "writes=advance_append_async",
+    "pre_vote=true if pre_vote=on",
+    "check_quorum=true if check_quorum=on",
+    "check_quorum=true if lease_reads=on",
+    "read_only_option=LeaseBased if lease_reads=on",
+    "max_size_per_msg=NO_LIMIT if batch_bytes_max=0",
+    "max_size_per_msg={batch_bytes_max}",
+    "max_inflight_msgs={pipeline_max} if pipeline_max!=256",
+    "election timeout={election_timeout}",
+    "heartbeat={heartbeat}",
+];
+
 impl wavetank::Server for Server {
     fn new(node: Node) -> Server {
         let disk = Disk::new(&node);
@@ -399,6 +413,7 @@ fn main() {
         version: version(),
         messages: messages::TYPES,
         aliases: messages::ALIASES,
+        settings: SETTINGS,
         members_count: "applied",
         reset: true,
         can: &[

@@ -276,6 +276,8 @@ func (r *runner[S]) greeting() []byte {
 		"always_pre_vote":      about.AlwaysPreVote,
 		"commits_with_half":    about.CommitsWithHalf,
 		"stops_when_removed":   about.StopsWhenRemoved,
+		"stale_lease_reads":    about.StaleLeaseReads,
+		"settings":             append([]string{}, about.Settings...),
 		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),
 	})

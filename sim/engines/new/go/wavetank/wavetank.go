@@ -95,6 +95,10 @@ type About struct {
 	CommitsWithHalf bool
 	// A server shuts down when it learns of its removal.
 	StopsWhenRemoved bool
+	// The library documents its lease reads as not linearizable.
+	StaleLeaseReads bool
+	// Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on".
+	Settings []string
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

@@ -118,6 +118,18 @@ public final class About {
         return this;
     }
 
+    /** The library documents its lease reads as not linearizable. */
+    public About staleLeaseReads() {
+        fields.put("stale_lease_reads", true);
+        return this;
+    }
+
+    /** Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on". */
+    public About settings(String... settings) {
+        fields.put("settings", List.of(settings));
+        return this;
+    }
+
     /** The same calls may get other answers the next time. Without this Wavetank compares two runs. */
     public About isUnrepeatable() {
         fields.put("deterministic", false);

@@ -182,6 +182,10 @@ pub struct About {
     pub stops_when_removed: bool,
     /// Own names for some messages of a type, such as `("Heartbeat", "AppendEntries")`.
     pub aliases: &'static [(&'static str, &'static str)],
+    /// The library documents its lease reads as not linearizable.
+    pub stale_lease_reads: bool,
+    /// Where the adapter departs from the library's defaults: "pre_vote=true if pre_vote=on".
+    pub settings: &'static [&'static str],
 }
 
 impl Default for About {
@@ -203,6 +207,8 @@ impl Default for About {
             commits_with_half: false,
             stops_when_removed: false,
             aliases: &[],
+            stale_lease_reads: false,
+            settings: &[],
         }
     }
 }

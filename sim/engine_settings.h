@@ -1,0 +1,22 @@
+/* engine_settings.h - the settings in which an adapter departs from its library's defaults.
+ *
+ * An engine declares each as a line of text, which may depend on the scenario's options:
+ *
+ *     TrailingLogs=0
+ *     PreVote=true if pre_vote=on
+ *     MaxAppendEntries={batch_max} if batch_max!=64
+ *
+ * Of several lines with one name, the first that applies counts. */
+#ifndef SIM_ENGINE_SETTINGS_H
+#define SIM_ENGINE_SETTINGS_H
+#include "sim/engine.h"
+#include "sim/options.h"
+
+/* Returns false if one of the engine's settings is malformed, and then appends the reason. */
+bool sim_engine_settings_check(const sim_engine *e, sim_text *mistake);
+
+/* Appends "etcd 3.7.0 with PreVote=true, …".  If `options` is NULL, the settings that depend on
+ * them are left out.  The settings must have passed the check. */
+void sim_engine_describe(const sim_engine *e, const sim_options *options, sim_text *out);
+
+#endif
