@@ -25,6 +25,7 @@ enum {
     MS = 1000,
     SECOND = 1000 * MS,
     TICK_US = 100 * MS,
+    TICK_MAX_US = 2 * TICK_US,
     GRACE_US = 500 * MS,  /* from the signal that should end a call to SIGKILL */
     EXIT_US = 3 * SECOND, /* that an idle worker has to end by itself */
 };
@@ -439,7 +440,7 @@ bool pool_run(const pool_client *client)
         /* A tick counts at most double.  While this process is suspended or cannot print, a
          * worker may be waiting for it, which is no hang. */
         const uint64_t passed = cmd_wall_us() - ticked;
-        tick_us = passed < TICK_US ? 0 : passed < 2 * TICK_US ? passed : 2 * TICK_US;
+        tick_us = passed < TICK_US ? 0 : passed < TICK_MAX_US ? passed : TICK_MAX_US;
         ticked += tick_us ? passed : 0;
         for (size_t i = 0; i < jobs && !must_stop(client); i++)
             if (s.processes[i].worker.running)

@@ -8,7 +8,7 @@ typedef struct run_watch {
     int paths_n;
     files_list files;
     files_list order_files; /* that --every-order may write; they are no change */
-    uint64_t hash; /* of their contents when the watch began */
+    uint64_t hash;          /* of their contents when the watch began */
 } run_watch;
 
 /* Call it before the scenarios run, so that a change during the run counts.  `found` is the
