@@ -75,7 +75,8 @@ drop n3 -> n1
 request client_z "add 1" as probe
 await probe ok within 1min
 """)
-    result = t.wavetank("conformance", "--json", "--seeds", "none", "--scenarios", scenario, engine())
+    options = ["--json", "--seeds", "none", "--scenarios", scenario]
+    result = t.wavetank("conformance", *options, engine())
     result.expect(1, out=["a write is never answered: the leader sends snapshots again and again",
                           "with TrailingLogs=0, PreVoteDisabled=true, "])
 
