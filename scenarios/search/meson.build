@@ -10,7 +10,7 @@ search_dep = declare_dependency(link_with: search_lib, include_directories: root
 if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['fairness', 'shrinker', 'stopped_servers'] + (planted_bugs ? ['verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'fairness', 'shrinker', 'stopped_servers'] + (planted_bugs ? ['verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
   endforeach

@@ -8,7 +8,7 @@ import os
 import re
 import shlex
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check, golden, main, test
 
 BUGS = os.path.join(ROOT, "scenarios/bugs")
 VOTES = '''scenario "Two candidates"
@@ -53,6 +53,21 @@ def violation_of(t, name):
     found = [e for e in events(t, name) if e["kind"] == "violation"]
     check(len(found) == 1, f"{name}: {len(found)} violations")
     return found[0]
+
+
+@test
+def each_planted_bug_has_its_rule_and_facts(t):
+    """An event is named by its node and kind, because its number changes too easily."""
+    text = ""
+    for name in reports(t):
+        run, v = events(t, name), violation_of(t, name)
+        text += f"{name}: {v['rule']} at {v['node']}\n"
+        for fact in ("one", "other"):
+            cause = run[v[fact + "_seq"] - 1]
+            words = re.sub(r" \(event \d+\)|(?<=event) \d+", "", v[fact])
+            text += (f"  {words} [{cause['node']} {cause['kind']}, line {cause['line']}, "
+                     f"index {v.get(fact + '_index', 0)}]\n")
+    golden("violations.txt", text)
 
 
 @test

@@ -53,6 +53,15 @@ def a_stored_trace_gives_the_same_explanation(t):
 
 
 @test
+def a_server_that_answers_without_progress_is_named(t):
+    needs_bugs(t)
+    script = "cluster 3; bug probe_stuck; preset elected n1; isolate n3; propose n1 'add 1'; "
+    script += "settle; snapshot n1; propose n1 'add 1'; settle; heal; await n3 last 3 within 2s"
+    lines = paragraph(run(t, script.replace("'", '"'), "--no-trace").expect(1).out)
+    check(lines[-1].endswith("without getting it; the last was InstallSnapshot."), lines)
+
+
+@test
 def another_engine_gets_the_same_explanation(t):
     if not os.environ.get("CRAFT"):
         raise Skipped("built without C-Raft")
@@ -86,6 +95,7 @@ def check_explains_a_recording_that_ends_stuck(t):
         f"elect n1; crash n2 n3; {write}": ["2@1 is stored only on n1", "n2 and n3 are silent"],
         f"elect n1; cut n2 n3 -> n1; {write}": "from n2 and n3 never arrived",
         f"option pre_vote on; elect n1; cut n1 -> n3; {write}": "n3 lacks entry 2@1",
+        f"elect n1; remove n3; settle; crash n2; {write}": "a quorum is 2 of the voters n1 and n2",
         "option latency 400ms; advance 5s": "replies take 80",
         "elect n1; advance 70s; crash n1 n2; advance 3s": "n1 and n2 are silent",
     }.items():

@@ -72,6 +72,110 @@ START_TEST(a_stall_is_excused_only_for_a_reason)
 }
 END_TEST
 
+#define SET(option) "cluster 3\noption " option "\npreset elected n1\n"
+#define SETTLED     "heartbeat n1\nsettle\n"
+
+/* A probe or a fault is at n1, and its other node is n3. */
+static const struct {
+    const char *text;
+    search_verb verb;
+    bool fair;
+} moves[] = {
+    {ELECTED, MOVE_PROBE_WRITE, true},
+    {ELECTED "crash n2 n3\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "crash n1\n", MOVE_PROBE_WRITE, true},
+    {ELECTED "disk n3 slow 1ms\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "hold persisted n3\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "hold noop n3\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "fail app n3\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "cut n1 n2 -> n3\n", MOVE_PROBE_WRITE, false},
+    {ELECTED "cut n3 -> n1 n2\n", MOVE_PROBE_WRITE, false},
+    {"cluster 1\n", MOVE_PROBE_WRITE, true},
+    {"cluster 2\npreset log n1 \"1@1\"\n", MOVE_PROBE_WRITE, true},
+    {"cluster 2\npreset log n2 \"1@1\"\n", MOVE_PROBE_WRITE, true},
+    {SET("election_timeout 500ms..1s"), MOVE_PROBE_WRITE, true},
+    {SET("election_timeout 500ms..1001ms"), MOVE_PROBE_WRITE, false},
+    {SET("election_timeout 200ms..300ms"), MOVE_PROBE_WRITE, true},
+    {SET("election_timeout 200ms..299ms"), MOVE_PROBE_WRITE, false},
+    {SET("latency 90ms"), MOVE_PROBE_WRITE, true},
+    {SET("latency 100ms"), MOVE_PROBE_WRITE, false},
+    {SET("disk_latency 100ms"), MOVE_PROBE_WRITE, false},
+    {SET("persisted_latency 100ms"), MOVE_PROBE_WRITE, false},
+    {SET("log_max 1000"), MOVE_PROBE_WRITE, false},
+    {SET("sessions_max 100"), MOVE_PROBE_WRITE, true},
+    {SET("sessions_max 99"), MOVE_PROBE_WRITE, false},
+    {SET("session_ttl 9"), MOVE_PROBE_WRITE, false},
+    {ELECTED, MOVE_PROBE_CATCH_UP, true},
+    {ELECTED "crash n3\n", MOVE_PROBE_CATCH_UP, false},
+    {"cluster 3\n", MOVE_PROBE_CATCH_UP, false},
+    {ELECTED, MOVE_PROBE_READ, true},
+    {ELECTED "timeout n3\n", MOVE_PROBE_READ, false},
+    {ELECTED "isolate n1\n", MOVE_PROBE_READ, false},
+    {ELECTED "transfer n1 -> n2\n", MOVE_PROBE_READ, false},
+    {ELECTED "remove n3\n", MOVE_PROBE_READ, false},
+    {"cluster 3\npreset elected n2\n", MOVE_PROBE_READ, false},
+    {ELECTED "crash n3\n", MOVE_PROBE_ADD, true},
+    {SET("latency 1ms") SETTLED, MOVE_PROBE_TRANSFER, true},
+    {SET("latency 9ms") SETTLED, MOVE_PROBE_TRANSFER, false},
+    {SET("latency 1ms") SETTLED "crash n3\n", MOVE_PROBE_TRANSFER, false},
+    {SET("latency 1ms") "propose n1 \"add 1\"\n", MOVE_PROBE_TRANSFER, true},
+    {SET("latency 1ms") "repeat 2\npropose n1 \"add 1\"\nend\n", MOVE_PROBE_TRANSFER, false},
+    {SET("latency 1ms") "heartbeat n1\ndelay all 1ms\n", MOVE_PROBE_TRANSFER, false},
+    {SET("latency 1ms\noption snapshot_every 9") SETTLED, MOVE_PROBE_TRANSFER, false},
+    {SET("check_quorum on") "isolate n1\n", MOVE_PROBE_RESIGN, true},
+    {SET("check_quorum on") "isolate n1\npause n1\n", MOVE_PROBE_RESIGN, false},
+    {SET("check_quorum on"), MOVE_PROBE_RESIGN, false},
+    {ELECTED "isolate n1\n", MOVE_PROBE_RESIGN, false},
+    {ELECTED, MOVE_TORN_CRASH, false},
+    {ELECTED "hold disk n1\n" WRITE, MOVE_TORN_CRASH, true},
+    {ELECTED, MOVE_DRIFT, true},
+    {SET("check_quorum on\noption lease_reads on"), MOVE_DRIFT, false},
+    {SET("check_quorum on\noption lease_reads on"), MOVE_SKEW_BACK, false},
+    {SET("check_quorum on\noption lease_reads on"), MOVE_SKEW_FORWARD, false},
+    {SET("check_quorum on\noption lease_reads on"), MOVE_CRASH, true},
+};
+
+START_TEST(a_move_is_fair_only_within_the_model)
+{
+    const fixture f = play(moves[_i].text);
+    const search_move move = {.verb = moves[_i].verb, .node = 1, .other = 3};
+    ck_assert_msg(search_is_fair(f.cluster, &move) == moves[_i].fair, "%s", moves[_i].text);
+    fixture_free(f);
+}
+END_TEST
+
+/* The probe was sent to n1 in term 1. */
+static const struct {
+    const char *text;
+    search_verb probe;
+    const char *reason; /* "": none */
+} reasons[] = {
+    {ELECTED, MOVE_PROBE_WRITE, "a write is never answered"},
+    {"cluster 3\n", MOVE_PROBE_WRITE, "no leader is elected"},
+    {ELECTED, MOVE_PROBE_CATCH_UP, "a member never catches up"},
+    {ELECTED, MOVE_PROBE_READ, "a read is never answered"},
+    {ELECTED "elect n2\n", MOVE_PROBE_READ, ""},
+    {ELECTED "elect n2\nelect n1\n", MOVE_PROBE_READ, ""},
+    {ELECTED "crash n2 n3\n", MOVE_PROBE_ADD, "a membership change is never answered"},
+    {ELECTED "elect n2\n", MOVE_PROBE_ADD, ""},
+    {ELECTED, MOVE_PROBE_TRANSFER, "a leadership transfer fails"},
+    {SET("check_quorum on") "isolate n1\n", MOVE_PROBE_RESIGN,
+     "an isolated leader does not step down"},
+    {SET("check_quorum on"), MOVE_PROBE_RESIGN, ""},
+    {ELECTED "skew n1 -1h\n", MOVE_PROBE_WRITE, ""},
+    {ELECTED "skew n3 -1h\n", MOVE_PROBE_WRITE, ""},
+};
+
+START_TEST(each_probe_has_its_reason)
+{
+    const fixture f = play(reasons[_i].text);
+    const search_move probe = {.verb = reasons[_i].probe, .node = 1};
+    const char *reason = search_stuck_reason(f.cluster, &probe, 1, 0);
+    ck_assert_str_eq(reason ? reason : "", reasons[_i].reason);
+    fixture_free(f);
+}
+END_TEST
+
 START_TEST(an_overtaken_heartbeat_needs_links_that_reorder)
 {
     static sim_engine engine;
@@ -94,6 +198,8 @@ int main(void)
     TCase *all = tcase_create("all");
     tcase_add_loop_test(all, a_stall_is_excused_only_for_a_reason, 0, COUNT(stalls));
     tcase_add_loop_test(all, an_overtaken_heartbeat_needs_links_that_reorder, 0, 2);
+    tcase_add_loop_test(all, a_move_is_fair_only_within_the_model, 0, COUNT(moves));
+    tcase_add_loop_test(all, each_probe_has_its_reason, 0, COUNT(reasons));
     suite_add_tcase(suite, all);
     return suite_main(suite);
 }

@@ -79,6 +79,71 @@ START_TEST(the_result_passes_without_the_planted_bug)
 }
 END_TEST
 
+/* The run fails if it has any of `failing`. */
+static const struct {
+    const char *text, *failing[2], *result;
+} edits[] = {
+    {"cluster a b\noption pre_vote on\nheal\nheal\nsnapshot a\nheal\n",
+     {"snapshot a\n"},
+     "cluster a b\nsnapshot a\n"},
+    {"cluster 3\npause n3\n", {"pause n"}, "cluster 1\npause n1\n"},
+    {"cluster 3\npartition n1 n2 | n3\n",
+     {"partition n1 n2 | n3\n", "partition n1 | n2\n"},
+     "cluster 2\npartition n1 | n2\n"},
+    {"cluster a b c\nisolate a b c\n",
+     {"isolate a b c\n", "isolate b c\n"},
+     "cluster a b c\nisolate b c\n"},
+    {"cluster a b c\nisolate a b c\n",
+     {"isolate a b c\n", "isolate a\n"},
+     "cluster a b c\nisolate a\n"},
+    {"cluster a\nawait leader within 3s\n", {" 3s\n"}, "cluster a\nadvance 3s\n"},
+    {"cluster a\nrepeat 40\n  heal\nend\n",
+     {"repeat 40\n  heal\nend\n", "repeat 30\n  heal\nend\n"},
+     "cluster a\nrepeat 30\n  heal\nend\n"},
+    {"cluster a\nheal\nadvance 5s\n",
+     {"heal\nadvance 5s\n", "advance 1s\n"},
+     "cluster a\nadvance 1s\n"},
+    {"cluster a\nadvance 5s\n", {"advance 5s\n", "settle\n"}, "cluster a\nsettle\n"},
+    {"cluster 2\ntimeout n2\nsettle\n",
+     {"timeout n2\nsettle\n", "preset elected n2\n"},
+     "cluster 2\npreset elected n2\n"},
+    {"cluster 2\nheal\ncut n2 -> n1\n",
+     {"heal\ncut n2 -> n1\n", "heal\nisolate n2\n"},
+     "cluster 2\nheal\nisolate n2\n"},
+};
+static int edit;
+
+static void judge_edit(const search_trial *trial, search_verdict *out)
+{
+    const char *const *failing = edits[edit].failing;
+    *out = fails_if(has(trial, failing[0]) || (failing[1] && has(trial, failing[1])));
+}
+
+START_TEST(each_edit_finds_the_simpler_text)
+{
+    edit = _i;
+    ck_assert_str_eq(shrink(edits[_i].text, judge_edit), edits[_i].result);
+}
+END_TEST
+
+/* Without `heal`, the run fails for another cause, or with an excuse. */
+static void judge_other_failure(const search_trial *trial, search_verdict *out)
+{
+    *out = fails_if(has(trial, "pause a\n"));
+    if (!has(trial, "heal\n") && edit)
+        out->excuse = EXCUSE_DISK;
+    else if (!has(trial, "heal\n"))
+        out->cause[0] = 'x';
+}
+
+START_TEST(the_failure_stays_the_same)
+{
+    edit = _i;
+    ck_assert_str_eq(shrink("cluster a\nheal\nsettle\npause a\n", judge_other_failure),
+                     "cluster a\nheal\npause a\n");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("shrinker");
@@ -87,6 +152,8 @@ int main(void)
     tcase_add_test(all, an_unfair_run_still_shrinks);
     tcase_add_test(all, a_fault_and_its_repair_go_together);
     tcase_add_test(all, the_result_passes_without_the_planted_bug);
+    tcase_add_loop_test(all, each_edit_finds_the_simpler_text, 0, sizeof edits / sizeof *edits);
+    tcase_add_loop_test(all, the_failure_stays_the_same, 0, 2);
     suite_add_tcase(suite, all);
     return suite_main(suite);
 }

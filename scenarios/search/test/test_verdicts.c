@@ -121,10 +121,28 @@ END_TEST
     "n2\nadvance 1s\nheal\ncrash n2\n"
 #define WRITE "request client_z \"add 1\" as probe\n"
 
+#define NO_CATCH_UP                                                                            \
+    "cluster 3\noption snapshot_every 3\nbug probe_stuck\npreset elected n3\ntimeout "         \
+    "n1\nisolate n3\nsettle\nheal\n" WRITE
+#define LOADED(rounds, pause)                                                                  \
+    "cluster 2\nbug transfer_takes_writes\npreset elected n1\ntransfer n1 -> n2 as "           \
+    "probe\nrepeat " rounds "\npropose n1 \"add 1\"\nadvance " pause                           \
+    "\nend\nawait probe ok within 1s\n"
+#define NO_READ "cluster 3\nbug no_noop\nelect n1\nadvance 1s\nread n1 \"get\" as "
+
 static const struct {
     const char *text;
     search_result result;
 } waits[] = {
+    {NO_CATCH_UP "await all applied equal within 1min\n", VERDICT_STUCK},
+    {NO_CATCH_UP "await all applied equal within 9s\n", VERDICT_UNMET},
+    {NO_CATCH_UP "await logs equal within 1min\n", VERDICT_UNMET},
+    {NO_READ "probe\nawait not probe pending within 5s\n", VERDICT_STUCK},
+    {NO_READ "probe\nawait not probe pending within 4s\n", VERDICT_UNMET},
+    {LOADED("50", "4ms"), VERDICT_STUCK},
+    {LOADED("51", "4ms"), VERDICT_UNMET},
+    {LOADED("50", "3900us"), VERDICT_UNMET},
+    {NO_READ "mine\nawait not mine pending within 5s\n", VERDICT_UNMET},
     {NO_RESIGNATION "await not n1 leader within 5s\n", VERDICT_STUCK},
     {NO_RESIGNATION "await not n1 leader within 50ms\n", VERDICT_UNMET},
     {NO_RESIGNATION "await n2 leader within 5s\nexpect not n1 leader\n", VERDICT_UNMET},
@@ -137,6 +155,40 @@ static const struct {
 START_TEST(only_a_whole_probe_shows_that_a_cluster_is_stuck)
 {
     ck_assert_int_eq(judge(waits[_i].text).result, waits[_i].result);
+}
+END_TEST
+
+START_TEST(a_stuck_run_names_its_symptom_and_then_its_blocker)
+{
+    const search_verdict v = judge(NO_CATCH_UP "await all applied equal within 1min\n");
+    ck_assert_str_eq(v.message,
+                     "a member never catches up: the leader sends snapshots again and again");
+}
+END_TEST
+
+START_TEST(a_mistake_is_no_result)
+{
+    search_verdict v;
+    search_judge(&(search_trial){.text = "cluster 3\ncrash n7\n"}, &v);
+    ck_assert_int_eq(v.result, VERDICT_INVALID);
+    ck_assert_str_eq(v.message, "there is no node 'n7' in this cluster");
+}
+END_TEST
+
+START_TEST(an_unmet_scenario_is_described_by_its_first_failure)
+{
+    search_verdict v;
+    const char *text = "cluster 3\nelect n1\nexpect n1 term 2\ncrash n2 n3\nexpect n2 leader\n";
+    search_judge(&(search_trial){.text = text, .keep_going = true}, &v);
+    ck_assert_str_eq(v.cause,
+                     "failed expectation: under faults: expected n1 term 2, found n1 term 1");
+    ck_assert_str_eq(v.subject, "term");
+    ck_assert_uint_eq(v.line, 3);
+    ck_assert(v.must_write && v.must_catch_up && !v.pending && !v.endless);
+    v = judge("cluster 3\ncrash n2 n3\nrestart n1\n");
+    ck_assert_str_eq(v.title, "failed command");
+    ck_assert_str_eq(v.subject, "restart");
+    ck_assert(!v.must_write && !v.must_catch_up);
 }
 END_TEST
 
@@ -169,6 +221,9 @@ int main(void)
                         COUNT(excuses));
     tcase_add_loop_test(all, a_cause_has_the_rule_and_its_circumstance_only, 0, COUNT(causes));
     tcase_add_loop_test(all, only_a_whole_probe_shows_that_a_cluster_is_stuck, 0, COUNT(waits));
+    tcase_add_test(all, a_stuck_run_names_its_symptom_and_then_its_blocker);
+    tcase_add_test(all, a_mistake_is_no_result);
+    tcase_add_test(all, an_unmet_scenario_is_described_by_its_first_failure);
     tcase_add_test(all, a_note_of_the_author_is_no_skipped_command);
     tcase_add_test(all, the_search_asks_a_deposed_leader_to_read);
     suite_add_tcase(suite, all);

@@ -1,0 +1,126 @@
+/* test_blockers.c - the step of the protocol that a stuck run is blamed on.  Faults stand in
+ * for the bugs that would keep a healed cluster in these states. */
+#include "scenarios/lang/scenario.h"
+#include "scenarios/search/blockers.h"
+#include "tests/suite.h"
+
+#include <string.h>
+
+#define COUNT(array) (int)(sizeof(array) / sizeof *(array))
+#define ELECTED      "cluster 3\noption pre_vote on\npreset elected n1\n"
+#define WRITE        "propose n1 \"add 1\"\n"
+#define WAIT         "advance 1min\n"
+
+static const struct {
+    const char *text;
+    search_verb probe;
+    const char *blocker; /* "": none */
+} runs[] = {
+    {ELECTED WRITE WAIT, MOVE_PROBE_CATCH_UP, ""},
+    {"cluster 3\npause all\n" WAIT, MOVE_PROBE_WRITE, "no server asks for votes"},
+    {"cluster 3\nisolate all\n" WAIT, MOVE_PROBE_WRITE, "candidates get no answers"},
+    {"cluster 3\noption pre_vote on\nisolate all\n" WAIT, MOVE_PROBE_WRITE,
+     "candidates get no answers"},
+    {"cluster 3\nisolate all\n" WAIT, MOVE_PROBE_RESIGN, ""},
+    {"cluster 3\nisolate all\n" WAIT, MOVE_PROBE_TRANSFER, ""},
+    {"cluster 5\ncrash n3 n4 n5\n" WAIT, MOVE_PROBE_WRITE, "elections fail again and again"},
+    {ELECTED WAIT "transfer n1 -> n2\nsettle\n", MOVE_PROBE_WRITE, "leaders keep changing"},
+    {"cluster 3\npreset elected n1\n" WAIT "timeout n3\n", MOVE_PROBE_WRITE,
+     "a member stays in a higher term than the leader"},
+    {ELECTED "hold disk n2 n3\n" WRITE WAIT, MOVE_PROBE_WRITE,
+     "a member has the entries, but does not answer"},
+    {ELECTED "hold n2 n3 -> n1\n" WRITE WAIT, MOVE_PROBE_WRITE,
+     "the leader does not commit an entry that a quorum has"},
+    {ELECTED WAIT WRITE, MOVE_PROBE_WRITE, "the leader sends entries again and again"},
+    {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_WRITE, ""},
+    {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP,
+     "the leader sends only heartbeats to a member that lacks entries"},
+    {ELECTED "crash n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP, ""},
+    {ELECTED "isolate n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP, ""},
+    {ELECTED WAIT WRITE "settle\n", MOVE_PROBE_CATCH_UP,
+     "a member does not learn that its entries are committed"},
+    {ELECTED "fail app n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP,
+     "committed entries are not applied"},
+    {ELECTED "fail app n3\n" WRITE WAIT, MOVE_PROBE_WRITE, ""},
+    {ELECTED WAIT "transfer n1 -> n2\n", MOVE_PROBE_WRITE, "a leadership transfer never ends"},
+};
+
+typedef struct fixture {
+    sim *cluster;
+    scenario *script;
+    search_traffic traffic;
+} fixture;
+
+static void observe(void *self, const sim_event *e)
+{
+    fixture *f = self;
+    search_traffic_observe(&f->traffic, f->cluster, e);
+}
+
+static void play(fixture *f, const char *text)
+{
+    scenario_diagnostics mistakes = {0};
+    *f = (fixture){.script = scenario_parse("", text, strlen(text), NULL, NULL, &mistakes)};
+    ck_assert_msg(!mistakes.errors, "%s", mistakes.at[0].text);
+    f->cluster = scenario_cluster(f->script, NULL, &mistakes);
+    sim_observe(f->cluster, (sim_observer){observe, f});
+    scenario_outcome outcome;
+    scenario_run(f->script, f->cluster, NULL, &outcome);
+    ck_assert_msg(outcome.result == SCENARIO_PASSED, "%s", outcome.where.text);
+    scenario_outcome_free(&outcome);
+    scenario_diagnostics_free(&mistakes);
+}
+
+static void assert_blocker(fixture *f, search_verb probe, const char *wanted)
+{
+    const char *blocker = search_blocker(&f->traffic, f->cluster, probe);
+    ck_assert_str_eq(blocker ? blocker : "", wanted);
+    sim_free(f->cluster);
+    scenario_free(f->script);
+}
+
+START_TEST(the_first_missing_step_is_the_blocker)
+{
+    fixture f;
+    play(&f, runs[_i].text);
+    assert_blocker(&f, runs[_i].probe, runs[_i].blocker);
+}
+END_TEST
+
+/* Times from the middle of the wait. */
+enum { OLD, NEW };
+static const struct {
+    struct search_node_traffic traffic; /* heartbeat, entries, snapshot, answered */
+    const char *blocker;
+} laggards[] = {
+    {{NEW, NEW, NEW, NEW}, "the leader sends snapshots again and again"},
+    {{NEW, NEW, NEW, OLD}, "a member does not answer snapshots"},
+    {{NEW, NEW, OLD, NEW}, "the leader sends entries again and again"},
+    {{NEW, NEW, OLD, OLD}, "a member does not answer entries"},
+    {{NEW, OLD, OLD, NEW}, "the leader sends only heartbeats to a member that lacks entries"},
+    {{NEW, OLD, OLD, OLD}, "a member does not answer heartbeats"},
+    {{OLD, OLD, OLD, OLD}, "the leader sends nothing to a member that lacks entries"},
+};
+
+START_TEST(only_recent_messages_describe_a_member_that_lags)
+{
+    fixture f;
+    play(&f, ELECTED "hold n1 -> n3\n" WRITE WAIT);
+    const sim_us middle = sim_now(f.cluster) - search_probe_time(MOVE_PROBE_CATCH_UP) / 2;
+    const struct search_node_traffic at = laggards[_i].traffic;
+    f.traffic.nodes[3] = (struct search_node_traffic){
+        middle + at.heartbeat, middle + at.entries, middle + at.snapshot, middle + at.answered};
+    assert_blocker(&f, MOVE_PROBE_CATCH_UP, laggards[_i].blocker);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("blockers");
+    TCase *all = tcase_create("all");
+    tcase_add_loop_test(all, the_first_missing_step_is_the_blocker, 0, COUNT(runs));
+    tcase_add_loop_test(all, only_recent_messages_describe_a_member_that_lags, 0,
+                        COUNT(laggards));
+    suite_add_tcase(suite, all);
+    return suite_main(suite);
+}
