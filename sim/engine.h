@@ -344,6 +344,8 @@ typedef struct sim_engine {
     bool stops_when_removed;
     /* The library's documentation says that its lease reads are not linearizable. */
     bool stale_lease_reads;
+    /* With the option lease_reads, it also uses its lease for a read that asks for none. */
+    bool leases_all_reads;
     /* Where the adapter departs from the library's defaults, such as "PreVote=true if
      * pre_vote=on" (docs/engines.md).  NULL-terminated, or NULL. */
     const char *const *settings;

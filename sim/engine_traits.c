@@ -33,6 +33,10 @@ const sim_trait sim_traits[] = {
     {"stale_lease_reads", SIM_TRAIT_DEVIATION, FLAG(stale_lease_reads),
      .meaning = "The library documents its lease reads as not linearizable. A stale `read … "
                 "lease` is then `differs` in `conformance`, and no finding of `fuzz`."},
+    {"leases_all_reads", SIM_TRAIT_DEVIATION, FLAG(leases_all_reads),
+     .meaning =
+         "With `lease_reads`, the library uses its lease for every read, so a clock fault "
+         "excuses any stale read."},
     {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
      .meaning = "Runs may differ, and are not compared."},
 

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+const char search_leaders_keep_changing[] = "leaders keep changing";
+
 static void count_entries(void *entries, const sim_field *field)
 {
     *(uint64_t *)entries += field->kind == SIM_FIELD_ENTRIES ? field->n : 0;
@@ -123,7 +125,7 @@ const char *search_blocker(const search_traffic *traffic, const sim *cluster, se
     const sim_us since = sim_now(cluster) - search_probe_time(probe) / 2;
     const sim_id leader = search_newest_leader(cluster);
     if (traffic->elected > since)
-        return "leaders keep changing";
+        return search_leaders_keep_changing;
     return leader
                ? leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since)
                : election_blocker(traffic, since);

@@ -17,6 +17,9 @@ typedef struct search_traffic {
     } nodes[SIM_NODES_MAX + 1];
 } search_traffic;
 
+/* The blocker with which a missing leader at the end is no symptom. */
+extern const char search_leaders_keep_changing[];
+
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
 /* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
 const char *search_blocker(const search_traffic *traffic, const sim *cluster,

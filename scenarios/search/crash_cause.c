@@ -1,6 +1,7 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,6 +24,14 @@ static bool next_line(const char **text, char line[LINE_BYTES], size_t *indent)
     return true;
 }
 
+/* "at f (a.c:7)" of a plug-in, "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding. */
+static bool is_frame(const char *line)
+{
+    const char *open = strrchr(line, '(');
+    return open && (starts_with(line, "at ") ||
+                    (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
+}
+
 /* ---- what happened ----------------------------------------------------------------------- */
 
 static bool names_failure(const char *line)
@@ -41,8 +50,7 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
     bool follows = false;
     for (size_t indent; next_line(&output, line, &indent);) {
         /* Stack frames are indented further, and the protocol's lines begin with < or >. */
-        const bool is_prose =
-            indent <= 2 && !strchr("\t<>", *line) && !starts_with(line, "at ");
+        const bool is_prose = indent <= 2 && !strchr("\t<>", *line) && !is_frame(line);
         if (*line && (follows || (is_prose && names_failure(line)))) {
             memcpy(latest, line, sizeof latest);
             /* Rust's first line has only a thread and a path, and ends with a colon. */
@@ -60,13 +68,28 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
 
 /* ---- where it happened ------------------------------------------------------------------- */
 
-/* Functions that only report a failure.  Their callers tell bugs apart. */
-static bool only_reports(const char *function)
+/* Whether a function only reports a failure, so that its callers tell bugs apart.  `frame` has
+ * its qualified name, and perhaps its arguments or place in parentheses. */
+static bool only_reports(const char *frame)
 {
-    static const char *const signs[] = {"anic",  "atal",     "ssert",    "abort",
-                                        " die ", "runtime.", "testing.", "java.base/"};
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
-        if (strstr(function, signs[i]))
+    static const char *const packages[] = {"runtime.", "testing.", "java.base/"};
+    static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
+                                        "ensure", "fail",   "fatal",   "fatalf",      "must",
+                                        "panic",  "panicf", "require", "unreachable", "verify"};
+    const char *end = strrchr(frame, '(') ? strrchr(frame, '(') : frame + strlen(frame);
+    while (end > frame && end[-1] == ' ')
+        end--;
+    char name[16] = "";
+    const char *last = end; /* the last word, as in "raft_assert" or "(*Logger).Panicf" */
+    while (last > frame && isalpha((unsigned char)last[-1]))
+        last--;
+    for (size_t i = 0; last + i < end && i + 1 < sizeof name; i++)
+        name[i] = (char)tolower((unsigned char)last[i]);
+    for (size_t i = 0; i < sizeof packages / sizeof *packages; i++)
+        if (starts_with(frame + (starts_with(frame, "at ") ? strlen("at ") : 0), packages[i]))
+            return true;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(name, names[i]) == 0)
             return true;
     return false;
 }
@@ -113,11 +136,9 @@ static void find_place(const char *text, char place[PLACE_BYTES])
             continue;
         } else if (rust) {
             set_place(place, rust + strlen("panicked at "));
-        } else if (starts_with(frame, "at ") && strchr(frame, '(')) { /* C and Java */
-            char *open = strrchr(line, '(');
-            *open = '\0';
+        } else if (is_frame(frame)) {
             if (!only_reports(frame))
-                set_place(place, open + 1);
+                set_place(place, strrchr(frame, '(') + 1);
         } else if (in_goroutine && *line == '\t' && !only_reports(previous)) {
             set_place(place, frame);
         }

@@ -35,7 +35,7 @@ static sim_set present_nodes(const sim *t)
     return present;
 }
 
-static bool is_healthy(const sim *t, sim_id id)
+bool search_is_healthy(const sim *t, sim_id id)
 {
     return sim_lifecycle_of(t, id) == SIM_UP && !sim_disk_is_held(t, id) &&
            !sim_persisted_is_held(t, id) && sim_disk_mode_of(t, id) == SIM_DISK_OK &&
@@ -71,7 +71,7 @@ bool search_is_healed(const sim *cluster)
 {
     const sim_set present = present_nodes(cluster);
     for (sim_id id = 0; (id = sim_next(present, id));) {
-        if (!is_healthy(cluster, id))
+        if (!search_is_healthy(cluster, id))
             return false;
         for (sim_id other = 0; (other = sim_next(present & ~sim_one(id), other));)
             if (!sim_reachable(cluster, id, other) || sim_is_held(cluster, id, other))
@@ -81,12 +81,6 @@ bool search_is_healed(const sim *cluster)
         if (!is_quorum(present, sim_view_of(cluster, id)))
             return false;
     return can_elect(cluster, present);
-}
-
-bool search_has_no_fault(const sim *cluster)
-{
-    return search_is_healed(cluster) &&
-           present_nodes(cluster) == sim_first_nodes(sim_nodes(cluster));
 }
 
 /* ---- probes ------------------------------------------------------------------------------ */
@@ -159,7 +153,7 @@ static bool probe_is_fair(const sim *t, const search_move *m)
         return false;
     if (m->verb == MOVE_PROBE_RESIGN)
         return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
-               is_healthy(t, m->node) && !sim_has(present_nodes(t), m->node) &&
+               search_is_healthy(t, m->node) && !sim_has(present_nodes(t), m->node) &&
                sim_view_of(t, m->node)->voters &&
                !sim_has_quorum_of(sim_one(m->node), sim_view_of(t, m->node)->voters,
                                   sim_engine_of(t)->commits_with_half);

@@ -1,6 +1,6 @@
 # The search for failures: random runs, every message order, shrinking.
 subdir('orders')
-search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c',
+search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c', 'circling.c',
   'crash_cause.c', 'fairness.c', 'flat_text.c', 'generator.c', 'move_text.c',
   'moves.c', 'probe_matcher.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c',
   'verdict.c',

@@ -158,8 +158,8 @@ const char *search_stuck_reason(const sim *cluster, const search_move *probe, ui
                                 uint64_t request);
 /* Whether no fault is left, apart from a minority that is crashed or isolated. */
 bool search_is_healed(const sim *cluster);
-/* The same, and no node is crashed or isolated either. */
-bool search_has_no_fault(const sim *cluster);
+/* Whether the node runs, and has no fault of its disk or application. */
+bool search_is_healthy(const sim *t, sim_id id);
 /* Returns the running leader with the highest term, or 0. */
 sim_id search_newest_leader(const sim *cluster);
 

@@ -104,9 +104,7 @@ static search_result result_of(const search_player *p)
         return VERDICT_NOT_APPLICABLE;
     if (sim_violation(t))
         return sim_failure(t) ? VERDICT_CRASH : VERDICT_VIOLATION;
-    if (p->error.no_progress)
-        return search_has_no_fault(t) ? VERDICT_STUCK : VERDICT_UNMET;
-    return p->stuck ? VERDICT_STUCK : VERDICT_PASSED;
+    return p->stuck || p->error.no_progress ? VERDICT_STUCK : VERDICT_PASSED;
 }
 
 search_result search_run_seed(const search_space *space, uint64_t seed,

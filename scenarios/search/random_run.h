@@ -39,8 +39,8 @@ typedef struct search_run {
     search_move moves[SEARCH_MOVES_MAX];
 } search_run;
 
-/* Generates and plays the run of a seed.  `observer` may be NULL.  VERDICT_UNMET: the run is
- * endless, but a fault lasts.  search_judge() has the last word on a finding. */
+/* Generates and plays the run of a seed.  `observer` may be NULL.  search_judge() has the last
+ * word on a finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
 /* Appends the run as a tolerant scenario. */

@@ -3,6 +3,7 @@
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/activity.h"
 #include "scenarios/search/blockers.h"
+#include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/probe_matcher.h"
 #include "sim/checker/rules.h"
@@ -179,17 +180,17 @@ static void append_rule(char *cause, const sim_violation_info *violation, const 
         search_append_wording(cause, violation->other, "(:", t);
 }
 
-/* With `lease_reads`, some libraries use the lease for every read.  One that gives its lease
- * reads a weaker guarantee must keep the others apart. */
 static bool is_about_leases(const run_state *w, const sim_violation_info *violation)
 {
     const sim *t = w->cluster;
+    const sim_engine *engine = sim_engine_of(t);
     sim_request read;
     if (strcmp(violation->rule, check_rules[RULE_stale_read].id) != 0)
         return false;
-    if (sim_engine_of(t)->stale_lease_reads)
-        return sim_request_of(t, w->answered, &read) && read.lease;
-    return sim_options_of(t)->lease_reads == SIM_ON;
+    const bool asked = sim_request_of(t, w->answered, &read) && read.lease;
+    if (engine->stale_lease_reads)
+        return asked;
+    return sim_options_of(t)->lease_reads == SIM_ON && (asked || engine->leases_all_reads);
 }
 
 static search_excuse lease_excuse(const run_state *w)
@@ -241,36 +242,10 @@ static void describe_stuck(const run_state *w, const char *symptom, search_verdi
     const char *blocker = search_blocker(&w->traffic, w->cluster, w->probes.move.verb);
     search_begin_verdict(v, VERDICT_STUCK, "no progress", "");
     search_append_wording(v->cause, blocker ? blocker : symptom, "", NULL);
-    search_append_line(v->message, symptom);
+    const bool has_leaders = blocker == search_leaders_keep_changing;
+    search_append_line(v->message, has_leaders ? "no leader lasts" : symptom);
     search_append_line(v->message, blocker ? ": " : "");
     search_append_line(v->message, blocker ? blocker : "");
-}
-
-/* Call this after a command has passed its limit of events.  That limit may only have been too
- * low, so this goes on delivering, with no timer firing.  Retries without a pause never end
- * while a fault lasts, which is wasteful but legal. */
-static bool messages_circle(const run_state *w)
-{
-    enum { DELIVERIES = 15000, DELIVERIES_WHILE_SHRINKING = 500 };
-    sim *t = w->cluster;
-    const uint64_t until =
-        sim_steps(t) + (w->trial->events_max ? DELIVERIES_WHILE_SHRINKING : DELIVERIES);
-    sim_error error = {.no_progress = search_has_no_fault(t)};
-    sim_stop_on(t, NULL);
-    while (error.no_progress && sim_steps(t) < until) {
-        const uint64_t before = sim_steps(t);
-        error.no_progress = false;
-        sim_settle(t, 0, NULL, NULL, &error);
-        error.no_progress &= sim_steps(t) > before;
-    }
-    return error.no_progress;
-}
-
-static void describe_circling(search_verdict *v)
-{
-    search_begin_verdict(v, VERDICT_STUCK, "messages circle forever", "");
-    snprintf(v->message, sizeof v->message,
-             "without any fault or timer, the servers answer each other without end");
 }
 
 static void describe(run_state *w, const scenario_outcome *outcome)
@@ -308,8 +283,8 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     } else if (outcome->result != SCENARIO_STOPPED) {
         note_deviation(w);
         describe_unmet(t, outcome, v);
-        if (v->endless && messages_circle(w))
-            describe_circling(v);
+        if (v->endless)
+            search_judge_circling(w->cluster, w->trial->events_max != 0, v);
     }
     if (v->result >= VERDICT_UNMET)
         search_name_library(v, sim_engine_of(t), sim_options_of(t));

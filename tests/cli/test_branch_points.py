@@ -40,8 +40,11 @@ def of_cluster(events):
 
 def end_of_step(events, seq):
     """An upper bound: the step is over before a second delivery, timer or command begins."""
-    starts = [e["seq"] for e in events[seq:] if e["kind"] in ("deliver", "timer", "command")]
-    if events[seq - 1]["kind"] == "command":
+    commands = [e["verb"] for e in events[:seq] if e["kind"] == "command"]
+    is_batch = commands[-1:] == ["busy"]  # all its deliveries are one step
+    kinds = ("command",) if is_batch else ("deliver", "timer", "command")
+    starts = [e["seq"] for e in events[seq:] if e["kind"] in kinds]
+    if events[seq - 1]["kind"] == "command" and not is_batch:
         starts = starts[1:]
     return starts[0] - 1 if starts else len(events)
 

@@ -40,6 +40,10 @@ STACKS = {
         "\t/raft/logger.go:135 +0x2c\nraft.(*raftLog).commitTo(0xc0, 0x5)\n"
         "\t/raft/log.go:324 +0xf3\nmain.main()\n\t/mine/main.go:9 +0x1"
     ),
+    "raft.go:92": (
+        'n1 failed at the call "timer": out of range\n  mine/raft.must (/mine/raft/util.go:5)\n'
+        "  mine/raft.(*Raft).abort_transfer (/mine/raft/raft.go:92)\n  main.main (/mine/main.go:9)"
+    ),
     "raft_log.rs:61": "thread 'main' (7) panicked at /raft/src/raft_log.rs:61:13:\nout of range",
     "Log.java:88": (
         "java.lang.RuntimeException: wrapped\n\tat mine.Main.timer(Main.java:5)\n"
@@ -93,8 +97,25 @@ def circling_messages_are_a_shrunk_finding(t):
     limit = "option settle_limit 300\n"
     found = causes(t, engine, limit + writes.format(""))
     check(found == [("stuck", "messages circle forever")], found)
-    found = causes(t, engine, limit + writes.format("cut n1 -> n3"))
+    found = causes(t, engine, limit + writes.format("crash n3"))
+    check(found == [("stuck", "messages circle forever")], f"n3 takes no part: {found}")
+    found = causes(t, engine, limit + writes.format("fail app n2"))
     check(found == [("differs", "a command reaches its limit of events")], found)
+
+
+@test
+def a_known_circle_hides_no_circle_of_other_messages(t):
+    echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
+    again = (
+        "if (m->type == RAFT_VOTED && !m->yes && r->role == RAFT_CANDIDATE)"
+        " send(r, (raft_message){.type = RAFT_VOTE, .to = m->from});"
+    )
+    votes = ("    switch (m->type)", again)
+    fuzz(t, "--engine", plugin(t, "one", echo=echo), "--seeds", "1..12", "--found", "accepted")
+    engine = plugin(t, "two", echo=echo, votes=votes)
+    findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")
+    check(findings[0]["message"].endswith("RequestVote, which is refused"), findings)
+    check(findings[-1]["known"] and "AppendEntries" in findings[-1]["cause"], findings)
 
 
 @test
@@ -128,6 +149,26 @@ def a_known_crash_hides_no_crash_at_another_line(t):
         check(condition in lines[number - 1] and finding["known"] == (finding is known), finding)
     shown = t.wavetank("run", "--engine", engine, known["file"])
     shown.expect(1, out=["Backtrace:", "at on_append (raft.c:", "at receive (mine.c:"])
+
+
+@test
+def the_templates_own_flags_keep_two_faults_apart(t):
+    if not shutil.which("addr2line"):
+        raise Skipped("addr2line is not installed")
+    first = (ON_APPEND, "if (r->last == 4) abort();")
+    engine = plugin(t, "mine", first=first, second=(ON_VOTE, "if (r->term == 3) abort();"))
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    check(len(fuzz(t, "--engine", engine, "--seeds", "1..30")[0]) == 2, "they share a cause")
+
+
+@test
+def a_record_with_an_outdated_cause_still_matches_known_files(t):
+    engine = ("--engine", plugin(t, "mine", first=(ON_APPEND, "if (r->last == 4) abort();")))
+    (finding,), _ = fuzz(t, *engine, "--seeds", "1..30", "--shard", "1/1", "--found", "shard")
+    record = t.read("shard/shard-1-of-1.json").replace(finding["cause"], "engine failure: old")
+    t.write("old/shard-1-of-1.json", record)
+    (merged,), _ = fuzz(t, "--merge", "old", *engine, "--known", "shard", code=0)
+    check(merged["known"] and merged["runs"] == finding["runs"], merged)
 
 
 @test
@@ -209,6 +250,14 @@ def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
     check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
     found = causes(t, "native", script.format("", "advance 60ms\n"), *bug)
     check(found == fair, f"its timer fires: {found}")
+
+
+@test
+def a_skipped_timer_excuses_no_read_without_a_lease(t):
+    needs_bugs(t)
+    script = "cluster 3\noption lease_reads on\npreset elected n1\nisolate n1\nelect n2\n"
+    found = causes(t, "native", script + 'read n1 "get"\nsettle\n', "--bug", "read_unconfirmed")
+    check(found == [("safety", "linearizable")], found)
 
 
 @test

@@ -179,7 +179,9 @@ def differences_are_shown_only_on_request(t):
     [result] = judge(t, student("a"), code=0, scenarios=differs)
     check((result["safe"], result["as_expected"], result["not_applicable"]) == (1, 0, 0), result)
     check(
-        [sorted(cause) for cause in result["causes"]] == [["class", "scenarios", "summary"]], result
+        [sorted(cause) for cause in result["causes"]]
+        == [["class", "library", "scenarios", "summary"]],
+        result,
     )
 
 

@@ -141,6 +141,15 @@ def no_other_violation_is_documented(t):
 
 
 @test
+def a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
+    text = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
+    text += 'isolate n1\nelect n2\nread n1 "get"\n'
+    for traits, wanted in (([], "safety"), (["leases_all_reads"], "differs")):
+        result = conformance(t, text, *READER, "all_reads", *traits)
+        check(only_cause(result)["class"] == wanted, result.story())
+
+
+@test
 def fuzz_counts_a_documented_read_and_reports_any_other(t):
     def fuzz(read, *words):
         start = t.scenario("start.scenario", DEPOSED.format("") + read)

@@ -20,6 +20,7 @@ DECLARATIONS = {
     "always_pre_vote",
     "commits_with_half",
     "stale_lease_reads",
+    "leases_all_reads",
 }
 CONFIGURATION = b"n1"  # free text, although it looks like a membership
 

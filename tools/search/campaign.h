@@ -30,7 +30,8 @@ typedef struct campaign {
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
-    bool sharded; /* it keeps a record for --merge */
+    bool has_known; /* a file of --known has shown a finding */
+    bool sharded;   /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
     uint32_t situations; /* that the engine supports */

@@ -120,7 +120,7 @@ int campaign_read_known(campaign *c, const char *folder)
         code = campaign_judge_file(c, files.at[i], &text, &verdict);
         if (search_is_finding(verdict.result)) {
             finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
-            f->known = true;
+            f->known = c->has_known = true;
             sim_text_clear(&f->path);
             sim_text_put(&f->path, files.at[i]);
         } else if (code == CMD_OK) {

@@ -124,7 +124,6 @@ static void search(const campaign *c, worker_board *board, worker_slot *slot)
             search_run_seed(&c->space, seed, observed ? &observer : NULL, &slot->run);
         totals->commands += slot->run.moves_n;
         totals->events += slot->run.events;
-        totals->cut_short += result == VERDICT_UNMET;
         totals->reached = coverage.reached;
         if (search_is_finding(result))
             report_failure(c, slot, false);

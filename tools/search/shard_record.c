@@ -2,7 +2,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/io/files.h"
-#include "tools/search/campaign.h"
+#include "tools/search/search_worker.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -167,6 +167,24 @@ static bool merge_example(finding *f, json_t *example)
     return true;
 }
 
+/* Records of 0.2.0 have coarser causes, which would match no file of --known.  The engine is at
+ * hand when there are such files, so the first example shows what the cause is today. */
+static finding *add_with_current_cause(campaign *c, json_t *examples, const char *cause,
+                                       const char *title)
+{
+    const char *text = json_string_value(json_object_get(json_array_get(examples, 0), "text"));
+    bool is_listed = false;
+    for (size_t i = 0; i < c->findings.n; i++)
+        is_listed |= strcmp(c->findings.at[i].cause.at, cause) == 0;
+    search_verdict now = {0};
+    if (text && c->has_known && !is_listed)
+        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
+    for (size_t i = 0; search_is_finding(now.result) && i < c->findings.n; i++)
+        if (c->findings.at[i].known && strcmp(c->findings.at[i].cause.at, now.cause) == 0)
+            return &c->findings.at[i];
+    return findings_add(&c->findings, cause, title);
+}
+
 static bool merge_finding(campaign *c, json_t *stored)
 {
     const char *cause, *title, *known;
@@ -177,7 +195,7 @@ static bool merge_finding(campaign *c, json_t *stored)
                     &runs, "examples_max", &most, "examples", &examples) != 0 ||
         most < 1 || most > FINDING_EXAMPLES_MAX)
         return false;
-    finding *f = findings_add(&c->findings, cause, title);
+    finding *f = add_with_current_cause(c, examples, cause, title);
     f->runs += (uint64_t)runs;
     f->examples_max = (uint32_t)most;
     if (*known && !f->known) {

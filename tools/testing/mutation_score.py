@@ -55,7 +55,8 @@ PARTS = [
     ),
     Part(
         "scenarios/search/verdict.c scenarios/search/fairness.c scenarios/search/blockers.c "
-        "scenarios/search/crash_cause.c scenarios/search/probe_matcher.c",
+        "scenarios/search/circling.c scenarios/search/crash_cause.c "
+        "scenarios/search/probe_matcher.c",
         "verdicts",
         "search verdicts,search fairness,search blockers,search stopped_servers,"
         "wavetank verdicts,wavetank causes:stack_trace",

@@ -34,7 +34,7 @@ func version() string {
 
 func main() {
 	wavetank.Run(wavetank.About{
-		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true,
+		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true, LeasesAllReads: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
 			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy"},
 		Messages: messageTypes, Settings: settings,

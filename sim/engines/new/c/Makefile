@@ -1,6 +1,7 @@
 # The folder where the simulator's header is: `wavetank new` has put it here.
 WAVETANK = /usr/local/include/wavetank
-CFLAGS = -g -O2 -Wall -Wextra
+# -O2 merges equal instructions, so that two crashes can get one line in their backtraces.
+CFLAGS = -g -O1 -Wall -Wextra
 
 my_raft.so: my_raft.c raft.c raft.h
 	$(CC) $(CFLAGS) -std=c17 -I"$(WAVETANK)" -shared -fPIC -o $@ my_raft.c raft.c

@@ -130,6 +130,7 @@ class About:
     always_pre_vote: pre-vote (thesis 9.6) cannot be switched off.
     commits_with_half: half of an even number of voters can commit an entry.
     stops_when_removed: a server shuts down when it learns of its removal.
+    leases_all_reads: with lease reads on, the library uses its lease for every read.
     stale_lease_reads: the library documents its lease reads as not linearizable.
     settings: where the adapter departs from the library's defaults: "PreVote=true if pre_vote=on".
     reset: all state is in the servers, so one process can serve many runs of a search.
@@ -156,6 +157,7 @@ class About:
     commits_with_half: bool = False
     stops_when_removed: bool = False
     stale_lease_reads: bool = False
+    leases_all_reads: bool = False
     settings: Tuple[str, ...] = ()
 
 

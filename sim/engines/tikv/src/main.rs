@@ -416,6 +416,7 @@ fn main() {
         settings: SETTINGS,
         members_count: "applied",
         reset: true,
+        leases_all_reads: true,
         can: &[
             "campaign",
             "transfer",

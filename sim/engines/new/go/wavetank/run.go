@@ -277,6 +277,7 @@ func (r *runner[S]) greeting() []byte {
 		"commits_with_half":    about.CommitsWithHalf,
 		"stops_when_removed":   about.StopsWhenRemoved,
 		"stale_lease_reads":    about.StaleLeaseReads,
+		"leases_all_reads":     about.LeasesAllReads,
 		"settings":             append([]string{}, about.Settings...),
 		"reset":                about.Reset,
 		"messages":             json.RawMessage("{" + b.String() + "}"),

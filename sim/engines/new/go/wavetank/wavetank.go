@@ -97,6 +97,8 @@ type About struct {
 	StopsWhenRemoved bool
 	// The library documents its lease reads as not linearizable.
 	StaleLeaseReads bool
+	// With LeaseReads, the library uses its lease for every read.
+	LeasesAllReads bool
 	// Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on".
 	Settings []string
 }

@@ -118,6 +118,12 @@ public final class About {
         return this;
     }
 
+    /** With lease reads on, the library uses its lease for every read. */
+    public About leasesAllReads() {
+        fields.put("leases_all_reads", true);
+        return this;
+    }
+
     /** The library documents its lease reads as not linearizable. */
     public About staleLeaseReads() {
         fields.put("stale_lease_reads", true);

@@ -184,6 +184,8 @@ pub struct About {
     pub aliases: &'static [(&'static str, &'static str)],
     /// The library documents its lease reads as not linearizable.
     pub stale_lease_reads: bool,
+    /// With lease reads on, the library uses its lease for every read.
+    pub leases_all_reads: bool,
     /// Where the adapter departs from the library's defaults: "pre_vote=true if pre_vote=on".
     pub settings: &'static [&'static str],
 }
@@ -208,6 +210,7 @@ impl Default for About {
             stops_when_removed: false,
             aliases: &[],
             stale_lease_reads: false,
+            leases_all_reads: false,
             settings: &[],
         }
     }
