@@ -5,20 +5,25 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { DELIVERIES = 15000, DELIVERIES_BRIEFLY = 500 };
+enum { DELIVERIES = 15000, DELIVERIES_BRIEFLY = 500, TYPES_MAX = 256 };
 
+/* Counts of the messages that were sent. */
 typedef struct exchange {
     const sim *cluster;
-    bool has_fault;      /* a sender has one */
-    bool has_refusal;    /* a message says no */
-    uint32_t first_type; /* the lowest among the messages */
+    uint64_t all, with_fault, refusals, of_type[TYPES_MAX];
 } exchange;
 
-static void find_refusal(void *self, const sim_field *field)
+/* Other messages may still be in the queue, but they are answered only once. */
+static bool is_part_of_circle(const exchange *x, uint64_t count)
+{
+    return count * 20 > x->all;
+}
+
+static void count_refusal(void *self, const sim_field *field)
 {
     exchange *x = self;
-    x->has_refusal |= field->kind == SIM_FIELD_YESNO && !field->number &&
-                      (strcmp(field->name, "ok") == 0 || strcmp(field->name, "granted") == 0);
+    x->refusals += field->kind == SIM_FIELD_YESNO && !field->number &&
+                   (strcmp(field->name, "ok") == 0 || strcmp(field->name, "granted") == 0);
 }
 
 static void observe(void *self, const sim_event *e)
@@ -27,30 +32,35 @@ static void observe(void *self, const sim_event *e)
     if (e->kind != SIM_EVENT_SEND)
         return;
     const sim_message *m = e->as.message.message;
-    x->has_fault |= !search_is_healthy(x->cluster, m->from);
-    x->first_type = m->type < x->first_type ? m->type : x->first_type;
-    sim_message_describe(sim_engine_of(x->cluster), m, find_refusal, x);
+    x->all++;
+    x->with_fault += !search_is_healthy(x->cluster, m->from);
+    x->of_type[m->type]++;
+    sim_message_describe(sim_engine_of(x->cluster), m, count_refusal, x);
 }
 
 void search_judge_circling(sim *cluster, bool briefly, search_verdict *verdict)
 {
-    exchange x = {.cluster = cluster, .first_type = UINT32_MAX};
+    exchange x = {.cluster = cluster};
     const uint64_t until = sim_steps(cluster) + (briefly ? DELIVERIES_BRIEFLY : DELIVERIES);
     sim_error error = {.no_progress = true};
     sim_stop_on(cluster, NULL);
     sim_observe(cluster, (sim_observer){observe, &x});
-    /* A server with a full disk may refuse every retry, which is wasteful but legal.  A fault
-     * of a server that takes no part explains nothing. */
-    while (error.no_progress && !x.has_fault && sim_steps(cluster) < until) {
+    while (error.no_progress && sim_steps(cluster) < until) {
         const uint64_t before = sim_steps(cluster);
         error.no_progress = false;
         sim_settle(cluster, 0, NULL, NULL, &error);
         error.no_progress &= sim_steps(cluster) > before;
     }
-    if (!error.no_progress || x.has_fault || x.first_type == UINT32_MAX)
+    uint32_t first = 0; /* a request comes before its reply in an engine's table */
+    while (first < TYPES_MAX && !is_part_of_circle(&x, x.of_type[first]))
+        first++;
+    /* A server with a full disk may refuse every retry, which is wasteful but legal.  A fault
+     * of a server that takes no part explains nothing. */
+    if (!error.no_progress || is_part_of_circle(&x, x.with_fault))
         return;
-    const char *type = sim_engine_of(cluster)->types[x.first_type].name;
-    const char *refused = x.has_refusal ? ", which is refused" : "";
+    const char *type =
+        first < TYPES_MAX ? sim_engine_of(cluster)->types[first].name : "several types";
+    const char *refused = is_part_of_circle(&x, x.refusals) ? ", which is refused" : "";
     search_begin_verdict(verdict, VERDICT_STUCK, "messages circle forever", "");
     snprintf(verdict->message, sizeof verdict->message,
              "with no timer firing, healthy servers answer each other without end: %.60s%s",

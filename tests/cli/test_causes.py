@@ -86,7 +86,7 @@ def causes(t, engine, script, *options, seeds="none"):
 def circling_messages_are_a_shrunk_finding(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     engine = plugin(t, "echo", echo=echo)
-    (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..40")
+    (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..80")
     check(finding["title"] == "messages circle forever" and finding["commands"] <= 6, finding)
     t.wavetank("run", "--no-trace", "--engine", engine, finding["file"]).expect(3)
     t.wavetank("run", "--no-trace", "--engine", plugin(t, "fixed"), finding["file"]).expect(0)
