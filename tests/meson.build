@@ -44,11 +44,15 @@ cli_env = environment({'ROOT': meson.project_source_root(), 'PYTHONDONTWRITEBYTE
 long_ones = {'test_starting_points': 20, 'test_lab': 20, 'test_bad_input': 10, 'test_check_engine': 10,
   'test_docs': 10, 'test_etcd': 10, 'test_pictures': 10, 'test_plugin': 10, 'test_trouble': 10,
   'test_fuzz': 10, 'test_page': 10, 'test_microraft': 10, 'test_test_runner': 10}
+# tools/test does not repeat these with sanitizers.  They mostly run other programs, or repeat the
+# same code of Wavetank hundreds of times.
+once = ['test_lab', 'test_lab_habits', 'test_lab_report', 'test_replacing',
+  'test_starting_points', 'test_test_runner']
 foreach t : run_command(find_tests, 'cli/test_*.py', check: true).stdout().split()
   if planted_bugs or t not in ['test_bugs', 'test_catalogue', 'test_craft', 'test_judge', 'test_violation']
     test(t.replace('test_', 'wavetank '), python, args: files('cli' / t + '.py'),
       priority: long_ones.get(t, 0), protocol: 'tap', env: cli_env,
-      depends: [wavetank, text_widths, mistaken] + craft, suite: 'cli')
+      depends: [wavetank, text_widths, mistaken] + craft, suite: t in once ? ['cli', 'once'] : 'cli')
   endif
 endforeach
 

@@ -12,7 +12,7 @@ import time
 import unicodedata
 import xml.etree.ElementTree
 
-from harness import PROGRAM, Skipped, check, main, test, version
+from harness import PROGRAM, Skipped, check, is_sanitized, main, test, version
 from screen import Screen
 
 PASSING = 'scenario "x"\ncluster 3\ntimeout n1\nsettle\nexpect n1 leader\n'
@@ -373,7 +373,7 @@ def a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
 
 @test
 def no_memory_is_told(t):
-    if "ASAN_OPTIONS" in os.environ:
+    if is_sanitized():
         raise Skipped("the address sanitizer wants all the memory there is")
     # only who reports or makes tables holds a run in memory
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nadvance 100min\nexpect n1 term 99\n')

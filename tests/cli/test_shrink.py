@@ -2,7 +2,7 @@
 
 import json
 
-from harness import check, main, needs_bugs, test
+from harness import Skipped, check, is_sanitized, main, needs_bugs, test
 
 SHORT = "found/long-shrunk.scenario"
 LOST_VOTE = """cluster 5
@@ -68,6 +68,8 @@ def a_failed_expectation_keeps_its_actual_value(t):
 
 @test
 def it_says_when_it_has_reached_its_limit(t):
+    if is_sanitized():
+        raise Skipped("it takes a minute with sanitizers")
     work = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(1000))
     t.write("long.scenario", f"cluster 3\nelect n1\n{work}expect n1 commit 1\n")
     shown = t.wavetank("shrink", "--json", "long.scenario").expect(1, err="reached its limit")
