@@ -231,7 +231,7 @@ enum {                                      /* the classes of a command */
        SCENARIO_PLANTS_BUG = 1 << 5,
        SCENARIO_TOLERATES = 1 << 6,
        SCENARIO_PRESETS_LEADER = 1 << 7,
-       SCENARIO_DRIFTS_CLOCKS = 1 << 8,
+       SCENARIO_ENDANGERS_LEASES = 1 << 8, /* a clock fault or a forced election */
        SCENARIO_STARTS_SECTION = 1 << 9,
        SCENARIO_SLOWS_DISK = 1 << 10,
        SCENARIO_EXPECTS_VIOLATION = 1 << 11,

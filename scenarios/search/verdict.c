@@ -306,7 +306,7 @@ static sim *new_cluster(const scenario *s, const search_trial *trial,
     return scenario_cluster(s, &overrides, mistakes);
 }
 
-void search_judge(const search_trial *trial, search_verdict *out)
+static void judge_once(const search_trial *trial, search_verdict *out)
 {
     memset(out, 0, sizeof *out);
     run_state w = {.trial = trial, .verdict = out};
@@ -327,4 +327,27 @@ void search_judge(const search_trial *trial, search_verdict *out)
     }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
+}
+
+static bool fails_without_lease_faults(const search_trial *trial, const search_verdict *verdict)
+{
+    sim_text text = {0};
+    sim_text_put(&text, trial->text);
+    while (scenario_remove_line(&text, SCENARIO_ENDANGERS_LEASES, NULL))
+        continue;
+    search_trial fair = *trial;
+    fair.text = text.at;
+    search_verdict again;
+    judge_once(&fair, &again);
+    sim_text_free(&text);
+    return !again.excuse && strcmp(again.cause, verdict->cause) == 0;
+}
+
+void search_judge(const search_trial *trial, search_verdict *out)
+{
+    judge_once(trial, out);
+    /* A clock fault or a forced election excuses only a stale read that needs it. */
+    if ((out->excuse == EXCUSE_CLOCK || out->excuse == EXCUSE_CAMPAIGN) &&
+        fails_without_lease_faults(trial, out))
+        out->excuse = EXCUSE_NONE;
 }

@@ -19,11 +19,17 @@ def causes(t, text, *args):
 
 
 @test
-def drifting_clocks_excuse_only_a_run_that_needs_them(t):
-    """This seed draws `clock_drift`, and also fails without it."""
+def a_clock_fault_excuses_only_a_read_that_needs_it(t):
     needs_bugs(t)
-    found = causes(t, ELECTED, "--bug", "lease_ignores_drift", "--seeds", "1249..1249")
-    check(found == [("safety", "linearizable, with leases")], found)
+    script = "cluster 3\noption lease_reads on\n{}preset elected n1\nheartbeat n1\nsettle\n{}"
+    script += 'isolate n1\n{}settle\nread n1 "get" lease\n'
+    transfer = "transfer n1 -> n2\ndeliver n1 -> n2\n"
+    for setup, fault in (("option clock_drift 5%\n", ""), ("", "skew n3 +1ms\n")):
+        text = script.format(setup, transfer, fault)
+        found = causes(t, text, "--bug", "lease_survives_transfer")
+        check(found == [("safety", "linearizable, with leases")], (text, found))
+    found = causes(t, script.format("", "", "skew n2 +150ms\nskew n3 +150ms\ncampaign n2\n"))
+    check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
 
 
 @test

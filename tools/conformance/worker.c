@@ -210,10 +210,6 @@ static void examine_seed(task_state *x, uint64_t seed)
     search_run_write(&x->space, x->played, &script);
     if (!search_is_finding(try_script(x, script.at)) && !x->played->endless)
         report_unrepeatable(x, played, script.at);
-    /* Drifting clocks are no excuse if the run also fails without them. */
-    if (x->result.excuse == EXCUSE_CLOCK &&
-        scenario_remove_line(&script, SCENARIO_DRIFTS_CLOCKS, NULL))
-        try_script(x, script.at);
     sim_text_free(&script);
 }
 

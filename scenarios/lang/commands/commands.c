@@ -37,7 +37,8 @@ static const struct {
     {"bug ", "", SCENARIO_PLANTS_BUG},
     {"tolerant", "", SCENARIO_TOLERATES},
     {"preset elected ", "", SCENARIO_PRESETS_LEADER},
-    {"option clock_drift ", "", SCENARIO_DRIFTS_CLOCKS},
+    {"option clock_drift ", "", SCENARIO_ENDANGERS_LEASES},
+    {"campaign ", " anyway", SCENARIO_ENDANGERS_LEASES},
     {"section ", "", SCENARIO_STARTS_SECTION},
     {"disk ", " slow ", SCENARIO_SLOWS_DISK},
     {"expect violation", "", SCENARIO_EXPECTS_VIOLATION},
@@ -50,6 +51,7 @@ uint32_t scenario_line_classes(const char *line)
     if (!row)
         return 0;
     uint32_t classes = (row->ops->phase == LANG_SETUP ? SCENARIO_SETS_UP : 0U) |
+                       (row->ops->fault ? SCENARIO_ENDANGERS_LEASES : 0U) |
                        (row->ops->own_event ? SCENARIO_OBSERVES : 0U) |
                        (row->ops->depends_on_engine ? SCENARIO_DEPENDS_ON_ENGINE : 0U);
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {

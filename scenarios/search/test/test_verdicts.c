@@ -23,6 +23,10 @@ static search_verdict judge(const char *text)
     "lease_survives_transfer\n" setup "preset elected n1\nheartbeat n1\nsettle\n"              \
     "transfer n1 -> n2\ndeliver n1 -> n2 TimeoutNow\nisolate n1\nsettle\n" faults              \
     "read n1 \"get\" lease\n"
+/* The correct core answers a stale read if the faults elect a successor within its lease. */
+#define EARLY_VOTE(faults)                                                                     \
+    "cluster 3\noption check_quorum on\noption lease_reads on\npreset elected n1\n"            \
+    "heartbeat n1\nsettle\nisolate n1\n" faults "settle\nread n1 \"get\" lease\n"
 #define PENDING_WRITE "hold disk n1\npropose n1 \"add 1\"\ndrop all\n"
 #define REBOOT        "release disk n1\nrestart n1\n"
 
@@ -56,15 +60,23 @@ static const struct {
     {"the same in another order",
      DOUBLE_VOTE("", "inject leader -> n2 AppendEntries term 1 commit 1 prev 1@1\ndrop all\n"),
      EXCUSE_NONE},
-    {"a clock jump under a lease", STALE_LEASE("", "skew n3 +1ms\n"), EXCUSE_CLOCK},
-    {"a drifting clock under a lease", STALE_LEASE("", "drift n3 1%\n"), EXCUSE_CLOCK},
-    {"drifting clocks under a lease", STALE_LEASE("option clock_drift 1%\n", ""), EXCUSE_CLOCK},
+    {"a clock jump that ends a promise",
+     EARLY_VOTE("skew n2 +150ms\nskew n3 +150ms\ncampaign n2\n"), EXCUSE_CLOCK},
+    {"a drift that ends a promise",
+     EARLY_VOTE("drift n2 50%\ndrift n3 50%\ndrift n1 -50%\nadvance 210ms\n"), EXCUSE_CLOCK},
+    {"a clock jump without effect", STALE_LEASE("", "skew n3 +1ms\n"), EXCUSE_NONE},
+    {"a drift without effect", STALE_LEASE("", "drift n3 1%\n"), EXCUSE_NONE},
+    {"drifting clocks without effect", STALE_LEASE("option clock_drift 1%\n", ""), EXCUSE_NONE},
     {"exact clocks under a lease", STALE_LEASE("", ""), EXCUSE_NONE},
     {"a clock jump and a double vote", DOUBLE_VOTE("", "skew n3 +1ms\n"), EXCUSE_NONE},
     {"drifting clocks and a double vote", DOUBLE_VOTE("option clock_drift 1%\n", ""),
      EXCUSE_NONE},
-    {"a forced election under a lease", STALE_LEASE("", "campaign n3 anyway\n"),
+    {"a forced election under a lease",
+     "cluster 3\noption lease_reads on\npreset elected n1\ncut n1 <-> n2\nrepeat 4\nheartbeat "
+     "n1\n"
+     "settle\nend\nisolate n1\ncampaign n3 anyway\nsettle\nread n1 \"get\" lease\n",
      EXCUSE_CAMPAIGN},
+    {"a forced election without effect", STALE_LEASE("", "campaign n3 anyway\n"), EXCUSE_NONE},
     {"a forced election and a double vote",
      "cluster 3\nbug vote_twice\ncampaign n1 anyway\ncampaign n2 anyway\nsettle\n",
      EXCUSE_NONE},
