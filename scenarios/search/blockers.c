@@ -16,6 +16,36 @@ static bool is_candidate(const sim *t, sim_id id)
     return role == SIM_CANDIDATE || role == SIM_PRE_CANDIDATE;
 }
 
+typedef struct append_reply {
+    bool has_match, refused;
+    uint64_t match;
+} append_reply;
+
+static void read_reply_field(void *self, const sim_field *field)
+{
+    append_reply *reply = self;
+    if (field->kind == SIM_FIELD_YESNO && strcmp(field->name, "ok") == 0) {
+        reply->refused = !field->number;
+    } else if (field->kind == SIM_FIELD_NUMBER && strcmp(field->name, "match") == 0) {
+        reply->has_match = true;
+        reply->match = field->number;
+    }
+}
+
+static void note_reply(struct search_node_traffic *node, const sim_engine *engine,
+                       const sim_message *m, sim_us now)
+{
+    append_reply reply = {0};
+    const sim_entry_id highest = node->acknowledged;
+    sim_message_describe(engine, m, read_reply_field, &reply);
+    node->answered = now;
+    if (!reply.has_match || reply.refused)
+        return;
+    node->accepted = now;
+    if (m->term > highest.term || (m->term == highest.term && reply.match > highest.index))
+        node->acknowledged = (sim_entry_id){reply.match, m->term};
+}
+
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
 {
     if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
@@ -33,7 +63,7 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
           : entries            ? &to->entries
                                : &to->heartbeat) = e->at;
     } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
-        traffic->nodes[m->from].answered = e->at;
+        note_reply(&traffic->nodes[m->from], engine, m, e->at);
     } else if (strstr(type, "Reply") || strstr(type, "Resp") ||
                !is_candidate(cluster, m->from)) {
         traffic->answered_candidate = e->at;
@@ -79,13 +109,39 @@ static sim_set reachable_members(const sim *t, sim_id leader, bool only_voters)
     return members;
 }
 
+/* A quorum, the holders, has the leader's first uncommitted entry. */
+static const char *commit_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
+                                  sim_set holders, sim_us since)
+{
+    const sim_view *l = sim_view_of(t, leader);
+    sim_set silent = 0, withholding = 0, confirmed = holders & sim_one(leader);
+    for (sim_id id = 0; (id = sim_next(holders & ~sim_one(leader), id));) {
+        const struct search_node_traffic *node = &traffic->nodes[id];
+        silent |= node->answered <= since ? sim_one(id) : 0;
+        if (node->acknowledged.term == l->term && node->acknowledged.index > l->commit)
+            confirmed |= sim_one(id);
+        else if (node->accepted > since) /* a refusal may be right */
+            withholding |= sim_one(id);
+    }
+    if (l->last.term < l->term) /* thesis 3.6.2 forbids it to commit the older ones alone */
+        return "the leader has no entry of its own term";
+    if (!sim_is_quorum(confirmed, l->voters, l->outgoing,
+                       sim_engine_of(t)->commits_with_half)) {
+        if (silent)
+            return "a member has the entries, but does not answer";
+        if (withholding)
+            return "a member has the entries, but does not acknowledge them";
+    }
+    return "the leader does not commit an entry that a quorum has";
+}
+
 static const char *leader_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
                                   bool all_must_apply, sim_us since)
 {
     const sim_view *l = sim_view_of(t, leader);
     const bool uncommitted = l->commit < l->last.index;
     const sim_set members = reachable_members(t, leader, uncommitted);
-    sim_set holders = 0, informed = 0, applied = 0, answering = sim_one(leader);
+    sim_set holders = 0, informed = 0, applied = 0;
     for (sim_id id = 0; (id = sim_next(members, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (v->term > l->term)
@@ -100,15 +156,13 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
         const bool holds =
             v->last.index >= wanted && !differs && traffic->nodes[id].snapshot <= since;
         holders |= holds ? sim_one(id) : 0;
-        answering |= traffic->nodes[id].answered > since ? sim_one(id) : 0;
         informed |= v->commit >= l->commit ? sim_one(id) : 0;
         applied |= sim_applied(t, id) >= v->commit ? sim_one(id) : 0;
     }
     const bool has_quorum =
         sim_is_quorum(holders, l->voters, l->outgoing, sim_engine_of(t)->commits_with_half);
     if (uncommitted && has_quorum)
-        return holders & ~answering ? "a member has the entries, but does not answer"
-                                    : "the leader does not commit an entry that a quorum has";
+        return commit_blocker(traffic, t, leader, holders, since);
     if ((uncommitted || all_must_apply) && holders != members)
         return replication_blocker(&traffic->nodes[sim_next(members & ~holders, 0)], since);
     if (all_must_apply && informed != members)

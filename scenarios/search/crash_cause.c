@@ -44,7 +44,18 @@ static bool names_failure(const char *line)
     return false;
 }
 
-void search_add_crash_output(search_verdict *verdict, const char *output)
+/* Quoted text in an error is a value, such as the key of a KeyError, and varies like a number.
+ */
+static void blank_quoted_values(char *line)
+{
+    for (char *at = line; (at = strpbrk(at, "'\"")); at++) {
+        char *end = at > line && strchr(" (=", at[-1]) ? strchr(at + 1, *at) : NULL;
+        if (end)
+            memset(at, ' ', (size_t)(end - at + 1));
+    }
+}
+
+void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place)
 {
     char line[LINE_BYTES], latest[LINE_BYTES] = "";
     bool follows = false;
@@ -61,6 +72,8 @@ void search_add_crash_output(search_verdict *verdict, const char *output)
         return;
     search_append_line(verdict->message, ": ");
     search_append_line(verdict->message, latest);
+    if (has_place) /* without one, any word may be all that tells two bugs apart */
+        blank_quoted_values(latest);
     /* A C assertion begins with the names of the program and the file, which can change. */
     const char *assertion = strstr(latest, "Assertion ");
     search_append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
@@ -164,5 +177,5 @@ void search_describe_crash(const sim *cluster, search_verdict *verdict)
     }
     search_append_line(verdict->message, text);
     if (!verdict->hung)
-        search_add_crash_output(verdict, rest);
+        search_add_crash_output(verdict, rest, *place);
 }

@@ -9,7 +9,8 @@
 
 /* Fills in the verdict of a cluster whose engine has crashed or hung. */
 void search_describe_crash(const sim *cluster, search_verdict *verdict);
-/* Adds the assertion or exception in a crashed engine's output to the message and the cause. */
-void search_add_crash_output(search_verdict *verdict, const char *output);
+/* Adds the assertion or exception in a crashed engine's output to the message and the cause.
+ * `has_place`: the cause already says where the crash happened. */
+void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place);
 
 #endif

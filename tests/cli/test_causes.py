@@ -13,6 +13,8 @@ from harness import Skipped, check, main, needs_bugs, test
 ELECTED = "cluster 3\nelect n1\n"
 ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
 ON_APPEND = "    const uint64_t agreed"
+ON_ANSWER = "    send(r, (raft_message){.type = RAFT_APPENDED"
+SAYS_ZERO = "send(r, (raft_message){.type = RAFT_APPENDED, .to = m->from, .yes = yes}); return;"
 ON_VOTE = "    const uint64_t last_term"
 ON_REPLY = "    if (m->yes && m->index > r->match"
 # Ends with the given text on its standard error, at the first election timeout.
@@ -203,10 +205,25 @@ def a_programs_crash_has_the_place_of_its_stack_trace(t):
 
 
 @test
+def a_quoted_value_does_not_split_a_crash(t):
+    t.write("mock.py", DYING)
+    t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
+    options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
+    found = []
+    for error in ("KeyError: 'left'", 'KeyError: "it\'s right"', "ValueError: can't: 'left'"):
+        t.write("stack.txt", STACKS["log.py:40"].replace("IndexError: out of range", error))
+        finding = json.loads(t.wavetank("shrink", *options).expect(1).out)
+        check(finding["message"].endswith(error), finding)
+        found.append(finding["cause"])
+    check(found[0] == found[1] != found[2], found)
+
+
+@test
 def no_progress_is_divided_by_what_blocks_it(t):
     bugs = {
         "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),
         "commit an entry that a quorum has": (ON_REPLY, "if (r->last > 2) return;"),
+        "does not acknowledge them": (ON_ANSWER, f"if (r->last > 2) {{ {SAYS_ZERO} }}"),
         "candidates get no answers": (ON_VOTE, "if (m->term > 1) return;"),
     }
     files = set()

@@ -20,8 +20,8 @@ static void add_output(const sim_text *output, search_verdict *verdict)
 {
     enum { TAIL = 4096 };
     if (output->len)
-        search_add_crash_output(verdict,
-                                output->at + (output->len > TAIL ? output->len - TAIL : 0));
+        search_add_crash_output(
+            verdict, output->at + (output->len > TAIL ? output->len - TAIL : 0), false);
 }
 
 static void judge_here(const search_trial *trial, search_verdict *out)

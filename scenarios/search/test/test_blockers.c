@@ -31,6 +31,8 @@ static const struct {
      "a member has the entries, but does not answer"},
     {ELECTED "hold n2 n3 -> n1\n" WRITE WAIT, MOVE_PROBE_WRITE,
      "the leader does not commit an entry that a quorum has"},
+    {"cluster 3\nbug no_noop\nelect n1\nhold n2 n3 -> n1\n" WRITE "settle\ncrash n1\n" WAIT,
+     MOVE_PROBE_WRITE, "the leader has no entry of its own term"},
     {ELECTED WAIT WRITE, MOVE_PROBE_WRITE, "the leader sends entries again and again"},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_WRITE, ""},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP,
@@ -90,7 +92,9 @@ END_TEST
 /* Times from the middle of the wait. */
 enum { OLD, NEW };
 static const struct {
-    struct search_node_traffic traffic; /* heartbeat, entries, snapshot, answered */
+    struct times {
+        sim_us heartbeat, entries, snapshot, answered;
+    } traffic;
     const char *blocker;
 } laggards[] = {
     {{NEW, NEW, NEW, NEW}, "the leader sends snapshots again and again"},
@@ -107,9 +111,11 @@ START_TEST(only_recent_messages_describe_a_member_that_lags)
     fixture f;
     play(&f, ELECTED "hold n1 -> n3\n" WRITE WAIT);
     const sim_us middle = sim_now(f.cluster) - search_probe_time(MOVE_PROBE_CATCH_UP) / 2;
-    const struct search_node_traffic at = laggards[_i].traffic;
-    f.traffic.nodes[3] = (struct search_node_traffic){
-        middle + at.heartbeat, middle + at.entries, middle + at.snapshot, middle + at.answered};
+    const struct times at = laggards[_i].traffic;
+    f.traffic.nodes[3] = (struct search_node_traffic){.heartbeat = middle + at.heartbeat,
+                                                      .entries = middle + at.entries,
+                                                      .snapshot = middle + at.snapshot,
+                                                      .answered = middle + at.answered};
     assert_blocker(&f, MOVE_PROBE_CATCH_UP, laggards[_i].blocker);
 }
 END_TEST
