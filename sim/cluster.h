@@ -146,6 +146,7 @@ typedef struct sim_node {
     uint64_t cause; /* of its last step */
     struct sim_annotations *annotations; /* NULL without observers; never affects the run */
     uint64_t boots;                      /* so far */
+    sim_options *options;                /* the cluster's, until it gets one of its own */
 } sim_node;
 
 enum {
@@ -285,6 +286,12 @@ struct sim {
 static inline sim_node *sim_node_at(const sim *t, sim_id id)
 {
     return &t->node[id];
+}
+/* NULL if no link of the cluster has ever had a loss or a latency. */
+static inline sim_link_quality *sim_link_quality_at(const sim *t, sim_id from, sim_id to)
+{
+    sim_link_quality *all = t->network.qualities;
+    return all ? &all[(from - 1U) * t->nodes + to - 1U] : NULL;
 }
 static inline bool sim_is_node(const sim *t, sim_id id)
 {

@@ -54,6 +54,8 @@ sim_files = files(
   'control/inspect.c',
   'control/faults.c',
   'control/holds.c',
+  'control/link_quality.c',
+  'control/node_options.c',
   'control/fingerprint.c',
   'membership.c',
   'message.c',

@@ -255,6 +255,20 @@ sim_need sim_options_beyond(const sim_options *o, const sim_engine *e)
     return SIM_NEEDS_NOTHING;
 }
 
+const char *sim_option_is_shared(const char *name)
+{
+    static const char *const reasons[OPTIONS] = {
+        [AT_latency] = "a latency belongs to a link: link n1 -> others latency 50ms..200ms",
+        [AT_clock_drift] = "set the drift of one clock with: drift n1 1%",
+        [AT_sessions_max] = "sessions are replicated state, so all nodes must agree on it",
+        [AT_session_ttl] = "sessions are replicated state, so all nodes must agree on it",
+        [AT_settle_limit] = "it limits a command, not a node",
+        [AT_advance_limit] = "it limits a command, not a node",
+    };
+    const option *at = option_named(name);
+    return at ? reasons[at - options] : NULL;
+}
+
 void sim_options_get(const sim_options *o, const char *name, sim_text *out)
 {
     const option *at = option_named(name);

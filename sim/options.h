@@ -100,6 +100,8 @@ const char *sim_options_check(const sim_options *o);
 sim_need sim_option_needs(const sim_options *o, size_t row);
 /* The first of these that the engine cannot do, for options that are not at their defaults. */
 sim_need sim_options_beyond(const sim_options *o, const sim_engine *e);
+/* Why all nodes must share this option; NULL if a node can have its own value. */
+const char *sim_option_is_shared(const char *name);
 /* The value in force, as a scenario would write it. */
 void sim_options_get(const sim_options *o, const char *name, sim_text *out);
 

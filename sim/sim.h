@@ -51,7 +51,9 @@ typedef struct sim sim;
     X(DISK_LATENCY, "disk_latency")                                                            \
     X(CLOCK_DRIFT, "clock_drift")                                                              \
     X(TORN_WRITE, "torn_write")                                                                \
-    X(PERSISTED_LATENCY, "persisted_latency")
+    X(PERSISTED_LATENCY, "persisted_latency")                                                  \
+    X(LOSS, "loss")                                                                            \
+    X(NODE, "node")
 #define SIM_NAME(name, text) SIM_CHOOSE_##name,
 typedef enum sim_purpose { SIM_PURPOSES(SIM_NAME) SIM_PURPOSE_COUNT } sim_purpose;
 #undef SIM_NAME
@@ -66,6 +68,9 @@ typedef struct sim_chooser {
     void *self;
 } sim_chooser;
 
+/* One of these nodes, as the chooser or the seed decides.  The set must not be empty. */
+sim_id sim_choose_node(sim *t, sim_set among);
+
 /* ---- life of a cluster ----------------------------------------------------------- */
 
 /* What a node finds on its disk when the cluster is made (the language's `preset`). */
@@ -76,6 +81,12 @@ typedef struct sim_preset {
     const sim_entry_id *points; /* no-op entries at 1..n */
     uint64_t n;
 } sim_preset;
+
+/* An option in which one node differs from the cluster, with its value as in a scenario. */
+typedef struct sim_node_option {
+    sim_id node;
+    const char *name, *value;
+} sim_node_option;
 
 typedef struct sim_config {
     uint32_t nodes;           /* 1..SIM_NODES_MAX */
@@ -95,6 +106,8 @@ typedef struct sim_config {
     /* For traces of 0.2.0 and earlier: an engine's seed depends on the restart's event number.
      */
     bool seeds_by_event;
+    const sim_node_option *node_options; /* applied in this order, on top of `options` */
+    uint32_t node_options_n;
 } sim_config;
 
 typedef struct sim_error {
@@ -205,7 +218,14 @@ void sim_partition(sim *t, const sim_set *groups, uint32_t n);
 void sim_isolate(sim *t, sim_set nodes); /* each of them from every other */
 void sim_cut(sim *t, sim_id from, sim_id to, bool both);
 bool sim_heal_link(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
-void sim_heal(sim *t); /* every cut; holds stay */
+void sim_heal(sim *t); /* every cut, lossy link and link latency; holds stay */
+void sim_heal_node(sim *t, sim_id node); /* every cut to and from it, if there is any */
+/* The link loses this share, in millionths, of the messages that are sent from now on. */
+void sim_link_set_loss(sim *t, sim_id from, sim_id to, uint32_t loss_ppm);
+/* Messages that are sent from now on take this long in timed mode.  NULL: the option `latency`
+ * applies again. */
+void sim_link_set_latency(sim *t, sim_id from, sim_id to, const sim_range *latency);
+bool sim_link_is_degraded(const sim *t, sim_id from, sim_id to); /* by one of these two */
 bool sim_hold(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
 bool sim_release(sim *t, sim_id from, sim_id to, bool both, sim_error *error);
 /* With an id, holds that message.  Otherwise holds the type (0: all types) on the link (0 -> 0:
@@ -220,7 +240,10 @@ bool sim_crash(sim *t, sim_id node, bool torn, sim_error *error);
 /* A clean shutdown: the node completes its writes, even on a held disk, and sends what waited
  * for them.  Then it is SIM_CRASHED until sim_restart(). */
 bool sim_shutdown(sim *t, sim_id node, sim_error *error);
+/* Also true if the node refuses to start and stays crashed (sim_disk_corrupt_record). */
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error);
+/* Changes an option of a crashed node, for all its later starts. */
+bool sim_node_option_set(sim *t, const sim_node_option *option, sim_error *error);
 bool sim_reachable(const sim *t, sim_id from, sim_id to); /* the link is not cut */
 bool sim_is_held(const sim *t, sim_id from, sim_id to); /* the link, or some of its messages */
 
@@ -255,6 +278,10 @@ bool sim_persisted_release(sim *t, sim_id node, sim_error *error);
 void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow);
 /* Damages an entry on the disk; found by its checksum when the node restarts. */
 bool sim_disk_corrupt(sim *t, sim_id node, uint64_t index, sim_error *error);
+/* Damages the snapshot, or the record of term and vote.  The node then refuses to start, until
+ * its disk is wiped.  A running node repairs the record by writing it again. */
+typedef enum sim_disk_record { SIM_RECORD_VOTE, SIM_RECORD_SNAPSHOT } sim_disk_record;
+bool sim_disk_corrupt_record(sim *t, sim_id node, sim_disk_record record, sim_error *error);
 
 /* ---- clocks and timers --------------------------------------------------------- */
 
@@ -378,7 +405,8 @@ sim_disk_mode sim_disk_mode_of(const sim *t, sim_id node);
 
 const sim_engine *sim_engine_of(const sim *t);
 const sim_app *sim_app_of(const sim *t);
-const sim_options *sim_options_of(const sim *t);
+const sim_options *sim_options_of(const sim *t); /* of the cluster */
+const sim_options *sim_node_options_of(const sim *t, sim_id node);
 uint64_t sim_seed(const sim *t);
 uint64_t sim_seq(const sim *t);   /* events so far */
 uint64_t sim_steps(const sim *t); /* deliveries, timers, writes and late notifications so far */

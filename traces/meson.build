@@ -53,6 +53,7 @@ trace_data_files = files(
   'waiting/logged.c',
   'waiting/obstacles.c',
   'waiting/replies.c',
+  'waiting/scenario_settings.c',
   'waiting/sentences.c',
   'waiting/stalls.c',
 )

@@ -115,6 +115,18 @@ bool lang_done_with_nodes(lang_parser *p); /* nothing follows the nodes */
 /* The last word, which may be left out; with it this is done to each of the nodes. */
 bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, lang_args *out);
 uint32_t lang_type_of(const lang_parser *p, const lang_token *t); /* 0: no type of message */
+bool lang_is_nodes(const lang_parser *p, const lang_token *t);    /* a node, a name or a word */
+bool lang_is_one(const lang_parser *p, lang_nodes nodes);         /* it never means several */
+/* Whether the words `other than` stand at this position of the line. */
+bool lang_is_other_than(const lang_parser *p, uint32_t at);
+
+/* ---- let_names.c: the names that `let` gives --------------------------------------- */
+
+/* 1 + its place among the scenario's `lets`; 0: the word is no such name up to here. */
+uint32_t lang_let_of(const lang_parser *p, const lang_token *t);
+/* The same for a name that is added unless it is there; 0 if there is no room. */
+uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
+bool lang_is_free_let_name(lang_parser *p, const lang_token *t); /* or reports why not */
 
 /* ---- match.c: messages ------------------------------------------------------------- */
 
@@ -148,6 +160,7 @@ scenario_section *lang_section_now(lang_parser *p);
  * free: it also has no other meaning. */
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose);
+bool lang_is_reserved(const char *word, bool for_node);
 /* `[at NODE] [as NAME]`, in either order, to the end of the line; at NULL: only `as`. */
 bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at);
 

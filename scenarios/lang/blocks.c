@@ -458,6 +458,10 @@ static bool for_value(lang_parser *p, const lang_token *t, lang_token *out, uint
     if (lang_is_word(t, "followers") || lang_is_word(t, "others"))
         return lang_mistake(p, t, "name the nodes, or write 'all'",
                             "who the %s are is known only when it runs", t->text);
+    const uint32_t let = lang_let_of(p, t);
+    if (let && p->s->lets[let - 1].several)
+        return lang_mistake(p, t, "most commands take several nodes, so use it without 'for'",
+                            "the nodes of %s are known only during the run", lang_q(p, t));
     if (lang_is_word(t, "all")) {
         for (uint32_t id = 1; id <= p->s->config.nodes; id++)
             add_word(p, t, p->names[id], out, n);
@@ -645,12 +649,26 @@ static void check_uncalled(unroller *x, const definition *d)
     }
 }
 
+/* Definitions that are never called can still use each other's names for nodes. */
+static void add_uncalled_lets(lang_parser *p, const definition *d)
+{
+    for (uint32_t i = d->at + 1; i < d->lines->at[d->at].match && i < d->lines->n; i++) {
+        const lang_line *l = &d->lines->at[i];
+        if (is(l, "let") && l->n > 2 && lang_is_word(&l->tokens[2], "=") &&
+            !lang_is_nodes(p, &l->tokens[1]))
+            lang_let_add(p, l->tokens[1].text, false);
+    }
+}
+
 void lang_unroll(lang_parser *p)
 {
     unroller x = {.p = p};
     read_file(&x, &p->s->files[0], NULL);
     unroll_lines(&x, &p->s->lines[0], 0, (uint32_t)p->s->lines[0].n, NULL);
     p->dry = true;
+    for (size_t i = 0; i < x.defines_n && !definition_named(&x, "let"); i++)
+        if (!x.defines[i].called)
+            add_uncalled_lets(p, &x.defines[i]);
     for (size_t i = 0; i < x.defines_n && !p->stopped; i++)
         if (!x.defines[i].called)
             check_uncalled(&x, &x.defines[i]);

@@ -2,6 +2,7 @@
 #include "scenarios/lang/conditions/conditions.h"
 #include "scenarios/lang/parser.h"
 #include "sim/base/memory.h"
+#include "sim/membership.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -57,6 +58,8 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
         p->names[i + 1] = subject->nodes[i];
     for (uint32_t i = 0; i < subject->requests_n; i++)
         lang_request_named(p, subject->requests[i]);
+    for (uint32_t i = 0; i < subject->lets_n; i++)
+        lang_let_add(p, subject->lets[i], false);
     add_types(p, subject, &q->engine);
     q->condition = parse_text(p);
     free(p);
@@ -81,14 +84,36 @@ void scenario_query_free(scenario_query *q)
     free(q);
 }
 
+static bool observe_let(scenario_query *q, const sim_event *event)
+{
+    const scenario *s = q->scenario;
+    const char *name = event->kind == SIM_EVENT_COMMAND ? event->as.command.name : NULL;
+    for (uint32_t i = 0; name && i < s->lets_n; i++) {
+        if (strcmp(s->lets[i].name, name) != 0)
+            continue;
+        const char *on = event->as.command.on;
+        sim_membership nodes = {0};
+        const bool valid =
+            on && sim_membership_parse(on, strlen(on), s->config.names - 1, &nodes);
+        q->run.lets[i] = valid ? nodes.voters : 0;
+        return true;
+    }
+    return false;
+}
+
 bool scenario_query_observe(scenario_query *q, const sim_event *event)
 {
-    return lang_history_add(&q->run, event);
+    const bool named = observe_let(q, event);
+    return lang_history_add(&q->run, event) || named;
 }
 
 void scenario_query_reset(scenario_query *q)
 {
     memset(q->run.counts, 0, q->scenario->counters_n * sizeof *q->run.counts);
+    for (size_t i = 0; i < q->scenario->counters_n; i++)
+        if (q->run.counts_by_node[i])
+            memset(q->run.counts_by_node[i], 0,
+                   lang_counts_by_node_n(&q->run, i) * sizeof(uint64_t));
 }
 
 bool scenario_query_holds(scenario_query *q)

@@ -54,6 +54,9 @@ typedef struct scenario_subject {
     /* Message types besides the native ones.  If there are any, fields are not checked. */
     const char *const *types;
     uint32_t nodes_n, requests_n, types_n;
+    /* The names that `let` gives.  Each gets its nodes when the query observes that command. */
+    const char *const *lets;
+    uint32_t lets_n;
 } scenario_subject;
 
 typedef struct scenario_query scenario_query;
@@ -63,7 +66,7 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
                                    scenario_diagnostics *diags);
 void scenario_query_free(scenario_query *q); /* NULL is fine */
 /* Call it after the source has taken the event.  `sent` and `event` count observed events.
- * Returns whether a count has changed. */
+ * Returns whether a count or the nodes of a name have changed. */
 bool scenario_query_observe(scenario_query *q, const sim_event *event);
 /* Restarts the counts, as a new section does. */
 void scenario_query_reset(scenario_query *q);

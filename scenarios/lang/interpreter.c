@@ -195,9 +195,27 @@ static bool elect_first(lang_run *r)
            goes_on(r, false);
 }
 
+/* The header of a trace has the options of the cluster only. */
+static void emit_node_options(lang_run *r)
+{
+    for (const lang_option_line *line = r->s->option_lines; line; line = line->next) {
+        sim_text_clear(&r->targets);
+        lang_put_set(r, line->nodes, &r->targets);
+        sim_script_event(r->t, line->trace_line, SIM_EVENT_COMMAND,
+                         &(sim_event_data){.command = {.head = {line->text, .op = "option"},
+                                                       .verb = "option",
+                                                       .on = r->targets.at,
+                                                       .node = sim_next(line->nodes, 0),
+                                                       .options = line->setting}});
+    }
+}
+
 bool lang_run_setup(lang_run *r)
 {
-    return goes_on(r, true) && elect_first(r);
+    if (!goes_on(r, true) || !elect_first(r))
+        return false;
+    emit_node_options(r); /* only now, because a command is the cause of all that follows it */
+    return true;
 }
 
 /* `restart all` means those that are down; when there are none, the first node says so. */
@@ -255,6 +273,8 @@ static void emit_command(lang_run *r, const lang_step *step)
         strcmp(parts.found[0], "holds") != 0)
         out.command.awaited = (sim_condition_part){parts.subjects[0], parts.about[0],
                                                    parts.wanted[0], parts.found[0]};
+    if (step->what->ops->begin)
+        step->what->ops->begin(r, a, &out);
     sim_script_event(r->t, step->trace_line, SIM_EVENT_COMMAND, &out);
 }
 

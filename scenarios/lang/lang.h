@@ -110,11 +110,28 @@ enum {
     LANG_LEADER = 1 << 1,
     LANG_FOLLOWERS = 1 << 2,
     LANG_OTHERS = 1 << 3,
+    LANG_NAMED = 1 << 4, /* `lets` is not empty */
 };
 typedef struct lang_nodes {
     sim_set fixed;
     uint8_t words; /* LANG_ALL, … */
+    uint64_t lets; /* a bit for each place among the scenario's `lets` */
 } lang_nodes;
+
+/* A name that `let` gives to nodes. */
+enum { LANG_LETS_MAX = 64 };
+typedef struct lang_let {
+    const char *name;
+    const char *why_empty; /* the reason to give while it stands for no node */
+    bool several;          /* it can stand for more than one node */
+} lang_let;
+
+/* A node of an event that must be one of those that a name stands for. */
+enum { LANG_MATCH_LETS_MAX = 2 };
+typedef struct lang_let_match {
+    const sim_event_value *field; /* NULL: the node whose event it is */
+    uint32_t let;                 /* its place among the scenario's `lets` */
+} lang_let_match;
 
 /* Which messages: `[A -> B] [TYPE] [#ID]`; nothing set is any. */
 typedef struct lang_filter {
@@ -133,6 +150,8 @@ typedef struct lang_match {
     uint32_t fields_n;
     uint32_t section; /* whose beginning starts the count */
     uint32_t counter; /* its place in the scenario's counters */
+    lang_let_match lets[LANG_MATCH_LETS_MAX];
+    uint32_t lets_n;
 } lang_match;
 
 /* Refused by whatever status: failed, redirect, retry. */
@@ -146,6 +165,7 @@ typedef struct lang_predicate {
     sim_entry_id point;
     lang_nodes node;       /* vote, follows, config: empty is nobody */
     lang_nodes old;        /* config: the old voters of joint consensus */
+    lang_nodes excluded;   /* leader: the nodes after `other than` */
     bool given;            /* an optional part was there */
     uint8_t status;        /* of a request: sim_status, or LANG_REFUSED */
     uint32_t request;      /* its place in the scenario's request names */
@@ -199,6 +219,7 @@ typedef struct lang_args { /* which members mean something is each command's own
     sim_need needs;    /* of the engine */
     sim_fault fault;
     bool passes_unmet; /* no `expect` event follows if its condition stays false */
+    const void *own;   /* a struct of the command's file */
 } lang_args;
 
 typedef struct lang_step {
@@ -210,6 +231,15 @@ typedef struct lang_step {
     uint32_t section;    /* 0-based */
     uint32_t trace_line; /* the line that the trace names: of the scenario's own file */
 } lang_step;
+
+/* An `option` line that names nodes. */
+typedef struct lang_option_line {
+    sim_set nodes;
+    const char *name, *text;
+    const char *setting; /* "heartbeat 20ms" */
+    uint32_t trace_line;
+    struct lang_option_line *next;
+} lang_option_line;
 
 /* A `with` line. */
 typedef struct lang_axis {
@@ -250,6 +280,9 @@ struct scenario {
     sim_id elected; /* preset elected; 0: none */
     lang_place elected_at;
     const lang_line *setup_last; /* the last line that set something up */
+    lang_let lets[LANG_LETS_MAX];
+    uint32_t lets_n;
+    struct lang_option_line *option_lines; /* those that name nodes, in their order */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 
@@ -272,6 +305,8 @@ typedef struct lang_ops {
     bool (*parse)(lang_parser *p, lang_args *out);
     bool (*run)(lang_run *r, const lang_args *a);
     lang_node_fn *each; /* instead of run: is done to each of the nodes */
+    /* Optional, before run: adds the command's own values to its event. */
+    void (*begin)(lang_run *r, const lang_args *a, sim_event_data *event);
     uint8_t from;       /* 1 << sim_lifecycle, or'ed: `all` are the nodes that are so */
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
     bool definable;     /* a `define` may take its name: required of every new command */

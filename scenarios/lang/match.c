@@ -71,7 +71,8 @@ static bool parse_filter(lang_parser *p, bool any, bool (*side)(lang_parser *, l
         if (!side(p, &out->from) || !lang_need_word(p, "->") || !side(p, &out->to))
             return false;
         if (out->from.fixed == out->to.fixed && out->from.words == out->to.words &&
-            sim_count(out->to.fixed) <= 1 && !(out->to.words & ~LANG_LEADER))
+            out->from.lets == out->to.lets && sim_count(out->to.fixed) <= 1 &&
+            (!(out->to.words & ~LANG_LEADER) || lang_is_one(p, out->to)))
             return lang_mistake(p, &p->tokens[p->at - 1], NULL,
                                 "a node sends nothing to itself");
     }

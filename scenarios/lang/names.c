@@ -5,7 +5,7 @@
 
 /* These lists never grow, because released scenarios may use any other word as a name.  Where
  * another word of the language is also a name, the parser reads it as the name. */
-static bool is_reserved(const char *word, bool for_node)
+bool lang_is_reserved(const char *word, bool for_node)
 {
     static const char for_all[] = "all and event followers leader logs message no not others "
                                   "queue sent violation within";
@@ -28,7 +28,7 @@ bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose)
 {
     return lang_is_new_name(p, t, whose) &&
-           (!is_reserved(t->text, !strcmp(whose, "node")) ||
+           (!lang_is_reserved(t->text, !strcmp(whose, "node")) ||
             lang_mistake(p, t, NULL, "a %s cannot be called %s: the word has a meaning", whose,
                          lang_q(p, t)));
 }
@@ -38,7 +38,7 @@ static bool parse_as(lang_parser *p, uint32_t *request)
     const lang_token *t = lang_need(p, "a name");
     if (!t || !lang_is_free_name(p, t, "request"))
         return false;
-    if (lang_node_of(p, t) || lang_looks_like_node(t))
+    if (lang_node_of(p, t) || lang_looks_like_node(t) || lang_let_of(p, t))
         return lang_mistake(p, t, NULL, "a request cannot be called %s: that is a node",
                             lang_q(p, t));
     if (!p->dry)

@@ -68,6 +68,12 @@ static bool in_phase(lang_parser *p)
             p->acted = true;
         return has_cluster(p);
     case LANG_SETUP:
+        if (p->acted && p->command->ops->parse == lang_parse_option &&
+            lang_option_names_nodes(p))
+            return lang_mistake(p, &p->tokens[0],
+                                "move it before the first action, or write: restart NODES with "
+                                "NAME VALUE",
+                                "a node reads its options only when it starts");
         if (p->acted)
             return lang_mistake(p, &p->tokens[0], "move it up, before the first action",
                                 "'%s' sets the scenario up and comes too late here",

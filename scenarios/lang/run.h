@@ -46,6 +46,8 @@ struct lang_run {
     lang_commit *commits;          /* parallel to the scenario's `followed` */
     sim_text scratch;
     sim_text targets; /* of the command that is being emitted */
+    sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */
+    uint64_t **counts_by_node; /* by counter; NULL if its match has no `lets` (history.c) */
 };
 
 extern const scenario_source lang_simulated_source; /* its self is a sim */
@@ -109,6 +111,7 @@ bool lang_find(lang_run *r, const lang_args *a);
 bool lang_resolve_link(const lang_run *r, const lang_args *a, sim_set *from, sim_set *to,
                        const char **why);
 sim_set lang_members(const lang_run *r); /* as the leader knows them, or all nodes */
+sim_set lang_followers(const lang_run *r);
 sim_id lang_leader(const lang_run *r);   /* of the highest term, not crashed; 0: none */
 
 /* ---- match.c: how values read in a script ------------------------------------------ */
@@ -123,6 +126,7 @@ bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_m
 
 void lang_history_init(lang_run *r, sim_arena *arena);
 bool lang_history_add(lang_run *r, const sim_event *n); /* true: a count has changed */
+size_t lang_counts_by_node_n(const lang_run *r, size_t counter); /* the length of that array */
 void lang_count(void *run, const sim_event *n); /* a sim_observer's function */
 
 #endif

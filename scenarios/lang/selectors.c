@@ -37,10 +37,30 @@ static uint8_t word_of(const lang_token *t)
     return 0;
 }
 
+bool lang_is_nodes(const lang_parser *p, const lang_token *t)
+{
+    return t && (lang_node_of(p, t) || word_of(t) || lang_let_of(p, t));
+}
+
 bool lang_starts_nodes(const lang_parser *p)
 {
-    const lang_token *t = lang_peek(p);
-    return t && (lang_node_of(p, t) || word_of(t));
+    return lang_is_nodes(p, lang_peek(p));
+}
+
+bool lang_is_one(const lang_parser *p, lang_nodes nodes)
+{
+    if (nodes.words == LANG_NAMED && !nodes.fixed && sim_count(nodes.lets) == 1)
+        return !p->s->lets[sim_next(nodes.lets, 0) - 1].several;
+    return nodes.words ? nodes.words == LANG_LEADER && !nodes.fixed
+                       : sim_count(nodes.fixed) == 1;
+}
+
+/* If two nodes have these names, the words mean the nodes. */
+bool lang_is_other_than(const lang_parser *p, uint32_t at)
+{
+    const lang_token *t = p->tokens + at;
+    return at + 1 < p->n && lang_is_word(t, "other") && lang_is_word(t + 1, "than") &&
+           !(lang_node_of(p, t) && lang_node_of(p, t + 1));
 }
 
 bool lang_looks_like_node(const lang_token *t)
@@ -62,6 +82,10 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
     uint64_t number;
     const char *near =
         lang_looks_like_node(t) ? NULL : sim_text_nearest(t->text, c->names, c->nodes);
+    for (uint32_t i = 0; !near && !lang_looks_like_node(t) && i < p->s->lets_n; i++)
+        near = sim_text_nearest(t->text, &p->s->lets[i].name, 1);
+    if (lang_is_word(t, "any"))
+        return "give it a name first: let one = any follower";
     if (near)
         sim_text_format(&hint, "did you mean '%s'? ", near);
     else if (strchr(t->text, ','))
@@ -73,6 +97,9 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
         sim_text_format(&hint, " %s", c->names[i]);
     if (c->nodes > CLUSTER_SHOWN_MAX)
         sim_text_format(&hint, " %s to %s", c->names[0], c->names[c->nodes - 1]);
+    for (uint32_t i = 0; i < p->s->lets_n; i++)
+        sim_text_format(&hint, "%s %s", i ? "" : "; up to here, 'let' has named",
+                        p->s->lets[i].name);
     return lang_keep(p->arena, &hint);
 }
 
@@ -141,13 +168,22 @@ bool lang_parse_node_name(lang_parser *p, sim_id *out)
 bool lang_parse_node(lang_parser *p, lang_nodes *out)
 {
     if (lang_take_if(p, "leader")) {
-        *out = (lang_nodes){0, LANG_LEADER};
+        *out = (lang_nodes){.words = LANG_LEADER};
         return true;
+    }
+    const uint32_t let = lang_let_of(p, lang_peek(p));
+    if (let) {
+        const lang_token *t = lang_take(p);
+        *out = (lang_nodes){.words = LANG_NAMED, .lets = sim_one((sim_id)let)};
+        return !p->s->lets[let - 1].several ||
+               lang_mistake(p, t,
+                            lang_format(p->arena, "choose one: let one = any %s", t->text),
+                            "one node must be named here, and %s can be several", lang_q(p, t));
     }
     sim_id id = 0;
     if (!lang_parse_node_name(p, &id))
         return false;
-    *out = (lang_nodes){sim_one(id), 0};
+    *out = (lang_nodes){.fixed = sim_one(id)};
     return true;
 }
 
@@ -163,10 +199,12 @@ static bool parse_nodes(lang_parser *p, bool subjects, lang_nodes *out)
         t = lang_take(p);
         sim_id id = lang_node_of(p, t);
         uint8_t word = id ? 0 : word_of(t);
-        if (sim_has(out->fixed, id) || (out->words & word))
+        const uint64_t let = sim_one((sim_id)lang_let_of(p, t));
+        if (sim_has(out->fixed, id) || (out->words & word) || (out->lets & let))
             return lang_mistake(p, t, NULL, "%s is named twice", lang_q(p, t));
         out->fixed |= sim_one(id);
-        out->words |= word;
+        out->words |= let ? LANG_NAMED : word;
+        out->lets |= let;
     }
     t = lang_peek(p);
     if ((!out->fixed && !out->words) || (t && lang_looks_like_node(t)))
@@ -234,7 +272,8 @@ bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to, bool *bot
         *both = two_ways;
     if (!parse_side(p, to))
         return false;
-    if (!from->words && !to->words && from->fixed == to->fixed && sim_count(to->fixed) == 1)
+    if (from->fixed == to->fixed && from->lets == to->lets &&
+        !((from->words | to->words) & ~LANG_NAMED) && lang_is_one(p, *to))
         return lang_mistake(p, &p->tokens[p->at - 1], NULL, "a node has no link to itself");
     return true;
 }
@@ -256,7 +295,7 @@ sim_id lang_leader(const lang_run *r)
     return leader;
 }
 
-static sim_set followers(const lang_run *r)
+sim_set lang_followers(const lang_run *r)
 {
     sim_set set = 0;
     for (uint32_t i = 1; i <= r->s->config.nodes; i++)
@@ -287,9 +326,13 @@ bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *o
         set |= sim_one(leader);
     }
     if (nodes.words & LANG_FOLLOWERS) {
-        sim_set some = followers(r);
+        sim_set some = lang_followers(r);
         missing = missing ? missing : some ? NULL : "there are no followers";
         set |= some;
+    }
+    for (sim_id let = 0; (let = sim_next(nodes.lets, let));) {
+        missing = missing || r->lets[let - 1] ? missing : r->s->lets[let - 1].why_empty;
+        set |= r->lets[let - 1];
     }
     if (nodes.words & LANG_OTHERS) {
         sim_set some = all & ~(named | set);

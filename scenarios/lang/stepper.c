@@ -193,6 +193,10 @@ uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
     uint64_t hash = r->skewed;
     sim_fold(&hash, r->requests, r->s->names_n + 1);
     sim_fold(&hash, r->counts + r->counters, r->counters_end - r->counters);
+    for (size_t i = r->counters; i < r->counters_end; i++)
+        if (r->counts_by_node[i])
+            sim_fold(&hash, r->counts_by_node[i], lang_counts_by_node_n(r, i));
+    sim_fold(&hash, r->lets, r->s->lets_n);
     SIM_FOLD(&hash, r->heartbeats, r->heartbeat_senders);
     for (size_t i = 0; i < r->s->followed_n; i++)
         SIM_FOLD(&hash, r->commits[i].request, r->commits[i].entry.index,

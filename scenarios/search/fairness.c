@@ -17,6 +17,46 @@ sim_id search_newest_leader(const sim *cluster)
     return leader;
 }
 
+/* ---- options of single nodes ------------------------------------------------------------- */
+
+bool search_uses_leases(const sim *t)
+{
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        if (sim_node_options_of(t, id)->lease_reads == SIM_ON)
+            return true;
+    return false;
+}
+
+/* A leader computes its lease from its own options, and assumes that no follower votes earlier
+ * (thesis 6.4.1). */
+bool search_timing_is_equal(const sim *t)
+{
+    const sim_options *first = sim_node_options_of(t, 1);
+    for (sim_id id = 2; id <= (sim_id)sim_nodes(t); id++) {
+        const sim_options *o = sim_node_options_of(t, id);
+        if (o->election_timeout.low != first->election_timeout.low ||
+            o->election_timeout.high != first->election_timeout.high ||
+            o->heartbeat != first->heartbeat || o->lease_reads != first->lease_reads ||
+            o->check_quorum != first->check_quorum ||
+            o->disruption_guard != first->disruption_guard)
+            return false;
+    }
+    return true;
+}
+
+/* NULL if the nodes differ.  That is a standing fault: a node with a short timeout, for
+ * example, can depose every leader. */
+static const sim_options *common_options(const sim *t)
+{
+    const sim_options *first = sim_node_options_of(t, 1);
+    for (sim_id id = 2; id <= (sim_id)sim_nodes(t); id++) {
+        const sim_options *o = sim_node_options_of(t, id);
+        if (o != first && memcmp(o, first, sizeof *o) != 0)
+            return NULL;
+    }
+    return first;
+}
+
 /* ---- healed clusters --------------------------------------------------------------------- */
 
 /* The nodes that are neither crashed nor isolated. */
@@ -74,13 +114,14 @@ bool search_is_healed(const sim *cluster)
         if (!search_is_healthy(cluster, id))
             return false;
         for (sim_id other = 0; (other = sim_next(present & ~sim_one(id), other));)
-            if (!sim_reachable(cluster, id, other) || sim_is_held(cluster, id, other))
+            if (!sim_reachable(cluster, id, other) || sim_is_held(cluster, id, other) ||
+                sim_link_is_degraded(cluster, id, other))
                 return false;
     }
     for (sim_id id = 1; id <= (sim_id)sim_nodes(cluster); id++)
         if (!is_quorum(present, sim_view_of(cluster, id)))
             return false;
-    return can_elect(cluster, present);
+    return common_options(cluster) && can_elect(cluster, present);
 }
 
 /* ---- probes ------------------------------------------------------------------------------ */
@@ -119,7 +160,7 @@ static bool is_undisputed(const sim *t, sim_id leader)
  * messages are fast, and no other election is about to start. */
 static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target)
 {
-    const sim_options *o = sim_options_of(t);
+    const sim_options *o = sim_node_options_of(t, leader);
     const sim_view *l = sim_view_of(t, leader);
     const sim_set peers = l->voters & present_nodes(t) & ~sim_one(leader);
     for (sim_id id = 0; (id = sim_next(peers, id));) {
@@ -132,7 +173,8 @@ static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target)
     }
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
-        if (queued.delayed || queued.sent + hop_time(o) < sim_now(t))
+        if (queued.delayed || queued.sent + hop_time(o) < sim_now(t) ||
+            queued.due > queued.sent + o->latency.high)
             return false;
     return sim_has(peers, target) &&
            sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) && !o->snapshot_every &&
@@ -146,10 +188,22 @@ static bool limits_catch_up(const sim *t)
     return !sim_engine_cannot(sim_engine_of(t), SIM_NEEDS_CATCH_UP_ROUNDS);
 }
 
+/* On an ordered link, a message that was sent while the link was very slow still holds up all
+ * later ones.  A delay of up to a second leaves enough of a probe's time. */
+static bool has_blocked_link(const sim *t)
+{
+    sim_queued_message queued;
+    for (uint64_t cursor = 0;
+         sim_engine_of(t)->ordered_links && sim_queue_next(t, &cursor, &queued);)
+        if (queued.due > sim_now(t) + SEARCH_SECOND)
+            return true;
+    return false;
+}
+
 static bool probe_is_fair(const sim *t, const search_move *m)
 {
-    const sim_options *o = sim_options_of(t);
-    if (!options_allow_progress(o))
+    const sim_options *o = common_options(t);
+    if (!o || !options_allow_progress(o))
         return false;
     if (m->verb == MOVE_PROBE_RESIGN)
         return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
@@ -157,7 +211,7 @@ static bool probe_is_fair(const sim *t, const search_move *m)
                sim_view_of(t, m->node)->voters &&
                !sim_has_quorum_of(sim_one(m->node), sim_view_of(t, m->node)->voters,
                                   sim_engine_of(t)->commits_with_half);
-    if (!search_is_healed(t))
+    if (!search_is_healed(t) || has_blocked_link(t))
         return false;
     if (m->verb == MOVE_PROBE_WRITE) /* its session must not expire */
         return o->sessions_max >= 100 && !o->session_ttl;
@@ -200,7 +254,7 @@ static bool awaits_newer_snapshot(const sim *t)
 /* A clock that a starting scenario has set far back still holds up its node's timers. */
 static bool has_delayed_timer(const sim *t)
 {
-    const sim_us latest = sim_now(t) + 2 * sim_options_of(t)->election_timeout.high;
+    const sim_us latest = sim_now(t) + 2 * sim_node_options_of(t, 1)->election_timeout.high;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
             if (sim_deadline(t, id, timer) > latest && sim_deadline(t, id, timer) != SIM_US_MAX)
@@ -258,6 +312,6 @@ bool search_is_fair(const sim *cluster, const search_move *move)
         return sim_durable_last(cluster, move->node) <
                sim_view_of(cluster, move->node)->last.index;
     if (verb == MOVE_SKEW_FORWARD || verb == MOVE_SKEW_BACK || verb == MOVE_DRIFT)
-        return sim_options_of(cluster)->lease_reads != SIM_ON; /* leases trust the clocks */
+        return !search_uses_leases(cluster); /* leases trust the clocks */
     return !search_is_probe(verb) || probe_is_fair(cluster, move);
 }

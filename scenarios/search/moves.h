@@ -160,6 +160,9 @@ const char *search_stuck_reason(const sim *cluster, const search_move *probe, ui
 bool search_is_healed(const sim *cluster);
 /* Whether the node runs, and has no fault of its disk or application. */
 bool search_is_healthy(const sim *t, sim_id id);
+bool search_uses_leases(const sim *t); /* on any node */
+/* Whether all nodes agree in the options on which a lease relies. */
+bool search_timing_is_equal(const sim *t);
 /* Returns the running leader with the highest term, or 0. */
 sim_id search_newest_leader(const sim *cluster);
 

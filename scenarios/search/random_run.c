@@ -8,6 +8,9 @@
 /* Far below the defaults, so that messages that circle forever cost little time. */
 enum { SETTLE_LIMIT = 5000, ADVANCE_LIMIT = 200000 };
 
+/* The simulator draws from this stream only for a node, and the generator only for none. */
+enum { GENERATOR_STREAM = SIM_CHOOSE_LOSS };
+
 static const struct {
     const char *name, *value;
     uint32_t one_in; /* runs */
@@ -112,7 +115,7 @@ search_result search_run_seed(const search_space *space, uint64_t seed,
 {
     memset(run, 0, offsetof(search_run, moves));
     run->seed = seed;
-    search_generator g = {.run = run, .random = sim_random_stream(seed, SIM_PURPOSE_COUNT, 0)};
+    search_generator g = {.run = run, .random = sim_random_stream(seed, GENERATOR_STREAM, 0)};
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;

@@ -29,6 +29,7 @@ typedef struct run_state {
     sim_id culprit;        /* the node of the violation */
     uint64_t answered;     /* the latest request that was answered before the violation */
     bool forgot_lease;     /* a node heard a leader, restarted, and voted too soon */
+    bool unequal_timing;   /* at any time so far */
     struct node_history {
         uint64_t restarted,
             heard; /* the latest restart, and message from a leader, as events */
@@ -64,6 +65,7 @@ static bool loses_durable_data(const sim_event *e)
         return e->as.lifecycle.how && strcmp(e->as.lifecycle.how, "wiped") == 0;
     /* A torn write without a number hits an entry that was durable already. */
     return e->kind == SIM_EVENT_DISK && !e->as.disk.write &&
+           !e->as.disk.what && /* a node with a damaged vote or snapshot does not start */
            (strcmp(e->as.disk.op, "torn") == 0 || strcmp(e->as.disk.op, "damaged") == 0);
 }
 
@@ -119,9 +121,9 @@ static void follow_node(run_state *w, const sim_event *e)
         node->heard_at = e->at;
     } else if (e->kind == SIM_EVENT_VOTE && e->as.vote.candidate &&
                e->as.vote.candidate != e->node) {
-        w->forgot_lease |=
-            node->heard && node->heard < node->restarted &&
-            e->at - node->heard_at < sim_options_of(w->cluster)->election_timeout.low;
+        w->forgot_lease |= node->heard && node->heard < node->restarted &&
+                           e->at - node->heard_at <
+                               sim_node_options_of(w->cluster, e->node)->election_timeout.low;
     }
 }
 
@@ -144,6 +146,8 @@ static void observe(void *self, const sim_event *e)
     run_state *w = self;
     search_verdict *v = w->verdict;
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
+    if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_COMMAND)
+        w->unequal_timing |= !search_timing_is_equal(w->cluster);
     follow_node(w, e);
     note_excuse(w, e);
     note_skipped_timers(w, e);
@@ -190,13 +194,15 @@ static bool is_about_leases(const run_state *w, const sim_violation_info *violat
     const bool asked = sim_request_of(t, w->answered, &read) && read.lease;
     if (engine->stale_lease_reads)
         return asked;
-    return sim_options_of(t)->lease_reads == SIM_ON && (asked || engine->leases_all_reads);
+    return search_uses_leases(t) && (asked || engine->leases_all_reads);
 }
 
 static search_excuse lease_excuse(const run_state *w)
 {
     if (sim_engine_of(w->cluster)->stale_lease_reads)
         return EXCUSE_DOCUMENTED;
+    if (w->unequal_timing)
+        return EXCUSE_TIMING;
     if (sim_has(w->timer_skipped, w->culprit))
         return EXCUSE_TIMER;
     return sim_options_of(w->cluster)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;

@@ -42,6 +42,7 @@ typedef enum search_excuse {
     EXCUSE_CAMPAIGN,   /* `campaign anyway` */
     EXCUSE_TIMER,      /* a command moved the clock past a timer of the answering leader */
     EXCUSE_DOCUMENTED, /* no fault: the engine declares stale_lease_reads */
+    EXCUSE_TIMING,     /* the nodes differed in an option on which leases rely */
 } search_excuse;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };

@@ -72,7 +72,8 @@ static bool rare_disk(sim_check *c, const sim_event *n)
 {
     const char *op = n->as.disk.op;
     /* A write that is torn was not durable, unless the disk had nothing left to do. */
-    if (strcmp(op, "damaged") == 0 || (strcmp(op, "torn") == 0 && !n->as.disk.write))
+    if ((strcmp(op, "damaged") == 0 && !n->as.disk.what) || /* else it will not start */
+        (strcmp(op, "torn") == 0 && !n->as.disk.write))
         check_disk_damaged(&c->at[n->node]);
     return true;
 }

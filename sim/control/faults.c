@@ -260,11 +260,32 @@ bool sim_heal_link(sim *t, sim_id from, sim_id to, bool both, sim_error *error)
     return true;
 }
 
+void sim_heal_node(sim *t, sim_id node)
+{
+    assert(sim_is_node(t, node));
+    if (!sim_may_move(t, NULL))
+        return;
+    sim_text text = {0};
+    sim_text_format(&text, "%s <->", t->names[node]);
+    bool was_cut = false;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes), id));)
+        if (set_links(t->network.cut, node, id, true, false)) {
+            sim_text_format(&text, " %s", t->names[id]);
+            was_cut = true;
+        }
+    if (was_cut)
+        emit_links(t, SIM_EVENT_HEAL, text.at);
+    sim_text_free(&text);
+}
+
 void sim_heal(sim *t)
 {
     if (!sim_may_move(t, NULL))
         return;
     for (uint32_t id = 1; id <= t->nodes; id++)
         t->network.cut[id] = 0;
+    if (t->network.qualities)
+        memset(t->network.qualities, 0,
+               (size_t)t->nodes * t->nodes * sizeof *t->network.qualities);
     emit_links(t, SIM_EVENT_HEAL, "all");
 }

@@ -69,6 +69,17 @@ static bool is_drained(const hasher *h, const sim_in_flight *f)
            sim_can_move(h->t, f) && !sim_node_at(h->t, m->to)->app_fails;
 }
 
+static void fold_link_qualities(hasher *h)
+{
+    const sim *t = h->t;
+    for (uint32_t i = 0; t->network.qualities && i < t->nodes * t->nodes; i++) {
+        const sim_link_quality *q = &t->network.qualities[i];
+        SIM_FOLD(&h->hash, q->loss_ppm, q->has_latency, q->latency.low, q->latency.high);
+    }
+    for (uint32_t id = 1; t->network.qualities && id <= t->nodes; id++)
+        SIM_FOLD(&h->hash, t->streams[id][SIM_CHOOSE_LOSS].n);
+}
+
 static void fold_network(hasher *h)
 {
     const sim *t = h->t;
@@ -94,6 +105,7 @@ static void fold_network(hasher *h)
     sim_fold(&h->hash, w->held + 1, t->nodes);
     for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
         sim_fold(&h->hash, w->held_types[type] + 1, t->nodes);
+    fold_link_qualities(h);
 }
 
 /* ---- a node ---------------------------------------------------------------------------- */
@@ -110,6 +122,8 @@ static void fold_disk(hasher *h, const sim_disk *d)
 {
     SIM_FOLD(&h->hash, d->term, d->vote, d->commit, d->base, d->held, d->torn, d->mode,
              d->slow);
+    if (d->vote_damaged || d->snapshot_damaged)
+        SIM_FOLD(&h->hash, d->vote_damaged, d->snapshot_damaged);
     for (size_t i = 0; i < d->undamaged_n; i++)
         SIM_FOLD(&h->hash, d->undamaged[i].index);
     if (h->scope.details & SIM_DETAIL_LAST_APPEND)
@@ -192,6 +206,8 @@ static void fold_node(hasher *h, const sim_node *n)
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
     if (h->t->hosted) /* the built-in core does not use its seed */
         SIM_FOLD(&h->hash, n->boots);
+    if (n->options != &h->t->options)
+        SIM_FOLD(&h->hash, sim_hash_bytes(1, n->options, sizeof *n->options));
     if (n->engine)
         SIM_FOLD(&h->hash, sim_app_hash(h->t, n->id),
                  h->scope.engines ? h->scope.engines[n->id]
@@ -240,7 +256,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
 {
     assert(scope->engines || t->engine == &sim_engine_native);
     hasher h = {.t = t, .scope = *scope};
-    SIM_FOLD(&h.hash, t->now, t->requests_n, sim_check_fingerprint(t->check));
+    SIM_FOLD(&h.hash, t->now, t->requests_n, sim_check_fingerprint(t->check),
+             t->streams[0][SIM_CHOOSE_NODE].n);
     if (t->engine->stops_when_removed)
         SIM_FOLD(&h.hash, t->removed);
     for (uint32_t id = 1; id <= t->nodes; id++)

@@ -22,8 +22,10 @@ static sim_node *running(sim *t, sim_id node, sim_error *error)
     if (!n || n->lifecycle == SIM_UP)
         return n;
     const bool paused = n->lifecycle == SIM_PAUSED;
+    const bool damaged = !paused && (n->disk.vote_damaged || n->disk.snapshot_damaged);
     sim_fail(error, "%s is %s", t->names[node], paused ? "paused" : "crashed");
-    sim_hint(error, "%s %s first", paused ? "resume" : "restart", t->names[node]);
+    sim_hint(error, "%s %s%s first", paused ? "resume" : "restart", t->names[node],
+             damaged ? " wiped" : "");
     return NULL;
 }
 
@@ -287,6 +289,14 @@ bool sim_shutdown(sim *t, sim_id node, sim_error *error)
     return sim_finish(t, error);
 }
 
+static void emit_record(sim *t, sim_id node, const char *op, sim_disk_record record)
+{
+    sim_event event;
+    sim_event_disk(&event, node, op, &(const sim_write){0}, t->command);
+    event.as.disk.what = record == SIM_RECORD_VOTE ? "vote" : "snapshot";
+    sim_emit(t, &event);
+}
+
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
 {
     sim_node *n = movable(t, node, error);
@@ -296,6 +306,13 @@ bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
         sim_fail(error, "%s is running", t->names[node]);
         sim_hint(error, "crash %s first", t->names[node]);
         return false;
+    }
+    /* Unlike the end of a log, neither record can be dropped and fetched again: the node could
+     * vote twice, or it would have a log without its beginning. */
+    if (!wiped && (n->disk.vote_damaged || n->disk.snapshot_damaged)) {
+        emit_record(t, node, "corrupt",
+                    n->disk.vote_damaged ? SIM_RECORD_VOTE : SIM_RECORD_SNAPSHOT);
+        return true;
     }
     sim_input_start(t, n, sim_node_restart(t, n, wiped, t->command));
     return sim_finish(t, error);
@@ -464,6 +481,26 @@ bool sim_disk_corrupt(sim *t, sim_id node, uint64_t index, sim_error *error)
     sim_emit_disk(t, node, "damaged", &hit, t->command);
     if (n->lifecycle == SIM_CRASHED)
         sim_node_inspect_disk(t, n);
+    return true;
+}
+
+bool sim_disk_corrupt_record(sim *t, sim_id node, sim_disk_record record, sim_error *error)
+{
+    sim_node *n = movable(t, node, error);
+    if (!n)
+        return false;
+    if (record == SIM_RECORD_SNAPSHOT && !n->disk.snapshot_data) {
+        sim_fail(error, "there is no snapshot on the disk of %s", t->names[node]);
+        sim_hint(error, "take one first: snapshot %s", t->names[node]);
+        return false;
+    }
+    if (record == SIM_RECORD_VOTE && !n->disk.term) {
+        sim_fail(error, "there is no term or vote on the disk of %s", t->names[node]);
+        sim_hint(error, "a node writes them in its first election");
+        return false;
+    }
+    *(record == SIM_RECORD_VOTE ? &n->disk.vote_damaged : &n->disk.snapshot_damaged) = true;
+    emit_record(t, node, "damaged", record);
     return true;
 }
 

@@ -256,6 +256,7 @@ static void make_nodes(sim *t)
     for (uint32_t id = 1; id <= t->nodes; id++) {
         sim_node *n = &t->node[id];
         n->id = (sim_id)id;
+        n->options = &t->options;
         n->lifecycle = SIM_CRASHED; /* until it boots */
         n->disk.pool = n->arriving.pool = t->pool;
         for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
@@ -373,6 +374,9 @@ static void emit_preset(sim *t, const sim_node *n)
 
 static bool boot_all(sim *t, const sim_config *c, sim_error *error)
 {
+    for (uint32_t i = 0; i < c->node_options_n; i++)
+        if (!sim_node_option_set(t, &c->node_options[i], error))
+            return false;
     for (uint32_t i = 0; i < c->presets_n; i++) {
         if (!preset_is_possible(t, &c->presets[i], error))
             return false;

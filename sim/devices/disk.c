@@ -178,6 +178,7 @@ static void put_image(sim_disk *d, const sim_write *w)
     const uint64_t gone = keeps && last < sim_disk_last(d) ? last - d->base : d->log_n;
     sim_snapshot_data_drop(d->snapshot_data);
     d->snapshot_data = w->snapshot_data;
+    d->snapshot_damaged = false;
     d->log_n -= gone;
     if (d->log_n)
         memmove(d->log, d->log + gone, (size_t)d->log_n * sizeof *d->log);
@@ -206,6 +207,7 @@ static void make_way(sim_disk *d, const sim_write *w)
 SIM_INLINE void begin_write(sim_disk *d, const sim_write *w, uint64_t *low)
 {
     if (w->hard_state) {
+        d->vote_damaged = false;
         d->term = w->term;
         d->vote = w->vote;
         d->commit = w->commit;
@@ -334,7 +336,7 @@ void sim_disk_wipe(sim_disk *d)
     d->snapshot_data = NULL;
     d->base = d->log_n = 0;
     d->append_n = 0;
-    d->torn = false;
+    d->torn = d->vote_damaged = d->snapshot_damaged = false;
 }
 
 void sim_disk_cut(sim_disk *d, uint64_t last)

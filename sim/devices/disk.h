@@ -83,6 +83,7 @@ typedef struct sim_disk {
     uint64_t replacing; /* the last write that does more to the log than to make it longer */
     /* How it behaves. */
     bool held, torn;
+    bool vote_damaged, snapshot_damaged; /* the checksum of that durable record is wrong */
     uint8_t mode; /* sim_disk_mode */
     sim_us slow;
     /* Its record in the schedule: that of the first write not yet done. */

@@ -15,6 +15,7 @@
 #ifndef SIM_NETWORK_H
 #define SIM_NETWORK_H
 #include "sim/engine.h"
+#include "sim/options.h"
 #include "sim/types.h"
 
 #include <assert.h>
@@ -35,6 +36,16 @@ typedef struct sim_in_flight {
     uint8_t held; /* SIM_HELD_ bits: why it waits */
 } sim_in_flight;
 
+enum { SIM_LOSS_ALL = 1000000 };
+
+/* Zero-initialized: the link loses nothing, and has the cluster's latency. */
+typedef struct sim_link_quality {
+    uint32_t loss_ppm; /* at most SIM_LOSS_ALL */
+    bool has_latency;
+    sim_range latency;
+    uint64_t loss_cause; /* the command that set the loss, or 0 */
+} sim_link_quality;
+
 typedef struct sim_network {
     sim_set cut[SIM_NODES_MAX + 1], held[SIM_NODES_MAX + 1]; /* [from] has to */
     /* [type][from] has to.  NULL until a type or a single message is held. */
@@ -44,6 +55,7 @@ typedef struct sim_network {
     uint32_t free; /* a list by younger; 0: none */
     uint64_t count, last_id;
     sim_pool *pool;
+    sim_link_quality *qualities; /* see sim_link_quality_at(); NULL until one is set */
 } sim_network;
 
 void sim_network_init(sim_network *w, sim_pool *pool);

@@ -40,7 +40,8 @@ static const char *const disk_ops[] = {
     "damaged",   "held",    "released", "ok",     "fail", "full",     "slow",      NULL};
 static const char *const snapshot_ops[] = {"taken",     "chunk",    "arrived",
                                            "installed", "restored", NULL};
-static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_app", NULL};
+static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_app",
+                                          "let",  "link",    "option",   NULL};
 
 /* clang-format off */
 /* A value and its member in a sim_event, sim_message or sim_state; then its meaning and options. */
@@ -97,7 +98,11 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("messages", TEXT, command.messages, "the type or number that it selects", EXTRA),
         MAY("subject", TEXT, command.awaited.subject, "never: as in expect, at its start", EXTRA),
         MAY("about", TEXT, command.awaited.about, "never: as in expect", EXTRA),
-        MAY("wanted", TEXT, command.awaited.wanted, "never: as in expect", EXTRA)),
+        MAY("wanted", TEXT, command.awaited.wanted, "never: as in expect", EXTRA),
+        MAY("name", TEXT, command.name, "let: the name that its nodes get", EXTRA),
+        MAY("loss", TEXT, command.loss, "link: the share of messages lost from now on", EXTRA),
+        MAY("latency", TEXT, command.latency, "link: the new range, or default", EXTRA),
+        MAY("options", TEXT, command.options, "the options that its nodes get", EXTRA)),
     KIND(TIMER, timer, "A timer of the node fires.",
         VALUE("timer", WORD, timer.timer, "which timer", .words = timers),
         MAY("ignored", TEXT, timer.ignored, "why it had no effect", EXPLAINS)),
@@ -176,7 +181,9 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("count", NUMBER, disk.n, "the number of entries written"),
         MAY("up_to", POINT, disk.up_to, "notified: the last durable entry"),
         MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released; "
-            "continued: the same step submits another write", USUAL("persisted", "continued"))),
+            "continued: the same step submits another write; vote, snapshot: this record is "
+            "damaged, and corrupt means that the node refuses to start",
+            USUAL("persisted", "continued", "vote", "snapshot"))),
     KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
         HOW("torn", "shutdown", "disk failed", "disk full")),
     KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",

@@ -123,7 +123,7 @@ typedef struct sim_state {
 typedef struct sim_event_text {
     const char *text;
     /* A COMMAND whose effect has no event of its own; NULL for all others. */
-    const char *op;    /* "hold", "release", "fail_app", "mend_app" */
+    const char *op;    /* "hold", "release", "fail_app", "mend_app", "let", "link", "option" */
     const char *links; /* hold, release: "n1 -> n2", as in PARTITION */
     const char *nodes; /* fail_app, mend_app: "n1 n2" */
     /* A NOTE of an imported recording; zero in all others. */
@@ -135,6 +135,9 @@ typedef struct sim_event_text {
 
 /* A fault of a command that no other event shows. */
 typedef enum sim_fault { SIM_FAULT_NONE, SIM_FAULT_CLOCK, SIM_FAULT_FORCED_ELECTION } sim_fault;
+
+/* The `wanted` of `leader other than NODES`.  With its blank, it cannot be a node's name. */
+#define SIM_WANTS_ANOTHER_NODE "another node"
 
 /* A part of a condition, such as `commit 2` of `n1 leader commit 2`.  No member is NULL. */
 typedef struct sim_condition_part {
@@ -212,7 +215,9 @@ typedef union sim_event_data {
               * as far as its log was then). At a restart: "discarded" (the tail of a torn
               * write) or "corrupt", cut off from truncate on.  The script's doing, write 0:
               * "damaged" (entry index), "held", "released" (what "persisted": not the disk,
-              * but what the node learns of it), "ok", "fail", "full", "slow". */
+              * but what the node learns of it), "ok", "fail", "full", "slow".  With what
+              * "vote" or "snapshot", that record is "damaged", and "corrupt" means that the
+              * node has found the damage and refuses to start. */
         const char *op;
         const char *what; /* a static word more, or NULL */
         uint64_t write;   /* its number on this disk: 1, 2, 3, … */
@@ -278,10 +283,13 @@ typedef union sim_event_data {
         const char *request;  /* the name of its request, or NULL */
         const char *messages; /* the type or the "#12" that it selects, or NULL */
         sim_condition_part awaited; /* `never`: a part that is false at its start, or zero */
-        /* A trace does not keep the rest. */
+        /* A trace does not keep these four. */
         sim_id node, other; /* the first node on each side of `on`, or 0 */
         sim_us duration;
         sim_fault fault;
+        const char *name;           /* `let`: it now stands for the nodes of `on` */
+        const char *loss, *latency; /* `link`: "20%", "50ms..200ms" or "default"; NULL: kept */
+        const char *options;        /* of the nodes of `on`: "pre_vote on, heartbeat 20ms" */
     } command;
 } sim_event_data;
 
@@ -366,7 +374,7 @@ typedef struct sim_event_value {
 typedef struct sim_event_info {
     size_t bytes; /* of the member of sim_event_data that this kind uses */
     const char *meaning;
-    sim_event_value values[12];
+    sim_event_value values[16];
 } sim_event_info;
 
 /* The one description of each kind. Readers, writers, schemas and the reference follow it. */

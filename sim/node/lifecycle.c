@@ -16,7 +16,7 @@ static uint64_t boot_seed(const sim *t, const sim_node *n)
 
 static sim_engine_config engine_config(sim *t, const sim_node *n)
 {
-    const sim_options *o = &t->options;
+    const sim_options *o = n->options;
     const bool pre_vote = o->pre_vote == SIM_ON || t->engine->always_pre_vote;
     bool guard = o->disruption_guard == SIM_ON;
     if (o->disruption_guard == SIM_AUTO)

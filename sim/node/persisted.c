@@ -50,7 +50,7 @@ static void put_off(sim *t, sim_node *n, const sim_write *w, uint64_t durable, s
 
 void sim_notify_persisted(sim *t, sim_node *n, const sim_write *w, uint64_t durable)
 {
-    const sim_range *range = &t->options.persisted_latency;
+    const sim_range *range = &n->options->persisted_latency;
     const sim_us delay =
         t->timed ? sim_choose(t, SIM_CHOOSE_PERSISTED_LATENCY, n->id, range->low, range->high)
                  : 0;

@@ -73,9 +73,9 @@ static const char *take_over(sim *t, sim_node *n, const sim_snapshot_data *snaps
 }
 
 /* Thesis 5.1.2: when the log has grown by so much.  Scenario: snapshots/by_size_of_the_log. */
-static void plan_snapshot(const sim *t, sim_node *n, uint64_t behind)
+static void plan_snapshot(sim_node *n, uint64_t behind)
 {
-    const uint64_t every = t->options.snapshot_every;
+    const uint64_t every = n->options->snapshot_every;
     n->snapshot_at = every && every <= UINT64_MAX - behind ? behind + every : UINT64_MAX;
 }
 
@@ -95,7 +95,7 @@ static void begin_event(sim_event *event, const sim_node *n, const char *op, sim
 
 sim_snapshot_data *sim_snapshot_take(sim *t, sim_node *n)
 {
-    plan_snapshot(t, n, n->applied);
+    plan_snapshot(n, n->applied);
     return n->taking = pack(t, n);
 }
 
@@ -194,7 +194,7 @@ sim_snapshot_data *sim_snapshot_installed(sim *t, sim_node *n, sim_event *event,
     const char *wrong = take_over(t, n, n->snapshot_data);
     n->applied = n->snapshot_data->last.index;
     n->installing = n->app_stuck = false;
-    plan_snapshot(t, n, n->applied);
+    plan_snapshot(n, n->applied);
     begin_event(event, n, "installed", n->snapshot_data->last, n->snapshot_data->n, cause);
     event->as.snapshot.hash = t->app->hash(n->app);
     event->as.snapshot.wrong = wrong;
@@ -214,7 +214,7 @@ void sim_app_boot(sim *t, sim_node *n, uint64_t cause)
     n->installing = false;
     n->app_fails = n->app_stuck = false;
     sim_text_clear(&n->arriving);
-    plan_snapshot(t, n, n->disk.base);
+    plan_snapshot(n, n->disk.base);
     if (!snapshot_data)
         return;
     sim_event event;

@@ -26,8 +26,8 @@ SIM_INLINE void submit(sim *t, sim_node *n, const char *what, uint64_t cause)
     sim_write *w = sim_disk_close(d);
     w->seq = ++t->sequence;
     w->due = t->now + d->slow +
-             sim_choose(t, SIM_CHOOSE_DISK_LATENCY, n->id, t->options.disk_latency.low,
-                        t->options.disk_latency.high);
+             sim_choose(t, SIM_CHOOSE_DISK_LATENCY, n->id, n->options->disk_latency.low,
+                        n->options->disk_latency.high);
     if (w->due < d->last_due) /* first in, first out */
         w->due = d->last_due;
     d->last_due = w->due;

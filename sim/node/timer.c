@@ -73,7 +73,7 @@ void sim_timer_vote_sent(sim *t, sim_node *n)
     sim_node_timer *a = &n->timers[SIM_TIMER_ELECTION];
     const int64_t now = sim_clock_local(t, &n->clock);
     n->pending_vote.write = 0;
-    if (now - n->pending_vote.since <= (int64_t)t->options.heartbeat && now < a->local)
+    if (now - n->pending_vote.since <= (int64_t)n->options->heartbeat && now < a->local)
         return;
     if (a->local < now + n->pending_vote.timeout)
         a->local = now + n->pending_vote.timeout;

@@ -121,10 +121,30 @@ SIM_COLD static sim_claim forged_claim(const sim *t, const sim_message *m, sim_c
     return claim;
 }
 
+SIM_INLINE sim_us choose_latency(sim *t, const sim_message *m)
+{
+    const sim_link_quality *quality = sim_link_quality_at(t, m->from, m->to);
+    const sim_range *range =
+        SIM_LIKELY(!quality) || !quality->has_latency ? &t->options.latency : &quality->latency;
+    return sim_choose(t, SIM_CHOOSE_LATENCY, m->from, range->low, range->high);
+}
+
+/* Decides whether a lossy link loses the message that was just sent, and then drops it. */
+SIM_COLD static bool lose_by_chance(sim *t, uint32_t slot)
+{
+    const sim_in_flight *f = &t->network.slots[slot];
+    const sim_id from = f->message->from;
+    const sim_link_quality *quality = sim_link_quality_at(t, from, f->message->to);
+    if (!quality->loss_ppm ||
+        sim_choose(t, SIM_CHOOSE_LOSS, from, 0, SIM_LOSS_ALL - 1) >= quality->loss_ppm)
+        return false;
+    sim_lose(t, slot, SIM_DROP_LOSSY, quality->loss_cause ? quality->loss_cause : f->event_seq);
+    return true;
+}
+
 void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
 {
-    sim_us latency = sim_choose(t, SIM_CHOOSE_LATENCY, m->from, t->options.latency.low,
-                                t->options.latency.high);
+    sim_us latency = choose_latency(t, m);
     uint32_t slot = sim_network_add(&t->network);
     sim_in_flight *f = &t->network.slots[slot];
     f->seq = ++t->sequence;
@@ -142,6 +162,8 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     f->event_seq = sim_emit(t, &n);
     if (sim_network_is_cut(&t->network, m->from, m->to))
         sim_lose(t, slot, SIM_DROP_CUT, f->event_seq);
+    else if (!SIM_LIKELY(!t->network.qualities) && lose_by_chance(t, slot))
+        return;
     else if (f->held)
         sim_emit_hold(t, f, f->event_seq);
     else
@@ -151,8 +173,7 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
 void sim_copy_message(sim *t, uint32_t slot, uint64_t cause)
 {
     sim_message *m = sim_message_copy(t->pool, t->network.slots[slot].message);
-    const sim_us latency = sim_choose(t, SIM_CHOOSE_LATENCY, m->from, t->options.latency.low,
-                                      t->options.latency.high);
+    const sim_us latency = choose_latency(t, m);
     const uint32_t twin = sim_network_add(&t->network);
     const sim_in_flight *f = &t->network.slots[slot];
     sim_in_flight *copy = &t->network.slots[twin];

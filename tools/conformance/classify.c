@@ -20,6 +20,7 @@ static const char *const excuses[] = {
     [EXCUSE_CLOCK] = "outside Raft's model, a clock drifts or jumps under a lease",
     [EXCUSE_CAMPAIGN] = "outside Raft's model, an election is forced under a lease",
     [EXCUSE_TIMER] = "outside Raft's model, a clock jumps past a leader's timer under a lease",
+    [EXCUSE_TIMING] = "outside Raft's model, servers have unequal timing options under a lease",
     [EXCUSE_DOCUMENTED] = "the library documents its lease reads as not linearizable",
 };
 
@@ -29,7 +30,7 @@ static const struct {
 } subjects[] = {
     {"elections take another course",
      "follower pre_candidate candidate leader term vote follows role_changes transferring "
-     "elect timeout heartbeat campaign step_down transfer"},
+     "elect timeout heartbeat campaign step_down transfer let"},
     {"entries are committed or applied at another moment",
      "commit committed applied state sessions converge"},
     {"logs or snapshots hold other entries", "last first durable log logs has sees snapshot"},

@@ -378,12 +378,15 @@ static void add_name(name_list *list, const char *name)
     list->at[list->n++] = name;
 }
 
-static void collect_names(const trace *t, name_list *requests, name_list *types)
+static void collect_names(const trace *t, name_list *requests, name_list *types,
+                          name_list *lets)
 {
     const bool is_native = !t->foreign && strcmp(t->header.engine, "native") == 0;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         if (*request_name(e))
             add_name(requests, request_name(e));
+        else if (e->kind == SIM_EVENT_COMMAND && e->as->command.name)
+            add_name(lets, e->as->command.name);
         else if (e->kind == SIM_EVENT_SEND && !is_native)
             add_name(types, trace_envelope_of(e)->type);
     }
@@ -391,10 +394,10 @@ static void collect_names(const trace *t, name_list *requests, name_list *types)
 
 static bool parse_condition(probe *p, const char *condition)
 {
-    name_list requests = {0}, types = {0};
-    collect_names(p->trace, &requests, &types);
+    name_list requests = {0}, types = {0}, lets = {0};
+    collect_names(p->trace, &requests, &types, &lets);
     if (p->branches->top) /* a breakpoint may name a request that the branch has not made yet */
-        collect_names(p->branches->original, &requests, &types);
+        collect_names(p->branches->original, &requests, &types, &lets);
     const scenario_subject subject = {.source = &model_source,
                                       .self = p,
                                       .nodes = p->trace->header.nodes,
@@ -402,7 +405,9 @@ static bool parse_condition(probe *p, const char *condition)
                                       .requests = requests.at,
                                       .requests_n = (uint32_t)requests.n,
                                       .types = types.at,
-                                      .types_n = (uint32_t)types.n};
+                                      .types_n = (uint32_t)types.n,
+                                      .lets = lets.at,
+                                      .lets_n = (uint32_t)lets.n};
     scenario_diagnostics mistakes = {0};
     p->query = scenario_query_new(condition, &subject, &mistakes);
     if (!p->query)
@@ -410,6 +415,7 @@ static bool parse_condition(probe *p, const char *condition)
     scenario_diagnostics_free(&mistakes);
     free(requests.at);
     free(types.at);
+    free(lets.at);
     return p->query != NULL;
 }
 

@@ -27,6 +27,10 @@ static const struct {
     {"lost", NULL, "not yet on disk: lost", true},
     {"failed", NULL, "disk failed", true},
     {"torn", NULL, "torn write", true},
+    {"damaged", "vote", "vote damaged on disk", true},
+    {"damaged", "snapshot", "snapshot damaged on disk", true},
+    {"corrupt", "vote", "refuses to start: corrupt vote", true},
+    {"corrupt", "snapshot", "refuses to start: corrupt snapshot", true},
     {"damaged", NULL, "disk damaged", true},
     {"corrupt", NULL, "finds a corrupt entry", true},
 };

@@ -85,9 +85,22 @@ static void explain_role(inquiry *q, const goal *g)
         wait_for_leadership(q, g->id);
 }
 
+static void explain_no_other_leader(inquiry *q)
+{
+    if (!wait_reaches_quorum(q, q->leader)) {
+        wait_for_election(q, q->all & ~sim_one(q->leader));
+        return;
+    }
+    wait_cite(q, q->servers[q->leader].elected);
+    wait_say(q, WAIT_DETAIL, "%s still leads, and is not cut off from a quorum",
+             wait_name(q, q->leader));
+}
+
 static void explain_leader(inquiry *q, const goal *g)
 {
-    if (g->named && g->named != q->leader)
+    if (q->leader && g->id == q->leader && is(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
+        explain_no_other_leader(q);
+    else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
     else if (!g->named && g->id)
         explain_role(q, g);

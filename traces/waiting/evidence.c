@@ -41,6 +41,8 @@ static void read_command(inquiry *q, const trace_event *e)
     q->command = e;
     q->timers_run = trace_command_is(e, "advance") || trace_command_is(e, "await") ||
                     trace_command_is(e, "never");
+    if (e->as->command.loss || e->as->command.latency)
+        note_change(q, e);
     if (e->as->text.links) {
         sim_set links[SIM_NODES_MAX] = {0};
         trace_parse_links(&q->t->header, e->as->text.links, links);
@@ -50,6 +52,14 @@ static void read_command(inquiry *q, const trace_event *e)
     if (nodes && sim_membership_parse(nodes, strlen(nodes), q->t->names, &named))
         for (sim_id id = 0; (id = sim_next(named.voters, id));)
             q->servers[id].fault[WAIT_APP_FAILS] = wait_starts_with(op, "fail_app") ? e : NULL;
+}
+
+static void refuse_start(wait_server *s, const trace_event *e)
+{
+    for (int fault = WAIT_DOWN; fault < WAIT_PAUSED; fault++)
+        s->fault[fault] = NULL;
+    s->fault[wait_starts_with(e->as->disk.what, "vote") ? WAIT_DOWN_VOTE_CORRUPT
+                                                        : WAIT_DOWN_SNAPSHOT_CORRUPT] = e;
 }
 
 static void read_disk(inquiry *q, wait_server *s, const trace_event *e)
@@ -63,6 +73,8 @@ static void read_disk(inquiry *q, wait_server *s, const trace_event *e)
         s->broken_disk = e;
     else if (trace_disk_is(e, "ok"))
         s->fault[WAIT_DISK_SLOW] = s->broken_disk = NULL;
+    else if (trace_disk_is(e, "corrupt") && e->as->disk.what)
+        refuse_start(s, e);
     else
         return;
     note_change(q, e);

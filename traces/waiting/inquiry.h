@@ -23,6 +23,8 @@ typedef enum wait_fault {
     WAIT_DOWN,
     WAIT_DOWN_DISK_FULL,
     WAIT_DOWN_DISK_FAILED,
+    WAIT_DOWN_VOTE_CORRUPT,
+    WAIT_DOWN_SNAPSHOT_CORRUPT,
     WAIT_PAUSED,
     WAIT_SILENT, /* in a recording; the last of the faults that stop a server */
     WAIT_DISK_HELD,
@@ -198,6 +200,10 @@ const char *wait_places(inquiry *q);                      /* of all cited: "line
 const char *wait_names(inquiry *q, sim_set set);          /* "n1, n2 and n3" */
 const char *wait_entry(inquiry *q, sim_entry_id id);      /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);           /* with three significant digits */
+/* The latest command that has set this option for one of the servers, or NULL. */
+const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers);
+/* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */
+const char *wait_slow_link(inquiry *q, const trace_event *send);
 /* " (option latency, line 3)" if the scenario sets the option, else "". */
 const char *wait_option(inquiry *q, const char *name);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)

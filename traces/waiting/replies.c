@@ -121,6 +121,9 @@ static const char *loss(inquiry *q, const wait_link *link, const trace_event *dr
     if (reason == SIM_DROP_CUT && link->healed)
         return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, link->old_cut),
                            wait_place(q, link->healed));
+    if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause)
+        return wait_format(q, " was lost (lossy link, %s)",
+                           wait_place(q, &q->t->events[drop->cause - 1]));
     if (reason == SIM_DROP_CRASHED)
         return " was lost while the receiver was down";
     return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
@@ -149,6 +152,12 @@ static const trace_event *hold_command(inquiry *q, const trace_event *hold)
     return hold;
 }
 
+static const char *latency_of(inquiry *q, const trace_event *send)
+{
+    const char *own = wait_slow_link(q, send);
+    return *own ? own : wait_option(q, "latency");
+}
+
 /* A message that is in flight, held or lost. */
 static clause undelivered(inquiry *q, const wait_call *call, fate f)
 {
@@ -167,13 +176,13 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
     else if (q->t->foreign)
         rest = " has no recorded delivery";
     else if (q->timers_run)
-        rest = wait_format(q, " is still in flight%s", wait_option(q, "latency"));
+        rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
                     rest, rest};
 }
 
 /* The figures are means over all servers, so that candidates can share the sentence. */
-static const char *lateness(inquiry *q)
+static const char *lateness(inquiry *q, const wait_call *example)
 {
     uint64_t reply_us = 0, replies = 0, election_us = 0, elections = 0;
     for (sim_id id = 0; (id = sim_next(q->running, id));) {
@@ -191,8 +200,10 @@ static const char *lateness(inquiry *q)
                 }
         }
     }
+    const char *slow = wait_slow_link(q, example->request.send);
     const char *network =
-        wait_format(q, "%s%s", wait_option(q, "latency"), wait_option(q, "disk_latency"));
+        wait_format(q, "%s%s", *slow ? slow : latency_of(q, last_leg(example)->send),
+                    wait_option(q, "disk_latency"));
     const char *timeout = wait_option(q, "election_timeout");
     if (!replies || !elections || reply_us / replies <= election_us / elections)
         return wait_format(q, "replies%s are slower than the election timeout%s", network,
@@ -212,6 +223,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
 {
     clause clauses[SIM_NODES_MAX];
     sim_set groups[SIM_NODES_MAX] = {0}, late = 0;
+    const wait_call *late_call = NULL;
     uint32_t groups_n = 0;
     *unasked = 0;
     for (sim_id id = 0; (id = sim_next(peers & ~sim_one(caller), id));) {
@@ -226,6 +238,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
         q->blocked |= f > UNANSWERED;
         if (f == LATE) {
             late |= sim_one(id);
+            late_call = call;
             continue;
         }
         const clause c = f == REFUSED || f == UNANSWERED ? refusal(q, call, f == REFUSED)
@@ -240,7 +253,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
     }
     if (late)
         wait_blame(q, late | sim_one(caller), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
-    const char *text = late ? lateness(q) : "";
+    const char *text = late_call ? lateness(q, late_call) : "";
     const sim_set others = wait_voters(q, caller) & q->running & ~sim_one(caller);
     for (uint32_t i = 0; i < groups_n; i++) {
         const bool all = topic == WAIT_VOTE && groups[i] == others && sim_count(others) > 1;

@@ -297,6 +297,8 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
     for (uint32_t i = 0; i < q->t->header.options_n; i++)
         if (strcmp(q->t->header.options[i].name, "check_quorum") == 0)
             setting = wait_format(q, " (check_quorum is %s)", q->t->header.options[i].value);
+    if (wait_own_option(q, "check_quorum", sim_one(leader))) /* the header has the cluster's */
+        setting = "";
     wait_cite(q, q->servers[leader].elected);
     wait_say(q, WAIT_SUBJECT, "%s still leads, but reaches no quorum%s", wait_name(q, leader),
              setting);

@@ -23,7 +23,7 @@ static bool parse_change(lang_parser *p, lang_args *out, sim_change what)
 {
     out->mode = (uint8_t)what;
     out->needs = sim_change_needs(what);
-    out->to = (lang_nodes){0, LANG_LEADER};
+    out->to = (lang_nodes){.words = LANG_LEADER};
     return lang_parse_at_as(p, out, "at");
 }
 
@@ -101,8 +101,7 @@ static bool parse_snapshot(lang_parser *p, lang_args *out)
 {
     if (!lang_parse_nodes(p, &out->nodes))
         return false;
-    const bool one = out->nodes.words ? out->nodes.words == LANG_LEADER && !out->nodes.fixed
-                                      : sim_count(out->nodes.fixed) == 1;
+    const bool one = lang_is_one(p, out->nodes);
     const lang_token *as = lang_peek(p);
     if (as && !one && lang_is_word(as, "as"))
         return lang_mistake(p, as, "name one node: snapshot n1 as NAME",

@@ -64,7 +64,7 @@ static bool parse_client(lang_parser *p, const char **out)
     const lang_token *t = lang_need(p, "the name of a client");
     if (!t || !lang_is_new_name(p, t, "client"))
         return false;
-    if (lang_node_of(p, t) || lang_looks_like_node(t))
+    if (lang_node_of(p, t) || lang_looks_like_node(t) || lang_let_of(p, t))
         return lang_mistake(p, t, "write: request alice \"add 1\", or propose n1 \"add 1\"",
                             "%s is a node, not a client", lang_q(p, t));
     *out = t->text;

@@ -10,6 +10,8 @@ const scenario_group scenario_commands[] = {
     {"Set up", lang_with_commands},
     {"Messages", lang_message_commands},
     {"Messages", lang_converge_commands},
+    {"Links and nodes", lang_let_commands},
+    {"Links and nodes", lang_link_quality_commands},
     {"Links and nodes", lang_link_commands},
     {"Timers", lang_timer_commands},
     {"Raft administration", lang_admin_commands},

@@ -8,7 +8,8 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_preset_commands[], lang_message_commands[], lang_link_commands[],
     lang_timer_commands[], lang_admin_commands[], lang_client_commands[], lang_time_commands[],
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
-    lang_converge_commands[], lang_show_commands[];
+    lang_converge_commands[], lang_show_commands[], lang_let_commands[],
+    lang_link_quality_commands[];
 
 /* Some set-up names nodes, so it comes after the cluster; that there is none is reported once.
  */
@@ -19,6 +20,12 @@ void lang_members_finish(lang_parser *p); /* somebody votes */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
 void lang_warn_of_half_cut_links(lang_parser *p);
+
+/* options.c */
+bool lang_parse_option(lang_parser *p, lang_args *out);
+bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */
+/* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
+bool lang_parse_restart_options(lang_parser *p, lang_args *out);
 
 /* One round of `converge`, when no message can move.  Fires the heartbeat of *leader, or sets
  * it to 0 because the cluster has converged.  False: the command fails. */

@@ -19,10 +19,12 @@ static bool parse_partition(lang_parser *p, lang_args *out)
         if (groups[n].words & LANG_ALL)
             return lang_mistake(p, first, "write the groups apart: partition n1 n2 | n3",
                                 "'all' leaves nobody on the other side");
-        if ((groups[n].fixed & seen.fixed) || (groups[n].words & seen.words))
+        if ((groups[n].fixed & seen.fixed) || (groups[n].lets & seen.lets) ||
+            (groups[n].words & seen.words & ~LANG_NAMED))
             return lang_mistake(p, first, NULL, "a node stands on both sides");
         seen.fixed |= groups[n].fixed;
         seen.words |= groups[n].words;
+        seen.lets |= groups[n].lets;
         n++;
     } while (lang_take_if(p, "|"));
     if (!lang_done_with_nodes(p))
@@ -137,7 +139,7 @@ void lang_warn_of_half_cut_links(lang_parser *p)
 
 static bool starts_type_or_id(const lang_parser *p, const lang_token *t)
 {
-    const bool may_be_node = lang_node_of(p, t) || (!p->cluster_set && !lang_type_of(p, t));
+    const bool may_be_node = lang_is_nodes(p, t) || (!p->cluster_set && !lang_type_of(p, t));
     return !t->quoted &&
            (t->text[0] == '#' ||
             (!may_be_node && (lang_type_of(p, t) || (t->text[0] >= 'A' && t->text[0] <= 'Z'))));
@@ -212,10 +214,20 @@ static bool run_release(lang_run *r, const lang_args *a)
                     : sim_release_messages(r->t, &r->filter, false, &r->error);
 }
 
+static bool heal_node(sim *t, sim_id node, sim_error *error)
+{
+    (void)error;
+    sim_heal_node(t, node);
+    return true;
+}
+
 static bool parse_heal(lang_parser *p, lang_args *out)
 {
     out->all = !lang_peek(p);
-    return out->all || parse_cut(p, out);
+    if (out->all || has_arrow(p))
+        return out->all || parse_cut(p, out);
+    out->each = heal_node;
+    return lang_parse_several(p, out);
 }
 
 static bool run_heal(lang_run *r, const lang_args *a)
@@ -248,10 +260,56 @@ static bool restart_wiped(sim *t, sim_id node, sim_error *error)
     return sim_restart(t, node, true, error);
 }
 
+/* A node may be called `with`, and then only nodes or `wiped` follow it. */
+static bool starts_options(const lang_parser *p, uint32_t at)
+{
+    const lang_token *t = &p->tokens[at];
+    return lang_is_word(t, "with") &&
+           (!lang_node_of(p, t) ||
+            (at + 1 < p->n && !lang_is_nodes(p, t + 1) && !lang_is_word(t + 1, "wiped")));
+}
+
 static bool parse_restart(lang_parser *p, lang_args *out)
 {
-    return lang_parse_nodes(p, &out->nodes) &&
-           lang_parse_last_word(p, "wiped", restart_wiped, out);
+    const uint32_t all = p->n;
+    for (uint32_t i = p->at + 1; i < p->n; i++)
+        if (starts_options(p, i))
+            p->n = i;
+    const bool valid = lang_parse_nodes(p, &out->nodes) &&
+                       lang_parse_last_word(p, "wiped", restart_wiped, out);
+    p->n = all;
+    if (!valid || !lang_take_if(p, "with"))
+        return valid;
+    out->mode = out->each == restart_wiped;
+    out->each = NULL;
+    return lang_parse_restart_options(p, out);
+}
+
+static void begin_restart(lang_run *r, const lang_args *a, sim_event_data *event)
+{
+    (void)r;
+    if (a->fields_n && event->command.on) {
+        event->command.head.op = "option";
+        event->command.options = a->text;
+    }
+}
+
+static bool restart_with_options(lang_run *r, const lang_args *a, sim_id node)
+{
+    if (sim_lifecycle_of(r->t, node) != SIM_CRASHED && !sim_shutdown(r->t, node, &r->error))
+        return false;
+    for (const sim_forged_field *f = a->fields; f < a->fields + a->fields_n; f++)
+        if (!sim_node_option_set(r->t, &(sim_node_option){node, f->name, f->value}, &r->error))
+            return false;
+    return sim_restart(r->t, node, a->mode, &r->error);
+}
+
+static bool run_restart_with_options(lang_run *r, const lang_args *a)
+{
+    for (sim_id id = 0; (id = sim_next(r->nodes, id));)
+        if (!restart_with_options(r, a, id))
+            return false;
+    return true;
 }
 
 /* ---- disks ------------------------------------------------------------------------- */
@@ -454,18 +512,18 @@ const scenario_command_info lang_link_commands[] = {
                 "expect message n2 -> n1 RequestVoteReply granted yes\n",
      .ops = &(const lang_ops){.parse = parse_release, .run = run_release}},
     {.name = "heal",
-     .forms = "heal\nheal A -> B\nheal A <-> B",
-     .summary = "Mends every cut, or that of one link.",
-     .text = "What a cut lost stays lost, and nothing is sent by itself: `heartbeat` lets the "
-             "leader "
-             "be heard again. Holds stay.",
+     .forms = "heal\nheal NODES\nheal A -> B\nheal A <-> B",
+     .summary = "Removes all cuts, those to and from some nodes, or that of one link.",
+     .text = "`heal n3` undoes `isolate n3`. A plain `heal` also resets what `link` has set. "
+             "Holds stay. Lost messages stay lost and nothing is sent, so use `converge` or "
+             "`heartbeat` to let followers catch up.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "isolate n1\n"
                 "timeout n2\n"
                 "settle\n"
                 "expect n1 leader term 1\n"
-                "heal\n"
+                "heal n1\n"
                 "heartbeat n2\n"
                 "settle\n"
                 "expect n1 follows n2\n",
@@ -531,9 +589,11 @@ const scenario_command_info lang_link_commands[] = {
                               .from = 1 << SIM_UP,
                               .definable = true}},
     {.name = "restart",
-     .forms = "restart NODES [wiped]",
+     .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…",
      .summary = "Boots crashed nodes from their disks, or with `wiped` from empty ones.",
-     .text = "`restart all` boots those that are down. "
+     .text = "`restart all` starts those that are down. `with` gives the nodes other options "
+             "from now on, as in a rolling upgrade; it first shuts a running node down "
+             "cleanly. "
              "A wiped node has forgotten its vote and what it acknowledged. The checkers know "
              "that it was the operator and do not blame the node for what it lost; but when a "
              "majority forgets, Raft promises nothing any more, and a second leader of a term "
@@ -542,9 +602,15 @@ const scenario_command_info lang_link_commands[] = {
                 "preset elected n1\n"
                 "crash n2\n"
                 "restart n2\n"
-                "expect n2 follower term 1 vote n1 last 1 commit 0\n",
-     .ops =
-         &(const lang_ops){.parse = parse_restart, .each = restart, .from = 1 << SIM_CRASHED}},
+                "expect n2 follower term 1 vote n1 last 1 commit 0\n"
+                "restart n2 with pre_vote on\n"
+                "timeout n2\n"
+                "expect n2 pre_candidate\n",
+     .ops = &(const lang_ops){.parse = parse_restart,
+                              .begin = begin_restart,
+                              .each = restart,
+                              .run = run_restart_with_options,
+                              .from = 1 << SIM_CRASHED}},
     {.name = "sync",
      .forms = "sync NODES",
      .summary = "The disks make durable what was written so far, also while they are held.",

@@ -153,8 +153,20 @@ static bool parse_corrupt(lang_parser *p, lang_args *out)
 {
     if (!lang_take_if(p, "disk"))
         return parse_drop(p, out);
-    return lang_parse_node(p, &out->nodes) && lang_need_word(p, "entry") &&
-           lang_parse_number(p, "the entry", 1, UINT64_MAX, &out->number) && lang_parse_done(p);
+    enum { ENTRY = SIM_RECORD_SNAPSHOT + 1 };
+    static const char *const parts[] = {[SIM_RECORD_VOTE] = "vote",
+                                        [SIM_RECORD_SNAPSHOT] = "snapshot",
+                                        [ENTRY] = "entry",
+                                        NULL};
+    if (!lang_parse_node(p, &out->nodes))
+        return false;
+    const lang_token *t = lang_need(p, "'entry', 'snapshot' or 'vote'");
+    uint32_t part = 0;
+    if (!t || !lang_choose(p, t, parts, &part, NULL, "a disk has no part"))
+        return false;
+    out->mode = (uint8_t)part;
+    return (part != ENTRY || lang_parse_number(p, "the entry", 1, UINT64_MAX, &out->number)) &&
+           lang_parse_done(p);
 }
 
 static bool corrupt(lang_run *r, const lang_args *a, const sim_filter *f)
@@ -164,8 +176,11 @@ static bool corrupt(lang_run *r, const lang_args *a, const sim_filter *f)
 
 static bool run_corrupt(lang_run *r, const lang_args *a)
 {
-    return r->node ? sim_disk_corrupt(r->t, r->node, a->number, &r->error)
-                   : on_links(r, a, corrupt);
+    if (!r->node)
+        return on_links(r, a, corrupt);
+    return a->number
+               ? sim_disk_corrupt(r->t, r->node, a->number, &r->error)
+               : sim_disk_corrupt_record(r->t, r->node, (sim_disk_record)a->mode, &r->error);
 }
 
 /* ---- the table --------------------------------------------------------------------- */
@@ -297,17 +312,27 @@ const scenario_command_info lang_message_commands[] = {
      .ops = &(
          const lang_ops){.parse = parse_inject, .run = run_inject, .needs = SIM_NEEDS_FORGED}},
     {.name = "corrupt",
-     .forms = "corrupt [all] [A -> B] [TYPE] [#ID]\ncorrupt disk NODE entry N",
-     .summary = "Damages a message on its way, or an entry on a disk.",
+     .forms = "corrupt [all] [A -> B] [TYPE] [#ID]\ncorrupt disk NODE entry N\n"
+              "corrupt disk NODE snapshot\ncorrupt disk NODE vote",
+     .summary = "Damages a message in flight, or an entry, the snapshot or the vote on a disk.",
      .text = "A damaged message is dropped by the node that receives it, because its checksum "
              "is wrong. A damaged entry is found when the node restarts: the log is cut off "
-             "before it, and the leader sends the rest again.",
+             "before it, and the leader sends the rest again. With a damaged snapshot or vote, "
+             "the node refuses to start and stays crashed, which does not fail `restart`; "
+             "`restart NODE wiped` brings it back. A running node that writes a new snapshot, "
+             "or its term and vote, replaces the damaged record.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "corrupt n1 -> n2 RequestVote\n"
                 "settle\n"
                 "expect n2 vote nobody\n"
-                "expect event drop reason corrupt 1 times\n",
+                "expect event drop reason corrupt 1 times\n"
+                "crash n3\n"
+                "corrupt disk n3 vote\n"
+                "restart n3\n"
+                "expect n3 crashed\n"
+                "restart n3 wiped\n"
+                "expect n3 up\n",
      .ops = &(const lang_ops){.parse = parse_corrupt, .run = run_corrupt}},
     {0},
 };

@@ -2,7 +2,6 @@
 #include "scenarios/lang/commands/commands.h"
 #include "sim/base/memory.h"
 
-#include <assert.h>
 #include <string.h>
 
 /* ---- the nodes --------------------------------------------------------------------- */
@@ -156,38 +155,6 @@ static bool parse_bug(lang_parser *p, lang_args *out)
     return true;
 }
 
-static bool parse_option(lang_parser *p, lang_args *out)
-{
-    const lang_token *name = lang_need(p, "the name of an option");
-    const char *names[LANG_OPTIONS_MAX + 1] = {0};
-    uint32_t row = 0;
-    for (uint32_t i = 0; sim_option_table[i].name; i++) {
-        assert(i < LANG_OPTIONS_MAX);
-        names[i] = sim_option_table[i].name;
-    }
-    if (!name || !lang_choose(p, name, names, &row, "the options are", "there is no option"))
-        return false;
-    const lang_token *value =
-        lang_need(p, lang_format(p->arena, "the value of '%s'", name->text));
-    if (!value || !lang_parse_done(p))
-        return false;
-    if (p->options_at[row])
-        return lang_mistake(
-            p, name, lang_format(p->arena, "it stands in line %u", p->options_at[row]->number),
-            "the option %s is set twice", lang_q(p, name));
-    p->options_at[row] = p->line;
-    sim_text text = {0};
-    const char *wrong = sim_options_set(&p->s->config.options, name->text, value->text, &text);
-    if (wrong)
-        lang_mistake(p, value,
-                     lang_format(p->arena, "%s: %s; default %s", name->text,
-                                 sim_option_table[row].help, sim_option_table[row].standard),
-                     "%s", wrong);
-    sim_text_free(&text);
-    out->needs = sim_option_needs(&p->s->config.options, row);
-    return !wrong;
-}
-
 static bool parse_app(lang_parser *p, lang_args *out)
 {
     (void)out;
@@ -275,17 +242,19 @@ const scenario_command_info lang_setup_commands[] = {
                 "expect violation \"Election Safety\"\n",
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_bug}},
     {.name = "option",
-     .forms = "option NAME VALUE",
-     .summary = "Sets one of the cluster's options.",
-     .text = "Every option has a sensible default; the list stands under \"Options\". "
+     .forms = "option NAME VALUE\noption NODE… NAME VALUE",
+     .summary = "Sets an option for the whole cluster, or for the named nodes.",
+     .text = "\"Options\" lists them with their defaults. A node's own value takes precedence "
+             "over the cluster's. To change it after the first action, use `restart NODES "
+             "with`. "
              "Durations are 150us, 20ms, 2s, 5min, 1h; ranges 150ms..300ms; ratios 5% or "
              "1/200; sizes 64KiB.",
      .example = "cluster 3\n"
                 "option pre_vote on\n"
-                "timeout n1\n"
-                "expect n1 pre_candidate term 0\n"
-                "expect message n1 -> n2 PreVote term 1\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_option}},
+                "option n2 election_timeout 60ms..90ms\n"
+                "await n2 pre_candidate within 90ms\n"
+                "expect message n2 -> n1 PreVote term 1\n",
+     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = lang_parse_option}},
     {.name = "app",
      .forms = "app counter|kv|bank|queue|lock",
      .summary = "Chooses the state machine that the nodes run.",

@@ -126,7 +126,7 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
     out->predicates_text = lang_join(p->arena, p->tokens + from, p->at - from);
     if (!negation)
         return true;
-    if (out->negated || n > 1 || out->nodes.words || sim_count(out->nodes.fixed) > 1)
+    if (out->negated || n > 1 || out->nodes.words & LANG_LEADER || !lang_is_one(p, out->nodes))
         return misplaced_not(p, negation);
     out->negated = true;
     out->text = lang_format(p->arena, "%s %s", negation[-1].text, out->predicates_text);
@@ -154,9 +154,12 @@ static bool leader_is_of_cluster(const lang_parser *p)
     const lang_token *third = p->at + 2 < p->n ? &p->tokens[p->at + 2] : NULL;
     if (!lang_next_is(p, "leader"))
         return false;
-    if (lang_ends_atom(p, next))
+    if (lang_ends_atom(p, next) || lang_is_other_than(p, p->at + 1))
         return true;
-    return (lang_node_of(p, next) || lang_looks_like_node(next)) && lang_ends_atom(p, third);
+    if (lang_is_word(next, "other") && !lang_node_of(p, next)) /* `than` is missing */
+        return true;
+    return (lang_node_of(p, next) || lang_let_of(p, next) || lang_looks_like_node(next)) &&
+           lang_ends_atom(p, third);
 }
 
 static bool applied_is_of_cluster(const lang_parser *p)
@@ -200,6 +203,8 @@ static bool no_subject(lang_parser *p, const lang_token *t)
         names[n++] = p->s->names[i];
     for (uint32_t i = 0; i < p->s->config.nodes && n < 96; i++)
         names[n++] = p->s->config.names[i];
+    for (uint32_t i = 0; i < p->s->lets_n && n < 96; i++)
+        names[n++] = p->s->lets[i].name;
     return lang_mistake(p, t,
                         lang_hint_nearest(p, t, names, n, "'wavetank help expect' lists them"),
                         "there is no node, request or condition %s", lang_q(p, t));
@@ -268,7 +273,8 @@ static bool others_are_clear(lang_parser *p, const lang_atom *atoms, uint32_t n)
         all.fixed |= atoms[i].nodes.fixed;
         all.words |= atoms[i].nodes.words;
     }
-    if (!(all.words & LANG_OTHERS) || all.fixed || (all.words & (LANG_LEADER | LANG_FOLLOWERS)))
+    if (!(all.words & LANG_OTHERS) || all.fixed ||
+        (all.words & (LANG_LEADER | LANG_FOLLOWERS | LANG_NAMED)))
         return true;
     return lang_mistake(p, &p->tokens[0], "name some: expect n1 leader and others follower",
                         "'others' are those that the line does not name, and it names none");
@@ -537,6 +543,8 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
     }
     if (!node && ops->reads == SIM_STATE_ROLE) {
         part.about = lang_name(r, lang_leader(r));
+        if (t->excluded.fixed || t->excluded.words)
+            part.wanted = SIM_WANTS_ANOTHER_NODE;
     } else if (!node && ops->reads &&
                !*part.about) { /* all members are compared with the first */
         part.about = lang_name(r, sim_next(lang_members(r), 0));

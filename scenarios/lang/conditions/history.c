@@ -21,8 +21,61 @@ static void start_section(lang_run *r, uint32_t section)
         r->counters_end++;
 }
 
+/* A name can get its nodes after the events that it is asked about.  So a match with names is
+ * counted for each combination of nodes in their places, as the digits of an index. */
+size_t lang_counts_by_node_n(const lang_run *r, size_t counter)
+{
+    size_t n = 1;
+    for (uint32_t i = 0; i < r->s->counters[counter]->lets_n; i++)
+        n *= r->s->config.nodes + 1;
+    return n;
+}
+
+static sim_id node_in_field(const sim_event *n, const sim_event_value *field)
+{
+    if (!field)
+        return n->node;
+    const void *owner = field->in_message ? (const void *)n->as.message.message : n;
+    return field->in_message || sim_value_is_present(n, field)
+               ? (sim_id)sim_value_load((const char *)owner + field->at, field->bytes)
+               : 0;
+}
+
+static void count_by_node(lang_run *r, const lang_match *m, const sim_event *n)
+{
+    size_t index = 0;
+    for (uint32_t i = m->lets_n; i--;) {
+        const sim_id node = node_in_field(n, m->lets[i].field);
+        index = index * (r->s->config.nodes + 1) + (node <= r->s->config.nodes ? node : 0);
+    }
+    r->counts_by_node[m->counter][index]++;
+}
+
+static uint64_t count_of(const lang_run *r, const lang_match *m)
+{
+    if (!m->lets_n)
+        return r->counts[m->counter];
+    const size_t base = r->s->config.nodes + 1;
+    const sim_set second = m->lets_n > 1 ? r->lets[m->lets[1].let] : 0;
+    uint64_t count = 0;
+    _Static_assert(LANG_MATCH_LETS_MAX == 2, "one loop for each name");
+    for (sim_id a = 0; (a = sim_next(r->lets[m->lets[0].let], a));) {
+        count += m->lets_n == 1 ? r->counts_by_node[m->counter][a] : 0;
+        for (sim_id b = 0; (b = sim_next(second, b));)
+            count += r->counts_by_node[m->counter][b * base + a];
+    }
+    return count;
+}
+
 void lang_history_init(lang_run *r, sim_arena *arena)
 {
+    r->lets = sim_arena_take(arena, (r->s->lets_n + 1) * sizeof *r->lets);
+    r->counts_by_node =
+        sim_arena_take(arena, (r->s->counters_n + 1) * sizeof *r->counts_by_node);
+    for (size_t i = 0; i < r->s->counters_n; i++)
+        if (r->s->counters[i]->lets_n)
+            r->counts_by_node[i] =
+                sim_arena_take(arena, lang_counts_by_node_n(r, i) * sizeof(uint64_t));
     r->counts = sim_arena_take(arena, (r->s->counters_n + 1) * sizeof *r->counts);
     r->commits = sim_arena_take(arena, (r->s->followed_n + 1) * sizeof *r->commits);
 }
@@ -38,6 +91,8 @@ bool lang_history_add(lang_run *r, const sim_event *n)
         const lang_match *m = r->s->counters[i];
         if (n->kind == m->kind && lang_event_matches(r, m, n)) {
             r->counts[i]++;
+            if (m->lets_n)
+                count_by_node(r, m, n);
             counted = true;
         }
     }
@@ -85,6 +140,24 @@ static bool parse_times(lang_parser *p, lang_predicate *out, lang_match *m)
     return true;
 }
 
+/* field NULL: the node whose event it is. */
+static bool match_let(lang_parser *p, lang_match *m, const char *field, uint32_t let)
+{
+    if (m->lets_n == LANG_MATCH_LETS_MAX)
+        return lang_mistake(p, &p->tokens[p->at - 1], "leave one of them out",
+                            "at most %d names of 'let' can select an event",
+                            LANG_MATCH_LETS_MAX);
+    m->lets[m->lets_n++] = (lang_let_match){
+        field ? sim_value_named(sim_event_values(m->kind), field) : NULL, let - 1};
+    return true;
+}
+
+static void move_let(lang_parser *p, lang_match *m, const char *field, lang_nodes *side)
+{
+    if (side->lets && match_let(p, m, field, sim_next(side->lets, 0)))
+        *side = (lang_nodes){0};
+}
+
 static bool parse_sent(lang_parser *p, lang_predicate *out)
 {
     lang_match *m = sim_arena_take(p->arena, sizeof *m);
@@ -94,6 +167,8 @@ static bool parse_sent(lang_parser *p, lang_predicate *out)
     if (!lang_parse_filter(p, false, &m->message) ||
         !lang_parse_fields(p, m->message.type, &m->fields, &m->fields_n))
         return false;
+    move_let(p, m, "from", &m->message.from);
+    move_let(p, m, "to", &m->message.to);
     if (m->message.from.words || m->message.to.words)
         return lang_mistake(p, first, "what was sent is counted as it happens",
                             "nodes must be named here, not 'leader'");
@@ -180,6 +255,12 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
             return lang_mistake(p, t, NULL, "at most %d values can be named", FIELDS_MAX);
         const lang_token *value =
             lang_need(p, lang_format(p->arena, "the value of '%s'", t->text));
+        const sim_event_value *field = sim_value_named(sim_event_values(m->kind), t->text);
+        if (field && field->type == SIM_TYPE_NODE && lang_let_of(p, value)) {
+            if (!match_let(p, m, t->text, lang_let_of(p, value)))
+                return false;
+            continue;
+        }
         if (!value || !value_is_valid(p, m->kind, t->text, value))
             return false;
         m->fields_n += lang_event_field(p, m->kind, t->text, value, fields + m->fields_n);
@@ -190,30 +271,44 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
     return true;
 }
 
+/* A name such as `from` is also a field.  It means the field if a value follows it. */
+static bool next_is_let(const lang_parser *p, sim_event_kind kind)
+{
+    const lang_token *t = lang_peek(p);
+    if (!lang_let_of(p, t))
+        return false;
+    const sim_event_value *fields = sim_event_values(kind);
+    const lang_token *next = p->at + 1 < p->n ? t + 1 : NULL;
+    return !sim_value_named(fields, t->text) || lang_ends_atom(p, next) ||
+           sim_value_named(fields, next->text);
+}
+
 static bool parse_event(lang_parser *p, lang_predicate *out)
 {
     lang_match *m = sim_arena_take(p->arena, sizeof *m);
     if (!parse_kind(p, &m->kind))
         return false;
     m->node = lang_node_of(p, lang_peek(p));
+    if (next_is_let(p, m->kind))
+        match_let(p, m, NULL, lang_let_of(p, lang_take(p)));
     p->at += m->node != 0;
     return parse_event_fields(p, m) && parse_times(p, out, m);
 }
 
 static bool was_counted(lang_run *r, const lang_predicate *t)
 {
-    uint64_t n = r->counts[t->match->counter];
+    uint64_t n = count_of(r, t->match);
     return t->given ? lang_number_is(t, n) : n > 0;
 }
 
 static bool has_not_happened(lang_run *r, const lang_predicate *t)
 {
-    return !r->counts[t->match->counter];
+    return !count_of(r, t->match);
 }
 
 static void show_counted(lang_run *r, const lang_predicate *t, sim_text *out)
 {
-    uint64_t n = r->counts[t->match->counter];
+    uint64_t n = count_of(r, t->match);
     const char *what = t->match->genuine ? "sent" : "it happened";
     sim_text_format(out, "%s %" PRIu64 " %s since the section began", what, n,
                     n == 1 ? "time" : "times");

@@ -221,7 +221,7 @@ static bool parse_some(lang_parser *p, lang_nodes *out)
     const lang_token *first = lang_peek(p);
     if (!lang_parse_subjects(p, out))
         return false;
-    return !(out->words & ~LANG_ALL) ||
+    return !(out->words & ~(LANG_ALL | LANG_NAMED)) ||
            lang_mistake(p, first, NULL, "the members must be named here");
 }
 
@@ -453,8 +453,23 @@ static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_te
 
 /* ---- the leader, and whether all have applied the same --------------------------------- */
 
+static bool parse_other_than(lang_parser *p, lang_predicate *out)
+{
+    if (!lang_need_word(p, "other") || !lang_need_word(p, "than"))
+        return false;
+    const lang_token *first = lang_peek(p);
+    if (!lang_parse_nodes(p, &out->excluded))
+        return false;
+    return !(out->excluded.words & ~LANG_NAMED) ||
+           lang_mistake(p, first, "name the node before: let old = leader",
+                        "a selector is evaluated anew at each event, so name the nodes here");
+}
+
 static bool parse_leader(lang_parser *p, lang_predicate *out)
 {
+    if (lang_is_other_than(p, p->at) ||
+        (lang_next_is(p, "other") && !lang_node_of(p, lang_peek(p))))
+        return parse_other_than(p, out);
     out->given = !lang_at_end(p);
     return !out->given || lang_parse_node(p, &out->node);
 }
@@ -462,7 +477,9 @@ static bool parse_leader(lang_parser *p, lang_predicate *out)
 static bool has_leader(lang_run *r, const lang_predicate *t)
 {
     sim_id leader = lang_leader(r);
-    return leader && (!t->given || sim_has(t->node.fixed, leader));
+    sim_set excluded = 0;
+    return leader && (!t->given || sim_has(set_of(r, t->node), leader)) &&
+           lang_resolve(r, t->excluded, 0, &excluded, NULL) && !sim_has(excluded, leader);
 }
 
 static void show_leader(lang_run *r, const lang_predicate *t, sim_text *out)
@@ -551,13 +568,14 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n4 learner and not n1 learner\n",
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "leader",
-     .forms = "NODES leader\nleader\nleader NODE\nno leader",
-     .summary = "They lead; or alone: there is a leader, it is that node, there is none.",
-     .text = "Alone, the leader is the one of the highest term among nodes that are not "
-             "crashed: behind a partition an older one may still believe that it leads. A "
-             "node that is behind others can be asked with `expect n3 leader`.",
+     .forms = "NODES leader\nleader\nleader NODE\nleader other than NODES\nno leader",
+     .summary = "The nodes are leaders; without nodes in front, the cluster has a leader.",
+     .text = "The cluster's leader is the one with the highest term among the nodes that are "
+             "not crashed. An isolated leader stays that until another one is elected, so "
+             "`await leader` returns at once; `await leader other than old` waits for its "
+             "successor. `expect n3 leader` also holds for a leader of an older term.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
-                "expect n1 leader\n",
+                "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .ops =
          &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE, .cluster_parse = parse_leader,
                            .cluster_holds = has_leader, .cluster_actual = show_leader}},

@@ -125,7 +125,8 @@ static bool parse_sees(lang_parser *p, lang_predicate *out)
     const lang_token *word = &p->tokens[p->at - 1];
     sim_id follower = 0;
     p->hints_forms = true;
-    if (!lang_parse_node_name(p, &follower))
+    if (lang_let_of(p, lang_peek(p)) ? !lang_parse_node(p, &out->node)
+                                     : !lang_parse_node_name(p, &follower))
         return false;
     out->node.fixed = sim_one(follower);
     return lang_need_word(p, "match") && lang_parse_bound(p, out) &&
@@ -139,16 +140,26 @@ static bool is_leading(const lang_run *r, sim_id node)
            lang_view(r, node)->role == SIM_LEADER;
 }
 
+/* 0: its name has no node yet. */
+static sim_id seen_node(const lang_run *r, const lang_predicate *t)
+{
+    sim_set set = 0;
+    lang_resolve(r, t->node, 0, &set, NULL);
+    return sim_next(set, 0);
+}
+
 static bool sees_match(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    return is_leading(r, node) &&
-           lang_number_is(t, r->source->match(r->self, node, sim_next(t->node.fixed, 0)));
+    return is_leading(r, node) && seen_node(r, t) &&
+           lang_number_is(t, r->source->match(r->self, node, seen_node(r, t)));
 }
 
 static void show_match(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
-    const sim_id follower = sim_next(t->node.fixed, 0);
-    if (is_leading(r, node))
+    const sim_id follower = seen_node(r, t);
+    if (!follower)
+        sim_text_put(out, "sees no such node");
+    else if (is_leading(r, node))
         sim_text_format(out, "sees %s match %" PRIu64, lang_name(r, follower),
                         r->source->match(r->self, node, follower));
     else

@@ -89,9 +89,10 @@ static const struct mistake of_words[] = {
     {"a missing arrow",
      TEXT("cluster 5\n"
           "cut n1 n2\n"
-          "heal n1\n"),
+          "heal n1 <->\n"),
      "2:10+1 '->' is missing here | write: cut A -> B, or cut A <-> B\n"
-     "3:8+1 '->' is missing here | write: heal, or heal A -> B, or heal A <-> B\n"},
+     "3:12+1 a node is missing here | write: heal, or heal NODES, or heal A -> B, or heal A "
+     "<-> B\n"},
     {"a missing number",
      TEXT("cluster 3\n"
           "expect n1 commit\n"),
@@ -168,7 +169,8 @@ static const struct mistake of_words[] = {
      "2:17+5 expected on or off | pre_vote: ask before standing for election (thesis 9.6); use it with check_quorum; default off\n"
      "3:18+1 batch_max must be between 1 and 4096 | batch_max: entries in one AppendEntries; default 64\n"
      "4:25+12 the range begins above its end | election_timeout: how long a follower waits for a leader before it stands for election; default 150ms..300ms\n"
-     "5:17+1 the value of 'heartbeat' is missing here | write: option NAME VALUE\n"},
+     "5:17+1 the value of 'heartbeat' is missing here | write: option NAME VALUE, or option "
+     "NODE… NAME VALUE\n"},
     {"a doubled option",
      TEXT("cluster 5\n"
           "option heartbeat 50ms\n"

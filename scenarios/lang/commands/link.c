@@ -1,0 +1,158 @@
+/* link.c - `link`: lossy and slow links. */
+#include "scenarios/lang/commands/commands.h"
+
+#include <string.h>
+
+enum { ALL_PPM = 1000000, PERCENT_PPM = 10000 };
+
+typedef struct link_args {
+    const char *loss_text, *latency_text; /* for the event; NULL: it stays as it is */
+    uint32_t loss_ppm;
+    const sim_range *latency; /* NULL: the cluster's */
+} link_args;
+
+/* A node may be called `loss` or `latency`, but no node begins with a digit. */
+static bool starts_setting(const lang_parser *p, uint32_t at)
+{
+    const lang_token *t = &p->tokens[at];
+    const bool has_number = at + 1 < p->n && t[1].text[0] >= '0' && t[1].text[0] <= '9';
+    return !lang_is_nodes(p, t) ||
+           (has_number && (lang_is_word(t, "loss") || lang_is_word(t, "latency")));
+}
+
+static bool parse_sides(lang_parser *p, lang_args *out)
+{
+    const uint32_t all = p->n;
+    uint32_t arrow = p->at;
+    while (arrow < p->n && !strstr(p->tokens[arrow].text, "->"))
+        arrow++;
+    if (arrow == p->n)
+        return lang_mistake(p, lang_peek(p), NULL, "a link such as n1 -> n2 is missing here");
+    for (uint32_t i = arrow + 2; i < p->n; i++)
+        if (starts_setting(p, i) && !lang_looks_like_node(&p->tokens[i]))
+            p->n = i;
+    const bool valid =
+        lang_parse_link(p, &out->nodes, &out->to, &out->both) && lang_parse_done(p);
+    p->n = all;
+    return valid;
+}
+
+static bool parse_loss(lang_parser *p, link_args *out)
+{
+    const lang_token *t = lang_need(p, "the share of lost messages");
+    uint64_t ppm = 0;
+    if (!t)
+        return false;
+    if (t->quoted || !sim_parse_ppm(t->text, t->len, &ppm) || ppm > ALL_PPM)
+        return lang_mistake(p, t, "write: loss 20%, loss 0.5%, or loss 1/200",
+                            "%s is no ratio from 0%% to 100%%", lang_q(p, t));
+    sim_text text = {0};
+    sim_text_decimal(&text, ppm, PERCENT_PPM);
+    sim_text_char(&text, '%');
+    out->loss_text = lang_keep(p->arena, &text);
+    out->loss_ppm = (uint32_t)ppm;
+    return true;
+}
+
+/* The values and limits are those of the option. */
+static bool parse_latency(lang_parser *p, link_args *out)
+{
+    const lang_token *t = lang_need(p, "the latency");
+    if (!t)
+        return false;
+    sim_options *options = sim_arena_take(p->arena, sizeof *options);
+    sim_text text = {0};
+    const char *mistake = sim_options_set(options, "latency", t->text, &text);
+    if (mistake)
+        lang_mistake(p, t, "write: latency 50ms..200ms, or latency 100ms", "%s", mistake);
+    else
+        sim_options_get(options, "latency", &text);
+    out->latency_text = lang_keep(p->arena, &text);
+    out->latency = &options->latency;
+    return !mistake;
+}
+
+static bool parse_link(lang_parser *p, lang_args *out)
+{
+    enum { LOSS, LATENCY, OK };
+    static const char *const settings[] = {
+        [LOSS] = "loss", [LATENCY] = "latency", [OK] = "ok", NULL};
+    link_args *args = sim_arena_take(p->arena, sizeof *args);
+    out->own = args;
+    p->hints_forms = true;
+    if (!parse_sides(p, out))
+        return false;
+    if (lang_take_if(p, "ok")) {
+        *args = (link_args){.loss_text = "0%", .latency_text = "default"};
+        return lang_parse_done(p);
+    }
+    do {
+        const lang_token *t = lang_need(p, "'loss', 'latency' or 'ok'");
+        uint32_t setting = 0;
+        if (!t || !lang_choose(p, t, settings, &setting, NULL, "a link has no setting"))
+            return false;
+        if (setting == OK || (setting == LOSS ? args->loss_text : args->latency_text))
+            return lang_mistake(p, t, NULL, "%s contradicts an earlier setting", lang_q(p, t));
+        if (!(setting == LOSS ? parse_loss : parse_latency)(p, args))
+            return false;
+    } while (lang_peek(p));
+    return true;
+}
+
+static void begin_link(lang_run *r, const lang_args *a, sim_event_data *event)
+{
+    (void)r;
+    const link_args *args = a->own;
+    if (!event->command.on) /* a selector matches no node, so the command fails */
+        return;
+    event->command.head.op = "link";
+    event->command.loss = args->loss_text;
+    event->command.latency = args->latency_text;
+}
+
+static void set_link(sim *t, sim_id sender, sim_id receiver, const link_args *args)
+{
+    if (args->loss_text)
+        sim_link_set_loss(t, sender, receiver, args->loss_ppm);
+    if (args->latency_text)
+        sim_link_set_latency(t, sender, receiver, args->latency);
+}
+
+static bool run_link(lang_run *r, const lang_args *a)
+{
+    sim_set left = 0;
+    sim_set right = 0;
+    if (!lang_resolve_link(r, a, &left, &right, &r->refusal))
+        return false;
+    if (sim_count(left | right) == 1)
+        return lang_refuse(r, "a node has no link to itself");
+    for (sim_id x = 0; (x = sim_next(left, x));)
+        for (sim_id y = 0; (y = sim_next(right & ~sim_one(x), y));) {
+            set_link(r->t, x, y, a->own);
+            if (a->both)
+                set_link(r->t, y, x, a->own);
+        }
+    return true;
+}
+
+const scenario_command_info lang_link_quality_commands[] = {
+    {.name = "link",
+     .forms = "link A -> B loss PERCENT\nlink A -> B latency RANGE\nlink A -> B ok",
+     .summary = "Makes links lossy or slow, or normal again.",
+     .text = "`<->` means both directions, each side may be several nodes, and one line can "
+             "set both `loss` and `latency`. They apply to messages that are sent afterwards, "
+             "until `ok` or a plain `heal`. The seed decides which messages are lost, also in "
+             "manual mode. `latency` replaces the option of that name on these links, so it "
+             "matters only while time flows.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "link n1 <-> n2 n3 loss 20% latency 10ms..20ms\n"
+                "request alice \"add 1\" as one\n"
+                "await one ok within 10s\n"
+                "link all <-> all ok\n"
+                "await all state \"1\" within 2s\n",
+     .ops =
+         &(const lang_ops){
+             .parse = parse_link, .begin = begin_link, .run = run_link, .definable = true}},
+    {0},
+};

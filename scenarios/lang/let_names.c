@@ -1,0 +1,54 @@
+/* let_names.c - the table of the names that `let` gives to nodes.
+ *
+ * A name is known from its first `let` on, in the order in which the lines run.  Which nodes it
+ * stands for is known only during the run (commands/let.c). */
+#include "scenarios/lang/arguments.h"
+
+#include <string.h>
+
+static uint32_t find_let(const scenario *s, const char *name)
+{
+    for (uint32_t i = 0; i < s->lets_n; i++)
+        if (strcmp(s->lets[i].name, name) == 0)
+            return i + 1;
+    return 0;
+}
+
+uint32_t lang_let_of(const lang_parser *p, const lang_token *t)
+{
+    return t && !t->quoted ? find_let(p->s, t->text) : 0;
+}
+
+uint32_t lang_let_add(lang_parser *p, const char *name, bool several)
+{
+    scenario *s = p->s;
+    const uint32_t known = find_let(s, name);
+    if (known || s->lets_n == LANG_LETS_MAX)
+        return known;
+    s->lets[s->lets_n++] = (lang_let){
+        .name = name,
+        .why_empty = lang_format(p->arena, "no 'let' has chosen a node for '%s'", name),
+        .several = several};
+    return s->lets_n;
+}
+
+bool lang_is_free_let_name(lang_parser *p, const lang_token *t)
+{
+    /* Nodes may have these names, because released scenarios can use them. */
+    static const char words[] =
+        "any committed has latency loss match most nodes noop or other sees than with";
+    const char *const hint = "choose another name";
+    uint32_t request = 0;
+    if (!t->quoted && strchr(t->text, '='))
+        return lang_mistake(p, t, "write blanks around it: let old = leader",
+                            "'=' must be a word of its own");
+    if (!lang_is_new_name(p, t, "node"))
+        return false;
+    if (lang_node_of(p, t) || lang_looks_like_node(t))
+        return lang_mistake(p, t, hint, "%s is the name of a node", lang_q(p, t));
+    if (lang_request_find(p, t->text, &request))
+        return lang_mistake(p, t, hint, "%s is the name of a request", lang_q(p, t));
+    if (lang_type_of(p, t) || lang_has_word(words, t->text) || lang_is_reserved(t->text, true))
+        return lang_mistake(p, t, hint, "%s is a word of the language", lang_q(p, t));
+    return true;
+}

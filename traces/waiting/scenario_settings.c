@@ -1,0 +1,51 @@
+/* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
+ * option. */
+#include "sim/membership.h"
+#include "traces/model/rules.h"
+#include "traces/waiting/inquiry.h"
+
+/* options: as in sim_event_data.command. */
+static bool sets_option(const char *options, const char *name)
+{
+    for (const char *at = options; at; at = strchr(at, ',')) {
+        at += strspn(at, ", ");
+        if (wait_starts_with(at, name) && at[strlen(name)] == ' ')
+            return true;
+    }
+    return false;
+}
+
+const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers)
+{
+    for (uint64_t i = q->seq; i--;) {
+        const trace_event *e = &q->t->events[i];
+        if (e->kind != SIM_EVENT_COMMAND || !sets_option(e->as->command.options, name))
+            continue;
+        const char *on = e->as->command.on;
+        sim_membership nodes;
+        if (on && sim_membership_parse(on, strlen(on), q->t->names, &nodes) &&
+            nodes.voters & servers)
+            return e;
+    }
+    return NULL;
+}
+
+const char *wait_slow_link(inquiry *q, const trace_event *send)
+{
+    const sim_message *m = &trace_envelope_of(send)->head;
+    for (uint64_t i = send->seq; i--;) {
+        const trace_event *e = &q->t->events[i];
+        if (e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0)
+            break;
+        if (e->kind != SIM_EVENT_COMMAND || !e->as->command.latency || !e->as->command.on)
+            continue;
+        sim_set links[SIM_NODES_MAX] = {0};
+        trace_parse_links(&q->t->header, e->as->command.on, links);
+        if (!sim_has(links[m->from - 1], m->to))
+            continue;
+        if (strcmp(e->as->command.latency, "default") == 0)
+            break;
+        return wait_format(q, " (link latency, %s)", wait_place(q, e));
+    }
+    return "";
+}
