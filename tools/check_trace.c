@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 #include "tools/io/fit.h"
 #include "tools/load.h"
+#include "traces/harm.h"
 #include "traces/judge.h"
 #include "traces/origin.h"
 #include "traces/waiting.h"
@@ -169,6 +170,28 @@ static void put_command(const char *before, const char *subcommand, const char *
     cmd_shell_word(path, out);
 }
 
+/* This needs the events in memory.  For a long trace, `replay` shows it. */
+static void put_harm(const char *path, const trace *summary, sim_text *out)
+{
+    enum { EVENTS_MAX = 20000 };
+    int code = CMD_OK;
+    trace *t = summary->footer.events <= EVENTS_MAX && !summary->imported
+                   ? load_visit_trace(path, NULL, NULL, &code)
+                   : NULL;
+    if (t)
+        trace_mark_violation(t);
+    for (uint64_t i = 0; t && i < t->events_n; i++) {
+        if (t->events[i].kind != SIM_EVENT_VIOLATION)
+            continue;
+        sim_text sentences = {0};
+        trace_harm(t, &t->events[i], &sentences);
+        sim_text_lines(out, trace_or_empty(sentences.at), "          = ");
+        sim_text_free(&sentences);
+        break;
+    }
+    trace_free(t);
+}
+
 static int report(const char *path, const trace *t, const pass *p, bool quiet)
 {
     static const trace_error nothing = {
@@ -194,6 +217,7 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         if (p->verdict.indirect)
             sim_text_put(&text, "          = indirect: this rests on another server's report; "
                                 "compare the accused servers' own logs\n");
+        put_harm(path, t, &text);
         put_command("          = ", "replay --step", path, &text);
         put_command(", then f: what led to it; ", "render", path, &text);
         sim_text_put(&text, ": draw it\n");

@@ -33,13 +33,16 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 
 /* ---- what every trace has only as text ---- */
 
-bool trace_texts_are_equal(const trace_event *a, const trace_event *b); /* commands or notes */
+/* Of two commands, two notes or two violations. */
+bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 /* Whether a note of a log is the other note, followed by the library's error. */
 bool trace_note_adds_error(const trace_event *note, const trace_event *other);
 /* Whether an engine's reason for a refusal is that it knows a leader. */
 bool trace_reason_is_leader(const char *why);
 /* The other servers that a transfer or a membership change waits for; 0 for other requests. */
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
+/* The query in the command of a read: *bytes of them.  Any other command is returned whole. */
+const char *trace_read_query(const char *command, size_t *bytes);
 /* The line of the scenario that sets the option, or 0. */
 uint32_t trace_option_line(const trace *t, const char *name);
 

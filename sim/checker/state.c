@@ -26,14 +26,13 @@ SIM_COLD static bool applied_wrongly(sim_check *c, sim_id node, uint64_t index, 
 }
 
 SIM_COLD static bool states_differ(sim_check *c, sim_id node, uint64_t index,
-                                   const check_index *at, uint64_t hash, uint64_t seq)
+                                   const check_index *at, uint64_t seq)
 {
     check_say_one(c, check_seq_of(at->applied), 0, index,
-                  "the state of %s after index %" PRIu64 " hashes to %016" PRIx64,
-                  check_name(c, check_node_of(at->applied)), index, at->hash);
-    check_say_other(c, seq, index,
-                    "the state of %s after index %" PRIu64 " hashes to %016" PRIx64,
-                    check_name(c, node), index, hash);
+                  "%s reached one state after index %" PRIu64,
+                  check_name(c, check_node_of(at->applied)), index);
+    check_say_other(c, seq, index, "%s reached another state after index %" PRIu64,
+                    check_name(c, node), index);
     return check_violated(c, RULE_states_differ);
 }
 
@@ -47,7 +46,7 @@ static inline bool has_state(sim_check *c, sim_id node, uint64_t index, uint64_t
         at->hash = hash;
         at->applied = check_source_of(seq, node);
     }
-    return at->hash == hash || states_differ(c, node, index, at, hash, seq);
+    return at->hash == hash || states_differ(c, node, index, at, seq);
 }
 
 static inline void set_applied(check_node *n, sim_id node, uint64_t index, uint64_t seq)

@@ -489,7 +489,7 @@ START_TEST(states_differ)
     ck_assert(well(&w));
     apply(&w, 2, 3, 7);
     ck_assert(violates(&w, "equal state"));
-    ck_assert(says(w.found.one, "the state of n1 after index 3 hashes to 0000000000000006"));
+    ck_assert(says(w.found.one, "n1 reached one state after index 3"));
     world_free(&w);
 }
 END_TEST

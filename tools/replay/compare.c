@@ -1,5 +1,6 @@
 /* compare.c - finds and explains the first difference of two traces (see compare.h). */
 #include "tools/replay/compare.h"
+#include "traces/typed_fields.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,6 +11,7 @@ typedef struct comparison {
     bool across_versions;
     bool ignores_script;
     bool both_ways; /* a field that either trace lacks counts, but not across versions */
+    bool reworded;  /* a violation has the same rule, and other sentences */
     sim_text rows;  /* one line for each field that differs */
 } comparison;
 
@@ -58,6 +60,8 @@ static void compare_lists(comparison *c, const char *name, const char *const *a,
 
 static bool is_compared(const comparison *c, const sim_event_value *table, const char *name)
 {
+    if (c->reworded && (strcmp(name, "one") == 0 || strcmp(name, "other") == 0))
+        return false;
     const sim_event_value *row =
         c->across_versions || c->ignores_script ? sim_value_named(table, name) : NULL;
     if (row && c->across_versions && row->flags & SIM_VALUE_EXPLAINS)
@@ -108,8 +112,15 @@ static void compare_fields(comparison *c, const sim_event_value *table,
 
 /* ---- lines -------------------------------------------------------------------------- */
 
+static bool is_reworded(const trace_event *a, const trace_event *b)
+{
+    return a->kind == SIM_EVENT_VIOLATION && b->kind == a->kind && a->as->violation.rule &&
+           !trace_texts_are_equal(a, b);
+}
+
 static void compare_events(comparison *c, const trace_event *a, const trace_event *b)
 {
+    c->reworded |= !c->both_ways && is_reworded(a, b);
     compare_numbers(c, "at_us", a->at_us, b->at_us);
     if (!c->ignores_script) {
         compare_numbers(c, "section", a->section, b->section);
@@ -153,7 +164,7 @@ static void compare_headers(comparison *c, const trace_header *a, const trace_he
 static void compare_footers(comparison *c, const trace_footer *a, const trace_footer *b)
 {
     compare_texts(c, "result", a->result, b->result);
-    if (c->across_versions)
+    if (c->across_versions || c->reworded) /* both contain the violation's sentences */
         return;
     compare_texts(c, "why", a->why, b->why);
     if (a->digest != b->digest)

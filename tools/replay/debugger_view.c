@@ -6,6 +6,7 @@
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
+#include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
 #include <inttypes.h>
@@ -177,6 +178,7 @@ static void add_current(const debugger *s, int columns, sim_text *out)
                          : lines.len - 1;
         sim_text_format(&lines, "%s\n%s  1%s %s\n%s  2%s %s\n", plain(s), bold(s), plain(s),
                         e->as->violation.one, bold(s), plain(s), e->as->violation.other);
+        trace_harm(s->trace, e, &lines);
     }
     add_wrapped(lines.at, trace_is_failure(e) ? columns : INT32_MAX, out);
     add_cause(s, out);

@@ -263,6 +263,9 @@ static bool starts_with(const char *text, const char *start)
 
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b)
 {
+    if (a->kind == SIM_EVENT_VIOLATION)
+        return strcmp(a->as->violation.one, b->as->violation.one) == 0 &&
+               strcmp(a->as->violation.other, b->as->violation.other) == 0;
     return strcmp(a->as->text.text, b->as->text.text) == 0;
 }
 
@@ -290,6 +293,15 @@ sim_set trace_request_targets(const trace *t, const trace_event *request, sim_se
         named = voters;
     sim_arena_free(&arena);
     return named & ~asked;
+}
+
+const char *trace_read_query(const char *command, size_t *bytes)
+{
+    static const char start[] = "read \"";
+    const char *query = starts_with(command, start) ? command + strlen(start) : NULL;
+    const char *end = query ? strrchr(query, '"') : NULL;
+    *bytes = end ? (size_t)(end - query) : strlen(command);
+    return end ? query : command;
 }
 
 uint32_t trace_option_line(const trace *t, const char *name)

@@ -1,6 +1,7 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
+#include "traces/refusal.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -32,7 +33,7 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
     ROW(ROLE, "{from} -> {to}[: {why}]", "the node changes its role, and why", AS(role.from),
         AS(role.to), AS(role.why)),
     ROW(TERM, "term {from} -> {to}", "the node's term grows", AS(term.from), AS(term.to)),
-    ROW(VOTE, "votes for {candidate} in term {term}", "the node gives its vote",
+    ROW(VOTE, "votes for {candidate} in term {term}", "the node gives its vote, or forgets it",
         AS(vote.candidate), AS(vote.term)),
     ROW(APPEND, "append {entries}", "entries are added to the node's log", AS(append.entries)),
     ROW(TRUNCATE, "truncate from {index} on[, {count} gone]", "entries go from its log",
@@ -97,15 +98,13 @@ void trace_message_words(const trace_event *send, sim_text *out)
     uint32_t entries = 0; /* the length of its first list */
     for (uint32_t i = m->own_n; i--;)
         entries = m->own[i].kind == TRACE_TEXTS ? m->own[i].n : entries;
-    /* A refusal has no use for match, and an acceptance none for conflict. */
-    const char *unused = m->answer == TRACE_NO ? "match" : m->answer ? "conflict" : "";
     sim_text_put(out, m->type);
     sim_text_put(out, m->term_unknown ? " T?" : " T");
     if (!m->term_unknown)
         sim_text_u64(out, m->head.term);
     for (uint32_t i = 0; i < m->own_n; i++) {
         const trace_value *v = &m->own[i];
-        if (v->kind == TRACE_TEXTS || !strcmp(v->name, "question") || !strcmp(v->name, unused))
+        if (!trace_field_is_shown(m, v))
             continue;
         if (entries && strcmp(v->name, "commit") == 0) {
             sim_text_format(out, " +%" PRIu32, entries);
@@ -116,7 +115,7 @@ void trace_message_words(const trace_event *send, sim_text *out)
         else if (strcmp(v->text, "no") == 0 || strcmp(v->text, "yes") == 0)
             sim_text_format(out, " %s%s", *v->text == 'n' ? "not " : "", v->name);
         else
-            sim_text_format(out, " %s %s", v->name, v->text);
+            sim_text_format(out, " %s %s", v->name, *v->text ? v->text : "none");
     }
     if (entries)
         sim_text_format(out, " +%" PRIu32, entries);
@@ -230,6 +229,11 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     bool whole = true;
     const size_t start = out->len;
     filler f = {t, e, trace_sim_event(e), trace_shorthand[e->kind].fields, out};
-    (void)fill(&f, trace_shorthand[e->kind].form, &whole);
+    const char *form = trace_shorthand[e->kind].form;
+    if (e->kind == SIM_EVENT_VOTE && !e->as->vote.candidate) {
+        form = "forgets its vote in term {term}";
+        f.next++;
+    }
+    (void)fill(&f, form, &whole);
     clean(out, start);
 }

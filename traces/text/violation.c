@@ -2,6 +2,7 @@
  * promises, and for each of the two facts that contradict each other the event that caused it,
  * how the script came there, and what it led to on its node. */
 #include "sim/sim.h"
+#include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
 #include "traces/waiting.h"
@@ -123,6 +124,7 @@ void trace_violation_report(const trace *t, const trace_event *violation, bool c
     sim_text_put(out, "  These two contradict each other:\n");
     add_fact(t, violation, 0, colour, out);
     add_fact(t, violation, 1, colour, out);
+    trace_harm_report(t, violation, colour, out);
 }
 
 void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim_text *out)

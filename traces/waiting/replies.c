@@ -1,6 +1,7 @@
 /* replies.c - says what became of a server's recent calls. Peers with the same fate share a
  * clause. */
 #include "traces/model/rules.h"
+#include "traces/refusal.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
@@ -77,6 +78,28 @@ static clause verbs(inquiry *q, const char *singular, const char *plural, const 
                     wait_format(q, " %s%s", plural, rest)};
 }
 
+/* "; the reply has conflict 4@1", or "". */
+static const char *reply_fields(inquiry *q, const wait_call *call)
+{
+    sim_text fields = {0};
+    if (call->reply.send)
+        trace_refusal_fields(call->reply.send, &fields);
+    const char *text = fields.len ? wait_format(q, "; the reply has %s", fields.at) : "";
+    sim_text_free(&fields);
+    return text;
+}
+
+/* "; prev 5@2 against 5@1 in its log", or "". */
+static const char *compared_values(inquiry *q, const wait_call *call)
+{
+    sim_text values = {0};
+    if (call->request.end && call->request.end->kind == SIM_EVENT_DELIVER)
+        trace_refusal_compared(q->t, call->request.end, &values);
+    const char *text = values.len ? wait_format(q, "; %s", values.at) : "";
+    sim_text_free(&values);
+    return text;
+}
+
 /* The rules of thesis 3.4 and 3.6.1 explain a refusal in any engine. */
 static clause refusal(inquiry *q, const wait_call *call, bool answered)
 {
@@ -91,8 +114,9 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     if (offered && trace_parse_point(offered->text, &last) &&
         wait_log_is_ahead(call->voter.last, last))
         return verbs(q, "refuses, because its log is", "refuse, because their logs are",
-                     wait_format(q, " ahead (%s against %s)", wait_entry(q, call->voter.last),
-                                 wait_entry(q, last)));
+                     wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
+                                 wait_entry(q, call->voter.last), last.index, last.term,
+                                 reply_fields(q, call)));
     if (call->round && !m->term_unknown && m->head.term < call->voter.term)
         return verbs(q, "is", "are",
                      wait_format(q, " already in term %" PRIu64, call->voter.term));
@@ -100,15 +124,24 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
         return verbs(q, "had voted for itself", "had voted for themselves", "");
     if (vote && vote != m->head.from)
         return verbs(q, "had voted for ", "had voted for ", wait_name(q, vote));
-    const bool has_leader = call->voter.leader && (!why || trace_reason_is_leader(why));
+    const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
     if (has_leader && call->voter.leader == m->head.to)
         return verbs(q, "refuses, because it leads", "refuse, because they lead", "");
     if (has_leader)
         return verbs(q, "refuses, because it still follows ",
                      "refuse, because they still follow ", wait_name(q, call->voter.leader));
+    /* A known leader may be the reason, but only the engine can say so. */
+    const char *leader =
+        call->voter.leader && !why
+            ? wait_format(q, "%s was the known leader", wait_name(q, call->voter.leader))
+            : NULL;
     if (!answered)
-        return verbs(q, "has", "have", wait_format(q, " not answered %s", m->type));
-    const char *rest = wait_format(q, " %s (%s)", m->type, why ? why : "reason unknown");
+        return verbs(q, "has", "have",
+                     wait_format(q, " not answered %s%s", m->type,
+                                 leader ? wait_format(q, " (%s)", leader) : ""));
+    const char *rest = wait_format(q, " %s (%s%s%s%s)", m->type, why ? why : "reason unknown",
+                                   leader ? wait_format(q, "; %s", leader) : "",
+                                   compared_values(q, call), reply_fields(q, call));
     return call->reply.send ? verbs(q, "refuses", "refuse", rest)
                             : verbs(q, "ignores", "ignore", rest);
 }

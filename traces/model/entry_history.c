@@ -1,0 +1,228 @@
+/* entry_history.c - see entry_history.h. */
+#include "traces/model/entry_history.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+/* ---- lists ------------------------------------------------------------------------------- */
+
+static void add(history_list *list, history_entry entry)
+{
+    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
+    list->at[list->n++] = entry;
+}
+
+static uint64_t last_index(const history_list *list)
+{
+    return list->n ? list->at[list->n - 1].id.index : 0;
+}
+
+/* The position of the first entry whose index is not lower. */
+static size_t position_of(const history_list *list, uint64_t index)
+{
+    size_t low = 0;
+    for (size_t high = list->n; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        if (list->at[middle].id.index < index)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+history_entry *history_find(const history_list *list, uint64_t index)
+{
+    const size_t i = position_of(list, index);
+    return i < list->n && list->at[i].id.index == index ? &list->at[i] : NULL;
+}
+
+/* ---- what was written -------------------------------------------------------------------- */
+
+static int compare_written(const void *left, const void *right)
+{
+    const history_entry *a = left;
+    const history_entry *b = right;
+    if (a->id.index != b->id.index)
+        return a->id.index < b->id.index ? -1 : 1;
+    return (a->event->seq > b->event->seq) - (a->event->seq < b->event->seq);
+}
+
+static void read_appends(entry_history *h, const trace_event *end)
+{
+    for (const trace_event *e = h->t->events; e < end; e++) {
+        for (uint32_t i = 0; e->kind == SIM_EVENT_APPEND && i < e->as->append.n; i++) {
+            const sim_entry *content = &e->as->append.entries[i];
+            add(&h->written, (history_entry){.id = {e->as->append.index + i, content->term},
+                                             .content = content,
+                                             .text = e->as->append.texts[i],
+                                             .members = i < e->as->append.members_n
+                                                            ? e->as->append.members[i]
+                                                            : NULL,
+                                             .event = e});
+        }
+    }
+    if (h->written.n)
+        qsort(h->written.at, h->written.n, sizeof *h->written.at, compare_written);
+}
+
+/* The model says which entry the log has, also after a restart has undone a truncation.  The
+ * event that wrote it has its bytes. */
+history_entry history_entry_of(entry_history *h, sim_id node, uint64_t index, uint64_t seq)
+{
+    history_entry found = {.id.index = index};
+    trace_model_seek(h->model, seq);
+    if (!node || !trace_model_entry(h->model, node - 1U, index, &found.id.term, &found.text))
+        return found;
+    for (size_t i = position_of(&h->written, index); i < h->written.n; i++) {
+        const history_entry *w = &h->written.at[i];
+        if (w->id.index != index || w->event->seq > seq)
+            break;
+        if (w->event->node_id == node && w->id.term == found.id.term && w->text == found.text)
+            found = *w;
+    }
+    return found;
+}
+
+/* ---- what became of it ------------------------------------------------------------------- */
+
+/* Adds the entries up to `last` that are new to the list and are in the log of the event's
+ * node.  A recording may begin at any index, so the range is not walked from its start. */
+static void add_range(entry_history *h, history_list *list, const trace_event *e,
+                      uint64_t first, uint64_t last)
+{
+    trace_model_seek(h->model, e->seq);
+    uint64_t before = last;
+    while (before && before >= first &&
+           trace_model_entry(h->model, e->node_id - 1U, before, NULL, NULL))
+        before--;
+    while (before < last) {
+        history_entry entry = history_entry_of(h, e->node_id, ++before, e->seq);
+        entry.event = e;
+        add(list, entry);
+    }
+}
+
+static void note_effect(const history_list *list, const trace_event *apply)
+{
+    history_entry *entry = history_find(list, apply->as->apply.to);
+    if (entry && apply->as->apply.session && entry->effect == HISTORY_NOT_APPLIED)
+        entry->effect = apply->as->apply.took ? HISTORY_TOOK_EFFECT : HISTORY_SKIPPED;
+}
+
+static void follow_fact(entry_history *h, int fact, const trace_event *e)
+{
+    history_list *applied = &h->applied[fact];
+    if (e->kind == SIM_EVENT_APPLY) {
+        applied->n = position_of(applied, e->as->apply.from); /* a restart applies them anew */
+        add_range(h, applied, e, e->as->apply.from, e->as->apply.to);
+        note_effect(applied, e);
+    } else if (e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as->snapshot.op, "installed") == 0) {
+        applied->n = 0;
+        h->installed[fact] = e;
+    }
+}
+
+static void follow_cluster(entry_history *h, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_COMMIT) {
+        add_range(h, &h->committed, e, last_index(&h->committed) + 1, e->as->range.to);
+    } else if (e->kind == SIM_EVENT_APPLY) {
+        note_effect(&h->committed, e);
+    } else if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK &&
+               e->as->request.point.index) {
+        history_entry entry =
+            history_entry_of(h, e->node_id, e->as->request.point.index, e->seq);
+        entry.text = entry.id.term == e->as->request.point.term ? entry.text : NULL;
+        entry.id = e->as->request.point;
+        entry.event = e;
+        add(&h->acknowledged, entry);
+    }
+}
+
+void history_read(entry_history *h, const trace *t, const trace_event *violation)
+{
+    assert(violation->kind == SIM_EVENT_VIOLATION && violation->seq <= t->events_n + 1);
+    const trace_event *end = t->events + (violation->seq - 1);
+    *h = (entry_history){.t = t, .model = trace_model_new(t)};
+    for (int fact = 0; fact < 2; fact++) {
+        const uint64_t seq = trace_violation_seq(violation, fact);
+        h->facts[fact] = seq && seq < violation->seq ? &t->events[seq - 1] : NULL;
+    }
+    read_appends(h, end);
+    for (const trace_event *e = t->events; e < end; e++) {
+        if (!e->node_id)
+            continue;
+        follow_cluster(h, e);
+        for (int fact = 0; fact < 2; fact++)
+            if (h->facts[fact] && e <= h->facts[fact] && e->node_id == h->facts[fact]->node_id)
+                follow_fact(h, fact, e);
+    }
+}
+
+void history_free(entry_history *h)
+{
+    trace_model_free(h->model);
+    free(h->written.at);
+    free(h->acknowledged.at);
+    free(h->committed.at);
+    free(h->applied[0].at);
+    free(h->applied[1].at);
+}
+
+/* In a broken cluster, two different entries can have the same index and term. */
+const trace_event *history_acknowledgment(const entry_history *h, const history_entry *entry)
+{
+    for (size_t i = 0; i < h->acknowledged.n; i++) {
+        const history_entry *ack = &h->acknowledged.at[i];
+        if (ack->id.index == entry->id.index && ack->id.term == entry->id.term &&
+            (!ack->text || !entry->text || strcmp(ack->text, entry->text) == 0))
+            return ack->event;
+    }
+    return NULL;
+}
+
+/* ---- the application --------------------------------------------------------------------- */
+
+const uint8_t *history_command(const sim_entry *content, uint32_t *bytes)
+{
+    uint32_t skipped = 0;
+    for (int numbers = 0; content->kind == SIM_ENTRY_REQUEST && numbers < 2; numbers++) {
+        uint32_t end = skipped;
+        while (end < content->bytes && content->data[end] >= '0' && content->data[end] <= '9')
+            end++;
+        const bool is_number =
+            end > skipped && end < content->bytes && content->data[end] == ' ';
+        skipped = is_number ? end + 1 : 0;
+        if (!is_number)
+            break;
+    }
+    *bytes = content->bytes - skipped;
+    return *bytes ? content->data + skipped : (const uint8_t *)"";
+}
+
+const sim_app *history_app(const entry_history *h)
+{
+    return h->t->foreign || !h->t->header.app ? NULL : sim_app_find(h->t->header.app);
+}
+
+void *history_replay(const entry_history *h, const history_list *applied, uint64_t last,
+                     sim_pool *pool)
+{
+    const sim_app *app = history_app(h);
+    void *state = app ? app->create(pool) : NULL;
+    for (uint64_t index = 1; state && index <= last; index++) {
+        const history_entry *entry = applied ? history_find(applied, index) : NULL;
+        entry = entry ? entry : history_find(&h->committed, index);
+        if (!entry || !entry->content ||
+            (entry->content->kind == SIM_ENTRY_REQUEST && entry->effect == HISTORY_NOT_APPLIED))
+            return NULL;
+        if (entry->content->kind == SIM_ENTRY_COMMAND || entry->effect == HISTORY_TOOK_EFFECT) {
+            uint32_t bytes;
+            const uint8_t *command = history_command(entry->content, &bytes);
+            app->apply(state, command, bytes, NULL);
+        }
+    }
+    return state;
+}

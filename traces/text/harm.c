@@ -1,0 +1,603 @@
+/* harm.c - a row of sentences for each rule (see harm.h). */
+#include "traces/harm.h"
+#include "sim/checker/rules.h"
+#include "traces/text/entry_words.h"
+#include "traces/typed_fields.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+enum { LISTED_MAX = 3 }; /* entries that a sentence names; others are counted */
+
+typedef struct harm {
+    entry_history history;
+    const trace_event *violation;
+    uint64_t index[2]; /* of each fact */
+    sim_text *out;
+} harm;
+
+static sim_id node_of(const harm *x, int fact)
+{
+    return x->history.facts[fact] ? x->history.facts[fact]->node_id : 0;
+}
+
+static const char *name_of(const harm *x, sim_id node)
+{
+    return node ? x->history.t->names[node] : "a server";
+}
+
+static history_entry committed_entry(const harm *x, uint64_t index)
+{
+    const history_entry *entry = history_find(&x->history.committed, index);
+    return entry ? *entry : (history_entry){.id.index = index};
+}
+
+/* The entry at that index, as the node of a fact had it.  A snapshot may have replaced it. */
+static history_entry entry_at_fact(harm *x, int fact, uint64_t index)
+{
+    const trace_event *e = x->history.facts[fact];
+    if (!e)
+        return committed_entry(x, index);
+    const history_entry entry = history_entry_of(&x->history, e->node_id, index, e->seq);
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(x->history.model, &n);
+    return e->node_id && !entry.text && index <= nodes[e->node_id - 1].snapshot.index
+               ? committed_entry(x, index)
+               : entry;
+}
+
+/* ---- lists of committed entries ---------------------------------------------------------- */
+
+/* Clients care most about acknowledged writes, then about other writes. */
+static int importance(const harm *x, const history_entry *entry)
+{
+    if (!entry_words_is_write(entry))
+        return 0;
+    return history_acknowledgment(&x->history, entry) ? 2 : 1;
+}
+
+/* Names the most important of the committed entries in this range of positions. */
+static void put_list(const harm *x, const history_entry *first, const history_entry *end)
+{
+    const history_entry *listed[LISTED_MAX];
+    size_t n = 0;
+    for (int wanted = 2; !n && wanted >= 0; wanted--)
+        for (const history_entry *entry = first; entry < end && n < LISTED_MAX; entry++)
+            if (importance(x, entry) == wanted)
+                listed[n++] = entry;
+    const size_t others = (size_t)(end - first) - n;
+    for (size_t i = 0; i < n; i++) {
+        sim_text_put(x->out, !i ? "" : i + 1 < n || others ? ", " : " and ");
+        entry_words_entry(&x->history, listed[i], x->out);
+    }
+    if (others)
+        sim_text_format(x->out, " and %zu other committed entr%s", others,
+                        others == 1 ? "y" : "ies");
+}
+
+/* The entries from `first` to `last` that were committed.  False: the trace has none. */
+static bool put_committed(const harm *x, uint64_t first, uint64_t last)
+{
+    const history_list *all = &x->history.committed;
+    size_t from = 0;
+    while (from < all->n && all->at[from].id.index < first)
+        from++;
+    size_t to = from;
+    while (to < all->n && all->at[to].id.index <= last)
+        to++;
+    if (from < to)
+        put_list(x, all->at + from, all->at + to);
+    return from < to;
+}
+
+/* The committed entries up to `last` that a node lacks at the second fact.  Behind its first
+ * missing entry, a log has no committed one (thesis 3.5). */
+static void put_lacking(harm *x, sim_id node, uint64_t last)
+{
+    entry_history *h = &x->history;
+    const uint64_t seq = h->facts[1] ? h->facts[1]->seq : x->violation->seq - 1;
+    uint32_t n;
+    trace_model_seek(h->model, seq);
+    const uint64_t base = node ? trace_model_nodes(h->model, &n)[node - 1].snapshot.index : 0;
+    for (size_t i = 0; i < h->committed.n; i++) {
+        const sim_entry_id id = h->committed.at[i].id;
+        if (id.index > base && history_entry_of(h, node, id.index, seq).id.term != id.term) {
+            if (put_committed(x, id.index, last))
+                return;
+            break;
+        }
+    }
+    sim_text_put(x->out, "committed entries whose commands are unknown");
+}
+
+/* ---- two entries at one index ------------------------------------------------------------ */
+
+static void put_conflict(const harm *x, const history_entry entries[2], const sim_id nodes[2])
+{
+    sim_text values[2] = {{0}, {0}};
+    entry_words_values(&x->history, entries, values);
+    const sim_entry_id id = entries[0].id;
+    const bool same_id = id.term && id.term == entries[1].id.term;
+    for (int i = 0; i < 2; i++)
+        if (!same_id && entries[i].id.term)
+            sim_text_format(&values[i], " (%" PRIu64 "@%" PRIu64 ")", id.index,
+                            entries[i].id.term);
+    if (same_id)
+        sim_text_format(x->out, "%" PRIu64 "@%" PRIu64, id.index, id.term);
+    else
+        sim_text_format(x->out, "Index %" PRIu64, id.index);
+    if (nodes[0] == nodes[1])
+        sim_text_format(x->out, " was %s on %s, and is %s there now.\n", values[0].at,
+                        name_of(x, nodes[0]), values[1].at);
+    else
+        sim_text_format(x->out, " is %s on %s and %s on %s.\n", values[0].at,
+                        name_of(x, nodes[0]), values[1].at, name_of(x, nodes[1]));
+    sim_text_free(&values[0]);
+    sim_text_free(&values[1]);
+}
+
+/* Of two entries at one index, each node is without the other's.  `fate` is how to call that.
+ */
+static void put_missing_writes(const harm *x, const history_entry entries[2],
+                               const sim_id nodes[2], const char *fate)
+{
+    for (int i = 0; i < 2; i++) {
+        if (entry_words_is_write(&entries[i]) && entries[!i].content &&
+            (entries[i].content->checksum != entries[!i].content->checksum ||
+             entries[i].id.term != entries[!i].id.term) &&
+            history_acknowledgment(&x->history, &entries[i])) {
+            sim_text_format(x->out, "On %s, ", name_of(x, nodes[!i]));
+            entry_words_entry(&x->history, &entries[i], x->out);
+            sim_text_format(x->out, " is %s.\n", fate);
+        }
+    }
+}
+
+static void compare_facts_at(harm *x, uint64_t index, bool names_missing_writes)
+{
+    const history_entry entries[2] = {entry_at_fact(x, 0, index), entry_at_fact(x, 1, index)};
+    const sim_id nodes[2] = {node_of(x, 0), node_of(x, 1)};
+    if (index)
+        put_conflict(x, entries, nodes);
+    if (index && names_missing_writes)
+        put_missing_writes(x, entries, nodes, "lost");
+}
+
+static void compare_values(harm *x)
+{
+    compare_facts_at(x, x->index[0], false);
+}
+
+static void compare_entries(harm *x)
+{
+    compare_facts_at(x, x->index[0], true);
+}
+
+static void compare_previous_entries(harm *x)
+{
+    compare_facts_at(x, x->index[0] ? x->index[0] - 1 : 0, true);
+}
+
+/* The second fact is a follower's reply to its leader. */
+static void compare_with_leader(harm *x)
+{
+    const trace_event *reply = x->history.facts[1];
+    if (!reply || reply->kind != SIM_EVENT_SEND)
+        return;
+    const sim_id nodes[2] = {reply->node_id, trace_envelope_of(reply)->head.to};
+    history_entry entries[2];
+    for (int i = 0; i < 2; i++) {
+        entries[i] = history_entry_of(&x->history, nodes[i], x->index[0], reply->seq);
+        if (!entries[i].text) /* it is in a snapshot */
+            entries[i] = committed_entry(x, x->index[0]);
+    }
+    put_conflict(x, entries, nodes);
+    put_missing_writes(x, entries, nodes, "missing");
+}
+
+/* ---- different states -------------------------------------------------------------------- */
+
+/* The hash of the state that a fact is about, or 0. */
+static uint64_t hash_of(const harm *x, int fact)
+{
+    const trace_event *e = x->history.facts[fact];
+    const uint64_t index = x->index[fact];
+    if (e->kind == SIM_EVENT_SNAPSHOT)
+        return e->as->snapshot.hash;
+    const bool has_hash = e->kind == SIM_EVENT_APPLY && e->as->apply.hashes &&
+                          e->as->apply.from <= index && index <= e->as->apply.to;
+    return has_hash ? e->as->apply.hashes[index - e->as->apply.from] : 0;
+}
+
+/* Rebuilds the state of a fact from the commands.  Its hash shows whether that has worked. */
+static bool rebuild_state(const harm *x, int fact, sim_text *out)
+{
+    const entry_history *h = &x->history;
+    sim_pool *pool = sim_pool_new(NULL);
+    const void *state = history_replay(h, &h->applied[fact], x->index[fact], pool);
+    const bool is_known = state && history_app(h)->hash(state) == hash_of(x, fact);
+    if (is_known)
+        history_app(h)->show(state, out);
+    sim_pool_free(pool);
+    return is_known;
+}
+
+static bool put_first_applied_difference(const harm *x)
+{
+    const history_list *applied = x->history.applied;
+    for (size_t i = 0; i < applied[0].n && applied[0].at[i].id.index <= x->index[0]; i++) {
+        const history_entry *a = &applied[0].at[i];
+        const history_entry *b = history_find(&applied[1], a->id.index);
+        if (b && a->content && b->content && a->content->checksum != b->content->checksum) {
+            const history_entry entries[2] = {*a, *b};
+            const sim_id nodes[2] = {node_of(x, 0), node_of(x, 1)};
+            put_conflict(x, entries, nodes);
+            put_missing_writes(x, entries, nodes, "lost");
+            return true;
+        }
+    }
+    return false;
+}
+
+static void put_state_origin(const harm *x, int fact)
+{
+    const trace_event *e = x->history.facts[fact];
+    const trace_event *snapshot =
+        e->kind == SIM_EVENT_SNAPSHOT ? e : x->history.installed[fact];
+    if (snapshot)
+        sim_text_format(x->out,
+                        "%s took its state from a snapshot up to %" PRIu64 "@%" PRIu64
+                        " (event %" PRIu64 ").\n",
+                        e->node, snapshot->as->snapshot.last.index,
+                        snapshot->as->snapshot.last.term, snapshot->seq);
+}
+
+static void compare_states(harm *x)
+{
+    if (!node_of(x, 0) || !node_of(x, 1) || x->index[0] != x->index[1])
+        return;
+    const char *names[2] = {name_of(x, node_of(x, 0)), name_of(x, node_of(x, 1))};
+    const bool commands_differ = put_first_applied_difference(x);
+    sim_text states[2] = {{0}, {0}};
+    sim_text quoted[2] = {{0}, {0}};
+    const bool known[2] = {rebuild_state(x, 0, &states[0]), rebuild_state(x, 1, &states[1])};
+    entry_words_contrast(states, quoted);
+    if (known[0] && known[1])
+        sim_text_format(x->out,
+                        "After index %" PRIu64 ", the state is %s on %s and %s on %s.\n",
+                        x->index[0], quoted[0].at, names[0], quoted[1].at, names[1]);
+    else if (known[0] || known[1])
+        sim_text_format(x->out,
+                        "The commands up to index %" PRIu64
+                        " give the state %s, as on %s. %s has another, which the trace does "
+                        "not show.\n",
+                        x->index[0], quoted[known[1]].at, names[known[1]], names[known[0]]);
+    else if (!commands_differ)
+        sim_text_put(x->out, "The trace shows no command that differs between the two, and "
+                             "their states are unknown.\n");
+    for (int fact = 0; fact < 2; fact++) {
+        if (!commands_differ && !known[fact])
+            put_state_origin(x, fact);
+        sim_text_free(&states[fact]);
+        sim_text_free(&quoted[fact]);
+    }
+}
+
+/* ---- requests ---------------------------------------------------------------------------- */
+
+/* The fact that is a response, or NULL. */
+static const trace_event *response_of(const harm *x)
+{
+    for (int fact = 0; fact < 2; fact++)
+        if (x->history.facts[fact] && x->history.facts[fact]->kind == SIM_EVENT_RESPONSE)
+            return x->history.facts[fact];
+    return NULL;
+}
+
+static const char *command_of(const harm *x, const trace_event *response)
+{
+    for (const trace_event *e = response; e-- > x->history.t->events;)
+        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
+            return trace_or_empty(e->as->request.command);
+    return "";
+}
+
+static void put_request(const trace_event *response, const char *command, size_t bytes,
+                        sim_text *out)
+{
+    entry_words_request(response, out);
+    sim_text_put(out, bytes ? " (" : " (its command is unknown");
+    if (bytes)
+        entry_words_quote(command, bytes, out);
+    sim_text_char(out, ')');
+}
+
+/* What the committed commands up to an index answer.  False: that is unknown. */
+static bool answer_after(const harm *x, uint64_t index, const char *query, size_t bytes,
+                         sim_text *out)
+{
+    sim_pool *pool = sim_pool_new(NULL);
+    const void *state = history_replay(&x->history, NULL, index, pool);
+    sim_text_clear(out);
+    sim_text_put(out, "");
+    if (state)
+        history_app(&x->history)->query(state, query, bytes, out);
+    sim_pool_free(pool);
+    return state != NULL;
+}
+
+static void compare_answers(harm *x)
+{
+    const trace_event *response = response_of(x);
+    if (!response)
+        return;
+    size_t bytes;
+    const char *query = trace_read_query(command_of(x, response), &bytes);
+    sim_text answers[2] = {{0}, {0}};
+    sim_text quoted[2] = {{0}, {0}};
+    sim_text_put(&answers[0], trace_or_empty(response->as->request.answer));
+    /* The right answer is trusted only if the same method gives the stale one. */
+    const bool is_known = answer_after(x, x->index[1], query, bytes, &answers[1]) &&
+                          strcmp(answers[0].at, answers[1].at) == 0 &&
+                          answer_after(x, x->index[0], query, bytes, &answers[1]);
+    const bool is_wrong = is_known && strcmp(answers[0].at, answers[1].at) != 0;
+    answers[1].len = is_known ? answers[1].len : 0;
+    entry_words_contrast(answers, quoted);
+    sim_text_format(x->out, "On %s, the read in ", response->node);
+    put_request(response, query, bytes, x->out);
+    sim_text_format(x->out, " returned %s",
+                    answers[0].len || !x->history.t->foreign ? quoted[0].at
+                                                             : "an unrecorded answer");
+    if (is_wrong)
+        sim_text_format(x->out, " instead of %s.\n", quoted[1].at);
+    else
+        sim_text_put(x->out, is_known ? ", from an outdated state.\n"
+                                      : "; the right answer is unknown.\n");
+    sim_text_format(x->out, "%s had not applied ", response->node);
+    if (!put_committed(x, x->index[1] + 1, x->index[0]))
+        sim_text_format(x->out, "index %" PRIu64 ", whose command is unknown", x->index[0]);
+    sim_text_put(x->out, ".\n");
+    if (is_known && !is_wrong)
+        sim_text_put(x->out, "That does not change this answer, but a write could be missed "
+                             "in the same way.\n");
+    for (int i = 0; i < 2; i++) {
+        sim_text_free(&answers[i]);
+        sim_text_free(&quoted[i]);
+    }
+}
+
+/* ---- the rules --------------------------------------------------------------------------- */
+
+#define TWO_LEADERS "Two leaders of one term can accept different writes for the same index."
+#define NO_OVERLAP                                                                             \
+    "Majorities need not overlap then, so two groups can each commit their own writes."
+#define TWO_CHANGES "%n appends %2 while %1 is not committed.\n" NO_OVERLAP
+#define FALSE_ACK                                                                              \
+    "The leader can count %n for an entry that %n does not have, and acknowledge a write "     \
+    "that too few servers store."
+#define LEADER_LACKS "\nWhat a leader lacks is lost when its followers copy its log."
+#define UNCOMMITTED_SNAPSHOT                                                                   \
+    "The snapshot of %n claims index %j, which is not committed. Its state can contain a "     \
+    "write that never takes effect elsewhere."
+#define OTHER_SNAPSHOT                                                                         \
+    "The snapshot of %n claims another entry in the place of %c, so its state can lack that "  \
+    "entry."
+#define EMPTY_SNAPSHOT "No entry is lost, but the snapshot of %n stands for none."
+#define OLD_TERM       "%n can vote again, or follow a deposed leader, in a term that is over."
+
+/* A function writes the first sentences, and a text the rest.  Its placeholders:
+ *
+ *   %n  the node of the violation       %o  that of the first fact
+ *   %i  the index of the first fact     %j  that of the second
+ *   %1  the entry of the first fact     %2  that of the second
+ *   %c  the committed entry at %i       %r  the request that was answered
+ *   %d  the entry at %j that %n had before the second fact
+ *   %s  the committed entries between %i and %j; %m: the same after "skips" or "repeats"
+ *   %l  the committed entries up to %i that %n lacks
+ *   %L  all that %n lacks               %O  all that %o lacks */
+static const struct {
+    void (*describe)(harm *x);
+    const char *text;
+} rules[RULE_COUNT] = {
+    [RULE_two_votes] = {NULL, "A second vote can give one term two leaders, which accept "
+                              "different writes for the same index."},
+    [RULE_two_leaders] = {NULL, TWO_LEADERS},
+    [RULE_term_led_twice] = {NULL, "%n can write two different entries with the same index and "
+                                   "term, and followers cannot tell them apart."},
+    [RULE_change_before_commit] = {NULL, TWO_CHANGES},
+    [RULE_change_after_stale_change] = {NULL, TWO_CHANGES},
+    [RULE_ignores_logged_members] = {NULL, "%n does not use %1.\n" NO_OVERLAP},
+    [RULE_ignores_first_members] =
+        {NULL, "%n uses a membership that is not in its log.\n" NO_OVERLAP},
+    [RULE_leader_truncates] = {NULL, "%n discards %d while it leads.\nA follower may keep that "
+                                     "entry, and mistake its replacement for it."},
+    [RULE_entry_content_differs] =
+        {compare_entries,
+         "Raft treats the two as the same entry, so it never repairs the difference."},
+    [RULE_entry_prefix_differs] = {compare_previous_entries,
+                                   "Both logs go on with %2, so Raft treats them as equal up "
+                                   "to there, and never repairs the difference."},
+    [RULE_gap_in_log] =
+        {NULL, "%n stores %2 behind a gap, so it cannot apply every command in order."},
+    [RULE_log_differs_from_writes] =
+        {NULL,
+         "After a restart, %n would have another log than the one that it reports to others."},
+    [RULE_ack_beyond_leader_log] = {NULL, FALSE_ACK},
+    [RULE_ack_of_other_entry] = {compare_with_leader, FALSE_ACK},
+    [RULE_keeps_missing_tail] = {NULL,
+                                 "%n keeps entries that need not follow the committed ones, "
+                                 "and can apply commands that no other server does."},
+    [RULE_keeps_conflicting_tail] =
+        {NULL, "%n keeps entries that followed %1, although %c is committed in its place."},
+    [RULE_elected_with_short_log] = {NULL, "%n leads without %L." LEADER_LACKS},
+    [RULE_elected_with_other_entry] = {compare_values, "%n leads without %L." LEADER_LACKS},
+    [RULE_commit_behind_newer_leader] = {NULL, "%o leads without %O." LEADER_LACKS},
+    [RULE_commit_of_older_term] =
+        {NULL, "%n counts %2 as committed, but a later leader can still replace it."},
+    [RULE_commit_of_other_entry] =
+        {compare_entries,
+         "Both are committed, so the servers can apply different commands there."},
+    [RULE_commit_counts_other_entry] =
+        {compare_values, "%n counts %c as committed, but too few servers store it."},
+    [RULE_takes_snapshot_beyond_log] = {NULL,
+                                        "The snapshot of %n claims index %j, which %n never "
+                                        "had. A server that restores it skips commands."},
+    [RULE_takes_snapshot_unlike_log] =
+        {NULL, "The snapshot of %n claims %c, but its log has %1 in that place."},
+    [RULE_takes_empty_snapshot] = {NULL, EMPTY_SNAPSHOT},
+    [RULE_takes_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
+    [RULE_takes_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
+    [RULE_installs_empty_snapshot] =
+        {NULL, "%n replaces its state with a snapshot that stands for no entry."},
+    [RULE_installs_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
+    [RULE_installs_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
+    [RULE_starts_on_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
+    [RULE_starts_on_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
+    [RULE_commit_without_quorum] =
+        {NULL, "%n counts %c as committed, but a crash or a new leader can still remove it."},
+    [RULE_quorum_discards_entry] = {NULL, "%n has lost %l.\nToo few servers still store index "
+                                          "%i, so a leader can be elected without it."},
+    [RULE_ack_beyond_own_log] = {NULL, FALSE_ACK},
+    [RULE_truncates_committed] = {NULL, "%n has lost %l."},
+    [RULE_restart_loses_acknowledged] =
+        {NULL, "%n has lost %l.\nA leader may have counted its copy toward the majority."},
+    [RULE_snapshot_rolls_back] = {NULL, "%n goes back to a state without %s."},
+    [RULE_term_falls] = {NULL, OLD_TERM},
+    [RULE_restart_loses_term] = {NULL, OLD_TERM},
+    [RULE_commit_falls] = {NULL, "%n no longer counts %s as committed, so nothing keeps it "
+                                 "from discarding a committed entry."},
+    [RULE_commit_beyond_log] =
+        {NULL, "%n has no entry at index %j, and would apply whatever is written there."},
+    [RULE_applies_uncommitted] =
+        {NULL, "%n applies %2 before it knows that it is committed.\nClients can see an effect "
+               "that a new leader undoes."},
+    [RULE_applies_out_of_order] =
+        {NULL,
+         "%n goes on with %2 after index %i, so its application skips or repeats commands."},
+    [RULE_reply_for_other_entry] =
+        {NULL, "The acknowledged %r is lost: %c is committed in its place."},
+    [RULE_reply_before_commit] = {NULL, "The acknowledged %r is not committed, so a crash or a "
+                                        "new leader can still remove it."},
+    [RULE_reply_without_effect] = {NULL, "The acknowledged %r is lost: it never took effect."},
+    [RULE_states_differ] = {compare_states, NULL},
+    [RULE_snapshot_mislabeled] = {NULL, "A server that restores this snapshot goes on after "
+                                        "index %j with the state of index %i, so it %m."},
+    [RULE_request_skipped_here] = {NULL, "%1 takes effect on %o, but not on %n."},
+    [RULE_request_applied_only_here] = {NULL, "%1 takes effect on %n, but not on %o."},
+    [RULE_request_applied_twice] =
+        {NULL,
+         "%1 takes effect a second time at index %j, although the client asked for it once."},
+    [RULE_request_applied_late] =
+        {NULL, "%2 takes effect after %1, which the same client sent later."},
+    [RULE_stale_read] = {compare_answers, NULL},
+    [RULE_invalid_state] =
+        {NULL,
+         "The clients of %n see a state that the application forbids. Its last entry is %1."},
+    [RULE_unreadable_snapshot] =
+        {NULL, "%n cannot restore the state up to %c, so it cannot serve clients."},
+    [RULE_other_learners] = {NULL, "No majority is affected, but as a leader %n would send its "
+                                   "log to the wrong learners."},
+};
+
+static void put_entry(const harm *x, history_entry entry)
+{
+    entry_words_entry(&x->history, &entry, x->out);
+}
+
+/* The committed entries between the indexes of the two facts. */
+static void put_between(const harm *x)
+{
+    const uint64_t low = x->index[x->index[1] < x->index[0]];
+    const uint64_t high = x->index[x->index[1] >= x->index[0]];
+    if (!put_committed(x, low + 1, high))
+        put_entry(x, committed_entry(x, high));
+}
+
+static void put_placeholder(harm *x, char letter)
+{
+    const trace_event *response = response_of(x);
+    const trace_event *second = x->history.facts[1];
+    const sim_id node = x->violation->node_id ? x->violation->node_id : node_of(x, 1);
+    if (letter == 'n' || letter == 'o') {
+        sim_text_put(x->out, name_of(x, letter == 'n' ? node : node_of(x, 0)));
+    } else if (letter == 'i' || letter == 'j') {
+        sim_text_u64(x->out, x->index[letter == 'j']);
+    } else if (letter == '1' || letter == '2') {
+        put_entry(x, entry_at_fact(x, letter == '2', x->index[letter == '2']));
+    } else if (letter == 'c') {
+        put_entry(x, committed_entry(x, x->index[0]));
+    } else if (letter == 'd') {
+        put_entry(
+            x, history_entry_of(&x->history, node, x->index[1], second ? second->seq - 1 : 0));
+    } else if (letter == 's' || letter == 'm') {
+        if (letter == 'm')
+            sim_text_put(x->out, x->index[1] > x->index[0] ? "skips " : "repeats ");
+        put_between(x);
+    } else if (letter == 'r' && response) {
+        const char *command = command_of(x, response);
+        put_request(response, command, strlen(command), x->out);
+    } else if (letter == 'r') {
+        sim_text_put(x->out, "request");
+    } else {
+        put_lacking(x, letter == 'O' ? node_of(x, 0) : node,
+                    letter == 'l' ? x->index[0] : UINT64_MAX);
+    }
+}
+
+static void put_text(harm *x, const char *text)
+{
+    const size_t start = x->out->len;
+    for (const char *at = text; *at; at++) {
+        if (*at == '%')
+            put_placeholder(x, *++at);
+        else
+            sim_text_char(x->out, *at);
+    }
+    if (text[0] == '%' && isdigit((unsigned char)text[1])) /* "the write", never a node */
+        x->out->at[start] = (char)toupper((unsigned char)x->out->at[start]);
+    sim_text_char(x->out, '\n');
+}
+
+/* Traces of 0.2.0 and earlier name only the invariant.  RULE_COUNT: the rule is unknown. */
+static check_rule rule_of(const trace_event *violation)
+{
+    const char *id = violation->as->violation.rule;
+    const char *invariant = violation->as->violation.invariant;
+    if (!id && strcmp(invariant, "linearizable") == 0)
+        return RULE_stale_read;
+    if (!id)
+        return strcmp(invariant, "equal state") == 0 ? RULE_states_differ : RULE_COUNT;
+    check_rule rule = 0;
+    while (rule < RULE_COUNT && strcmp(check_rules[rule].id, id) != 0)
+        rule++;
+    return rule;
+}
+
+void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
+{
+    const check_rule rule = rule_of(violation);
+    if (rule == RULE_COUNT)
+        return;
+    harm x = {
+        .violation = violation,
+        .index = {trace_violation_index(violation, 0), trace_violation_index(violation, 1)},
+        .out = out};
+    history_read(&x.history, t, violation);
+    if (rules[rule].describe)
+        rules[rule].describe(&x);
+    if (rules[rule].text)
+        put_text(&x, rules[rule].text);
+    history_free(&x.history);
+}
+
+void trace_harm_report(const trace *t, const trace_event *violation, bool colour, sim_text *out)
+{
+    sim_text sentences = {0};
+    trace_harm(t, violation, &sentences);
+    if (sentences.len) {
+        sim_text_format(out, "\n%sThe harm%s\n", colour ? "\033[1m" : "",
+                        colour ? "\033[0m" : "");
+        sim_text_lines(out, sentences.at, "  ");
+    }
+    sim_text_free(&sentences);
+}

@@ -1,0 +1,75 @@
+/* refusal.c - see refusal.h. */
+#include "traces/refusal.h"
+#include "traces/model/rules.h"
+
+#include <assert.h>
+#include <inttypes.h>
+
+static void put_log_at(const trace_model *model, uint32_t node, uint64_t index, sim_text *out)
+{
+    uint32_t n;
+    const trace_node *receiver = &trace_model_nodes(model, &n)[node];
+    uint64_t term;
+    if (trace_model_entry(model, node, index, &term, NULL))
+        sim_text_format(out, "%" PRIu64 "@%" PRIu64 " in its log", index, term);
+    else if (index && index <= receiver->snapshot.index)
+        sim_text_format(out, "its snapshot up to %" PRIu64 "@%" PRIu64,
+                        receiver->snapshot.index, receiver->snapshot.term);
+    else
+        sim_text_format(out, "its last entry %" PRIu64 "@%" PRIu64, receiver->last.index,
+                        receiver->last.term);
+}
+
+void trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
+{
+    assert(delivery->kind == SIM_EVENT_DELIVER);
+    const trace_envelope *m = trace_envelope_of(delivery);
+    const bool is_append = m->rpc == TRACE_RPC_APPEND;
+    const trace_value *offered = trace_own(m, is_append ? "prev" : "last", TRACE_TEXT);
+    trace_model *model = trace_model_new(t);
+    trace_model_seek(model, delivery->seq - 1);
+    uint32_t n;
+    const trace_node *receiver = &trace_model_nodes(model, &n)[m->head.to - 1];
+    sim_entry_id id;
+    if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
+        m->head.term < receiver->term) {
+        sim_text_format(out, "term %" PRIu64 " against its term %" PRIu64, m->head.term,
+                        receiver->term);
+    } else if (offered && trace_parse_point(offered->text, &id) &&
+               !(receiver->unknown & SIM_STATE_LAST) && !t->imported) {
+        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64 " against ", offered->name, id.index,
+                        id.term);
+        put_log_at(model, m->head.to - 1U, is_append ? id.index : 0, out);
+    }
+    trace_model_free(model);
+}
+
+bool trace_field_is_shown(const trace_envelope *message, const trace_value *field)
+{
+    const char *unused = message->answer == TRACE_NO ? "match"
+                         : message->answer           ? "conflict"
+                                                     : "";
+    const bool is_zero = field->text ? strcmp(field->text, "0@0") == 0 : !field->number;
+    return field->kind != TRACE_TEXTS && strcmp(field->name, "question") != 0 &&
+           !(is_zero && strcmp(field->name, unused) == 0);
+}
+
+void trace_refusal_fields(const trace_event *reply, sim_text *out)
+{
+    const trace_envelope *m = trace_envelope_of(reply);
+    const char *separator = "";
+    for (const trace_value *v = m->own; m->own_n && v < m->own + m->own_n; v++) {
+        if (!trace_field_is_shown(m, v) || strcmp(v->name, trace_rpc_answers[m->rpc]) == 0)
+            continue;
+        sim_text_format(out, "%s%s ", separator, v->name);
+        if (!v->text)
+            sim_text_u64(out, v->number);
+        for (const char *at = v->text && !*v->text ? "none" : v->text; at && *at;) {
+            bool printable;
+            const size_t len = sim_text_next(at, strlen(at), &printable);
+            sim_text_add(out, printable ? at : "?", printable ? len : 1);
+            at += len;
+        }
+        separator = ", ";
+    }
+}
