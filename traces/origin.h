@@ -16,6 +16,13 @@ static inline bool trace_observes(const trace_event *e, sim_observation what)
     return e->kind == SIM_EVENT_NOTE && e->as->text.observed == what;
 }
 
+/* A note of an imported recording about something that can cost a leader or prevent one. */
+static inline bool trace_observes_obstacle(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_NOTE && e->as->text.observed >= SIM_OBSERVED_UNREACHABLE &&
+           e->as->text.observed <= SIM_OBSERVED_TRANSFER;
+}
+
 /* No log says what became of this event's message, so it does not count as in flight. */
 static inline bool trace_fate_unknown(const trace *t, const trace_event *e)
 {

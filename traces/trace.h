@@ -65,6 +65,7 @@ typedef struct trace_header {
     const char *zone; /* in which times are shown: "+01:00" or "unknown"; NULL: UTC */
     trace_date date;
     bool commits_with_half; /* see sim_engine */
+    bool groups;            /* imported: each section is a Raft group of the same logs */
 } trace_header;
 
 /* The last line. */

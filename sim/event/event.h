@@ -73,7 +73,7 @@ typedef enum sim_drop { SIM_DROPS(SIM_NAME) SIM_DROP_COUNT } sim_drop;
 typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
 #undef SIM_NAME
 
-/* What a note says in a recording that was imported from logs. Obstacles begin at UNREACHABLE. */
+/* What a note says in a recording that was imported from logs. */
 #define SIM_OBSERVATIONS(X)                                                                    \
     X(NOTHING, "nothing")                                                                      \
     X(LEADER, "leader")                                                                        \
@@ -84,7 +84,13 @@ typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
     X(NO_QUORUM, "no_quorum")                                                                  \
     X(SLOW_DISK, "slow_disk")                                                                  \
     X(NOT_MEMBER, "not_member")                                                                \
-    X(PROBLEM, "problem")
+    X(PROBLEM, "problem")                                                                      \
+    X(CANNOT_CAMPAIGN, "cannot_campaign")                                                      \
+    X(STOPPING, "stopping")                                                                    \
+    X(TRANSFER, "transfer")                                                                    \
+    X(HAD_LEADER, "had_leader")                                                                \
+    X(LOG_GREW, "log_grew")                                                                    \
+    X(QUORUM, "quorum")
 #define SIM_NAME(name, text) SIM_OBSERVED_##name,
 typedef enum sim_observation { SIM_OBSERVATIONS(SIM_NAME) SIM_OBSERVED_COUNT } sim_observation;
 #undef SIM_NAME
@@ -131,6 +137,10 @@ typedef struct sim_event_text {
     sim_id peer;
     uint64_t term;
     bool skipped; /* a NOTE that a `tolerant` scenario has skipped its line's command */
+    /* More of a NOTE of an imported recording. */
+    bool lasts;        /* NO_LEADER: it has none until its log names one */
+    uint32_t votes;    /* QUORUM */
+    const char *topic; /* of an obstacle: "a full disk"; or NULL */
 } sim_event_text;
 
 /* A fault of a command that no other event shows. */

@@ -40,6 +40,7 @@ const sim_event_value trace_header_rows[] = {
     FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),
+    FIELD(groups, YESNO, "each section is a Raft group of the same logs", IF(groups), LOGGED),
     {0}};
 #undef OWNER
 #define OWNER trace_source

@@ -304,7 +304,7 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
         pieces_add(out, LOOK_DIM, "is on disk");
         break;
     case SIM_EVENT_NOTE: /* from a log */
-        pieces_add(out, e->as->text.observed >= SIM_OBSERVED_UNREACHABLE ? LOOK_TROUBLE : LOOK_DIM,
+        pieces_add(out, trace_observes_obstacle(e) ? LOOK_TROUBLE : LOOK_DIM,
                    words_join(a, e->as->text.text, NULL));
         break;
     }
