@@ -93,9 +93,9 @@ def the_report_shows_the_facts_and_the_events_in_words(t):
         same = v["one_seq"] == v["other_seq"]
         last = "the same event" if same else f"    > #{v['other_seq']} "
         check(last in block[other:], block)
-        # The way to it begins with the script, or with a timer of what was prepared.
-        begin = r"\n {4}[ >] (#\d+ +\S+ +- +(> |heal)|#\d+ .* timer$|\d+ events? before these)"
-        check(re.match(begin, block[block.index("\n", one + 1):], re.M), block)
+        steps = block.split("\nHow it came to this\n")[1]
+        check(1 <= len(re.findall(r"^  > #", steps, re.M)), steps)
+        check(len(re.findall(r"^  [ >] #", steps, re.M)) <= 14, steps)
 
 
 @test

@@ -1,40 +1,25 @@
 /* cause_tree.c - follows causes backward (see cause_tree.h). */
 #include "tools/replay/cause_tree.h"
 #include "sim/base/memory.h"
-#include "traces/reason.h"
+#include "traces/dependencies.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
 enum {
-    CAUSES_MAX = 2 * SIM_NODES_MAX + 1, /* a joint quorum and the trigger */
-    DEPTH_MAX = 24,                     /* events on one path */
+    DEPTH_MAX = 24, /* events on one path */
+    STEPS_MAX = 48,
 };
 
 typedef struct cause_list {
-    uint64_t at[CAUSES_MAX];
+    uint64_t at[TRACE_DIRECT_CAUSES_MAX];
     uint32_t n;
 } cause_list;
 
-static void add_cause(cause_list *list, const trace_event *effect, uint64_t seq)
-{
-    for (uint32_t i = 0; i < list->n; i++)
-        if (list->at[i] == seq)
-            return;
-    if (seq && seq < effect->seq && list->n < CAUSES_MAX)
-        list->at[list->n++] = seq;
-}
-
 static cause_list causes_of(const trace *t, const trace_event *e)
 {
-    cause_list list = {0};
-    uint32_t quorum_n;
-    const uint64_t *quorum = trace_causes(e, &quorum_n);
-    for (uint32_t i = 0; i < quorum_n; i++)
-        add_cause(&list, e, quorum[i]);
-    add_cause(&list, e, trace_violation_seq(e, 0));
-    add_cause(&list, e, trace_violation_seq(e, 1));
-    add_cause(&list, e, trace_reason(t, e));
+    cause_list list;
+    list.n = trace_direct_causes(t, e, list.at);
     return list;
 }
 
@@ -69,9 +54,7 @@ static void print_event(const tree_printer *p, uint64_t seq, const char *margin,
     trace_event_line(p->trace, e, p->colour, p->out);
     sim_text_char(p->out, '\n');
     const cause_list causes = causes_of(p->trace, e);
-    /* Each heartbeat arms the next, so a timer's causes reach back through the whole term. */
-    if (!causes.n || (depth && e->kind == SIM_EVENT_TIMER &&
-                      p->trace->events[causes.at[0] - 1].kind != SIM_EVENT_COMMAND))
+    if (!causes.n || (depth && trace_ends_chain(p->trace, e)))
         return;
     if (depth == DEPTH_MAX) {
         sim_text_format(p->out, "%s… g %" PRIu64 " and :why show more\n", margin, seq);
@@ -91,8 +74,28 @@ static void print_event(const tree_printer *p, uint64_t seq, const char *margin,
     }
 }
 
+/* Returns false if no event explains the failure. */
+static bool print_dependencies(const trace *t, const trace_event *e, bool colour, sim_text *out)
+{
+    trace_dependencies d;
+    trace_dependencies_of(t, e, &d);
+    const bool known = d.distance != NULL;
+    if (known) {
+        trace_steps_print(t, &d, STEPS_MAX, colour, out);
+        sim_text_put(out, "    ");
+        trace_event_line(t, e, colour, out);
+        sim_text_put(out, d.losses_n ? "\nWhat was lost\n" : "\n");
+        trace_losses_print(t, &d, colour, out);
+    }
+    trace_dependencies_free(&d);
+    return known;
+}
+
 void cause_tree_print(const trace *t, uint64_t seq, bool colour, sim_text *out)
 {
+    const trace_event *e = &t->events[seq - 1];
+    if (trace_is_failure(e) && print_dependencies(t, e, colour, out))
+        return;
     const tree_printer printer = {t, colour, sim_alloc((size_t)seq + 1), out};
     print_event(&printer, seq, "", 0);
     free(printer.printed);

@@ -255,7 +255,7 @@ function showList(follow) {
     if (follow && (place * ROW < list.scrollTop + ROW || place * ROW > list.scrollTop + height - 3 * ROW))
         list.scrollTop = place * ROW - height * 0.4;
     const from = Math.max(0, Math.floor(list.scrollTop / ROW) - 5);
-    const why = new Set();
+    const why = new Set(shown.events.weight[at - 1] === FAILURE ? shown.dependencies : []);
     for (let seq = at; seq && why.size < 200; seq = shown.events.cause[seq - 1]) why.add(seq);
     const seen = listed.slice(from, from + Math.ceil(height / ROW) + 10);
     const kept = new Set(seen);

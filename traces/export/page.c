@@ -5,6 +5,7 @@
  * puts it into a page that it writes; the same code in WebAssembly gives it to a page that runs
  * a scenario by itself. */
 #include "sim/base/memory.h"
+#include "traces/dependencies.h"
 #include "traces/origin.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
@@ -127,11 +128,39 @@ static enum weight weight_of(const trace_event *e)
     return e->kind == SIM_EVENT_EXPECT ? PASSED : changes[e->kind] ? CHANGE : PLAIN;
 }
 
+/* The seqs of the events that the failure depends on. Absent if none are known. */
+static void put_dependencies(trace_out *o, const trace *t, const trace_dependencies *d)
+{
+    if (!d->distance)
+        return;
+    trace_out_put(o, "\"dependencies\":[");
+    for (uint64_t seq = 1, n = 0; seq <= t->events_n; seq++) {
+        if (!trace_depends_on(d, seq))
+            continue;
+        trace_out_put(o, n++ ? "," : "");
+        trace_out_json_u64(o, seq);
+    }
+    trace_out_put(o, "],");
+}
+
+static void add_losses(const trace *t, const trace_dependencies *d, uint64_t seq, sim_text *words)
+{
+    for (uint32_t i = 0; i < d->losses_n; i++) {
+        if (d->losses[i].seq != seq)
+            continue;
+        sim_text_put(words, "; ");
+        trace_loss_sentence(t, &d->losses[i], words);
+    }
+}
+
 /* A column each: a browser reads and searches them ten times as fast as rows. */
 static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
 {
     static const char *const columns[] = {"at_us", "line", "cause", "weight", "node", "moment"};
     sim_text words = {0};
+    trace_dependencies d;
+    trace_dependencies_find(t, &d);
+    put_dependencies(o, t, &d);
     trace_out_put(o, "\"events\":{");
     for (size_t column = 0; column < sizeof columns / sizeof *columns; column++) {
         trace_out_json_text(o, columns[column]);
@@ -150,6 +179,7 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     for (uint64_t i = 0; i < t->events_n; i++) {
         sim_text_clear(&words);
         trace_event_words(t, &t->events[i], &words);
+        add_losses(t, &d, i + 1, &words);
         trace_out_put(o, i ? "," : "");
         trace_out_json_text(o, words.at);
     }
@@ -163,6 +193,7 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     }
     trace_out_put(o, "]},");
     sim_text_free(&words);
+    trace_dependencies_free(&d);
 }
 
 /* ---- nodes ---------------------------------------------------------------------------- */

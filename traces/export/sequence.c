@@ -5,7 +5,7 @@
  * does not, and notes.  PlantUML and Mermaid understand nearly the same lines; where they
  * differ, the dialects below say how.  The words are those of the debugger (shorthand.h). */
 #include "traces/picture/cuts.h"
-#include "traces/picture/focus.h"
+#include "traces/dependencies.h"
 #include "traces/shorthand.h"
 
 #include <ctype.h>
@@ -93,7 +93,7 @@ typedef struct diagram {
     int note_of;         /* whose note the last line is; NOBODY: it is none, or everybody's */
     tone tone;           /* of the last line */
     trace_model *model;
-    trace_focus focus;
+    trace_dependencies focus;
     sim_set leaders; /* whose bar is open */
 } diagram;
 
@@ -206,11 +206,11 @@ static void put_note(diagram *d, int node, tone shade)
 /* Begins the words of an event with its part in the failure: a fact's number, or a dot. */
 static tone mark_cause(diagram *d, const trace_event *e)
 {
-    if (!trace_focus_has(&d->focus, e->seq))
+    if (!trace_depends_on(&d->focus, e->seq))
         return PALE;
     sim_text_put(&d->words, e->seq == d->focus.facts[0] ? "① " : "");
     sim_text_put(&d->words, e->seq == d->focus.facts[1] ? "② " : "");
-    sim_text_put(&d->words, d->focus.led && !d->words.len ? "● " : "");
+    sim_text_put(&d->words, d->focus.distance && !d->words.len ? "● " : "");
     return PLAIN;
 }
 
@@ -342,6 +342,18 @@ static void put_event(diagram *d, const trace_event *e)
     }
 }
 
+/* Of the events first + 1 .. last. */
+static void put_losses(diagram *d, uint64_t first, uint64_t last)
+{
+    for (uint32_t i = 0; i < d->focus.losses_n; i++) {
+        const trace_loss *loss = &d->focus.losses[i];
+        if (loss->seq <= first || loss->seq > last)
+            continue;
+        trace_loss_sentence(d->t, loss, &d->words);
+        put_note(d, loss->node - 1, FAILED);
+    }
+}
+
 /* Without entries; or the answer to such a one. */
 static bool is_heartbeat(const trace *t, const trace_event *send)
 {
@@ -403,7 +415,7 @@ static void put_title(diagram *d, const char *section)
         sim_text_format(&d->words, "\n%s", section);
     for (uint32_t i = 0; i < h->bugs_n; i++)
         sim_text_format(&d->words, "%s%s", i ? " " : "\nplanted: ", h->bugs[i]);
-    sim_text_put(&d->words, d->focus.led ? "\n● led to the failure" : "");
+    sim_text_put(&d->words, d->focus.distance ? "\n● led to the failure" : "");
     if (d->is->title) {
         sim_text_put(&d->out, d->is->title);
         put_words(d);
@@ -455,7 +467,9 @@ static void put_events(diagram *d, const span *s)
             left_out++;
         else
             put_event(d, &t->events[i]);
+        put_losses(d, i, i + 1);
     }
+    put_losses(d, i, s->end);
     if (left_out) {
         sim_text_format(&d->words,
                         "left out: %" PRIu64 " heartbeats and answers that changed nothing",
@@ -479,7 +493,7 @@ static bool export_all(const trace *t, const dialect *is, trace_files files)
 {
     trace_model *m = trace_model_new(t);
     diagram d = {.t = t, .is = is, .model = m};
-    trace_focus_find(t, &d.focus);
+    trace_dependencies_find(t, &d.focus);
     bool good = true;
     for (span s = {.end = first_of_sections(t)}; good && s.end < t->events_n;) {
         uint32_t n;
@@ -515,7 +529,7 @@ static bool export_all(const trace *t, const dialect *is, trace_files files)
             good = files.close(files.self) && good;
         }
     }
-    trace_focus_free(&d.focus);
+    trace_dependencies_free(&d.focus);
     trace_model_free(m);
     sim_text_free(&d.out);
     sim_text_free(&d.words);

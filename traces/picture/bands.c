@@ -68,6 +68,14 @@ static void place_failure(layout *l, moment *m)
     add_paragraph(l, m, LOOK_PLAIN, "2", fact_words(l->s, a, e, 1));
 }
 
+static void place_losses(layout *l, moment *m)
+{
+    excerpt *s = l->s;
+    for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
+        add_paragraph(l, m, LOOK_PLAIN, "!",
+                      loss_words(&s->arena, s->t, &s->focus.losses[i], true));
+}
+
 int32_t band_place(layout *l, moment *m)
 {
     if (m->kind == MOMENT_LINKS)
@@ -83,6 +91,8 @@ int32_t band_place(layout *l, moment *m)
         add_paragraph(l, m, LOOK_DIM, NULL, fold_words(l->s, m));
     else if (!m->waiting_from)
         add_paragraph(l, m, LOOK_TROUBLE, NULL, "Why it waits");
+    if (m->kind == MOMENT_FAILURE)
+        place_losses(l, m);
     for (uint32_t i = m->waiting_from; i < m->waiting_to; i++)
         add_paragraph(l, m, LOOK_PLAIN, NULL, l->s->focus.waiting.lines[i].text);
     return count_lines(m);

@@ -312,6 +312,15 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
         pieces_add(out, LOOK_DIM, words_join(a, "says ", s->t->names[trace_witness(e)], NULL));
 }
 
+const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, bool whole)
+{
+    sim_text text = {0};
+    (whole ? trace_loss_sentence : trace_loss_label)(t, loss, &text);
+    const char *words = words_join(a, text.at, NULL);
+    sim_text_free(&text);
+    return words;
+}
+
 /* ---- the same, and at once ------------------------------------------------------------- */
 
 static bool effect_same(const effect *a, const effect *b)

@@ -412,6 +412,14 @@ static uint32_t fact_marks(const excerpt *s, const trace_event *e)
     return (e->seq == s->focus.facts[0] ? 1U : 0) | (e->seq == s->focus.facts[1] ? 2U : 0);
 }
 
+static uint32_t losses_at(const excerpt *s, const trace_event *e)
+{
+    uint32_t losses = 0;
+    for (uint32_t i = 0; i < s->focus.losses_n; i++)
+        losses |= s->focus.losses[i].seq == e->seq ? 1U << i : 0;
+    return losses;
+}
+
 /* A configuration is shown where it first appears, and where a node returns to an older one. */
 static bool is_new_config(excerpt *s, const trace_event *e, const node_state *before)
 {
@@ -578,8 +586,9 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     moment *m = read_event(s, e, node, &before);
     moments_put(&s->index, e, m);
     if (m) {
-        m->marks |= fact_marks(s, e);
-        m->led |= trace_focus_has(&s->focus, e->seq);
+        m->losses |= losses_at(s, e);
+        m->marks |= fact_marks(s, e) | (m->losses ? MARK_LOSS : 0);
+        m->led |= trace_depends_on(&s->focus, e->seq);
     }
 }
 
@@ -600,6 +609,10 @@ static bool is_shown(const excerpt *s, const trace_event *section)
     const uint64_t decisive[] = {s->focus.facts[0], s->focus.facts[1], s->focus.end};
     for (size_t i = 0; i < 3 && !o->section; i++) {
         if (decisive[i] && s->t->events[decisive[i] - 1].section == section->section)
+            return true;
+    }
+    for (uint32_t i = 0; i < s->focus.losses_n && !o->section; i++) {
+        if (s->t->events[s->focus.losses[i].seq - 1].section == section->section)
             return true;
     }
     if (section->kind != SIM_EVENT_SECTION && s->sections)
@@ -683,14 +696,14 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
         take_node(s, id, NULL);
-    trace_focus_find(t, &s->focus);
+    trace_dependencies_find(t, &s->focus);
     find_columns(s);
 }
 
 void excerpt_free(excerpt *s)
 {
     trace_model_free(s->model);
-    trace_focus_free(&s->focus);
+    trace_dependencies_free(&s->focus);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);
     free(s->messages);

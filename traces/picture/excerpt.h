@@ -6,7 +6,7 @@
 #define TRACES_PICTURE_EXCERPT_H
 #include "traces/model/moments.h"
 #include "traces/picture/cuts.h"
-#include "traces/picture/focus.h"
+#include "traces/dependencies.h"
 #include "traces/picture/picture.h"
 #include "traces/picture/words.h"
 
@@ -14,6 +14,7 @@ enum {
     EVERYWHERE = -1,    /* a moment of no column: a line across the page */
     LOG_SHOWN_MAX = 64, /* entries of a log that a picture can show */
     CONFIGS_KEPT = 8,
+    MARK_LOSS = 4, /* the moment destroys something that the failure is about */
 };
 
 /* ---- nodes ----------------------------------------------------------------------------- */
@@ -105,9 +106,10 @@ typedef struct moment {
     message *sent; /* newest first */
     effect *effects, *effects_last;
     node_state after; /* of a NODE */
-    uint32_t marks;   /* bits: the first, the second fact of a violation */
+    uint32_t marks;   /* bits: the first, the second fact of a violation; MARK_LOSS */
     uint32_t count;   /* how often the same happened */
     uint32_t steps;   /* how many that say the same stand directly above it */
+    uint32_t losses;  /* a bit for each of focus.losses that happens here */
     bool near;        /* a LOSS that is drawn beside its sender */
     bool in_flight;   /* a LOSS of this page only: the message may still arrive */
     int32_t toward;   /* which side its message comes from, or leaves to: -1 left, 1 right */
@@ -145,7 +147,7 @@ typedef struct excerpt {
     trace_picture_options options;
     sim_arena arena, kept; /* arena: of this section */
     trace_model *model;
-    trace_focus focus;
+    trace_dependencies focus;
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */
@@ -179,7 +181,7 @@ static inline uint32_t excerpt_section(const excerpt *s)
 static inline bool excerpt_is_pale(const excerpt *s, bool led)
 {
     /* Logs lack most causes, so they cannot show that an event was harmless. */
-    return !led && s->focus.led && !s->options.all && !s->t->imported;
+    return !led && s->focus.distance && !s->options.all && !s->t->imported;
 }
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options);
 void excerpt_free(excerpt *s);
@@ -236,6 +238,8 @@ const char *
 effect_detail(const trace_event *e);            /* the word that tells events of a kind apart */
 const char *answer_words(const trace_event *e); /* of a response */
 void effect_words(excerpt *s, const effect *x, pieces *out);
+/* Its label, or its whole sentence. */
+const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, bool whole);
 void effect_role(sim_arena *a, const node_state *n, pieces *out); /* its role and its term */
 bool effects_same(const effect *a, const effect *b);              /* all of them */
 /* Tells both lists at once, when they are commits and answers, or when one does what the other

@@ -175,7 +175,7 @@ static bool is_turning_point(const trace_event *e)
  * it is that wins does not matter where one election follows the other. */
 static bool shows_new(const excerpt *s, seen *k, const moment *m, bool elects)
 {
-    const bool is_cause = s->focus.led && m->led;
+    const bool is_cause = s->focus.distance && m->led;
     bool is_new =
         m->marks || m->kind >= MOMENT_FAILURE || (is_cause && m->kind == MOMENT_LINKS);
     for (const effect *x = m->effects; x; x = x->next) {
@@ -495,7 +495,7 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->seq = m->seq;
         stub->at_us = m->at_us;
         stub->in_flight = true;
-        stub->led = trace_focus_has(&s->focus, x->send->seq);
+        stub->led = trace_depends_on(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
         if (trace_fate_unknown(s->t, x->send))
             stub->reason = "fate unknown";

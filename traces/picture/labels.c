@@ -89,7 +89,7 @@ static void add_arrow(layout *l, moment *m, const message *x)
         a.x1 += 16 * PX * m->toward;
     a.x0 = here ? l->x[from] : a.x1 + layout_stub(l) * m->toward;
     layout_row *end = &l->rows[a.to];
-    a.led = m->led && trace_focus_has(&s->focus, x->send->seq);
+    a.led = m->led && trace_depends_on(&s->focus, x->send->seq);
     if (merge_arrow(end, &a))
         return;
     arrow *kept = sim_arena_take(&l->s->arena, sizeof *kept), **last = &end->coming;
@@ -339,6 +339,14 @@ static void place_effects(layout *l, moment *m, int32_t *below)
             p.n = 0;
         }
     }
+    for (uint32_t i = 0; i < l->s->focus.losses_n; i++) {
+        if (!(m->losses >> i & 1))
+            continue;
+        pieces p = {0};
+        pieces_add(&p, LOOK_TROUBLE,
+                   loss_words(&l->s->arena, l->s->t, &l->s->focus.losses[i], false));
+        side = place_label(l, m, &p, side, least, below);
+    }
 }
 
 /* ---- the script, in the margin --------------------------------------------------------- */
@@ -452,7 +460,7 @@ static void place_row(layout *l, layout_row *r)
     r->lines = 1;
     for (moment *m = r->moments; m; m = m->next_in_row) {
         m->labels = NULL;
-        const uint32_t symbols = m->marks ? sim_count(m->marks) : m->after.down;
+        const uint32_t symbols = m->marks & ~(uint32_t)MARK_LOSS ? sim_count(m->marks & ~(uint32_t)MARK_LOSS) : m->after.down;
         for (uint32_t i = 0; m->column >= 0 && i < symbols; i++) /* on its lifeline */
             take(l, r, (int32_t)i, l->x[m->column] - 3 * PX, l->x[m->column] + 3 * PX);
     }

@@ -36,7 +36,7 @@ static const trace_event *response_to(const trace_event *request, const trace_ev
 }
 
 /* Selects the stale read, the write that it missed, and the latest other operations. */
-static void find_operations(chart *c, const trace *t, const trace_focus *focus)
+static void find_operations(chart *c, const trace *t, const trace_dependencies *focus)
 {
     const trace_event *last = &t->events[focus->facts[1] - 1], *written = NULL;
     for (const trace_event *e = t->events; e < last; e++)

@@ -279,13 +279,6 @@ static void draw_label(const page *p, sim_text *o, const label *line, int32_t x,
         svg_pieces(o, at, y + 11 * PX, line->side > 0 ? SVG_START : SVG_END, words, n);
 }
 
-/* A command without an event, such as a clock's drift, may have mattered. It stays strong. */
-static bool may_have_led(const excerpt *s, const trace_event *e)
-{
-    return trace_focus_has(&s->focus, e->seq) || e->seq == s->t->events_n ||
-           e[1].cause != e->seq;
-}
-
 static void draw_script_line(const page *p, sim_text *o, const moment *m, const label *line,
                              int32_t y)
 {
@@ -293,7 +286,7 @@ static void draw_script_line(const page *p, sim_text *o, const moment *m, const 
     const bool tick = e->kind == SIM_EVENT_EXPECT;
     sim_text_put(o, "<g");
     svg_count(o, "data-line", e->line);
-    if (excerpt_is_pale(p->l->s, m->led || (!tick && may_have_led(p->l->s, e))))
+    if (excerpt_is_pale(p->l->s, (tick && m->led) || !trace_line_is_idle(&p->l->s->focus, e->line)))
         svg_attribute(o, "class", "pale");
     sim_text_char(o, '>');
     if (p->l->compact || strstr(line->at->text, "…"))

@@ -14,7 +14,7 @@
  *     page.c     rows become pixels             picture.c  sections, and long ones in pages
  *
  * Parts of a page have their own files: heading.c, log.c, bands.c, partition.c, operations.c.
- * strip.c and timeline.c draw a whole run. focus.c finds the causes of a failure.
+ * strip.c and timeline.c draw a whole run.
  *
  * All lengths are whole tenths of a pixel, and ties are broken by the order in the trace: the
  * same trace gives the same bytes on every machine.  A picture needs no font, script or file

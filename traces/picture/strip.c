@@ -2,8 +2,9 @@
  *
  * A panel is the column of one section. Panels that do not fit side by side continue below. */
 #include "sim/base/memory.h"
+#include "traces/dependencies.h"
 #include "traces/picture/cuts.h"
-#include "traces/picture/focus.h"
+#include "traces/picture/excerpt.h"
 #include "traces/picture/sheet.h"
 #include <stdlib.h>
 
@@ -31,7 +32,7 @@ typedef struct panel {
 typedef struct strip {
     sheet sheet;
     sim_arena arena;
-    trace_focus focus;
+    trace_dependencies focus;
     trace_model *now, *before;
     panel *panels;
     size_t panels_n, capacity;
@@ -279,6 +280,14 @@ static int32_t draw_notes(strip *s, sim_text *out, const panel *p, int32_t x, in
     for (int i = 0; i < 2; i++)
         height += sheet_paragraph(out, &s->arena, notes[i], x + PADDING, y + height,
                                   p->width - 2 * PADDING, NOTE_LINES);
+    for (uint32_t i = 0; i < s->focus.losses_n; i++) {
+        const trace_loss *loss = &s->focus.losses[i];
+        if (s->sheet.t->events[loss->seq - 1].section != s->sheet.t->events[p->seq - 1].section)
+            continue;
+        const piece words = {LOOK_TROUBLE, 0, loss_words(&s->arena, s->sheet.t, loss, true)};
+        height += sheet_paragraph(out, &s->arena, words, x + PADDING, y + height,
+                                  p->width - 2 * PADDING, 2 * NOTE_LINES);
+    }
     return height;
 }
 
@@ -370,7 +379,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
         .sheet = {t, options ? options : &usual, "logs", .small = true, .enlarged = true},
         .now = trace_model_new(t),
         .before = trace_model_new(t)};
-    trace_focus_find(t, &s.focus);
+    trace_dependencies_find(t, &s.focus);
     s.sheet.width = sheet_width(&s.sheet, STRIP_WIDTH);
     s.left = SHEET_EDGE + sheet_names_width(&s.sheet) + PADDING;
     find_panels(&s);
@@ -384,7 +393,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
         good = draw_panels(&s, s.panels + i, s.panels + end, files);
     }
     good = good && (!s.panels_n || end_page(&s, files));
-    trace_focus_free(&s.focus);
+    trace_dependencies_free(&s.focus);
     trace_model_free(s.now);
     trace_model_free(s.before);
     sim_arena_free(&s.arena);

@@ -1,7 +1,7 @@
-/* violation.c - a violation for the person who has to understand it: the invariant and what it
- * promises, and for each of the two facts that contradict each other the event that caused it,
- * how the script came there, and what it led to on its node. */
+/* violation.c - the report of a failure: for a violation, what the invariant promises and the
+ * two facts that contradict each other; then what was lost, and the steps that led there. */
 #include "sim/sim.h"
+#include "traces/dependencies.h"
 #include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
@@ -10,11 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum {
-    CAUSES_MAX = 8,  /* events from the script to a fact; of more the first are left out */
-    EFFECTS_MAX = 8, /* that are shown of it */
-    NEAR_MAX = 4096, /* events after it that are looked through for them */
-};
+enum { VIOLATION_STEPS_MAX = 14, EXPECTATION_STEPS_MAX = 6 };
 
 uint64_t trace_violation_seq(const trace_event *violation, int fact)
 {
@@ -44,47 +40,6 @@ static void add_event(const trace *t, uint64_t seq, const char *before, bool col
     sim_text_char(out, '\n');
 }
 
-/* How the script came to the event, oldest first; not the event itself. */
-static void add_causes(const trace *t, uint64_t seq, bool colour, sim_text *out)
-{
-    uint64_t causes[CAUSES_MAX];
-    uint32_t n = 0, left_out = 0;
-    for (uint64_t at = event_of(t, seq)->cause; at; at = event_of(t, at)->cause) {
-        if (n < CAUSES_MAX)
-            causes[n++] = at;
-        else
-            left_out++;
-    }
-    if (left_out)
-        sim_text_format(out, "      %" PRIu32 " event%s before these\n", left_out,
-                        sim_plural(left_out));
-    while (n)
-        add_event(t, causes[--n], "      ", colour, out);
-}
-
-/* What happens to a node, as opposed to its disk and its messages. */
-static bool is_change(sim_event_kind kind)
-{
-    static const bool changes[SIM_EVENT_COUNT] = {
-        [SIM_EVENT_TERM] = true,     [SIM_EVENT_VOTE] = true,     [SIM_EVENT_ROLE] = true,
-        [SIM_EVENT_APPEND] = true,   [SIM_EVENT_TRUNCATE] = true, [SIM_EVENT_COMMIT] = true,
-        [SIM_EVENT_APPLY] = true,    [SIM_EVENT_SNAPSHOT] = true, [SIM_EVENT_CONFIG] = true,
-        [SIM_EVENT_RESPONSE] = true,
-    };
-    return changes[kind];
-}
-
-static void add_effects(const trace *t, uint64_t seq, uint64_t end, bool colour, sim_text *out)
-{
-    uint32_t shown = 0;
-    for (uint64_t i = seq + 1; i < end && i - seq <= NEAR_MAX && shown < EFFECTS_MAX; i++) {
-        if (event_of(t, i)->cause != seq || !is_change(event_of(t, i)->kind))
-            continue;
-        add_event(t, i, "      ", colour, out);
-        shown++;
-    }
-}
-
 static void add_fact(const trace *t, const trace_event *violation, int fact, bool colour,
                      sim_text *out)
 {
@@ -97,15 +52,25 @@ static void add_fact(const trace *t, const trace_event *violation, int fact, boo
     } else if (fact == 1 && seq == trace_violation_seq(violation, 0)) {
         sim_text_put(out, "      the same event\n");
     } else {
-        add_causes(t, seq, colour, out);
         add_event(t, seq, "    > ", colour, out);
         if (t->imported) {
             sim_text_put(out, "      ");
             trace_origin_quote(t, event_of(t, seq)->origin, out);
             sim_text_char(out, '\n');
         }
-        add_effects(t, seq, violation->seq, colour, out);
     }
+}
+
+static void add_heading(const char *text, bool colour, sim_text *out)
+{
+    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
+}
+
+static void add_losses(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
+{
+    if (d->losses_n)
+        add_heading("What was lost", colour, out);
+    trace_losses_print(t, d, colour, out);
 }
 
 void trace_violation_report(const trace *t, const trace_event *violation, bool colour,
@@ -125,6 +90,14 @@ void trace_violation_report(const trace *t, const trace_event *violation, bool c
     add_fact(t, violation, 0, colour, out);
     add_fact(t, violation, 1, colour, out);
     trace_harm_report(t, violation, colour, out);
+    trace_dependencies d;
+    trace_dependencies_of(t, violation, &d);
+    add_losses(t, &d, colour, out);
+    if (d.distance) {
+        add_heading("How it came to this", colour, out);
+        trace_steps_print(t, &d, VIOLATION_STEPS_MAX, colour, out);
+    }
+    trace_dependencies_free(&d);
 }
 
 void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim_text *out)
@@ -138,8 +111,12 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
     const uint64_t seq = e->kind == SIM_EVENT_EXPECT ? trace_reason(t, e) : 0;
     if (!seq)
         return;
-    sim_text_format(out, "\n%sHow it came to this%s\n  %s\n", colour ? "\033[1m" : "",
-                    colour ? "\033[0m" : "", e->as->expect.actual);
-    add_causes(t, seq, colour, out);
+    trace_dependencies d;
+    trace_dependencies_of(t, e, &d);
+    add_losses(t, &d, colour, out);
+    add_heading("How it came to this", colour, out);
+    sim_text_format(out, "  %s\n", e->as->expect.actual);
+    trace_steps_print(t, &d, EXPECTATION_STEPS_MAX, colour, out);
     add_event(t, seq, "    > ", colour, out);
+    trace_dependencies_free(&d);
 }

@@ -317,7 +317,9 @@ const scenario_command_info lang_message_commands[] = {
      .summary = "Damages a message in flight, or an entry, the snapshot or the vote on a disk.",
      .text = "A damaged message is dropped by the node that receives it, because its checksum "
              "is wrong. A damaged entry is found when the node restarts: the log is cut off "
-             "before it, and the leader sends the rest again. With a damaged snapshot or vote, "
+             "before it, and the leader sends the rest again. Raft assumes that a disk keeps "
+             "its data, so this can break safety in a correct cluster: the node may then vote "
+             "for a candidate that lacks a committed entry. With a damaged snapshot or vote, "
              "the node refuses to start and stays crashed, which does not fail `restart`; "
              "`restart NODE wiped` brings it back. A running node that writes a new snapshot, "
              "or its term and vote, replaces the damaged record.",

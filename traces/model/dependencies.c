@@ -1,0 +1,456 @@
+/* dependencies.c - see traces/dependencies.h.
+ *
+ * Every dependency points to an earlier event, so one backward pass finds the shortest distance
+ * of each event from the failure. A message adds 1. A piece of state adds what the table `uses`
+ * says. The distances only decide which steps a report has room for. */
+#include "traces/dependencies.h"
+#include "sim/base/memory.h"
+#include "traces/model/blamed_faults.h"
+#include "traces/model/idle_lines.h"
+#include "traces/model/losses.h"
+#include "traces/model/steps.h"
+#include "traces/reason.h"
+#include "traces/typed_fields.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    EXPECTATIONS_MAX = 16,   /* of a run that keeps going; each one costs a pass */
+    REQUESTS_OPEN_MAX = 256, /* that are searched for the request of a response */
+    CHUNKS_MAX = 64,         /* of one snapshot */
+    MEMBERSHIPS_MAX = 8,     /* of each server, that are searched for the origin of one */
+    RELAY_PENALTY = 3,
+};
+
+/* ---- the state that an event uses ---- */
+
+typedef enum state_use {
+    USE_NONE,
+    USE_FACT, /* of a violation: any part of the server may be the wrong one */
+    USE_VOTE,
+    USE_ELECTION,
+    USE_ROLE,
+    USE_COMMIT,
+    USE_LOG,
+    USE_MEMBERS,
+    USE_SNAPSHOT,
+    USE_SEND_ENTRIES,
+    USE_SEND_SNAPSHOT,
+    USE_RESTART,
+    USE_READ,
+    USE_COUNT
+} state_use;
+
+/* The distance to the last change of each part; 0: it does not use that part. */
+static const uint8_t uses[USE_COUNT][PART_COUNT] = {
+    [USE_FACT] = {[PART_TERM] = 2,
+                  [PART_VOTE] = 2,
+                  [PART_ROLE] = 1,
+                  [PART_MEMBERS] = 1,
+                  [PART_LOG] = 1,
+                  [PART_COMMIT] = 3,
+                  [PART_SNAPSHOT] = 1,
+                  [PART_TRANSFER] = 1,
+                  [PART_LIFECYCLE] = 1},
+    [USE_VOTE] = {[PART_VOTE] = 2, [PART_LOG] = 2},
+    [USE_ELECTION] = {[PART_ROLE] = 1, [PART_MEMBERS] = 1, [PART_LOG] = 2, [PART_SUPPORT] = 1},
+    [USE_ROLE] = {[PART_ROLE] = 3},
+    [USE_COMMIT] = {[PART_ROLE] = 2, [PART_MEMBERS] = 1, [PART_DURABLE] = 2},
+    [USE_LOG] = {[PART_LOG] = 2},
+    [USE_MEMBERS] = {[PART_MEMBERS] = 1},
+    [USE_SNAPSHOT] = {[PART_LOG] = 2, [PART_MEMBERS] = 1},
+    [USE_SEND_ENTRIES] = {[PART_ROLE] = 2, [PART_LOG] = 2},
+    [USE_SEND_SNAPSHOT] = {[PART_SNAPSHOT] = 1},
+    [USE_RESTART] = {[PART_LIFECYCLE] = 1,
+                     [PART_TERM] = 2,
+                     [PART_VOTE] = 2,
+                     [PART_LOG] = 2,
+                     [PART_MEMBERS] = 2,
+                     [PART_SNAPSHOT] = 1},
+    [USE_READ] = {[PART_SUPPORT] = 2, [PART_COMMIT] = 3, [PART_REQUEST] = 3},
+};
+
+static state_use use_of_send(const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->reply || e->as->message.forged)
+        return USE_NONE;
+    if (m->rpc == TRACE_RPC_SNAPSHOT)
+        return USE_SEND_SNAPSHOT;
+    return m->rpc == TRACE_RPC_APPEND ? USE_SEND_ENTRIES : USE_NONE;
+}
+
+static state_use use_of(const trace_event *e)
+{
+    static const state_use by_kind[SIM_EVENT_COUNT] = {
+        [SIM_EVENT_VOTE] = USE_VOTE,      [SIM_EVENT_APPEND] = USE_LOG,
+        [SIM_EVENT_TRUNCATE] = USE_LOG,   [SIM_EVENT_SNAPSHOT] = USE_SNAPSHOT,
+        [SIM_EVENT_CONFIG] = USE_MEMBERS, [SIM_EVENT_RESTART] = USE_RESTART};
+    if (e->kind == SIM_EVENT_SEND)
+        return use_of_send(e);
+    if (e->kind == SIM_EVENT_ROLE)
+        return e->as->role.to == SIM_LEADER ? USE_ELECTION : USE_ROLE;
+    if (e->kind == SIM_EVENT_COMMIT)
+        return e->as->range.causes_n ? USE_COMMIT : USE_LOG;
+    if (e->kind == SIM_EVENT_REQUEST)
+        return e->as->request.linearizable ? USE_READ : USE_NONE;
+    return by_kind[e->kind];
+}
+
+/* ---- backward ---- */
+
+typedef struct walk {
+    const trace *t;
+    trace_dependencies *d;
+    state_changes *changes;
+    sim_set fact_nodes;
+} walk;
+
+static uint64_t changed_before(const walk *w, const trace_event *e, state_part part)
+{
+    return state_changed_by(w->changes, e->node_id, part, w->d->step[e->seq]);
+}
+
+static void follow_state(const walk *w, const trace_event *e, state_use use, uint32_t distance)
+{
+    for (state_part part = 0; part < PART_COUNT; part++)
+        if (uses[use][part])
+            distance_lower(w->d, changed_before(w, e, part), distance + uses[use][part]);
+}
+
+static void follow_chunks(const walk *w, const trace_event *arrival, uint32_t distance)
+{
+    const uint64_t previous = changed_before(w, arrival, PART_SNAPSHOT);
+    uint64_t seq = arrival->seq;
+    for (uint32_t i = 0; i < CHUNKS_MAX; i++) {
+        seq = state_changed_by(w->changes, arrival->node_id, PART_CHUNK, seq);
+        if (seq <= previous)
+            return;
+        distance_lower(w->d, seq, distance + 1);
+    }
+}
+
+static void follow_request(const walk *w, const trace_event *response, uint32_t distance)
+{
+    uint64_t seq = response->seq;
+    for (uint32_t i = 0; i < REQUESTS_OPEN_MAX; i++) {
+        seq = state_changed_by(w->changes, response->node_id, PART_REQUEST, seq);
+        if (!seq || w->t->events[seq - 1].as->request.id == response->as->request.id) {
+            distance_lower(w->d, seq, distance + 1);
+            return;
+        }
+    }
+}
+
+/* A membership comes from the leader that first put it into force, however it traveled since.
+ */
+static void follow_membership(const walk *w, const trace_event *e, uint32_t distance)
+{
+    uint64_t first = e->seq;
+    for (sim_id id = 1; e->as->config.index && id <= w->t->header.nodes_n; id++) {
+        uint64_t seq = first;
+        for (uint32_t i = 0; i < MEMBERSHIPS_MAX && seq; i++) {
+            seq = state_changed_by(w->changes, id, PART_MEMBERS, seq);
+            const trace_event *other = seq ? &w->t->events[seq - 1] : NULL;
+            if (other && other->kind == SIM_EVENT_CONFIG &&
+                other->as->config.index == e->as->config.index &&
+                strcmp(other->as->config.text, e->as->config.text) == 0)
+                first = seq;
+        }
+    }
+    distance_lower(w->d, first, distance + 1);
+}
+
+/* Whether the step takes a reply, and at most sends the next request. The steps on both sides
+ * of it say the same, so it adds no distance and is the first to be left out. */
+static bool only_relays(const trace *t, const trace_dependencies *d, uint64_t step)
+{
+    const trace_event *e = &t->events[step - 1];
+    if (e->kind != SIM_EVENT_DELIVER || !trace_envelope_of(e)->reply)
+        return false;
+    for (uint64_t at = d->next[step]; at; at = d->next[at])
+        if (t->events[at - 1].kind != SIM_EVENT_SEND)
+            return false;
+    return true;
+}
+
+static void follow_causes(const walk *w, const trace_event *e, uint32_t distance)
+{
+    const uint64_t step = w->d->step[e->seq];
+    distance_lower(w->d, step, distance);
+    if (trace_ends_chain(w->t, e))
+        return;
+    uint64_t causes[TRACE_DIRECT_CAUSES_MAX + 1];
+    uint32_t n = trace_direct_causes(w->t, e, causes);
+    if (sim_event_is_message(e->kind) && e->kind != SIM_EVENT_SEND)
+        causes[n++] = trace_send_of(w->t, e)->seq;
+    const bool relays = e->seq == step && only_relays(w->t, w->d, step);
+    while (n--)
+        distance_lower(w->d, causes[n], distance + (w->d->step[causes[n]] != step && !relays));
+}
+
+static void follow(const walk *w, const trace_event *e, uint32_t distance)
+{
+    follow_causes(w, e, distance);
+    if (!e->node_id)
+        return;
+    follow_state(w, e, use_of(e), distance);
+    if (e->seq == w->d->facts[0] || e->seq == w->d->facts[1])
+        follow_state(w, e, USE_FACT, distance);
+    if (e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as->snapshot.op, "arrived") == 0)
+        follow_chunks(w, e, distance);
+    if (e->kind == SIM_EVENT_CONFIG)
+        follow_membership(w, e, distance);
+    if (e->kind == SIM_EVENT_RESPONSE)
+        follow_request(w, e, distance);
+}
+
+static bool writes_evidence(const walk *w, const trace_event *e)
+{
+    return e->kind == SIM_EVENT_APPEND && e->seq < w->d->failure &&
+           (w->d->evidence[0] - e->as->append.index < e->as->append.n ||
+            w->d->evidence[1] - e->as->append.index < e->as->append.n);
+}
+
+static void walk_backward(const walk *w)
+{
+    trace_dependencies *d = w->d;
+    for (uint64_t seq = w->t->events_n; seq > 0; seq--) {
+        const trace_event *e = &w->t->events[seq - 1];
+        if (writes_evidence(w, e))
+            distance_lower(d, seq, sim_has(w->fact_nodes, e->node_id) ? 1 : 3);
+        if (!trace_depends_on(d, seq) || trace_is_failure(e))
+            continue;
+        follow(w, e, d->distance[seq]);
+        /* A reply depends on the decision beside it, which is not its cause. */
+        for (uint64_t at = d->step[seq] == seq ? d->next[seq] : 0; at; at = d->next[at])
+            if (w->t->events[at - 1].kind != SIM_EVENT_SEND)
+                follow(w, &w->t->events[at - 1], d->distance[seq] + 1U);
+    }
+}
+
+/* ---- where the walk starts ---- */
+
+static void read_facts(const trace_event *violation, trace_dependencies *d)
+{
+    d->facts[0] = violation->as->violation.one_seq;
+    d->facts[1] = violation->as->violation.other_seq;
+    for (int i = 0; i < 2; i++)
+        d->evidence[i] = trace_violation_index(violation, i);
+    if (d->evidence[1] < d->evidence[0]) /* it only says where a server stopped */
+        d->evidence[1] = 0;
+}
+
+/* Returns false if no event explains the failure. */
+static bool start_at_failure(const trace *t, const trace_event *e, trace_dependencies *d)
+{
+    const bool violates = e->kind == SIM_EVENT_VIOLATION;
+    const uint64_t reasons[] = {violates ? e->as->violation.one_seq : trace_reason(t, e),
+                                violates ? e->as->violation.other_seq : 0};
+    distance_lower(d, reasons[0], 0);
+    distance_lower(d, reasons[1], 0);
+    return reasons[0] || reasons[1];
+}
+
+/* An explanation cites only the last of the messages that a link keeps repeating. */
+static void start_at_repeats(const trace *t, trace_dependencies *d, uint64_t seq)
+{
+    distance_lower(d, seq, DISTANCE_FAR);
+    if (!seq || !sim_event_is_message(t->events[seq - 1].kind))
+        return;
+    const trace_envelope *last = trace_envelope_of(&t->events[seq - 1]);
+    while (--seq) {
+        const trace_event *e = &t->events[seq - 1];
+        const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
+        if (!m || m->head.from != last->head.from || m->head.to != last->head.to)
+            continue;
+        if (strcmp(m->type, last->type) != 0 || m->answer != last->answer ||
+            m->rpc == TRACE_RPC_APPEND)
+            return; /* appends also repeat in a healthy run */
+        distance_lower(d, seq, DISTANCE_FAR);
+    }
+}
+
+/* A stuck leader's election matters if nothing after it explains the wait. */
+static void start_at_idle_leader(const trace *t, trace_dependencies *d)
+{
+    for (uint64_t seq = d->end - 1; seq > 0 && !trace_depends_on(d, seq); seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) {
+            distance_lower(d, seq, DISTANCE_FAR);
+            return;
+        }
+    }
+}
+
+/* "Why it waits" has already put these events into words, so they are far. */
+static bool start_at_waiting(const trace *t, trace_dependencies *d)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < d->waiting.lines_n; i++) {
+        for (uint32_t k = 0; k < d->waiting.lines[i].events_n; k++) {
+            start_at_repeats(t, d, d->waiting.lines[i].events[k]);
+            any = true;
+        }
+    }
+    if (d->waiting.lines_n)
+        start_at_idle_leader(t, d);
+    return any;
+}
+
+static void find_end(const trace *t, trace_dependencies *d)
+{
+    d->end = t->first_failure;
+    bool stuck = trace_ends_stuck(t, &d->waiting);
+    const bool stopped = t->complete && *trace_or_empty(t->footer.why);
+    if (!d->end && !trace_is_recording(t))
+        stuck = stopped ? trace_why_waiting(t, t->events_n, &d->waiting)
+                        : t->complete && t->header.bugs_n &&
+                              trace_why_command_waits(t, "never", &d->waiting);
+    if (!stuck)
+        d->waiting.lines_n = 0;
+    if (!d->end && (stuck || stopped))
+        d->end = t->events_n;
+}
+
+/* ---- the whole ---- */
+
+static void begin(const trace *t, trace_dependencies *d)
+{
+    const size_t n = (size_t)t->events_n + 1;
+    d->distance = memset(sim_alloc(n), TRACE_UNRELATED, n);
+}
+
+static void finish(const trace *t, const trace_event *failure, trace_dependencies *d)
+{
+    d->failure = failure ? failure->seq : d->end;
+    d->step = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->step);
+    d->next = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->next);
+    steps_find(t, d->step, d->next);
+    walk w = {.t = t, .d = d, .changes = state_changes_new(t)};
+    for (int i = 0; i < 2; i++)
+        if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
+            w.fact_nodes |= sim_one(t->events[d->facts[i] - 1].node_id);
+    walk_backward(&w);
+    /* Which losses matter depends on who plays a part, and a loss has causes of its own. */
+    losses_find(t, failure, d);
+    for (uint32_t i = 0; i < d->losses_n; i++) {
+        distance_lower(d, d->losses[i].seq, 0);
+        distance_lower(d, d->losses[i].written, 1);
+    }
+    if (d->losses_n)
+        walk_backward(&w);
+    state_changes_free(w.changes);
+    blamed_faults_add(t, d);
+}
+
+/* A picture shows a command's direct effect beside its line, so both should look the same. The
+ * exception is a server that plays no part at all. */
+static void add_effects_of_lines(const trace *t, trace_dependencies *d)
+{
+    bool plays_part[SIM_NODES_MAX + 1] = {[0] = true};
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
+        plays_part[e->node_id] |= trace_depends_on(d, e->seq);
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
+        if (e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND &&
+            !sim_event_is_message(e->kind) && plays_part[e->node_id] &&
+            !trace_line_is_idle(d, e->line))
+            distance_lower(d, e->seq, DISTANCE_FAR);
+}
+
+void trace_dependencies_find(const trace *t, trace_dependencies *out)
+{
+    *out = (trace_dependencies){0};
+    find_end(t, out);
+    if (!out->end)
+        return;
+    begin(t, out);
+    const trace_event *violation = NULL;
+    uint32_t expectations = 0;
+    bool any = false;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        if (!trace_is_failure(e))
+            continue;
+        distance_lower(out, e->seq, DISTANCE_FAR);
+        if (e->kind == SIM_EVENT_VIOLATION && !violation)
+            read_facts(violation = e, out);
+        if (e->kind == SIM_EVENT_VIOLATION || expectations++ < EXPECTATIONS_MAX)
+            any |= start_at_failure(t, e, out);
+    }
+    if (!start_at_waiting(t, out) && !any) {
+        trace_dependencies_free(out);
+        return;
+    }
+    const trace_event *first = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
+    finish(t, violation ? violation : first, out);
+    idle_lines_find(t, out);
+    add_effects_of_lines(t, out);
+}
+
+void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dependencies *out)
+{
+    assert(failure->kind == SIM_EVENT_VIOLATION || failure->kind == SIM_EVENT_EXPECT);
+    *out = (trace_dependencies){.end = failure->seq};
+    begin(t, out);
+    if (failure->kind == SIM_EVENT_VIOLATION)
+        read_facts(failure, out);
+    if (start_at_failure(t, failure, out))
+        finish(t, failure, out);
+    else
+        trace_dependencies_free(out);
+}
+
+void trace_dependencies_free(trace_dependencies *d)
+{
+    free(d->distance);
+    free(d->step);
+    free(d->next);
+    free(d->idle);
+    d->distance = NULL;
+    d->step = d->next = NULL;
+    d->idle = NULL;
+    d->lines_n = 0;
+}
+
+/* ---- the nearest steps ---- */
+
+/* DISTANCE_FAR: it is not listed. A command is shown with the step that it caused, if any. */
+static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t seq)
+{
+    const trace_event *e = &t->events[seq - 1];
+    if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e) ||
+        (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq))
+        return DISTANCE_FAR;
+    const uint32_t rank =
+        d->distance[seq] + (d->distance[seq] && only_relays(t, d, seq) ? RELAY_PENALTY : 0U);
+    return rank < DISTANCE_FAR ? rank : DISTANCE_FAR - 1;
+}
+
+uint32_t trace_nearest_steps(const trace *t, const trace_dependencies *d, uint64_t *steps,
+                             uint32_t max, uint64_t *further)
+{
+    uint64_t room[DISTANCE_FAR + 1] = {0}; /* by rank */
+    *further = 0;
+    if (!d->distance)
+        return 0;
+    for (uint64_t seq = 1; seq <= d->failure; seq++)
+        room[rank_of(t, d, seq)]++;
+    room[DISTANCE_FAR] = 0;
+    uint32_t n = 0;
+    for (uint32_t rank = 0; rank < DISTANCE_FAR; rank++) {
+        const uint64_t all = room[rank];
+        room[rank] = all < max - n ? all : max - n;
+        n += (uint32_t)room[rank];
+        *further += all - room[rank];
+    }
+    uint32_t at = n; /* of equally near steps, the later ones stay */
+    for (uint64_t seq = d->failure; at > 0; seq--) {
+        uint64_t *left = &room[rank_of(t, d, seq)];
+        if (*left) {
+            --*left;
+            steps[--at] = seq;
+        }
+    }
+    return n;
+}

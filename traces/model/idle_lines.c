@@ -1,0 +1,196 @@
+/* idle_lines.c - see idle_lines.h. One pass goes backward and collects the servers whose state
+ * can still influence the failure, or decide whether a later line can be carried out. */
+#include "traces/model/idle_lines.h"
+#include "sim/base/memory.h"
+#include "traces/typed_fields.h"
+
+#include <stdlib.h>
+
+/* A command that is not listed may move any message and pass time. */
+typedef enum command_reach {
+    REACH_ALL,
+    REACH_SERVER_ONLY, /* it is an input to one server, and prevents nothing */
+    REACH_NAMED,       /* it involves only the servers that it names */
+    REACH_NONE,        /* it changes links, whatever state the servers are in */
+} command_reach;
+
+static const struct {
+    const char *verb;
+    command_reach reach;
+} commands[] = {
+    {"propose", REACH_SERVER_ONLY},
+    {"read", REACH_SERVER_ONLY},
+    {"heartbeat", REACH_SERVER_ONLY},
+    {"snapshot", REACH_SERVER_ONLY},
+    {"deliver", REACH_NAMED},
+    {"drop", REACH_NAMED},
+    {"duplicate", REACH_NAMED},
+    {"crash", REACH_NAMED},
+    {"restart", REACH_NAMED},
+    {"partition", REACH_NONE},
+    {"isolate", REACH_NONE},
+    {"cut", REACH_NONE},
+    {"heal", REACH_NONE},
+};
+
+typedef struct link_state { /* from an event on */
+    uint64_t seq;
+    sim_set cut_to[SIM_NODES_MAX];
+} link_state;
+
+typedef struct line_search {
+    const trace *t;
+    sim_set all;
+    sim_set influential;
+    bool counts_events; /* a later condition is about events or messages */
+    link_state *links;  /* oldest first; the last is in force */
+    size_t links_n, capacity;
+} line_search;
+
+static void find_links(line_search *s)
+{
+    link_state now = {0};
+    for (uint64_t seq = 0; seq <= s->t->events_n; seq++) {
+        const trace_event *e = seq ? &s->t->events[seq - 1] : NULL;
+        if (e && e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL)
+            continue;
+        now.seq = seq;
+        for (uint32_t i = 0; e && i < s->t->header.nodes_n; i++)
+            now.cut_to[i] = e->kind == SIM_EVENT_HEAL ? now.cut_to[i] & ~e->as->links.to[i]
+                                                      : now.cut_to[i] | e->as->links.to[i];
+        s->links = sim_grow(s->links, &s->capacity, s->links_n + 1, sizeof now);
+        s->links[s->links_n++] = now;
+    }
+}
+
+/* Adds each server that has a path of working links to an influential one. */
+static void add_senders(line_search *s)
+{
+    const sim_set *cut_to = s->links[s->links_n - 1].cut_to;
+    for (sim_set before = 0; before != s->influential;) {
+        before = s->influential;
+        for (sim_id id = 0; (id = sim_next(s->all & ~before, id));)
+            s->influential |= before & ~cut_to[id - 1] ? sim_one(id) : 0;
+    }
+}
+
+static void add_condition(line_search *s, const trace_event *e)
+{
+    sim_arena arena = {0};
+    trace_parts parts;
+    trace_parts_of(s->t, e, &arena, &parts);
+    s->influential |= parts.n ? 0 : s->all;
+    s->counts_events |= !parts.n;
+    for (uint32_t i = 0; i < parts.n; i++) {
+        const char *subject = parts.at[i].subject;
+        const int node = trace_node_of(s->t, parts.at[i].about);
+        const bool compares = strcmp(parts.at[i].wanted, "equal") == 0;
+        s->influential |= node < 0 || compares ? s->all : sim_one((sim_id)(node + 1));
+        s->counts_events |= strcmp(subject, "event") == 0 || strcmp(subject, "sent") == 0 ||
+                            strcmp(subject, "message") == 0;
+    }
+    sim_arena_free(&arena);
+}
+
+static command_reach reach_of(const trace_event *command)
+{
+    for (size_t i = 0; command->as->command.verb && i < sizeof commands / sizeof *commands; i++)
+        if (trace_command_is(command, commands[i].verb))
+            return commands[i].reach;
+    return REACH_ALL;
+}
+
+/* All servers if it names none, or selects a message by its number, which any send shifts. */
+static sim_set servers_of(const line_search *s, const trace_event *command)
+{
+    sim_set named = 0;
+    for (const char *on = trace_command_on(command); *on; on += strspn(on, " ,")) {
+        const size_t len = strcspn(on, " ,");
+        const int node = trace_node_index(&s->t->header, on, len);
+        named |= node < 0 ? 0 : sim_one((sim_id)(node + 1));
+        on += len;
+    }
+    return named && *trace_command_messages(s->t, command) != '#' ? named : s->all;
+}
+
+/* The command's own events end before `end`. */
+static bool is_idle(const line_search *s, const trace_event *command, const trace_event *end)
+{
+    if (reach_of(command) != REACH_SERVER_ONLY || *trace_command_request(command) ||
+        s->counts_events)
+        return false;
+    const bool only_answers = end - command == 3 && command[1].kind == SIM_EVENT_REQUEST &&
+                              command[2].kind == SIM_EVENT_RESPONSE;
+    sim_set touched = servers_of(s, command);
+    for (const trace_event *e = command + 1; e < end; e++) {
+        if (e->at_us != command->at_us || e->kind == SIM_EVENT_ROLE)
+            return false;
+        if (e->node_id && e->kind != SIM_EVENT_DROP && e->kind != SIM_EVENT_HOLD)
+            touched |= sim_one(e->node_id);
+    }
+    return only_answers || !(touched & s->influential);
+}
+
+static void add_command(line_search *s, const trace_event *command)
+{
+    const command_reach reach = reach_of(command);
+    const bool is_request =
+        command->seq < s->t->events_n && command[1].kind == SIM_EVENT_REQUEST;
+    if (reach == REACH_NONE || (reach == REACH_SERVER_ONLY && is_request))
+        return; /* it is possible in any state */
+    if (reach != REACH_ALL || *trace_command_on(command) ||
+        command->as->command.awaited.subject)
+        s->influential |= servers_of(s, command);
+    if (reach == REACH_ALL)
+        add_senders(s);
+}
+
+static uint32_t count_lines(const trace *t)
+{
+    uint32_t lines = 1;
+    for (size_t i = 0; i < t->header.source[0].len; i++)
+        lines += t->header.source[0].text[i] == '\n';
+    return lines + 1;
+}
+
+static bool begins_line(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_SECTION ||
+           e->kind == SIM_EVENT_EXPECT;
+}
+
+void idle_lines_find(const trace *t, trace_dependencies *d)
+{
+    if (trace_is_recording(t))
+        return;
+    d->lines_n = count_lines(t);
+    d->idle = sim_alloc(d->lines_n * sizeof *d->idle);
+    memset(d->idle + 1, true, (d->lines_n - 1) * sizeof *d->idle);
+    line_search s = {.t = t, .all = sim_first_nodes(t->header.nodes_n)};
+    s.influential = t->first_failure ? 0 : s.all;
+    find_links(&s);
+    const trace_event *end = t->events + t->events_n;
+    bool has_cause = false; /* among the events from here to `end` */
+    for (uint64_t seq = t->events_n; seq > 0; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        const bool is_cause = trace_depends_on(d, seq) || trace_is_failure(e);
+        has_cause |= is_cause;
+        if (s.links[s.links_n - 1].seq == seq)
+            s.links_n--;
+        if (e->node_id && is_cause)
+            s.influential |= sim_one(e->node_id);
+        if (e->kind == SIM_EVENT_EXPECT)
+            add_condition(&s, e);
+        const bool matters =
+            e->kind == SIM_EVENT_COMMAND ? has_cause || !is_idle(&s, e, end) : is_cause;
+        if (matters && e->line < d->lines_n)
+            d->idle[e->line] = false;
+        if (e->kind == SIM_EVENT_COMMAND && matters)
+            add_command(&s, e);
+        if (begins_line(e)) {
+            end = e;
+            has_cause = false;
+        }
+    }
+    free(s.links);
+}

@@ -1,0 +1,340 @@
+/* losses.c - see losses.h.
+ *
+ * Two models show a server before and after each event that can take something from it. Most
+ * losses are harmless, such as the truncation of a conflicting entry, so only those are kept
+ * that concern the failure. */
+#include "traces/model/losses.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+/* What a server has decided or told others. Its disk may know nothing of it. */
+typedef struct server_record {
+    uint64_t term, vote_term;
+    sim_id vote;
+    uint64_t decided;   /* the seq at which it entered that term or gave that vote */
+    bool told;          /* a message has left since */
+    uint64_t damaged;   /* the seq of the damage that the next restart finds first, or 0 */
+    uint64_t last_part; /* the seq of its last event that the failure depends on */
+} server_record;
+
+typedef struct loss_search {
+    const trace *t;
+    const trace_event *failure;
+    trace_dependencies *d;
+    trace_model *before, *after;
+    sim_entry_id entries[2]; /* that the facts name; term 0: unknown */
+    uint64_t terms[2];       /* in which the facts happened */
+    sim_set fact_nodes;
+    server_record servers[SIM_NODES_MAX + 1];
+} loss_search;
+
+static const trace_node *server_in(const trace_model *m, sim_id id)
+{
+    uint32_t n;
+    return &trace_model_nodes(m, &n)[id - 1];
+}
+
+/* 0: the server has no such entry, or only inside a snapshot. */
+static uint64_t term_at(const trace_model *m, sim_id id, uint64_t index)
+{
+    const trace_node *n = server_in(m, id);
+    uint64_t term = 0;
+    if (index > n->last.index || trace_model_entry(m, id - 1U, index, &term, NULL))
+        return term;
+    if (index == n->last.index)
+        return n->last.term;
+    return index == n->snapshot.index ? n->snapshot.term : 0;
+}
+
+static bool violates(const loss_search *s, const char *invariant)
+{
+    return s->failure && s->failure->kind == SIM_EVENT_VIOLATION &&
+           strcmp(s->failure->as->violation.invariant, invariant) == 0;
+}
+
+/* ---- what the failure is about ---- */
+
+static void read_fact(loss_search *s, int fact)
+{
+    const uint64_t seq = s->d->facts[fact];
+    const trace_event *e = seq ? &s->t->events[seq - 1] : NULL;
+    s->entries[fact].index = s->d->evidence[fact];
+    if (!e || !e->node_id)
+        return;
+    trace_model_seek(s->before, seq - 1);
+    trace_model_seek(s->after, seq);
+    const uint64_t term = term_at(s->after, e->node_id, s->entries[fact].index);
+    s->entries[fact].term =
+        term ? term : term_at(s->before, e->node_id, s->entries[fact].index);
+    s->terms[fact] = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e)->head.term
+                                               : server_in(s->after, e->node_id)->term;
+    s->fact_nodes |= sim_one(e->node_id);
+}
+
+/* Raft need not survive these, so they are named whenever the server plays a part afterwards.
+ */
+static bool destroys_durable_data(const loss_search *s, const trace_loss *loss)
+{
+    if (loss->cause == TRACE_LOSS_TORN_WRITE)
+        return loss->first.index &&
+               loss->first.index <= server_in(s->before, loss->node)->durable;
+    return loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE;
+}
+
+/* An expectation names no entry, but its reason can be the very step that lost one. */
+static bool decides_expectation(const loss_search *s, const trace_loss *loss)
+{
+    return s->failure && s->failure->kind == SIM_EVENT_EXPECT &&
+           s->d->distance[s->d->step[loss->seq]] == 0;
+}
+
+static bool always_matters(const loss_search *s, const trace_loss *loss)
+{
+    return decides_expectation(s, loss) ||
+           (loss->was_durable && s->servers[loss->node].last_part >= loss->seq);
+}
+
+/* If there are too many, the latest stay. */
+static void keep(trace_dependencies *d, const trace_loss *loss)
+{
+    if (d->losses_n == TRACE_LOSSES_MAX)
+        memmove(d->losses, d->losses + 1, --d->losses_n * sizeof *loss);
+    uint32_t at = d->losses_n++;
+    for (; at > 0 && d->losses[at - 1].seq > loss->seq; at--)
+        d->losses[at] = d->losses[at - 1];
+    d->losses[at] = *loss;
+}
+
+/* ---- entries ---- */
+
+/* The last index up to which the server's log is still what it was. */
+static uint64_t unchanged_up_to(const loss_search *s, sim_id id)
+{
+    const uint64_t old_last = server_in(s->before, id)->last.index;
+    const uint64_t new_last = server_in(s->after, id)->last.index;
+    uint64_t index = old_last < new_last ? old_last : new_last;
+    for (; index > 0; index--) {
+        const uint64_t old_term = term_at(s->before, id, index);
+        const uint64_t new_term = term_at(s->after, id, index);
+        if (!old_term || !new_term || old_term == new_term)
+            break;
+    }
+    return index;
+}
+
+static bool narrow_to_evidence(const loss_search *s, trace_loss *loss)
+{
+    for (int i = 0; i < 2; i++) {
+        const sim_entry_id named = s->entries[i];
+        if (named.index < loss->first.index || named.index > loss->last.index)
+            continue;
+        const uint64_t term = term_at(s->before, loss->node, named.index);
+        if (term && named.term && term != named.term)
+            continue;
+        loss->first = loss->last = (sim_entry_id){named.index, term};
+        return true;
+    }
+    return false;
+}
+
+static bool narrow_to_membership(const loss_search *s, trace_loss *loss)
+{
+    if (!sim_has(s->fact_nodes, loss->node) ||
+        !(violates(s, "Election Safety") || violates(s, "known learners")))
+        return false;
+    uint64_t term;
+    const char *what;
+    for (uint64_t index = loss->last.index;
+         index >= loss->first.index &&
+         trace_model_entry(s->before, loss->node - 1U, index, &term, &what);
+         index--) {
+        if (strncmp(what, "config", strlen("config")) == 0) {
+            loss->first = loss->last = (sim_entry_id){index, term};
+            return true;
+        }
+    }
+    return false;
+}
+
+static void compare_logs(const loss_search *s, trace_loss loss)
+{
+    const trace_node *old = server_in(s->before, loss.node);
+    if ((old->unknown | server_in(s->after, loss.node)->unknown) & SIM_STATE_LAST)
+        return;
+    const uint64_t kept = unchanged_up_to(s, loss.node);
+    if (kept == old->last.index)
+        return;
+    loss.first = (sim_entry_id){kept + 1, term_at(s->before, loss.node, kept + 1)};
+    loss.last = old->last;
+    loss.was_durable = destroys_durable_data(s, &loss);
+    const bool matters = always_matters(s, &loss);
+    if (narrow_to_evidence(s, &loss) || narrow_to_membership(s, &loss) || matters)
+        keep(s->d, &loss);
+}
+
+/* ---- votes and terms ---- */
+
+static void record_term(server_record *r, uint64_t term, uint64_t seq)
+{
+    if (term <= r->term)
+        return;
+    r->term = term;
+    r->decided = seq;
+    r->told = false;
+}
+
+static void record_vote(server_record *r, sim_id vote, uint64_t term, uint64_t seq)
+{
+    if (term < r->vote_term || (term == r->vote_term && vote == r->vote))
+        return;
+    r->vote = vote;
+    r->vote_term = term;
+    r->decided = seq;
+    r->told = false;
+}
+
+static void record_promises(server_record *r, const trace_event *e)
+{
+    if (e->delta->changed & SIM_STATE_TERM)
+        record_term(r, e->delta->term, e->seq);
+    if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate)
+        record_vote(r, e->as->vote.candidate, e->as->vote.term, e->seq);
+    if (e->kind != SIM_EVENT_SEND || e->as->message.forged)
+        return;
+    /* A pre-vote carries a term that its sender has not entered, and an unknown type may. */
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->term_unknown || m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_OTHER)
+        return;
+    record_term(r, m->head.term, e->seq);
+    if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
+        record_vote(r, m->reply ? m->head.to : m->head.from, m->head.term, e->seq);
+    r->told |= m->head.term == r->term;
+}
+
+/* A crash may take a term or a vote that no other server has heard of. */
+static bool concerns_failure(const loss_search *s, const trace_loss *loss)
+{
+    const server_record *r = &s->servers[loss->node];
+    if (violates(s, "monotonic term"))
+        return loss->loses_term && sim_has(s->fact_nodes, loss->node);
+    bool same_term = false;
+    for (int i = 0; i < 2; i++)
+        same_term |= loss->term == s->terms[i] || loss->term == s->entries[i].term;
+    const bool is_normal = loss->cause == TRACE_LOSS_CRASH && !r->told;
+    return same_term && r->last_part >= loss->seq &&
+           (!is_normal ||
+            (violates(s, "Election Safety") && sim_has(s->fact_nodes, loss->node)));
+}
+
+static void compare_promises(loss_search *s, trace_loss loss)
+{
+    server_record *r = &s->servers[loss.node];
+    const trace_node *now = server_in(s->after, loss.node);
+    if (now->unknown & SIM_STATE_TERM)
+        return;
+    const bool has_no_vote = !(now->unknown & SIM_STATE_VOTE) && !*now->vote;
+    loss.term = r->term;
+    loss.loses_term = now->term < r->term;
+    if (r->vote_term == r->term && (loss.loses_term || (now->term == r->term && has_no_vote)))
+        loss.vote = r->vote;
+    if (!loss.vote && !loss.loses_term)
+        return;
+    loss.was_durable = destroys_durable_data(s, &loss);
+    loss.written = r->decided;
+    /* If the failure is about an entry, the loss of the log says enough about a wiped disk. */
+    if (loss.was_durable ? !s->d->evidence[0] && always_matters(s, &loss)
+                         : concerns_failure(s, &loss))
+        keep(s->d, &loss);
+    r->term = now->term;
+    r->vote = 0;
+    r->vote_term = 0;
+}
+
+/* ---- events ---- */
+
+static bool can_take_entries(const loss_search *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_CRASH) /* otherwise only the restart shows what is left */
+        return !s->t->without_disks;
+    return e->delta->changed & SIM_STATE_LAST;
+}
+
+static bool can_take_promises(const loss_search *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_CRASH)
+        return !s->t->without_disks;
+    return e->kind == SIM_EVENT_RESTART ||
+           (e->kind == SIM_EVENT_VOTE && !e->as->vote.candidate) ||
+           (e->kind == SIM_EVENT_TERM && e->as->term.to < e->as->term.from);
+}
+
+static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_RESTART) {
+        if (strcmp(trace_or_empty(e->as->lifecycle.how), "wiped") == 0)
+            return TRACE_LOSS_WIPE;
+        return s->servers[e->node_id].damaged ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
+    }
+    if (e->kind == SIM_EVENT_CRASH)
+        return e->seq < s->t->events_n && trace_disk_is(e + 1, "torn") ? TRACE_LOSS_TORN_WRITE
+                                                                       : TRACE_LOSS_CRASH;
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        return TRACE_LOSS_TRUNCATION;
+    if (e->kind == SIM_EVENT_APPEND)
+        return TRACE_LOSS_OVERWRITE;
+    return e->kind == SIM_EVENT_SNAPSHOT ? TRACE_LOSS_SNAPSHOT : TRACE_LOSS_OTHER;
+}
+
+static void compare(loss_search *s, const trace_event *e)
+{
+    trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
+    trace_model_seek(s->before, e->seq - 1);
+    trace_model_seek(s->after, e->seq + (loss.cause == TRACE_LOSS_TORN_WRITE));
+    if (can_take_promises(s, e)) {
+        trace_loss promise = loss;
+        if (loss.cause == TRACE_LOSS_DAMAGE || loss.cause == TRACE_LOSS_TORN_WRITE)
+            promise.cause = TRACE_LOSS_CRASH; /* these two affect only entries */
+        compare_promises(s, promise);
+    }
+    if (loss.cause == TRACE_LOSS_DAMAGE)
+        loss.seq = s->servers[e->node_id].damaged;
+    if (can_take_entries(s, e))
+        compare_logs(s, loss);
+}
+
+/* A restart cuts the log before the lowest damaged entry. */
+static void record_damage(const trace *t, server_record *r, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_RESTART)
+        r->damaged = 0;
+    if (trace_disk_is(e, "damaged") && e->as->disk.index &&
+        (!r->damaged || e->as->disk.index < t->events[r->damaged - 1].as->disk.index))
+        r->damaged = e->seq;
+}
+
+void losses_find(const trace *t, const trace_event *failure, trace_dependencies *d)
+{
+    if (t->imported) /* logs show neither entries nor disks */
+        return;
+    const trace_event *end = t->events + (failure ? failure->seq - 1 : t->events_n);
+    loss_search *s = sim_alloc(sizeof *s);
+    *s =
+        (loss_search){t, failure, d, .before = trace_model_new(t), .after = trace_model_new(t)};
+    read_fact(s, 0);
+    read_fact(s, 1);
+    for (const trace_event *e = t->events; e < end; e++)
+        if (trace_depends_on(d, e->seq))
+            s->servers[e->node_id].last_part = e->seq;
+    for (const trace_event *e = t->events; e < end; e++) {
+        if (!e->node_id)
+            continue;
+        if (can_take_entries(s, e) || can_take_promises(s, e))
+            compare(s, e);
+        record_promises(&s->servers[e->node_id], e);
+        record_damage(t, &s->servers[e->node_id], e);
+    }
+    trace_model_free(s->before);
+    trace_model_free(s->after);
+    free(s);
+}

@@ -1,0 +1,341 @@
+/* causes.c - the losses and the steps that a failure depends on, as text (see dependencies.h).
+ */
+#include "sim/base/memory.h"
+#include "traces/dependencies.h"
+#include "traces/shorthand.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* ---- losses ---- */
+
+static void put_entry(sim_entry_id entry, sim_text *out)
+{
+    if (entry.term)
+        sim_text_format(out, "%" PRIu64 "@%" PRIu64, entry.index, entry.term);
+    else
+        sim_text_format(out, "entry %" PRIu64, entry.index);
+}
+
+static void put_lost(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    if (loss->first.index) {
+        put_entry(loss->first, out);
+        if (loss->last.index != loss->first.index) {
+            sim_text_put(out, " to ");
+            put_entry(loss->last, out);
+        }
+    } else if (loss->loses_term) {
+        sim_text_format(out, "term %" PRIu64 "%s%s", loss->term,
+                        loss->vote ? " and its vote for " : "", t->names[loss->vote]);
+    } else {
+        sim_text_format(out, "its vote for %s in term %" PRIu64, t->names[loss->vote],
+                        loss->term);
+    }
+}
+
+void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    const bool with_disk = loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE;
+    const bool forgets = loss->cause == TRACE_LOSS_OTHER && !loss->first.index;
+    const char *verb = forgets ? "forgets" : "loses";
+    sim_text_format(out, "%s %s ", t->names[loss->node], with_disk ? "lost" : verb);
+    put_lost(t, loss, out);
+    sim_text_put(out, with_disk ? " with its disk" : " here");
+}
+
+static void put_line_number(const trace_event *e, sim_text *out)
+{
+    if (e->line)
+        sim_text_format(out, " (line %" PRIu32 ")", e->line);
+}
+
+static void put_crash(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    const trace_event *e = &t->events[loss->seq - 1];
+    if (e->kind == SIM_EVENT_RESTART)
+        sim_text_put(out, ": it restarts without that");
+    else if (loss->cause == TRACE_LOSS_TORN_WRITE)
+        sim_text_put(out, ": its crash tears a write");
+    else
+        sim_text_put(out, ": it crashes, and its disk does not have that");
+    put_line_number(e, out);
+}
+
+void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    const trace_event *e = &t->events[loss->seq - 1];
+    trace_loss_label(t, loss, out);
+    switch (loss->cause) {
+    case TRACE_LOSS_TRUNCATION:
+        sim_text_format(out, ": it truncates its log from index %" PRIu64,
+                        e->as->truncate.index);
+        break;
+    case TRACE_LOSS_OVERWRITE:
+        sim_text_format(out, ": it writes over its log from index %" PRIu64,
+                        e->as->append.index);
+        break;
+    case TRACE_LOSS_SNAPSHOT:
+        sim_text_put(out, ": it installs a snapshot up to ");
+        put_entry(e->as->snapshot.last, out);
+        break;
+    case TRACE_LOSS_CRASH:
+    case TRACE_LOSS_TORN_WRITE:
+        put_crash(t, loss, out);
+        break;
+    case TRACE_LOSS_WIPE:
+        put_line_number(e, out);
+        sim_text_put(out, ": the disk was wiped");
+        break;
+    case TRACE_LOSS_DAMAGE:
+        put_line_number(e, out);
+        sim_text_format(out, ": entry %" PRIu64 " was damaged", e->as->disk.index);
+        break;
+    case TRACE_LOSS_OTHER:
+        break;
+    }
+}
+
+void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
+{
+    bool durable = false;
+    for (uint32_t i = 0; i < d->losses_n; i++) {
+        const trace_loss *loss = &d->losses[i];
+        sim_text_put(out, colour ? "  \033[31m" : "  ");
+        trace_loss_sentence(t, loss, out);
+        sim_text_put(out, colour ? "\033[0m\n" : "\n");
+        durable |= loss->was_durable;
+        if (i + 1 < d->losses_n && loss[1].seq == loss->seq)
+            continue;
+        sim_text_put(out, "    > ");
+        trace_event_line(t, &t->events[loss->seq - 1], colour, out);
+        sim_text_char(out, '\n');
+    }
+    if (durable)
+        sim_text_put(out, "  Raft assumes that a disk keeps what it has written.\n");
+}
+
+/* ---- steps ---- */
+
+enum { EFFECTS_INDENT = 10, EFFECTS_MAX = 12, STEP_COLUMNS = 120 };
+
+typedef struct step_printer {
+    const trace *t;
+    const trace_dependencies *d;
+    const uint64_t *steps; /* that are printed, ascending */
+    uint32_t steps_n;
+    trace_model *model;
+    bool colour;
+    sim_text *out;
+} step_printer;
+
+/* The event that a failure or a loss names. */
+static bool is_named(const trace_dependencies *d, uint64_t seq)
+{
+    bool named = seq == d->facts[0] || seq == d->facts[1];
+    for (uint32_t i = 0; i < d->losses_n; i++)
+        named |= seq == d->losses[i].seq;
+    return named;
+}
+
+/* Whether the delivery of this message is printed, with all its fields. */
+static bool is_delivery_printed(const step_printer *p, const trace_event *send)
+{
+    for (uint32_t i = 0; i < p->steps_n; i++) {
+        const trace_event *e = &p->t->events[p->steps[i] - 1];
+        if (e->kind == SIM_EVENT_DELIVER && trace_send_of(p->t, e) == send)
+            return true;
+    }
+    return false;
+}
+
+/* Leaves out what the next effect or the delivery says anyway. A send that promises something
+ * stays, because it matters whether the disk was done by then. */
+static bool is_printed(const step_printer *p, const trace_event *e)
+{
+    const uint64_t next = p->d->next[e->seq];
+    if (is_named(p->d, e->seq))
+        return true;
+    if (e->kind == SIM_EVENT_TERM)
+        return !next || p->t->events[next - 1].kind != SIM_EVENT_VOTE;
+    if (e->kind == SIM_EVENT_APPLY)
+        return e->as->apply.session || !e->cause ||
+               p->t->events[e->cause - 1].kind != SIM_EVENT_COMMIT;
+    if (e->kind == SIM_EVENT_SEND)
+        return trace_envelope_of(e)->reply ||
+               (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e));
+    for (uint64_t at = trace_disk_is(e, "submitted") ? next : 0; at; at = p->d->next[at])
+        if (p->t->events[at - 1].kind == SIM_EVENT_DISK && p->t->events[at - 1].cause == e->seq)
+            return false;
+    return true;
+}
+
+static void put_effect(const step_printer *p, const trace_event *e, sim_text *out)
+{
+    if (e->kind == SIM_EVENT_SEND && is_delivery_printed(p, e))
+        sim_text_format(out, "send #%" PRIu64 " -> %s", e->as->message.id,
+                        p->t->names[trace_envelope_of(e)->head.to]);
+    else if (trace_disk_is(e, "durable"))
+        sim_text_put(out, "durable");
+    else
+        trace_event_words(p->t, e, out);
+    const sim_set quorum = trace_quorum(p->t, e);
+    const char *before = " (supported by";
+    for (sim_id id = 0; (id = sim_next(quorum, id)); before = "")
+        sim_text_format(out, "%s %s", before, p->t->names[id]);
+    sim_text_put(out, quorum ? ")" : "");
+    if (e->kind == SIM_EVENT_APPLY && e->as->apply.session)
+        sim_text_format(out, " (request %" PRIu64 " of session %" PRIu64 "%s)",
+                        e->as->apply.serial, e->as->apply.session,
+                        e->as->apply.took ? "" : ", no effect");
+    if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
+        sim_text_format(out, " (log now ends at %" PRIu64 "@%" PRIu64 ")", e->delta->last.index,
+                        e->delta->last.term);
+}
+
+static bool uses_members(const step_printer *p, uint64_t step)
+{
+    for (uint64_t seq = step; seq; seq = p->d->next[seq]) {
+        const trace_event *e = &p->t->events[seq - 1];
+        if (trace_quorum(p->t, e) || e->kind == SIM_EVENT_CONFIG ||
+            e->kind == SIM_EVENT_SNAPSHOT || is_named(p->d, seq))
+            return true;
+    }
+    return false;
+}
+
+/* A lease is a matter of time: when did the leader last hear a follower, and a voter its
+ * leader? */
+static void put_last_contact(const step_printer *p, const trace_event *first, sim_text *out)
+{
+    const uint64_t answer = p->d->facts[1];
+    const bool reads = first->kind == SIM_EVENT_REQUEST && first->as->request.linearizable;
+    const bool votes = first->kind == SIM_EVENT_DELIVER && !trace_envelope_of(first)->reply &&
+                       trace_envelope_of(first)->rpc == TRACE_RPC_VOTE;
+    if (!answer || p->t->events[answer - 1].kind != SIM_EVENT_RESPONSE || !(reads || votes))
+        return;
+    for (uint64_t seq = first->seq - 1; seq > 0; seq--) {
+        const trace_event *e = &p->t->events[seq - 1];
+        if (e->kind != SIM_EVENT_DELIVER || e->node_id != first->node_id ||
+            trace_envelope_of(e)->rpc != TRACE_RPC_APPEND)
+            continue;
+        sim_text_format(out, ", last %s from %s ", trace_envelope_of(e)->type,
+                        p->t->names[trace_envelope_of(e)->head.from]);
+        sim_text_us(out, first->at_us - e->at_us);
+        sim_text_put(out, " ago");
+        return;
+    }
+}
+
+/* What the server was before the step: the reader needs it to judge the step. */
+static void put_state(const step_printer *p, const trace_event *first, sim_text *out)
+{
+    uint32_t nodes_n;
+    trace_model_seek(p->model, first->seq - 1);
+    const trace_node *n = &trace_model_nodes(p->model, &nodes_n)[first->node_id - 1];
+    const uint32_t shown = SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LAST | SIM_STATE_COMMIT;
+    if (n->crashed || n->unknown & shown)
+        return;
+    sim_text_format(out, "[%s T%" PRIu64 ", last %" PRIu64 "@%" PRIu64 ", commit %" PRIu64,
+                    n->role, n->term, n->last.index, n->last.term, n->commit);
+    if (n->durable < n->last.index && !p->t->without_disks && !(n->unknown & SIM_STATE_DURABLE))
+        sim_text_format(out, ", durable %" PRIu64, n->durable);
+    const bool votes =
+        first->kind == SIM_EVENT_DELIVER && trace_envelope_of(first)->rpc == TRACE_RPC_VOTE;
+    if (votes && *n->vote && !trace_envelope_of(first)->reply)
+        sim_text_format(out, ", vote %s", n->vote);
+    const bool all_vote =
+        !p->t->header.members && n->members.voters == sim_first_nodes(nodes_n);
+    if (*n->config && (!all_vote || n->members.outgoing) && uses_members(p, first->seq))
+        sim_text_format(out, ", config %s", n->config);
+    put_last_contact(p, first, out);
+    sim_text_char(out, ']');
+}
+
+/* Lines break between effects. *column is 0 before the first. */
+static void put_wrapped(const sim_text *words, const char *separator, size_t *column,
+                        sim_text *out)
+{
+    const size_t width = sim_text_columns(words->at, words->len);
+    sim_text_put(out, *column ? separator : "");
+    if (!*column || *column + width + 2 > STEP_COLUMNS) {
+        sim_text_format(out, "\n%*s", EFFECTS_INDENT - 1, "");
+        *column = EFFECTS_INDENT - 1;
+    }
+    sim_text_format(out, " %s", words->at);
+    *column += width + 2;
+}
+
+static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
+{
+    sim_text words = {0};
+    size_t column = 0;
+    uint32_t count = 0;
+    uint64_t at_us = first->at_us;
+    put_state(p, first, &words);
+    if (words.len)
+        put_wrapped(&words, "", &column, p->out);
+    for (uint64_t seq = from; seq && seq <= p->d->failure; seq = p->d->next[seq]) {
+        const trace_event *e = &p->t->events[seq - 1];
+        if (!is_printed(p, e) || (++count > EFFECTS_MAX + 1 && !is_named(p->d, seq)))
+            continue;
+        sim_text_clear(&words);
+        if (e->at_us != at_us) {
+            sim_text_put(&words, "at ");
+            sim_text_us(&words, at_us = e->at_us);
+            sim_text_char(&words, ' ');
+        }
+        if (count == EFFECTS_MAX + 1 && !is_named(p->d, seq))
+            sim_text_put(&words, "…");
+        else
+            put_effect(p, e, &words);
+        put_wrapped(&words, count > 1 ? ";" : "", &column, p->out);
+    }
+    sim_text_free(&words);
+}
+
+/* Whether the event says by itself what happened to its server. */
+static bool is_input(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_DISK ||
+           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_REQUEST) ||
+           (sim_event_is_message(e->kind) &&
+            (e->kind != SIM_EVENT_SEND || e->as->message.forged));
+}
+
+static void put_step(const step_printer *p, uint64_t step)
+{
+    const trace_event *first = &p->t->events[step - 1];
+    const trace_event *cause = first->cause ? &p->t->events[first->cause - 1] : NULL;
+    const bool commanded = cause && cause->kind == SIM_EVENT_COMMAND;
+    trace_event head = commanded && !is_input(first) ? *cause : *first;
+    head.node = first->node;
+    bool named = p->d->distance[step] == 0;
+    for (uint64_t seq = step; seq; seq = p->d->next[seq])
+        named |= is_named(p->d, seq);
+    sim_text_put(p->out, named ? "  > " : "    ");
+    trace_event_line(p->t, &head, p->colour, p->out);
+    if (commanded || head.kind == SIM_EVENT_COMMAND)
+        put_line_number(&head, p->out);
+    const bool acts = p->d->next[step] || head.seq != step ||
+                      first->kind == SIM_EVENT_DELIVER || first->kind == SIM_EVENT_REQUEST;
+    if (first->node_id && acts)
+        put_effects(p, first, head.seq == step ? p->d->next[step] : step);
+    sim_text_char(p->out, '\n');
+}
+
+void trace_steps_print(const trace *t, const trace_dependencies *d, uint32_t steps_max,
+                       bool colour, sim_text *out)
+{
+    uint64_t *steps = sim_alloc(steps_max * sizeof *steps);
+    uint64_t further;
+    const uint32_t n = trace_nearest_steps(t, d, steps, steps_max, &further);
+    const step_printer p = {t, d, steps, n, trace_model_new(t), colour, out};
+    if (further)
+        sim_text_format(out, "    (the nearest %" PRIu32 " of %" PRIu64 " steps)\n", n,
+                        n + further);
+    for (uint32_t i = 0; i < n; i++)
+        put_step(&p, steps[i]);
+    trace_model_free(p.model);
+    free(steps);
+}
