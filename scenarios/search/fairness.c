@@ -313,5 +313,7 @@ bool search_is_fair(const sim *cluster, const search_move *move)
                sim_view_of(cluster, move->node)->last.index;
     if (verb == MOVE_SKEW_FORWARD || verb == MOVE_SKEW_BACK || verb == MOVE_DRIFT)
         return !search_uses_leases(cluster); /* leases trust the clocks */
+    if (verb == MOVE_SET_TIMEOUT) /* and they trust that all nodes wait equally long */
+        return !search_uses_leases(cluster);
     return !search_is_probe(verb) || probe_is_fair(cluster, move);
 }

@@ -6,13 +6,16 @@
 /* Runs that each omit some features find more than runs that use all of them ("swarm testing",
  * Groce et al., 2012).  A verb of weight ESSENTIAL or more drives or heals the cluster, and is
  * never omitted. */
-void search_draw_mix(search_generator *g, bool timed)
+void search_draw_mix(search_generator *g, bool timed, bool degraded)
 {
     enum { ESSENTIAL = 4, FAVORITE = 60 };
     const sim *t = g->player.cluster;
     const sim_engine *engine = sim_engine_of(t);
     uint32_t sum = 0;
     for (uint32_t verb = 0; verb < MOVE_COUNT; verb++) {
+        g->cumulative[verb] = sum;
+        if (!degraded && search_is_degradation((search_verb)verb))
+            continue;
         const search_verb_info *info = &search_verbs[verb];
         const uint32_t usual = info->weight[timed], dice = search_below(g, 512);
         const bool supported =
@@ -22,8 +25,7 @@ void search_draw_mix(search_generator *g, bool timed)
             (verb != MOVE_LEASE_READ || sim_options_of(t)->lease_reads == SIM_ON);
         /* Half of the verbs that are not drawn at random are still open to tactics. */
         const uint32_t share = usual && usual < ESSENTIAL ? dice % 4 : 3;
-        if (supported && (share || verb <= MOVE_DROP_ALL))
-            g->allowed |= UINT64_C(1) << verb;
+        g->allowed[verb] = supported && (share || verb <= MOVE_DROP_ALL);
         if (supported && usual && share >= 2)
             sum += (usual << (dice / 4 % 4)) + (dice / 16 < 3 ? FAVORITE : 0);
         g->cumulative[verb] = sum;
@@ -42,8 +44,7 @@ static bool adds_stopped_server(const sim *t, const search_move *m)
 bool search_add(search_generator *g, search_move move)
 {
     search_run *run = g->run;
-    if (g->over || !(g->allowed >> move.verb & 1) ||
-        adds_stopped_server(g->player.cluster, &move))
+    if (g->over || !g->allowed[move.verb] || adds_stopped_server(g->player.cluster, &move))
         return false;
     run->moves[run->moves_n++] = move;
     const bool played = search_play(&g->player, &move);
@@ -116,6 +117,13 @@ static bool draw_value(search_generator *g, char placeholder, search_move *m)
         return true;
     case 'd':
         m->amount = (int64_t)search_below(g, 21) - 10;
+        return true;
+    case 'r':
+        m->amount = 10 + 20 * (int64_t)search_below(g, 5);
+        return true;
+    case 'e': /* from below the default heartbeat interval to twice the default timeout */
+        m->timeout.low = (sim_us)20 * SEARCH_MS << search_below(g, 5);
+        m->timeout.high = 2 * m->timeout.low;
         return true;
     case 'c':
         m->client = (uint8_t)search_below(g, SEARCH_CLIENTS);

@@ -13,13 +13,12 @@ typedef struct search_generator {
     sim_random random;
     sim_id nodes;                    /* how many */
     bool over;                       /* no more moves are played */
-    uint64_t allowed;                /* a bit for each verb that this run may use */
+    bool allowed[MOVE_COUNT];        /* the verbs that this run may use */
     uint32_t cumulative[MOVE_COUNT]; /* running sum of the verbs' weights */
     uint32_t noise;                  /* random moves per 64 moves of a tactic */
     search_verb favorite_work;       /* what tactics ask of a leader, besides proposals */
     bool slow_disk;                  /* a disk was slow, and may still be busy */
 } search_generator;
-_Static_assert(MOVE_COUNT <= 64, "`allowed` has a bit for each verb");
 
 static inline uint32_t search_below(search_generator *g, uint64_t n)
 {
@@ -36,8 +35,8 @@ static inline sim_id search_any_node(search_generator *g)
     return (sim_id)(1 + search_below(g, g->nodes));
 }
 
-/* Chooses the verbs of this run and their weights. */
-void search_draw_mix(search_generator *g, bool timed);
+/* Chooses the verbs of this run and their weights.  degraded: see search_is_degradation(). */
+void search_draw_mix(search_generator *g, bool timed, bool degraded);
 /* Plays and records a move.  Returns false if it is not allowed or not possible. */
 bool search_add(search_generator *g, search_move move);
 /* The same with random arguments, apart from `node` and `other` where they are not 0. */

@@ -12,6 +12,13 @@ static void write_node(const sim_config *config, sim_id id, sim_text *out)
         sim_text_format(out, "n%u", id);
 }
 
+void search_write_range(sim_range range, sim_text *out)
+{
+    sim_text_us(out, range.low);
+    sim_text_put(out, "..");
+    sim_text_us(out, range.high);
+}
+
 static void write_value(char placeholder, const search_move *m, const sim_config *config,
                         sim_text *out)
 {
@@ -32,7 +39,11 @@ static void write_value(char placeholder, const search_move *m, const sim_config
     case 't':
         sim_text_us(out, (sim_us)m->amount);
         break;
+    case 'e':
+        search_write_range(m->timeout, out);
+        break;
     case 'd':
+    case 'r':
         sim_text_format(out, "%" PRId64 "%%", m->amount);
         break;
     case 'c':

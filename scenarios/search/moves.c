@@ -192,6 +192,42 @@ static bool partition(sim *t, sim_set group)
     return true;
 }
 
+static void set_loss(sim *t, sim_id sender, sim_id receiver, int64_t percent)
+{
+    sim_link_set_loss(t, sender, receiver, (uint32_t)percent * 10000);
+}
+
+static bool set_node_loss(sim *t, const search_move *m)
+{
+    for (sim_id id = 0;
+         (id = sim_next(sim_first_nodes(sim_nodes(t)) & ~sim_one(m->node), id));) {
+        set_loss(t, m->node, id, m->amount);
+        set_loss(t, id, m->node, m->amount);
+    }
+    return sim_nodes(t) > 1;
+}
+
+static bool repair_link(sim *t, const search_move *m)
+{
+    if (!sim_link_is_degraded(t, m->node, m->other))
+        return false;
+    set_loss(t, m->node, m->other, 0);
+    sim_link_set_latency(t, m->node, m->other, NULL);
+    return true;
+}
+
+static bool restart_with_timeout(sim *t, const search_move *m)
+{
+    if (sim_lifecycle_of(t, m->node) != SIM_CRASHED && !sim_shutdown(t, m->node, NULL))
+        return false;
+    sim_text range = {0};
+    search_write_range(m->timeout, &range);
+    const bool is_set =
+        sim_node_option_set(t, &(sim_node_option){m->node, "election_timeout", range.at}, NULL);
+    sim_text_free(&range);
+    return is_set && sim_restart(t, m->node, false, NULL);
+}
+
 /* clang-format off */
 static bool dispatch(search_player *p, const search_move *m)
 {
@@ -258,6 +294,13 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_ENTER_JOINT: return change(t, m, SIM_CHANGE_RECONFIGURE);
     case MOVE_LEAVE_JOINT: return change(t, m, SIM_CHANGE_LEAVE);
     case MOVE_SNAPSHOT: return sim_snapshot_now(t, node, NULL, NULL);
+    case MOVE_LOSSY_LINK: set_loss(t, node, other, m->amount); return true;
+    case MOVE_LOSSY_NODE: return set_node_loss(t, m);
+    case MOVE_SLOW_LINK:
+        sim_link_set_latency(t, node, other, &(sim_range){0, (sim_us)m->amount});
+        return true;
+    case MOVE_REPAIR_LINK: return repair_link(t, m);
+    case MOVE_SET_TIMEOUT: return restart_with_timeout(t, m);
     case MOVE_PROBE_WRITE: return probe(p, m, is_ok);
     case MOVE_PROBE_CATCH_UP: return probe(p, m, has_caught_up);
     case MOVE_PROBE_READ:

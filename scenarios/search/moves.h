@@ -14,6 +14,7 @@
  *   %n node          %l node, usually a leader   %i the same node again   %s set of nodes
  *   %o another node  %a any second node          %m message in flight     %t duration
  *   %c client        %w write command            %q query                 %d clock rate
+ *   %r loss rate     %e range of timeouts
  *   %p an entry ID of the leader's log, and its commit index */
 /* clang-format off */
 #define SEARCH_MOVES(X) \
@@ -75,6 +76,11 @@
     X(ENTER_JOINT, "reconfigure %s by hand at %l", JOINT, 1, 1) \
     X(LEAVE_JOINT, "leave at %l", JOINT, 1, 1) \
     X(SNAPSHOT, "snapshot %l", SNAPSHOT, 2, 2) \
+    X(LOSSY_LINK, "link %n -> %o loss %r", NOTHING, 3, 3) \
+    X(LOSSY_NODE, "link %n <-> others loss %r", NOTHING, 2, 3) \
+    X(SLOW_LINK, "link %n -> %o latency 0ms..%t", NOTHING, 1, 3) \
+    X(REPAIR_LINK, "link %n -> %o ok", NOTHING, 4, 4) \
+    X(SET_TIMEOUT, "restart %n with election_timeout %e", NOTHING, 1, 3) \
     X(PROBE_WRITE, "request client_z %w as probe\n" \
       "await probe ok within 1min", NOTHING, 0, 0) \
     X(PROBE_CATCH_UP, "await all applied equal within 1min", NOTHING, 0, 0) \
@@ -107,10 +113,17 @@ typedef struct search_move {
     sim_id node, other;
     uint8_t type;   /* of a message, as in sim_filter */
     uint8_t client; /* below SEARCH_CLIENTS */
-    int64_t amount; /* microseconds, percent of drift, or a commit index */
+    int64_t amount; /* microseconds, percent of drift or loss, or a commit index */
     sim_set nodes;
     sim_entry_id entry;
+    sim_range timeout;
 } search_move;
+
+/* These faults last until they are repaired, and impair a cluster without stopping it. */
+static inline bool search_is_degradation(search_verb verb)
+{
+    return verb >= MOVE_LOSSY_LINK && verb <= MOVE_SET_TIMEOUT;
+}
 
 static inline bool search_is_probe(search_verb verb)
 {
@@ -143,6 +156,7 @@ bool search_play(search_player *player, const search_move *move);
 
 /* ---- move_text.c ------------------------------------------------------------------------- */
 
+void search_write_range(sim_range range, sim_text *out); /* "20ms..30ms" */
 /* Appends the move's scenario lines. */
 void search_move_write(const search_move *move, const sim_config *config, sim_text *out);
 

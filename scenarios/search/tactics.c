@@ -101,6 +101,14 @@ static void on_links_to(search_generator *g, search_verb verb, sim_id to)
         search_add_verb(g, verb, id, to);
 }
 
+static void restore_timeout(search_generator *g, sim_id id)
+{
+    const sim_range usual = sim_options_of(g->player.cluster)->election_timeout;
+    const sim_range own = sim_node_options_of(g->player.cluster, id)->election_timeout;
+    if (own.low != usual.low || own.high != usual.high)
+        search_add(g, (search_move){.verb = MOVE_SET_TIMEOUT, .node = id, .timeout = usual});
+}
+
 /* Undoes only the faults that are there. */
 static void heal_all(search_generator *g)
 {
@@ -122,6 +130,7 @@ static void heal_all(search_generator *g)
         for (sim_id other = 1; other <= g->nodes; other++)
             if (other != id && sim_is_held(t, id, other))
                 search_add_verb(g, MOVE_RELEASE, id, other);
+        restore_timeout(g, id);
     }
 }
 
@@ -346,13 +355,20 @@ void search_generate(search_generator *g)
         MOVE_PROPOSE, MOVE_PROPOSE,     MOVE_REMOVE,   MOVE_REMOVE, MOVE_ADD,
         MOVE_DEMOTE,  MOVE_RECONFIGURE, MOVE_SNAPSHOT, MOVE_READ,   MOVE_REQUEST,
     };
-    const bool timed = search_one_in(g, 5);
-    search_draw_mix(g, timed);
+    static const search_verb degradations[] = {MOVE_LOSSY_LINK, MOVE_LOSSY_NODE, MOVE_SLOW_LINK,
+                                               MOVE_SET_TIMEOUT};
+    /* Lossy links would thwart the tactics of every run, so only some seeds have such faults.
+     * Time flows in more of those, because latencies and timeouts need that. */
+    const bool degraded = sim_hash_final(g->run->seed) % 4 == 0;
+    const bool timed = search_one_in(g, degraded ? 2 : 5);
+    search_draw_mix(g, timed, degraded);
     g->favorite_work = work[search_below(g, COUNT(work))];
     if (sim_options_of(g->player.cluster)->lease_reads == SIM_ON && g->run->seed % 4 == 1)
         expiring_lease(g);
     if (search_one_in(g, 2) && !g->run->start_bytes)
         calm(g);
+    for (uint32_t left = degraded ? search_below(g, 4) : 0; left; left--)
+        search_add_verb(g, degradations[search_below(g, COUNT(degradations))], 0, 0);
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
     tactic *chosen[4] = {random_moves};
     const uint32_t chosen_n = 1 + search_below(g, COUNT(chosen));

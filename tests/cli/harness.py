@@ -206,6 +206,16 @@ def needs_bugs(t):
         raise Skipped("built without bugs that could be planted")
 
 
+def seed_that_finds(t, bug):
+    """A range of one seed whose random run finds the bug, such as "7..7"."""
+    with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:
+        for seed in range(1, 500):
+            seeds = f"{seed}..{seed}"
+            if t.wavetank("fuzz", "--bug", bug, "--seeds", seeds, cwd=folder).code == 1:
+                return seeds
+    raise Failed(f"no seed finds {bug}")
+
+
 def main(at_once=1):
     """Tests that wait, for programs that hang and the like, can do so at_once; none of them may ask
     for CPU time then."""

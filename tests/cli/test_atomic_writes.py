@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from harness import PROGRAM, check, main, needs_bugs, test
+from harness import PROGRAM, check, main, needs_bugs, seed_that_finds, test
 
 SHORT = 'cluster 3\nsection "s"\nelect n1\n'
 ENDLESS = "cluster 3\nadvance 20000min\n"
@@ -53,7 +53,8 @@ def commands_can_share_their_folders(t):
         t.write(f"s/{i}.scenario", SHORT)
     together(t, 0, "run --svg --csv --logs --junit out/junit.xml --golden g --bless s")
     t.wavetank("check", "out/json", "g").expect(0)
-    together(t, 1, "fuzz --bug vote_twice --seeds 7..7 --jobs 1 --shard 1/1")
+    seeds = seed_that_finds(t, "vote_twice")
+    together(t, 1, f"fuzz --bug vote_twice --seeds {seeds} --jobs 1 --shard 1/1")
     check(len(list(Path(t.path("found")).glob("*.scenario"))) == 1, "a second copy")
 
 

@@ -6,17 +6,17 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import PROGRAM, Skipped, check, main, needs_bugs, test
+from harness import PROGRAM, Skipped, check, main, needs_bugs, seed_that_finds, test
 
 RACE = "cluster 3\ntimeout n1\ntimeout n2\nsettle\nexpect n1 leader\n"
 FAILING = "cluster 3\nelect n1\nheartbeat n1\nsettle\nexpect n2 leader\n"
-FUZZ = "fuzz --bug vote_twice --seeds 7..7 --jobs 1"
+FUZZ = "fuzz --bug vote_twice --seeds {} --jobs 1"
 SEARCHES = {
     "fuzz": FUZZ,
     "merge": "fuzz --merge shards",
     "shrink": "shrink failing.scenario",
     "every order": "run --every-order --no-trace race.scenario",
-    "conformance": "conformance native --bug vote_twice --seeds 7..7 --scenarios idle.scenario "
+    "conformance": "conformance native --bug vote_twice --seeds {} --scenarios idle.scenario "
     "--out found",
 }
 EDITS = {
@@ -46,11 +46,12 @@ def each_search(t):
     t.write("race.scenario", RACE)
     t.write("failing.scenario", FAILING)
     t.write("idle.scenario", "cluster 1\n")
-    t.wavetank(*FUZZ.split(), "--shard", "1/1", "--found", "shards").expect(1)
+    seeds = seed_that_finds(t, "vote_twice")
+    t.wavetank(*FUZZ.format(seeds).split(), "--shard", "1/1", "--found", "shards").expect(1)
     for command in SEARCHES.values():
 
         def search(command=command):
-            return t.wavetank(*command.split()).expect(1)
+            return t.wavetank(*command.format(seeds).split()).expect(1)
 
         search()
         path = min(scenarios(t))

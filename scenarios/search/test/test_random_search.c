@@ -60,6 +60,35 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
 }
 END_TEST
 
+START_TEST(degraded_links_and_timeouts_are_repaired_before_a_probe)
+{
+    static search_run run;
+    uint32_t repaired[MOVE_COUNT] = {0};
+    for (uint64_t seed = 1; seed <= 400; seed++) {
+        search_run_seed(&(search_space){0}, seed, NULL, &run);
+        bool used[MOVE_COUNT] = {0};
+        bool degraded[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1] = {0}; /* [n][0]: its timeout */
+        const search_move *m = run.moves;
+        for (; m < run.moves + run.moves_n && !search_is_probe(m->verb); m++) {
+            used[m->verb] = true;
+            if (m->verb == MOVE_SET_TIMEOUT)
+                degraded[m->node][0] = m->timeout.low != 150000 || m->timeout.high != 300000;
+            else if (search_is_degradation(m->verb))
+                degraded[m->node][m->other ? m->other : m->node] = m->verb != MOVE_REPAIR_LINK;
+            for (uint32_t id = 1; m->verb == MOVE_HEAL && id <= run.nodes; id++)
+                memset(&degraded[id][1], 0, SIM_NODES_MAX * sizeof(bool));
+        }
+        if (m == run.moves + run.moves_n)
+            continue;
+        ck_assert_msg(!memchr(degraded, true, sizeof degraded), "seed %d", (int)seed);
+        for (int verb = 0; verb < MOVE_COUNT; verb++)
+            repaired[verb] += used[verb];
+    }
+    for (int verb = MOVE_LOSSY_LINK; verb <= MOVE_SET_TIMEOUT; verb++)
+        ck_assert_msg(repaired[verb], "no probe follows: %s", search_verbs[verb].text);
+}
+END_TEST
+
 #define ELECTED "cluster 3\npreset elected n1\n"
 #define SPARE   "cluster 3\nspare n4\npreset elected n1\n"
 #define WRITE   "request client_z \"add 1\" as probe\nawait probe ok within 1min\n"
@@ -73,6 +102,15 @@ static const struct {
     {"held disks", ELECTED "hold disk all\n" WRITE, VERDICT_UNMET, 0},
     {"failing applications", ELECTED "fail app all\n" WRITE, VERDICT_UNMET, 0},
     {"clocks set far back", "cluster 3\nskew all -1h\n" WRITE, VERDICT_UNMET, 0},
+    {"lossy links", ELECTED "link all <-> all loss 99%\n" WRITE, VERDICT_UNMET, 0},
+    {"slow links", "cluster 3\nlink all <-> all latency 2s\n" WRITE, VERDICT_UNMET, 0},
+    {"a restless node with a short log",
+     "cluster 3\npreset log n1 n2 \"1@1\"\noption n3 election_timeout 1ms\n"
+     "option n1 n2 election_timeout 2min\n" WRITE,
+     VERDICT_UNMET, 0},
+    {"a majority that refuses to start",
+     ELECTED "crash n2 n3\ncorrupt disk n2 vote\ncorrupt disk n3 vote\nrestart all\n" WRITE,
+     VERDICT_UNMET, 0},
     {"slow network", "cluster 3\noption latency 2s\n" WRITE, VERDICT_UNMET, 0},
     {"waiting for a new voter",
      "cluster 1\nlearner n2\npreset elected n1\ncrash n2\npromote n2\n" WRITE, VERDICT_UNMET,
@@ -163,6 +201,7 @@ int main(void)
     Suite *suite = suite_create("random search");
     TCase *all = tcase_create("all");
     tcase_add_test(all, every_verb_is_generated_and_its_text_does_the_same);
+    tcase_add_test(all, degraded_links_and_timeouts_are_repaired_before_a_probe);
     tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));
     tcase_add_loop_test(all, the_cause_of_a_crash_is_its_assertion, 0, COUNT(crashes));
     tcase_add_test(all, only_long_repetitions_are_folded);
