@@ -1,5 +1,6 @@
 # The scenario language.  The catalogue beside it is data, not code.
 scenario_files = files(
+  'lang/annotation_syntax.c',
   'lang/arguments.c',
   'lang/blocks.c',
   'lang/commands/administration.c',
@@ -20,6 +21,7 @@ scenario_files = files(
   'lang/commands/time.c',
   'lang/commands/timers.c',
   'lang/commands/with.c',
+  'lang/completion.c',
   'lang/condition_query.c',
   'lang/conditions/cluster.c',
   'lang/conditions/conditions.c',
@@ -35,6 +37,7 @@ scenario_files = files(
   'lang/lexer.c',
   'lang/match.c',
   'lang/names.c',
+  'lang/outline.c',
   'lang/overrides.c',
   'lang/parser.c',
   'lang/rows.c',

@@ -4,6 +4,7 @@
 #include "tools/io/fit.h"
 #include "tools/io/worker_pool.h"
 #include "tools/outside.h"
+#include "tools/run/annotations.h"
 #include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 #include "tools/run/watch.h"
@@ -27,6 +28,7 @@ enum {
     BUG,
     OPTION,
     KEEP_GOING,
+    ANNOTATE,
     WATCH,
     JUNIT,
     JUNIT_STRICT,
@@ -61,6 +63,7 @@ static const cmd_option options[] = {
                 "override this option of the scenarios; may be given several times"},
     [KEEP_GOING] = {"keep-going", 'k', NULL,
                     "continue after a failed expectation, and report all of them"},
+    [ANNOTATE] = {"annotate", 0, NULL, "print the scenario with the effect of each line"},
     [WATCH] = {"watch", 'w', NULL, "run again when a scenario or an included file changes"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
     [JUNIT_STRICT] = {"junit-strict", 0, NULL,
@@ -79,6 +82,7 @@ typedef struct progress {
     const load_list *list;
     bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
     bool bless;            /* the report of a passed run says how its golden trace changed */
+    bool annotate;         /* standard output is for the scenarios, so verdicts go to stderr */
     int code;
     size_t counts[RUN_VERDICT_COUNT];
     uint64_t expects;
@@ -103,7 +107,7 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     else if (r->why.len > 0)
         sim_text_format(&line, "  %s", r->why.at);
     sim_text_char(&line, '\n');
-    fit_print(line.at, stdout);
+    fit_print(line.at, t->annotate ? stderr : stdout);
     sim_text_free(&line);
 }
 
@@ -113,7 +117,7 @@ static void print_result(void *self, size_t i, const run_result *r)
     t->counts[r->verdict]++;
     t->expects += r->expects;
     cmd_worsen(&t->code, r->code);
-    if (t->tap)
+    if (t->tap || t->annotate)
         return;
     pool_clear_progress();
     print_verdict(t, i, r);
@@ -124,6 +128,18 @@ static void print_result(void *self, size_t i, const run_result *r)
     fflush(stdout);
     if (r->mistakes.len > 0)
         fputs(r->mistakes.at, stderr);
+}
+
+/* The verdicts follow the scenarios, so that a terminal shows them last. */
+static void print_annotated(progress *t, const run_result *results)
+{
+    cmd_worsen(&t->code, annotations_print(t->list, results));
+    for (size_t i = 0; i < t->list->n; i++) {
+        if (results[i].verdict != RUN_PASSED)
+            print_verdict(t, i, &results[i]);
+        if (results[i].mistakes.len > 0)
+            fputs(results[i].mistakes.at, stderr);
+    }
 }
 
 static void add_count(const progress *t, run_verdict v, const char *words)
@@ -208,16 +224,21 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
                   .quiet = args->value[QUIET] != NULL,
                   .tap = args->value[TAP] != NULL,
                   .bless = s->bless,
+                  .annotate = s->annotate,
                   .line = s->progress && pool_can_show_progress()};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);
     cmd_catch_interrupt();
     run_all(s, list, jobs, results, print_result, &t);
     cmd_worsen(&t.code, write_results(args, list, results));
-    print_summary(&t, cmd_wall_us() - began);
+    if (t.annotate)
+        print_annotated(&t, results);
+    else
+        print_summary(&t, cmd_wall_us() - began);
     for (size_t i = 0; i < list->n; i++)
         run_result_files(&results[i], made);
     if (made->n && !cmd_interrupted)
-        cmd_worsen(&t.code, outputs_finish(made, s->out, list->n, t.quiet || t.tap));
+        cmd_worsen(&t.code,
+                   outputs_finish(made, s->out, list->n, t.quiet || t.tap || t.annotate));
     if (cmd_interrupted) {
         print_interrupted(&t, s, results);
         t.code = CMD_INTERRUPTED;
@@ -263,11 +284,10 @@ static bool read_variations(const cmd_args *args, run_variations *out)
 /* The exit code that options have which do not go together. */
 static int check_options(const cmd_args *args, const outputs *made)
 {
-    static const int exclusive[][2] = {{SEEDS, SEED},
-                                       {SEEDS, EVERY_ORDER},
-                                       {SEEDS, GOLDEN},
-                                       {EVERY_ORDER, GOLDEN},
-                                       {EVERY_ORDER, KEEP_GOING}};
+    static const int exclusive[][2] = {
+        {SEEDS, SEED},           {SEEDS, EVERY_ORDER},      {SEEDS, GOLDEN},
+        {EVERY_ORDER, GOLDEN},   {EVERY_ORDER, KEEP_GOING}, {ANNOTATE, SEEDS},
+        {ANNOTATE, EVERY_ORDER}, {ANNOTATE, GOLDEN},        {ANNOTATE, TAP}};
     for (size_t i = 0; i < sizeof exclusive / sizeof *exclusive; i++)
         if (args->value[exclusive[i][0]] && args->value[exclusive[i][1]])
             return cmd_mistake(NULL, "run: --%s cannot be combined with --%s",
@@ -409,6 +429,7 @@ static int action(const cmd_args *args)
                 : args->value[SEEDS]     ? run_each_seed
                                          : NULL,
         .variations = &variations,
+        .annotate = args->value[ANNOTATE] != NULL,
     };
     const int code = args->value[WATCH] ? watch_paths(args, &settings, (unsigned)jobs)
                                         : run_paths(args, settings, (unsigned)jobs, NULL);
@@ -440,6 +461,10 @@ const cmd cmd_run = {
         "--keep-going continues after a failed expect, await, never, settle until or converge. "
         "A violation or an impossible command still ends the run. The trace records "
         "--keep-going and --option, so replay needs neither.\n\n"
+        "--annotate prints the scenario instead of a report, with the effect of each line as a "
+        "comment, up to the failure. The output is a scenario with the same events. Verdicts "
+        "go "
+        "to standard error. See docs/editors.md.\n\n"
         "--seeds lists the failing seeds and reports the first in full. --every-order tries "
         "each order in which settle, elect and converge can deliver, and writes a failing one "
         "to "
@@ -455,6 +480,8 @@ const cmd cmd_run = {
         "second one ends the program at once.",
     .examples =
         "wavetank run scenarios\trun them all\n"
+        "wavetank run --annotate scenarios/partitions/bridge.scenario\tsee what each line "
+        "does\n"
         "wavetank run --svg scenarios/partitions\trun some and draw them\n"
         "wavetank run --junit out/junit.xml scenarios\tfor a CI system\n"
         "wavetank run --golden tests/golden scenarios\tcompare with traces kept before\n"

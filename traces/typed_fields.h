@@ -43,6 +43,8 @@ bool trace_reason_is_leader(const char *why);
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
 /* The query in the command of a read: *bytes of them.  Any other command is returned whole. */
 const char *trace_read_query(const char *command, size_t *bytes);
+/* Why the run did not pass, if the footer blames this line of the scenario; else NULL. */
+const char *trace_failure_at_line(const trace *t, uint32_t line);
 /* The line of the scenario that sets the option, or 0. */
 uint32_t trace_option_line(const trace *t, const char *name);
 

@@ -40,6 +40,7 @@ typedef struct lang_line {
     uint32_t match;  /* repeat, for, define: where its end is; blocks.c fills it */
     uint32_t faults; /* rounds in which it had a mistake; blocks.c counts */
     bool bad;        /* a mistake was reported already: it only opens and closes blocks */
+    const char *end; /* behind its last word; on a later line after a long text */
 } lang_line;
 
 typedef struct lang_lines {

@@ -105,6 +105,7 @@ static void skip(lexer *x, size_t bytes)
 /* The word that began at the column and ends here. */
 static void add_token(lexer *x, const char *text, size_t len, uint32_t column, bool quoted)
 {
+    x->line.end = x->s;
     x->tokens = sim_grow(x->tokens, &x->capacity, x->n + 1, sizeof *x->tokens);
     x->tokens[x->n++] = (lang_token){
         .text = sim_arena_text(x->arena, text, len),

@@ -1,5 +1,5 @@
 # One run of one scenario, and its report: all that a web page or a test needs, without JSON.
-run_files = files('header.c', 'run.c')
+run_files = files('annotated_text.c', 'header.c', 'line_effects.c', 'run.c')
 run_lib = static_library('run', run_files, include_directories: root,
   link_with: [scenario_lib, trace_data_lib])
 run_dep = declare_dependency(link_with: run_lib, include_directories: root)
@@ -7,6 +7,8 @@ run_dep = declare_dependency(link_with: run_lib, include_directories: root)
 if check.found()
   test('run', executable('test_run', 'test/test_run.c', dependencies: [run_dep, check]),
     protocol: 'tap', env: tap, suite: 'run')
+  test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
+    dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
   test('run catalogue', executable('test_run_catalogue', 'test/test_catalogue.c',
       link_with: trace_story, dependencies: [run_dep, trace_dep, check],
       c_args: '-DSCENARIOS="' + meson.project_source_root() / 'scenarios' + '"'),

@@ -1,6 +1,7 @@
 /* run.c - a scenario moves a simulator, and its events go to its observers (see run.h). */
 #include "scenarios/run/run.h"
 
+#include "scenarios/run/annotated_text.h"
 #include "sim/base/memory.h"
 #include "traces/waiting.h"
 
@@ -69,6 +70,8 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         finish(&l, sim_digest(cluster), out);
         sim_free(cluster);
+        if (o->record != TRACE_SECTIONS)
+            out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
     }
     trace_recorder_free(l.recorder);
     trace_writer_free(l.writer);
@@ -176,6 +179,7 @@ void run_report(const run *r, bool colour, sim_text *out)
     if (q->details)
         sim_text_format(out, "\n%s", q->details);
     const uint64_t seq = run_failing_seq(r);
+    annotated_lines_before(r, seq, colour, out);
     if (q->expected && q->actual)
         add_reason(r, seq, colour, out);
     else if (seq && trace_is_failure(&r->trace->events[seq - 1]))

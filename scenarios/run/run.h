@@ -34,6 +34,9 @@ typedef struct run {
     scenario_outcome outcome;
     struct trace *trace; /* header and footer, and the events that were asked for */
     bool written;        /* every byte reached the sink */
+    /* The events of each line, for line_effects.h.  They live in the outcome's arena. */
+    const struct line_span *spans;
+    size_t spans_n;
 } run;
 
 /* Runs it once; the same scenario can run again.  False when it contradicts itself: mistakes

@@ -261,6 +261,19 @@ def png_needs_a_program_that_is_named_when_it_is_missing(t):
 
 
 @test
+def png_is_drawn_for_the_longest_names(t):
+    names = ["ä" * 118 + "a", "ö" + "ä" * 117 + "a"]  # they differ only at the start
+    t.write("rsvg-convert", '#!/bin/sh\necho "$*" >"$3"\n')
+    os.chmod(t.path("rsvg-convert"), 0o755)
+    paths = [t.write(f"{name}.scenario", STORY) for name in names]
+    t.wavetank("run", "--png", *paths, env={"PATH": t.folder}).expect(0)
+    for name in names:
+        drawn = t.read(f"out/png/{name}_1.png")
+        check(f"out/svg/{name}_1.svg" in drawn, drawn)
+    check(len(os.listdir(t.path("out/png"))) == 2, os.listdir(t.path("out/png")))
+
+
+@test
 def png_of_one_section_leaves_those_of_the_others(t):
     t.scenario("scenarios/s.scenario", STORY + 'section "More"\n  heartbeat n1\n  settle\n')
     t.write("rsvg-convert", '#!/bin/sh\necho "$*" >"$3"\n')

@@ -3,7 +3,7 @@
  * In a template, ~KIND KIND~ stands for all words of these kinds, separated by bars.  The kinds
  * are those of scenario_names(), `keyword`, and `takes_id` for commands that accept #12. */
 #include "tools/editors/highlighting.h"
-#include "scenarios/lang/scenario.h"
+#include "scenarios/lang/outline.h"
 
 #include <string.h>
 
@@ -91,37 +91,21 @@ static void add_word(void *self, const char *kind, const char *word)
     sim_text_free(&item);
 }
 
-/* Keywords are the lowercase words after the first of each form, outside quotes. */
-static void add_keywords(word_list *list, const char *forms)
-{
-    bool quoted = false;
-    for (const char *at = forms; *at; at++) {
-        const int len = (int)strspn(at + 1, "abcdefghijklmnopqrstuvwxyz_");
-        quoted ^= *at == '"';
-        if (quoted || len < 2 || !strchr(" [|", *at))
-            continue;
-        sim_text word = {0};
-        sim_text_format(&word, "%.*s", len, at + 1);
-        add_word(list, "keyword", word.at);
-        sim_text_free(&word);
-    }
-}
-
 static void put_words(const char *kinds, size_t len, sim_text *out)
 {
     word_list list = {0};
     sim_text_add(&list.kinds, kinds, len);
     sim_text_put(&list.words, "|");
     scenario_names(add_word, &list);
-    add_keywords(&list, " no followers others");
+    scenario_keywords(" no followers others", add_word, &list);
     const scenario_command_info *row;
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)); i++) {
-        add_keywords(&list, row->forms);
+        scenario_keywords(row->forms, add_word, &list);
         if (strstr(row->forms, "#ID"))
             add_word(&list, "takes_id", row->name);
     }
     for (uint32_t i = 0; (row = scenario_row(scenario_conditions, i, NULL)); i++)
-        add_keywords(&list, row->forms);
+        scenario_keywords(row->forms, add_word, &list);
     sim_text_add(out, list.words.at + 1, list.words.len - 2);
     sim_text_free(&list.kinds);
     sim_text_free(&list.words);

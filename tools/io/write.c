@@ -1,5 +1,6 @@
 /* write.c - checks what is at a path, and replaces it atomically (see write.h). */
 #include "tools/io/write.h"
+#include "sim/base/hash.h"
 #include "sim/os/os.h"
 #include "tools/io/unfinished.h"
 
@@ -65,8 +66,19 @@ const char *files_scratch_prefix(void)
 
 void files_scratch_path(const char *path, sim_text *out)
 {
+    enum { KEPT_BYTES_MAX = 160 }; /* with prefix and hash, well below a name's limit of 255 */
+    const char *name = path + folder_len(path);
+    const size_t len = strlen(name);
     sim_text_add(out, path, folder_len(path));
-    sim_text_format(out, "%s%s", files_scratch_prefix(), path + folder_len(path));
+    sim_text_put(out, files_scratch_prefix());
+    if (len >
+        KEPT_BYTES_MAX) { /* its end stays, because the other program may need the ending */
+        sim_text_hex16(out, sim_hash_bytes(0, name, len));
+        name += len - KEPT_BYTES_MAX;
+        while ((*name & 0xC0) == 0x80)
+            name++;
+    }
+    sim_text_put(out, name);
 }
 
 /* ---- what is there ----------------------------------------------------------------------- */

@@ -51,7 +51,8 @@ void files_stream_discard(files_stream *s);
 /* ---- files that another program writes --------------------------------------------------- */
 
 /* Appends a path for the other program to use instead of `path`: the same, with
- * files_scratch_prefix() before its name.  The caller removes that file. */
+ * files_scratch_prefix() before its name.  A very long name is shortened.  The caller removes
+ * that file. */
 void files_scratch_path(const char *path, sim_text *out);
 /* It begins with a dot, and is unique to this process. */
 const char *files_scratch_prefix(void);

@@ -4,18 +4,15 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/replay/sampled_state.h"
+#include "traces/model/requests.h"
 #include "traces/model/rules.h"
-#include "traces/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 typedef struct tracked_request {
-    sim_request state;
-    uint64_t seq;         /* the events up to here are included */
-    uint64_t attempt_seq; /* its latest REQUEST event */
-    bool exists;
-    bool retries; /* a client with a session tries again after a refusal */
+    trace_request is;
+    uint64_t seq; /* the events up to here are included */
     struct tracked_request *next;
 } tracked_request;
 
@@ -273,65 +270,28 @@ static void message_fields(void *self, const sim_message *message, sim_field_fn 
 
 /* ---- requests ----------------------------------------------------------------------- */
 
-/* The name of the request that an event is about, or "". The command counts too, because a
- * client's request has no event while it waits behind an earlier one. */
-static const char *request_name(const trace_event *e)
-{
-    if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
-        return trace_or_empty(e->as->request.name);
-    return trace_command_is(e, "request") ? trace_command_request(e) : "";
-}
-
-static void update_request(tracked_request *request, const trace_event *e)
-{
-    sim_request *state = &request->state;
-    request->exists = true;
-    if (e->kind == SIM_EVENT_COMMAND) {
-        *state = (sim_request){.id = state->id + 1, .name = state->name};
-        request->retries = true;
-        return;
-    }
-    if (e->as->request.id < state->id) /* an older request of the same name */
-        return;
-    if (e->as->request.id > state->id && state->node) {
-        request->retries = false;
-        state->point = (sim_entry_id){0};
-    }
-    *state = (sim_request){e->as->request.id, state->name, e->node_id, .point = state->point};
-    if (e->kind == SIM_EVENT_REQUEST) {
-        request->attempt_seq = e->seq;
-        return;
-    }
-    if (e->as->request.point.index)
-        state->point = e->as->request.point;
-    state->answer = trace_or_empty(e->as->request.answer);
-    state->leader = e->as->request.leader;
-    if (!request->retries || e->as->request.status == SIM_STATUS_OK ||
-        strcmp(state->answer, "session_expired") == 0)
-        state->status = e->as->request.status;
-}
-
 static bool request_named(void *self, const char *name, sim_request *out)
 {
     probe *p = self;
     tracked_request *request = p->requests;
-    while (request && strcmp(request->state.name, name) != 0)
+    while (request && strcmp(request->is.state.name, name) != 0)
         request = request->next;
     if (!request) {
         request = sim_arena_take(&p->arena, sizeof *request);
-        *request = (tracked_request){
-            .state.name = sim_arena_text(&p->arena, name, strlen(name)), .next = p->requests};
+        *request =
+            (tracked_request){.is.state.name = sim_arena_text(&p->arena, name, strlen(name)),
+                              .next = p->requests};
         p->requests = request;
     }
     for (; request->seq < p->seq; request->seq++) {
         const trace_event *e = &p->trace->events[request->seq];
-        if (strcmp(request_name(e), name) == 0)
-            update_request(request, e);
-        else if (e->kind == SIM_EVENT_APPEND && e->cause && e->cause == request->attempt_seq)
-            request->state.point = e->delta->last;
+        if (strcmp(trace_request_name(e), name) == 0)
+            trace_request_update(&request->is, e);
+        else if (e->kind == SIM_EVENT_APPEND && e->cause && e->cause == request->is.attempt_seq)
+            request->is.state.point = e->delta->last;
     }
-    *out = request->state;
-    return request->exists;
+    *out = request->is.state;
+    return request->is.exists;
 }
 
 static const char *violation_of(void *self)
@@ -383,8 +343,8 @@ static void collect_names(const trace *t, name_list *requests, name_list *types,
 {
     const bool is_native = !t->foreign && strcmp(t->header.engine, "native") == 0;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
-        if (*request_name(e))
-            add_name(requests, request_name(e));
+        if (*trace_request_name(e))
+            add_name(requests, trace_request_name(e));
         else if (e->kind == SIM_EVENT_COMMAND && e->as->command.name)
             add_name(lets, e->as->command.name);
         else if (e->kind == SIM_EVENT_SEND && !is_native)
@@ -470,7 +430,7 @@ bool probe_step(probe *p)
     matters |= scenario_query_observe(p->query, &event);
     return matters || e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_VIOLATION ||
            (p->read_queue && sim_event_is_message(e->kind)) ||
-           (p->requests && (e->kind == SIM_EVENT_APPEND || *request_name(e)));
+           (p->requests && (e->kind == SIM_EVENT_APPEND || *trace_request_name(e)));
 }
 
 probe_truth probe_evaluate(probe *p, sim_text *actual)

@@ -26,8 +26,8 @@ typedef struct batch {
 /* Moves the texts of a result to a message, or back. */
 static void swap_texts(run_result *r, pool_message *m)
 {
-    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why, &r->trace,
-                                         &r->files};
+    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
+                                         &r->trace,  &r->files,    &r->annotated};
     for (int i = 0; i < POOL_TEXTS; i++) {
         const sim_text text = *texts[i];
         *texts[i] = m->texts[i];
@@ -38,7 +38,7 @@ static void swap_texts(run_result *r, pool_message *m)
 /* What an engine prints goes with the scenario: into the report, if there is one. */
 static void add_output(const run_settings *s, const sim_text *printed, run_result *r)
 {
-    const bool reported = s->foreign && r->code != CMD_OK;
+    const bool reported = s->foreign && r->code != CMD_OK && !s->annotate;
     if (reported && printed->len)
         sim_text_put(&r->report, "\nThe engine printed\n");
     sim_text_add(reported ? &r->report : &r->mistakes, printed->at, printed->len);

@@ -27,6 +27,7 @@ typedef struct run_settings {
     const char *foreign;
     run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
     const struct run_variations *variations;
+    bool annotate; /* the annotated scenario takes the place of the report */
 } run_settings;
 
 typedef enum run_verdict {
@@ -52,6 +53,7 @@ typedef struct run_result {
     sim_text trace;               /* the path of its trace; empty when none was written */
     sim_text printed;             /* by a plug-in; the worker adds it to one of the above */
     sim_text files; /* made of the trace: 'A' + its place in outputs, path, NUL, … */
+    sim_text annotated; /* the scenario with its effects, for --annotate */
 } run_result;
 
 void run_result_set(run_result *out, run_verdict verdict, int code);

@@ -1,5 +1,6 @@
 # The parts of `wavetank run`.
 tools_files += files(
+  'annotations.c',
   'each_order.c',
   'each_seed.c',
   'golden.c',

@@ -1,6 +1,7 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
+#include "tools/run/annotations.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
 #include <assert.h>
@@ -32,6 +33,7 @@ void run_result_free(run_result *r)
     sim_text_free(&r->trace);
     sim_text_free(&r->printed);
     sim_text_free(&r->files);
+    sim_text_free(&r->annotated);
     *r = (run_result){0};
 }
 
@@ -286,12 +288,14 @@ static void after_run(const run_settings *s, const load_name *name, const load *
                       run_result *out)
 {
     files_error error = {0};
-    const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n;
+    const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n || s->annotate;
     const sim_engine *engine = scenario_config(l->scenario)->engine;
     bool is_whole = engine->unrepeatable;
     if (!is_whole && (whole || engine->version))
         is_whole = run_again(s, l, *options, whole, ran, out) && whole;
-    if (failed && is_whole)
+    if (s->annotate && is_whole)
+        annotations_make(l->scenario, ran, out);
+    else if (failed && is_whole)
         report(s, name, ran, out);
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);

@@ -5,6 +5,7 @@
 #include "traces/origin.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 /* ---- commands ---- */
@@ -302,6 +303,14 @@ const char *trace_read_query(const char *command, size_t *bytes)
     const char *end = query ? strrchr(query, '"') : NULL;
     *bytes = end ? (size_t)(end - query) : strlen(command);
     return end ? query : command;
+}
+
+const char *trace_failure_at_line(const trace *t, uint32_t line)
+{
+    char start[sizeof "line 4294967295: "];
+    (void)snprintf(start, sizeof start, "line %u: ", line);
+    return t->complete && starts_with(t->footer.why, start) ? t->footer.why + strlen(start)
+                                                            : NULL;
 }
 
 uint32_t trace_option_line(const trace *t, const char *name)

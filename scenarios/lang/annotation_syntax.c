@@ -1,0 +1,192 @@
+/* annotation_syntax.c - tells a comment that `run --annotate` wrote from one of the author.
+ *
+ * Annotations carry no mark.  So a comment counts as one only if it stands behind the full gap
+ * and consists entirely of the phrases below.  These are the phrases of traces/text/changes.c
+ * and node_changes.c; a property test checks that all their output is recognized. */
+#include "scenarios/lang/arguments.h"
+#include "scenarios/lang/outline.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* In a phrase, @ is a name of the scenario, N a number, P an entry, T a term, + a duration, V a
+ * ratio or a range, W what happens to a disk, Q a text in quotes or parentheses, * all the
+ * rest, and a/b either word. Phrases with a name come first, because a name can also be one of
+ * the words. */
+static const char *const phrases[] = {
+    "@ no-op held/released",
+    "@ app fails/works",
+    "@ clock set",
+    "@ = @",
+    "@ clock rate set",
+    "@ redirect @",
+    "@ pending/ok/failed/redirect/retry/timeout Q",
+    "@ pending/ok/failed/redirect/retry/timeout",
+    "nothing changes",
+    "only time passes",
+    "same values after N event/events",
+    "holds",
+    "healed",
+    "cut @",
+    "holding/released/reordered/corrupted",
+    "crashed Q",
+    "crashed/restarted/paused/resumed",
+    "disk W Q",
+    "disk/persisted W",
+    "refuses to start Q",
+    "loss/latency V",
+    "latency default",
+    "still T",
+    "follower/pre_candidate/candidate/leader/learner T",
+    "T",
+    "vote @",
+    "follows/config @",
+    "follows/config nobody/learners",
+    "learners @",
+    "last/snapshot P",
+    "durable/commit/applied N",
+    "N answers/refusals/delivered/lost/duplicated/delayed/held/skipped",
+    "N more named",
+    "N in flight",
+    "timer/message ignored: Q",
+    "+",
+    "FAILED/FAILED: *",
+    "VIOLATION of *",
+    "STOPPED here",
+};
+
+typedef struct reader {
+    const scenario *s; /* or NULL */
+    const char *at, *end;
+    sim_text word;
+} reader;
+
+/* Moves behind the next word and its separator.  False: there is none. */
+static bool next_word(reader *r)
+{
+    const char *start = r->at;
+    if (start == r->end)
+        return false;
+    if (*start == '"' || *start == '(')
+        for (r->at++; r->at < r->end && *r->at != (*start == '"' ? '"' : ')'); r->at++)
+            r->at += *r->at == '\\' && r->at + 1 < r->end;
+    while (r->at < r->end && *r->at != ' ')
+        r->at++;
+    const bool separated = r->at > start && r->at < r->end && strchr(";,", r->at[-1]);
+    sim_text_clear(&r->word);
+    sim_text_add(&r->word, start, (size_t)(r->at - start) - separated);
+    r->at += r->at < r->end;
+    return true;
+}
+
+typedef struct name_search {
+    const char *word;
+    bool found;
+} name_search;
+
+static void compare_name(void *self, const char *kind, const char *name)
+{
+    name_search *search = self;
+    search->found |= strcmp(kind, "definition") != 0 && strcmp(name, search->word) == 0;
+}
+
+static bool is_name(const reader *r)
+{
+    const lang_token token = {.text = r->word.at, .len = (uint32_t)r->word.len};
+    name_search search = {token.text, lang_looks_like_node(&token)};
+    if (r->s && !search.found)
+        scenario_own_names(r->s, compare_name, &search);
+    return search.found || strcmp(token.text, "request") == 0;
+}
+
+static bool consists_of(const char *word, const char *characters)
+{
+    return isdigit((unsigned char)*word) && !word[strspn(word, characters)];
+}
+
+static bool word_fits(const reader *r, const char *pattern, size_t len)
+{
+    const char *word = r->word.at;
+    switch (len == 1 ? *pattern : '\0') {
+    case '@':
+        return is_name(r);
+    case 'N':
+        return consists_of(word, "0123456789");
+    case 'P':
+        return consists_of(word, "0123456789@") && strchr(word, '@');
+    case 'T':
+        return *word == 'T' && consists_of(word + 1, "0123456789");
+    case '+':
+        return *word == '+' && consists_of(word + 1, "0123456789.himnsu");
+    case 'V':
+        return isdigit((unsigned char)*word);
+    case 'Q':
+        return *word == '"' || *word == '(';
+    case 'W':
+        return lang_has_word("corrupt damaged discarded fail full held ok released slow", word);
+    default:
+        break;
+    }
+    for (size_t at = 0, n; at < len; at += n + 1) {
+        n = strcspn(pattern + at, "/ ");
+        if (n == r->word.len && memcmp(pattern + at, word, n) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Moves behind the phrase if it comes next. */
+static bool take_phrase(reader *r, const char *phrase)
+{
+    const char *start = r->at;
+    for (size_t len; *phrase; phrase += len + (phrase[len] == ' ')) {
+        len = strcspn(phrase, " ");
+        if (*phrase == '*') {
+            r->at = r->end;
+        } else if (!next_word(r) || !word_fits(r, phrase, len)) {
+            r->at = start;
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A word that may stand between phrases, but says nothing by itself. */
+static bool take_filler(reader *r)
+{
+    if (take_phrase(r, "@") || take_phrase(r, "|/->/<->/…"))
+        return true;
+    const sim_engine *engine = r->s ? r->s->config.engine : &sim_engine_native;
+    for (uint32_t i = 0; i < engine->type_count; i++)
+        if (take_phrase(r, engine->types[i].name))
+            return true;
+    return next_word(r) && *r->word.at == '#' && consists_of(r->word.at + 1, "0123456789");
+}
+
+static bool is_annotation(const scenario *s, const char *start, const char *end)
+{
+    reader r = {.s = s, .at = start, .end = end};
+    bool has_phrase = false, fits = true;
+    while (fits && r.at < r.end) {
+        size_t i = 0;
+        while (i < sizeof phrases / sizeof *phrases && !take_phrase(&r, phrases[i]))
+            i++;
+        has_phrase |= i < sizeof phrases / sizeof *phrases;
+        fits = i < sizeof phrases / sizeof *phrases || take_filler(&r);
+    }
+    sim_text_free(&r.word);
+    return fits && has_phrase;
+}
+
+const char *scenario_own_comment(const scenario *s, const scenario_line *line)
+{
+    const size_t len = (size_t)(line->end - line->comment);
+    if (line->comment - line->words_end < SCENARIO_ANNOTATION_GAP || len < 3 ||
+        line->comment[1] != ' ')
+        return line->comment;
+    const char *next = memmem(line->comment, len, "  #", 3);
+    const char *start = line->comment + 2, *end = next ? next : line->end;
+    if (start >= end || !is_annotation(s, start, end))
+        return line->comment;
+    return next ? next + 2 : line->end;
+}

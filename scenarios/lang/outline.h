@@ -1,0 +1,97 @@
+/* outline.h - where things stand in a scenario's text, for editors and annotations.
+ *
+ * An outline needs only the lexer, so any text has one, however many mistakes it has.  Lines
+ * and columns count from 1, columns in code points, as in diagnostics.
+ *
+ *     scenario_outline outline;
+ *     scenario_outline_read(text, len, &outline);
+ *     const char *word = scenario_word_at(&outline, line, column, &place);
+ *     scenario_outline_free(&outline); */
+#ifndef SCENARIOS_LANG_OUTLINE_H
+#define SCENARIOS_LANG_OUTLINE_H
+#include "scenarios/lang/scenario.h"
+
+typedef struct scenario_word {
+    const char *text; /* without quotes and escapes */
+    uint32_t column, width;
+    bool quoted;
+} scenario_word;
+
+/* A line that has words.  A long text makes it span several lines of the file. */
+typedef struct scenario_line {
+    uint32_t number, last_number;
+    uint32_t top;      /* the line that opens its outermost block, or its own number */
+    const char *start; /* of its first line */
+    const char *words_end;
+    const char *comment; /* the # of its comment, or `end` */
+    const char *end;     /* of its last line, before any "\r\n" */
+    const scenario_word *words;
+    uint32_t words_n;
+} scenario_line;
+
+typedef struct scenario_outline {
+    scenario_line *lines;
+    size_t lines_n;
+    sim_arena arena;
+} scenario_outline;
+
+/* The text must outlive the outline. */
+void scenario_outline_read(const char *text, size_t len, scenario_outline *out);
+void scenario_outline_free(scenario_outline *outline);
+/* The line that covers this line of the file; NULL for a blank line or a comment. */
+const scenario_line *scenario_line_at(const scenario_outline *outline, uint32_t number);
+/* The word that has this column; NULL if there is none. */
+const scenario_word *scenario_word_at(const scenario_line *line, uint32_t column);
+/* The title if the line begins a section, else NULL. */
+const char *scenario_line_section(const scenario_line *line);
+/* The path as it is written if the line includes a file, else NULL. */
+const char *scenario_line_include(const scenario_line *line);
+/* Whether the text is meant to be included: it has definitions, and nothing that acts. */
+bool scenario_has_only_definitions(const scenario_outline *outline);
+/* Appends a text that includes the file and accepts any name for a node.  Parsing it finds the
+ * mistakes of that file; those of the text itself mean nothing. */
+void scenario_write_includer(const char *path, sim_text *out);
+
+/* ---- the lines of a parsed scenario's steps ---------------------------------------------- */
+
+typedef enum scenario_first_event {
+    SCENARIO_EMITS_COMMAND,
+    SCENARIO_EMITS_EXPECT,
+    SCENARIO_EMITS_NOTE,
+} scenario_first_event;
+
+/* Zero-initialized, it stands before the first step. */
+typedef struct scenario_step_cursor {
+    uint32_t line; /* that the step's events have */
+    uint32_t top;  /* the line outside all blocks that leads to the step */
+    scenario_first_event emits;
+    size_t next_step, top_index;
+} scenario_step_cursor;
+
+/* Moves to the next step.  False: there is none. */
+bool scenario_next_step(const scenario *s, scenario_step_cursor *cursor);
+/* The line of `preset elected`, if it stands outside all blocks; else 0. */
+uint32_t scenario_elected_line(const scenario *s);
+
+/* ---- completion.c ------------------------------------------------------------------------ */
+
+/* Reports the names that the scenario gives, as far as its mistakes allow.  The kinds are
+ * "node", which includes the names of `let`, "request" and "definition". */
+void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self);
+
+/* Receives a kind of name that may stand at a place: one of scenario_names() or of
+ * scenario_own_names(), or "feature", with the name NULL; or "keyword" with one word. */
+void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_t column,
+                       scenario_name_fn *fn, void *self);
+/* Reports the lowercase words of a row's forms that follow its name. */
+void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
+
+/* ---- annotation_syntax.c ----------------------------------------------------------------- */
+
+enum { SCENARIO_ANNOTATION_GAP = 4 }; /* blanks before an annotation, at least */
+
+/* The author's own comment on a line: what follows an annotation that an earlier run has
+ * written, or else all of the comment.  Returns line->end if there is none.  s may be NULL. */
+const char *scenario_own_comment(const scenario *s, const scenario_line *line);
+
+#endif

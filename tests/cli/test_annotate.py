@@ -1,0 +1,261 @@
+"""run --annotate, and the same effects in reports."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, check, main, needs_bugs, test
+
+EXAMPLE = """cluster 3
+elect n1              # n1 leader T1 last 1@1 commit 1
+isolate n3            # cut n3 | n1 n2
+propose n1 "add 1"    # n1 last 2@1; 1 lost, 1 in flight
+settle                # n1 commit 2; n2 last 2@1
+heal                  # healed
+settle                # nothing changes
+"""
+
+
+def bare(text):
+    return "".join(line.split("    #")[0].rstrip() + "\n" for line in text.splitlines())
+
+
+def annotate(t, text, *options, code=0):
+    """The output as bytes decoded without any conversion of line ends."""
+    t.write("x.scenario", text)
+    command = [PROGRAM, "run", "--annotate", *options, "x.scenario"]
+    done = subprocess.run(
+        command, cwd=t.folder, env=t.environment(), capture_output=True, check=False
+    )
+    check(done.returncode == code, done)
+    return done.stdout.decode()
+
+
+def expect_annotated(t, wanted, *options, code=0):
+    """The bare text gives `wanted`, and so does `wanted` itself."""
+    for text in (bare(wanted), wanted):
+        found = annotate(t, text, *options, code=code)
+        check(found == wanted, found)
+
+
+def events(t):
+    return t.lines("out/json/x.trace.jsonl")[1:]
+
+
+@test
+def each_line_gets_its_effect(t):
+    expect_annotated(t, EXAMPLE)
+    check(bare(EXAMPLE) != EXAMPLE, "nothing was removed")
+    r = t.wavetank("run", "--annotate", "--no-trace", "-", stdin=bare(EXAMPLE)).expect(0)
+    check((r.out, r.err) == (EXAMPLE, ""), r.story())
+
+
+@test
+def the_manual_shows_real_output(t):
+    manual = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
+    expect_annotated(t, manual.split("```scenario\n")[1].split("```")[0])
+
+
+@test
+def it_ends_at_the_failure(t):
+    failing = EXAMPLE + "expect n3 commit 2    # FAILED: found n3 commit 0\n"
+    expect_annotated(t, failing + "crash n1\n", code=1)
+    expect_annotated(t, failing + "crash n1              # n1 crashed\n", "-k", code=1)
+    t.wavetank("run", "--annotate", "x.scenario").expect(1, err="line 8: expected n3 commit 2")
+
+
+@test
+def an_impossible_command_claims_no_effect(t):
+    held = "cluster 3\nhold n1 -> n2    # holding n1 -> n2\nhold n1 -> n2    # "
+    expect_annotated(t, held + "FAILED: n1 -> n2 is held already\n", code=1)
+    expect_annotated(t, held.replace("\n", "\ntolerant\n", 1) + "1 skipped\n")
+
+
+@test
+def a_violation_is_named(t):
+    needs_bugs(t)
+    text = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\ncrash n1\n"
+    lines = annotate(t, text, code=1).splitlines()
+    check("; VIOLATION of " in lines[4] and lines[5] == "crash n1", lines)
+    expected = 'expect violation "' + lines[4].split("VIOLATION of ")[1] + '"'
+    lines = annotate(t, text + expected).splitlines()
+    check("VIOLATION" in lines[4] and lines[5] == "crash n1" and "# holds" in lines[6], lines)
+
+
+@test
+def loops_and_calls_show_their_total(t):
+    t.write("parts.inc", "define beat\n  heartbeat n1\n  settle\nend\n")
+    wanted = """cluster 3
+include "parts.inc"
+preset elected n1    # n1 leader T1 last 1@1 commit 1; n2 n3 T1 last 1@1 commit 1
+define write
+  propose n1 "add 1"
+  settle
+end
+write                # n1 last 2@1 commit 2; n2 n3 last 2@1
+write                # n1 last 3@1 commit 3; n2 n3 last 3@1
+beat                 # n2 n3 commit 3
+beat                 # 4 delivered
+repeat 3             # n1 n2 n3 last 6@1 commit 6
+  write
+  beat
+end
+for n in n2 n3       # n2 n3 crashed; FAILED at line 18: found n3 crashed
+  crash $n
+  expect n3 up
+end
+"""
+    expect_annotated(t, wanted, code=1)
+
+
+@test
+def followers_that_stay_behind_are_named(t):
+    wanted = """cluster 3
+isolate n3    # cut n3 | n1 n2
+elect n1      # n1 leader T1 last 1@1 commit 1; n3 still T0 last 0@0; 2 lost
+isolate n3    # nothing changes
+"""
+    expect_annotated(t, wanted)
+
+
+@test
+def names_links_and_damage_are_shown(t):
+    wanted = """cluster 3
+option n1 heartbeat 20ms
+elect n2                       # n2 leader T1 last 1@1 commit 1
+let old = leader               # old = n2
+let rest = followers           # rest = n1 n3
+partition old | others         # cut n2 | n1 n3
+heal n1                        # healed n1 <-> n2
+heal n1                        # nothing changes
+heal old                       # healed
+link old -> rest loss 20%      # n2 -> n1 n3 loss 20%
+heal                           # healed
+heal                           # nothing changes
+crash n1 n3                    # n1 n3 crashed
+corrupt disk n3 vote           # n3 disk damaged (vote)
+restart n3                     # n3 refuses to start (corrupt vote)
+restart n1 with pre_vote on    # n1 restarted follower T1 last 1@1
+"""
+    expect_annotated(t, wanted)
+
+
+@test
+def comments_stay_and_old_annotations_go(t):
+    text = """cluster 3    # n1 leader
+elect n2    # n1 leader T1 last 1@1 commit 1  # the author's
+heartbeat n2 # healed
+deliver #9#a comment
+expect n1 leader    # holds
+settle    # nothing changes  # kept
+heal    # healed
+""".replace("#9#", "#9 #")
+    wanted = """cluster 3    # n1 leader
+elect n2            # n2 leader T1 last 1@1 commit 1  # the author's
+heartbeat n2        # 2 in flight  # healed
+deliver #9          # n1 commit 1; 2 in flight  #a comment
+expect n1 leader    # FAILED: found n1 follower follows n2
+settle    # kept
+heal
+"""
+    for source in (text, wanted):
+        found = annotate(t, source, code=1)
+        check(found == wanted, found)
+
+
+@test
+def files_keep_their_bytes_and_their_events(t):
+    lines = [
+        "\ufeffcluster 3",
+        "app kv",
+        "elect n1",
+        '\tpropose n1 "put k \\"größe\t\u202e\u009b😀\\n  # x\\"" as put',
+        'propose n1 """',
+        "  get k # not a comment",
+        '  """ as get',
+        "settle",
+        'expect n1 state "\\n"',
+    ]
+    for end in ("\n", "\r\n"):
+        text = end.join(lines)
+        found = annotate(t, text, code=1)
+        before = events(t)
+        new_lines = found.split(end)
+        check(len(new_lines) == len(lines) and "\n" not in "".join(new_lines), found)
+        added = [new.removeprefix(old) for old, new in zip(lines, new_lines, strict=True)]
+        check([x.lstrip()[:2] for x in added] == ["", "", "# ", "# ", "", "", *["# "] * 3], added)
+        check(all(x.isprintable() for x in added) and "größe" in added[-1], added[-1])
+        check(annotate(t, found, code=1) == found and events(t) == before, found)
+
+
+@test
+def a_line_at_the_limit_of_length_stays_valid(t):
+    text = 'cluster 1\nelect n1\npropose n1 "' + "x" * (65536 - 14) + '"\n'
+    check(annotate(t, annotate(t, text)).endswith('x"\n'), "the longest line has grown")
+
+
+@test
+def combinations_give_one_text_of_the_first_failure(t):
+    text = "with cluster 3 5\nelect n1\ncrash n2 n3\nheartbeat n1\nexpect queue 2\n"
+    t.write("x.scenario", text)
+    r = t.wavetank("run", "--annotate", "x.scenario").expect(1, err="effects of x@cluster=5")
+    check(bare(r.out) == text and "found queue 4" in r.out, r.story())
+
+
+@test
+def mistakes_print_no_scenario(t):
+    t.write("x.scenario", "cluster 3\nsetle\n")
+    check(not t.wavetank("run", "--annotate", "x.scenario").expect(2, err="'settle'").out, "text")
+    for other in (["--tap"], ["--seeds", "1..2"], ["--every-order"], ["--golden", "g"]):
+        t.wavetank("run", "--annotate", *other, "x.scenario").expect(2, err="cannot be combined")
+
+
+@test
+def any_engine_is_annotated(t):
+    engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"
+    lines = annotate(t, bare(EXAMPLE), "--engine", engine).splitlines()
+    state = {}
+    for event in map(json.loads, events(t)):
+        if event.get("line") == 2 and event["node"] == "n1":
+            state.update(event.get("state", {}))
+    check(f"# n1 leader T{state['term']}" in lines[1], lines)
+    check(lines[2].endswith("# cut n3 | n1 n2") and lines[5].endswith("# healed"), lines)
+
+
+def split_files(output):
+    parts = ("\n" + output).split("\n# ==> ")[1:]
+    return dict(part.split(" <==\n", 1) for part in parts)
+
+
+@test
+def the_annotated_catalogue_has_the_same_events(t):
+    needs_bugs(t)
+    shutil.copytree(Path(ROOT, "scenarios"), t.path("scenarios"))
+    first = t.wavetank("run", "--annotate", "--out", "before", "scenarios").expect(0).out
+    files = split_files(first)
+    check(len(files) > 200, len(files))
+    for name, text in files.items():
+        source = name.split("@")[0].removesuffix(".scenario") + ".scenario"
+        check(text != t.read(source), f"{name} has no annotation")
+        t.write(source, text)
+    second = t.wavetank("run", "--annotate", "--out", "after", "scenarios").expect(0).out
+    check(first == second, [n for n, text in split_files(second).items() if files[n] != text])
+    for trace in Path(t.path("before/json")).rglob("*.jsonl"):
+        other = Path(str(trace).replace("/before/", "/after/"))
+        same = trace.read_bytes().split(b"\n", 1)[1] == other.read_bytes().split(b"\n", 1)[1]
+        check(same, trace)
+
+
+@test
+def a_report_shows_the_lines_before_the_failure(t):
+    t.write("x.scenario", bare(EXAMPLE) + "expect n1 leader\nexpect n3 commit 2\ncrash n1\n")
+    wanted = [f"{i:5}  {line}\n" for i, line in enumerate(EXAMPLE.splitlines(), 1)][1:]
+    for options in ([], ["--keep-going"]):
+        r = t.wavetank("run", *options, "x.scenario")
+        r.expect(1, out="What the last lines did\n" + "".join(wanted) + "\n")
+
+
+main()

@@ -1,0 +1,461 @@
+/* changes.c - one pass over a range counts its events; then each topic adds its clauses. */
+#include "traces/changes.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+#include "traces/model/requests.h"
+#include "traces/text/node_changes.h"
+#include "traces/typed_fields.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    SETTINGS_SHOWN_MAX = 3,
+    REQUESTS_SHOWN_MAX = 4,
+    ANSWER_COLUMNS_MAX = 40,
+    REASON_COLUMNS_MAX = 200,
+};
+
+typedef struct named_request {
+    trace_request is;
+    uint64_t seq; /* of the last event about it */
+} named_request;
+
+struct trace_change_reader {
+    const trace *t;
+    trace_model *model;
+    named_request *requests; /* a hash table by name; its size is a power of two */
+    size_t requests_n, slots_n;
+    trace_node_comparison nodes;
+    trace_changes result;
+};
+
+/* What the events of one range add up to. */
+typedef struct tally {
+    uint64_t first;
+    uint64_t kinds[SIM_EVENT_COUNT];
+    uint64_t cluster_events; /* all but those of the script, and of links */
+    uint64_t delayed, skipped;
+    const trace_event *command, *input;    /* the last of each */
+    const trace_event *failed, *violation; /* the first of each */
+    bool waits, flows;
+    bool opaque; /* a command may have had an effect that no event shows */
+    const trace_event *settings[SETTINGS_SHOWN_MAX];
+    uint64_t settings_n;
+    const char *requests[REQUESTS_SHOWN_MAX];
+    uint64_t requests_n;
+    const trace_event *refusal, *answer; /* the last ones to requests without a name */
+    uint64_t refusals, answers;
+} tally;
+
+/* ---- texts of others ------------------------------------------------------------------ */
+
+/* Appends at most so many characters, all printable. */
+static void put_plain(const char *text, size_t columns_max, bool quoted, sim_text *out)
+{
+    for (size_t rest = strlen(text), bytes; rest; text += bytes, rest -= bytes) {
+        bool printable;
+        bytes = sim_text_next(text, rest, &printable);
+        if (!columns_max--) {
+            sim_text_put(out, "…");
+            return;
+        }
+        if (*text == '\n')
+            sim_text_put(out, "\\n");
+        else if (quoted && strchr("\"\\", *text))
+            sim_text_format(out, "\\%c", *text);
+        else if (*text == '#' && out->len > 1 && strcmp(out->at + out->len - 2, "  ") == 0)
+            sim_text_put(out, "\\#"); /* two blanks and a # begin the author's own comment */
+        else
+            sim_text_add(out, printable ? text : "?", printable ? bytes : 1);
+    }
+}
+
+/* ---- commands ------------------------------------------------------------------------- */
+
+/* Events show all that these do, so without events they have changed nothing. */
+static bool is_transparent(const trace_event *command)
+{
+    static const char *const verbs[] = {
+        "advance", "await",   "converge", "cut",       "delay",  "drop", "duplicate",
+        "heal",    "isolate", "never",    "partition", "settle", "sync"};
+    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
+        if (trace_command_is(command, verbs[i]))
+            return true;
+    return false;
+}
+
+/* Commands whose effect has no event.  Their nodes and messages stand between the two texts. */
+static const struct setting {
+    const char *verb, *before, *after;
+    bool needs_op; /* only the forms whose event names an `op` */
+} settings[] = {
+    {"let", "", "", true},
+    {"link", "", "", true},
+    {"hold", "holding", "", true},
+    {"release", "released", "", true},
+    {"hold", "", "no-op held", false},
+    {"release", "", "no-op released", false},
+    {"fail", "", "app fails", false},
+    {"mend", "", "app works", false},
+    {"skew", "", "clock set", false},
+    {"drift", "", "clock rate set", false},
+    {"reorder", "reordered", "", false},
+    {"corrupt", "corrupted", "", false},
+};
+
+static const struct setting *setting_of(const trace *t, const trace_event *command)
+{
+    const trace_event *next = command->seq < t->events_n ? command + 1 : NULL;
+    if (!command->as->command.verb ||
+        (next && next->kind == SIM_EVENT_NOTE && next->as->text.skipped))
+        return NULL;
+    if (next && next->kind == SIM_EVENT_DISK && !next->as->disk.write)
+        return NULL; /* the form for disks, which has its event */
+    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
+        if (trace_command_is(command, settings[i].verb) &&
+            (!settings[i].needs_op || command->as->text.op))
+            return &settings[i];
+    return NULL;
+}
+
+static void add_command(const trace *t, tally *sum, const trace_event *e)
+{
+    sum->command = e;
+    sum->opaque |= !is_transparent(e);
+    sum->waits |= trace_command_is(e, "await");
+    sum->flows |= trace_command_is(e, "advance") || trace_command_is(e, "never");
+    if (setting_of(t, e) && sum->settings_n++ < SETTINGS_SHOWN_MAX)
+        sum->settings[sum->settings_n - 1] = e;
+}
+
+static void put_setting(const trace *t, const trace_event *e, sim_text *out)
+{
+    const struct setting *setting = setting_of(t, e);
+    const char *const parts[] = {setting->before, trace_command_on(e),
+                                 trace_command_messages(t, e), setting->after};
+    if (e->as->command.name)
+        sim_text_format(out, "%s = ", e->as->command.name);
+    const size_t start = out->len;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        if (*parts[i])
+            sim_text_format(out, "%s%s", out->len > start ? " " : "", parts[i]);
+    if (e->as->command.loss)
+        sim_text_format(out, " loss %s", e->as->command.loss);
+    if (e->as->command.latency)
+        sim_text_format(out, " latency %s", e->as->command.latency);
+}
+
+/* Of many settings, later ones probably undo earlier ones, so none is shown. */
+static void put_settings(const trace *t, const tally *sum, const trace_event *unfinished,
+                         sim_text *out)
+{
+    for (uint64_t i = 0; sum->settings_n <= SETTINGS_SHOWN_MAX && i < sum->settings_n; i++)
+        if (sum->settings[i] != unfinished && trace_begin_clause(out))
+            put_setting(t, sum->settings[i], out);
+}
+
+/* ---- requests ------------------------------------------------------------------------- */
+
+static named_request *slot_of(named_request *slots, size_t n, const char *name)
+{
+    size_t i = (size_t)sim_hash_final(sim_hash_bytes(1, name, strlen(name))) & (n - 1);
+    while (slots[i].is.state.name && strcmp(slots[i].is.state.name, name) != 0)
+        i = (i + 1) & (n - 1);
+    return &slots[i];
+}
+
+static named_request *request_named(trace_change_reader *r, const char *name)
+{
+    if (2 * r->requests_n >= r->slots_n) {
+        const size_t n = r->slots_n ? 2 * r->slots_n : 16;
+        named_request *slots = sim_alloc(n * sizeof *slots);
+        for (size_t i = 0; i < r->slots_n; i++)
+            if (r->requests[i].is.state.name)
+                *slot_of(slots, n, r->requests[i].is.state.name) = r->requests[i];
+        free(r->requests);
+        r->requests = slots;
+        r->slots_n = n;
+    }
+    named_request *request = slot_of(r->requests, r->slots_n, name);
+    r->requests_n += !request->is.state.name;
+    request->is.state.name = name;
+    return request;
+}
+
+static bool is_same_status(const sim_request *a, const sim_request *b)
+{
+    return a->id == b->id && a->status == b->status && a->answer == b->answer;
+}
+
+static void add_request(trace_change_reader *r, tally *sum, const trace_event *e)
+{
+    const char *name = trace_request_name(e);
+    if (*name) {
+        named_request *request = request_named(r, name);
+        const sim_request before = request->is.state;
+        trace_request_update(&request->is, e);
+        if (is_same_status(&before, &request->is.state))
+            return;
+        if (request->seq < sum->first && sum->requests_n++ < REQUESTS_SHOWN_MAX)
+            sum->requests[sum->requests_n - 1] = name;
+        request->seq = e->seq;
+    } else if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK) {
+        sum->answer = e;
+        sum->answers++;
+    } else if (e->kind == SIM_EVENT_RESPONSE) {
+        sum->refusal = e;
+        sum->refusals++;
+    }
+}
+
+static void put_status(const trace *t, const sim_request *request, sim_text *out)
+{
+    if (!trace_begin_clause(out))
+        return;
+    sim_text_format(out, "%s %s", request->name, sim_status_name(request->status));
+    if (request->status == SIM_STATUS_REDIRECT && request->leader) {
+        sim_text_format(out, " %s", t->names[request->leader]);
+    } else if (request->answer && *request->answer && request->status != SIM_STATUS_TIMEOUT) {
+        sim_text_put(out, " \"");
+        put_plain(request->answer, ANSWER_COLUMNS_MAX, true, out);
+        sim_text_char(out, '"');
+    }
+}
+
+static void put_unnamed(const trace *t, const trace_event *last, uint64_t n, const char *plural,
+                        sim_text *out)
+{
+    if (n == 1)
+        put_status(t,
+                   &(sim_request){.name = "request",
+                                  .status = last->as->request.status,
+                                  .leader = last->as->request.leader,
+                                  .answer = last->as->request.answer},
+                   out);
+    else if (n && trace_begin_clause(out))
+        sim_text_format(out, "%" PRIu64 " %s", n, plural);
+}
+
+/* A command without a name succeeds by being committed, which the nodes' clauses show. */
+static void put_requests(trace_change_reader *r, const tally *sum, sim_text *out)
+{
+    const bool too_many = sum->requests_n > REQUESTS_SHOWN_MAX;
+    if (!out->len)
+        put_unnamed(r->t, sum->answer, sum->answers, "answers", out);
+    for (uint64_t i = 0; i < (too_many ? REQUESTS_SHOWN_MAX : sum->requests_n); i++)
+        put_status(r->t, &request_named(r, sum->requests[i])->is.state, out);
+    if (too_many && trace_begin_clause(out))
+        sim_text_format(out, "%" PRIu64 " more named", sum->requests_n - REQUESTS_SHOWN_MAX);
+    put_unnamed(r->t, sum->refusal, sum->refusals, "refusals", out);
+}
+
+/* ---- messages and time ---------------------------------------------------------------- */
+
+static bool has_messages(const tally *sum)
+{
+    uint64_t n = 0;
+    for (sim_event_kind kind = SIM_EVENT_SEND; sim_event_is_message(kind); kind++)
+        n += sum->kinds[kind];
+    return n > 0;
+}
+
+static void put_messages(const trace_model *model, const tally *sum, sim_text *out)
+{
+    uint32_t in_flight, held = 0;
+    const trace_in_flight *queue = trace_model_queue(model, &in_flight);
+    if (!has_messages(sum))
+        return;
+    for (uint32_t i = 0; i < in_flight; i++)
+        held += queue[i].link_held;
+    const struct {
+        uint64_t n;
+        const char *words;
+    } counts[] = {
+        {out->len ? 0 : sum->kinds[SIM_EVENT_DELIVER], "delivered"},
+        {sum->kinds[SIM_EVENT_DROP], "lost"},
+        {sum->kinds[SIM_EVENT_DUPLICATE], "duplicated"},
+        {sum->delayed, "delayed"},
+        {in_flight, "in flight"},
+        {held, "held"},
+    };
+    bool any = false;
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        if (!counts[i].n || (!any && !trace_begin_clause(out)))
+            continue;
+        sim_text_format(out, "%s%" PRIu64 " %s", any ? ", " : "", counts[i].n, counts[i].words);
+        any = true;
+    }
+}
+
+/* If the range has a single delivery or timer, the reason why that had no effect. */
+static void put_ignored(const tally *sum, sim_text *out)
+{
+    if (sum->kinds[SIM_EVENT_DELIVER] + sum->kinds[SIM_EVENT_TIMER] != 1)
+        return;
+    const sim_event_data *as = sum->input->as;
+    const bool is_timer = sum->input->kind == SIM_EVENT_TIMER;
+    const char *why = is_timer ? as->timer.ignored : as->message.ignored;
+    if (!why || !trace_begin_clause(out))
+        return;
+    sim_text_format(out, "%s ignored: \"", is_timer ? "timer" : "message");
+    put_plain(why, REASON_COLUMNS_MAX, true, out);
+    sim_text_char(out, '"');
+}
+
+/* Only `await` leaves its duration open.  Time can pass after a range's last event, so its end
+ * is known only from the next event, or because nothing but `await` let time flow. */
+static uint64_t waited_us(const trace *t, const tally *sum, uint64_t last)
+{
+    const bool is_final = last == t->events_n;
+    if (!sum->waits || (is_final && sum->flows))
+        return 0;
+    return t->events[is_final ? last - 1 : last].at_us - t->events[sum->first - 1].at_us;
+}
+
+/* ---- the verdict ---------------------------------------------------------------------- */
+
+/* The last command of a run that was stopped in it, or that failed without an event. */
+static const trace_event *unfinished_command(const trace *t, const tally *sum, uint64_t last)
+{
+    const trace_event *command = last == t->events_n ? sum->command : NULL;
+    return command && (!t->complete || trace_failure_at_line(t, command->line)) ? command
+                                                                                : NULL;
+}
+
+static void put_failed(uint32_t line, const trace_event *e, const char *lead, const char *text,
+                       sim_text *out)
+{
+    sim_text_put(out, "FAILED");
+    if (e->line != line)
+        sim_text_format(out, " at line %u", e->line);
+    sim_text_format(out, ": %s", lead);
+    put_plain(text, REASON_COLUMNS_MAX, false, out);
+    while (out->at[out->len - 1] == ' ')
+        out->at[--out->len] = '\0';
+}
+
+static void put_verdict(const trace *t, const tally *sum, uint32_t line, uint64_t last,
+                        trace_changes *out)
+{
+    const trace_event *unfinished = unfinished_command(t, sum, last);
+    if (sum->violation) {
+        const bool expected = t->complete && strcmp(t->footer.result, "passed") == 0;
+        sim_text *to = expected ? &out->text : &out->failure;
+        if (trace_begin_clause(to))
+            sim_text_format(to, "VIOLATION of %s", sum->violation->as->violation.invariant);
+    } else if (sum->failed) {
+        put_failed(line, sum->failed, "found ", sum->failed->as->expect.actual, &out->failure);
+    } else if (unfinished && t->complete) {
+        put_failed(line, unfinished, "", trace_failure_at_line(t, unfinished->line),
+                   &out->failure);
+    } else if (last == t->events_n && !t->complete) {
+        sim_text_put(&out->failure, "STOPPED here");
+    }
+}
+
+/* ---- a range -------------------------------------------------------------------------- */
+
+static void add_event(trace_change_reader *r, tally *sum, const trace_event *e)
+{
+    sum->kinds[e->kind]++;
+    sum->cluster_events += e->node_id && e->kind != SIM_EVENT_NOTE;
+    trace_comparison_add(&r->nodes, e);
+    add_request(r, sum, e);
+    if (e->kind == SIM_EVENT_COMMAND) {
+        add_command(r->t, sum, e);
+    } else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_TIMER) {
+        sum->input = e;
+    } else if (e->kind == SIM_EVENT_HOLD) {
+        sum->delayed += e->as->message.due && !e->as->message.released;
+    } else if (e->kind == SIM_EVENT_NOTE) {
+        sum->skipped += e->as->text.skipped;
+    } else if (e->kind == SIM_EVENT_VIOLATION && !sum->violation) {
+        sum->violation = e;
+    } else if (trace_is_failure(e) && !sum->failed) {
+        sum->failed = e;
+    }
+}
+
+/* For a range of which no other clause says anything. */
+static void put_absence(const tally *sum, uint64_t link_events, trace_changes *out)
+{
+    const uint64_t events = sum->cluster_events + link_events;
+    if (!sum->command && !events) {
+        out->kind = TRACE_OBSERVED;
+        sim_text_put(&out->text, sum->kinds[SIM_EVENT_EXPECT] ? "holds" : "");
+    } else if (sum->cluster_events || link_events > 1) {
+        sim_text_format(&out->text, "same values after %" PRIu64 " event%s", events,
+                        sim_plural(events));
+    } else if (sum->flows && !sum->opaque) {
+        sim_text_put(&out->text, "only time passes");
+    } else if (!sum->opaque) {
+        out->kind = TRACE_UNCHANGED;
+        sim_text_put(&out->text, "nothing changes");
+    }
+}
+
+static void describe(trace_change_reader *r, const tally *sum, uint32_t line, uint64_t last)
+{
+    sim_text *text = &r->result.text;
+    put_settings(r->t, sum, unfinished_command(r->t, sum, last), text);
+    trace_put_link_changes(&r->nodes, text);
+    trace_put_node_changes(&r->nodes, text);
+    put_requests(r, sum, text);
+    put_ignored(sum, text);
+    put_messages(r->model, sum, text);
+    if (sum->skipped && trace_begin_clause(text))
+        sim_text_format(text, "%" PRIu64 " skipped", sum->skipped);
+    const uint64_t waited = waited_us(r->t, sum, last);
+    if (waited && trace_begin_clause(text)) {
+        sim_text_char(text, '+');
+        sim_text_us(text, waited);
+    }
+    put_verdict(r->t, sum, line, last, &r->result);
+    if (!text->len && !r->result.failure.len)
+        put_absence(sum, r->nodes.link_events, &r->result);
+}
+
+const trace_changes *trace_changes_read(trace_change_reader *r, uint32_t line, uint64_t first,
+                                        uint64_t last)
+{
+    assert(trace_model_seq(r->model) < first && first <= last && last <= r->t->events_n);
+    for (tally passed = {0}; trace_model_seq(r->model) + 1 < first; trace_model_step(r->model))
+        add_event(r, &passed, &r->t->events[trace_model_seq(r->model)]);
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(r->model, &n);
+    memcpy(r->nodes.before, nodes, n * sizeof *nodes);
+    r->nodes.after = nodes;
+    trace_comparison_reset(&r->nodes);
+    tally sum = {.first = first};
+    for (uint64_t seq = first; seq <= last; seq++) {
+        add_event(r, &sum, &r->t->events[seq - 1]);
+        trace_model_step(r->model);
+    }
+    r->result.kind = TRACE_CHANGED;
+    sim_text_clear(&r->result.text);
+    sim_text_clear(&r->result.failure);
+    describe(r, &sum, line, last);
+    return &r->result;
+}
+
+trace_change_reader *trace_change_reader_new(const trace *t)
+{
+    trace_change_reader *r = sim_alloc(sizeof *r);
+    r->t = r->nodes.t = t;
+    r->model = trace_model_new(t);
+    sim_text_put(&r->result.text, "");
+    sim_text_put(&r->result.failure, "");
+    return r;
+}
+
+void trace_change_reader_free(trace_change_reader *r)
+{
+    trace_model_free(r->model);
+    free(r->requests);
+    sim_text_free(&r->result.text);
+    sim_text_free(&r->result.failure);
+    free(r);
+}

@@ -1,0 +1,292 @@
+/* node_changes.c - see node_changes.h. */
+#include "traces/text/node_changes.h"
+#include "sim/membership.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { TEXT_BYTES_MAX = 400 };
+
+bool trace_begin_clause(sim_text *out)
+{
+    static const char more[] = "; …";
+    if (out->len < TEXT_BYTES_MAX) {
+        sim_text_put(out, out->len ? "; " : "");
+        return true;
+    }
+    if (strcmp(out->at + out->len - strlen(more), more) != 0)
+        sim_text_put(out, more);
+    return false;
+}
+
+void trace_comparison_reset(trace_node_comparison *c)
+{
+    memset(c->history, 0, c->t->header.nodes_n * sizeof *c->history);
+    c->link_events = 0;
+    c->links_reset = false;
+}
+
+void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_COMMAND && (e->as->command.loss || e->as->command.latency))
+        c->links_degraded = true;
+    if (e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0) {
+        c->links_reset |= c->links_degraded;
+        c->links_degraded = false;
+    }
+    if (trace_disk_is(e, "damaged"))
+        c->damaged |= sim_one(e->node_id);
+    else if (e->kind == SIM_EVENT_RESTART)
+        c->damaged &= ~sim_one(e->node_id);
+    c->link_events += e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
+    if (e->kind == SIM_EVENT_PARTITION)
+        c->last_cut = e;
+    if (!e->node_id)
+        return;
+    trace_node_history *history = &c->history[e->node_id - 1];
+    if (e->kind == SIM_EVENT_RESTART)
+        history->restarted = true;
+    else if (e->kind == SIM_EVENT_CRASH)
+        history->crash_how = e->as->lifecycle.how;
+    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write && !trace_disk_is(e, "notified") &&
+             !trace_disk_is(e, "torn"))
+        history->disk = e->as;
+}
+
+static void put_names(const trace *t, sim_set nodes, sim_text *out)
+{
+    const char *blank = "";
+    for (sim_id id = 0; (id = sim_next(nodes, id)); blank = " ")
+        sim_text_format(out, "%s%s", blank, t->names[id]);
+}
+
+/* ---- links ---------------------------------------------------------------------------- */
+
+/* "cut n1 <-> n2 n3, n2 -> n3".  links[id - 1] has the receivers of a node. */
+static void put_links(const trace *t, const char *word, const sim_set *links, sim_text *out)
+{
+    bool any = false;
+    for (sim_id from = 0; (from = sim_next(sim_first_nodes(t->header.nodes_n), from));) {
+        sim_set mutual = 0;
+        for (sim_id to = 0; (to = sim_next(links[from - 1], to));)
+            mutual |= sim_has(links[to - 1], from) ? sim_one(to) : 0;
+        const sim_set groups[] = {mutual & ~sim_first_nodes(from), links[from - 1] & ~mutual};
+        for (int i = 0; i < 2; i++) {
+            if (!groups[i])
+                continue;
+            if ((!any || out->len >= TEXT_BYTES_MAX) && !trace_begin_clause(out))
+                return;
+            sim_text_format(out, "%s %s %s ", any ? "," : word, t->names[from],
+                            i ? "->" : "<->");
+            put_names(t, groups[i], out);
+            any = true;
+        }
+    }
+}
+
+void trace_put_link_changes(const trace_node_comparison *c, sim_text *out)
+{
+    sim_set cut[SIM_NODES_MAX] = {0}, healed[SIM_NODES_MAX] = {0};
+    bool any_cut = false, any_healed = false, cuts_remain = false;
+    for (uint32_t i = 0; i < c->t->header.nodes_n; i++) {
+        cut[i] = c->after[i].cut_to & ~c->before[i].cut_to;
+        healed[i] = c->before[i].cut_to & ~c->after[i].cut_to;
+        any_cut |= cut[i] != 0;
+        any_healed |= healed[i] != 0;
+        cuts_remain |= c->after[i].cut_to != 0;
+    }
+    if (cuts_remain)
+        put_links(c->t, "healed", healed, out);
+    else if ((any_healed || c->links_reset) && trace_begin_clause(out))
+        sim_text_put(out, "healed");
+    if (c->link_events > 1)
+        put_links(c->t, "cut", cut, out);
+    else if (any_cut && trace_begin_clause(out))
+        sim_text_format(out, "cut %s", c->last_cut->as->links.text);
+}
+
+/* ---- one node ------------------------------------------------------------------------- */
+
+enum {
+    SHOWS_CRASH = SIM_STATE_ROUNDS << 1, /* after the SIM_STATE_ bits */
+    SHOWS_RESTART = SHOWS_CRASH << 1,
+    SHOWS_PAUSE = SHOWS_CRASH << 2,
+    SHOWS_DISK = SHOWS_CRASH << 3,
+    SHOWS_STILL = SHOWS_CRASH << 4,
+};
+
+static bool is_same_entry(sim_entry_id a, sim_entry_id b)
+{
+    return a.index == b.index && a.term == b.term;
+}
+
+static bool is_leader(const trace_node *n)
+{
+    return !n->crashed && strcmp(n->role, sim_role_name(SIM_LEADER)) == 0;
+}
+
+static bool is_passive(const trace_node *n)
+{
+    return strcmp(n->role, sim_role_name(SIM_FOLLOWER)) == 0 ||
+           strcmp(n->role, sim_role_name(SIM_LEARNER)) == 0;
+}
+
+static uint32_t bit_if(bool condition, uint32_t bit)
+{
+    return condition ? bit : 0;
+}
+
+/* Values that usually follow from others are shown only where they do not. */
+static uint32_t shown_of_log(const trace_node *was, const trace_node *is)
+{
+    const bool appended = !is_same_entry(was->last, is->last);
+    const bool committed = was->commit != is->commit;
+    /* A follower learns of a commit one message after it gets the entry. */
+    const bool trails =
+        appended && !is_leader(is) && is->commit < is->last.index && is->commit >= was->commit;
+    const bool wrote = was->durable != is->durable, applied = was->applied != is->applied;
+    return bit_if(committed && !trails, SIM_STATE_COMMIT) |
+           bit_if(is->durable == is->last.index ? wrote && !appended : wrote || appended,
+                  SIM_STATE_DURABLE) |
+           bit_if(is->applied == is->commit ? applied && !committed : applied || committed,
+                  SIM_STATE_APPLIED);
+}
+
+static uint32_t shown_of(const trace_node *was, const trace_node *is,
+                         const trace_node_history *history, bool damaged)
+{
+    uint32_t shown = bit_if(was->term != is->term, SIM_STATE_TERM) |
+                     bit_if(!is_same_entry(was->last, is->last), SIM_STATE_LAST) |
+                     bit_if(!is_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT) |
+                     bit_if(history->disk != NULL, SHOWS_DISK);
+    /* How much of a torn write or a damaged log is whole shows only at the restart. */
+    const bool torn = history->crash_how && strcmp(history->crash_how, "torn") == 0;
+    if (is->crashed && (torn || damaged))
+        shown &= ~(uint32_t)SIM_STATE_LAST;
+    if (is->crashed)
+        return shown | bit_if(!was->crashed || history->restarted, SHOWS_CRASH);
+    const bool voted = strcmp(was->vote, is->vote) != 0 || was->term != is->term;
+    const bool new_role = strcmp(was->role, is->role) != 0 ||
+                          (was->term != is->term && !is_passive(is)) || history->restarted;
+    shown |= shown_of_log(was, is) | bit_if(new_role, SIM_STATE_ROLE | SIM_STATE_TERM) |
+             bit_if(history->restarted, SHOWS_RESTART | SIM_STATE_LAST) |
+             bit_if(was->paused != is->paused, SHOWS_PAUSE) |
+             bit_if(voted && *is->vote && !*is->leader && strcmp(is->vote, is->name) != 0,
+                    SIM_STATE_VOTE) |
+             bit_if(!sim_membership_equal(&was->members, &is->members), SIM_STATE_CONFIG);
+    return shown ? shown : bit_if(strcmp(was->leader, is->leader) != 0, SIM_STATE_LEADER);
+}
+
+static void put_entry(const char *word, sim_entry_id id, sim_text *out)
+{
+    sim_text_format(out, " %s %" PRIu64 "@%" PRIu64, word, id.index, id.term);
+}
+
+static void put_disk(const sim_event_data *as, sim_text *out)
+{
+    const char *op = as->disk.op, *what = as->disk.what;
+    if (!what)
+        sim_text_format(out, " disk %s", op);
+    else if (strcmp(what, "persisted") == 0)
+        sim_text_format(out, " persisted %s", op);
+    else if (strcmp(op, "corrupt") == 0)
+        sim_text_format(out, " refuses to start (corrupt %s)", what);
+    else
+        sim_text_format(out, " disk %s (%s)", op, what);
+}
+
+static void put_lifecycle(const trace_node *n, const trace_node_history *history,
+                          uint32_t shown, sim_text *out)
+{
+    sim_text_put(out, shown & SHOWS_STILL ? " still" : "");
+    sim_text_put(out, shown & SHOWS_CRASH ? " crashed" : "");
+    if (shown & SHOWS_CRASH && history->crash_how)
+        sim_text_format(out, " (%s)", history->crash_how);
+    sim_text_put(out, shown & SHOWS_RESTART ? " restarted" : "");
+    if (shown & SHOWS_PAUSE)
+        sim_text_put(out, n->paused ? " paused" : " resumed");
+    if (shown & SHOWS_DISK)
+        put_disk(history->disk, out);
+}
+
+static void put_values(const trace_node *n, uint32_t shown, sim_text *out)
+{
+    if (shown & SIM_STATE_ROLE)
+        sim_text_format(out, " %s", n->role);
+    if (shown & SIM_STATE_TERM)
+        sim_text_format(out, " T%" PRIu64, n->term);
+    if (shown & SIM_STATE_VOTE)
+        sim_text_format(out, " vote %s", n->vote);
+    if (shown & SIM_STATE_LEADER)
+        sim_text_format(out, " follows %s", *n->leader ? n->leader : "nobody");
+    if (shown & SIM_STATE_LAST)
+        put_entry("last", n->last, out);
+    if (shown & SIM_STATE_DURABLE)
+        sim_text_format(out, " durable %" PRIu64, n->durable);
+    if (shown & SIM_STATE_COMMIT)
+        sim_text_format(out, " commit %" PRIu64, n->commit);
+    if (shown & SIM_STATE_APPLIED)
+        sim_text_format(out, " applied %" PRIu64, n->applied);
+    if (shown & SIM_STATE_SNAPSHOT)
+        put_entry("snapshot", n->snapshot, out);
+    if (shown & SIM_STATE_CONFIG)
+        sim_text_format(out, " config %s", *n->config ? n->config : "nobody");
+}
+
+/* ---- all nodes ------------------------------------------------------------------------ */
+
+/* After an election, a follower with the new leader's term and last entry is no news.  If such
+ * followers are left out, the members that did not follow must be named instead. */
+static void omit_followers(const trace_node_comparison *c, const trace_node *leader,
+                           uint32_t *shown)
+{
+    const uint32_t usual = SIM_STATE_TERM | SIM_STATE_LAST;
+    const sim_membership *m = &leader->members;
+    sim_set omitted = 0, behind = 0;
+    for (sim_id id = 0; (id = sim_next(m->voters | m->outgoing | m->learners, id));) {
+        const trace_node *n = &c->after[id - 1];
+        const bool follows = n->term == leader->term && is_same_entry(n->last, leader->last) &&
+                             strcmp(n->leader, leader->name) == 0;
+        if (!n->crashed && follows && !(shown[id - 1] & ~usual))
+            omitted |= sim_one(id);
+        else if (!n->crashed && !shown[id - 1])
+            behind |= sim_one(id);
+    }
+    for (sim_id id = 0; omitted && (id = sim_next(omitted | behind, id));)
+        shown[id - 1] = sim_has(behind, id) ? SHOWS_STILL | usual : 0;
+}
+
+void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
+{
+    const uint32_t n = c->t->header.nodes_n;
+    uint32_t shown[SIM_NODES_MAX] = {0};
+    const trace_node *elected = NULL;
+    for (uint32_t i = 0; i < n; i++) {
+        shown[i] = shown_of(&c->before[i], &c->after[i], &c->history[i],
+                            sim_has(c->damaged, (sim_id)(i + 1)));
+        if (shown[i] & SIM_STATE_ROLE && is_leader(&c->after[i]) &&
+            (!elected || c->after[i].term > elected->term))
+            elected = &c->after[i];
+    }
+    if (elected)
+        omit_followers(c, elected, shown);
+    sim_text words[SIM_NODES_MAX] = {0};
+    sim_set changed = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        if (!shown[i])
+            continue;
+        put_lifecycle(&c->after[i], &c->history[i], shown[i], &words[i]);
+        put_values(&c->after[i], shown[i], &words[i]);
+        changed |= sim_one((sim_id)(i + 1));
+    }
+    for (sim_id first = 0; (first = sim_next(changed, first)) && trace_begin_clause(out);) {
+        sim_set same = 0;
+        for (sim_id id = 0; (id = sim_next(changed, id));)
+            same |= strcmp(words[id - 1].at, words[first - 1].at) == 0 ? sim_one(id) : 0;
+        put_names(c->t, same, out);
+        sim_text_put(out, words[first - 1].at);
+        changed &= ~same;
+    }
+    for (uint32_t i = 0; i < n; i++)
+        sim_text_free(&words[i]);
+}

@@ -1,0 +1,38 @@
+/* node_changes.h - the part of changes.h that compares the nodes and links of two moments. */
+#ifndef TRACES_TEXT_NODE_CHANGES_H
+#define TRACES_TEXT_NODE_CHANGES_H
+#include "traces/trace.h"
+
+/* What happened to a node between the moments, as far as its state does not show it. */
+typedef struct trace_node_history {
+    bool restarted;
+    const char *crash_how;      /* of its last crash, or NULL */
+    const sim_event_data *disk; /* the last change of the disk itself, or NULL */
+} trace_node_history;
+
+typedef struct trace_node_comparison {
+    const trace *t;
+    trace_node before[SIM_NODES_MAX];
+    const trace_node *after;
+    trace_node_history history[SIM_NODES_MAX];
+    const trace_event *last_cut;
+    uint64_t link_events;
+    bool links_reset; /* a `heal` has followed a `link` */
+    /* These two describe the whole run so far. */
+    sim_set damaged;     /* nodes whose disk was damaged after their last start */
+    bool links_degraded; /* a `link` has come after the last `heal` */
+} trace_node_comparison;
+
+/* Starts a new range. */
+void trace_comparison_reset(trace_node_comparison *c);
+
+/* Takes an event between the two moments. */
+void trace_comparison_add(trace_node_comparison *c, const trace_event *e);
+/* Both append clauses.  Nodes with the same changes share one. */
+void trace_put_link_changes(const trace_node_comparison *c, sim_text *out);
+void trace_put_node_changes(const trace_node_comparison *c, sim_text *out);
+/* Separates a new clause from the earlier ones.  False: the text is long enough, and now ends
+ * in an ellipsis. */
+bool trace_begin_clause(sim_text *out);
+
+#endif
