@@ -125,6 +125,31 @@ def a_moment_is_inspected(t):
 
 
 @test
+def values_lines_and_the_words_of_gdb(t):
+    script = """:break 9
+        :break 3
+        :break 99
+        :continue
+        :list
+        :print n1 term
+        :print all commit
+        :print n1
+        :print first
+        :print queue
+        :print n1 terms
+        :watch all term
+        :next
+        :continue
+        :rc
+        :info break
+        :delete 3
+        :step"""
+    trace = traced(t, HEALTHY)
+    transcript(t, "values", trace, script, code=2)
+    check(step(t, trace, "g 30", "bt").out == step(t, trace, "g 30", ":why").out, "bt differs")
+
+
+@test
 def a_branch_is_extended_resumed_saved_and_undone(t):
     script = """:until n2 vote n1
         :do crash n3
@@ -302,6 +327,14 @@ def a_failed_run_opens_at_its_readable_violation(t):
     for mode in (["--step"], ["--at", "3"]):
         result = t.wavetank("replay", "--hide-bug", *mode, trace, stdin=":do crash n3\n:resume\n")
         result.expect(0, out="n1", not_out="vote_twice")
+
+
+@test
+def a_narrow_screen_keeps_the_reason_for_a_drop(t):
+    for name in ("c", "a_server_with_a_long_name"):
+        trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
+        drops = re.findall(r".* drop #.*", frame(t, 80, "/drop\r", trace))
+        check(len(drops) == 2 and all(line.endswith(": cut") for line in drops), drops)
 
 
 @test

@@ -432,13 +432,6 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
     } else {
         code = walk_lines(&s);
     }
-    trace_model_free(s.model);
-    sim_text_free(&s.message);
-    sim_text_free(&s.wanted);
-    sim_text_free(&s.answer);
-    branches_free(&s.branches);
-    sim_arena_free(&s.arena);
-    free(s.stops);
-    free(s.jumps);
+    debugger_free(&s);
     return code;
 }

@@ -6,6 +6,8 @@
 #include "tools/io/write_scenario.h"
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
+#include "tools/replay/debugger_lines.h"
+#include "tools/replay/debugger_values.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/probe.h"
 #include "traces/waiting.h"
@@ -49,17 +51,37 @@ static const char *next_word(const char *text)
 
 /* ---- moving by conditions ----------------------------------------------------------- */
 
+static bool parse_line(const char *argument, uint64_t *line)
+{
+    return sim_parse_u64(argument, strlen(argument), line);
+}
+
+/* As debugger_stop_find(), but also for a breakpoint on a line. */
+static bool find_stop(debugger *d, debugger_stop stop, uint64_t low, uint64_t high,
+                      bool wants_last, stop_hit *hit)
+{
+    if (!stop.line)
+        return debugger_stop_find(&d->branches, stop, low, high, wants_last, hit, &d->answer);
+    *hit = (stop_hit){.seq = debugger_find_line(d, stop.line, low, high, wants_last)};
+    return true;
+}
+
 static bool seek_condition(debugger *d, const char *condition, bool backward)
 {
+    uint64_t line = 0;
+    if (parse_line(condition, &line) && !debugger_check_line(d, line))
+        return false;
     stop_hit hit;
-    const bool valid = debugger_stop_find(
-        &d->branches, (debugger_stop){.condition = condition}, backward ? 1 : d->seq + 1,
-        backward ? d->seq - 1 : d->trace->events_n, backward, &hit, &d->answer);
+    const bool valid = find_stop(
+        d, (debugger_stop){.condition = condition, .line = (uint32_t)line},
+        backward ? 1 : d->seq + 1, backward ? d->seq - 1 : d->trace->events_n, backward, &hit);
     if (valid && hit.seq)
         d->seq = hit.seq;
     else if (valid)
-        sim_text_format(&d->answer, "'%s' never becomes true %s this event%s\n", condition,
-                        backward ? "before" : "after",
+        sim_text_format(&d->answer,
+                        line ? "line %s does not begin %s this event%s\n"
+                             : "'%s' never becomes true %s this event%s\n",
+                        condition, backward ? "before" : "after",
                         hit.met_unknown ? ", as far as it is recorded" : "");
     stop_hit_free(&hit);
     return valid;
@@ -75,38 +97,71 @@ static bool command_back(debugger *d, const char *condition)
     return seek_condition(d, condition, true);
 }
 
-static void describe_stop(const debugger *d, size_t index, sim_text *out)
+/* A recording has no commands, so its next step is the next event. */
+static bool command_next(debugger *d, const char *unused)
 {
-    const debugger_stop *stop = &d->stops[index];
-    sim_text_format(out, "%s %zu: %s", stop->watched ? "watch" : "breakpoint", index + 1,
-                    stop->watched ? stop->watched : stop->condition);
+    (void)unused;
+    const trace *t = d->trace;
+    while (d->seq < t->events_n)
+        if (line_event_opens_step(&t->events[d->seq++]) || trace_is_recording(t))
+            return true;
+    sim_text_put(&d->answer, "this is the last event\n");
+    return true;
 }
 
-static bool add_stop(debugger *d, const char *condition, const char *watched)
+static void describe_stop(const debugger_stop *stop, const char *label, sim_text *out)
 {
-    probe *p = probe_new(&d->branches, condition, &d->answer);
-    if (!p)
-        return false;
-    probe_evaluate(p, NULL);
-    if (!probe_finish(p))
-        return false;
+    sim_text_format(out, "%s %u: %s%s", stop->watched ? "watch" : "breakpoint", stop->number,
+                    stop->line ? "line " : "", label);
+}
+
+static const char *keep(debugger *d, const char *text)
+{
+    return sim_arena_text(&d->arena, text, strlen(text));
+}
+
+/* The stop gets the next number, which announce_stop() then uses up. */
+static bool add_stop(debugger *d, debugger_stop stop, const char *label)
+{
+    if (!stop.line) {
+        probe *p = probe_new(&d->branches, stop.condition, &d->answer);
+        if (!p)
+            return false;
+        probe_evaluate(p, NULL);
+        if (!probe_finish(p))
+            return false;
+    }
+    stop.condition = keep(d, stop.condition);
+    stop.watched = stop.watched ? keep(d, stop.watched) : NULL;
+    stop.label = keep(d, label);
+    stop.number = d->stops_numbered + 1;
     d->stops = sim_grow(d->stops, &d->stops_capacity, d->stops_n + 1, sizeof *d->stops);
-    d->stops[d->stops_n] = (debugger_stop){
-        sim_arena_text(&d->arena, condition, strlen(condition)),
-        .watched = watched ? sim_arena_text(&d->arena, watched, strlen(watched)) : NULL};
-    describe_stop(d, d->stops_n++, &d->answer);
+    d->stops[d->stops_n++] = stop;
+    return true;
+}
+
+static bool announce_stop(debugger *d)
+{
+    const debugger_stop *stop = &d->stops[d->stops_n - 1];
+    d->stops_numbered++;
+    describe_stop(stop, stop->label, &d->answer);
     sim_text_char(&d->answer, '\n');
     return true;
 }
 
 static bool command_break(debugger *d, const char *condition)
 {
+    uint64_t line = 0;
+    if (parse_line(condition, &line) && !debugger_check_line(d, line))
+        return false;
     if (*condition)
-        return add_stop(d, condition, NULL);
+        return add_stop(d, (debugger_stop){.condition = condition, .line = (uint32_t)line},
+                        condition) &&
+               announce_stop(d);
     for (size_t i = 0; i < d->stops_n; i++) {
-        if (!d->stops[i].condition)
+        if (!d->stops[i].condition || (i && d->stops[i - 1].number == d->stops[i].number))
             continue;
-        describe_stop(d, i, &d->answer);
+        describe_stop(&d->stops[i], d->stops[i].label, &d->answer);
         sim_text_char(&d->answer, '\n');
     }
     if (!d->answer.len)
@@ -114,62 +169,61 @@ static bool command_break(debugger *d, const char *condition)
     return true;
 }
 
-/* A watch observes the actual value of a condition. The expected value does not matter. */
-static const struct {
-    const char *name, *condition;
-} fields[] = {
-    {"role", "follower"},
-    {"term", "term 0"},
-    {"vote", "vote nobody"},
-    {"leader", "follows nobody"},
-    {"follows", "follows nobody"},
-    {"commit", "commit 0"},
-    {"applied", "applied 0"},
-    {"last", "last 0@0"},
-    {"durable", "durable 0"},
-    {"log", "log \"\""},
-    {"config", "config nobody learners nobody"},
-    {"snapshot", "snapshot 0@0"},
-    {"is", "up"},
-    {"transferring", "transferring nobody"},
-    {"state", "state \"\""},
-    {"sessions", "sessions 0"},
-};
-enum { FIELDS = sizeof fields / sizeof *fields };
+static bool add_watch(debugger *d, sim_id node, const debugger_field *field, const char *label)
+{
+    sim_text condition = {0}, watched = {0};
+    sim_text_format(&condition, "%s %s", d->trace->names[node], field->condition);
+    sim_text_format(&watched, "%s %s", d->trace->names[node], field->name);
+    const bool added =
+        add_stop(d,
+                 (debugger_stop){.condition = condition.at,
+                                 .watched = watched.at,
+                                 .leader_of = strcmp(field->name, "leader") == 0 ? node : 0},
+                 label);
+    sim_text_free(&condition);
+    sim_text_free(&watched);
+    return added;
+}
 
 static bool command_watch(debugger *d, const char *argument)
 {
-    const char *names[FIELDS], *word = next_word(argument);
-    for (size_t i = 0; i < FIELDS; i++)
-        names[i] = fields[i].name;
-    const int node = choose_node(d, argument, word_len(argument));
-    const int field = node < 0 ? -1 : choose(d, "field", word, strlen(word), names, FIELDS);
+    const char *names[DEBUGGER_FIELDS], *word = next_word(argument);
+    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
+        names[i] = debugger_fields[i].name;
+    const bool all = word_len(argument) == 3 && strncmp(argument, "all", 3) == 0;
+    const int node = all ? 0 : choose_node(d, argument, word_len(argument));
+    const int field =
+        node < 0 ? -1 : choose(d, "field", word, strlen(word), names, DEBUGGER_FIELDS);
     if (field < 0)
         return false;
-    sim_text condition = {0};
-    sim_text_format(&condition, "%s %s", d->trace->header.nodes[node], fields[field].condition);
-    const bool added = add_stop(d, condition.at, argument);
-    if (added && strcmp(word, "leader") == 0)
-        d->stops[d->stops_n - 1].leader_of = (sim_id)(node + 1);
-    sim_text_free(&condition);
-    return added;
+    const size_t before = d->stops_n;
+    const sim_set nodes =
+        all ? sim_first_nodes(d->trace->header.nodes_n) : sim_one((sim_id)(node + 1));
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (!add_watch(d, id, &debugger_fields[field], argument)) {
+            d->stops_n = before;
+            return false;
+        }
+    return announce_stop(d);
 }
 
 static bool command_delete(debugger *d, const char *argument)
 {
     uint64_t number = 0;
-    if (!*argument) {
-        d->stops_n = 0;
-    } else if (sim_parse_u64(argument, strlen(argument), &number) && number - 1 < d->stops_n &&
-               d->stops[number - 1].condition) {
-        d->stops[number - 1].condition = NULL;
-    } else {
+    bool found = !*argument;
+    const bool is_number = sim_parse_u64(argument, strlen(argument), &number);
+    if (!*argument)
+        d->stops_n = d->stops_numbered = 0;
+    for (size_t i = 0; is_number && i < d->stops_n; i++)
+        if (d->stops[i].number == number && d->stops[i].condition) {
+            d->stops[i].condition = NULL;
+            found = true;
+        }
+    if (!found)
         sim_text_format(&d->answer,
                         "there is no breakpoint or watch '%s'\n  = :break lists them\n",
                         argument);
-        return false;
-    }
-    return command_break(d, "");
+    return found && command_break(d, "");
 }
 
 /* "n1 term 2" without the words that the label "n1 term" has already. */
@@ -195,13 +249,13 @@ static bool run_to_stop(debugger *d, bool backward)
         if (!stop.condition)
             continue;
         stop_hit hit;
-        valid = debugger_stop_find(&d->branches, stop, backward ? target : d->seq + 1,
-                                   backward ? d->seq - 1 : target, backward, &hit, &d->answer);
+        valid = find_stop(d, stop, backward ? target : d->seq + 1,
+                          backward ? d->seq - 1 : target, backward, &hit);
         if (hit.seq) {
             if (hit.seq != target)
                 sim_text_clear(&hits);
             target = hit.seq;
-            describe_stop(d, i, &hits);
+            describe_stop(&stop, stop.watched ? stop.watched : stop.label, &hits);
             if (stop.watched)
                 sim_text_format(&hits, " %s -> %s", bare_value(hit.was.at, stop.watched),
                                 bare_value(hit.is_now.at, stop.watched));
@@ -233,23 +287,27 @@ static bool command_reverse(debugger *d, const char *unused)
 
 /* ---- inspecting --------------------------------------------------------------------- */
 
-static bool command_print(debugger *d, const char *condition)
+static bool command_list(debugger *d, const char *argument)
 {
-    probe *p = probe_new(&d->branches, condition, &d->answer);
-    if (!p)
-        return false;
-    for (uint64_t seq = 0; seq < d->seq; seq++)
-        probe_step(p);
-    sim_text actual = {0};
-    const probe_truth truth = probe_evaluate(p, &actual);
-    const bool valid = probe_finish(p);
-    if (valid && truth == PROBE_UNKNOWN)
-        sim_text_put(&d->answer, "unknown: the recording does not give this value here\n");
-    else if (valid)
-        sim_text_format(&d->answer, "%s: %s\n", truth == PROBE_TRUE ? "true" : "false",
-                        trace_or_empty(actual.at));
-    sim_text_free(&actual);
-    return valid;
+    uint64_t line = 0;
+    if (!*argument || (parse_line(argument, &line) && line && line <= UINT32_MAX))
+        return debugger_list_lines(d, line);
+    sim_text_format(&d->answer, "'%s' is no line number\n", argument);
+    return false;
+}
+
+/* gdb's `info breakpoints`, `info watchpoints` and `info locals`, or a prefix of these. */
+static bool command_info(debugger *d, const char *topic)
+{
+    const size_t len = strlen(topic);
+    if (strncmp(topic, "locals", len) == 0)
+        return debugger_print_value(d, "all");
+    if (strncmp(topic, "breakpoints", len) == 0 || strncmp(topic, "watchpoints", len) == 0)
+        return command_break(d, "");
+    sim_text_format(&d->answer,
+                    "there is no info '%s'\n  = use :info break, :info locals, :list or :why\n",
+                    topic);
+    return false;
 }
 
 static bool command_log(debugger *d, const char *name)
@@ -428,6 +486,13 @@ static bool command_save_forced(debugger *d, const char *argument)
     return save(d, argument, true);
 }
 
+static bool command_quit(debugger *d, const char *unused)
+{
+    (void)unused;
+    d->done = true;
+    return true;
+}
+
 /* ---- the table ---------------------------------------------------------------------- */
 
 static bool command_help(debugger *d, const char *topic)
@@ -441,13 +506,6 @@ static bool command_help(debugger *d, const char *topic)
     return true;
 }
 
-static bool command_quit(debugger *d, const char *unused)
-{
-    (void)unused;
-    d->done = true;
-    return true;
-}
-
 static const struct command {
     const char *name;
     const char *arguments; /* in brackets if they are optional */
@@ -458,16 +516,22 @@ static const struct command {
 } commands[] = {
     {"until", "CONDITION", "go to where it next becomes true", command_until, true, 'u'},
     {"back", "CONDITION", "go to where it last became true", command_back, true, 0},
-    {"break", "[CONDITION]", "stop where it becomes true; alone: list stops", command_break,
-     false, 'b'},
-    {"watch", "NODE FIELD", "stop where this value changes", command_watch, false, 0},
+    {"next", "", "go to the next command of the scenario", command_next, true, 'n'},
+    {"break", "[CONDITION]", "stop where it becomes true, or at a LINE; alone: list",
+     command_break, false, 'b'},
+    {"watch", "NODE FIELD", "stop where this value changes; NODE may be all", command_watch,
+     false, 0},
     {"delete", "[N]", "remove one stop, or all", command_delete, false, 0},
     {"continue", "", "go to the next stop", command_continue, true, 'c'},
-    {"reverse", "", "go to the previous stop", command_reverse, true, 0},
-    {"print", "CONDITION", "show whether it holds, and the values", command_print, false, 'p'},
+    {"reverse", "", "go to the previous stop; also :rc", command_reverse, true, 0},
+    {"print", "WHAT", "show a NODE, NODE FIELD, REQUEST or CONDITION", debugger_print_value,
+     false, 'p'},
+    {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, false,
+     'l'},
+    {"info", "[break]", "show all nodes, or the stops", command_info, false, 'i'},
     {"log", "NODE", "show a server's log", command_log, false, 0},
     {"queue", "", "show all messages in flight", command_queue, false, 0},
-    {"why", "", "show the tree of causes, and why a stuck run waits", command_why, false, 0},
+    {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, false, 0},
     {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, true, 0},
     {"resume", "", "run the rest of the scenario on this branch", command_resume, true, 0},
     {"undo", "", "remove the last step of the branch", command_undo, true, 0},
@@ -480,8 +544,40 @@ static const struct command {
 };
 enum { COMMANDS = sizeof commands / sizeof *commands };
 
+/* Commands of gdb: another name of one of ours, or else what to do instead. */
+static const struct gdb_word {
+    const char *word, *command, *advice;
+} gdb_words[] = {
+    {"bt", "why", NULL},
+    {"backtrace", "why", NULL},
+    {"where", "why", NULL},
+    {"rc", "reverse", NULL},
+    {"reverse-continue", "reverse", NULL},
+    {"step", NULL, "the key n goes to the next event, and :next to the next command"},
+    {"reverse-step", NULL, "the key p goes to the previous event"},
+    {"reverse-next", NULL, "the key p goes to the previous event, and :back LINE to a line"},
+    {"up", NULL, "the key c goes to the cause"},
+    {"down", NULL, "the key v goes to the first effect"},
+    {"frame", NULL, ":list shows the current line"},
+    {"finish", NULL, ":next goes to the end of this command"},
+    {"run", NULL, "the key < goes to the start, and :continue to the next stop"},
+    {"display", NULL, ":watch NODE FIELD stops where a value changes"},
+    {"tbreak", NULL, ":until CONDITION or :until LINE stops once"},
+};
+
+static const struct gdb_word *gdb_word_of(const char *line)
+{
+    for (size_t i = 0; i < sizeof gdb_words / sizeof *gdb_words; i++)
+        if (strlen(gdb_words[i].word) == word_len(line) &&
+            strncmp(gdb_words[i].word, line, word_len(line)) == 0)
+            return &gdb_words[i];
+    return NULL;
+}
+
 static const struct command *command_of(const char *line)
 {
+    const struct gdb_word *alias = gdb_word_of(line);
+    line = alias && alias->command ? alias->command : line;
     const size_t len = word_len(line);
     for (const struct command *c = commands; c < commands + COMMANDS; c++)
         if (len == 1 ? *line == c->letter
@@ -492,7 +588,7 @@ static const struct command *command_of(const char *line)
 
 bool debugger_is_command(const char *line)
 {
-    return word_len(line) > 1 && command_of(line);
+    return word_len(line) > 1 && (command_of(line) || gdb_word_of(line));
 }
 
 void debugger_list_commands(sim_text *out)
@@ -508,8 +604,13 @@ static void explain_unknown(debugger *d, const char *line)
 {
     const char *word = sim_arena_text(&d->arena, line, word_len(line));
     sim_text_format(&d->answer, "there is no command ':%s'\n  = ", word);
+    if (gdb_word_of(line)) {
+        sim_text_format(&d->answer, "%s\n", gdb_word_of(line)->advice);
+        return;
+    }
     const scenario_command_info *row;
-    for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
+    for (uint32_t i = 0;
+         (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
             sim_text_format(&d->answer, "did you mean ':do %s'?\n", line);
             return;
@@ -578,22 +679,23 @@ void debugger_complete(void *self, const char *start, sim_text *out)
         sim_text_format(out, "%s\n", commands[i].name);
     const struct command *c = command_of(start);
     const bool is_first = !*next_word(start);
-    if (!c || !*c->arguments || c->run == command_save || c->run == command_save_forced ||
-        c->run == command_delete)
+    if (!c || !*c->arguments || strcmp(c->arguments, "FILE") == 0 || c->run == command_delete ||
+        c->run == command_list || c->run == command_info)
         return;
-    if (c->run == command_help || (c->run == command_do && is_first)) {
-        scenario_names(
-            offer_word,
-            &(word_filter){c->run == command_do ? "command" : "command condition", out});
+    const bool is_do = strcmp(c->name, "do") == 0;
+    if (c->run == command_help || (is_do && is_first)) {
+        scenario_names(offer_word,
+                       &(word_filter){is_do ? "command" : "command condition", out});
         return;
     }
     if (c->run == command_watch && !is_first) {
-        for (size_t i = 0; i < FIELDS; i++)
-            sim_text_format(out, "%s\n", fields[i].name);
+        for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
+            sim_text_format(out, "%s\n", debugger_fields[i].name);
         return;
     }
     for (uint32_t i = 0; i < t->header.nodes_n; i++)
         sim_text_format(out, "%s\n", t->header.nodes[i]);
+    sim_text_put(out, c->run == command_watch ? "all\n" : "");
     if (c->run == command_watch || c->run == command_log)
         return;
     scenario_names(

@@ -10,6 +10,10 @@ typedef struct debugger_stop {
     const char *watched;
     /* A watch of this node's leader, or 0. Unlike `follows`, that can be the node itself. */
     sim_id leader_of;
+    uint32_t
+        line; /* a breakpoint on this line of the scenario, or 0; debugger_lines.h finds it */
+    uint32_t number;   /* the user's; a watch of all nodes has one stop for each */
+    const char *label; /* as the user gave it */
 } debugger_stop;
 
 typedef struct stop_hit {

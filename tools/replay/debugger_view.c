@@ -46,6 +46,23 @@ void debugger_switch_trace(debugger *s, uint64_t seq)
     s->seq = seq;
     s->jumps_n = 0;
     s->overview.width = 0;
+    line_effects_free(&s->effects);
+    sim_text_free(&s->annotated);
+}
+
+void debugger_free(debugger *s)
+{
+    trace_model_free(s->model);
+    sim_text_free(&s->message);
+    sim_text_free(&s->wanted);
+    sim_text_free(&s->answer);
+    branches_free(&s->branches);
+    sim_arena_free(&s->arena);
+    free(s->stops);
+    free(s->jumps);
+    line_effects_free(&s->effects);
+    sim_text_free(&s->annotated);
+    *s = (debugger){0};
 }
 
 /* ---- pieces ------------------------------------------------------------------------- */
@@ -139,13 +156,38 @@ static void add_source(const debugger *s, sim_text *out)
     sim_text_format(out, "%s%5u |%s %.*s\n", dim(s), line, plain(s), (int)len, at ? at : "");
 }
 
-static void add_event(const debugger *s, uint64_t seq, sim_text *out)
+static bool fits(const sim_text *line, int columns)
 {
-    trace_event_line(s->trace, &s->trace->events[seq - 1], s->colour, out);
-    sim_text_char(out, '\n');
+    return terminal_fitting(line->at, line->len, columns) == line->len;
 }
 
-static void add_cause(const debugger *s, sim_text *out)
+/* The screen cuts lines at its edge, where the reason for a drop stands.  So the fields of a
+ * lost message give way first, and then the rest of the line's middle. */
+static void add_event(const debugger *s, uint64_t seq, int columns, sim_text *out)
+{
+    trace_event e = s->trace->events[seq - 1];
+    sim_text line = {0};
+    trace_event_line(s->trace, &e, s->colour, &line);
+    if (e.kind == SIM_EVENT_DROP && !fits(&line, columns)) {
+        trace_envelope brief = *trace_envelope_of(&e);
+        const sim_event_data as = {.message = {.id = e.as->message.id,
+                                               .message = &brief.head,
+                                               .drop = e.as->message.drop}};
+        brief.own_n = 0;
+        e.as = &as;
+        sim_text_clear(&line);
+        trace_event_line(s->trace, &e, s->colour, &line);
+        const char *reason = sim_drop_name(as.message.drop);
+        if (!fits(&line, columns)) {
+            line.len = terminal_fitting(line.at, line.len, columns - (int)strlen(reason) - 3);
+            sim_text_format(&line, "…: %s%s", reason, plain(s));
+        }
+    }
+    sim_text_format(out, "%s\n", line.at);
+    sim_text_free(&line);
+}
+
+static void add_cause(const debugger *s, int columns, sim_text *out)
 {
     sim_text_format(out, "%s  because of%s ", dim(s), plain(s));
     const uint64_t seq = trace_reason(s->trace, current(s));
@@ -154,7 +196,7 @@ static void add_cause(const debugger *s, sim_text *out)
                         trace_is_recording(s->trace) ? "what was not recorded" : "the script",
                         plain(s));
     else
-        add_event(s, seq, out);
+        add_event(s, seq, columns - (int)strlen("  because of "), out);
     uint32_t n;
     const uint64_t *quorum = trace_causes(current(s), &n);
     for (uint32_t i = 0; i < n; i++)
@@ -171,7 +213,7 @@ static void add_current(const debugger *s, int columns, sim_text *out)
     trace_model_seek(s->model, s->seq);
     add_title(s, out);
     add_source(s, out);
-    add_event(s, s->seq, &lines);
+    add_event(s, s->seq, columns, &lines);
     if (e->kind == SIM_EVENT_VIOLATION) {
         const char *name = strstr(lines.at, e->as->violation.invariant);
         lines.len = name ? (size_t)(name - lines.at) + strlen(e->as->violation.invariant)
@@ -181,7 +223,7 @@ static void add_current(const debugger *s, int columns, sim_text *out)
         trace_harm(s->trace, e, &lines);
     }
     add_wrapped(lines.at, trace_is_failure(e) ? columns : INT32_MAX, out);
-    add_cause(s, out);
+    add_cause(s, columns, out);
     sim_text_free(&lines);
 }
 
@@ -215,7 +257,7 @@ static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
 }
 
 /* Events around the current one, which is marked. So are its causes. */
-static void add_around(const debugger *s, int rows, sim_text *out)
+static void add_around(const debugger *s, int rows, int columns, sim_text *out)
 {
     uint64_t n = s->trace->events_n, room = (uint64_t)rows;
     uint64_t before = room * 2 / 3;
@@ -229,7 +271,7 @@ static void add_around(const debugger *s, int rows, sim_text *out)
             sim_text_put(out, s->colour ? "\033[7m>\033[0m " : "> ");
         else
             sim_text_put(out, is_cause[i - from] ? "* " : "  ");
-        add_event(s, i, out);
+        add_event(s, i, columns - 2, out);
     }
     free(is_cause);
 }
@@ -387,7 +429,7 @@ static void add_lists(debugger *s, int rows, int columns, sim_text *out)
     const int left = rows - count_lines(out);
     if (left > 1) {
         sim_text_format(out, "%sEvents%s  %s* cause%s\n", bold(s), plain(s), dim(s), plain(s));
-        add_around(s, left - 1, out);
+        add_around(s, left - 1, columns, out);
     }
 }
 

@@ -1,6 +1,7 @@
 /* debugger_view.h - what `replay --step` shows of the place where it stands. */
 #ifndef TOOLS_REPLAY_DEBUGGER_VIEW_H
 #define TOOLS_REPLAY_DEBUGGER_VIEW_H
+#include "scenarios/run/line_effects.h"
 #include "tools/replay/debugger_stops.h"
 #include "tools/replay/overview.h"
 
@@ -25,10 +26,15 @@ typedef struct debugger {
     size_t jumps_n, jumps_capacity;
     overview overview;
     sim_arena arena; /* the texts of the stops */
+    uint32_t stops_numbered;
+    line_effects effects; /* of the trace; both are made when they are first needed */
+    sim_text annotated;
 } debugger;
 
 /* Goes to an event of the branches' current trace, after that has changed. */
 void debugger_switch_trace(debugger *s, uint64_t seq);
+/* Frees all that the debugger has allocated. */
+void debugger_free(debugger *s);
 /* A screen of so many rows. */
 void debugger_screen(debugger *s, int rows, int columns, sim_text *out);
 /* The same without a screen: the event, its cause, the nodes, the queue. */

@@ -1,0 +1,17 @@
+/* debugger_values.h - the fields of a node that the debugger can watch, and `:print`. */
+#ifndef TOOLS_REPLAY_DEBUGGER_VALUES_H
+#define TOOLS_REPLAY_DEBUGGER_VALUES_H
+#include "tools/replay/debugger_view.h"
+
+/* A field is read as the actual value of a condition.  The expected value does not matter. */
+typedef struct debugger_field {
+    const char *name, *condition;
+} debugger_field;
+enum { DEBUGGER_FIELDS = 18 };
+extern const debugger_field debugger_fields[DEBUGGER_FIELDS];
+
+/* Answers with a condition's truth, a field of nodes, whole nodes, a request or the queue's
+ * length.  False: the argument is none of these, and the answer says why. */
+bool debugger_print_value(debugger *d, const char *argument);
+
+#endif
