@@ -310,13 +310,13 @@ typedef struct reader {
     files_error error;
 } reader;
 
-/* The path that an include means, as text: PATH seen from the folder of FROM. */
-static void resolve(const char *from, const char *path, sim_text *out)
+void load_include_path(const char *from, const char *path, sim_text *out)
 {
     const char *slash = strrchr(from, '/');
     if (path[0] != '/' && slash)
         sim_text_add(out, from, (size_t)(slash - from) + 1);
     sim_text_put(out, path);
+    files_tidy(out);
 }
 
 static bool read_from_header(reader *r, const char **text, size_t *len)
@@ -339,8 +339,7 @@ static bool read_include(void *self, const char *from, const char *path, const c
 {
     reader *r = self;
     sim_text_clear(&r->resolved);
-    resolve(from, path, &r->resolved);
-    files_tidy(&r->resolved);
+    load_include_path(from, path, &r->resolved);
     *resolved = r->resolved.at;
     *error = r->error.text;
     if (r->header)

@@ -44,6 +44,9 @@ feature_registry *load_registry(const char *folder, sim_text *found, files_error
 feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
                                           files_error *error);
 
+/* Sets `out` to the nearest folder of features above a file, whose path is absolute. */
+bool load_features_above(const char *file, sim_text *out);
+
 /* A registry as the language asks for it; NULL: any name is accepted. */
 scenario_features load_features(feature_registry *registry);
 
@@ -87,6 +90,8 @@ typedef struct load {
 void load_combinations(const char *path, const scenario_overrides *over, files_list *out);
 /* Appends the path of the file that holds this scenario or combination. */
 void load_source_path(const char *path, sim_text *out);
+/* Fills an empty text with the path that an `include` in the file `from` means. */
+void load_include_path(const char *from, const char *path, sim_text *out);
 /* Reads and parses.  False when there is anything wrong; load_print_mistakes() says what. */
 bool load_scenario(load *l, const char *path, feature_registry *registry);
 /* The same from a trace's header, which holds every text. */

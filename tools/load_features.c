@@ -27,25 +27,27 @@ static bool has_files(const char *folder, const char *suffix, int depth)
     return found;
 }
 
+bool load_features_above(const char *file, sim_text *out)
+{
+    for (size_t len = strlen(file); len--;) {
+        if (file[len] != '/')
+            continue;
+        sim_text_clear(out);
+        sim_text_format(out, "%.*s/features", (int)len, file);
+        if (has_files(out->at, ".md", 0))
+            return true;
+    }
+    return false;
+}
+
 /* "features" in the current folder or one above it. */
 static bool find_upward(sim_text *out)
 {
     files_error error;
-    sim_text folder = {0};
-    bool found = false;
-    if (files_absolute(".", &folder, &error)) {
-        while (!found) {
-            sim_text_clear(out);
-            files_join(out, folder.at, "features");
-            found = has_files(out->at, ".md", 0);
-            char *slash = strrchr(folder.at, '/');
-            if (found || folder.len <= 1)
-                break;
-            folder.len = slash == folder.at ? 1 : (size_t)(slash - folder.at);
-            folder.at[folder.len] = '\0';
-        }
-    }
-    sim_text_free(&folder);
+    sim_text file = {0};
+    const bool found =
+        files_absolute("any", &file, &error) && load_features_above(file.at, out);
+    sim_text_free(&file);
     return found;
 }
 

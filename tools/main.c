@@ -27,6 +27,7 @@
     X(features)                                                                                \
     X(explain)                                                                                 \
     X(new)                                                                                     \
+    X(lsp)                                                                                     \
     X(help)                                                                                    \
     X(version)
 

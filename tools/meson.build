@@ -39,6 +39,7 @@ tools_files = files(
 subdir('conformance')
 subdir('import')
 subdir('io')
+subdir('lsp')
 subdir('replay')
 subdir('run')
 subdir('search')

@@ -1,6 +1,6 @@
 /* line_effects.h - what each line of a scenario did in one run.
  *
- * `run --annotate`, reports, the debugger, the language server and the web page all show these
+ * `run --annotate`, reports, the debugger and the language server all show these
  * effects.  Only lines outside blocks have one: a loop or a call has the total effect of all
  * that it runs.
  *
