@@ -257,9 +257,12 @@ static void explain_end(const char *path, const trace *summary, int *code)
     }
     trace *t = load_visit_trace(path, NULL, NULL, code);
     trace_waiting why;
-    if (t && trace_ends_stuck(t, &why)) {
+    const trace_log_end end = t && t->imported ? trace_why_logs_end(t, NULL, &why) : 0;
+    if (end || (t && !t->imported && trace_ends_stuck(t, &why))) {
         sim_text text = {0};
-        sim_text_format(&text, "%s: ends stuck\n", path);
+        sim_text_format(&text, "%s: %s\n", path,
+                        end == TRACE_LOGS_UNCLEAR ? "the leader at the end is unknown"
+                                                  : "ends stuck");
         trace_waiting_print(&why, cmd_colour(stdout), &text);
         sim_text_char(&text, '\n');
         fit_print(text.at, stdout);

@@ -3,13 +3,17 @@
 
 static const cmd_option options[] = {
     [IMPORT_OUT] = {"out", 'o', "FILE", "the recording (default: " IMPORT_DEFAULT_OUT ")"},
-    [IMPORT_FORMAT] = {"format", 0, "FILE",
-                       "your own format file, or etcd, hashicorp or kraft (default: detected)"},
+    [IMPORT_FORMAT] =
+        {"format", 0, "FILE",
+         "your own format file, or etcd, hashicorp, kraft or raft-rs (default: detected)"},
     [IMPORT_SINCE] = {"since", 0, "TIME",
                       "begin at this time, such as '2025-03-01 02:30' or 02:30:15"},
     [IMPORT_UNTIL] = {"until", 0, "TIME", "end after this time"},
     [IMPORT_SERVER] = {"server", 0, "NAME=A,B",
                        "these IDs, addresses, hosts or files are one server; repeatable"},
+    [IMPORT_GROUP] =
+        {"group", 0, "ID",
+         "only this Raft group, such as a range of CockroachDB or a region of TiKV"},
     [IMPORT_ZONE] = {"zone", 0, "OFFSET",
                      "the zone of the report and of times without one, such as +02:00"},
     [IMPORT_YEAR] = {"year", 0, "YEAR", "the year in which logs without one begin"},
@@ -24,9 +28,13 @@ const cmd cmd_import = {
     .summary = "turn the logs of real servers into a recording",
     .usage = "[OPTIONS] LOG…",
     .text =
-        "Reads the logs of etcd, Consul, Nomad, Vault or Kafka's controllers, and writes one "
-        "recording for check, render, replay --step and page. Prints who led when, what ended "
-        "each leadership, how long there was no leader, and why there is none at the end.\n\n"
+        "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers or raft-rs, and "
+        "writes "
+        "one recording for check, render, replay --step and page. Prints who led when, what "
+        "the "
+        "servers logged before each leadership ended, when there provably was no leader, and "
+        "when the logs do not show it. Several Raft groups in one log are judged "
+        "separately.\n\n"
         "A LOG is a file, a gzipped file, a folder of logs, or - for standard input. It may "
         "hold "
         "one server or several, and unrelated lines.\n\n"
@@ -34,6 +42,7 @@ const cmd cmd_import = {
         "It is 2 if the input has no Raft line.",
     .examples = "wavetank import s1.log s2.log s3.log\twho led when\n"
                 "wavetank import logs/ --since 02:00 --until 02:15\tone period of the night\n"
+                "wavetank import tikv.log --group 48\tone region\n"
                 "wavetank import --format mine.format all.log\tyour own server's log\n",
     .options = options,
     .action = import_run,

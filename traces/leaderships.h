@@ -5,6 +5,8 @@
 #define TRACES_LEADERSHIPS_H
 #include "traces/trace.h"
 
+enum { TRACE_PROMPT_US = 100000 }; /* within which a server reacts to a message or a timer */
+
 typedef enum trace_ending { /* the comments describe the event `ended` */
                             TRACE_STILL_LEADS,
                             TRACE_STEPPED_DOWN,   /* the leader's `role` */
@@ -26,8 +28,20 @@ typedef struct trace_leadership {
     const trace_event *began, *ended; /* ended: NULL while it still leads */
     const trace_event *last_seen;     /* the leader's last own event before the end, or NULL */
     const trace_event *resigned; /* its own step-down, stop or restart, also later; or NULL */
-    const trace_event *handover; /* its send of TimeoutNow just before the end, or NULL */
+    const trace_event *handover; /* its TimeoutNow to its successor, or NULL */
+    const trace_event *stopping; /* its note that it shuts down, before the end; or NULL */
+    const trace_event *shown;    /* the latest event that shows it as leader */
+    uint64_t final_term; /* if `term` is unknown: the term in which a follower lost it, or 0 */
+    bool may_continue;   /* after `ended`; only trace_leader_history_of() sets this */
 } trace_leadership;
+
+/* Whether its first event is its election. Otherwise that lies before the event. */
+static inline bool trace_was_elected(const trace_leadership *leadership)
+{
+    const trace_event *began = leadership->began;
+    return began->kind == SIM_EVENT_ROLE && !leadership->indirect &&
+           !(began->origin && began->origin->witness) && !*trace_or_empty(began->as->role.why);
+}
 
 /* The leaderships up to event seq, in the order of their discovery. The caller frees them. */
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n);

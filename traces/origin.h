@@ -16,6 +16,12 @@ static inline bool trace_observes(const trace_event *e, sim_observation what)
     return e->kind == SIM_EVENT_NOTE && e->as->text.observed == what;
 }
 
+static inline bool trace_campaigns(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_ROLE &&
+           (e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_PRE_CANDIDATE);
+}
+
 /* A note of an imported recording about something that can cost a leader or prevent one. */
 static inline bool trace_observes_obstacle(const trace_event *e)
 {

@@ -40,6 +40,16 @@ bool trace_why_command_waits(const trace *t, const char *verb, trace_waiting *ou
 /* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
  * its last event. A recording that merely stops in the middle of its work is not stuck. */
 bool trace_ends_stuck(const trace *t, trace_waiting *out);
+typedef enum trace_log_end {
+    TRACE_LOGS_QUIET,   /* no server's last lines show that it lacks a leader */
+    TRACE_LOGS_UNCLEAR, /* some do, but the cluster may have one */
+    TRACE_LOGS_STUCK,   /* the cluster provably has none */
+} trace_log_end;
+struct trace_leader_history;
+/* Explains the end of an imported recording, or of the worst of its Raft groups. known: the
+ * history of all its events, or NULL. */
+trace_log_end trace_why_logs_end(const trace *t, const struct trace_leader_history *known,
+                                 trace_waiting *out);
 /* Appends an empty line, the heading "Why it waits" and the indented lines. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
 

@@ -59,10 +59,10 @@ def four_lines_say_why_it_waits(t):
         ),
     )
     t.wavetank("import", "a.log").expect(
-        0, out=["after 2s: a lost its quorum (a.log:2", "no leader for 4s until", "Why it waits"]
+        0, out=["after 2s: a lost its quorum (a.log:2", "a followed none", "Why it waits"]
     )
-    gaps = imported(t, "a.log")["without_leader"]
-    check([(x["duration_us"], x["until"]) for x in gaps] == [(4_000_000, None)], gaps)
+    gaps = imported(t, "a.log")["leader_unknown"]
+    check([x["servers_without_leader"] for x in gaps] == [[], ["a"]], gaps)
 
 
 @test
@@ -219,9 +219,11 @@ def the_manual_shows_the_example_and_its_report(t):
         .expect(0)
         .out
     )
+    check("elm became leader of term 9" in out, out)
+    out = t.wavetank("import", "one_server.txt", "-o", t.path(OUT), cwd=example).expect(0).out
     for text in (
         (example / "mine.format").read_text("utf-8"),
-        out[out.index("Who led") : out.index("\nTime without")],
+        out[out.index("Who led") : out.index("\nWhat next")],
     ):
         check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
 

@@ -116,7 +116,7 @@ def a_leader_whose_log_just_ends_is_lost(t):
 def a_message_of_unknown_term_leaves_its_senders_term_known(t):
     events = (becomes("a", "candidate", 5) + message(1, "a", "b", "PreVote", term_known="no")
               + [("a", "role", {"to": "leader"})] + becomes("b", "follower", 6)
-              + becomes("c", "follower", 6))
+              + becomes("c", "candidate", 6))
     t.wavetank("check", logged(t, events)).expect(0, out="no leader after a")
 
 
@@ -137,7 +137,7 @@ def one_log_does_not_give_a_quorum_or_a_cause(t):
     events = (observes("c", "unreachable", "solved", peer="a")
               + observes("c", "reachable", peer="a") + CAMPAIGNS)
     t.wavetank("check", logged(t, events, logs="c", date="no_year", zone="unknown")).expect(
-        0, out=["c.log:8, Dec 24 22:00:08)", "logs of a and b", "The cause is unknown"],
+        0, out=["c.log:8, Dec 24 22:00:08)", "log of a, and of any other voter", "The cause is unknown"],
         not_out=["quorum", "solved", "logged none"])
 
 
@@ -168,7 +168,7 @@ def a_night_is_one_timeline_with_a_wall_clock(t):
     events = [event for term in range(1, 401) for role in ("candidate", "leader", "follower")
               for event in becomes("abc"[term % 3], role, term)]
     words = timeline(t, logged(t, events, seconds=12))
-    for part in ("|23:00|Dec 25|01:00|", "no leader since b.log:6, 2025-12-24 22:01:12 UTC"):
+    for part in ("|23:00|Dec 25|01:00|", "leader unknown since b.log:6, 2025-12-24 22:01:12 UTC"):
         check(part in words, f"{part} is missing")
 
 

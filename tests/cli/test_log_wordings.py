@@ -24,9 +24,13 @@ WRITTEN = {
     "hashicorp-0": "alpha@?",
     "hashicorp-1.0": "a@7 b@8",
     "hashicorp-1.7": "alpha@2 b@3",
-    "hashicorp-json": "a@5",
+    "hashicorp-json": "id-b@? a@5",
     "kraft-2.8": "0@2",
     "kraft-4": "3@6 1@7 2@8 3@9",
+    "kraft-releases": "1@2 2@3 3@4 1@5 2@6",
+    "raft-rs-tikv": "11@5 12@6",
+    "etcd-trouble": "a@4 b@5",
+    "hashicorp-trouble": "a@2",
 }
 CAPTURED = {
     "etcd-3.6": "s2@2 s1@3 s3@4 s2@5",
@@ -88,12 +92,12 @@ def every_pattern_matches_a_line(t):
         for number, line in enumerate(path.read_text().splitlines(), 1):
             if not line.startswith(" "):
                 probe += f"{line}\n"
-            if line.startswith("match "):
+            if line.startswith(("match ", "also ")):
                 probe += f"    problem server=probe peer= text=rule{number}\n"
                 unmatched[f"rule{number}"] = line
         t.write("probe.format", probe)
         for name in WRITTEN | CAPTURED:
-            if name.startswith(path.stem):
+            if name.startswith(path.stem.replace("_", "-")):
                 for event in imported(t, name, "--format", "probe.format")[1]:
                     unmatched.pop(event.get("text"), None)
         check(not unmatched, "\n".join([f"{path.name}: no test line for", *unmatched.values()]))

@@ -34,6 +34,22 @@ def differences(program: str, folder: Path, expected: Leaders) -> str:
     return "\n".join(problems)
 
 
+def single_log_differences(program: str, folder: Path, expected: Leaders) -> str:
+    """Imports each log of three or more voters alone. None of them can prove an outage."""
+    problems = []
+    for log in sorted(folder.glob("*.log")):
+        command = [program, "import", "--json", "--out", "one.trace.jsonl", log.name]
+        report = json.loads(subprocess.check_output(command, cwd=folder))
+        if report["without_leader"] or report["ends_stuck"]:
+            problems.append(f"{log.name}: claims an outage")
+        for led in report["leaderships"]:
+            winners = {server for term, server in expected if term == led["term"]}
+            # The log of one server gives only the IDs of the others.
+            if not winners or (log.stem in winners) == led["indirect"]:
+                problems.append(f"{log.name}: false leader: {led}")
+    return "\n".join(problems)
+
+
 def show_that_it_can_fail(program: str, folder: Path, expected: Leaders) -> None:
     """Compares forged logs in which all leaders claim one term. Needs two servers that led."""
     forged = folder / "forged"

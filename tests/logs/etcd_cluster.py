@@ -12,7 +12,7 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from compare_leaders import Leaders, differences, show_that_it_can_fail
+from compare_leaders import Leaders, differences, show_that_it_can_fail, single_log_differences
 
 NAMES = ("s1", "s2", "s3")
 ELECTION_LIMIT_S = 60
@@ -102,6 +102,8 @@ def main() -> None:
             process.wait()
     print(f"etcdctl reported {sorted(cluster.reported)}")
     if problems := differences(program, folder, cluster.reported):
+        raise SystemExit(problems)
+    if problems := single_log_differences(program, folder, cluster.reported):
         raise SystemExit(problems)
     print("The logs have the same terms and leaders, and no violation.")
     show_that_it_can_fail(program, folder, cluster.reported)

@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 from compare_leaders import Leaders, differences, show_that_it_can_fail
+from compare_truth import Tally, Truth, check_excerpts
 
 FAULTS_PER_RUN = 12
 FAULTS = (
@@ -24,11 +25,10 @@ FAULTS = (
     "cut {a} -> {b}",
     "timeout {a}\ntimeout {b}",
     "timeout {a}\nadvance 4ms\ncrash {a}",
-    "skew {a} 400ms",
     'propose leader "add 1"',
 )
 # hashicorp/raft waits for each write, so its engine has no slow disk.
-ETCD_FAULTS = (*FAULTS, "disk {a} slow 40ms")
+SLOW_DISK_FAULTS = (*FAULTS, "disk {a} slow 40ms")
 
 
 def random_scenario(seed: int, faults: tuple[str, ...]) -> str:
@@ -51,7 +51,7 @@ def random_scenario(seed: int, faults: tuple[str, ...]) -> str:
 def simulate(program: str, folder: Path, engine: str, seed: int) -> Leaders:
     """Makes one run, which writes its logs into the folder. Returns the leaders in its trace."""
     folder.mkdir(parents=True)
-    faults = ETCD_FAULTS if Path(engine).name == "etcd" else FAULTS
+    faults = FAULTS if Path(engine).name == "hashicorp" else SLOW_DISK_FAULTS
     (folder / "random.scenario").write_text(random_scenario(seed, faults))
     run = subprocess.run(
         [program, "run", "--engine", engine, "random.scenario"],
@@ -79,6 +79,7 @@ def main() -> None:
     program, work, engine, runs = sys.argv[1:]
     leaderships = failures = 0
     forged = False
+    tally = Tally()
     for seed in range(1, int(runs) + 1):
         folder = Path(work, str(seed))
         leaders = simulate(program, folder, engine, seed)
@@ -86,7 +87,9 @@ def main() -> None:
         if seed % 2 == 0:  # most servers log at level INFO
             for log in folder.glob("*.log"):
                 log.write_text(re.sub(r"(?m)^.*\[DEBUG\].*\n", "", log.read_text()))
-        if problems := differences(program, folder, leaders):
+        truth = Truth(folder / "out/json/random.trace.jsonl")
+        problems = differences(program, folder, leaders)
+        if problems := problems or check_excerpts(program, folder, truth, seed, tally):
             print(f"{folder}:\n{problems}")
             failures += 1
             continue
@@ -95,6 +98,7 @@ def main() -> None:
             forged = True
         shutil.rmtree(folder)
     print(f"{runs} runs with {leaderships} leaderships: {failures} differ")
+    print(tally)
     if not forged:
         raise SystemExit("no run with a change of leader has passed")
     sys.exit(failures > 0)

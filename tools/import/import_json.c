@@ -1,4 +1,5 @@
 /* import_json.c - the report of `wavetank import --json`. */
+#include "sim/base/memory.h"
 #include "tools/import/import_summary.h"
 #include "traces/origin.h"
 
@@ -60,35 +61,104 @@ static json_t *servers_of(const log_result *result)
     return list;
 }
 
-static json_t *leaderships_of(const import_summary *s)
+static json_t *observations_of(const import_summary *s, const trace_leadership *l)
 {
+    const trace_obstacles seen = import_observations(s, l);
     json_t *list = json_array();
-    for (size_t i = 0; i < s->leaderships_n; i++) {
-        const trace_leadership *l = &s->leaderships[i];
-        sim_text ending = {0};
-        if (l->ended)
-            import_put_ending(s->t, l, &ending);
-        json_array_append_new(list,
-                              json_pack("{ss so sb so so so}", "server", s->t->names[l->leader],
-                                        "term", known(l->term), "indirect", l->indirect, "from",
-                                        moment(s->t, l->began), "until", moment(s->t, l->ended),
-                                        "ended", take(&ending)));
+    for (uint32_t i = 0; i < seen.n; i++) {
+        const trace_event *e = seen.at[i];
+        json_array_append_new(list, json_pack("{ss so so so}", "server", e->node, "topic",
+                                              plain(trace_obstacle_topic(e)), "text",
+                                              plain(e->as->text.text), "at", moment(s->t, e)));
     }
     return list;
 }
 
-static json_t *gaps_of(const import_summary *s)
+/* Only a recording of several groups has this key. */
+static json_t *with_group(const char *const *groups, const trace_event *e, json_t *object)
+{
+    if (groups)
+        json_object_set_new(object, "group", plain(groups[e->section]));
+    return object;
+}
+
+/* The name of each section's group, or NULL if sections are no groups. The caller frees it. */
+static const char **groups_by_section(const import_summary *s)
+{
+    const log_result *r = s->result;
+    if (!r->group_sections)
+        return NULL;
+    const uint32_t sections = s->t->events[s->t->events_n - 1].section;
+    const char **names = sim_alloc((sections + 1) * sizeof *names);
+    for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++)
+        names[g->section] = g->name;
+    for (uint32_t i = sections; i > 1; i--) /* a group that starts anew has several */
+        names[i - 1] = names[i - 1] ? names[i - 1] : names[i];
+    return names;
+}
+
+static json_t *leaderships_of(const import_summary *s, const char *const *groups)
 {
     json_t *list = json_array();
-    for (size_t i = 0; i < s->gaps_n; i++) {
-        const import_gap *gap = &s->gaps[i];
-        json_array_append_new(list, json_pack("{so sb so so}", "from", moment(s->t, gap->from),
-                                              "at_least", gap->at_least, "until",
-                                              moment(s->t, gap->open ? NULL : gap->until),
-                                              "duration_us",
-                                              gap->from->origin->wall_us
-                                                  ? json_integer((json_int_t)import_gap_us(gap))
-                                                  : json_null()));
+    for (size_t i = 0; i < s->history.leaderships_n; i++) {
+        const trace_leadership *l = &s->history.leaderships[i];
+        sim_text ending = {0};
+        if (l->ended)
+            import_put_ending(s->t, l, &ending);
+        json_t *item =
+            json_pack("{ss so sb so so so sb so}", "server", s->t->names[l->leader], "term",
+                      known(l->term), "indirect", l->indirect, "from", moment(s->t, l->began),
+                      "until", moment(s->t, l->ended), "ended", take(&ending), "may_continue",
+                      l->may_continue, "observations", observations_of(s, l));
+        json_array_append_new(list, with_group(groups, l->began, item));
+    }
+    return list;
+}
+
+static json_t *periods_of(const import_summary *s, bool proven, const char *const *groups)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < s->history.periods_n; i++) {
+        const trace_period *p = &s->history.periods[i];
+        if (p->proven != proven)
+            continue;
+        json_t *duration = p->from->origin->wall_us
+                               ? json_integer((json_int_t)trace_period_us(p))
+                               : json_null();
+        json_t *item =
+            json_pack("{so sb so so}", "from", moment(s->t, p->from), "at_least",
+                      import_is_lower_bound(s, p), "until",
+                      moment(s->t, p->open ? NULL : p->until), "duration_us", duration);
+        if (!proven) {
+            json_t *servers = json_array();
+            for (sim_id id = 0; (id = sim_next(p->without, id));)
+                json_array_append_new(servers, json_string(s->t->names[id]));
+            json_object_set_new(item, "servers_without_leader", servers);
+        }
+        json_array_append_new(list, with_group(groups, p->from, item));
+    }
+    return list;
+}
+
+static json_t *topics_of(const import_summary *s)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < s->topics_n; i++)
+        json_array_append_new(list, json_pack("{so sI}", "topic", plain(s->topics[i].name),
+                                              "leaderships", (json_int_t)s->topics[i].count));
+    return list;
+}
+
+static json_t *groups_of(const import_summary *s)
+{
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < s->result->groups_n; i++) {
+        const log_group *g = &s->result->groups[i];
+        json_array_append_new(list,
+                              json_pack("{so sI so so sb so}", "name", plain(g->name), "lines",
+                                        (json_int_t)g->lines, "last_leader", plain(g->leader),
+                                        "term", known(g->term), "two_leaders", g->two_leaders,
+                                        "end", plain(import_group_end(s, g))));
     }
     return list;
 }
@@ -118,12 +188,17 @@ void import_put_json(const import_summary *summary, sim_text *out)
         "{sI sI sI sI sI}", "total", (json_int_t)r->lines, "used", (json_int_t)r->tally.used,
         "without_event", (json_int_t)r->tally.without_event, "not_understood",
         (json_int_t)r->tally.not_understood, "too_long", (json_int_t)r->too_long);
-    json_t *report =
-        json_pack("{so so so so so so so so so so}", "recording", plain(summary->path),
-                  "format", plain(r->format->name), "lines", lines, "servers", servers_of(r),
-                  "leaderships", leaderships_of(summary), "without_leader", gaps_of(summary),
-                  "why_it_waits", why, "samples", samples_of(&r->tally), "warnings",
-                  list_of(r->warnings, r->warnings_n), "next", take(&next));
+    const char **groups = groups_by_section(summary);
+    json_t *report = json_pack(
+        "{so so so so so so so so so sb sb so so so so}", "recording", plain(summary->path),
+        "format", plain(r->format->name), "lines", lines, "servers", servers_of(r), "groups",
+        groups_of(summary), "leaderships", leaderships_of(summary, groups), "without_leader",
+        periods_of(summary, true, groups), "leader_unknown", periods_of(summary, false, groups),
+        "observations", topics_of(summary), "voters_assumed", summary->history.voters_assumed,
+        "ends_stuck", summary->end == TRACE_LOGS_STUCK, "why_it_waits", why, "samples",
+        samples_of(&r->tally), "warnings", list_of(r->warnings, r->warnings_n), "next",
+        take(&next));
+    free(groups);
     char *text = json_dumps(report, JSON_COMPACT);
     sim_text_format(out, "%s\n", text);
     free(text);

@@ -10,9 +10,10 @@ enum {
     LISTED_MAX = 20, /* leaderships; of more, only the first and the last are listed */
     LISTED_FIRST = 3,
     LISTED_LAST = 5,
-    LONGEST_GAPS = 3,
+    PERIODS_MAX = 10, /* in a row; of more, too, only the first and the last are listed */
+    LONGEST_PERIODS = 3,
+    COUNTED_FROM = 3, /* ended leaderships, from which on their observations are counted */
     COMPLAINTS_MAX = 3,
-    PROMPT_US = 100000, /* a leader that steps down so soon was neither paused nor cut off */
     SHIFT_SHOWN_US = 10000,
 };
 
@@ -47,7 +48,7 @@ static void put_span(const import_summary *s, const char *words, uint64_t us, bo
     sim_text_put(out, words);
     if (!us) {
         sim_text_put(out, coarse ? "less than 1s" : "less than 1ms");
-        sim_text_put(out, at_least ? " after the loss was noticed" : "");
+        sim_text_put(out, at_least ? " that the logs prove" : "");
         return;
     }
     if (at_least || coarse)
@@ -110,40 +111,156 @@ static void put_server(const log_server *server, sim_text *out)
     sim_text_char(out, '\n');
 }
 
-static void put_leadership(const import_summary *s, const trace_leadership *l, sim_text *out)
+static void put_group(const import_summary *s, const log_group *group, sim_text *out)
 {
-    const trace *t = s->t;
-    const trace_event *began = l->began, *last = &t->events[t->events_n - 1];
-    const char *name = t->names[l->leader];
-    const bool elected =
-        began->kind == SIM_EVENT_ROLE && !l->indirect && !import_led_already(l);
-    sim_text_format(out, "  %s %s leader of ", name, elected ? "became" : "was");
+    const char *end = import_group_end(s, group);
+    sim_text_put(out, "  ");
+    trace_put_printable(group->name, out);
+    sim_text_format(out, ": %" PRIu64 " line%s", group->lines, sim_plural(group->lines));
+    if (group->leader) {
+        sim_text_format(out, ", %" PRIu64 " term%s with a leader, the last ", group->led_terms,
+                        sim_plural(group->led_terms));
+        sim_text_format(out, "%" PRIu64 " with ", group->term);
+        trace_put_printable(group->leader, out);
+    }
+    sim_text_put(out, group->two_leaders ? "; two leaders in one term" : "");
+    if (end && strcmp(end, "without_leader") == 0)
+        sim_text_put(out, "; ends stuck");
+    sim_text_put(out, end ? "\n" : "; not in the recording\n");
+}
+
+/* A shortened list keeps the groups that need attention. */
+static void put_groups(const import_summary *s, bool all, bool colour, sim_text *out)
+{
+    const log_result *r = s->result;
+    uint32_t shown = 0, left_out = 0, room = LISTED_MAX;
+    put_heading("Raft groups", colour, out);
+    for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
+        const char *end = import_group_end(s, g);
+        const bool alarms = g->two_leaders || (end && strcmp(end, "without_leader") == 0);
+        left_out += !end;
+        if (!all && r->groups_n > LISTED_MAX && !alarms && !(end && room))
+            continue;
+        room -= room > 0;
+        shown++;
+        put_group(s, g, out);
+    }
+    if (shown < r->groups_n)
+        sim_text_format(out, "  … %" PRIu32 " more; list them with --all\n",
+                        r->groups_n - shown);
+    if (r->group_sections && left_out)
+        sim_text_format(out,
+                        "  A recording has at most %d servers, so %" PRIu32
+                        " group%s checked only "
+                        "for two leaders in one term.\n",
+                        SIM_NODES_MAX, left_out, left_out == 1 ? " is" : "s are");
+    if (r->group_sections)
+        sim_text_put(out, "  Each group is judged separately. Select one with --group.\n");
+}
+
+static void put_names(const trace *t, sim_set servers, sim_text *out)
+{
+    for (sim_id id = 0; (id = sim_next(servers, id));) {
+        const sim_id next = sim_next(servers, id);
+        const char *separator = next && sim_next(servers, next) ? ", " : " and ";
+        sim_text_format(out, "%s%s", t->names[id], next ? separator : "");
+    }
+}
+
+static void put_note(const trace *t, const char *words, const trace_event *e, sim_text *out)
+{
+    sim_text_format(out, "%s%s: %s", words, e->node, e->as->text.text);
+    put_citation(t, e, out);
+}
+
+static void put_period(const import_summary *s, const trace_period *p, const char *indent,
+                       sim_text *out)
+{
+    sim_text_format(out, "%s%s", indent, p->proven ? "no leader" : "leader unknown");
+    if (wall_of(p->from) && (!p->open || trace_period_us(p)))
+        put_span(s, " for ", trace_period_us(p), import_is_lower_bound(s, p), out);
+    if (p->open)
+        sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
+                                                   : " until the logs end");
+    if (p->without) {
+        sim_text_put(out, "; ");
+        put_names(s->t, p->without, out);
+        sim_text_put(out, " followed none");
+    }
+    put_citation(s->t, p->from, out);
+    if (p->growth)
+        put_note(s->t, "    afterwards, ", p->growth, out);
+}
+
+static void put_periods(const import_summary *s, size_t from, size_t to, const char *indent,
+                        bool all, sim_text *out)
+{
+    for (size_t i = from; i < to; i++) {
+        if (all || to - from <= PERIODS_MAX || i < from + LISTED_FIRST || i >= to - LISTED_LAST)
+            put_period(s, &s->history.periods[i], indent, out);
+        else if (i == from + LISTED_FIRST)
+            sim_text_format(out, "%s… %zu more periods; list them with --all\n", indent,
+                            to - from - LISTED_FIRST - LISTED_LAST);
+    }
+}
+
+static void put_beginning(const trace *t, const trace_leadership *l, sim_text *out)
+{
+    const trace_event *began = l->began;
+    sim_text_format(out, "  %s %s leader of ", t->names[l->leader],
+                    trace_was_elected(l) ? "became" : "was");
     if (l->term)
         sim_text_format(out, "term %" PRIu64, l->term);
     else
         sim_text_put(out, "an unknown term");
+    if (trace_observes(began, SIM_OBSERVED_HAD_LEADER))
+        sim_text_put(out, " before this line");
     if (l->indirect)
         sim_text_format(out, ", indirect: reported by %s",
                         trace_witness(began) ? t->names[trace_witness(began)] : began->node);
     put_citation(t, began, out);
-    if (!l->ended && last->seq <= s->result->recalled_n) {
+}
+
+/* last: the last event of its cluster. */
+static void put_open_end(const import_summary *s, const trace_leadership *l,
+                         const trace_event *last, sim_text *out)
+{
+    if (last->seq <= s->result->recalled_n) {
         sim_text_put(out, "    no line of this period shows a change\n");
-        return;
-    }
-    if (!l->ended) {
+    } else if (trace_final_period(&s->history, last->section)) {
+        sim_text_put(out,
+                     "    no line shows its end; the last that shows it as leader is this one");
+        put_citation(s->t, l->shown, out);
+    } else {
         sim_text_put(out, "    still leads at the last Raft line");
         sim_text_put(out, s->result->logs_continue ? " before --until" : "");
-        put_citation(t, last, out);
+        put_citation(s->t, last, out);
+    }
+}
+
+static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
+{
+    const trace *t = s->t;
+    const char *name = t->names[l->leader];
+    if (!l->ended || (l->reason == TRACE_CLUSTER_ENDED && t->header.groups)) {
+        put_open_end(s, l, l->ended ? l->ended : &t->events[t->events_n - 1], out);
         return;
     }
-    sim_text_put(out, "    ended");
-    if (elected && wall_of(began))
-        put_span(s, " after ", l->ended->at_us - began->at_us, false, out);
+    const trace_event *cited = import_ending_event(l);
+    sim_text_put(out, l->may_continue ? "    may have ended" : "    ended");
+    if (trace_was_elected(l) && wall_of(l->began))
+        put_span(s, l->reason == TRACE_RESTARTED ? " within " : " after ",
+                 l->ended->at_us - l->began->at_us, false, out);
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
-    put_citation(t, l->ended, out);
+    put_citation(t, cited, out);
+    const trace_obstacles seen = import_observations(s, l);
+    for (uint32_t i = 0; i < seen.n; i++)
+        if (seen.at[i] != cited)
+            put_note(t, "    observed on ", seen.at[i], out);
+    /* A leader that steps down at once was neither paused nor cut off. */
     const bool was_alive = l->resigned && l->resigned->kind != SIM_EVENT_RESTART &&
-                           l->resigned->at_us - l->ended->at_us < PROMPT_US;
+                           l->resigned->at_us - l->ended->at_us < TRACE_PROMPT_US;
     if (import_ended_unseen(l) && l->last_seen && !was_alive) {
         sim_text_format(out, "    %s had logged nothing about Raft", name);
         if (wall_of(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
@@ -152,7 +269,7 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
             sim_text_put(out, " since this line");
         put_citation(t, l->last_seen, out);
     }
-    if (l->resigned && l->resigned > l->ended && !trace_witness(l->resigned)) {
+    if (l->resigned && l->resigned > cited && !trace_witness(l->resigned)) {
         const char *verb = l->resigned->kind == SIM_EVENT_CRASH ? "stopped" : "stepped down";
         sim_text_format(out, "    %s %s later", name,
                         l->resigned->kind == SIM_EVENT_RESTART ? "restarted" : verb);
@@ -160,41 +277,84 @@ static void put_leadership(const import_summary *s, const trace_leadership *l, s
     }
 }
 
-static void put_gap(const import_summary *s, const import_gap *gap, sim_text *out)
+typedef struct listing { /* how far the list has come */
+    const import_summary *s;
+    bool all;
+    size_t period;
+    const trace_event *section; /* the first event whose title is not printed yet */
+} listing;
+
+static void put_title(listing *c, const trace_event *e, sim_text *out)
 {
-    sim_text_put(out, "  no leader");
-    if (wall_of(gap->from) && (!gap->open || import_gap_us(gap)))
-        put_span(s, " for ", import_gap_us(gap), gap->at_least, out);
-    if (gap->open)
-        sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
-                                                   : " until the logs end");
-    put_citation(s->t, gap->from, out);
+    for (; c->section <= e; c->section++)
+        if (c->section->kind == SIM_EVENT_SECTION && c->section->section == e->section)
+            sim_text_format(out, "  [%s]\n", c->section->as->section.title);
+}
+
+/* Passes the periods that begin before an event (NULL: all), and prints them if `out` is set.
+ */
+static void pass_periods(listing *c, const trace_event *before, const char *indent,
+                         sim_text *out)
+{
+    const trace_leader_history *h = &c->s->history;
+    while (c->period < h->periods_n && (!before || h->periods[c->period].from < before)) {
+        const size_t first = c->period;
+        while (c->period < h->periods_n && (!before || h->periods[c->period].from < before) &&
+               h->periods[c->period].from->section == h->periods[first].from->section)
+            c->period++;
+        if (out) {
+            put_title(c, h->periods[first].from, out);
+            put_periods(c->s, first, c->period, indent, c->all, out);
+        }
+    }
+}
+
+/* Prints the periods after which a line shows the same leadership again. */
+static void pass_interruptions(listing *c, const trace_leadership *l, sim_text *out)
+{
+    const trace_leader_history *h = &c->s->history;
+    size_t end = c->period;
+    while (end < h->periods_n && !h->periods[end].open &&
+           h->periods[end].until->at_us <= l->shown->at_us && h->periods[end].from < l->shown)
+        end++;
+    pass_periods(c, end < h->periods_n ? h->periods[end].from : NULL, "    ", out);
+}
+
+/* A server names the leader that it has lost just after it begins to campaign. That leadership
+ * is listed before the campaign. */
+static const trace_event *place_in_list(const trace *t, const trace_leadership *l)
+{
+    const trace_event *e = l->began;
+    if (trace_observes(e, SIM_OBSERVED_HAD_LEADER))
+        while (e > t->events && l->began->at_us - e[-1].at_us <= TRACE_PROMPT_US &&
+               e[-1].node_id == l->began->node_id && e->kind != SIM_EVENT_TIMER)
+            e--;
+    return e;
 }
 
 static void put_leaderships(const import_summary *s, bool all, sim_text *out)
 {
-    const size_t n = s->leaderships_n;
-    const trace_event *section = s->t->events;
+    const size_t n = s->history.leaderships_n;
+    listing c = {s, all, .section = s->t->events};
     if (!n)
         sim_text_put(out, "  These lines show no leader.\n");
-    for (size_t i = 0, gap = 0; i <= n; i++) {
+    for (size_t i = 0; i < n; i++) {
+        const trace_leadership *l = &s->history.leaderships[i];
         const bool listed = all || n <= LISTED_MAX || i < LISTED_FIRST || i >= n - LISTED_LAST;
-        for (; gap < s->gaps_n && s->gaps[gap].before == i; gap++)
-            if (listed &&
-                (!s->gaps[gap].from->section || i == n || s->gaps[gap].from < section))
-                put_gap(s, &s->gaps[gap], out);
+        pass_periods(&c, place_in_list(s->t, l), "  ", listed ? out : NULL);
         if (!listed && i == LISTED_FIRST)
             sim_text_format(
                 out, "  … %zu more; list them with --all, or select with --since and --until\n",
                 n - LISTED_FIRST - LISTED_LAST);
-        if (!listed || i == n)
+        if (!listed)
             continue;
-        const uint32_t number = s->leaderships[i].began->section;
-        for (; section < s->t->events + s->t->events_n && section->section <= number; section++)
-            if (section->kind == SIM_EVENT_SECTION && section->section == number)
-                sim_text_format(out, "  [%s]\n", section->as->section.title);
-        put_leadership(s, &s->leaderships[i], out);
+        put_title(&c, l->began, out);
+        put_beginning(s->t, l, out);
+        if (l->shown > l->began && (i + 1 == n || l->shown < l[1].began))
+            pass_interruptions(&c, l, out);
+        put_end(s, l, out);
     }
+    pass_periods(&c, NULL, "  ", out);
 }
 
 /* For a long list: how often a server led, and how those leaderships ended. */
@@ -210,12 +370,12 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
                                           [TRACE_CLUSTER_ENDED] = "led to the end"};
     key_table counts = {0};
     size_t total = 0;
-    for (size_t i = 0; i < s->leaderships_n; i++) {
-        const trace_leadership *l = &s->leaderships[i];
+    for (size_t i = 0; i < s->history.leaderships_n; i++) {
+        const trace_leadership *l = &s->history.leaderships[i];
         if (l->leader != id)
             continue;
         const char *why = import_logged_reason(s->t, l);
-        why = *why ? why : endings[l->reason];
+        why = *why ? why : l->may_continue ? "lost a follower" : endings[l->reason];
         const uint32_t number = key_number(&counts, why, strlen(why));
         counts.at[number].value++;
         total++;
@@ -229,54 +389,98 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
     key_table_free(&counts);
 }
 
-static bool is_longer(const import_gap *a, const import_gap *b)
+static void put_topics(const import_summary *s, bool colour, sim_text *out)
 {
-    return import_gap_us(a) != import_gap_us(b) ? import_gap_us(a) > import_gap_us(b) : a < b;
+    size_t ended = 0;
+    for (size_t i = 0; i < s->history.leaderships_n; i++) {
+        const trace_leadership *l = &s->history.leaderships[i];
+        ended += l->ended && l->reason != TRACE_CLUSTER_ENDED;
+    }
+    if (!s->topics_n || ended < COUNTED_FROM)
+        return;
+    put_heading("Observed before a leadership ended", colour, out);
+    for (size_t i = 0; i < s->topics_n; i++)
+        sim_text_format(out, "  %zu of %zu times: %s\n", s->topics[i].count, ended,
+                        s->topics[i].name);
 }
 
-static void put_longest_gaps(const import_summary *s, size_t n, sim_text *out)
+static bool is_longer(const trace_period *a, const trace_period *b)
 {
-    bool at_least = false;
-    for (size_t i = 0; i < s->gaps_n; i++)
-        at_least |= s->gaps[i].at_least;
-    put_span(s, "  ", s->leaderless_us, at_least, out);
-    sim_text_format(out, " in %zu periods. The longest:\n", s->gaps_n);
-    for (const import_gap *previous = NULL; n; n--) {
-        const import_gap *longest = NULL;
-        for (const import_gap *gap = s->gaps; gap < s->gaps + s->gaps_n; gap++)
-            if ((!previous || is_longer(previous, gap)) &&
-                (!longest || is_longer(gap, longest)))
-                longest = gap;
+    return trace_period_us(a) != trace_period_us(b) ? trace_period_us(a) > trace_period_us(b)
+                                                    : a < b;
+}
+
+static void put_longest(const import_summary *s, bool proven, size_t n, sim_text *out)
+{
+    const trace_period *const end = s->history.periods + s->history.periods_n;
+    for (const trace_period *previous = NULL; n; n--) {
+        const trace_period *longest = NULL;
+        for (const trace_period *p = s->history.periods; p < end; p++)
+            if (p->proven == proven && (!previous || is_longer(previous, p)) &&
+                (!longest || is_longer(p, longest)))
+                longest = p;
         if (longest)
-            put_gap(s, previous = longest, out);
+            put_period(s, previous = longest, "  ", out);
     }
 }
 
-/* With a leader there is no "Why it waits". Lists the latest obstacles since its election that
- * were not followed by a recovery, one for each pair of servers. */
+static void put_total_time(const import_summary *s, bool proven, bool colour, sim_text *out)
+{
+    const trace_leader_history *h = &s->history;
+    uint64_t total_us = 0;
+    size_t n = 0;
+    bool at_least = false;
+    for (size_t i = 0; i < h->periods_n; i++) {
+        const trace_period *p = &h->periods[i];
+        if (p->proven == proven && wall_of(p->from)) {
+            n++;
+            total_us += trace_period_us(p);
+            at_least |= import_is_lower_bound(s, p);
+        }
+    }
+    if (n < 2 || !total_us)
+        return;
+    put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour, out);
+    put_span(s, "  ", total_us, at_least, out);
+    sim_text_format(out, " in %zu periods. The longest:\n", n);
+    put_longest(s, proven, h->leaderships_n > LISTED_MAX ? LONGEST_PERIODS : 1, out);
+}
+
+/* What the periods rest on, and what would turn unknown ones into known ones. */
+static void put_limits(const import_summary *s, sim_text *out)
+{
+    const trace_leader_history *h = &s->history;
+    bool has_unknown = false;
+    for (size_t i = 0; i < h->periods_n; i++)
+        has_unknown |= !h->periods[i].proven;
+    if (h->voters_assumed)
+        sim_text_put(out,
+                     "  No line gives the voters, so the named servers are taken as such.\n");
+    if (!has_unknown || s->why.lines_n || s->result->group_sections)
+        return;
+    if (h->lacking_logs) {
+        sim_text_format(out, "  Where the leader is unknown, the log%s of ",
+                        sim_plural(sim_count(h->lacking_logs)));
+        put_names(s->t, h->lacking_logs, out);
+        sim_text_put(out, h->voters ? "" : ", and of any other voter,");
+        sim_text_put(out, " would show more.\n");
+    } else if (sim_count(s->t->logged) == 1 && !h->voters) {
+        sim_text_put(out, "  Where the leader is unknown, the logs of the other servers would "
+                          "show more.\n");
+    }
+}
+
+/* Without "Why it waits", lists the latest obstacles since the last election. */
 static void put_complaints(const import_summary *s, bool colour, sim_text *out)
 {
+    const trace_leader_history *h = &s->history;
     const uint64_t since =
-        s->leaderships_n ? s->leaderships[s->leaderships_n - 1].began->seq : 0;
-    sim_set settled[SIM_NODES_MAX + 1] = {0}, restarted = 0;
-    for (uint64_t seq = s->t->events_n, shown = 0; seq > since && shown < COMPLAINTS_MAX;
-         seq--) {
-        const trace_event *e = &s->t->events[seq - 1];
-        restarted |= e->kind == SIM_EVENT_RESTART ? sim_one(e->node_id) : 0;
-        if (e->kind != SIM_EVENT_NOTE || trace_observes(e, SIM_OBSERVED_LEADER) ||
-            trace_observes(e, SIM_OBSERVED_NO_LEADER))
-            continue;
-        const sim_set about = sim_one(e->as->text.peer ? e->as->text.peer : e->node_id);
-        const bool is_open = !((settled[e->node_id] | restarted) & about) &&
-                             !trace_observes(e, SIM_OBSERVED_REACHABLE);
-        settled[e->node_id] |= about;
-        if (!is_open)
-            continue;
-        if (!shown++)
-            put_heading("Latest complaints", colour, out);
-        sim_text_format(out, "  %s: %s", e->node, e->as->text.text);
-        put_citation(s->t, e, out);
-    }
+        h->leaderships_n ? h->leaderships[h->leaderships_n - 1].began->seq : 0;
+    const trace_obstacles open = trace_present_obstacles(s->t, since, 0, s->t->events_n);
+    if (open.n)
+        put_heading("Latest complaints", colour, out);
+    for (uint32_t i = open.n; i && open.n - i < COMPLAINTS_MAX; i--)
+        put_note(s->t, "  ", open.at[i - 1], out);
 }
 
 void import_put_samples(const log_result *result, bool colour, sim_text *out)
@@ -307,23 +511,24 @@ void import_put_warnings(const log_result *result, bool colour, sim_text *out)
 
 void import_put_report(const import_summary *summary, bool all, bool colour, sim_text *out)
 {
-    const bool many = summary->leaderships_n > LISTED_MAX;
     put_overview(summary, out);
+    if (summary->result->groups_n > 1)
+        put_groups(summary, all, colour, out);
     put_heading("Servers", colour, out);
     for (uint32_t id = 1; id <= summary->result->servers_n; id++)
         put_server(&summary->result->servers[id], out);
     put_heading("Who led when", colour, out);
     put_leaderships(summary, all, out);
-    if (many) {
+    put_limits(summary, out);
+    if (summary->history.leaderships_n > LISTED_MAX) {
         put_heading("In total", colour, out);
-        sim_text_format(out, "  %zu leaderships\n", summary->leaderships_n);
+        sim_text_format(out, "  %zu leaderships\n", summary->history.leaderships_n);
         for (sim_id id = 1; id <= summary->result->servers_n; id++)
             put_counts(summary, id, out);
     }
-    if (summary->gaps_n > 1 && summary->leaderless_us && wall_of(summary->gaps->from)) {
-        put_heading("Time without a leader", colour, out);
-        put_longest_gaps(summary, many ? LONGEST_GAPS : 1, out);
-    }
+    put_topics(summary, colour, out);
+    put_total_time(summary, true, colour, out);
+    put_total_time(summary, false, colour, out);
     if (summary->why.lines_n)
         trace_waiting_print(&summary->why, colour, out);
     else

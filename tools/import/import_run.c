@@ -83,6 +83,7 @@ static int read_options(const cmd_args *args, const char **servers, log_options 
         !cmd_number("year", args->value[IMPORT_YEAR], 2000, 2100, &year))
         return CMD_USAGE;
     options->has_zone = zone != NULL;
+    options->group = args->value[IMPORT_GROUP];
     options->year = (int)year;
     options->servers = servers;
     options->servers_n = cmd_values(args, IMPORT_SERVER, servers);

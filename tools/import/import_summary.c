@@ -9,59 +9,100 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-static bool misses_leader(const trace_event *e)
+trace_obstacles import_observations(const import_summary *summary,
+                                    const trace_leadership *leadership)
 {
-    return trace_observes(e, SIM_OBSERVED_NO_LEADER) ||
-           (e->kind == SIM_EVENT_ROLE &&
-            (e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_PRE_CANDIDATE));
+    return trace_obstacles_before_end(summary->t, leadership,
+                                      leadership > summary->history.leaderships ? leadership - 1
+                                                                                : NULL);
 }
 
-/* Before the first leadership, the leader is unknown. A gap begins when a server misses it. */
-static void find_gaps(import_summary *s)
+static int by_frequency(const void *a, const void *b)
 {
-    const trace_event *const end = s->t->events + s->t->events_n;
-    const trace_event *led_until = NULL, *from = NULL;
-    size_t next = 0, capacity = 0;
-    assert(s->t->events);
-    for (const trace_event *e = s->t->events; e < end; e++) {
-        const bool begins = next < s->leaderships_n && s->leaderships[next].began <= e;
-        const bool is_last = e + 1 == end || e[1].kind == SIM_EVENT_SECTION;
-        if (!from && !begins && (led_until ? e >= led_until : misses_leader(e)))
-            from = e;
-        if (begins && !led_until && import_led_already(&s->leaderships[next]))
-            from = NULL;
-        if (from && (begins || is_last)) {
-            s->gaps = sim_grow(s->gaps, &capacity, s->gaps_n + 1, sizeof *s->gaps);
-            s->gaps[s->gaps_n++] =
-                (import_gap){from, e, next, !begins,
-                             !led_until || import_ended_unseen(&s->leaderships[next - 1])};
-            s->leaderless_us += e->at_us - from->at_us;
-            from = NULL;
+    const import_topic *x = a, *y = b;
+    return x->count != y->count ? (x->count < y->count) - (x->count > y->count)
+                                : strcmp(x->name, y->name);
+}
+
+static void count_topics(import_summary *s)
+{
+    size_t capacity = 0;
+    for (size_t i = 0; i < s->history.leaderships_n; i++) {
+        const trace_obstacles seen = import_observations(s, &s->history.leaderships[i]);
+        for (uint32_t k = 0; k < seen.n; k++) {
+            const char *name = trace_obstacle_topic(seen.at[k]);
+            size_t at = 0;
+            while (at < s->topics_n && strcmp(s->topics[at].name, name) != 0)
+                at++;
+            s->topics = sim_grow(s->topics, &capacity, at + 1, sizeof *s->topics);
+            if (at == s->topics_n)
+                s->topics[s->topics_n++] = (import_topic){name, 0};
+            s->topics[at].count++;
         }
-        for (; next < s->leaderships_n && s->leaderships[next].began <= e; next++) {
-            const trace_leadership *l = &s->leaderships[next];
-            const trace_event *until =
-                l->ended && l->reason != TRACE_CLUSTER_ENDED ? l->ended : end;
-            led_until = !led_until || until > led_until ? until : led_until;
-        }
-        led_until = is_last ? NULL : led_until;
     }
+    if (s->topics_n)
+        qsort(s->topics, s->topics_n, sizeof *s->topics, by_frequency);
 }
 
 import_summary import_summarize(const log_result *result, const trace *t, const char *path)
 {
-    import_summary s = {.result = result, .t = t, .path = path};
-    s.leaderships = trace_leaderships(t, &s.leaderships_n);
-    find_gaps(&s);
-    if (!trace_ends_stuck(t, &s.why))
-        s.why.lines_n = 0;
+    assert(t->events_n);
+    import_summary s = {result, t, path, .history = trace_leader_history_of(t, t->events_n)};
+    count_topics(&s);
+    s.end = trace_why_logs_end(t, &s.history, &s.why);
     return s;
 }
 
 void import_summary_free(import_summary *summary)
 {
-    free(summary->leaderships);
-    free(summary->gaps);
+    trace_leader_history_free(&summary->history);
+    free(summary->topics);
+}
+
+/* The latest leadership that began up to this event, or NULL. */
+static const trace_leadership *leadership_at(const trace_leader_history *h,
+                                             const trace_event *e)
+{
+    size_t low = 0;
+    for (size_t high = h->leaderships_n; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (h->leaderships[middle].began <= e)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low ? &h->leaderships[low - 1] : NULL;
+}
+
+bool import_is_lower_bound(const import_summary *summary, const trace_period *period)
+{
+    const trace_leader_history *h = &summary->history;
+    const trace_leadership *before = leadership_at(h, period->from);
+    const bool began_there = before && before->ended && !import_ended_unseen(before) &&
+                             before->ended->at_us == period->from->at_us;
+    const bool turns_unknown =
+        period + 1 < h->periods + h->periods_n && period[1].from == period->until;
+    return period->proven && (!began_there || turns_unknown);
+}
+
+const char *import_group_end(const import_summary *summary, const log_group *group)
+{
+    const trace *t = summary->t;
+    if (!group->selected || (summary->result->group_sections && !group->section))
+        return NULL;
+    const trace_period *end = trace_final_period(
+        &summary->history,
+        group->section ? group->section : t->events[t->events_n - 1].section);
+    if (!end)
+        return "leader";
+    return end->proven ? "without_leader" : "leader_unknown";
+}
+
+const trace_event *import_ending_event(const trace_leadership *leadership)
+{
+    return leadership->stopping && !leadership->handover && leadership->reason != TRACE_STOPPED
+               ? leadership->stopping
+               : leadership->ended;
 }
 
 const char *import_logged_reason(const trace *t, const trace_leadership *leadership)
@@ -69,11 +110,20 @@ const char *import_logged_reason(const trace *t, const trace_leadership *leaders
     const trace_event *e = leadership->ended;
     if (leadership->handover)
         return "handed over its leadership";
+    if (import_ending_event(leadership) != e)
+        return "was shut down";
     if (leadership->reason != TRACE_STEPPED_DOWN && leadership->reason != TRACE_SAW_NEWER_TERM)
         return "";
     if (e->kind == SIM_EVENT_TERM && e->seq < t->events_n && e[1].node_id == e->node_id)
         e++;
     return e->kind == SIM_EVENT_ROLE ? trace_or_empty(e->as->role.why) : "";
+}
+
+/* A candidate's line gives its term, its vote for itself and its role. */
+static bool begins_campaign(const trace *t, const trace_event *term)
+{
+    return term->seq < t->events_n && term[1].kind == SIM_EVENT_VOTE &&
+           term[1].node_id == term->node_id && term[1].as->vote.candidate == term->node_id;
 }
 
 void import_put_ending(const trace *t, const trace_leadership *leadership, sim_text *out)
@@ -85,6 +135,10 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     if (leadership->handover) {
         sim_text_format(out, "%s handed over its leadership to %s", leader,
                         t->names[trace_envelope_of(leadership->handover)->head.to]);
+        return;
+    }
+    if (import_ending_event(leadership) != e) {
+        sim_text_format(out, "%s %s", leader, why);
         return;
     }
     switch (leadership->reason) {
@@ -108,8 +162,10 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     case TRACE_LOST_BY_FOLLOWERS:
         if (e->kind == SIM_EVENT_NOTE)
             sim_text_format(out, "%s lost its leader", e->node);
-        else if (e->kind == SIM_EVENT_ROLE || cause->kind == SIM_EVENT_TIMER)
+        else if (cause->kind == SIM_EVENT_TIMER)
             sim_text_format(out, "%s timed out and began an election", e->node);
+        else if (e->kind == SIM_EVENT_ROLE || begins_campaign(t, e))
+            sim_text_format(out, "%s began an election", e->node);
         else
             sim_text_format(out, "%s moved on to a higher term", e->node);
         break;

@@ -346,7 +346,8 @@ static bool command_why(debugger *d, const char *unused)
     const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
                            ? trace_why_waiting(t, d->seq, &why)
                            : trace_ends_stuck(t, &why);
-    if (waits && at_failure)
+    const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
+    if ((waits || is_view) && at_failure)
         add_waiting(d, &why);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);

@@ -146,6 +146,9 @@ function showRun(run, fromStart) {
     });
     ofLine = momentsOf.get(lineAtHand) ?? new Set();
     layPictures(run.pictures);
+    $('view_timeline').innerHTML = run.timeline?.join('') ?? '';
+    $('tab_timeline').hidden = !run.timeline;
+    if (run.timeline ? fromStart : view === 'timeline') chooseTab(run.timeline ? 'timeline' : 'diagram');
     $('main').scrollTop = fromStart ? 0 : hadMore;
     if (fromStart && failure) return go(failure);
     showMoment();

@@ -329,7 +329,8 @@ function offerExports() {
     if (!shown) return notify('There is no run to export.');
     const name = shown.title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
     const section = traffic.sectionAt(at);
-    const svg = () => (view === 'diagram' ? stackPictures(shown.pictures, pictureStyle) : standalone($(view)));
+    const pictures = { diagram: shown.pictures, timeline: shown.timeline }[view];
+    const svg = () => (pictures ? stackPictures(pictures, pictureStyle) : standalone($(view)));
     const copy = async (text, ending) => {
         try {
             await navigator.clipboard.writeText(text);

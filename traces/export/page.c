@@ -88,6 +88,17 @@ static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t 
     return good;
 }
 
+/* An imported log can span days, so its page opens on the timeline. */
+static bool put_timeline(trace_out *o, const trace *t)
+{
+    pictures p = {.o = o};
+    trace_out_put(o, "\"timeline\":[");
+    const bool good = trace_export_timeline(t, &(trace_picture_options){.bare = true},
+                                            (trace_files){open_picture, close_picture, &p});
+    trace_out_put(o, "],");
+    return good;
+}
+
 static bool open_diagram(void *self, const char *suffix, trace_sink *sink)
 {
     pictures *p = self;
@@ -421,6 +432,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     if (t->header.keep_going)
         trace_out_put(o, "\"keep_going\":true,");
     const bool good = put_pictures(o, t, width, moments) &&
+                      (!t->imported || put_timeline(o, t)) &&
                       put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
                       put_diagrams(o, t, "mermaid", trace_export_mermaid);
     put_traffic(o, t);

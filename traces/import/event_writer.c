@@ -64,6 +64,11 @@ void event_text(event_writer *w, const char *name, const char *text)
     trace_out_char(w->out, '"');
 }
 
+void event_flag(event_writer *w, const char *name, bool value)
+{
+    event_text(w, name, value ? "yes" : "");
+}
+
 void event_node(event_writer *w, const char *name, uint32_t node)
 {
     event_text(w, name, name_of(w, node));
@@ -137,6 +142,7 @@ event_writer event_writer_open(log_import *import, sim_set voters)
         event_text(&w, "zone", minutes ? text : "unknown");
     if (import->stamp_form != STAMP_FULL)
         event_text(&w, "date", import->stamp_form == STAMP_NO_YEAR ? "no_year" : "none");
+    event_flag(&w, "groups", import->result.group_sections);
     return w;
 }
 

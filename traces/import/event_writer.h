@@ -28,6 +28,8 @@ void event_begin(event_writer *w, const char *kind, uint32_t node);
 void event_number(event_writer *w, const char *name, uint64_t value);
 /* An empty text is omitted. */
 void event_text(event_writer *w, const char *name, const char *text);
+/* Writes the field only if it is true. */
+void event_flag(event_writer *w, const char *name, bool value);
 /* Node 0 is omitted. */
 void event_node(event_writer *w, const char *name, uint32_t node);
 void event_nodes(event_writer *w, const char *name, sim_set nodes);

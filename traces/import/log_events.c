@@ -13,19 +13,20 @@ static const char *const role_names[] = {"", "follower", "pre_candidate", "candi
                                          "leader"};
 
 static const char already_leader[] = "was already leader";
-static const char handed_over[] = "handed over its leadership";
 
 typedef struct server {
     role role;
     uint64_t term;     /* its latest known term, which is current if has_term */
     uint64_t campaign; /* the term that it last campaigned for, or 0 */
+    uint64_t log_end;  /* in its latest request for a vote, or 0 */
     uint32_t vote, seen_leader;
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
     const log_fact *role_source, *term_source, *stop;
     const log_fact *urged; /* its latest TimeoutNow, which starts an election without a timer */
     const log_fact *previous, *next; /* in its own log */
     uint64_t input, input_us;        /* its latest deliver or timer */
-    const char *reason;              /* for the end of its leadership */
+    bool follows;                    /* it has not lost seen_leader */
+    bool stopping;                   /* it has announced its stop */
     bool wins;                       /* its own log has a won election */
     bool has_term, campaign_open;    /* open: it has not yet entered the campaign's term */
 } server;
@@ -47,6 +48,9 @@ typedef struct narrator {
     key_table winners; /* by server and term: its leadership is in its own log, or was told */
     uint32_t leader, former_leader; /* the latest, and the one before it */
     uint32_t retired;               /* the latest leader, if it resigned before the period */
+    uint64_t leader_term;           /* 0: unknown */
+    uint64_t quorum;                /* the latest that was told since a list of voters, or 0 */
+    const log_fact *listing;        /* the latest list of voters */
 } narrator;
 
 /* ---- state ---- */
@@ -81,8 +85,9 @@ static bool enter_term(narrator *n, uint32_t id, uint64_t term)
     return true;
 }
 
-static void change_leader(narrator *n, uint32_t id)
+static void change_leader(narrator *n, uint32_t id, uint64_t term)
 {
+    n->leader_term = term;
     n->retired = 0;
     n->former_leader = id == n->leader ? n->former_leader : n->leader;
     n->leader = n->servers[id].seen_leader = id;
@@ -93,16 +98,16 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
     server *s = &n->servers[id];
     begin(n, "role", id);
     event_text(n->w, "to", role_names[to]);
-    event_text(n->w, "why", !*why && s->role == LEADER && s->reason ? s->reason : why);
+    event_text(n->w, "why", why);
     event_text(n->w, "term_known", s->has_term ? "" : "no");
     if (to != LEADER && (to != FOLLOWER || s->role == LEADER))
         event_state_leader(n->w, 0);
     s->role = to;
     s->role_source = n->w->fact;
-    s->reason = NULL;
+    s->follows &= to == FOLLOWER;
     s->campaign_open = false;
     if (to == LEADER)
-        change_leader(n, id);
+        change_leader(n, id, s->has_term ? s->term : 0);
 }
 
 /* Whether the server can be in this term now, judging by its own log. */
@@ -157,16 +162,16 @@ static void tell_role(narrator *n, const log_fact *fact, role to)
 }
 
 /* The log begins after the election, with a line that only a leader writes. */
-static void find_leading(narrator *n, const log_fact *fact)
+static void find_leading(narrator *n, const log_fact *fact, bool has_term)
 {
     server *s = &n->servers[fact->server];
-    if (s->role != UNKNOWN || (fact->has_term && !can_be_in(n, fact->server, fact->term)))
+    if (s->role != UNKNOWN || (has_term && !can_be_in(n, fact->server, fact->term)))
         return;
     if (n->leader && n->leader != fact->server &&
         !(n->w->import->distinct[n->leader] & sim_one((sim_id)fact->server)))
         return; /* the known leader may be this server under another name */
     s->has_term = false;
-    if (fact->has_term)
+    if (has_term)
         enter_term(n, fact->server, fact->term);
     take_role(n, fact->server, LEADER, already_leader);
 }
@@ -180,6 +185,7 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
         event_state_term(n->w, fact->term);
     *s = (server){FOLLOWER,
                   has_term ? fact->term : 0,
+                  .log_end = s->log_end,
                   .voters = s->voters,
                   .role_source = fact,
                   .term_source = fact,
@@ -295,9 +301,7 @@ static void tell_message(narrator *n, const log_fact *fact)
         send(n, (message){fact->server, fact->peer, fact->text,
                           !fact->has_term && hands_over ? s->term : fact->term,
                           .term_known = fact->has_term || (hands_over && s->has_term)});
-    if (fact->kind == FACT_SENDS && hands_over)
-        n->servers[fact->server].reason = handed_over;
-    else if (hands_over)
+    if (fact->kind == FACT_RECEIVES && hands_over)
         n->servers[fact->server].urged = fact;
 }
 
@@ -314,6 +318,82 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
     event_text(n->w, "text", text);
     event_text(n->w, "observed", observed);
     event_node(n->w, "peer", fact->peer);
+}
+
+/* The name of the first topic whose pattern matches the fact's text or its line, or "". */
+static const char *topic_of(const log_format *format, const log_fact *fact)
+{
+    const log_span text = {fact->text, strlen(fact->text)};
+    const log_span line = {fact->quote, strlen(fact->quote)};
+    for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
+        if (rule->topic && (log_pattern_match(rule->pattern, text, 0) == LOG_MATCH ||
+                            log_pattern_match(rule->pattern, line, 0) == LOG_MATCH))
+            return rule->topic;
+    return "";
+}
+
+static void note_obstacle(narrator *n, const log_fact *fact, const char *observed,
+                          const char *sentence)
+{
+    note(n, fact, observed, sentence);
+    if (!n->w->muted)
+        event_text(n->w, "topic", topic_of(n->w->import->result.format, fact));
+}
+
+static void tell_quorum(narrator *n, const log_fact *fact, uint64_t votes)
+{
+    const sim_set voters = n->servers[fact->server].voters;
+    char text[SENTENCE_BYTES];
+    if (n->w->muted || votes == (n->quorum || !voters ? n->quorum : sim_count(voters) / 2 + 1))
+        return;
+    n->quorum = votes;
+    (void)snprintf(text, sizeof text, "needs %" PRIu64 " vote%s", votes, sim_plural(votes));
+    note(n, &(log_fact){.server = fact->server, .text = ""}, "quorum", text);
+    event_number(n->w, "votes", votes);
+}
+
+static void tell_request(narrator *n, const log_fact *fact)
+{
+    server *s = &n->servers[fact->server];
+    s->campaign = fact->has_term ? fact->term : s->campaign;
+    send(n, request_of(n, fact, fact->server, fact->peer));
+    if (fact->log_grew) {
+        char text[SENTENCE_BYTES];
+        (void)snprintf(text, sizeof text,
+                       "its log has grown from index %" PRIu64 " to %" PRIu64
+                       ", so it has had a leader",
+                       s->log_end, fact->number);
+        note(n, &(log_fact){.server = fact->server, .text = ""}, "log_grew", text);
+    }
+    s->log_end = fact->number ? fact->number : s->log_end;
+    if (fact->quorum)
+        tell_quorum(n, fact, fact->quorum);
+    if (fact->then_followed) {
+        s->has_term = false;
+        take_role(n, fact->server, FOLLOWER, "its log grows after this line");
+    }
+}
+
+/* The first list is told also if the header has it, because it holds only from its line on. */
+static void tell_voters(narrator *n, const log_fact *fact)
+{
+    server *s = &n->servers[fact->server];
+    if (fact->voters == s->voters && n->listing && n->listing->voters == fact->voters)
+        return;
+    begin(n, "config", fact->server);
+    event_nodes(n->w, "members", s->voters = fact->voters);
+    n->listing = fact;
+    n->quorum = 0;
+}
+
+/* A server that is not certainly another may be the latest leader under a second name. That
+ * no longer matters once its own log has shown the end of its leadership. */
+static bool differs_from_leader(const narrator *n, const log_fact *fact)
+{
+    const server *leader = &n->servers[n->leader];
+    return !n->leader || n->w->import->distinct[n->leader] & sim_one((sim_id)fact->peer) ||
+           (leader->role != LEADER && leader->role != UNKNOWN && leader->previous &&
+            fact->at_us - leader->role_source->at_us >= LOG_SECOND);
 }
 
 /* A report without a term may be stale, or may use another word for the known leader. */
@@ -333,20 +413,24 @@ static bool is_credible(const narrator *n, const log_fact *fact)
         return false; /* its own log would show the election */
     if (fact->peer == n->former_leader && n->servers[fact->server].seen_leader != n->leader)
         return false;
-    return !n->leader || n->w->import->distinct[n->leader] & sim_one((sim_id)fact->peer);
+    return differs_from_leader(n, fact);
 }
 
 static void see_leader(narrator *n, const log_fact *fact)
 {
     server *s = &n->servers[fact->server];
     const bool other = fact->peer != fact->server;
-    if (!is_credible(n, fact))
+    if (!is_credible(n, fact)) {
+        log_discount_lines(n->w->import, fact->is_alone);
         return;
+    }
+    const bool is_new = fact->peer != n->leader;
     s->seen_leader = fact->peer;
+    s->follows = other;
     if (!fact->has_term)
-        change_leader(n, fact->peer);
+        change_leader(n, fact->peer, is_new ? 0 : n->leader_term);
     if (!other)
-        find_leading(n, fact);
+        find_leading(n, fact, fact->has_term);
     if (fact->has_term && !(*key_value(&n->winners, fact->peer, fact->term, 0))++ &&
         can_be_in(n, fact->peer, fact->term)) {
         enter_term(n, fact->peer, fact->term);
@@ -358,11 +442,54 @@ static void see_leader(narrator *n, const log_fact *fact)
         follow_in(n, fact->server, fact->term);
     if (!other && (!fact->has_term || (s->role == LEADER && fact->term == s->term)))
         return;
-    note(n, fact, "leader", "sees \1 as leader");
+    const bool is_late = fact->already && is_new && !fact->has_term;
+    note(n, fact, is_late ? "had_leader" : "leader", "sees \1 as leader");
     if (fact->has_term)
         event_number(n->w, "term", fact->term);
     if (other && s->role != LEADER && (!fact->has_term || fact->term >= s->term))
         event_state_leader(n->w, fact->peer);
+}
+
+/* Whether the leader that a server has lost adds to what the other lines show. */
+static bool is_news_of_leader(narrator *n, const log_fact *fact)
+{
+    const server *s = &n->servers[fact->server], *named = &n->servers[fact->peer];
+    if (named->previous && named->role != UNKNOWN && (named->next || fact->term <= named->term))
+        return false; /* its own log shows its leaderships */
+    if (fact->peer == n->retired)
+        return false;
+    if (fact->peer == n->leader)
+        return !s->follows || (fact->has_term && fact->term != n->leader_term);
+    if (fact->has_term &&
+        (fact->term == n->leader_term || *key_value(&n->winners, fact->peer, fact->term, 0)))
+        return false;
+    if (fact->has_term && n->leader_term)
+        return differs_from_leader(n, fact);
+    return (s->seen_leader == n->leader ||
+            (n->leader != fact->server && fact->peer != n->former_leader &&
+             !n->servers[n->leader].next)) &&
+           differs_from_leader(n, fact);
+}
+
+static void lose_leader(narrator *n, const log_fact *fact)
+{
+    server *s = &n->servers[fact->server];
+    const bool other = fact->peer && fact->peer != fact->server;
+    if (fact->peer && is_news_of_leader(n, fact)) {
+        note(n, fact, "had_leader", other ? "had \1 as leader" : "was the leader");
+        if (fact->has_term) {
+            event_number(n->w, "term", fact->term);
+            *key_value(&n->winners, fact->peer, fact->term, 0) = 1;
+        }
+        if (!fact->has_term || fact->term >= n->leader_term)
+            change_leader(n, fact->peer, fact->term);
+        s->seen_leader = fact->peer;
+    }
+    s->follows = false;
+    note(n, fact, "no_leader", other ? "has lost its leader \1" : "has no leader");
+    event_flag(n->w, "lasts", fact->lasts);
+    if (s->role != LEADER)
+        event_state_leader(n->w, 0);
 }
 
 static void tell(narrator *n, const log_fact *fact)
@@ -371,9 +498,12 @@ static void tell(narrator *n, const log_fact *fact)
     server *s = &n->servers[id];
     if (s->stop && fact->kind < FACT_START)
         start(n, fact, false);
-    if ((s->stop && fact->kind != FACT_START && fact->kind != FACT_PROBLEM) ||
+    if ((s->stop && fact->kind != FACT_START && fact->kind != FACT_PROBLEM &&
+         fact->kind != FACT_TROUBLE) ||
         (fact->peer == id && fact->kind >= FACT_ASKS && fact->kind <= FACT_RECEIVES))
         return;
+    if (fact->was_leading)
+        find_leading(n, fact, fact->kind == FACT_TERM);
     switch (fact->kind) {
     case FACT_FOLLOWER:
     case FACT_PRE_CANDIDATE:
@@ -394,29 +524,28 @@ static void tell(narrator *n, const log_fact *fact)
         s->unanswered = 0;
         break;
     case FACT_LEADING:
-        find_leading(n, fact);
+        find_leading(n, fact, fact->has_term);
         break;
     case FACT_LOST_QUORUM:
-        find_leading(n, fact);
+        find_leading(n, fact, false);
         note(n, fact, "no_quorum", "has no quorum");
         if (s->role == LEADER)
             take_role(n, id, FOLLOWER, "lost its quorum");
         break;
     case FACT_STEPS_DOWN:
         if (s->role == LEADER)
-            take_role(n, id, FOLLOWER, s->reason ? s->reason : fact->text);
+            take_role(n, id, FOLLOWER, fact->text);
         break;
     case FACT_TRANSFERS:
-        s->reason = handed_over;
+        note(n, fact, "transfer",
+             fact->peer ? "begins to hand over its leadership to \1"
+                        : "begins to hand over its leadership");
         break;
     case FACT_SEES_LEADER:
         see_leader(n, fact);
         break;
     case FACT_LOST_LEADER:
-        note(n, fact, "no_leader",
-             fact->peer && fact->peer != id ? "has lost its leader \1" : "has no leader");
-        if (s->role != LEADER)
-            event_state_leader(n->w, 0);
+        lose_leader(n, fact);
         break;
     case FACT_TIMEOUT:
         if (s->urged && fact->at_us - s->urged->at_us <= REACTION_US)
@@ -425,8 +554,7 @@ static void tell(narrator *n, const log_fact *fact)
         event_text(n->w, "timer", "election");
         break;
     case FACT_ASKS:
-        s->campaign = fact->has_term ? fact->term : s->campaign;
-        send(n, request_of(n, fact, id, fact->peer));
+        tell_request(n, fact);
         break;
     case FACT_GRANTS:
     case FACT_REFUSES:
@@ -451,26 +579,35 @@ static void tell(narrator *n, const log_fact *fact)
         break;
     case FACT_UNREACHABLE:
         s->unanswered |= fact->has_term ? sim_one((sim_id)fact->peer) : 0;
-        note(n, fact, "unreachable", "cannot reach \1");
+        note_obstacle(n, fact, "unreachable", "cannot reach \1");
         break;
     case FACT_REACHABLE:
         note(n, fact, "reachable", "reaches \1");
         break;
     case FACT_SLOW_DISK:
-        note(n, fact, "slow_disk", "has a slow disk");
+        note_obstacle(n, fact, "slow_disk", "has a slow disk");
         break;
     case FACT_NOT_MEMBER:
         note(n, fact, "not_member",
              fact->peer ? "does not count \1 as a voter" : "is not a voter");
         break;
     case FACT_PROBLEM:
-        note(n, fact, "problem", "");
+    case FACT_TROUBLE:
+        note_obstacle(n, fact, "problem", "");
+        break;
+    case FACT_CANNOT_CAMPAIGN:
+        note(n, fact, "cannot_campaign", "cannot campaign");
+        break;
+    case FACT_QUORUM:
+        tell_quorum(n, fact, fact->number);
+        break;
+    case FACT_STOPPING:
+        if (!s->stopping)
+            note(n, fact, "stopping", "begins to shut down");
+        s->stopping = true;
         break;
     case FACT_MEMBERS:
-        if (fact->voters != s->voters) {
-            begin(n, "config", id);
-            event_nodes(n->w, "members", s->voters = fact->voters);
-        }
+        tell_voters(n, fact);
         break;
     default:
         break;
@@ -502,6 +639,11 @@ static void recall_state(narrator *n)
 {
     const server *leader = &n->servers[n->leader];
     recall_server(n, n->leader);
+    if (n->listing) {
+        n->w->fact = n->listing;
+        begin(n, "config", n->listing->server);
+        event_nodes(n->w, "members", n->listing->voters);
+    }
     for (uint32_t id = 1; id <= n->w->import->result.servers_n; id++) {
         server *s = &n->servers[id];
         if (s == leader)
@@ -517,8 +659,13 @@ static void recall_state(narrator *n)
 
 static void begin_section(narrator *n, const log_fact *first)
 {
-    char title[32];
+    const log_result *result = &n->w->import->result;
+    char title[SENTENCE_BYTES];
     (void)snprintf(title, sizeof title, "Cluster %" PRIu32, ++n->w->sections);
+    if (result->group_sections) {
+        result->groups[first->group - 1].section = n->w->sections;
+        (void)snprintf(title, sizeof title, "Group %s", result->groups[first->group - 1].name);
+    }
     begin_input(n, "section", 0, 0);
     event_text(n->w, "title",
                first->kind == FACT_NEW_CLUSTER && *first->text ? first->text : title);
@@ -532,6 +679,11 @@ static void prepare(narrator *n, log_facts cluster)
     for (log_fact *fact = cluster.at + cluster.n; fact > cluster.at;) {
         server *s = &n->servers[(--fact)->server];
         fact->after = s->next ? (uint32_t)(s->next - fact) : 0;
+        const bool shares_line =
+            s->next && s->next->line == fact->line && s->next->part == fact->part;
+        fact->is_alone = !shares_line;
+        if (shares_line)
+            fact[fact->after].is_alone = false;
         s->next = fact;
         s->wins |= fact->kind == FACT_LEADER;
         if (fact->kind == FACT_LEADER && fact->has_term)

@@ -22,16 +22,24 @@ typedef struct log_fact {
     uint64_t nearby_term; /* the server's latest stated term, or else its next one */
     uint64_t next_term;   /* its next stated term, from this fact on; UINT64_MAX: none */
     sim_set voters;       /* of FACT_MEMBERS */
+    uint64_t number;      /* log_end or votes; 0: none */
     const char *quote;
     const char *text;      /* why, text, type or id; equal texts have the same address */
     uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
     uint32_t part, piece, cluster;
+    uint32_t group; /* in `groups`; after log_select_groups(), 1 + its place in the result */
     uint32_t after; /* 1 + the position of its cause in another server's log, or 0 */
     uint8_t kind, format;
-    bool has_term, pre;
+    bool has_term, pre, lasts, already, asks_all;
     bool guessed_server; /* its line does not name it, and its stream may hold several */
     bool has_caused;
+    bool is_alone; /* in its line; set just before its events are written */
     bool server_begins_line, term_ends_line, label_ends_line; /* so a cut may have damaged it */
+    /* From log_draw_inferences(): */
+    bool was_leading;   /* its server led until this fact */
+    bool log_grew;      /* since its server's previous campaign */
+    bool then_followed; /* its server became a follower, which no line shows */
+    uint8_t quorum;     /* of the last request of a campaign, or 0 */
 } log_fact;
 
 typedef struct log_facts { /* a range of the array */
@@ -69,7 +77,7 @@ struct log_import {
     size_t facts_capacity, files_capacity, parts_capacity;
     uint32_t parts_n, clusters_n, format;
     key_table labels; /* the value has a bit for each sort that a line has declared */
-    key_table texts, streams, links;
+    key_table texts, streams, links, groups;
     sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
     sim_set logged;
     uint8_t stamp_form; /* the most complete one */
@@ -88,6 +96,19 @@ static inline bool log_states_term(const log_fact *fact)
 static inline bool log_is_about_raft(const log_fact *fact)
 {
     return fact->kind < FACT_MEMBERS && fact->kind != FACT_STOP;
+}
+/* A test may set a term directly, so the order of its terms is not judged. */
+static inline bool log_is_in_test(const log_import *import, const log_fact *fact)
+{
+    return fact->cluster && !import->result.group_sections;
+}
+/* These lines were understood, but have no effect. */
+static inline void log_discount_lines(log_import *import, uint64_t lines)
+{
+    log_tally *tally = &import->result.tally;
+    lines = lines < tally->used ? lines : tally->used;
+    tally->used -= lines;
+    tally->without_event += lines;
 }
 #define LOG_COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -116,10 +137,14 @@ bool log_match_line(log_import *import, log_span line);
 bool log_choose_format(log_import *import);
 /* log_repair.c: cut lines, incomplete stamps, reversed files. */
 void log_repair(log_import *import);
+/* log_groups.c: lists the Raft groups, and keeps the selected ones as clusters. */
+bool log_select_groups(log_import *import);
 /* log_identity.c: from labels to servers. */
 bool log_identify(log_import *import);
 /* log_history.c: the order of each server's facts. */
 void log_order_histories(log_import *import);
+/* log_inferences.c: what several lines of one server show together. */
+void log_draw_inferences(log_import *import);
 /* log_clusters.c: separates clusters whose terms have nothing to do with each other. */
 void log_separate_clusters(log_import *import);
 /* log_doubts.c: removes contradictions that rest on an uncertain identity. */

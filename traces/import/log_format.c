@@ -13,7 +13,20 @@
 #include <string.h>
 
 enum { MISTAKES_MAX = 10, PATTERN_BYTES_MAX = 16 << 10, SHOWN_BYTES_MAX = 200 };
-enum { FORMAT = FACT_COUNT, ABOUT, KEYWORDS, NONE, DEFINE, RAFT_LINE, MATCH, EACH, WORD_COUNT };
+enum {
+    FORMAT = FACT_COUNT,
+    ABOUT,
+    KEYWORDS,
+    NONE,
+    DEFINE,
+    EACH,
+    MATCH, /* from here on in the order of log_purpose */
+    ALSO,
+    RAFT_LINE,
+    GROUP,
+    TOPIC,
+    WORD_COUNT
+};
 
 #define FACT_WORD(name, word, required, optional)   word,
 #define FACT_FIELDS(name, word, required, optional) {required, optional},
@@ -23,9 +36,12 @@ static const char *const first_words[WORD_COUNT] = {LOG_FACTS(FACT_WORD) "format
                                                     "keywords",
                                                     "none",
                                                     "define",
-                                                    "raft-line",
+                                                    "each",
                                                     "match",
-                                                    "each"};
+                                                    "also",
+                                                    "raft-line",
+                                                    "group",
+                                                    "topic"};
 static const char *const field_words[] = {LOG_FIELDS(FIELD_WORD)};
 static const struct {
     const char *required, *optional;
@@ -153,6 +169,8 @@ static log_pattern *read_pattern(parser *p)
                 "a pattern is missing");
     if (*expand(p, PATTERN_BYTES_MAX))
         mistake(p, p->at, "split it", "the pattern is longer than %d bytes", PATTERN_BYTES_MAX);
+    if (p->format->built_in)
+        return log_pattern_deferred(keep(p, p->scratch.at, p->scratch.len));
     log_pattern *pattern =
         p->mistakes == before ? log_pattern_new(p->scratch.at, &error) : NULL;
     if (!pattern && p->mistakes == before)
@@ -175,21 +193,30 @@ static void read_definition(parser *p)
     log_pattern_free(pattern);
 }
 
-static void read_rule(parser *p, bool only_marks)
+static void read_rule(parser *p, log_purpose purpose)
 {
     if (!has_room(p, p->format->rules_n))
         return;
     log_rule *rule = &p->format->rules[p->format->rules_n++];
     sim_text literal = {0};
     p->bad_pattern = false;
-    *rule = (log_rule){read_pattern(p), .line = p->line_number, .only_marks = only_marks};
-    if (rule->pattern)
+    const bool has_facts = purpose == PURPOSE_MATCH || purpose == PURPOSE_ALSO;
+    const char *topic = purpose == PURPOSE_TOPIC ? read_word(p) : NULL, *at = p->at;
+    *rule = (log_rule){read_pattern(p), .line = p->line_number, purpose, topic};
+    if (purpose == PURPOSE_GROUP && p->format->group)
+        mistake(p, p->line, "join the patterns with |", "a format has only one `group`");
+    else if (purpose == PURPOSE_GROUP && rule->pattern &&
+             !log_pattern_has_group(rule->pattern, "group"))
+        mistake(p, at, "for example: group shard=(?<group>\\d+)",
+                "the pattern has no group 'group'");
+    p->format->group = purpose == PURPOSE_GROUP ? rule : p->format->group;
+    if (rule->pattern && has_facts)
         log_pattern_literal(p->scratch.at, &literal);
     if (literal.len >= KEYWORD_BYTES_MIN)
         rule->literal = keep(p, literal.at, literal.len);
     sim_text_free(&literal);
-    p->format->has_raft_lines |= only_marks;
-    p->next_step = only_marks ? NULL : &rule->steps;
+    p->format->has_raft_lines |= purpose == PURPOSE_RAFT_LINE;
+    p->next_step = has_facts ? &rule->steps : NULL;
     p->match = rule->pattern;
     p->each = NULL;
 }
@@ -252,7 +279,7 @@ static void read_fields(parser *p, log_step *step, const char *start)
     }
     for (uint32_t field = 0; field < FIELD_COUNT; field++) {
         const char *word = field_words[field];
-        if (step->fields[field] || !(allowed >> field & 1))
+        if (step->fields[field] || !(allowed >> field & 1) || field >= FIELD_FIRST_EXPLICIT)
             continue;
         if (has_group(p, word)) {
             step->fields[field] =
@@ -300,8 +327,8 @@ static void read_line(parser *p)
         read_words(p, &p->format->none, 0);
     } else if (kind == DEFINE) {
         read_definition(p);
-    } else if (kind == MATCH || kind == RAFT_LINE) {
-        read_rule(p, kind == RAFT_LINE);
+    } else if (kind >= MATCH && kind < WORD_COUNT) {
+        read_rule(p, (log_purpose)(kind - MATCH));
     } else if (kind < WORD_COUNT) {
         read_step(p, kind, start);
     } else {
@@ -313,14 +340,16 @@ static void read_line(parser *p)
     }
 }
 
-log_format *log_format_read(const char *path, const char *bytes, size_t len, sim_text *errors)
+static log_format *read_format(const char *path, bool built_in, log_span bytes,
+                               sim_text *errors)
 {
     parser p = {sim_alloc(sizeof *p.format), errors, .line = ""};
     sim_text text = {0};
     sim_decode_error error;
     p.format->path = p.format->name = keep(&p, path, strlen(path));
     p.format->about = "";
-    sim_text_add(&text, bytes, len);
+    p.format->built_in = built_in;
+    sim_text_add(&text, bytes.at, bytes.len);
     if (!sim_text_decode(&text, &error)) {
         p.line_number = (uint32_t)error.line;
         mistake(&p, p.line, error.hint, "%s", error.text);
@@ -349,16 +378,20 @@ log_format *log_format_read(const char *path, const char *bytes, size_t len, sim
     return NULL;
 }
 
+log_format *log_format_read(const char *path, const char *bytes, size_t len, sim_text *errors)
+{
+    return read_format(path, false, (log_span){bytes, len}, errors);
+}
+
 log_format *log_format_built_in(uint32_t index)
 {
     const char *text = log_format_texts[index];
     sim_text errors = {0};
     if (!text)
         return NULL;
-    log_format *format = log_format_read("", text, strlen(text), &errors);
+    log_format *format = read_format("", true, (log_span){text, strlen(text)}, &errors);
     assert(format && "see the mistake with: wavetank import --format FILE");
     format->path = format->name;
-    format->built_in = true;
     return format;
 }
 

@@ -23,10 +23,10 @@ enum {
     X(STEPS_DOWN, "steps-down", "why", "")                                                     \
     X(LOST_QUORUM, "lost-quorum", "", "")                                                      \
     X(TRANSFERS, "transfers", "", "peer")                                                      \
-    X(SEES_LEADER, "sees-leader", "peer", "term")                                              \
-    X(LOST_LEADER, "lost-leader", "", "peer")                                                  \
+    X(SEES_LEADER, "sees-leader", "peer", "term already")                                      \
+    X(LOST_LEADER, "lost-leader", "", "peer lasts")                                            \
     X(TIMEOUT, "timeout", "", "")                                                              \
-    X(ASKS, "asks", "peer", "term pre")                                                        \
+    X(ASKS, "asks", "peer", "term pre log_end all")                                            \
     X(GRANTS, "grants", "peer", "term pre")                                                    \
     X(REFUSES, "refuses", "peer", "term pre why")                                              \
     X(IGNORES, "ignores", "peer", "term pre why")                                              \
@@ -41,8 +41,12 @@ enum {
     X(SLOW_DISK, "slow-disk", "", "why")                                                       \
     X(NOT_MEMBER, "not-member", "", "peer")                                                    \
     X(PROBLEM, "problem", "text", "peer")                                                      \
+    X(CANNOT_CAMPAIGN, "cannot-campaign", "why", "")                                           \
+    X(QUORUM, "quorum", "votes", "")                                                           \
     X(MEMBERS, "members", "", "")                                                              \
     X(MEMBER, "member", "peer", "")                                                            \
+    X(TROUBLE, "trouble", "text", "")                                                          \
+    X(STOPPING, "stopping", "", "")                                                            \
     X(CLUSTER, "cluster", "id", "")                                                            \
     X(NEW_CLUSTER, "new-cluster", "", "text")                                                  \
     X(SELF, "self", "", "id name address")                                                     \
@@ -59,11 +63,19 @@ enum {
     X(TYPE, "type")                                                                            \
     X(ID, "id")                                                                                \
     X(NAME, "name")                                                                            \
-    X(ADDRESS, "address")
+    X(ADDRESS, "address")                                                                      \
+    X(VOTES, "votes")                                                                          \
+    X(LOG_END, "log_end")                                                                      \
+    X(ALL, "all")                                                                              \
+    X(ALREADY, "already")                                                                      \
+    X(LASTS, "lasts")
 #define LOG_FACT(name, ...)  FACT_##name,
 #define LOG_FIELD(name, ...) FIELD_##name,
 enum { LOG_FACTS(LOG_FACT) FACT_COUNT };
 enum { LOG_FIELDS(LOG_FIELD) FIELD_COUNT };
+/* From here on, a field must be written out. A format may have a group of that name for another
+ * purpose. */
+enum { FIELD_FIRST_EXPLICIT = FIELD_LOG_END };
 
 typedef struct log_step { /* a line below `match`: a fact, or `each` */
     log_pattern *each;
@@ -74,12 +86,21 @@ typedef struct log_step { /* a line below `match`: a fact, or `each` */
     struct log_step *next;
 } log_step;
 
+typedef enum log_purpose { /* the word before a pattern */
+                           PURPOSE_MATCH,
+                           PURPOSE_ALSO,
+                           PURPOSE_RAFT_LINE,
+                           PURPOSE_GROUP,
+                           PURPOSE_TOPIC,
+} log_purpose;
+
 typedef struct log_rule {
     log_pattern *pattern;
     const char *literal; /* that every matching line contains, or NULL */
     uint64_t literal_in; /* the latest line that contained it */
     uint32_t line;
-    bool only_marks; /* `raft-line` */
+    log_purpose purpose;
+    const char *topic; /* its name */
     log_step *steps;
 } log_rule;
 
@@ -93,6 +114,7 @@ typedef struct log_format {
     log_words keywords, none;
     log_rule rules[LOG_FORMAT_ITEMS_MAX];
     uint32_t rules_n;
+    const log_rule *group; /* or NULL */
     bool has_raft_lines, built_in;
     sim_arena arena;
 } log_format;

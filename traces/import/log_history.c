@@ -43,7 +43,7 @@ static void remove_undated_files(log_import *import)
         dated[fact->server] |= fact->stamp.form && log_is_about_raft(fact);
     for (log_fact *fact = import->facts.at; fact < end; fact++) {
         const log_file *file = log_file_of(import, fact);
-        if (file->has_stamps || !dated[fact->server] || fact->cluster ||
+        if (file->has_stamps || !dated[fact->server] || log_is_in_test(import, fact) ||
             fact->kind == FACT_REMOVED)
             continue;
         const bool is_first = !removed || file != log_file_of(import, removed);
@@ -161,7 +161,7 @@ static bool is_certainly_later(const log_import *import, const log_fact *earlier
                                const log_fact *later)
 {
     const bool has_fraction = later->stamp.form && !later->stamp.whole_seconds;
-    if (later->cluster) /* a test may set a term directly */
+    if (log_is_in_test(import, later))
         return false;
     return earlier->piece == later->piece && earlier->part == later->part &&
            !earlier->guessed_server && !later->guessed_server &&
@@ -180,7 +180,7 @@ static void explain_falling_terms(log_import *import, log_facts history, key_tab
             stated->term)
             fact->kind = FACT_START; /* only a new server is in term 0 */
         if (fact->kind == FACT_START && fact->term && stated && fact->term < stated->term &&
-            !fact->cluster && !warned) {
+            !log_is_in_test(import, fact) && !warned) {
             log_warn(import,
                      "The restart at %s has a lower term than %s. The server has lost data, or "
                      "the higher term was not durable yet.",
@@ -201,7 +201,7 @@ static void explain_falling_terms(log_import *import, log_facts history, key_tab
             stated = fact;
             continue;
         }
-        if (!is_copy && fact->kind != FACT_TERM && !fact->cluster && !warned) {
+        if (!is_copy && fact->kind != FACT_TERM && !log_is_in_test(import, fact) && !warned) {
             log_warn(import,
                      "%s has a lower term than %s. This is not judged: the lines may be out of "
                      "order%s.",

@@ -146,7 +146,9 @@ static void name_nodes(census *c)
         const log_part *part = &import->parts[stream->part];
         import->result.servers[id].file = import->files[part->file].name;
         choices[id][NAME_LAST_RESORT] = log_path_component(import, stream->stem, 0);
-        if (!stream->author.second && (c->labels.split || *part->host)) {
+        /* In another group, the same ID may be on another host. */
+        if (!stream->author.second && (c->labels.split || *part->host) &&
+            !import->result.group_sections) {
             choices[id][NAME_PLACE] = choices[id][NAME_LAST_RESORT];
             choices[id][NAME_FOLDER] = log_path_component(import, stream->stem, 1);
         }
@@ -214,9 +216,15 @@ static void rewrite_facts(const census *c)
 {
     log_import *import = c->labels.import;
     log_fact *lists[LOG_SERVER_SLOTS] = {0};
+    const log_fact *foreign = NULL; /* the latest line of a program that is no node */
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
         const sim_id server = node_of(c, fact->server), peer = node_of(c, fact->peer);
         log_fact *list = lists[server];
+        if (!server && fact->server && fact->kind != FACT_SELF &&
+            (!foreign || foreign->line != fact->line || foreign->part != fact->part)) {
+            log_discount_lines(import, 1);
+            foreign = fact;
+        }
         fact->server = server;
         fact->peer = peer;
         if (fact->kind == FACT_SELF || (!server && fact->kind != FACT_NEW_CLUSTER)) {
@@ -226,7 +234,8 @@ static void rewrite_facts(const census *c)
             list->voters |= peer ? sim_one(peer) : 0;
             fact->kind = FACT_REMOVED;
         } else if (fact->kind == FACT_MEMBER) {
-            fact->voters = (list ? list->voters : 0) | (peer ? sim_one(peer) : 0);
+            fact->voters = (list && list->cluster == fact->cluster ? list->voters : 0) |
+                           (peer ? sim_one(peer) : 0);
             fact->kind = FACT_MEMBERS;
         }
         lists[server] = fact->kind == FACT_MEMBERS ? fact : list;

@@ -17,9 +17,10 @@ bool log_import_finish(log_import *import)
     if (!log_choose_format(import))
         return false;
     log_repair(import);
-    if (!log_identify(import))
+    if (!log_select_groups(import) || !log_identify(import))
         return false;
     log_order_histories(import);
+    log_draw_inferences(import);
     log_separate_clusters(import);
     for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);)
         log_remove_doubts(import, cluster);
@@ -42,6 +43,8 @@ void log_import_free(log_import *import)
     key_table_free(&import->streams);
     key_table_free(&import->links);
     sim_text_free(&import->result.recording);
+    key_table_free(&import->groups);
+    free(import->result.groups);
     free(import->facts.at);
     free(import->files);
     free(import->parts);

@@ -32,6 +32,7 @@ typedef struct log_options {              /* everything is borrowed until log_im
     int16_t zone_minutes;   /* of stamps without one */
     bool has_zone;
     int64_t (*cpu_us)(void); /* limits slow patterns; may be NULL */
+    const char *group;       /* the only Raft group to import; NULL: all that fit */
 } log_options;
 
 /* A source has several parts if it is known to be files that were joined. Each part has its own
@@ -62,6 +63,16 @@ typedef struct log_server {
     int64_t clock_shift_us; /* added to its clock */
 } log_server;
 
+typedef struct log_group { /* one of several Raft groups in the same logs */
+    const char *name;
+    uint64_t lines, led_terms;
+    const char *leader; /* of its highest led term, or NULL */
+    uint64_t term;
+    uint32_t section; /* its last one in the recording; 0 if that has no sections */
+    bool two_leaders; /* lines name two for one term */
+    bool selected;    /* for the recording */
+} log_group;
+
 typedef struct log_result {
     sim_text recording;
     const log_format *format;
@@ -76,6 +87,9 @@ typedef struct log_result {
     uint32_t warnings_n;
     const char *error, *hint; /* NULL unless the input was refused */
     bool no_raft_line;        /* is the reason for that */
+    log_group *groups;        /* in the order of their names */
+    uint32_t groups_n;
+    bool group_sections; /* the recording has a section for each selected group */
 } log_result;
 
 typedef struct log_import log_import;

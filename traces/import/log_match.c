@@ -38,6 +38,8 @@ typedef struct log_matcher {
     const char *heading; /* the file that `tail` named last */
     log_line line;
     log_fact common; /* what the line's facts share; its part is 0 until the first one */
+    uint32_t group;  /* of the line, in the current format */
+    bool has_group;  /* it has been looked for */
     const log_pattern *match, *each;
     sim_text value;
     bool value_begins_line, value_ends_line;
@@ -199,7 +201,7 @@ static size_t position_for(log_import *import, const log_fact *fact)
     if (kind != FACT_TERM && kind != FACT_LEADING && kind != FACT_SEES_LEADER &&
         kind != FACT_LOST_LEADER && kind != FACT_UNREACHABLE && kind != FACT_SLOW_DISK &&
         kind != FACT_NOT_MEMBER && kind != FACT_PROBLEM && kind != FACT_SELF &&
-        kind != FACT_CLUSTER) {
+        kind != FACT_CLUSTER && kind != FACT_TROUBLE && kind != FACT_CANNOT_CAMPAIGN) {
         part->changed = fact->order;
         part->stopped |= kind == FACT_STOP;
         return import->facts.n;
@@ -208,14 +210,31 @@ static size_t position_for(log_import *import, const log_fact *fact)
         key_value(&import->matcher->repeats,
                   (uint64_t)fact->part << 16 | (uint64_t)fact->format << 8 | kind,
                   (uint64_t)fact->server << 32 | fact->peer,
-                  kind == FACT_PROBLEM || kind == FACT_CLUSTER ? (uintptr_t)fact->text : 0);
+                  kind == FACT_PROBLEM || kind == FACT_TROUBLE || kind == FACT_CLUSTER
+                      ? (uintptr_t)fact->text
+                      : 0);
     const log_fact *old = *latest ? &import->facts.at[*latest / 2 - 1] : NULL;
-    const bool repeats = old && old->order > part->changed && old->term == fact->term;
+    const bool repeats = old && old->order > part->changed && old->term == fact->term &&
+                         old->group == fact->group && old->lasts == fact->lasts;
     const bool old_repeats = *latest % 2;
     if (repeats && old_repeats && old->stamp.us / REPEAT_US == fact->stamp.us / REPEAT_US)
         return *latest / 2 - 1;
     *latest = 2 * ((uint32_t)import->facts.n + 1) + repeats;
     return import->facts.n;
+}
+
+static uint32_t group_of_line(log_import *import, uint8_t format)
+{
+    log_matcher *m = import->matcher;
+    const log_rule *rule = import->options.formats[format]->group;
+    if (rule && !m->has_group &&
+        log_pattern_match(rule->pattern, m->line.text, 0) == LOG_MATCH) {
+        const log_span name = log_pattern_group(rule->pattern, "group");
+        if (name.len && name.len <= QUOTE_BYTES_MAX)
+            m->group = key_number(&import->groups, name.at, name.len);
+    }
+    m->has_group = true;
+    return m->group;
 }
 
 static void keep_fact(log_import *import, log_fact fact)
@@ -234,6 +253,7 @@ static void keep_fact(log_import *import, log_fact fact)
     fact.part = m->common.part;
     fact.line = current_file(import)->lines;
     fact.cluster = m->cluster;
+    fact.group = group_of_line(import, fact.format);
     fact.order = ++m->order;
     m->formats[fact.format].raft_facts += log_is_about_raft(&fact);
     const size_t position = position_for(import, &fact);
@@ -264,19 +284,37 @@ static bool keep_identity(log_import *import, const log_step *step, log_fact fac
     return link.one != 0;
 }
 
+static bool is_set(log_matcher *m, const log_step *step, int field)
+{
+    return step->fields[field] && value_of(m, step, field).len;
+}
+
+/* 0 if the step has neither field, or its value is no number. */
+static uint64_t number_of(log_matcher *m, const log_step *step)
+{
+    const int field = step->kind == FACT_QUORUM ? FIELD_VOTES : FIELD_LOG_END;
+    uint64_t number = 0;
+    if (!is_set(m, step, field) || !sim_parse_u64(m->value.at, m->value.len, &number))
+        return 0;
+    return field == FIELD_VOTES && number > SIM_NODES_MAX ? 0 : number;
+}
+
 /* False: the step does not apply to this line. */
 static bool state_fact(log_import *import, const log_step *step, uint8_t format)
 {
     log_matcher *m = import->matcher;
     log_fact fact = {.kind = step->kind, .format = format, .text = ""};
-    if ((step->fields[FIELD_IF] && !value_of(m, step, FIELD_IF).len) ||
-        value_of(m, step, FIELD_UNLESS).len)
+    if ((step->fields[FIELD_IF] && !is_set(m, step, FIELD_IF)) || is_set(m, step, FIELD_UNLESS))
         return false;
     fact.server = label_of(import, step, FIELD_SERVER, &fact);
     if (fact.kind == FACT_SELF || fact.kind == FACT_ALIAS)
         return keep_identity(import, step, fact);
     fact.peer = label_of(import, step, FIELD_PEER, &fact);
-    fact.pre = value_of(m, step, FIELD_PRE).len > 0;
+    fact.pre = is_set(m, step, FIELD_PRE);
+    fact.lasts = is_set(m, step, FIELD_LASTS);
+    fact.already = is_set(m, step, FIELD_ALREADY);
+    fact.asks_all = is_set(m, step, FIELD_ALL);
+    fact.number = number_of(m, step);
     const log_span term = value_of(m, step, FIELD_TERM);
     if (m->value_runs_into_date)
         return false;
@@ -284,12 +322,12 @@ static bool state_fact(log_import *import, const log_step *step, uint8_t format)
         term.len && sim_parse_u64(term.at, term.len, &fact.term) && fact.term < INT64_MAX;
     fact.term = fact.has_term ? fact.term : 0;
     fact.term_ends_line = m->value_ends_line;
-    uint32_t present =
-        (fact.peer ? 1U << FIELD_PEER : 0) | (fact.has_term ? 1U << FIELD_TERM : 0);
+    uint32_t present = (fact.peer ? 1U << FIELD_PEER : 0) |
+                       (fact.has_term ? 1U << FIELD_TERM : 0) |
+                       (fact.number ? 1U << FIELD_VOTES : 0);
     for (int field = FIELD_WHY; field <= FIELD_ID; field++) {
-        const log_span text = value_of(m, step, field);
-        if (text.len) {
-            fact.text = shortened(import, text);
+        if (is_set(m, step, field)) {
+            fact.text = shortened(import, (log_span){m->value.at, m->value.len});
             present |= 1U << field;
         }
     }
@@ -363,7 +401,8 @@ static bool is_raft_line(const log_format *format, log_span text)
 {
     text.len = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
     for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
-        if (rule->only_marks && log_pattern_match(rule->pattern, text, 0) != LOG_NO_MATCH)
+        if (rule->purpose == PURPOSE_RAFT_LINE &&
+            log_pattern_match(rule->pattern, text, 0) != LOG_NO_MATCH)
             return true;
     return !format->has_raft_lines;
 }
@@ -378,8 +417,10 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
     const log_format *format = import->options.formats[number];
     format_state *state = &m->formats[number];
     bool used = false, understood = false, too_expensive = false;
+    m->group = 0;
+    m->has_group = false;
     for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++) {
-        if (rule->only_marks || (rule->literal && rule->literal_in != m->serial))
+        if ((rule->literal && rule->literal_in != m->serial) || rule->purpose > PURPOSE_ALSO)
             continue;
         const log_outcome outcome = apply_rule(import, rule, number, &used);
         if (outcome == LOG_TOO_EXPENSIVE && !format->built_in)
@@ -388,20 +429,22 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
                               ": this pattern exceeds the limit of %d steps on %s:%" PRIu64,
                               format->path, rule->line, LOG_PATTERN_STEPS_MAX,
                               current_file(import)->name, current_file(import)->lines);
-        understood |= outcome == LOG_MATCH;
+        understood |= outcome == LOG_MATCH && rule->purpose == PURPOSE_MATCH;
         too_expensive |= outcome == LOG_TOO_EXPENSIVE;
     }
     /* What looks like a collector's prefix may be a part of the user's own format. */
-    if (!understood && !format->built_in && m->line.text.len != m->line.whole.len) {
+    if (!understood && !used && !format->built_in && m->line.text.len != m->line.whole.len) {
         m->line.text = m->line.whole;
         keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
         return apply_format(import, number, text);
     }
     m->line.text = text;
-    state->tally.used += used;
-    state->tally.without_event += understood && !used;
-    if (!understood && !used && (too_expensive || is_raft_line(format, m->line.text)))
+    if (!understood && (too_expensive || is_raft_line(format, m->line.text)))
         keep_sample(import, state);
+    else if (used)
+        state->tally.used++;
+    else
+        state->tally.without_event += understood;
     return true;
 }
 

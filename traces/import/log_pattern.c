@@ -13,32 +13,47 @@
 enum { HEAP_KIB_MAX = 32 << 10, USES_BEFORE_JIT = 20 };
 
 struct log_pattern {
-    pcre2_code *code;
+    const char *source; /* of a deferred pattern */
+    pcre2_code *code;   /* NULL until that is used */
     pcre2_match_data *match;
     pcre2_match_context *limits;
     const char *subject;
     uint64_t uses;
 };
 
-log_pattern *log_pattern_new(const char *source, log_pattern_error *error)
+static bool compile(log_pattern *pattern, const char *source, log_pattern_error *error)
 {
     int problem;
     size_t offset;
-    pcre2_code *code = pcre2_compile((PCRE2_SPTR)source, PCRE2_ZERO_TERMINATED,
-                                     PCRE2_DUPNAMES | PCRE2_NEVER_UTF, &problem, &offset, NULL);
-    if (!code) {
+    pattern->code = pcre2_compile((PCRE2_SPTR)source, PCRE2_ZERO_TERMINATED,
+                                  PCRE2_DUPNAMES | PCRE2_NEVER_UTF, &problem, &offset, NULL);
+    if (!pattern->code) {
         assert(error);
         error->offset = offset;
         pcre2_get_error_message(problem, (PCRE2_UCHAR *)error->text, sizeof error->text);
-        return NULL;
+        return false;
     }
-    log_pattern *pattern = sim_alloc(sizeof *pattern);
-    pattern->code = code;
-    pattern->match = pcre2_match_data_create_from_pattern(code, NULL);
+    pattern->match = pcre2_match_data_create_from_pattern(pattern->code, NULL);
     pattern->limits = pcre2_match_context_create(NULL);
     assert(pattern->match && pattern->limits);
     pcre2_set_match_limit(pattern->limits, LOG_PATTERN_STEPS_MAX);
     pcre2_set_heap_limit(pattern->limits, HEAP_KIB_MAX);
+    return true;
+}
+
+log_pattern *log_pattern_new(const char *source, log_pattern_error *error)
+{
+    log_pattern *pattern = sim_alloc(sizeof *pattern);
+    if (compile(pattern, source, error))
+        return pattern;
+    free(pattern);
+    return NULL;
+}
+
+log_pattern *log_pattern_deferred(const char *source)
+{
+    log_pattern *pattern = sim_alloc(sizeof *pattern);
+    pattern->source = source;
     return pattern;
 }
 
@@ -54,6 +69,8 @@ void log_pattern_free(log_pattern *pattern)
 
 log_outcome log_pattern_match(log_pattern *pattern, log_span text, size_t from)
 {
+    if (!pattern->code)
+        compile(pattern, pattern->source, NULL);
     if (++pattern->uses == USES_BEFORE_JIT) /* if this fails, PCRE2 keeps interpreting */
         pcre2_jit_compile(pattern->code, PCRE2_JIT_COMPLETE);
     pattern->subject = text.at;
@@ -96,6 +113,13 @@ log_span log_pattern_group(const log_pattern *pattern, const char *name)
 
 bool log_pattern_has_group(const log_pattern *pattern, const char *name)
 {
+    if (!pattern->code) {
+        const size_t len = strlen(name);
+        const char *s = pattern->source;
+        while ((s = strstr(s, "(?<")) && (strncmp(s + 3, name, len) != 0 || s[3 + len] != '>'))
+            s++;
+        return s != NULL;
+    }
     return pcre2_substring_number_from_name(pattern->code, (PCRE2_SPTR)name) !=
            PCRE2_ERROR_NOSUBSTRING;
 }

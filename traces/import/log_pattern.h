@@ -20,6 +20,9 @@ typedef enum log_outcome { LOG_NO_MATCH, LOG_MATCH, LOG_TOO_EXPENSIVE } log_outc
 
 /* Returns NULL with *error for a bad pattern. Without `error`, the pattern must be valid. */
 log_pattern *log_pattern_new(const char *source, log_pattern_error *error);
+/* A valid pattern that is compiled at its first use. The source is borrowed, and writes each
+ * group as (?<name>…). */
+log_pattern *log_pattern_deferred(const char *source);
 /* NULL is fine. */
 void log_pattern_free(log_pattern *pattern);
 /* Searches the text from an offset. The text must outlive the use of the groups. */

@@ -53,7 +53,8 @@ static uint64_t write_clusters(log_import *import)
 {
     const log_facts all = import->facts;
     log_setting setting = {.skew_us = LOG_MINUTE,
-                           .has_sections = all.at[0].cluster != all.at[all.n - 1].cluster};
+                           .has_sections = all.at[0].cluster != all.at[all.n - 1].cluster ||
+                                           import->result.group_sections};
     for (uint32_t id = 1; id <= import->result.servers_n; id++)
         setting.skew_us += llabs(import->result.servers[id].clock_shift_us);
     choose_period(&setting, import);

@@ -15,7 +15,8 @@ log_pattern *log_stamp_pattern(void)
         "(?<!\\d)(?:" YEAR "[-/.](?<month>\\d\\d)[-/.](?<day>\\d\\d)[T _\\t-]"
         "|(?<day>\\d\\d?)[-/ ](?<name>" MONTHS ")[-/ ]" YEAR "[ :]"
         "|(?<name>" MONTHS ")[a-z]* +(?<day>\\d\\d?)(?:st|nd|rd|th)?,? (?:" YEAR ",? (?:@ )?)?"
-        "|\\b[IWEF]" YEAR "?(?<month>\\d\\d)(?<day>\\d\\d) )?" /* klog and glog */
+        /* klog, glog and CockroachDB */
+        "|\\b[IWEF](?:" YEAR "|(?<year>[1-6]\\d))?(?<month>\\d\\d)(?<day>\\d\\d) )?"
         "(?<hour>[01]?\\d|2[0-3]):(?<minute>[0-5]\\d):(?<second>[0-5]\\d|60)"
         "(?:[.,](?<fraction>\\d+))?(?: (?<half>[AP])M)?"
         "(?:(?<zone>Z|[-+]\\d\\d(?::?\\d\\d)?)| (?<zone>UTC|GMT|[-+]\\d\\d:?\\d\\d)\\b)?"
@@ -102,7 +103,8 @@ log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
     const log_span name = log_pattern_group(pattern, "name");
     const log_span half = log_pattern_group(pattern, "half");
     const log_span fraction = log_pattern_group(pattern, "fraction");
-    const int year = number_in(pattern, "year"), day = number_in(pattern, "day");
+    const int written_year = number_in(pattern, "year"), day = number_in(pattern, "day");
+    const int year = written_year && written_year < 100 ? 2000 + written_year : written_year;
     int month = number_in(pattern, "month"), hour = number_in(pattern, "hour");
     if (name.len)
         month = 1 + (int)((const char *)memmem(months, sizeof months, name.at, 3) - months) / 4;

@@ -302,7 +302,8 @@ static bool start_at_waiting(const trace *t, trace_dependencies *d)
 static void find_end(const trace *t, trace_dependencies *d)
 {
     d->end = t->first_failure;
-    bool stuck = trace_ends_stuck(t, &d->waiting);
+    bool stuck = t->imported ? trace_why_logs_end(t, NULL, &d->waiting) != TRACE_LOGS_QUIET
+                             : trace_ends_stuck(t, &d->waiting);
     const bool stopped = t->complete && *trace_or_empty(t->footer.why);
     if (!d->end && !trace_is_recording(t))
         stuck = stopped ? trace_why_waiting(t, t->events_n, &d->waiting)

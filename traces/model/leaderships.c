@@ -72,8 +72,10 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
 {
     server_history *h = &s->servers[e->node_id];
     const bool is_role = e->kind == SIM_EVENT_ROLE;
-    const bool campaigns =
-        is_role && (e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_PRE_CANDIDATE);
+    const bool campaigns = trace_campaigns(e);
+    if (e->kind == SIM_EVENT_TIMER && l->handover && !l->ended &&
+        trace_envelope_of(l->handover)->head.to == e->node_id)
+        l->handover = NULL; /* the TimeoutNow did not start this election */
     const bool has_left = (l->term && h->term > l->term) ||
                           (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
                            (!e->as->text.peer || e->as->text.peer == l->leader));
@@ -96,6 +98,8 @@ static void read_leader(succession *s, trace_leadership *l, const trace_event *e
         l->handover = e;
     if (!l->ended && trace_observes(e, SIM_OBSERVED_NO_QUORUM)) /* the handover has failed */
         l->handover = NULL;
+    if (!l->ended && trace_observes(e, SIM_OBSERVED_STOPPING))
+        l->stopping = e;
     trace_ending reason = TRACE_STILL_LEADS;
     if (e->kind == SIM_EVENT_CRASH)
         reason = TRACE_STOPPED;
@@ -106,8 +110,10 @@ static void read_leader(succession *s, trace_leadership *l, const trace_event *e
     else if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_LEADER &&
              (!l->indirect || !l->term || e->as->role.to == SIM_FOLLOWER))
         reason = TRACE_STEPPED_DOWN;
-    if (!reason)
+    if (!reason) {
+        l->shown = l->ended || l->indirect || trace_witness(e) ? l->shown : e;
         return;
+    }
     if (reason == TRACE_RESTARTED && l == at(s, s->newest))
         end_if_silent(s);
     end(s, l, reason, e);
@@ -149,24 +155,61 @@ static void begin(succession *s, trace_leadership added)
         s->servers[id].left = NULL;
 }
 
+/* After all known followers have lost a leader without a log, it may have been elected again.
+ */
+static bool may_be_reelected(const succession *s, sim_id leader)
+{
+    bool lost = false;
+    for (const server_history *h = s->servers + 1; h <= s->servers + s->nodes_n; h++) {
+        if (h->seen && (!h->left || h == &s->servers[leader]))
+            return false;
+        lost |= h->left != NULL;
+    }
+    return lost;
+}
+
+/* A follower has lost the leader of a known term, which it had seen without a term. That may
+ * have been an earlier term, so the term stays unknown, unless the leadership before it has the
+ * same one. Returns the leadership that the follower has lost, or NULL if it is a new one. */
+static trace_leadership *note_final_term(succession *s, trace_leadership *l, uint64_t term)
+{
+    if (l->final_term)
+        return l->final_term == term ? l : NULL;
+    l->final_term = term;
+    trace_leadership *before = s->n > s->first + 1 && l == at(s, s->n) ? l - 1 : NULL;
+    if (!before || before->leader != l->leader || before->resigned ||
+        (before->term ? before->term : before->final_term) != term)
+        return l;
+    s->newest = s->servers[l->leader].leadership = --s->n;
+    before->reason = TRACE_LOST_BY_FOLLOWERS;
+    return before;
+}
+
 static void read_claim(succession *s, const trace_event *e, sim_id leader, uint64_t term)
 {
     const bool indirect = leader != e->node_id || trace_witness(e);
     trace_leadership *l = find(s, leader, term, indirect);
+    if (l && indirect && !term && may_be_reelected(s, leader))
+        l = NULL;
+    else if (l && term && !l->term && trace_observes(e, SIM_OBSERVED_HAD_LEADER))
+        l = note_final_term(s, l, term);
+    else if (l && !l->term)
+        l->term = term;
     if (!l) {
-        begin(s, (trace_leadership){leader, term, indirect, .began = e});
+        begin(s, (trace_leadership){leader, term, indirect, .began = e, .shown = e});
         return;
     }
-    l->term = l->term ? l->term : term;
     const bool is_newest = l == at(s, s->newest);
     if (l->indirect && !indirect && is_newest)
-        *l = (trace_leadership){leader, l->term, .began = e};
+        *l = (trace_leadership){leader, l->term, .began = e, .shown = e};
     l->indirect &= indirect;
     if (!is_newest)
         return;
     s->servers[e->node_id].left = NULL;
     if (l->reason == TRACE_LOST_BY_FOLLOWERS && !l->resigned && majority_remains(s))
-        *l = (trace_leadership){leader, l->term, l->indirect, .began = l->began};
+        *l = (trace_leadership){leader, l->term, l->indirect, .began = l->began,
+                                .final_term = l->final_term};
+    l->shown = l->ended ? l->shown : e;
 }
 
 static void read_event(succession *s, const trace_event *e)
@@ -183,7 +226,9 @@ static void read_event(succession *s, const trace_event *e)
         read_follower(s, newest, e);
     if (e->delta->changed & SIM_STATE_ROLE && e->delta->role == SIM_LEADER)
         read_claim(s, e, e->node_id, h->term);
-    else if (trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer)
+    else if ((trace_observes(e, SIM_OBSERVED_LEADER) ||
+              trace_observes(e, SIM_OBSERVED_HAD_LEADER)) &&
+             e->as->text.peer)
         read_claim(s, e, e->as->text.peer, e->as->text.term);
     if (!trace_witness(e) && e->kind != SIM_EVENT_DROP)
         h->seen = e;
@@ -199,6 +244,18 @@ static void end_cluster(succession *s, const trace *t, const trace_event *last)
     memset(s->servers, 0, sizeof s->servers);
 }
 
+/* A transfer can fail. It is a handover only if its target leads the next term. */
+static void confirm_handovers(const succession *s)
+{
+    for (size_t i = 0; i < s->n; i++) {
+        trace_leadership *l = &s->all[i];
+        if (l->handover &&
+            (i + 1 == s->n || l[1].leader != trace_envelope_of(l->handover)->head.to ||
+             (l->term && l[1].term && l[1].term != l->term + 1)))
+            l->handover = NULL;
+    }
+}
+
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n)
 {
     succession s = {.nodes_n = t->header.nodes_n, .voters = t->members.voters};
@@ -208,6 +265,7 @@ trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *
         else if (t->events[i].node_id && t->events[i].kind != SIM_EVENT_VIOLATION)
             read_event(&s, &t->events[i]);
     end_if_silent(&s);
+    confirm_handovers(&s);
     *n = s.n;
     return s.all;
 }

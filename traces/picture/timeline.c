@@ -3,7 +3,7 @@
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
-#include "traces/leaderships.h"
+#include "traces/leader_history.h"
 #include "traces/origin.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
@@ -55,9 +55,17 @@ typedef struct sample {
 
 typedef struct pixel {
     const char *section, *cuts; /* NULL: none */
-    uint64_t leaderless;        /* its share of the axis without a leader */
-    const trace_event *outage;  /* the beginning of such a period, or NULL */
+    struct {
+        uint64_t length;          /* on the axis */
+        const trace_event *since; /* the beginning of such a period, or NULL */
+    } periods[2];                 /* with an unknown leader, and provably without one */
 } pixel;
+
+typedef struct lane_change { /* at an event: what a server's own role does not show */
+    sim_set reported;        /* lead from here on, according to others */
+    sim_set deposed;         /* lead no more */
+    sim_set unclear;         /* may or may not lead from here on */
+} lane_change;
 
 typedef struct timeline {
     sheet sheet;
@@ -71,9 +79,10 @@ typedef struct timeline {
     sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
     bool seen[PHASE_COUNT], has_cuts, has_sections, has_commits;
     /* The rest is for a recording that was imported from logs. */
-    uint64_t wall_start; /* 0: the axis has no wall clock */
-    sim_set *lost;       /* by seq: the leaders whose leadership ends at that event */
-    sim_set deposed;     /* at the event that is being sampled */
+    uint64_t wall_start;  /* 0: the axis has no wall clock */
+    lane_change *changes; /* by seq */
+    lane_change lanes;    /* in force at the event that is being sampled */
+    bool has_periods[2];
 } timeline;
 
 /* length * part / whole, for part <= whole of any size. */
@@ -102,48 +111,56 @@ static uint64_t pixel_span(const timeline *l)
 
 /* ---- imported logs ---- */
 
-/* until NULL: it lasts to the end. */
-static void add_outage(timeline *l, const trace_event *since, const trace_event *until)
+static void add_period(timeline *l, const trace_period *p)
 {
-    const trace_event *from = since > l->first ? since : l->first;
-    const trace_event *to = until && until < l->last ? until : l->last;
-    if (from > to || since == until)
+    const trace_event *from = p->from > l->first ? p->from : l->first;
+    const trace_event *to = p->until < l->last ? p->until : l->last;
+    if (from > to)
         return;
-    const int32_t first = pixel_of(l, from), last = pixel_of(l, to) + !until;
+    const bool to_the_end = p->open && to == l->last;
     const uint64_t length = position_of(l, to) - position_of(l, from);
-    for (int32_t x = first; x <= last; x++) {
-        l->pixels[x].outage = since;
-        l->pixels[x].leaderless += until ? length : pixel_span(l);
+    for (int32_t x = pixel_of(l, from), last = pixel_of(l, to) + to_the_end; x <= last; x++) {
+        l->pixels[x].periods[p->proven].since = p->from;
+        l->pixels[x].periods[p->proven].length += to_the_end ? pixel_span(l) : length;
     }
+    l->has_periods[p->proven] = true;
 }
 
-static void find_outages(timeline *l)
+static void read_history(timeline *l)
 {
     const trace *t = l->sheet.t;
-    size_t n;
-    trace_leadership *all = trace_leaderships(t, &n);
-    l->lost = sim_arena_take(&l->arena, ((size_t)t->events_n + 1) * sizeof *l->lost);
-    const trace_event *since = t->events, *end = t->events + t->events_n;
-    while (since < end && since->delta->role != SIM_CANDIDATE &&
-           since->delta->role != SIM_PRE_CANDIDATE &&
-           !trace_observes(since, SIM_OBSERVED_NO_LEADER))
-        since++; /* until then, the logs may just not name the leader */
-    for (size_t i = 0; i < n; i++) {
-        add_outage(l, since, all[i].began);
-        if (all[i].ended)
-            l->lost[all[i].ended->seq] |= sim_one(all[i].leader);
-        const trace_event *ended = all[i].ended ? all[i].ended : end;
-        since = !i || ended > since ? ended : since;
+    trace_leader_history history = trace_leader_history_of(t, t->events_n);
+    l->changes = sim_arena_take(&l->arena, ((size_t)t->events_n + 1) * sizeof *l->changes);
+    for (size_t i = 0; i < history.periods_n; i++)
+        add_period(l, &history.periods[i]);
+    for (size_t i = 0; i < history.leaderships_n; i++) {
+        const trace_leadership *led = &history.leaderships[i];
+        const sim_set leader = sim_one(led->leader);
+        l->changes[led->began->seq].reported |= led->indirect ? leader : 0;
+        if (!led->ended)
+            continue;
+        lane_change *end = &l->changes[led->ended->seq];
+        const bool has_own_end = led->resigned && !trace_witness(led->resigned);
+        if (led->may_continue || led->indirect)
+            end->unclear |= has_own_end ? 0 : leader;
+        else
+            end->deposed |= leader;
     }
-    add_outage(l, since, NULL);
-    free(all);
+    trace_leader_history_free(&history);
 }
 
-static void follow_deposed(timeline *l, const trace_event *e)
+static void follow_lanes(timeline *l, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_ROLE)
-        l->deposed &= ~sim_one(e->node_id);
-    l->deposed |= l->lost ? l->lost[e->seq] : 0;
+    if (!l->changes)
+        return;
+    const lane_change *change = &l->changes[e->seq];
+    const sim_set ended = change->deposed | change->unclear;
+    sim_set kept = e->kind == SIM_EVENT_SECTION ? 0 : ~(change->reported | ended);
+    kept &=
+        e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART ? ~sim_one(e->node_id) : kept;
+    l->lanes = (lane_change){(l->lanes.reported & kept) | (change->reported & ~ended),
+                             (l->lanes.deposed & kept) | change->deposed,
+                             (l->lanes.unclear & kept) | change->unclear};
 }
 
 /* By the clock that most events have (Boyer and Moore's majority vote). */
@@ -181,7 +198,11 @@ static sample sample_of(const trace_node *n)
 static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *nodes)
 {
     sample now = sample_of(&nodes[id - 1]), *to = &l->samples[id][x];
-    if (now.phase == PHASE_LEADER && sim_has(l->deposed, id))
+    if (now.phase == PHASE_UNKNOWN && sim_has(l->lanes.reported, id))
+        now.phase = PHASE_LEADER;
+    else if (now.phase == PHASE_LEADER && sim_has(l->lanes.unclear, id))
+        now.phase = PHASE_UNKNOWN;
+    else if (now.phase == PHASE_LEADER && sim_has(l->lanes.deposed, id))
         now.phase = PHASE_DEPOSED;
     now.elected = to->elected;
     if (now.phase >= to->phase)
@@ -212,7 +233,7 @@ static void take_samples(timeline *l)
     pixel now = {.cuts = cuts_now(l, model)};
     const trace_event *e = l->sheet.t->events;
     while (e < l->first)
-        follow_deposed(l, e++);
+        follow_lanes(l, e++);
     for (int32_t x = 0; x < l->pixels_n; x++) {
         l->pixels[x].section = now.section;
         l->pixels[x].cuts = now.cuts;
@@ -220,7 +241,9 @@ static void take_samples(timeline *l)
             add_sample(l, id, x, nodes);
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
-            follow_deposed(l, e);
+            follow_lanes(l, e);
+            for (sim_id id = 0; l->changes && (id = sim_next(l->changes[e->seq].reported, id));)
+                l->samples[id][x].elected = true;
             if (e->node_id)
                 add_sample(l, e->node_id, x, nodes);
             if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
@@ -276,24 +299,26 @@ static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
     return BAR + SPACE;
 }
 
-/* A bar's height is the share of its time without a leader. Returns the row's height. */
-static int32_t draw_outages(timeline *l, int32_t y)
+/* A bar's height is the share of its time in such periods. Returns the row's height. */
+static int32_t draw_leader_periods(timeline *l, bool proven, int32_t y)
 {
     sim_text hint = {0};
     for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
-        const pixel *p = &l->pixels[from];
-        while (to < l->pixels_n && l->pixels[to].outage == p->outage)
+        const trace_event *since = l->pixels[from].periods[proven].since;
+        while (to < l->pixels_n && l->pixels[to].periods[proven].since == since)
             to++;
-        if (!p->outage)
+        if (!since)
             continue;
         sim_text_clear(&hint);
-        sim_text_put(&hint, "no leader since ");
-        trace_origin_text(l->sheet.t, p->outage->origin, &hint);
-        draw_span(l, "ring", from, to, y,
-                  3 * PX + scaled(BAR - 4 * PX, p->leaderless, pixel_span(l)), hint.at, "");
+        sim_text_put(&hint, proven ? "no leader since " : "leader unknown since ");
+        trace_origin_text(l->sheet.t, since->origin, &hint);
+        const uint64_t length = l->pixels[from].periods[proven].length;
+        draw_span(l, proven ? "ring" : "pf rim", from, to, y,
+                  3 * PX + scaled(BAR - 4 * PX, length, pixel_span(l)), hint.at, "");
     }
     sim_text_free(&hint);
-    svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "no leader");
+    svg_text(&l->sheet.body, proven ? "r" : "d", SHEET_EDGE, y + 10 * PX, SVG_START,
+             proven ? "no leader" : "leader unknown");
     return BAR + SPACE;
 }
 
@@ -476,7 +501,8 @@ static sim_set draw_page(timeline *l, sim_set servers)
     y += l->wall_start ? draw_period_of_logs(l, y) : 0;
     y += l->has_sections ? draw_periods(l, false, y) : 0;
     y += l->has_cuts ? draw_periods(l, true, y) : 0;
-    y += l->lost ? draw_outages(l, y) : 0;
+    y += l->has_periods[true] ? draw_leader_periods(l, true, y) : 0;
+    y += l->has_periods[false] ? draw_leader_periods(l, false, y) : 0;
     const int32_t top = y, room = sheet_height_max(&l->sheet) - FOOT - top,
                   n = (int32_t)sim_count(servers);
     const int32_t lane =
@@ -523,14 +549,16 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
     l.span = (l.timed ? l.last->at_us : l.last->seq) - l.start;
     l.sheet.width = sheet_width(&l.sheet, TIMELINE_WIDTH);
     l.left = SHEET_EDGE +
-             length_max(sheet_names_width(&l.sheet), (t->imported ? 56 : 20) * PX) + SPACE;
+             length_max(sheet_names_width(&l.sheet), (t->imported ? 82 : 20) * PX) + SPACE;
     const int32_t right =
         SPACE + words_width(words_number(&l.arena, commit_max), 10, true) + SHEET_EDGE;
     l.pixels_n = length_max((l.sheet.width - l.left - right) / PX, 3);
     l.pixels = sim_arena_take(&l.arena, (size_t)l.pixels_n * sizeof(pixel));
     if (t->imported) {
-        find_outages(&l);
-        l.wall_start = l.timed ? wall_clock_at_start(&l) : 0;
+        read_history(&l);
+        /* Sections follow each other on the axis, whatever their wall clocks say. */
+        if (l.timed && l.first->section == l.last->section)
+            l.wall_start = wall_clock_at_start(&l);
     }
     take_samples(&l);
     bool good = true;

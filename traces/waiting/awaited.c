@@ -393,7 +393,7 @@ bool trace_ends_stuck(const trace *t, trace_waiting *out)
 {
     *out = (trace_waiting){0};
     if (t->imported)
-        return trace_why_waiting(t, t->events_n, out);
+        return trace_why_logs_end(t, NULL, out) == TRACE_LOGS_STUCK;
     if (t->first_failure)
         return t->events[t->first_failure - 1].kind == SIM_EVENT_EXPECT &&
                trace_why_waiting(t, t->first_failure, out);

@@ -1,35 +1,31 @@
-/* logged.c - explains why the servers of an imported recording have no leader.
+/* logged.c - explains why the servers of an imported recording have no leader. Unless the logs
+ * prove that for the cluster, it is only the view of those servers.
  *
  * A log omits most messages, so a missing line proves nothing. Each cause here is one that a
  * server has logged. Anything else is stated as an absence. */
 #include "sim/quorum.h"
-#include "traces/leaderships.h"
+#include "traces/leader_history.h"
+#include "traces/logged_obstacles.h"
 #include "traces/origin.h"
-#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-#include <stdlib.h>
-
-enum {
-    LEAD_UP_US = 60 * 1000 * 1000, /* an older complaint did not cause the leader's loss */
-    COMPLAINTS_MAX = 5,
-};
-
 typedef struct logged_server {
-    const trace_event *seen, *started, *campaign, *without_leader;
+    const trace_event *seen;
+    /* The rest is since it last had a leader. */
+    const trace_event *since; /* the first event that shows it without one, or NULL */
+    const trace_event *campaign, *without_leader;
     uint64_t elections;
-    sim_set asked, granted, refused; /* since the leader was lost */
+    sim_set asked, answered, refused; /* refused: in its present term */
     const trace_event *refusal;
-    sim_set heard;                    /* on the way back: peers that it has reached since */
-    sim_set told[SIM_OBSERVED_COUNT]; /* on the way back: peers already complained about */
 } logged_server;
 
 typedef struct outage {
     inquiry *q;
-    trace_leadership last; /* zero if the logs show no leader */
-    uint32_t section;      /* earlier sections are other clusters */
-    sim_id candidate;      /* the running server that campaigned last, or 0 */
-    sim_set voters;        /* 0: unknown */
+    const trace_leader_history *history;
+    const trace_period *period; /* in which the logs end */
+    trace_leadership last;      /* zero if the logs show no leader */
+    sim_id candidate;           /* the running server that campaigned last, or 0 */
+    sim_set waiting;            /* the servers whose last lines show no leader */
     logged_server servers[SIM_NODES_MAX + 1];
 } outage;
 
@@ -40,49 +36,68 @@ static void read_vote_message(logged_server *s, const trace_event *e)
         return;
     if (e->kind == SIM_EVENT_SEND && !m->reply) {
         s->asked |= sim_one(m->head.to);
-    } else if (e->kind == SIM_EVENT_DELIVER && m->reply && m->answer) {
+    } else if (e->kind == SIM_EVENT_DELIVER && m->reply) {
         const sim_set voter = sim_one(m->head.from);
-        s->granted = m->answer == TRACE_YES ? s->granted | voter : s->granted & ~voter;
+        s->answered |= voter;
         s->refused = m->answer == TRACE_NO ? s->refused | voter : s->refused & ~voter;
         s->refusal = m->answer == TRACE_NO ? e : s->refusal;
     }
 }
 
+/* A candidate also becomes a follower when it is refused. Otherwise it may have found a leader,
+ * which most libraries do not log. */
+static bool may_have_found_leader(const logged_server *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_NOTE)
+        return e->delta->changed & SIM_STATE_LEADER && e->delta->leader;
+    return e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_FOLLOWER && s->campaign &&
+           wait_seq(s->refusal) < s->campaign->seq &&
+           !(s->without_leader && s->without_leader->as->text.lasts);
+}
+
 static void read_event(outage *o, const trace_event *e)
 {
     logged_server *s = &o->servers[e->node_id];
-    if (!trace_witness(e) && e->kind != SIM_EVENT_DROP)
-        s->seen = e;
-    if (e->kind == SIM_EVENT_RESTART)
-        s->started = e;
-    if (e->kind == SIM_EVENT_CONFIG)
-        o->voters = e->as->config.now.voters;
-    if (e->seq < wait_seq(o->last.ended) || trace_witness(e))
+    if (trace_witness(e) || e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_VIOLATION)
         return;
+    s->seen = e;
+    /* A server names the leader that it has lost just after it begins to campaign. */
+    if (e->seq < wait_seq(o->last.began) &&
+        (!trace_observes(o->last.began, SIM_OBSERVED_HAD_LEADER) ||
+         e->at_us + TRACE_PROMPT_US < o->last.began->at_us))
+        return;
+    if (may_have_found_leader(s, e))
+        *s = (logged_server){.seen = e};
+    if (trace_observes(e, SIM_OBSERVED_LOG_GREW))
+        *s = (logged_server){e, s->campaign, s->campaign, .elections = s->campaign != NULL};
+    if (e->kind == SIM_EVENT_TERM)
+        s->refused = 0;
     if (sim_event_is_message(e->kind))
         read_vote_message(s, e);
-    if (trace_observes(e, SIM_OBSERVED_NO_LEADER))
+    if (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
+        !(s->without_leader && s->without_leader->as->text.peer && !e->as->text.peer))
         s->without_leader = e;
-    const bool campaigns = e->kind == SIM_EVENT_ROLE && (e->as->role.to == SIM_CANDIDATE ||
-                                                         e->as->role.to == SIM_PRE_CANDIDATE);
-    if (campaigns) { /* a successful pre-vote continues the same election */
+    if (trace_campaigns(e)) { /* a successful pre-vote continues the same election */
         s->elections += !s->elections || e->as->role.from != SIM_PRE_CANDIDATE ||
                         e->as->role.to != SIM_CANDIDATE;
         s->campaign = e;
-        o->candidate = wait_node(o->q, e->node_id)->crashed ? o->candidate : e->node_id;
     }
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        *s = (logged_server){.seen = e};
+    if (!s->since && (s->campaign || s->without_leader || e == o->last.resigned))
+        s->since = e;
 }
 
 static void say_campaign(const outage *o)
 {
     inquiry *q = o->q;
     const logged_server *s = &o->servers[o->candidate];
-    const uint32_t voters = sim_count(o->voters);
+    const uint32_t voters = sim_count(o->history->voters);
     wait_say(q, WAIT_SUBJECT, "%s started %" PRIu64 " election%s without winning (%s%s)%s",
              wait_name(q, o->candidate), s->elections, sim_plural(s->elections),
              s->elections > 1 ? "the last at " : "", wait_place(q, s->campaign),
              voters ? wait_format(q, "; a quorum is %u of %u",
-                                  sim_quorum_size(o->voters, false), voters)
+                                  sim_quorum_size(o->history->voters, false), voters)
                     : "");
 }
 
@@ -90,7 +105,7 @@ static void say_answers(const outage *o)
 {
     inquiry *q = o->q;
     const logged_server *s = &o->servers[o->candidate];
-    const sim_set silent = s->asked & ~s->granted & ~s->refused;
+    const sim_set silent = s->asked & ~s->answered;
     if (s->refused)
         wait_say(q, WAIT_OBSTACLE, "%s refused to vote for %s (%s)", wait_names(q, s->refused),
                  wait_name(q, o->candidate), wait_place(q, s->refusal));
@@ -106,123 +121,154 @@ static void say_stopped_servers(const outage *o)
 {
     inquiry *q = o->q;
     const logged_server *candidate = &o->servers[o->candidate];
-    for (sim_id id = 0; (id = sim_next(o->voters ? o->voters : q->all, id));) {
+    for (sim_id id = 0;
+         (id = sim_next(o->history->voters ? o->history->voters : q->all, id));) {
         const logged_server *s = &o->servers[id];
         if (s->seen && s->seen->kind == SIM_EVENT_CRASH)
             wait_say(q, WAIT_OBSTACLE, "%s is down (%s)", wait_name(q, id),
                      wait_place(q, s->seen));
         else if (s->seen && candidate->elections > 1 && !s->campaign &&
                  s->seen->at_us + TRACE_STUCK_US < candidate->campaign->at_us &&
-                 !sim_has(candidate->granted | candidate->refused, id))
+                 !sim_has(candidate->answered, id))
             wait_say(q, WAIT_DETAIL,
                      "%s logged none of the later elections; its Raft lines end earlier (%s)",
                      wait_name(q, id), wait_place(q, s->seen));
     }
 }
 
-/* Called with the latest event first. */
-static bool is_open_complaint(outage *o, const trace_event *e)
-{
-    logged_server *s = &o->servers[e->node_id];
-    if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->reply)
-        s->heard |= sim_one(trace_envelope_of(e)->head.from);
-    if (trace_observes(e, SIM_OBSERVED_REACHABLE))
-        s->heard |= sim_one(e->as->text.peer);
-    if (e->kind != SIM_EVENT_NOTE || e->as->text.observed < SIM_OBSERVED_UNREACHABLE ||
-        !e->node_id || e->seq < wait_seq(s->started))
-        return false;
-    const sim_observation what = e->as->text.observed;
-    const sim_id peer = e->as->text.peer ? e->as->text.peer : e->node_id;
-    if (sim_has(s->told[what], peer))
-        return false;
-    s->told[what] |= sim_one(peer);
-    if (what == SIM_OBSERVED_UNREACHABLE)
-        return !sim_has(s->heard, peer) && e->seq > wait_seq(o->servers[peer].started) &&
-               !wait_node(o->q, peer)->crashed && !wait_node(o->q, e->node_id)->crashed;
-    return what != SIM_OBSERVED_REFUSED || e->seq >= wait_seq(o->last.ended);
-}
-
-static void say_complaints(outage *o)
+static void say_obstacles(const outage *o)
 {
     inquiry *q = o->q;
-    const uint64_t lost_us = o->last.ended ? o->last.ended->at_us : 0;
-    const trace_event *found[COMPLAINTS_MAX];
-    uint32_t n = 0;
-    sim_set unreachable = 0;
-    for (uint64_t seq = q->seq; seq > wait_seq(o->last.began) && n < COMPLAINTS_MAX; seq--) {
-        const trace_event *e = &q->t->events[seq - 1];
-        if (e->at_us + LEAD_UP_US < lost_us || e->section != o->section)
-            break;
-        /* "cannot reach s1: connection refused" says more than a later "cannot reach s1". */
-        for (uint32_t i = 0; i < n; i++)
-            found[i] = trace_note_adds_error(e, found[i]) ? e : found[i];
-        if (!is_open_complaint(o, e))
-            continue;
-        const sim_set peer =
-            trace_observes(e, SIM_OBSERVED_UNREACHABLE) ? sim_one(e->as->text.peer) : 0;
-        if (!(unreachable & peer))
-            found[n++] = e;
-        unreachable |= peer;
-    }
-    while (n--) {
-        const trace_event *e = found[n];
-        wait_say(q, WAIT_DETAIL, "%s: %.300s (%s)", e->node, e->as->text.text,
-                 wait_place(q, e));
+    uint64_t lost_us = o->period->from->at_us;
+    for (sim_id id = 0; (id = sim_next(o->waiting, id));)
+        lost_us = o->servers[id].since->at_us < lost_us ? o->servers[id].since->at_us : lost_us;
+    const bool has_election = o->last.began && trace_was_elected(&o->last);
+    const trace_obstacles obstacles = trace_present_obstacles(
+        q->t, has_election ? o->last.began->seq : 0,
+        lost_us > TRACE_LEAD_UP_US ? lost_us - TRACE_LEAD_UP_US : 0, q->seq);
+    for (uint32_t i = 0; i < obstacles.n; i++) {
+        const trace_event *e = obstacles.at[i];
+        const bool is_about_stopped = trace_observes(e, SIM_OBSERVED_UNREACHABLE) &&
+                                      e->as->text.peer &&
+                                      wait_node(q, e->as->text.peer)->crashed;
+        if (!is_about_stopped)
+            wait_say(q, WAIT_DETAIL, "%s: %.300s (%s)", e->node, e->as->text.text,
+                     wait_place(q, e));
     }
 }
 
-/* False: the logs do not show that a leader is missing. */
+static void say_state(const outage *o)
+{
+    inquiry *q = o->q;
+    const trace_event *note = NULL;
+    const char *group = "";
+    for (uint64_t seq = q->seq; q->t->header.groups && seq && !*group; seq--)
+        if (q->t->events[seq - 1].kind == SIM_EVENT_SECTION)
+            group = wait_format(q, "[%s] ", q->t->events[seq - 1].as->section.title);
+    if (o->period->proven)
+        wait_say(q, WAIT_SUBJECT, "%sA majority of the voters follows no leader (since %s)",
+                 group, wait_place(q, o->period->from));
+    else
+        wait_say(
+            q, WAIT_SUBJECT,
+            "%sThis is only the view of %s: the logs do not show whether the cluster has a "
+            "leader",
+            group, wait_names(q, o->waiting));
+    for (sim_id id = 0; (id = sim_next(o->waiting, id));)
+        if (wait_seq(o->servers[id].without_leader) > wait_seq(note))
+            note = o->servers[id].without_leader;
+    if (note && note->as->text.peer && note->as->text.peer != note->node_id &&
+        !o->period->proven)
+        wait_say(q, WAIT_SUBJECT, "%s has no leader since it lost %s (%s)", note->node,
+                 wait_name(q, note->as->text.peer), wait_place(q, note));
+    else if (o->last.ended)
+        wait_say(q, WAIT_SUBJECT, "the logs show no leader after %s (%s)",
+                 wait_name(q, o->last.leader), wait_place(q, o->last.ended));
+    else if (note)
+        wait_say(q, WAIT_SUBJECT, "%s has no leader (%s)", note->node, wait_place(q, note));
+}
+
+static void say_advice(const outage *o)
+{
+    inquiry *q = o->q;
+    const sim_set lacking = o->history->lacking_logs, ended = o->history->ended_logs;
+    const char *gain = o->period->proven ? "more" : "whether there is a leader";
+    const bool explained = q->explained;
+    if (lacking)
+        wait_say(q, WAIT_DETAIL, "the %s of %s%s would show %s",
+                 wait_verb(lacking, "log", "logs"), wait_names(q, lacking),
+                 o->history->voters ? "" : ", and of any other voter,", gain);
+    else if (ended && !o->period->proven)
+        wait_say(q, WAIT_DETAIL, "later lines of %s%s would show %s", wait_names(q, ended),
+                 o->history->voters ? "" : ", and the logs of any other voter,", gain);
+    else if (!o->period->proven)
+        wait_say(q, WAIT_DETAIL, "%s would show %s",
+                 o->history->voters ? "later lines" : "the logs of the other servers", gain);
+    q->explained = explained;
+}
+
+/* False: no server's last lines show that it lacks a leader. */
 static bool explain(outage *o)
 {
     inquiry *q = o->q;
-    const trace_event *without_leader = NULL;
     for (uint64_t i = 0; i < q->seq; i++)
-        if (q->t->events[i].node_id && q->t->events[i].section == o->section)
+        if (q->t->events[i].node_id && q->t->events[i].section == o->period->from->section)
             read_event(o, &q->t->events[i]);
-    for (sim_id id = 0; (id = sim_next(q->all, id));)
-        if (wait_seq(o->servers[id].without_leader) > wait_seq(without_leader))
-            without_leader = o->servers[id].without_leader;
-    if (o->last.ended)
-        wait_say(q, WAIT_SUBJECT, "the logs show no leader after %s (%s)",
-                 wait_name(q, o->last.leader), wait_place(q, o->last.ended));
-    else if (without_leader && without_leader->as->text.peer &&
-             without_leader->as->text.peer != without_leader->node_id)
-        wait_say(q, WAIT_SUBJECT, "%s has no leader since it lost %s (%s)",
-                 without_leader->node, wait_name(q, without_leader->as->text.peer),
-                 wait_place(q, without_leader));
-    else if (without_leader)
-        wait_say(q, WAIT_SUBJECT, "%s has no leader (%s)", without_leader->node,
-                 wait_place(q, without_leader));
+    for (sim_id id = 0; (id = sim_next(q->all, id));) {
+        const logged_server *s = &o->servers[id];
+        o->waiting |= s->since ? sim_one(id) : 0;
+        if (!wait_node(q, id)->crashed &&
+            wait_seq(s->campaign) > wait_seq(o->servers[o->candidate].campaign))
+            o->candidate = id;
+    }
+    if (!o->waiting && !o->period->proven)
+        return false;
+    say_state(o);
     if (o->candidate) {
         say_campaign(o);
         say_answers(o);
     }
-    say_complaints(o);
+    say_obstacles(o);
     say_stopped_servers(o);
-    if (!q->sentences_n)
-        return false;
-    const sim_set missing = (o->voters ? o->voters : q->all) & ~q->t->logged;
-    const bool explained = q->explained;
-    if (missing)
-        wait_say(q, WAIT_DETAIL, "the %s of %s would show more",
-                 wait_verb(missing, "log", "logs"), wait_names(q, missing));
-    q->explained = explained;
+    say_advice(o);
     return true;
 }
 
 bool wait_for_logged_leader(inquiry *q)
 {
-    outage o = {q, .voters = q->t->header.members ? q->t->members.voters : 0};
-    o.section = q->seq ? q->t->events[q->seq - 1].section : 0;
-    size_t n;
-    trace_leadership *all = trace_leaderships_until(q->t, q->seq, &n);
-    bool leads = false;
-    for (size_t i = 0; i < n; i++) {
-        leads |= !all[i].ended;
-        if (all[i].began->section == o.section &&
-            wait_seq(all[i].ended) > wait_seq(o.last.ended))
-            o.last = all[i];
+    const uint32_t section = q->seq ? q->t->events[q->seq - 1].section : 0;
+    trace_leader_history history = trace_leader_history_of(q->t, q->seq);
+    outage o = {q, &history, .period = trace_final_period(&history, section)};
+    for (size_t i = 0; i < history.leaderships_n; i++) {
+        const trace_leadership *l = &history.leaderships[i];
+        if (l->began->section == section &&
+            (!o.last.began || !l->ended || (o.last.ended && l->ended >= o.last.ended)) &&
+            !(l->ended == l->began && l->reason == TRACE_REPLACED))
+            o.last = *l;
     }
-    free(all);
-    return !leads && explain(&o);
+    const bool waits = o.period && explain(&o);
+    trace_leader_history_free(&history);
+    return waits;
+}
+
+trace_log_end trace_why_logs_end(const trace *t, const trace_leader_history *known,
+                                 trace_waiting *out)
+{
+    trace_leader_history own = known ? *known : trace_leader_history_of(t, t->events_n);
+    const uint32_t last_section = t->events_n ? t->events[t->events_n - 1].section : 0;
+    const trace_period *chosen = NULL;
+    for (size_t i = 0; i < own.periods_n; i++) {
+        const trace_period *p = &own.periods[i];
+        if (p->open && (t->header.groups || p->from->section == last_section) &&
+            (!chosen || (!chosen->proven && (p->proven || p->without))))
+            chosen = p;
+    }
+    uint64_t seq = chosen ? chosen->until->seq : 0;
+    while (chosen && seq < t->events_n && t->events[seq].kind != SIM_EVENT_SECTION)
+        seq++;
+    const trace_log_end end = chosen && chosen->proven ? TRACE_LOGS_STUCK : TRACE_LOGS_UNCLEAR;
+    if (!known)
+        trace_leader_history_free(&own);
+    *out = (trace_waiting){0};
+    return seq && trace_why_waiting(t, seq, out) ? end : TRACE_LOGS_QUIET;
 }

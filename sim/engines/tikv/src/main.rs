@@ -3,6 +3,7 @@
 //! An example of glue for a library with ticks and a `Ready`; docs/engines.md begins at the
 //! beginning.
 mod disk;
+mod library_log;
 mod members;
 mod messages;
 #[path = "../../new/rust/src/wavetank/mod.rs"]
@@ -98,8 +99,8 @@ impl wavetank::Server for Server {
             max_inflight_msgs: limit("pipeline_max") as usize,
             ..Default::default()
         };
-        let silent = slog::Logger::root(slog::Discard, slog::o!());
-        let raft = RawNode::new(&config, disk, &silent).expect("a good configuration");
+        let logger = library_log::logger(&node.name);
+        let raft = RawNode::new(&config, disk, &logger).expect("a good configuration");
         Server {
             node,
             raft,

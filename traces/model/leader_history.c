@@ -1,0 +1,504 @@
+/* leader_history.c - see traces/leader_history.h.
+ *
+ * A server's state is known only between two of its own lines. After its last line it may do
+ * anything, unless that line is its stop. Within its log, it follows no leader while
+ *
+ *   - it campaigns or is down, because every format logs the end of these states;
+ *   - it has lost its leader, in a format that logs each new one;
+ *   - it is in a term whose winner has not won yet;
+ *   - the logs of all voters show that only servers of lower terms lead, or none.
+ *
+ * That a follower has voted or lost its leader proves nothing about the time after that line,
+ * because most libraries begin to follow a leader without logging it. */
+#include "traces/leader_history.h"
+
+#include "sim/base/memory.h"
+#include "sim/quorum.h"
+#include "traces/model/voter_evidence.h"
+#include "traces/origin.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    /* A server without a leader logs each timeout. After a longer silence, lines are missing.
+     */
+    SILENCE_US_MAX = 60 * 1000 * 1000,
+    CAMPAIGN_EVENTS_MAX = 4, /* from a timeout to the role that it causes */
+    ASSUMED_VOTERS_MIN = 3,
+};
+
+typedef struct server_state {
+    const trace_event *last, *next; /* in its own log; NULL: there is none */
+    const trace_event *campaign;    /* its latest since the latest leadership began */
+    uint64_t term;                  /* it is at least in this term */
+} server_state;
+
+typedef struct sweep {
+    trace_leader_history *history;
+    size_t capacity, first_period; /* first_period: of the current cluster */
+    bool in_period;                /* the last period has not ended yet */
+    const trace_event *end;        /* follows the cluster's last event */
+    size_t begun;                  /* leaderships */
+    const trace_leadership *current;
+    voter_evidence voters;
+    uint64_t longest_campaign_us;
+    server_state servers[SIM_NODES_MAX + 1];
+    sim_set logged;     /* have an own line in this cluster */
+    sim_set covered;    /* are between two of their lines */
+    sim_set restarting; /* their next line is a start, so they may be down already */
+    sim_set silent;     /* their next line is too far from their last */
+    sim_set leading, following, campaigning, down; /* an unknown role is in none of these */
+    sim_set exact_term;
+    sim_set awaiting; /* have no leader until their log names one */
+    sim_set refused;  /* in their latest campaign */
+    sim_set deserted; /* do not show that the current leader still leads */
+    sim_set outdated; /* have not given up the current leader since its election */
+} sweep;
+
+static void put_in(sim_set *set, sim_set servers, bool inside)
+{
+    *set = inside ? *set | servers : *set & ~servers;
+}
+
+/* ---- reading events ---- */
+
+static bool is_own(const trace_event *e)
+{
+    return e->node_id && !trace_witness(e) && e->kind != SIM_EVENT_DROP &&
+           e->kind != SIM_EVENT_VIOLATION;
+}
+
+static const trace_event *next_own(const sweep *s, const trace_event *e, sim_id id)
+{
+    while (e < s->end && (e->node_id != id || !is_own(e)))
+        e++;
+    return e < s->end ? e : NULL;
+}
+
+static void advance_log(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    const trace_event *next = next_own(s, e + 1, e->node_id);
+    const bool restarts = next && next->kind == SIM_EVENT_RESTART;
+    s->servers[e->node_id].last = e;
+    s->servers[e->node_id].next = next;
+    put_in(&s->covered, own, next != NULL);
+    put_in(&s->restarting, own, restarts);
+    put_in(&s->silent, own, next && !restarts && next->at_us - e->at_us > SILENCE_US_MAX);
+}
+
+static bool starts_campaign(const sweep *s, const trace_event *timer)
+{
+    const trace_event *e = timer;
+    for (int i = 0; i < CAMPAIGN_EVENTS_MAX && e && e->kind != SIM_EVENT_ROLE; i++)
+        e = next_own(s, e + 1, timer->node_id);
+    return e && trace_campaigns(e) && e->at_us - timer->at_us <= TRACE_PROMPT_US;
+}
+
+static void set_role(sweep *s, sim_set server, sim_set *role)
+{
+    s->leading &= ~server;
+    s->following &= ~server;
+    s->campaigning &= ~server;
+    s->down &= ~server;
+    if (role)
+        *role |= server;
+}
+
+static void begin_campaign(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    const trace_event *previous = s->servers[e->node_id].campaign;
+    const uint64_t interval_us = previous ? e->at_us - previous->at_us : 0;
+    if (interval_us > s->longest_campaign_us && interval_us <= SILENCE_US_MAX)
+        s->longest_campaign_us = interval_us;
+    s->servers[e->node_id].campaign = e;
+    set_role(s, own, &s->campaigning);
+    s->deserted |= own;
+    s->refused &= ~own;
+    s->outdated &= ~own;
+}
+
+static void read_role(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    if (trace_campaigns(e)) {
+        begin_campaign(s, e);
+    } else if (e->as->role.to == SIM_LEADER) {
+        set_role(s, own, &s->leading);
+        s->awaiting &= ~own;
+    } else {
+        /* Only a refusal or the leader ends a campaign within the leader's term. */
+        if (s->current && own & s->campaigning & s->exact_term & ~s->refused &&
+            s->servers[e->node_id].term == s->current->term)
+            s->deserted &= ~own;
+        set_role(s, own, &s->following);
+    }
+}
+
+static void read_note(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    const trace_leader_history *h = s->history;
+    if (trace_observes(e, SIM_OBSERVED_NO_LEADER)) {
+        s->awaiting |= e->as->text.lasts ? own & ~s->leading : 0;
+        s->deserted |= e->as->text.lasts || e->as->text.peer ? own & ~s->leading : 0;
+    } else if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader) {
+        s->awaiting &= ~own;
+        if (own & s->campaigning)
+            set_role(s, own, &s->following);
+        put_in(&s->deserted, own, !s->current || s->current->leader != e->delta->leader);
+    } else if (trace_observes(e, SIM_OBSERVED_LOG_GREW) && h->periods_n > s->first_period + 1) {
+        trace_period *before = &h->periods[h->periods_n - 2];
+        if (before->until == before[1].from && !before->proven && !before->without)
+            before->growth = e;
+    }
+}
+
+/* A log that ends with a stop may lack the restart. Another log can show that. */
+static void read_contact(sweep *s, const trace_event *e, sim_id id)
+{
+    if (id && sim_has(s->down & ~s->covered, id) && s->servers[id].last &&
+        e->at_us - s->servers[id].last->at_us > TRACE_PROMPT_US)
+        set_role(s, sim_one(id), NULL);
+}
+
+static void read_term(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    server_state *server = &s->servers[e->node_id];
+    if (e->kind == SIM_EVENT_RESTART)
+        server->term = 0;
+    if (e->kind == SIM_EVENT_RESTART ||
+        (e->kind == SIM_EVENT_ROLE && e->origin && e->origin->term_unknown))
+        s->exact_term &= ~own;
+    if (!(e->delta->changed & SIM_STATE_TERM))
+        return;
+    server->term = e->delta->term;
+    s->exact_term |= own;
+    if (s->current && s->current->term && server->term > s->current->term) {
+        s->deserted |= own;
+        s->outdated &= ~own;
+    }
+}
+
+static void read_event(sweep *s, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    voters_read(&s->voters, e);
+    read_term(s, e);
+    if (is_own(e))
+        advance_log(s, e);
+    else
+        read_contact(s, e, e->node_id);
+    if (e->kind == SIM_EVENT_ROLE) {
+        read_role(s, e);
+    } else if (e->kind == SIM_EVENT_TIMER && starts_campaign(s, e)) {
+        begin_campaign(s, e);
+    } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART) {
+        set_role(s, own, e->kind == SIM_EVENT_CRASH ? &s->down : &s->following);
+        s->deserted |= own;
+    } else if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->answer == TRACE_NO) {
+        s->refused |= own;
+    } else if (trace_observes(e, SIM_OBSERVED_REACHABLE)) {
+        read_contact(s, e, e->as->text.peer);
+    } else if (e->kind == SIM_EVENT_NOTE) {
+        read_note(s, e);
+    }
+}
+
+static void begin_leadership(sweep *s, const trace_leadership *l)
+{
+    if (l->ended == l->began && l->reason == TRACE_REPLACED) /* of an earlier term */
+        return;
+    s->current = l;
+    s->deserted = 0;
+    s->outdated = trace_was_elected(l) ? ~(sim_set)0 : 0;
+    s->longest_campaign_us = 0;
+    for (sim_id id = 0; (id = sim_next(s->logged, id));)
+        s->servers[id].campaign = NULL;
+    /* An election shows that these servers run again, or are no longer voters. */
+    if (trace_was_elected(l) && voters_have_majority(&s->voters, s->down))
+        s->down = 0;
+}
+
+/* ---- the three states ---- */
+
+static bool has_leadership(const sweep *s, const trace_event *now)
+{
+    return s->current && (!s->current->ended || s->current->ended > now);
+}
+
+/* The next leadership, if its own log shows its election. */
+static const trace_leadership *next_election(const sweep *s)
+{
+    if (s->begun == s->history->leaderships_n)
+        return NULL;
+    const trace_leadership *l = &s->history->leaderships[s->begun];
+    const bool is_newer = !s->current || !l->term || l->term > s->current->term;
+    return l->began < s->end && trace_was_elected(l) && is_newer ? l : NULL;
+}
+
+/* The servers whose own logs show that they follow no leader. */
+static sim_set following_none(const sweep *s, const trace_event *now, sim_set covered)
+{
+    const trace_leadership *next = next_election(s);
+    sim_set none = s->campaigning | s->awaiting;
+    if (next && next->term && sim_has(s->campaigning, next->leader))
+        for (sim_id id = 0; (id = sim_next(s->following & s->exact_term & covered, id));)
+            none |= s->servers[id].term == next->term ? sim_one(id) : 0;
+    none &= has_leadership(s, now) ? ~s->outdated : none;
+    return (none & covered & ~s->silent) | s->down;
+}
+
+/* With the logs of all servers that could lead, a follower may have none left to follow. */
+static bool leaders_lack_followers(const sweep *s, const trace_event *now, sim_set covered,
+                                   sim_set none)
+{
+    const sim_set possible = voters_all_candidates(&s->voters);
+    const sim_set shown = s->down | (covered & (s->leading | s->following | s->campaigning));
+    if (!possible || (possible | s->leading) & ~shown || s->leading & ~s->exact_term)
+        return false;
+    uint64_t term = 0;
+    for (sim_id id = 0; (id = sim_next(s->leading, id));)
+        term = s->servers[id].term > term ? s->servers[id].term : term;
+    for (sim_id id = 0; (id = sim_next(possible & ~s->leading & ~s->down, id));) {
+        const server_state *server = &s->servers[id];
+        if (server->next && !sim_has(s->restarting, id) &&
+            server->next->at_us - now->at_us > SILENCE_US_MAX)
+            return false;
+        none |= server->term > term ? sim_one(id) : 0;
+    }
+    return !s->leading || voters_have_majority(&s->voters, none);
+}
+
+/* Without any evidence about the voters, the named servers stand in for them. Other voters may
+ * exist, so a bare majority of the named ones counts only during a campaign that is won. */
+static bool assumed_voters_follow_none(const sweep *s, sim_set none)
+{
+    const sim_set named = s->voters.named;
+    const trace_leadership *next = next_election(s);
+    if (sim_count(named) < ASSUMED_VOTERS_MIN || named & ~s->logged)
+        return false;
+    const bool is_winning = next && sim_has(s->campaigning, next->leader) &&
+                            (!next->term || s->servers[next->leader].term == next->term);
+    return is_winning ? sim_has_quorum_of(none, named, false) : !(named & ~none);
+}
+
+/* Some server must still be there that would have logged the leader's loss. */
+static bool leader_is_known(const sweep *s, const trace_event *now, sim_set covered,
+                            sim_set none)
+{
+    const trace_leadership *l = s->current;
+    if (!has_leadership(s, now))
+        return false;
+    if (now < l->shown && l->term && !(none & ~s->down))
+        return true; /* a term has one leadership, which a later line still shows */
+    if (now >= l->shown && l->ended && trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER))
+        return false; /* its successor took over at an unknown time */
+    sim_set witnesses = covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down;
+    for (sim_id id = 0; !witnesses && (id = sim_next(s->logged, id));) {
+        const trace_event *first = s->servers[id].last ? NULL : s->servers[id].next;
+        if (first && (first->kind == SIM_EVENT_NOTE
+                          ? first->as->text.peer == l->leader && !trace_observes_obstacle(first)
+                          : first->kind == SIM_EVENT_TERM && first->delta->term == l->term))
+            witnesses = sim_one(id); /* its log begins later, but under the same leader */
+    }
+    return witnesses != 0;
+}
+
+/* The state after a line, as a period that begins there. `from` is NULL for a known leader. */
+static trace_period state_after(const sweep *s, const trace_event *now, sim_set covered)
+{
+    const sim_set none = following_none(s, now, covered);
+    const bool proven = voters_are_known(&s->voters)
+                            ? voters_have_majority(&s->voters, none) ||
+                                  leaders_lack_followers(s, now, covered, none)
+                            : assumed_voters_follow_none(s, none);
+    if (!proven && leader_is_known(s, now, covered, none))
+        return (trace_period){0};
+    return (trace_period){now, now, proven, .without = proven ? 0 : none & ~s->down};
+}
+
+/* ---- periods ---- */
+
+static bool continues(const trace_period *p, const trace_period *state)
+{
+    return state->from && p->proven == state->proven &&
+           (p->without & state->without || p->without == state->without);
+}
+
+static bool follows_period(const sweep *s, const trace_period *p)
+{
+    return p > s->history->periods + s->first_period && p[-1].until == p->from;
+}
+
+/* Lines with equal stamps may be in the wrong order, so most periods without a duration are
+ * dropped. One remains between two leaderships, for logs with stamps of whole seconds. */
+static bool is_negligible(const sweep *s, const trace_period *p, const trace_period *next)
+{
+    if (trace_period_us(p))
+        return false;
+    if (next->from)
+        return true;
+    return follows_period(s, p) ? !p->proven || p[-1].proven : !p->without && !p->proven;
+}
+
+static void enter_state(sweep *s, const trace_event *now, trace_period state)
+{
+    trace_leader_history *h = s->history;
+    while (s->in_period) {
+        trace_period *p = &h->periods[h->periods_n - 1];
+        p->until = now;
+        if (continues(p, &state)) {
+            p->without &= state.without;
+            return;
+        }
+        const bool dropped = is_negligible(s, p, &state);
+        s->in_period = dropped && follows_period(s, p);
+        h->periods_n -= dropped;
+    }
+    if (!state.from)
+        return;
+    h->periods = sim_grow(h->periods, &s->capacity, h->periods_n + 1, sizeof *h->periods);
+    h->periods[h->periods_n++] = state;
+    s->in_period = true;
+}
+
+/* Logs never end at the same instant. They end stuck if only the end of a log ends the proof,
+ * and the other logs end before that server's next campaign would be overdue. */
+static bool lasts_to_the_end(const sweep *s, const trace_period *p, const trace_event *last)
+{
+    sim_set covered = 0;
+    for (sim_id id = 0; (id = sim_next(s->logged, id));)
+        covered |= s->servers[id].last->at_us >= p->until->at_us ? sim_one(id) : 0;
+    return last->at_us - p->until->at_us <= 2 * s->longest_campaign_us &&
+           state_after(s, last, covered).proven;
+}
+
+static void end_periods(sweep *s, const trace_event *last)
+{
+    trace_leader_history *h = s->history;
+    if (!s->in_period)
+        return;
+    trace_period *final = &h->periods[h->periods_n - 1], *proof = final;
+    final->proven &= trace_period_us(final) > 0;
+    while (!proof->proven && follows_period(s, proof))
+        proof--;
+    proof->open = proof->proven && lasts_to_the_end(s, proof, last);
+    final->open = true;
+    if (!trace_period_us(final) && follows_period(s, final) &&
+        (final[-1].open || (!final[-1].proven && !final->without))) {
+        final[-1].until = last;
+        final[-1].open = true;
+        h->periods_n--;
+    }
+}
+
+static void describe_end(const sweep *s)
+{
+    trace_leader_history *h = s->history;
+    const sim_set listed = voters_undisputed(&s->voters);
+    const sim_set possible = listed ? listed : s->voters.named;
+    h->voters = listed;
+    h->lacking_logs = possible & ~s->logged;
+    h->ended_logs = 0;
+    for (sim_id id = 0; (id = sim_next(possible & s->logged & ~s->down, id));)
+        h->ended_logs |= s->servers[id].last->at_us < s->end[-1].at_us ? sim_one(id) : 0;
+    for (size_t i = s->first_period; i < h->periods_n; i++)
+        h->voters_assumed |= h->periods[i].proven && !voters_are_known(&s->voters);
+}
+
+static bool ends_line(const trace_event *e)
+{
+    return e[1].at_us != e->at_us || !e->origin || !e[1].origin ||
+           strcmp(e[1].origin->source, e->origin->source) != 0;
+}
+
+static void read_cluster(sweep *s, const trace *t, const trace_event *first)
+{
+    const trace_leader_history *h = s->history;
+    assert(first < s->end);
+    s->voters = voters_begin(t, first, s->end);
+    for (sim_id id = 0; (id = sim_next(s->voters.named & t->logged, id));) {
+        s->servers[id].next = next_own(s, first, id);
+        s->logged |= s->servers[id].next ? sim_one(id) : 0;
+    }
+    const trace_event *last = s->end - 1;
+    for (const trace_event *e = first; e <= last; e++) {
+        for (; s->begun < h->leaderships_n && h->leaderships[s->begun].began <= e; s->begun++)
+            begin_leadership(s, &h->leaderships[s->begun]);
+        if (e->node_id && e->kind != SIM_EVENT_VIOLATION)
+            read_event(s, e);
+        if (e < last && e->node_id && ends_line(e))
+            enter_state(s, e, state_after(s, e, s->covered));
+    }
+    sim_set final_writers = 0;
+    for (sim_id id = 0; (id = sim_next(s->logged, id));)
+        final_writers |= s->servers[id].last->at_us == last->at_us ? sim_one(id) : 0;
+    if (s->logged)
+        enter_state(s, last, state_after(s, last, final_writers));
+    end_periods(s, last);
+    describe_end(s);
+}
+
+/* A follower that leaves its leader may only be cut off from it. The end is certain if the
+ * leader's own end, its successor or a time without a leader follows at once. */
+static void judge_endings(trace_leader_history *h)
+{
+    const trace_period *p = h->periods, *const end = p ? p + h->periods_n : NULL;
+    for (size_t i = 0; i < h->leaderships_n; i++) {
+        trace_leadership *l = &h->leaderships[i];
+        if (l->reason != TRACE_LOST_BY_FOLLOWERS)
+            continue;
+        const uint64_t soon_us = l->ended->at_us + TRACE_PROMPT_US;
+        while (p != end && (!p->proven || p->until < l->ended))
+            p++;
+        const bool replaced = i + 1 < h->leaderships_n && trace_was_elected(l + 1) &&
+                              l[1].began->section == l->ended->section &&
+                              l[1].began->at_us <= soon_us;
+        const bool proven =
+            p != end && p->from->section == l->ended->section && p->from->at_us <= soon_us;
+        l->may_continue = !replaced && !proven && !l->handover && !l->stopping &&
+                          !(l->resigned && l->resigned->at_us <= soon_us);
+    }
+}
+
+trace_leader_history trace_leader_history_of(const trace *t, uint64_t seq)
+{
+    trace_leader_history h = {0};
+    assert(seq <= t->events_n);
+    h.leaderships = trace_leaderships_until(t, seq, &h.leaderships_n);
+    sweep s = {0};
+    for (uint64_t first = 0, end; first < seq; first = end) {
+        for (end = first + 1; end < seq && t->events[end].kind != SIM_EVENT_SECTION;)
+            end++;
+        s = (sweep){&h, s.capacity, h.periods_n, .end = t->events + end, .begun = s.begun};
+        read_cluster(&s, t, t->events + first);
+    }
+    judge_endings(&h);
+    return h;
+}
+
+void trace_leader_history_free(trace_leader_history *history)
+{
+    free(history->leaderships);
+    free(history->periods);
+}
+
+const trace_period *trace_final_period(const trace_leader_history *history, uint32_t section)
+{
+    size_t low = 0;
+    for (size_t high = history->periods_n; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (history->periods[middle].from->section < section)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    for (; low < history->periods_n && history->periods[low].from->section == section; low++)
+        if (history->periods[low].open)
+            return &history->periods[low];
+    return NULL;
+}
