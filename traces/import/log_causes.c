@@ -164,10 +164,20 @@ static bool precedes(const log_fact *a, const log_fact *b)
     return a->order < b->order;
 }
 
-static bool waits(const causes *c, const log_fact *fact)
+static bool lacks_cause(const causes *c, const log_fact *fact)
 {
     const log_fact *cause = fact->after ? &c->all.at[fact->after - 1] : NULL;
     return cause && cause >= c->histories[cause->server].at;
+}
+
+/* Causes that only the time identifies can be wrong, and then wait for each other while the
+ * other logs run ahead. So a fact does not wait for such a cause if that is held up itself. */
+static bool waits(const causes *c, const log_fact *fact)
+{
+    if (!lacks_cause(c, fact))
+        return false;
+    const bool is_certain = (fact->has_term && !fact->pre) || fact->stamp.whole_seconds;
+    return is_certain || !lacks_cause(c, c->histories[c->all.at[fact->after - 1].server].at);
 }
 
 /* The earliest history whose next fact does not wait for its cause. Causes in contradictory

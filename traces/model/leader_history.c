@@ -293,6 +293,10 @@ static bool leader_is_known(const sweep *s, const trace_event *now, sim_set cove
     const trace_leadership *l = s->current;
     if (!has_leadership(s, now))
         return false;
+    const trace_leadership *next = next_election(s);
+    if (next && sim_has(s->campaigning, next->leader) &&
+        next->began->at_us - now->at_us <= TRACE_PROMPT_US)
+        return false; /* a majority is about to vote for its successor */
     if (now < l->shown && l->term && !(none & ~s->down))
         return true; /* a term has one leadership, which a later line still shows */
     if (now >= l->shown && l->ended && trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER))
