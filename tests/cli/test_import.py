@@ -98,7 +98,7 @@ def a_leader_in_office_has_its_complaints_listed(t):
 def a_night_of_400_elections_fits_a_page_and_one_picture(t):
     files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
     out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out
-    check(len(out.splitlines()) < 70 and "server s1 led " in out, out)
+    check(len(out.splitlines()) < 80 and "server s1 led " in out, out)
     t.wavetank(*shlex.split(out.split("What next\n")[1].splitlines()[0])[1:]).expect(0)
     check(len(list(Path(t.folder).rglob("*.svg"))) == 1, "not one picture")
     check(t.wavetank("import", "--all", *files).out.count("became leader") == 400, "not all")

@@ -118,7 +118,7 @@ def groups_are_judged_separately(t):
     check([x["name"] for x in imported(t, "x.log")["groups"]] == ["10", "11"], "groups")
     check(leaders(imported(t, "x.log", "--group", "11")) == [("2", 6)], "--group")
     t.wavetank("import", "x.log", "--group", "12").expect(2, err="not '12'")
-    line = "[2025-03-01T02:00:00Z INFO  raft::raft] became leader at term 3, raft_id: {}, region_id: {}\n"
+    line = "[02:00:00Z INFO  raft::raft] became leader at term 3, raft_id: {}, region_id: {}\n"
     t.write("x.log", "".join(line.format(i, i) for i in range(1, 200)) + line.format(500, 199))
     imported(t, "x.log", verdict=1)
 

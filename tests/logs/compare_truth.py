@@ -106,9 +106,9 @@ def contradictions(report: Json, truth: Truth) -> Iterator[str]:
         ):
             yield f"false leadership: {led}"
         for words, kind in ENDINGS.items():
-            if words in ended and "according to" not in ended:
-                if not truth.has(node_of(ended.split()[0]), kind, time_of(led["until"])):
-                    yield f"false reason: {led}"
+            is_own = words in ended and "according to" not in ended
+            if is_own and not truth.has(node_of(ended.split()[0]), kind, time_of(led["until"])):
+                yield f"false reason: {led}"
         if "handed over" in ended and not any(
             e["node"] == server and "TimeoutNow" in e.get("type", "") for e in truth.events
         ):

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #define JITTER_US (LOG_SECOND / 20)
-enum { NEIGHBORS_MAX = 64 };
+enum { NEIGHBORS_MAX = 64, CAUSE_LATE_US_MAX = 1000 };
 
 typedef struct causes {
     log_facts all, histories[LOG_SERVER_SLOTS];
@@ -140,6 +140,9 @@ static uint32_t probable_cause(causes *c, const log_fact *fact)
          i < peer.n && i < low + NEIGHBORS_MAX; i++) {
         log_fact *other = &peer.at[i];
         const int64_t distance = 2 * llabs(other->at_us - fact->at_us) + other->has_caused;
+        /* The clocks are corrected by now, so a much later line is a repeat, not the cause. */
+        if (!fact->stamp.whole_seconds && other->at_us > fact->at_us + CAUSE_LATE_US_MAX)
+            break;
         if (other->kind == kind && other->pre == fact->pre && distance < best_distance &&
             (kind == FACT_LEADER || other->peer == fact->server) &&
             (!other->has_term || !fact->has_term || other->term == fact->term)) {
