@@ -116,6 +116,7 @@ def groups_are_judged_separately(t):
     line = "I250301 02:00:00.100000 raft/raft.go:1  [n1,s1,r{}/1:/T] {} became leader at term 6\n"
     t.write("x.log", line.format(10, 1) + line.format(11, 2))
     check([x["name"] for x in imported(t, "x.log")["groups"]] == ["10", "11"], "groups")
+    check([x["end"] for x in imported(t, "x.log")["groups"]] == ["leader"] * 2, "their ends")
     check(leaders(imported(t, "x.log", "--group", "11")) == [("2", 6)], "--group")
     t.wavetank("import", "x.log", "--group", "12").expect(2, err="not '12'")
     line = "[02:00:00Z INFO  raft::raft] became leader at term 3, raft_id: {}, region_id: {}\n"

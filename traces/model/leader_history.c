@@ -227,7 +227,8 @@ static void begin_leadership(sweep *s, const trace_leadership *l)
 
 static bool has_leadership(const sweep *s, const trace_event *now)
 {
-    return s->current && (!s->current->ended || s->current->ended > now);
+    return s->current && (!s->current->ended || s->current->ended > now ||
+                          s->current->reason == TRACE_CLUSTER_ENDED);
 }
 
 /* The next leadership, if its own log shows its election. */
