@@ -59,11 +59,12 @@ static int action(const cmd_args *args)
     campaign c = {.folder = args->value[FOUND] ? args->value[FOUND] : "found",
                   .json = args->value[JSON] != NULL,
                   .jobs = 1};
+    cmd_catch_interrupt(); /* an engine may take a while to start */
     int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG);
     if (code == CMD_OK)
         code = shrink(&c, args->rest[0]);
     campaign_free(&c);
-    return code;
+    return cmd_interrupted ? CMD_INTERRUPTED : code;
 }
 
 const cmd cmd_shrink = {

@@ -252,6 +252,7 @@ typedef struct lang_axis {
 struct scenario {
     sim_arena arena;
     const char *title, *about;
+    bool has_title; /* of its own, and not the file's name */
     const char **cites;
     size_t cites_n, cites_capacity;
     scenario_section *sections;

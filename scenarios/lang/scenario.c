@@ -36,6 +36,7 @@ static void violation_finish(lang_parser *p)
 static void finish(lang_parser *p, const char *path)
 {
     scenario *s = p->s;
+    s->has_title = s->title != NULL;
     if (!s->title)
         s->title = base_name(p->arena, path, s->axes_n ? s->combination : "");
     if (!s->about)

@@ -57,6 +57,21 @@ static uint32_t details_of(const lang_step *step)
     return details;
 }
 
+bool scenario_has_title(const scenario *s)
+{
+    return s->has_title;
+}
+
+bool scenario_names_section(const scenario *s, uint32_t section)
+{
+    return s->sections[section].title != s->title;
+}
+
+bool scenario_counts_events(const scenario *s)
+{
+    return s->counters_n > 0;
+}
+
 size_t scenario_steps_n(const scenario *s)
 {
     return s->steps_n;

@@ -35,6 +35,12 @@ typedef struct scenario_step {
     int stem_len;
 } scenario_step;
 
+/* Whether the text has a `scenario` line, and a line that starts this section. */
+bool scenario_has_title(const scenario *s);
+bool scenario_names_section(const scenario *s, uint32_t section);
+/* Whether a condition counts events, which it does from the start of its section. */
+bool scenario_counts_events(const scenario *s);
+
 size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);
 /* Whether a line of the source spells the step as its `text` does. */

@@ -36,14 +36,76 @@ bool search_line_is(const char *line, const char *words)
 
 bool search_line_is_setup(const char *line)
 {
-    return scenario_line_classes(line) & SCENARIO_SETS_UP;
+    return scenario_line_classes(line) & SCENARIO_SETS_UP || search_line_is(line, "scenario");
+}
+
+bool search_line_is_section(const char *line)
+{
+    return search_line_is(line, "section prepare");
+}
+
+bool search_has_sections(const char *text)
+{
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1)
+        if (search_line_is_section(text))
+            return true;
+    return false;
+}
+
+void search_drop_empty_sections(sim_text *text)
+{
+    size_t kept = 0;
+    for (const char *line = text->at, *end; (end = strchr(line, '\n')); line = end + 1) {
+        if (search_line_is_section(line) && (!end[1] || search_line_is_section(end + 1)))
+            continue;
+        memmove(text->at + kept, line, (size_t)(end + 1 - line));
+        kept += (size_t)(end + 1 - line);
+    }
+    text->len = kept;
+    text->at[kept] = '\0';
+}
+
+sim_us search_advance_of(const char *line)
+{
+    if (!search_line_is(line, "advance"))
+        return 0;
+    const char *word = line + strspn(line, " ") + strlen("advance");
+    word += strspn(word, " ");
+    sim_us duration;
+    return sim_parse_us(word, strcspn(word, " \n"), &duration) ? duration : 0;
+}
+
+void search_write_advance(sim_us duration, sim_text *out)
+{
+    sim_text_put(out, "advance ");
+    sim_text_us(out, duration);
+    sim_text_char(out, '\n');
+}
+
+enum { RANKS_PER_DECADE = 90, MS = 1000 };
+
+uint32_t search_duration_rank(sim_us duration)
+{
+    uint32_t rank = 0;
+    sim_us units = duration > MS ? (duration - 1) / MS + 1 : 1;
+    for (; units > 99; rank += RANKS_PER_DECADE)
+        units = (units + 9) / 10;
+    return rank + (uint32_t)units - 1;
+}
+
+sim_us search_round_duration(uint32_t rank)
+{
+    sim_us unit = MS;
+    for (; rank >= 99; rank -= RANKS_PER_DECADE)
+        unit *= 10;
+    return (rank + 1) * unit;
 }
 
 uint32_t search_count_commands(const char *text)
 {
     uint32_t n = 0;
     for (const char *end; (end = strchr(text, '\n')); text = end + 1)
-        n += !search_line_is_setup(text) && !search_line_is(text, "end section");
+        n += !search_line_is_setup(text) && !search_line_is(text, "end section prepare");
     return n;
 }
 

@@ -1,10 +1,12 @@
 /* flat_text.h - a scenario as a list of lines.
  *
  * A flat scenario has its set-up first and one command per line.  Every line ends with a
- * newline.  It has no comments, and no blocks other than `repeat`. */
+ * newline.  It has no comments, and no blocks other than `repeat`.  It may begin with its
+ * title, which counts as set-up, and may have sections. */
 #ifndef SCENARIOS_SEARCH_FLAT_TEXT_H
 #define SCENARIOS_SEARCH_FLAT_TEXT_H
 #include "sim/base/text.h"
+#include "sim/types.h"
 
 /* Points into a text.  at[n] is the end of the text.  Zero is empty; the owner frees `at`. */
 typedef struct search_lines {
@@ -20,6 +22,17 @@ void search_lines_copy(const search_lines *lines, size_t from, size_t to, sim_te
 bool search_line_is(const char *line, const char *words);
 /* Whether the line sets the cluster up, as opposed to moving it. */
 bool search_line_is_setup(const char *line);
+bool search_line_is_section(const char *line);
+bool search_has_sections(const char *text);
+/* Removes the first line of each section that has no other. */
+void search_drop_empty_sections(sim_text *text);
+/* The duration of an `advance` line; 0 for any other line. */
+sim_us search_advance_of(const char *line);
+void search_write_advance(sim_us duration, sim_text *out);
+/* Round durations are whole milliseconds with at most two significant digits.  They are ranked
+ * from 0 for 1ms on.  The rank of a duration is that of the first which is not shorter. */
+uint32_t search_duration_rank(sim_us duration);
+sim_us search_round_duration(uint32_t rank);
 /* Counts the lines that are not set-up. */
 uint32_t search_count_commands(const char *text);
 /* Appends a text without blocks, with repeated stretches turned into `repeat` blocks. */

@@ -1,7 +1,8 @@
 # The search for failures: random runs, every message order, shrinking.
 subdir('orders')
 search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c', 'circling.c',
-  'crash_cause.c', 'fairness.c', 'flat_text.c', 'generator.c', 'move_text.c',
+  'crash_cause.c', 'failure_words.c', 'outline.c', 'story.c',
+  'fairness.c', 'flat_text.c', 'generator.c', 'move_text.c',
   'moves.c', 'probe_matcher.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c',
   'verdict.c',
   include_directories: root, link_with: scenario_lib, override_options: fast_options)

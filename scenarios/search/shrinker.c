@@ -3,9 +3,10 @@
  * An edit need not be valid: the parser rejects those that are not.  The scenario is `tolerant`
  * meanwhile, so removing a command does not invalidate the commands that depend on it. */
 #include "scenarios/search/shrinker.h"
-#include "scenarios/lang/scenario.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/story.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,14 +14,17 @@
 enum {
     COST_COMMAND = 100,
     COST_WAIT = 200,
+    COST_HIDDEN_STEPS = 400, /* of an `advance` in a result */
     COST_SETUP = 30,
     COST_NODE = 20,
     COST_SKIPPED = 40,
     COST_SKIPPED_WHEN_FIXED = 120,
     COST_FAILS_WHEN_FIXED = 1000000,
-    EVENTS_PER_TRIAL = 50, /* charged for parsing and booting */
-    HANGS_MAX = 20,        /* each takes the engine's whole timeout */
-    ENDLESS_DISCOUNT = 8,  /* each trial that still circles runs up to the limit of events */
+    EVENTS_PER_TRIAL = 50,  /* charged for parsing and booting */
+    HANGS_MAX = 20,         /* each takes the engine's whole timeout */
+    ENDLESS_DISCOUNT = 8,   /* each trial that still circles runs up to the limit of events */
+    TIME_EFFORT_SHARE = 10, /* of the effort, added for shortening time */
+    SLACK_US = 2000000,     /* the last wait keeps this much, so that lines before it can go */
     LINE_BYTES = 96,
 };
 
@@ -30,8 +34,11 @@ typedef struct shrinker {
     search_lines lines;     /* of best */
     size_t setup_n;         /* its leading set-up lines */
     search_verdict verdict; /* of best */
-    uint64_t cost, spent, events_max;
-    bool planted; /* there are planted bugs, so the fixed engine can be tried, too */
+    search_outline outline; /* of best */
+    uint64_t cost, spent, effort, events_max;
+    bool keeps_sections;
+    bool spells_out; /* best is tentative, and must not get an `advance` again */
+    bool planted;    /* there are planted bugs, so the fixed engine can be tried, too */
 } shrinker;
 
 /* ---- trials ------------------------------------------------------------------------------ */
@@ -39,7 +46,7 @@ typedef struct shrinker {
 /* The N of `cluster N`, or 0 if the nodes have names. */
 static unsigned count_nodes(const char *text)
 {
-    const char *line = strstr(text, "cluster ");
+    const char *line = scenario_find_line(text, SCENARIO_NAMES_NODES);
     return line ? (unsigned)strtoul(line + strlen("cluster "), NULL, 10) : 0;
 }
 
@@ -47,6 +54,10 @@ static uint64_t text_cost(const char *text)
 {
     uint64_t cost = (uint64_t)COST_NODE * count_nodes(text);
     for (; *text; text++) {
+        if (search_line_is(text, "scenario")) {
+            text = strchr(text, '\n');
+            continue;
+        }
         if (!search_line_is(text, "tolerant"))
             cost += search_line_is_setup(text) ? COST_SETUP : COST_COMMAND;
         if (search_line_is(text, "advance inject")) /* harder to follow than other commands */
@@ -63,52 +74,103 @@ static uint64_t text_cost(const char *text)
 
 static bool has_budget(const shrinker *s)
 {
-    return s->spent < s->job->effort;
+    return s->spent < s->effort;
 }
 
-static void judge(shrinker *s, bool without_bugs, search_verdict *out)
+/* Without an outline, it runs the fixed engine. */
+static void judge(shrinker *s, search_outline *outline, search_verdict *out)
 {
     const search_trial trial = {.text = s->candidate.at,
                                 .bugs = s->job->bugs,
-                                .without_bugs = without_bugs,
-                                .events_max = s->events_max};
+                                .without_bugs = !outline,
+                                .events_max = s->events_max,
+                                .outline = outline};
+    if (outline)
+        search_outline_clear(outline);
     s->job->judge(&trial, out);
     s->spent += out->hung
                     ? s->job->effort / HANGS_MAX
                     : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
 }
 
+/* Makes the candidate the best. */
+static void take_candidate(shrinker *s)
+{
+    sim_text_clear(&s->best);
+    sim_text_put(&s->best, s->candidate.at);
+    search_lines_split(&s->lines, s->best.at);
+    for (s->setup_n = 0; search_line_is_setup(s->lines.at[s->setup_n]);)
+        s->setup_n++;
+}
+
+/* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
+ * that shows its steps is better, and then one that takes less time. */
+static uint64_t result_cost(const shrinker *s)
+{
+    uint64_t cost = s->cost;
+    for (size_t i = s->setup_n; i < s->lines.n; i++) {
+        const sim_us duration = search_advance_of(s->lines.at[i]);
+        cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
+    }
+    return cost;
+}
+
+static void report(shrinker *s)
+{
+    if (s->job->story) {
+        search_outline outline = s->outline;
+        if (!*outline.failure)
+            search_name_verdict(&outline, &s->verdict);
+        sim_text_clear(s->job->story);
+        search_write_story(s->best.at, &outline, s->job->story);
+    }
+    s->job->improved(s->job->self, s->best.at, &s->verdict, result_cost(s));
+}
+
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */
 static bool adopt_below(shrinker *s, uint64_t limit)
 {
     search_verdict verdict, fixed = {.result = VERDICT_PASSED};
-    judge(s, false, &verdict);
+    search_outline outline;
+    judge(s, &outline, &verdict);
     if (verdict.result <= VERDICT_PASSED ||
         (s->best.len && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
                          (verdict.unfair_line && !s->verdict.unfair_line) ||
                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
         return false;
     if (s->planted)
-        judge(s, true, &fixed);
+        judge(s, NULL, &fixed);
     const uint64_t cost = text_cost(s->candidate.at) + (verdict.skipped_n ? COST_SKIPPED : 0) +
                           (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
                           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
     if (cost >= limit)
         return false;
-    sim_text_clear(&s->best);
-    sim_text_put(&s->best, s->candidate.at);
-    search_lines_split(&s->lines, s->best.at);
-    for (s->setup_n = 0; search_line_is_setup(s->lines.at[s->setup_n]);)
-        s->setup_n++;
+    take_candidate(s);
     s->verdict = verdict;
+    s->outline = outline;
     s->cost = cost;
-    s->job->improved(s->job->self, s->best.at, &verdict, cost);
+    if (!s->spells_out)
+        report(s);
     return true;
 }
 
 static bool try_candidate(shrinker *s)
 {
+    if (s->keeps_sections)
+        search_drop_empty_sections(&s->candidate);
     return has_budget(s) && text_cost(s->candidate.at) < s->cost && adopt_below(s, s->cost);
+}
+
+/* For an edit that only saves time. */
+static bool try_same_cost(shrinker *s)
+{
+    return has_budget(s) && adopt_below(s, s->cost + 1);
+}
+
+/* A user's section goes only with its last command. */
+static bool is_kept_section(const shrinker *s, size_t at)
+{
+    return s->keeps_sections && search_line_is_section(s->lines.at[at]);
 }
 
 /* Makes the candidate: the best text with the bytes from `from` up to `to` replaced. */
@@ -124,8 +186,21 @@ static bool try_replace(shrinker *s, size_t from, size_t n, const char *text)
 {
     if (from + n > s->lines.n || !has_budget(s))
         return false;
-    splice(s, s->lines.at[from], s->lines.at[from + n], text);
+    sim_text_clear(&s->candidate);
+    search_lines_copy(&s->lines, 0, from, &s->candidate);
+    sim_text_put(&s->candidate, text);
+    for (size_t i = from; i < from + n; i++)
+        if (is_kept_section(s, i))
+            search_lines_copy(&s->lines, i, i + 1, &s->candidate);
+    search_lines_copy(&s->lines, from + n, s->lines.n, &s->candidate);
     return try_candidate(s);
+}
+
+static void cut_last_wait(shrinker *s, sim_us at_least)
+{
+    sim_text_clear(&s->candidate);
+    if (search_cut_last_wait(s->best.at, &s->verdict, &s->outline, at_least, &s->candidate))
+        try_same_cost(s);
 }
 
 /* ---- removing lines ---------------------------------------------------------------------- */
@@ -149,6 +224,7 @@ static void remove_unused(shrinker *s)
 static void remove_stretches(shrinker *s)
 {
     remove_unused(s);
+    cut_last_wait(s, SLACK_US); /* a trial that no longer fails would run to its end */
     for (size_t n = (s->lines.n - s->setup_n + 1) / 2; n; n = n > 4 ? n / 2 : n - 1) {
         for (size_t from = s->setup_n; from + n <= s->lines.n;) {
             if (try_replace(s, from, n, ""))
@@ -158,7 +234,7 @@ static void remove_stretches(shrinker *s)
         }
     }
     for (size_t i = s->setup_n; i--;)
-        if (!search_line_is(s->lines.at[i], "cluster tolerant engine"))
+        if (!search_line_is(s->lines.at[i], "scenario cluster tolerant engine"))
             try_replace(s, i, 1, "");
 }
 
@@ -167,7 +243,8 @@ static void remove_pairs(shrinker *s)
 {
     for (size_t i = 1; i < s->lines.n; i++) {
         for (size_t j = i + 1; j < s->lines.n && has_budget(s); j++) {
-            if (j < s->setup_n || search_line_is(s->lines.at[i], "tolerant engine"))
+            if (j < s->setup_n || search_line_is(s->lines.at[i], "tolerant engine") ||
+                is_kept_section(s, i) || is_kept_section(s, j))
                 continue;
             sim_text_clear(&s->candidate);
             search_lines_copy(&s->lines, 0, i, &s->candidate);
@@ -183,7 +260,10 @@ static void remove_pairs(shrinker *s)
 static bool try_summary(shrinker *s, size_t from, size_t n)
 {
     static const char *const verbs[] = {"preset elected", "elect", "timeout", "isolate"};
-    if (try_replace(s, from, n, "settle\n") || try_replace(s, from, n, "advance 1s\n"))
+    if (is_kept_section(s, from))
+        return false;
+    if (try_replace(s, from, n, "settle\n") ||
+        (!s->spells_out && try_replace(s, from, n, "advance 1s\n")))
         return true;
     for (size_t verb = from > s->setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
         for (unsigned id = 1; id <= count_nodes(s->best.at); id++) {
@@ -239,7 +319,7 @@ static void simplify_lines(shrinker *s)
         const char *limit = search_line_is(s->lines.at[i], "await never")
                                 ? strstr(s->lines.at[i], " within ")
                                 : NULL;
-        if (limit) {
+        if (limit && !s->spells_out) {
             splice(s, s->lines.at[i], limit + strlen(" within"), "advance");
             try_candidate(s);
         }
@@ -256,7 +336,7 @@ static void simplify_lines(shrinker *s)
 static void renumber_line(const char *line, unsigned gone, sim_text *out)
 {
     const size_t start = out->len;
-    const bool has_list = search_line_is(line, "settle partition reconfigure");
+    const bool has_list = search_line_is(line, "settle partition reconfigure link option");
     for (const char *at = line; *at != '\n';) {
         char *end = NULL;
         const unsigned long id = strncmp(at, " n", 2) == 0 ? strtoul(at + 2, &end, 10) : 0;
@@ -274,13 +354,37 @@ static void renumber_line(const char *line, unsigned gone, sim_text *out)
     sim_text_char(out, '\n');
 }
 
+static bool has_title(const char *line)
+{
+    return search_line_is(line, "scenario section prepare");
+}
+
+/* The highest node that a title names.  The title would be false if that got another name. */
+static unsigned long last_node_in_titles(const shrinker *s)
+{
+    unsigned long last = 0;
+    for (size_t i = 0; i < s->lines.n; i++) {
+        const char *line = s->lines.at[i];
+        for (const char *at = line + 1; has_title(line) && *at != '\n'; at++) {
+            const bool is_name =
+                *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
+            const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
+            last = id > last && id <= count_nodes(s->best.at) ? id : last;
+        }
+    }
+    return last;
+}
+
 static void remove_nodes(shrinker *s)
 {
-    for (unsigned gone = count_nodes(s->best.at); gone && has_budget(s); gone--) {
+    for (unsigned gone = count_nodes(s->best.at);
+         gone > last_node_in_titles(s) && has_budget(s); gone--) {
         sim_text_clear(&s->candidate);
         for (size_t i = 0; i < s->lines.n; i++) {
             if (search_line_is(s->lines.at[i], "cluster"))
                 sim_text_format(&s->candidate, "cluster %u\n", count_nodes(s->best.at) - 1);
+            else if (has_title(s->lines.at[i]))
+                search_lines_copy(&s->lines, i, i + 1, &s->candidate);
             else
                 renumber_line(s->lines.at[i], gone, &s->candidate);
         }
@@ -314,27 +418,173 @@ static search_shrink_end run_passes(shrinker *s)
     return SHRINK_FINISHED;
 }
 
+/* ---- less time --------------------------------------------------------------------------- */
+
+/* Finds the shortest round duration by bisection. */
+static void shorten_advance(shrinker *s, size_t at)
+{
+    uint32_t low = 0;
+    uint32_t high = search_duration_rank(search_advance_of(s->lines.at[at]));
+    sim_text line = {0};
+    while (low < high && has_budget(s)) {
+        const uint32_t middle = low ? low + (high - low) / 2 : 0;
+        sim_text_clear(&line);
+        search_write_advance(search_round_duration(middle), &line);
+        splice(s, s->lines.at[at] + strspn(s->lines.at[at], " "), s->lines.at[at + 1], line.at);
+        if (try_same_cost(s))
+            high = middle;
+        else
+            low = middle + 1;
+    }
+    sim_text_free(&line);
+}
+
+static void shorten_time(shrinker *s)
+{
+    cut_last_wait(s, 0);
+    for (size_t i = s->setup_n; i < s->lines.n; i++) {
+        const sim_us duration = search_advance_of(s->lines.at[i]);
+        const bool is_cut =
+            i + 1 == s->outline.last_line && i + 1 == s->lines.n &&
+            search_duration_rank(duration) == search_duration_rank(s->outline.last_us);
+        if (duration && !is_cut)
+            shorten_advance(s, i);
+    }
+    cut_last_wait(s, 0);
+}
+
+/* Replaces an `advance` with the timers, retries and deliveries that happened in it, and
+ * shrinks these.  It keeps the result only if few of them are left. */
+static bool spell_out(shrinker *s, size_t at)
+{
+    sim_text steps = {0};
+    sim_text_put(&steps, "");
+    for (uint32_t i = 0; i < s->outline.steps_n; i++)
+        if (s->outline.steps[i].line == at + 1)
+            sim_text_format(&steps, "%s\n", s->outline.steps[i].text);
+    splice(s, s->lines.at[at], s->lines.at[at + 1], steps.at);
+    sim_text_clear(&steps);
+    sim_text_put(&steps, s->best.at); /* from here on, the text to go back to */
+    const search_verdict verdict = s->verdict;
+    const search_outline outline = s->outline;
+    const uint64_t cost = s->cost;
+    const uint64_t to_beat = result_cost(s);
+    s->spells_out = true;
+    if (adopt_below(s, cost + COST_FAILS_WHEN_FIXED / 2))
+        run_passes(s);
+    s->spells_out = false;
+    const bool is_better = result_cost(s) < to_beat;
+    if (is_better) {
+        report(s);
+    } else {
+        sim_text_clear(&s->candidate);
+        sim_text_put(&s->candidate, steps.at);
+        take_candidate(s);
+        s->verdict = verdict;
+        s->outline = outline;
+        s->cost = cost;
+    }
+    sim_text_free(&steps);
+    return is_better;
+}
+
+/* This has a budget of its own, because even a result that is not minimal should be quick. */
+static void spend_less_time(shrinker *s)
+{
+    s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
+    shorten_time(s);
+    for (size_t i = s->setup_n; i < s->lines.n && has_budget(s); i++) {
+        if (*s->lines.at[i] != ' ' && search_advance_of(s->lines.at[i]) && spell_out(s, i)) {
+            shorten_time(s);
+            i = s->setup_n - 1;
+        }
+    }
+}
+
+/* ---- titles ------------------------------------------------------------------------------ */
+
+/* A title that the search gave is made anew.  Up to 0.2.0, that was the name of the verdict. */
+static void remove_generated_title(shrinker *s)
+{
+    if (!search_line_is(s->best.at, "scenario"))
+        return;
+    sim_text titles = {0};
+    sim_text_format(&titles, "scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
+                    (int)strcspn(s->verdict.title, ","), s->verdict.title);
+    if (*s->outline.failure)
+        search_write_title(&s->outline, &titles);
+    sim_text_clear(&s->candidate);
+    search_lines_copy(&s->lines, 0, 1, &s->candidate);
+    if (strstr(titles.at, s->candidate.at)) {
+        splice(s, s->best.at, s->lines.at[1], "");
+        adopt_below(s, s->cost + 1);
+    }
+    sim_text_free(&titles);
+}
+
+/* A preset runs before the first section, so a failure in it would be in none. */
+static void spell_out_failing_preset(shrinker *s)
+{
+    const char *preset = scenario_find_line(s->best.at, SCENARIO_PRESETS_LEADER);
+    if (!preset || s->setup_n < s->lines.n || s->verdict.hung)
+        return;
+    sim_text node = {0};
+    sim_text_clear(&s->candidate);
+    sim_text_put(&s->candidate, s->best.at);
+    scenario_remove_line(&s->candidate, SCENARIO_PRESETS_LEADER, &node);
+    sim_text_format(&s->candidate, "elect %s\n", node.at);
+    if (!adopt_below(s, s->cost + COST_COMMAND)) {
+        sim_text_format(&s->candidate, "heartbeat %s\nsettle\n", node.at);
+        adopt_below(s, s->cost + (uint64_t)3 * COST_COMMAND);
+    }
+    sim_text_free(&node);
+}
+
+/* An engine that ends its process leaves no outline.  The run before its last line has one. */
+static void outline_lost_run(shrinker *s)
+{
+    const size_t last = s->lines.n - 1;
+    if (!s->job->story || *s->outline.failure || last < s->setup_n ||
+        search_line_is(s->lines.at[last], "end"))
+        return;
+    search_verdict verdict;
+    search_outline outline;
+    splice(s, s->lines.at[last], s->lines.at[last + 1], "");
+    judge(s, &outline, &verdict);
+    if (verdict.result != VERDICT_PASSED)
+        return;
+    s->outline = outline;
+    s->outline.failure_line = (uint32_t)s->lines.n;
+    report(s);
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     static const char tolerant[] = "\ntolerant\n";
-    shrinker s = {.job = job};
+    shrinker s = {.job = job,
+                  .effort = job->effort,
+                  .keeps_sections = job->keeps_titles && search_has_sections(job->text)};
     s.planted = (job->bugs && *job->bugs) || strstr(job->text, "\nbug ") ||
                 search_line_is(job->text, "bug");
     search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
     if (adopt_below(&s, UINT64_MAX)) {
         s.events_max = 4 * s.verdict.events + 20000;
+        remove_generated_title(&s);
         if (!strstr(s.best.at, tolerant)) {
             splice(&s, s.lines.at[s.setup_n], s.lines.at[s.setup_n], tolerant + 1);
             adopt_below(&s, s.cost + 1);
         }
         end = run_passes(&s);
+        spend_less_time(&s);
+        spell_out_failing_preset(&s);
         const char *line = strstr(s.best.at, tolerant);
         if (line &&
             (s.planted || s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {
             splice(&s, line, line + strlen(tolerant), "\n");
             adopt_below(&s, s.cost + 1);
         }
+        outline_lost_run(&s);
     }
     free(s.lines.at);
     sim_text_free(&s.best);

@@ -1,5 +1,6 @@
 /* shrinker.h - reduces a failing flat scenario to a short one with the same cause.
  *
+ * It also cuts each `advance` to the time that it needs, or replaces it with a few commands.
  * The result depends only on the input and the engine, never on the clock. */
 #ifndef SCENARIOS_SEARCH_SHRINKER_H
 #define SCENARIOS_SEARCH_SHRINKER_H
@@ -15,6 +16,8 @@ typedef struct search_shrink_job {
     void (*improved)(void *self, const char *text, const search_verdict *verdict,
                      uint64_t cost);
     void *self;
+    sim_text *story;   /* is set to the story (story.h) of each improvement before its call */
+    bool keeps_titles; /* the title and the sections of the text are a user's */
 } search_shrink_job;
 
 typedef enum search_shrink_end {

@@ -1,10 +1,11 @@
 /* verdict.c - judges a scenario through the real interpreter, as `wavetank run` would. */
 #include "scenarios/search/verdict.h"
-#include "scenarios/lang/scenario.h"
+#include "scenarios/lang/stepper.h"
 #include "scenarios/search/activity.h"
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
+#include "scenarios/search/outline.h"
 #include "scenarios/search/probe_matcher.h"
 #include "sim/checker/rules.h"
 
@@ -323,9 +324,16 @@ static void judge_once(const search_trial *trial, search_verdict *out)
         scenario_outcome outcome;
         w.activity = search_activity_begin(w.cluster);
         sim_observe(w.cluster, (sim_observer){observe, &w});
+        search_outliner outliner;
+        if (trial->outline)
+            search_outline_begin(&outliner, w.cluster, trial->outline);
         scenario_run_with(s, w.cluster, &(scenario_overrides){.keep_going = trial->keep_going},
                           &w.stop, &outcome);
         describe(&w, &outcome);
+        if (trial->outline) {
+            search_outline_end(&outliner, out);
+            trial->outline->counts_events = scenario_counts_events(s);
+        }
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
     } else if (mistakes.n) {
@@ -343,6 +351,7 @@ static bool fails_without_lease_faults(const search_trial *trial, const search_v
         continue;
     search_trial fair = *trial;
     fair.text = text.at;
+    fair.outline = NULL;
     search_verdict again;
     judge_once(&fair, &again);
     sim_text_free(&text);
@@ -351,6 +360,8 @@ static bool fails_without_lease_faults(const search_trial *trial, const search_v
 
 void search_judge(const search_trial *trial, search_verdict *out)
 {
+    if (trial->outline)
+        search_outline_clear(trial->outline);
     judge_once(trial, out);
     /* A clock fault or a forced election excuses only a stale read that needs it. */
     if ((out->excuse == EXCUSE_CLOCK || out->excuse == EXCUSE_CAMPAIGN) &&

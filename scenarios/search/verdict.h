@@ -12,6 +12,7 @@ typedef struct search_trial {
     bool without_bugs;       /* plant none, not even its own */
     uint64_t events_max;     /* 0: no limit */
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
+    struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
 } search_trial;
 
 /* How a run ended, in rising order of urgency. */

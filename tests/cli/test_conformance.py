@@ -13,6 +13,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+from stories import commands
 
 ELECTION = "cluster 3\nelect n1\n"
 RESTART = 'cluster 3\npreset elected n1\npropose n1 "add 1"\nconverge\ncrash n2 n3\nrestart n2 n3'
@@ -112,7 +113,7 @@ def random_runs_are_shrunk_and_jobs_change_nothing(t):
     check(judge(t, *options, "-j5") == [alone] and page == t.read("out/conformance.html"), alone)
     cause = alone["causes"][0]
     check(list(cause) == ["class", "summary", "scenarios"] and cause["class"] == "safety", cause)
-    check(counts(alone) == (1, 1, 0) and len(t.lines(cause["scenarios"][0])) < 10, alone)
+    check(counts(alone) == (1, 1, 0) and len(commands(t.read(cause["scenarios"][0]))) < 7, alone)
     t.wavetank("run", "--bug", "vote_twice", cause["scenarios"][0]).expect(1, out="is violated")
     t.wavetank("run", cause["scenarios"][0]).expect(0)
 

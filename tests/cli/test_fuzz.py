@@ -15,6 +15,7 @@ import time
 from xml.etree import ElementTree
 
 from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+from stories import commands
 
 LOST_VOTE = ("--bug", "vote_not_durable")
 PYTHON_ENGINE = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -69,7 +70,7 @@ def the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     t.wavetank(*command[1:]).expect(1, out="Election Safety is violated")
     t.wavetank("run", command[-1]).expect(0)
     text = t.read(command[-1])
-    check(not re.search("^(bug|expect)", text, re.MULTILINE) and text.count("\n") <= 12, text)
+    check(not re.search("^(bug|expect)", text, re.MULTILINE) and len(commands(text)) <= 8, text)
 
 
 @test

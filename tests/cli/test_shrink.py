@@ -3,6 +3,7 @@
 import json
 
 from harness import Skipped, check, is_sanitized, main, needs_bugs, test
+from stories import commands
 
 SHORT = "found/long-shrunk.scenario"
 LOST_VOTE = """cluster 5
@@ -26,14 +27,14 @@ WORK = 'define work n\n  pause $n\n  propose n1 "add 1"\n  resume $n\n  settle\n
 
 
 def shrink(t, text, *options):
-    """Returns the lines of the result between its title and its checksum."""
+    """Returns the commands of the result."""
     t.write("work.inc", WORK)
     t.write("long.scenario", text)
     result = json.loads(t.wavetank("shrink", "--json", "long.scenario", *options).expect(1).out)
     check(result["file"] == SHORT and t.read("long.scenario") == text, result)
     check(result["shrunk"], result)
     t.wavetank("run", "--no-trace", SHORT, *options).expect(1)
-    return t.lines(SHORT)[2:-1]
+    return commands(t.read(SHORT))
 
 
 @test
@@ -62,7 +63,7 @@ def only_the_necessary_bug_line_stays(t):
 def a_failed_expectation_keeps_its_actual_value(t):
     work = 'repeat 30\npropose n1 "add 1"\nheal\nend\nsettle\n'
     lines = shrink(t, f"cluster 3\nelect n1\n{work}expect n1 commit 99\n")
-    check("repeat 30" in lines and "  heal" not in lines, lines)
+    check("repeat 30" in lines and "heal" not in lines, lines)
     t.wavetank("run", SHORT).expect(1, out="found n1 commit 31")
 
 

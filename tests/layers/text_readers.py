@@ -25,6 +25,7 @@ READERS = {
     "traces/model/typed_fields.c": "the fallback for what a trace has only as text",
     "scenarios/search/shrinker.c": "edits lines",
     "scenarios/search/flat_text.c": "edits lines for the shrinker",
+    "scenarios/search/story.c": "divides lines into sections",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
 }
 

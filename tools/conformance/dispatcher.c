@@ -159,9 +159,11 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
     } else if (q->phase == TASK_SHRINK) {
         conformance_cause *cause = &e->causes[index];
         const search_verdict result = got->text->len ? got->result : cause->result;
-        if (got->text->len)
+        if (got->text->len) {
             finding_improve(conformance_script(e, cause), got->text->at, result.message,
                             result.library);
+            finding_set_story(conformance_script(e, cause), got->extra->at);
+        }
         pool_clear_progress();
         cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
     } else {

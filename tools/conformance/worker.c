@@ -32,6 +32,7 @@ typedef struct task_state {
     /* The answer to the current task. */
     search_verdict result;
     sim_text text, extra;
+    sim_text story; /* of the shrinker's latest text */
 } task_state;
 
 static bool is_plugin(void)
@@ -227,6 +228,8 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
         x->result = result;
     sim_text_clear(&x->text);
     sim_text_put(&x->text, text);
+    sim_text_clear(&x->extra);
+    sim_text_put(&x->extra, x->story.at);
 }
 
 static void shrink_script(task_state *x, const char *script)
@@ -240,7 +243,9 @@ static void shrink_script(task_state *x, const char *script)
         .effort = SHRINK_EFFORT,
         .improved = keep_improvement,
         .self = x,
+        .story = &x->story,
     });
+    sim_text_free(&x->story);
     outside_set(NULL, (int)x->c->timeout_s, NULL);
 }
 

@@ -1,4 +1,5 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
+#include "scenarios/search/story.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
 #include "tools/run/order_files.h"
@@ -50,6 +51,22 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     out->why = why;
 }
 
+/* Gives the failing order its title and sections, and ends it soon after the failure. */
+static void make_story(sim_text *script)
+{
+    search_outline outline;
+    search_verdict verdict;
+    sim_text text = {0};
+    search_judge(&(search_trial){.text = script->at, .outline = &outline}, &verdict);
+    if (!search_cut_last_wait(script->at, &verdict, &outline, 0, &text))
+        sim_text_put(&text, script->at);
+    if (!*outline.failure)
+        search_name_failure(&outline, "one order of the messages fails");
+    sim_text_clear(script);
+    search_write_story(text.at, &outline, script);
+    sim_text_free(&text);
+}
+
 static void report_failure(const run_settings *s, const load_name *name, const sim_text *script,
                            run_result *out)
 {
@@ -95,6 +112,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
         describe_success(&options, &result, &out->why);
         break;
     case ORDERS_FAILS:
+        make_story(&result.script);
         report_failure(s, name, &result.script, out);
         break;
     case ORDERS_STATE_LIMIT:

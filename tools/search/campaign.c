@@ -66,7 +66,8 @@ static search_verdict with_library(const search_verdict *verdict)
     return named;
 }
 
-static void record_failure(scheduler *all, const worker_message *found, const char *text)
+static void record_failure(scheduler *all, const worker_message *found, const char *text,
+                           const char *story)
 {
     static const search_verdict unrepeatable = {
         .title = "not repeatable",
@@ -83,6 +84,7 @@ static void record_failure(scheduler *all, const worker_message *found, const ch
     const search_verdict named = with_library(&found->verdict);
     finding_example *e = finding_add_example(f, found->seed, text, v->message, named.library);
     if (e) {
+        finding_set_story(e, repeats ? story : NULL);
         e->isolate = found->isolate;
         e->taken = e->shrunk = f->known || !repeats;
     }
@@ -127,7 +129,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         sim_text text = {0};
         search_run_write(&all->campaign->space, &slot->run, &text);
         worker_describe_loss(loss, &found.verdict);
-        record_failure(all, &found, text.at);
+        record_failure(all, &found, text.at, NULL);
         sim_text_free(&text);
     }
 }
@@ -141,10 +143,11 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
     const char *text = reply->texts[0].at;
     if (message->kind == WORKER_FOUND) {
         j->crashes += message->verdict.result == VERDICT_CRASH && !message->verdict.hung;
-        record_failure(all, message, text);
+        record_failure(all, message, text, reply->texts[1].at);
     } else if (message->kind == WORKER_IMPROVED && e) {
         const search_verdict named = with_library(&message->verdict);
         finding_improve(e, text, named.message, named.library);
+        finding_set_story(e, reply->texts[1].at);
         e->cost = message->cost;
     } else if (message->kind == WORKER_DONE) {
         if (e) {

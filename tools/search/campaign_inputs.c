@@ -1,8 +1,10 @@
 /* campaign_inputs.c - reads the engine, the bugs, starting scenarios and known findings. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/situations.h"
+#include "scenarios/search/story.h"
 #include "sim/base/memory.h"
 #include "tools/bugs.h"
+#include "tools/io/file_kind.h"
 #include "tools/load.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
@@ -57,14 +59,21 @@ static bool is_valid_natively(const char *path)
     return valid;
 }
 
+static void flatten_with_titles(const scenario *s, sim_text *out)
+{
+    uint32_t n;
+    const scenario_file *own = scenario_files(s, &n);
+    search_flatten_with_titles(s, strstr(own->text, FILE_CHECKSUM_LINE) != NULL, out);
+}
+
 /* With `optional`, a scenario that does not apply to the engine leaves `out` empty. */
-static int read_flat(const char *path, bool optional, sim_text *out)
+static int read_flat(const char *path, bool optional, bool with_titles, sim_text *out)
 {
     load file;
     int code = CMD_OK;
     sim_text_put(out, "");
     if (load_scenario(&file, path, NULL))
-        scenario_flatten(file.scenario, out);
+        (with_titles ? flatten_with_titles : scenario_flatten)(file.scenario, out);
     else if (!optional || !is_valid_natively(path))
         code = load_print_mistakes(&file);
     load_free(&file);
@@ -73,7 +82,14 @@ static int read_flat(const char *path, bool optional, sim_text *out)
 
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
-    worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
+    cmd_catch_interrupt();
+    if (!cmd_interrupted)
+        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
+    if (cmd_interrupted) {
+        *verdict = (search_verdict){0};
+        cmd_message("interrupted in the first run of %s; nothing was written", path);
+        return CMD_INTERRUPTED;
+    }
     return verdict->result == VERDICT_INVALID ||
                    (verdict->result == VERDICT_NOT_APPLICABLE && !c->searches)
                ? cmd_mistake(NULL, "%s: %s", path, verdict->message)
@@ -84,7 +100,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
                              search_verdict *verdict)
 {
     sim_text flat = {0};
-    const int code = read_flat(path, c->searches, &flat);
+    const int code = read_flat(path, c->searches, !c->searches, &flat);
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
@@ -171,7 +187,7 @@ int campaign_read_starts(campaign *c, char **paths, int n)
     for (size_t i = 0; i < list.n && code == CMD_OK; i++) {
         const char *path = list.at[i].path.at;
         sim_text flat = {0};
-        code = read_flat(path, list.n > 1, &flat);
+        code = read_flat(path, list.n > 1, false, &flat);
         const uint32_t fails_on_purpose = SCENARIO_PLANTS_BUG | SCENARIO_EXPECTS_VIOLATION;
         if (flat.len && !scenario_find_line(flat.at, fails_on_purpose))
             code = make_start(c, path, flat.at, &space->starts[space->starts_n++]);

@@ -195,7 +195,7 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
                     f->title.at, e->message.at);
     if (e->library.len)
         sim_text_format(&details, "# %s\n", e->library.at);
-    sim_text_format(&details, "%s\n", e->text.at);
+    sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);
     junit_add(suite, &(junit_case){.group = "fuzz",
                                    .name = slash ? slash + 1 : f->path.at,

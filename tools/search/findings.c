@@ -1,5 +1,6 @@
 /* findings.c - groups failing runs by cause, and writes one scenario file for each group. */
 #include "tools/search/findings.h"
+#include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
@@ -40,13 +41,21 @@ static void drop_last_example(finding *f)
 {
     finding_example *e = &f->examples[--f->examples_n];
     sim_text_free(&e->text);
+    sim_text_free(&e->story);
     sim_text_free(&e->message);
     sim_text_free(&e->library);
+}
+
+void finding_set_story(finding_example *e, const char *story)
+{
+    sim_text_clear(&e->story);
+    sim_text_put(&e->story, story ? story : "");
 }
 
 void finding_improve(finding_example *e, const char *text, const char *message,
                      const char *library)
 {
+    finding_set_story(e, NULL);
     sim_text_clear(&e->text);
     sim_text_put(&e->text, text);
     sim_text_clear(&e->message);
@@ -81,6 +90,18 @@ const finding_example *finding_best_example(const finding *f)
     return best;
 }
 
+/* A run that killed its process or did not repeat has no events to tell its story. */
+static void write_story(const finding_example *e, sim_text *out)
+{
+    search_outline outline;
+    search_outline_clear(&outline);
+    search_name_failure(&outline, e->message.len ? e->message.at : "the run fails");
+    if (e->story.len)
+        sim_text_put(out, e->story.at);
+    else
+        search_write_story(e->text.at, &outline, out);
+}
+
 int finding_write(finding *f, const char *folder, const char *remarks)
 {
     if (!f->path.len)
@@ -96,7 +117,7 @@ int finding_write(finding *f, const char *folder, const char *remarks)
     }
     sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
-    sim_text_format(&file, "scenario \"%s\"\n%s", f->title.at, e->text.at);
+    write_story(e, &file);
     files_error error;
     const bool written = files_write_finding(f->usual_path.at, file.at, &f->path, &error);
     sim_text_free(&comment);

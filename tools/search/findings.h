@@ -12,6 +12,7 @@ typedef struct finding_example {
     uint64_t rank; /* the lowest are kept: a seed in `fuzz`, a length in `conformance` */
     uint64_t cost;
     sim_text text, message;
+    sim_text story;   /* the text with its title and sections, or empty */
     sim_text library; /* as in search_verdict */
     bool taken;       /* a worker has begun to shrink it */
     bool shrunk;      /* and has finished */
@@ -41,9 +42,11 @@ void findings_free(finding_list *list);
 /* Returns NULL if the finding has this rank already, or enough lower ones. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const char *message, const char *library);
-/* Gives an example a shorter text. */
+/* Gives an example a shorter text, without a story. */
 void finding_improve(finding_example *e, const char *text, const char *message,
                      const char *library);
+/* `story` may be NULL. */
+void finding_set_story(finding_example *e, const char *story);
 /* Returns the cheapest example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
 /* Writes the best example, with its message, its library and `remarks` as a comment.  Unless

@@ -3,6 +3,7 @@
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/shrinker.h"
 #include "scenarios/search/situations.h"
+#include "scenarios/search/story.h"
 #include "sim/engines/outside/outside.h"
 
 #include <sys/wait.h>
@@ -56,12 +57,15 @@ void worker_describe_loss(const pool_loss *loss, search_verdict *out)
 typedef struct isolated_trial {
     const search_trial *trial;
     search_verdict verdict;
+    search_outline outline;
 } isolated_trial;
 
 static void judge_in_child(void *data)
 {
     isolated_trial *call = data;
-    judge_here(call->trial, &call->verdict);
+    search_trial trial = *call->trial;
+    trial.outline = trial.outline ? &call->outline : NULL;
+    judge_here(&trial, &call->verdict);
 }
 
 void worker_judge_isolated(const search_trial *trial, search_verdict *out)
@@ -71,6 +75,8 @@ void worker_judge_isolated(const search_trial *trial, search_verdict *out)
     if (!pool_call(judge_in_child, &call, sizeof call, &loss))
         worker_describe_loss(&loss, &call.verdict);
     *out = call.verdict;
+    if (trial->outline)
+        *trial->outline = call.outline;
     sim_text_free(&loss.output);
 }
 
@@ -83,21 +89,33 @@ bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed)
     return c->searches && offset <= c->last_seed - c->first_seed;
 }
 
-static void reply(worker_message message, const char *text)
+static void reply(worker_message message, const char *text, const char *story)
 {
     pool_reply(&(pool_message){.head = &message,
                                .head_bytes = sizeof message,
-                               .texts = {pool_text(text)},
+                               .texts = {pool_text(text), pool_text(story)},
                                .more = message.kind != WORKER_DONE});
+}
+
+static void reply_found(const worker_message *found, const char *text,
+                        const search_outline *outline)
+{
+    sim_text story = {0};
+    sim_text_put(&story, "");
+    if (*outline->failure)
+        search_write_story(text, outline, &story);
+    reply(*found, text, story.at);
+    sim_text_free(&story);
 }
 
 static void report_failure(const campaign *c, worker_slot *slot, bool isolate)
 {
     worker_message found = {.kind = WORKER_FOUND, .seed = slot->run.seed, .isolate = isolate};
     sim_text text = {0};
+    search_outline outline;
     search_run_write(&c->space, &slot->run, &text);
-    (isolate ? worker_judge_isolated
-             : judge_here)(&(search_trial){.text = text.at, .bugs = c->bugs}, &found.verdict);
+    (isolate ? worker_judge_isolated : judge_here)(
+        &(search_trial){.text = text.at, .bugs = c->bugs, .outline = &outline}, &found.verdict);
     if (found.verdict.result == VERDICT_UNMET && found.verdict.endless)
         slot->totals.cut_short++;
     else if (found.verdict.excuse == EXCUSE_TIMER)
@@ -105,7 +123,7 @@ static void report_failure(const campaign *c, worker_slot *slot, bool isolate)
     else if (found.verdict.excuse == EXCUSE_DOCUMENTED)
         slot->totals.documented++;
     else
-        reply(found, text.at);
+        reply_found(&found, text.at, &outline);
     sim_text_free(&text);
 }
 
@@ -133,8 +151,9 @@ static void search(const campaign *c, worker_board *board, worker_slot *slot)
 static void report_improvement(void *self, const char *text, const search_verdict *verdict,
                                uint64_t cost)
 {
-    (void)self;
-    reply((worker_message){.kind = WORKER_IMPROVED, .cost = cost, .verdict = *verdict}, text);
+    const sim_text *story = self;
+    reply((worker_message){.kind = WORKER_IMPROVED, .cost = cost, .verdict = *verdict}, text,
+          story->at);
 }
 
 /* Returns false if the effort did not suffice.  A search, which gives each example little, is
@@ -143,13 +162,18 @@ static bool shrink(const campaign *c, const char *text, bool isolate)
 {
     const uint64_t effort =
         isolate || outside_is_process(sim_engine_used()) ? EFFORT_SLOW : EFFORT;
+    sim_text story = {0};
     const search_shrink_end end = search_shrink(&(search_shrink_job){
         .text = text,
         .bugs = c->bugs,
         .judge = isolate ? worker_judge_isolated : judge_here,
         .effort = c->searches ? effort : effort * EFFORT_BY_REQUEST,
         .improved = report_improvement,
+        .self = &story,
+        .story = &story,
+        .keeps_titles = !c->searches,
     });
+    sim_text_free(&story);
     return end >= (c->searches ? SHRINK_MINIMAL : SHRINK_FINISHED);
 }
 
@@ -165,5 +189,5 @@ void worker_carry_out(const campaign *c, worker_board *board, const worker_messa
         report_failure(c, slot, true);
     else
         done.at_limit = !shrink(c, text, task->isolate);
-    reply(done, "");
+    reply(done, "", "");
 }

@@ -18,7 +18,7 @@ typedef enum worker_message_kind {
     WORKER_DONE,
 } worker_message_kind;
 
-/* A scenario text follows each message. */
+/* A scenario text follows each message, and its story each result. */
 typedef struct worker_message {
     worker_message_kind kind;
     bool isolate;

@@ -56,6 +56,8 @@ static json_t *pack_finding(const finding *f)
                       "message", e->message.at, "text", e->text.at);
         if (e->at_limit)
             json_object_set_new(example, "at_limit", json_true());
+        if (e->story.len)
+            json_object_set_new(example, "story", json_string(e->story.at));
         if (e->library.len)
             json_object_set_new(example, "library", json_string(e->library.at));
         json_array_append_new(examples, example);
@@ -162,6 +164,7 @@ static bool merge_example(finding *f, json_t *example)
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
+        finding_set_story(e, json_string_value(json_object_get(example, "story")));
         e->at_limit = json_is_true(json_object_get(example, "at_limit"));
     }
     return true;
@@ -177,7 +180,7 @@ static finding *add_with_current_cause(campaign *c, json_t *examples, const char
     for (size_t i = 0; i < c->findings.n; i++)
         is_listed |= strcmp(c->findings.at[i].cause.at, cause) == 0;
     search_verdict now = {0};
-    if (text && c->has_known && !is_listed)
+    if (text && c->has_known && !is_listed && !cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
     for (size_t i = 0; search_is_finding(now.result) && i < c->findings.n; i++)
         if (c->findings.at[i].known && strcmp(c->findings.at[i].cause.at, now.cause) == 0)

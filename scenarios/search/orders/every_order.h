@@ -43,7 +43,7 @@ typedef struct orders_result {
     uint64_t states;
     uint64_t expects;     /* expectations checked, in all orders together */
     uint64_t timed_steps; /* made while time flowed, in the order that the seed gives */
-    sim_text script;      /* FAILS: a scenario with that order; the caller frees it */
+    sim_text script;      /* FAILS: that order, without a title; the caller frees it */
 } orders_result;
 
 /* Searches depth first, starting with the order of a plain run, up to the first failure. */

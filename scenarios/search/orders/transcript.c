@@ -39,7 +39,8 @@ void orders_transcript_step(orders_transcript *to, const scenario_step *step, bo
 {
     if (!to)
         return;
-    if (to->sections_begun <= step->section) {
+    if (to->sections_begun <= step->section &&
+        scenario_names_section(to->scenario, step->section)) {
         uint32_t sections_n;
         const scenario_section *section =
             scenario_sections(to->scenario, &sections_n) + step->section;
@@ -103,8 +104,9 @@ void orders_transcript_finish(orders_transcript *to, const scenario_overrides *o
                               sim_text *out)
 {
     sim_text text = {0};
-    sim_text_put(&text, "# A failing order, found by wavetank run --every-order.\n");
-    scenario_write_quoted("scenario", scenario_title(to->scenario), &text);
+    /* The scenario's title says what should happen, which this order refutes. */
+    scenario_write_quoted("# Found by wavetank run --every-order in",
+                          scenario_title(to->scenario), &text);
     scenario_write_setup(to->scenario, over, &text);
     if (to->needs_tolerance && !scenario_find_line(text.at, SCENARIO_TOLERATES))
         sim_text_put(&text, "tolerant\n");

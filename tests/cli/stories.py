@@ -1,0 +1,17 @@
+"""Reads the scenario of a finding."""
+
+import re
+
+
+def title(text):
+    return re.search(r'^scenario "(.*)"$', text, re.MULTILINE)[1]
+
+
+def sections(text):
+    return re.findall(r'^(?:section|prepare) "(.*)"$', text, re.MULTILINE)
+
+
+def commands(text):
+    """The set-up and the commands, without titles, comments and indentation."""
+    lines = (re.sub(r"(^| )# .*", "", line).strip() for line in text.splitlines())
+    return [line for line in lines if line and not re.match("(scenario|section|prepare) ", line)]
