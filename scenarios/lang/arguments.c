@@ -46,6 +46,17 @@ bool lang_mistake_line(lang_parser *p, const lang_line *line, const lang_frame *
     return false;
 }
 
+bool lang_need_cluster(lang_parser *p)
+{
+    if (p->cluster_set)
+        return true;
+    if (p->cluster_missed)
+        return false;
+    p->cluster_missed = p->cluster_doubtful = true;
+    return lang_mistake(p, &p->tokens[0], "write 'cluster 3' before it",
+                        "there is no cluster yet");
+}
+
 bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need)
 {
     const sim_engine *e = p->s->config.engine;

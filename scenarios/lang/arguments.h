@@ -68,6 +68,8 @@ const char *lang_q(lang_parser *p, const lang_token *t); /* the word in quotes *
 /* Words as a scenario would write them, with one blank between. */
 const char *lang_join(sim_arena *a, const lang_token *tokens, uint32_t n);
 
+/* For set-up that names nodes.  A missing cluster is reported once. */
+bool lang_need_cluster(lang_parser *p);
 /* False, with a mistake, if the scenario does not apply to its engine. */
 bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need);
 
@@ -126,7 +128,6 @@ bool lang_is_other_than(const lang_parser *p, uint32_t at);
 uint32_t lang_let_of(const lang_parser *p, const lang_token *t);
 /* The same for a name that is added unless it is there; 0 if there is no room. */
 uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
-bool lang_is_free_let_name(lang_parser *p, const lang_token *t); /* or reports why not */
 
 /* ---- match.c: messages ------------------------------------------------------------- */
 

@@ -31,24 +31,3 @@ uint32_t lang_let_add(lang_parser *p, const char *name, bool several)
         .several = several};
     return s->lets_n;
 }
-
-bool lang_is_free_let_name(lang_parser *p, const lang_token *t)
-{
-    /* Nodes may have these names, because released scenarios can use them. */
-    static const char words[] =
-        "any committed has latency loss match most nodes noop or other sees than with";
-    const char *const hint = "choose another name";
-    uint32_t request = 0;
-    if (!t->quoted && strchr(t->text, '='))
-        return lang_mistake(p, t, "write blanks around it: let old = leader",
-                            "'=' must be a word of its own");
-    if (!lang_is_new_name(p, t, "node"))
-        return false;
-    if (lang_node_of(p, t) || lang_looks_like_node(t))
-        return lang_mistake(p, t, hint, "%s is the name of a node", lang_q(p, t));
-    if (lang_request_find(p, t->text, &request))
-        return lang_mistake(p, t, hint, "%s is the name of a request", lang_q(p, t));
-    if (lang_type_of(p, t) || lang_has_word(words, t->text) || lang_is_reserved(t->text, true))
-        return lang_mistake(p, t, hint, "%s is a word of the language", lang_q(p, t));
-    return true;
-}

@@ -1,256 +1,304 @@
-"""What a failure depends on: the losses that every output names, pale lines, and guilty steps."""
+"""Different bugs get different causes, one bug gets few, and nothing that went wrong is dropped."""
 
-import base64
 import json
-import os
-import random
 import re
+import shlex
+import shutil
 import subprocess
 import sys
-import zlib
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
-from svg_checks import words_of
+from harness import Skipped, check, main, needs_bugs, test
 
-sys.path.insert(0, os.path.join(ROOT, "bench"))
-import explanations
-
-COMMITTED_ON_TWO = """cluster 3
-preset elected n1
-isolate n3
-propose n1 "add 1"
-settle
+ELECTED = "cluster 3\nelect n1\n"
+ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
+ON_APPEND = "    const uint64_t agreed"
+ON_ANSWER = "    send(r, (raft_message){.type = RAFT_APPENDED"
+SAYS_ZERO = "send(r, (raft_message){.type = RAFT_APPENDED, .to = m->from, .yes = yes}); return;"
+ON_VOTE = "    const uint64_t last_term"
+ON_REPLY = "    if (m->yes && m->index > r->match"
+# Ends with the given text on its standard error, at the first election timeout.
+DYING = """
+import json, sys
+for line in sys.stdin:
+    call, out = json.loads(line)["call"], {"do": []}
+    if call == "hello":
+        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "can": []}
+    elif call == "start":
+        out = {"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}
+    elif call == "timer":
+        sys.exit(open("stack.txt").read())
+    print(json.dumps(out), flush=True)
 """
-ELECTED_WITHOUT_IT = "restart n2\nheal\nisolate n1\nelect n3\n"
-SNAPSHOT_REPLACES_TAIL = """cluster 2
-bug snapshot_rolls_back
-seed 160
-option batch_max 1
-option snapshot_every 3
-preset elected n2
-propose n2 "add 1"
-propose n2 "add 1"
-reconfigure n2
-request client_z "add 1" as probe
-advance 1min
-"""
+STACKS = {
+    "log.py:40": (
+        'Traceback (most recent call last):\n  File "/a b/main.py", line 7, in timer\n    go()\n'
+        '  File "/a b/log.py", line 40, in get\n    return copy(x[9])\n'
+        '  File "/usr/lib/python3.11/copy.py", line 8, in copy\nIndexError: out of range'
+    ),
+    "log.go:324": (
+        "panic: out of range\n\ngoroutine 1 [running]:\nlog.(*Logger).Panicf(0x1, {0x2, 0x3})\n"
+        "\t/go/src/log/log.go:395 +0x5d\nraft.(*DefaultLogger).Panicf(0x1)\n"
+        "\t/raft/logger.go:135 +0x2c\nraft.(*raftLog).commitTo(0xc0, 0x5)\n"
+        "\t/raft/log.go:324 +0xf3\nmain.main()\n\t/mine/main.go:9 +0x1"
+    ),
+    "raft.go:92": (
+        'n1 failed at the call "timer": out of range\n  mine/raft.must (/mine/raft/util.go:5)\n'
+        "  mine/raft.(*Raft).abort_transfer (/mine/raft/raft.go:92)\n  main.main (/mine/main.go:9)"
+    ),
+    "raft_log.rs:61": "thread 'main' (7) panicked at /raft/src/raft_log.rs:61:13:\nout of range",
+    "Log.java:88": (
+        "java.lang.RuntimeException: wrapped\n\tat mine.Main.timer(Main.java:5)\n"
+        "Caused by: java.lang.IndexOutOfBoundsException: out of range\n"
+        "\tat java.base/java.util.ArrayList.get(ArrayList.java:427)\n"
+        "\tat raft.Log.get(Log.java:88)\n\tat mine.Main.timer(Main.java:4)"
+    ),
+}
 
 
-def planted(name):
-    text = Path(ROOT, f"scenarios/bugs/{name}.scenario").read_text(encoding="utf-8")
-    return re.sub(r"^ *expect violation .*\n", "", text, flags=re.MULTILINE)
+def plugin(t, name, flags="-g -O2", **changes):
+    """The C template.  Each change is a line's beginning and the text to put before it."""
+    if not shutil.which("cc") or not shutil.which("make"):
+        raise Skipped("cc and make are not both installed")
+    t.wavetank("new", "--engine", "c", name).expect(0)
+    text = t.read(f"{name}/raft.c")
+    for before, addition in changes.values():
+        check(before in text, before)
+        text = text.replace(before, f"{addition} {before}", 1)
+    t.write(f"{name}/raft.c", text)
+    build = ["make", "-sC", t.path(name), f"CFLAGS={flags}"]
+    subprocess.run(build, check=True, capture_output=True)
+    return f"{name}/{name}.so"
 
 
-def page_events(path):
-    """The words of the events that the page marks as causes."""
-    packed = re.findall(r"[A-Za-z0-9+/=]{100,}", path.read_text())
-    parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
-    runs = [run for part in parts for run in [part, *part.get("documents", [])] if "events" in run]
-    return " ".join(runs[0]["events"]["words"][seq - 1] for seq in runs[0]["dependencies"])
+def fuzz(t, *arguments, code=1):
+    shown = t.wavetank("fuzz", "--json", *arguments).expect(code)
+    *findings, summary = map(json.loads, shown.out.splitlines())
+    return findings, summary
 
 
-def outputs(t, text, *options):
-    """Every output of a failing run, with line breaks as blanks."""
-    t.scenario("a.scenario", text)
-    report = t.wavetank("run", *options, "a.scenario").expect(1).out
-    trace = "out/json/a.trace.jsonl"
-    found = {"report": report, ":why": t.wavetank("replay", "--step", trace, stdin="f\n:why\n").out}
-    for kind in "svg", "logs", "plantuml", "mermaid", "html":
-        t.wavetank("render", f"--{kind}", "--out", kind, trace).expect(0)
-        files = sorted(path for path in Path(t.path(kind)).rglob("*") if path.is_file())
-        read = {"svg": words_of, "logs": words_of, "html": page_events}.get(kind, Path.read_text)
-        found[kind] = " ".join(read(path) for path in files)
-        for path in files:
-            path.unlink()
-    return {kind: re.sub(r"(\s|\\n|<br/?>)+", " ", words) for kind, words in found.items()}
-
-
-def all_say(t, text, sentence, *options):
-    found = outputs(t, text, *options)
-    for kind, words in found.items():
-        check(sentence in words, f"{kind} lacks {sentence!r}: {words[-3000:]}")
-    return found
-
-
-def pale_lines(t):
-    groups = explanations.drawn_groups(Path(t.folder), "a")
-    return {int(g.get("data-line")) for g in groups if g.get("class") and g.get("data-line")}
-
-
-@test
-def a_snapshot_that_takes_the_entry_is_named(t):
-    needs_bugs(t)
-    all_say(t, SNAPSHOT_REPLACES_TAIL, "n1 loses 4@1 here: it installs a snapshot up to 3@1")
-    t.wavetank("render", "out/json").expect(0)
-    groups = list(explanations.drawn_groups(Path(t.folder), "a"))
-    words = [("".join(g.itertext()), g.get("class"), g.get("data-node")) for g in groups]
-    check(any("n1 loses 4@1 here" in text and node == "n1" for text, _, node in words), words)
-    check(not any("installed" in text and css == "pale" for text, css, _ in words), words)
+def causes(t, engine, script, *options, seeds="none"):
+    t.scenario("own.scenario", script)
+    arguments = (engine, "--json", "--scenarios", "own.scenario", "--seeds", seeds, *options)
+    (result,) = json.loads(t.wavetank("conformance", *arguments).out)["engines"]
+    return [(cause["class"], cause["summary"].split(":")[0]) for cause in result["causes"]]
 
 
 @test
-def faults_of_a_disk_are_named_with_their_line(t):
-    for fault, sentence in (
-        ("crash n2\ncorrupt disk n2 entry 2\n", "n2 lost 2@1 with its disk (line 8): entry 2 was"),
-        ("crash n2\nrestart n2 wiped\ncrash n2\n", "n2 lost 2@1 with its disk (line 8): the disk"),
-        ("torn crash n2\n", "n2 loses 2@1 here: its crash tears a write (line 7)"),
-    ):
-        found = all_say(t, COMMITTED_ON_TWO + fault + ELECTED_WITHOUT_IT, sentence)
-        check("Raft assumes that a disk keeps" in found["report"], found["report"])
-    t.wavetank("help", "corrupt").expect(0, out="break safety")
+def circling_messages_are_a_shrunk_finding(t):
+    echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
+    engine = plugin(t, "echo", echo=echo)
+    (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..80")
+    check(finding["title"] == "messages circle forever" and finding["commands"] <= 6, finding)
+    t.wavetank("run", "--no-trace", "--engine", engine, finding["file"]).expect(3)
+    t.wavetank("run", "--no-trace", "--engine", plugin(t, "fixed"), finding["file"]).expect(0)
+    found = causes(t, engine, ELECTED, seeds="1..40")
+    check(found == [("stuck", "messages circle forever")], found)
+
+    writes = ELECTED + '{}\npropose n1 "add 1"\npropose n1 "add 1"\nsettle\n'
+    limit = "option settle_limit 300\n"
+    found = causes(t, engine, limit + writes.format(""))
+    check(found == [("stuck", "messages circle forever")], found)
+    found = causes(t, engine, limit + writes.format("crash n3"))
+    check(found == [("stuck", "messages circle forever")], f"n3 takes no part: {found}")
+    found = causes(t, engine, limit + writes.format("fail app n2"))
+    check(found == [("differs", "a command reaches its limit of events")], found)
 
 
 @test
-def planted_bugs_lose_entries_votes_and_terms(t):
-    needs_bugs(t)
-    for name, sentence in (
-        ("stale_append_truncates", "n2 loses 3@1 here: it truncates its log from index 3"),
-        ("snapshot_ack_early", "n3 loses 3@1 here: it crashes, and its disk does not have"),
-        ("vote_not_durable", "n3 loses its vote for n1 in term 1 here: it crashes"),
-        ("vote_cleared_on_step_down", "n1 forgets its vote for n1 in term 1 here"),
-        ("term_not_durable", "n2 loses term 1 and its vote for n1 here: it crashes"),
-        ("config_survives_truncation", "n1 loses 2@1 here: it truncates its log from index 2"),
-    ):
-        all_say(t, planted(name), sentence)
-
-
-@test
-def a_harmless_loss_is_not_named(t):
-    """n1 rightly gives up 2@1. The violation is about 2@2, and the bystander plays no part."""
-    needs_bugs(t)
-    text = """cluster 5
-bug vote_twice
-preset elected n1
-isolate n1
-propose n1 "add 1"
-elect n2
-heal
-converge
-crash n5
-restart n5 wiped
-isolate n5
-timeout n3
-timeout n4
-settle
-"""
-    t.scenario("a.scenario", text)
-    t.wavetank("run", "a.scenario").expect(1, out="Election Safety", not_out="What was lost")
-
-
-@test
-def a_failed_expectation_names_the_loss_that_decides_it(t):
-    text = """cluster 3
-preset elected n1
-isolate n1
-propose n1 "add 1" as write
-elect n2
-heal
-converge
-expect write ok
-"""
-    all_say(t, text, "n1 loses 2@1 here: it truncates its log from index 2")
-
-
-@test
-def a_hosted_engine_loses_its_entry_in_a_crash(t):
-    engine = os.path.join(ROOT, "build/engines/etcd")
-    if not os.path.exists(engine):
-        raise Skipped("the adapter of etcd is not built")
-    text = explanations.read_scenario(Path(ROOT, "sim/engines/etcd/found/led_twice.scenario"))
-    all_say(t, text, "n1 loses term 1 and its vote for n1 here: it crashes", "--engine", engine)
-
-
-@test
-def a_trace_without_typed_fields_names_the_loss(t):
-    t.scenario(
-        "a.scenario", COMMITTED_ON_TWO + "crash n2\ncorrupt disk n2 entry 2\n" + ELECTED_WITHOUT_IT
+def a_known_circle_hides_no_circle_of_other_messages(t):
+    echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
+    again = (
+        "if (m->type == RAFT_VOTED && !m->yes && r->role == RAFT_CANDIDATE)"
+        " send(r, (raft_message){.type = RAFT_VOTE, .to = m->from});"
     )
-    t.wavetank("run", "a.scenario").expect(1)
-    newer = {"verb", "on", "rule", "one_index", "other_index", "causes"}
-    lines = [json.loads(line) for line in t.lines("out/json/a.trace.jsonl")]
-    old = [json.dumps({k: v for k, v in line.items() if k not in newer}) for line in lines]
-    t.write("old.trace.jsonl", "\n".join(old) + "\n")
-    t.wavetank("replay", "--at", str(len(lines) - 2), "old.trace.jsonl").expect(
-        0, out="n2 lost 2@1 with its disk (line 8)"
+    votes = ("    switch (m->type)", again)
+    fuzz(t, "--engine", plugin(t, "one", echo=echo), "--seeds", "1..12", "--found", "accepted")
+    engine = plugin(t, "two", echo=echo, votes=votes)
+    findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")
+    check(findings[0]["message"].endswith("RequestVote, which is refused"), findings)
+    check(findings[-1]["known"] and "AppendEntries" in findings[-1]["cause"], findings)
+
+
+@test
+def a_long_exchange_that_ends_does_not_circle(t):
+    script = "cluster 3\noption settle_limit 20\npreset elected n1\n"
+    found = causes(
+        t, "native", script + 'repeat 30\npropose n1 "add 1"\nheartbeat n1\nend\nsettle\n'
     )
+    check(found == [("differs", "a command reaches its limit of events")], found)
+
+
+def two_crashes(t, flags):
+    """Returns the findings of a plug-in with two crashes, of which the first is known."""
+    first = (ON_APPEND, "if (r->last == 4) abort();")
+    second = (ON_VOTE, "if (r->term == 3) abort();")
+    engine = plugin(t, "mine", flags, first=first)
+    fuzz(t, "--engine", engine, "--seeds", "1..30", "--found", "accepted")
+    shutil.rmtree(t.path("mine"))
+    engine = plugin(t, "mine", flags, first=first, second=second)
+    return engine, fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")[0]
 
 
 @test
-def the_election_that_deposes_a_leader_is_not_pale(t):
+def a_known_crash_hides_no_crash_at_another_line(t):
+    if not shutil.which("addr2line"):
+        raise Skipped("addr2line is not installed")
+    engine, (new, known) = two_crashes(t, "-g -O0")
+    lines = t.lines("mine/raft.c")
+    for finding, condition in ((new, "r->term == 3"), (known, "r->last == 4")):
+        number = int(re.match(r"raft\.c:(\d+): the engine 'mine' died", finding["message"])[1])
+        check(condition in lines[number - 1] and finding["known"] == (finding is known), finding)
+    shown = t.wavetank("run", "--engine", engine, known["file"])
+    shown.expect(1, out=["Backtrace:", "at on_append (raft.c:", "at receive (mine.c:"])
+
+
+@test
+def the_templates_own_flags_keep_two_faults_apart(t):
+    if not shutil.which("addr2line"):
+        raise Skipped("addr2line is not installed")
+    first = (ON_APPEND, "if (r->last == 4) abort();")
+    engine = plugin(t, "mine", first=first, second=(ON_VOTE, "if (r->term == 3) abort();"))
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    check(len(fuzz(t, "--engine", engine, "--seeds", "1..30")[0]) == 2, "they share a cause")
+
+
+@test
+def a_record_with_an_outdated_cause_still_matches_known_files(t):
+    engine = ("--engine", plugin(t, "mine", first=(ON_APPEND, "if (r->last == 4) abort();")))
+    (finding,), _ = fuzz(t, *engine, "--seeds", "1..30", "--shard", "1/1", "--found", "shard")
+    record = t.read("shard/shard-1-of-1.json").replace(finding["cause"], "engine failure: old")
+    t.write("old/shard-1-of-1.json", record)
+    (merged,), _ = fuzz(t, "--merge", "old", *engine, "--known", "shard", code=0)
+    check(merged["known"] and merged["runs"] == finding["runs"], merged)
+
+
+@test
+def crashes_stay_apart_without_debug_information(t):
+    _, (new, known) = two_crashes(t, "-O0 -s")
+    check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
+
+
+@test
+def one_crash_in_two_calls_is_one_cause(t):
+    save = "static void save(raft *r, uint64_t term, int vote)\n{\n"
+    engine = plugin(t, "mine")
+    t.write("mine/raft.c", t.read("mine/raft.c").replace(save, save + "if (r->id == 2) abort();"))
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    for call, script in (("timer", "timeout n2"), ("receive", "elect n1")):
+        name = t.scenario(f"{call}.scenario", f"cluster 3\n{script}\n")
+        t.wavetank("run", "--engine", engine, name).expect(1, out=f"died in {call}()")
+    found = causes(t, engine, ELECTED, "--scenarios", "timer.scenario")
+    check(found == [("crash", "engine failure")], found)
+
+
+@test
+def a_programs_crash_has_the_place_of_its_stack_trace(t):
+    t.write("mock.py", DYING)
+    t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
+    options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
+    for place, stack in STACKS.items():
+        t.write("stack.txt", stack)
+        finding = json.loads(t.wavetank("shrink", *options).expect(1).out)
+        check(finding["message"].startswith(f"{place}: "), finding)
+        check(re.fullmatch(f"engine failure: at {place} .*out of range", finding["cause"]), finding)
+
+
+@test
+def a_quoted_value_does_not_split_a_crash(t):
+    t.write("mock.py", DYING)
+    t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
+    options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
+    found = []
+    for error in ("KeyError: 'left'", 'KeyError: "it\'s right"', "ValueError: can't: 'left'"):
+        t.write("stack.txt", STACKS["log.py:40"].replace("IndexError: out of range", error))
+        finding = json.loads(t.wavetank("shrink", *options).expect(1).out)
+        check(finding["message"].endswith(error), finding)
+        found.append(finding["cause"])
+    check(found[0] == found[1] != found[2], found)
+
+
+@test
+def no_progress_is_divided_by_what_blocks_it(t):
+    bugs = {
+        "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),
+        "commit an entry that a quorum has": (ON_REPLY, "if (r->last > 2) return;"),
+        "does not acknowledge them": (ON_ANSWER, f"if (r->last > 2) {{ {SAYS_ZERO} }}"),
+        "candidates get no answers": (ON_VOTE, "if (m->term > 1) return;"),
+    }
+    files = set()
+    for number, (blocker, bug) in enumerate(bugs.items()):
+        engine = plugin(t, f"bug{number}", bug=bug)
+        options = ("--engine", engine, "--seeds", "1..8", "--found", f"found{number}")
+        findings, _ = fuzz(t, *options)
+        check(any(finding["message"].endswith(blocker) for finding in findings), findings)
+        check(len(findings) <= 2, findings)
+        files |= {Path(finding["file"]).name for finding in findings}
+    check(len(files) >= len(bugs), files)
+
+
+@test
+def an_engine_that_is_not_deterministic_is_a_crash_cause(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
+    check(causes(t, engine, ELECTED, seeds="1..2") == [], "the template is deterministic")
+    shuffled = "in sorted(ready.messages, key=lambda _: __import__('os').urandom(4)):"
+    t.write("mine/main.py", t.read("mine/main.py").replace("in ready.messages:", shuffled))
+    wanted = [("crash", "the engine is not deterministic")]
+    for script, seeds in ((ELECTED, "none"), ("cluster 1\n", "1..4")):
+        check(causes(t, engine, script, seeds=seeds) == wanted, script)
+    declared = t.read("mine/main.py").replace(", reset=True", ", deterministic=False")
+    t.write("mine/main.py", declared)
+    check(causes(t, engine, ELECTED) == [], "it has declared that")
+
+
+@test
+def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
     needs_bugs(t)
-    text = """cluster 2
-preset elected n2
-elect n1
-propose n2 "add 1"
-request client_z "add 1" as probe
-"""
-    t.scenario("a.scenario", text)
-    t.wavetank("run", "--svg", "--bug", "deposed_appends", "a.scenario").expect(1)
-    check(not pale_lines(t), pale_lines(t))
-    groups = explanations.drawn_groups(Path(t.folder), "a")
-    pale = " ".join("".join(g.itertext()) for g in groups if g.get("class") == "pale")
-    check("candidate" not in pale and "leader" not in pale, pale)
+    script = "cluster 3\noption lease_reads on\n{}elect n1\nheartbeat n1\nsettle\n"
+    script += "transfer n1 -> n2\ndeliver n1 -> n2\nisolate n1\nsettle\n{}"
+    script += 'read n1 "get" lease\n'
+    bug = ("--bug", "lease_survives_transfer")
+    fair = [("safety", "linearizable, with leases")]
+    check(causes(t, "native", script.format("", ""), *bug) == fair, "no timer is skipped")
+    found = causes(t, "native", script.format("timeout n3\nsettle\n", ""), *bug)
+    check(found == fair, f"the timer was skipped before it led: {found}")
+    found = causes(t, "native", script.format("", "pause n1\nadvance 60ms\nresume n1\n"), *bug)
+    check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
+    found = causes(t, "native", script.format("", "advance 60ms\n"), *bug)
+    check(found == fair, f"its timer fires: {found}")
 
 
 @test
-def only_lines_without_a_way_to_the_failure_are_pale(t):
-    text = """cluster 3
-preset elected n1
-isolate n1
-propose n1 "add 1"
-propose n3 "add 2"
-propose n1 "add 3" as named
-elect n2
-"""
-    t.scenario("a.scenario", text + "expect n2 follower\n")
-    t.wavetank("run", "--svg", "a.scenario").expect(1)
-    check(pale_lines(t) == {5, 6}, pale_lines(t))
-    t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\nexpect n2 follower\n")
-    t.wavetank("run", "--svg", "a.scenario").expect(1)
-    check(pale_lines(t) == {6}, pale_lines(t))
-
-
-def random_scenario(dice):
-    lines = ["cluster 5", "tolerant", "preset elected n1"]
-    for _ in range(dice.randint(4, 14)):
-        a, b = dice.sample(["n1", "n1", "n2", "n3", "n4", "n5"][dice.randint(0, 1) :], 2)
-        b = "n2" if a == b else b
-        forms = [f'propose {a} "add 1"', 'propose n1 "add 1"', f'read {a} "get"', "heartbeat n1"]
-        forms += [f"snapshot {a}", f"isolate {a}", f"cut {a} -> {b}", "heal", "settle"]
-        forms += [f"deliver {a} -> {b}", f"timeout {a}", "advance 200ms", f"crash {a}"]
-        lines.append(dice.choice(forms))
-    subject = dice.choice(["commit", "term", "applied"])
-    return "\n".join([*lines, f"expect n{dice.randint(1, 5)} {subject} 99\n"])
-
-
-@test
-def pale_commands_of_random_scenarios_can_be_deleted(t):
-    dice = random.Random(1)
-    texts = {f"s{i}": random_scenario(dice) for i in range(200)}
-    folder, score = Path(t.path("random")), explanations.Score()
-    reports = explanations.run_all(folder, texts, ["--svg"])
-    explanations.score_pale(folder, {name: texts[name] for name in reports}, [], score)
-    check(score.counts["pale commands"] >= 40, score.counts)
-    check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
-
-
-@test
-def explanations_meet_their_targets_on_a_sample(t):
-    """tests/long/explanations has all bugs and libraries."""
+def a_skipped_timer_excuses_no_read_without_a_lease(t):
     needs_bugs(t)
-    bugs = [f"--bug={bug}" for bug in explanations.planted_bugs()[::3]]
-    etcd = os.path.join(ROOT, "build/engines/etcd")
-    libraries = ["--library", "etcd", etcd] if os.path.exists(etcd) else []
-    done = subprocess.run(
-        [sys.executable, explanations.__file__, "--seeds=1..40", "--sample=2", *bugs, *libraries],
-        env=t.environment(WAVETANK=PROGRAM),
-        capture_output=True,
-        text=True,
-        check=False,
+    script = "cluster 3\noption lease_reads on\npreset elected n1\nisolate n1\nelect n2\n"
+    found = causes(t, "native", script + 'read n1 "get"\nsettle\n', "--bug", "read_unconfirmed")
+    check(found == [("safety", "linearizable")], found)
+
+
+@test
+def a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
+    needs_bugs(t)
+    bug = ("--bug", "lease_ignores_drift")
+    (finding,), summary = fuzz(t, *bug, "--seeds", "1..500")
+    check(summary["excused"] > 0, summary)
+    found = causes(t, "native", t.read(finding["file"]), *bug)
+    check(found == [("safety", "linearizable, with leases")], f"shrinking made it unfair: {found}")
+
+
+@test
+def synchronous_writes_leave_no_write_to_tear(t):
+    engine = plugin(t, "mine")
+    head = "const sim_engine wavetank_engine = {"
+    unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
+    check("a torn write" in unreached, unreached)
+    t.write(
+        "mine/mine.c", t.read("mine/mine.c").replace(head, head + ".synchronous_writes = true,")
     )
-    check(done.returncode == 0, done.stdout + done.stderr)
-    check(int(re.search(r"in all: (\d+)", done.stdout)[1]) >= 25, done.stdout)
+    subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
+    unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
+    check(not {"a torn write", "a write lost in a crash"} & set(unreached), unreached)
 
 
-main()
+main(at_once=2)

@@ -221,6 +221,13 @@ void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trac
 
 /* ---- violations ---- */
 
+uint64_t trace_violation_seq(const trace_event *violation, int fact)
+{
+    if (violation->kind != SIM_EVENT_VIOLATION)
+        return 0;
+    return fact ? violation->as->violation.other_seq : violation->as->violation.one_seq;
+}
+
 uint64_t trace_violation_index(const trace_event *violation, int fact)
 {
     const sim_event_data *as = violation->as;

@@ -12,13 +12,6 @@
 
 enum { VIOLATION_STEPS_MAX = 14, EXPECTATION_STEPS_MAX = 6 };
 
-uint64_t trace_violation_seq(const trace_event *violation, int fact)
-{
-    if (violation->kind != SIM_EVENT_VIOLATION)
-        return 0;
-    return fact ? violation->as->violation.other_seq : violation->as->violation.one_seq;
-}
-
 static const char *promise_of(const char *invariant)
 {
     for (const sim_invariant_info *i = sim_invariants; i->name; i++)

@@ -1,4 +1,5 @@
 /* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for. */
+#include "traces/leader_history.h"
 #include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
@@ -387,6 +388,28 @@ static bool leader_is_stuck(inquiry *q)
     }
     const sim_set voters = wait_voters(q, q->leader);
     return 2 * sim_count(loyal & voters) <= sim_count(voters) && election_is_stuck(q);
+}
+
+trace_log_end trace_why_logs_end(const trace *t, const trace_leader_history *known,
+                                 trace_waiting *out)
+{
+    trace_leader_history own = known ? *known : trace_leader_history_of(t, t->events_n);
+    const uint32_t last_section = t->events_n ? t->events[t->events_n - 1].section : 0;
+    const trace_period *chosen = NULL;
+    for (size_t i = 0; i < own.periods_n; i++) {
+        const trace_period *p = &own.periods[i];
+        if (p->open && (t->header.groups || p->from->section == last_section) &&
+            (!chosen || (!chosen->proven && (p->proven || p->without))))
+            chosen = p;
+    }
+    uint64_t seq = chosen ? chosen->until->seq : 0;
+    while (chosen && seq < t->events_n && t->events[seq].kind != SIM_EVENT_SECTION)
+        seq++;
+    const trace_log_end end = chosen && chosen->proven ? TRACE_LOGS_STUCK : TRACE_LOGS_UNCLEAR;
+    if (!known)
+        trace_leader_history_free(&own);
+    *out = (trace_waiting){0};
+    return seq && trace_why_waiting(t, seq, out) ? end : TRACE_LOGS_QUIET;
 }
 
 bool trace_ends_stuck(const trace *t, trace_waiting *out)

@@ -250,25 +250,3 @@ bool wait_for_logged_leader(inquiry *q)
     trace_leader_history_free(&history);
     return waits;
 }
-
-trace_log_end trace_why_logs_end(const trace *t, const trace_leader_history *known,
-                                 trace_waiting *out)
-{
-    trace_leader_history own = known ? *known : trace_leader_history_of(t, t->events_n);
-    const uint32_t last_section = t->events_n ? t->events[t->events_n - 1].section : 0;
-    const trace_period *chosen = NULL;
-    for (size_t i = 0; i < own.periods_n; i++) {
-        const trace_period *p = &own.periods[i];
-        if (p->open && (t->header.groups || p->from->section == last_section) &&
-            (!chosen || (!chosen->proven && (p->proven || p->without))))
-            chosen = p;
-    }
-    uint64_t seq = chosen ? chosen->until->seq : 0;
-    while (chosen && seq < t->events_n && t->events[seq].kind != SIM_EVENT_SECTION)
-        seq++;
-    const trace_log_end end = chosen && chosen->proven ? TRACE_LOGS_STUCK : TRACE_LOGS_UNCLEAR;
-    if (!known)
-        trace_leader_history_free(&own);
-    *out = (trace_waiting){0};
-    return seq && trace_why_waiting(t, seq, out) ? end : TRACE_LOGS_QUIET;
-}

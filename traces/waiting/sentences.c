@@ -106,16 +106,6 @@ const char *wait_places(inquiry *q)
     return keep(q, &text);
 }
 
-const char *wait_option(inquiry *q, const char *name)
-{
-    const uint32_t line = trace_option_line(q->t, name);
-    const trace_event *own = wait_own_option(q, name, q->all);
-    const char *text = line ? wait_format(q, " (option %s, line %u)", name, line) : "";
-    return own ? wait_format(q, "%s (%s of %s, line %u)", text, name, own->as->command.on,
-                             own->line)
-               : text;
-}
-
 /* ---- lines ---- */
 
 /* Replaces control characters, and ends a text that is too long with an ellipsis. */

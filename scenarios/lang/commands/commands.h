@@ -11,9 +11,6 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[];
 
-/* Some set-up names nodes, so it comes after the cluster; that there is none is reported once.
- */
-bool lang_need_cluster(lang_parser *p);
 /* What can only be said when the whole file was read. */
 void lang_combination_finish(lang_parser *p); /* the requested combination exists */
 void lang_members_finish(lang_parser *p); /* somebody votes */

@@ -2,6 +2,7 @@
 #include "scenarios/lang/commands/commands.h"
 
 #include <assert.h>
+#include <string.h>
 
 /* The selector and the nodes after `other than` are not in lang_args, because the command's
  * event shows what was chosen and not the candidates. */
@@ -11,6 +12,27 @@ typedef struct let_args {
     bool any;          /* the seed chooses one of them */
     bool only_members; /* `any follower` skips spares and removed nodes */
 } let_args;
+
+static bool is_free_name(lang_parser *p, const lang_token *t)
+{
+    /* Nodes may have these names, because released scenarios can use them. */
+    static const char words[] =
+        "any committed has latency loss match most nodes noop or other sees than with";
+    const char *const hint = "choose another name";
+    uint32_t request = 0;
+    if (!t->quoted && strchr(t->text, '='))
+        return lang_mistake(p, t, "write blanks around it: let old = leader",
+                            "'=' must be a word of its own");
+    if (!lang_is_new_name(p, t, "node"))
+        return false;
+    if (lang_node_of(p, t) || lang_looks_like_node(t))
+        return lang_mistake(p, t, hint, "%s is the name of a node", lang_q(p, t));
+    if (lang_request_find(p, t->text, &request))
+        return lang_mistake(p, t, hint, "%s is the name of a request", lang_q(p, t));
+    if (lang_type_of(p, t) || lang_has_word(words, t->text) || lang_is_reserved(t->text, true))
+        return lang_mistake(p, t, hint, "%s is a word of the language", lang_q(p, t));
+    return true;
+}
 
 /* Nodes up to `other than` or the end of the line. */
 static bool parse_listed_nodes(lang_parser *p, lang_nodes *out)
@@ -58,7 +80,7 @@ static bool parse_let(lang_parser *p, lang_args *out)
     let_args *args = sim_arena_take(p->arena, sizeof *args);
     p->hints_forms = true;
     const lang_token *name = lang_need(p, "a name");
-    if (!name || !lang_is_free_let_name(p, name))
+    if (!name || !is_free_name(p, name))
         return false;
     const bool valid = lang_need_word(p, "=") && parse_selector(p, args);
     /* The name is added even after a mistake, so that its uses report no more. */

@@ -34,17 +34,6 @@ static bool parse_names(lang_parser *p)
     return valid;
 }
 
-bool lang_need_cluster(lang_parser *p)
-{
-    if (p->cluster_set)
-        return true;
-    if (p->cluster_missed)
-        return false;
-    p->cluster_missed = p->cluster_doubtful = true;
-    return lang_mistake(p, &p->tokens[0], "write 'cluster 3' before it",
-                        "there is no cluster yet");
-}
-
 static bool parse_cluster(lang_parser *p, lang_args *out)
 {
     (void)out;

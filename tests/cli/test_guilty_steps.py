@@ -1,0 +1,256 @@
+"""What a failure depends on: the losses that every output names, pale lines, and guilty steps."""
+
+import base64
+import json
+import os
+import random
+import re
+import subprocess
+import sys
+import zlib
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+from svg_checks import words_of
+
+sys.path.insert(0, os.path.join(ROOT, "bench"))
+import explanations
+
+COMMITTED_ON_TWO = """cluster 3
+preset elected n1
+isolate n3
+propose n1 "add 1"
+settle
+"""
+ELECTED_WITHOUT_IT = "restart n2\nheal\nisolate n1\nelect n3\n"
+SNAPSHOT_REPLACES_TAIL = """cluster 2
+bug snapshot_rolls_back
+seed 160
+option batch_max 1
+option snapshot_every 3
+preset elected n2
+propose n2 "add 1"
+propose n2 "add 1"
+reconfigure n2
+request client_z "add 1" as probe
+advance 1min
+"""
+
+
+def planted(name):
+    text = Path(ROOT, f"scenarios/bugs/{name}.scenario").read_text(encoding="utf-8")
+    return re.sub(r"^ *expect violation .*\n", "", text, flags=re.MULTILINE)
+
+
+def page_events(path):
+    """The words of the events that the page marks as causes."""
+    packed = re.findall(r"[A-Za-z0-9+/=]{100,}", path.read_text())
+    parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
+    runs = [run for part in parts for run in [part, *part.get("documents", [])] if "events" in run]
+    return " ".join(runs[0]["events"]["words"][seq - 1] for seq in runs[0]["dependencies"])
+
+
+def outputs(t, text, *options):
+    """Every output of a failing run, with line breaks as blanks."""
+    t.scenario("a.scenario", text)
+    report = t.wavetank("run", *options, "a.scenario").expect(1).out
+    trace = "out/json/a.trace.jsonl"
+    found = {"report": report, ":why": t.wavetank("replay", "--step", trace, stdin="f\n:why\n").out}
+    for kind in "svg", "logs", "plantuml", "mermaid", "html":
+        t.wavetank("render", f"--{kind}", "--out", kind, trace).expect(0)
+        files = sorted(path for path in Path(t.path(kind)).rglob("*") if path.is_file())
+        read = {"svg": words_of, "logs": words_of, "html": page_events}.get(kind, Path.read_text)
+        found[kind] = " ".join(read(path) for path in files)
+        for path in files:
+            path.unlink()
+    return {kind: re.sub(r"(\s|\\n|<br/?>)+", " ", words) for kind, words in found.items()}
+
+
+def all_say(t, text, sentence, *options):
+    found = outputs(t, text, *options)
+    for kind, words in found.items():
+        check(sentence in words, f"{kind} lacks {sentence!r}: {words[-3000:]}")
+    return found
+
+
+def pale_lines(t):
+    groups = explanations.drawn_groups(Path(t.folder), "a")
+    return {int(g.get("data-line")) for g in groups if g.get("class") and g.get("data-line")}
+
+
+@test
+def a_snapshot_that_takes_the_entry_is_named(t):
+    needs_bugs(t)
+    all_say(t, SNAPSHOT_REPLACES_TAIL, "n1 loses 4@1 here: it installs a snapshot up to 3@1")
+    t.wavetank("render", "out/json").expect(0)
+    groups = list(explanations.drawn_groups(Path(t.folder), "a"))
+    words = [("".join(g.itertext()), g.get("class"), g.get("data-node")) for g in groups]
+    check(any("n1 loses 4@1 here" in text and node == "n1" for text, _, node in words), words)
+    check(not any("installed" in text and css == "pale" for text, css, _ in words), words)
+
+
+@test
+def faults_of_a_disk_are_named_with_their_line(t):
+    for fault, sentence in (
+        ("crash n2\ncorrupt disk n2 entry 2\n", "n2 lost 2@1 with its disk (line 8): entry 2 was"),
+        ("crash n2\nrestart n2 wiped\ncrash n2\n", "n2 lost 2@1 with its disk (line 8): the disk"),
+        ("torn crash n2\n", "n2 loses 2@1 here: its crash tears a write (line 7)"),
+    ):
+        found = all_say(t, COMMITTED_ON_TWO + fault + ELECTED_WITHOUT_IT, sentence)
+        check("Raft assumes that a disk keeps" in found["report"], found["report"])
+    t.wavetank("help", "corrupt").expect(0, out="break safety")
+
+
+@test
+def planted_bugs_lose_entries_votes_and_terms(t):
+    needs_bugs(t)
+    for name, sentence in (
+        ("stale_append_truncates", "n2 loses 3@1 here: it truncates its log from index 3"),
+        ("snapshot_ack_early", "n3 loses 3@1 here: it crashes, and its disk does not have"),
+        ("vote_not_durable", "n3 loses its vote for n1 in term 1 here: it crashes"),
+        ("vote_cleared_on_step_down", "n1 forgets its vote for n1 in term 1 here"),
+        ("term_not_durable", "n2 loses term 1 and its vote for n1 here: it crashes"),
+        ("config_survives_truncation", "n1 loses 2@1 here: it truncates its log from index 2"),
+    ):
+        all_say(t, planted(name), sentence)
+
+
+@test
+def a_harmless_loss_is_not_named(t):
+    """n1 rightly gives up 2@1. The violation is about 2@2, and the bystander plays no part."""
+    needs_bugs(t)
+    text = """cluster 5
+bug vote_twice
+preset elected n1
+isolate n1
+propose n1 "add 1"
+elect n2
+heal
+converge
+crash n5
+restart n5 wiped
+isolate n5
+timeout n3
+timeout n4
+settle
+"""
+    t.scenario("a.scenario", text)
+    t.wavetank("run", "a.scenario").expect(1, out="Election Safety", not_out="What was lost")
+
+
+@test
+def a_failed_expectation_names_the_loss_that_decides_it(t):
+    text = """cluster 3
+preset elected n1
+isolate n1
+propose n1 "add 1" as write
+elect n2
+heal
+converge
+expect write ok
+"""
+    all_say(t, text, "n1 loses 2@1 here: it truncates its log from index 2")
+
+
+@test
+def a_hosted_engine_loses_its_entry_in_a_crash(t):
+    engine = os.path.join(ROOT, "build/engines/etcd")
+    if not os.path.exists(engine):
+        raise Skipped("the adapter of etcd is not built")
+    text = explanations.read_scenario(Path(ROOT, "sim/engines/etcd/found/led_twice.scenario"))
+    all_say(t, text, "n1 loses term 1 and its vote for n1 here: it crashes", "--engine", engine)
+
+
+@test
+def a_trace_without_typed_fields_names_the_loss(t):
+    t.scenario(
+        "a.scenario", COMMITTED_ON_TWO + "crash n2\ncorrupt disk n2 entry 2\n" + ELECTED_WITHOUT_IT
+    )
+    t.wavetank("run", "a.scenario").expect(1)
+    newer = {"verb", "on", "rule", "one_index", "other_index", "causes"}
+    lines = [json.loads(line) for line in t.lines("out/json/a.trace.jsonl")]
+    old = [json.dumps({k: v for k, v in line.items() if k not in newer}) for line in lines]
+    t.write("old.trace.jsonl", "\n".join(old) + "\n")
+    t.wavetank("replay", "--at", str(len(lines) - 2), "old.trace.jsonl").expect(
+        0, out="n2 lost 2@1 with its disk (line 8)"
+    )
+
+
+@test
+def the_election_that_deposes_a_leader_is_not_pale(t):
+    needs_bugs(t)
+    text = """cluster 2
+preset elected n2
+elect n1
+propose n2 "add 1"
+request client_z "add 1" as probe
+"""
+    t.scenario("a.scenario", text)
+    t.wavetank("run", "--svg", "--bug", "deposed_appends", "a.scenario").expect(1)
+    check(not pale_lines(t), pale_lines(t))
+    groups = explanations.drawn_groups(Path(t.folder), "a")
+    pale = " ".join("".join(g.itertext()) for g in groups if g.get("class") == "pale")
+    check("candidate" not in pale and "leader" not in pale, pale)
+
+
+@test
+def only_lines_without_a_way_to_the_failure_are_pale(t):
+    text = """cluster 3
+preset elected n1
+isolate n1
+propose n1 "add 1"
+propose n3 "add 2"
+propose n1 "add 3" as named
+elect n2
+"""
+    t.scenario("a.scenario", text + "expect n2 follower\n")
+    t.wavetank("run", "--svg", "a.scenario").expect(1)
+    check(pale_lines(t) == {5, 6}, pale_lines(t))
+    t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\nexpect n2 follower\n")
+    t.wavetank("run", "--svg", "a.scenario").expect(1)
+    check(pale_lines(t) == {6}, pale_lines(t))
+
+
+def random_scenario(dice):
+    lines = ["cluster 5", "tolerant", "preset elected n1"]
+    for _ in range(dice.randint(4, 14)):
+        a, b = dice.sample(["n1", "n1", "n2", "n3", "n4", "n5"][dice.randint(0, 1) :], 2)
+        b = "n2" if a == b else b
+        forms = [f'propose {a} "add 1"', 'propose n1 "add 1"', f'read {a} "get"', "heartbeat n1"]
+        forms += [f"snapshot {a}", f"isolate {a}", f"cut {a} -> {b}", "heal", "settle"]
+        forms += [f"deliver {a} -> {b}", f"timeout {a}", "advance 200ms", f"crash {a}"]
+        lines.append(dice.choice(forms))
+    subject = dice.choice(["commit", "term", "applied"])
+    return "\n".join([*lines, f"expect n{dice.randint(1, 5)} {subject} 99\n"])
+
+
+@test
+def pale_commands_of_random_scenarios_can_be_deleted(t):
+    dice = random.Random(1)
+    texts = {f"s{i}": random_scenario(dice) for i in range(200)}
+    folder, score = Path(t.path("random")), explanations.Score()
+    reports = explanations.run_all(folder, texts, ["--svg"])
+    explanations.score_pale(folder, {name: texts[name] for name in reports}, [], score)
+    check(score.counts["pale commands"] >= 40, score.counts)
+    check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
+
+
+@test
+def explanations_meet_their_targets_on_a_sample(t):
+    """tests/long/explanations has all bugs and libraries."""
+    needs_bugs(t)
+    bugs = [f"--bug={bug}" for bug in explanations.planted_bugs()[::3]]
+    etcd = os.path.join(ROOT, "build/engines/etcd")
+    libraries = ["--library", "etcd", etcd] if os.path.exists(etcd) else []
+    done = subprocess.run(
+        [sys.executable, explanations.__file__, "--seeds=1..40", "--sample=2", *bugs, *libraries],
+        env=t.environment(WAVETANK=PROGRAM),
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    check(done.returncode == 0, done.stdout + done.stderr)
+    check(int(re.search(r"in all: (\d+)", done.stdout)[1]) >= 25, done.stdout)
+
+
+main()
