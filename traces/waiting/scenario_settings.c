@@ -2,6 +2,7 @@
  * option. */
 #include "sim/membership.h"
 #include "traces/model/rules.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 /* options: as in sim_event_data.command. */
