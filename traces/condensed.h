@@ -39,6 +39,7 @@ typedef struct trace_condensed_row {
     const char *failure; /* a failed expectation or a violation; else NULL */
     uint64_t at_us;
     trace_condensed_cell *cells; /* one for each node of the header */
+    const char *repeats;         /* the label of a cycle, in place of its cells; else NULL */
 } trace_condensed_row;
 
 typedef struct trace_condensed {
@@ -51,7 +52,7 @@ typedef struct trace_condensed {
 } trace_condensed;
 
 enum {
-    TRACE_CONDENSED_CELLS = 60, /* of a section with more, idle ones are left out */
+    TRACE_CONDENSED_CELLS = 60, /* with more, repeats are left out, and then idle cells */
     TRACE_CONDENSED_ROWS = 100, /* at most */
 };
 

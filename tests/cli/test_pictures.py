@@ -77,7 +77,7 @@ section "n3 still accepts a command, but only n1 can commit"
 # What repeats itself is told in one line, and what does not is drawn.
 TOLD = {
     "elections/heartbeat_slower_than_the_timeout_3": ["T4", "elected by", "8 more elections, up to T12: commits 3–12"],
-    "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 41 more × PreVote, no answer from n3"],
+    "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 42 more × PreVote, refused by n2, no answer from n3"],
     "partitions/flapping_link_2": ["2 times more, with different answers (3 … 6): commits 4–7"],
     "commands/twenty_commands_while_time_flows_2-2": ["24 more appends and answers: followers commit 2–13",
                                                     "client told: 40"],

@@ -151,6 +151,10 @@ static void put_first_cell(page *p, const trace_condensed_row *row, uint64_t *at
         sim_text_free(&line);
         s += len;
     }
+    if (row->repeats) {
+        sim_text_put(&p->cell, p->cell.len ? "\n\n" : "");
+        rst_line(&p->cell, row->repeats);
+    }
     rst_cell(&p->out, p->cell.at, true);
 }
 
@@ -218,6 +222,10 @@ static void put_long(page *p, const trace_condensed *c, uint64_t at_us)
                           "\"\",\"nodes\",\"role\",\"operation\",\"delta\"\n\n");
     for (uint32_t i = 0; i < c->rows_n; i++) {
         trace_condensed_row row = c->rows[i];
+        if (row.repeats) {
+            put_first_cell(p, &row, &at_us);
+            sim_text_char(&p->out, '\n');
+        }
         for (uint32_t n = 0; !row.failure && n < p->t->header.nodes_n; n++) {
             if (!row.cells[n].role)
                 continue;

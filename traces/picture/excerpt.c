@@ -292,9 +292,6 @@ static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const tr
     m->seq = e->seq;
     m->at_us = e->at_us;
     m->count = 1;
-    m->turn = s->turn.count;
-    m->again = s->turn.again;
-    m->elects = s->turn.elections > 1;
     m->script = s->script;
     s->script = s->script_last = NULL;
     moments_add(&s->moments, m);
@@ -396,16 +393,6 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     m->effects_last = x;
 }
 
-/* While time flows and the script is silent, each election but the first is a turn. */
-static void read_election(excerpt *s, moment *m)
-{
-    if (++s->turn.elections < 2)
-        return;
-    s->turn.last_line = s->turn.line;
-    m->again = m->elects = s->turn.again = true;
-    m->turn = ++s->turn.count;
-}
-
 /* Bit 0: it is the first fact of the violation; bit 1: the second. */
 static uint32_t fact_marks(const excerpt *s, const trace_event *e)
 {
@@ -462,9 +449,6 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     }
     if (told || waited)
         add_effect(m, e, before, &s->now[node], s);
-    if (e->kind == SIM_EVENT_ROLE && m->head.first->kind == SIM_EVENT_TIMER &&
-        e->as->role.to != SIM_FOLLOWER)
-        read_election(s, m);
     message *x = e->kind == SIM_EVENT_DELIVER ? find_message(s, e) : NULL;
     if (x)
         arrive(s, x, m);
@@ -484,24 +468,8 @@ static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
     return m;
 }
 
-/* The script goes back to an earlier line: a loop begins again. */
-static void read_turn(excerpt *s, uint32_t line)
-{
-    s->turn.elections = 0;
-    if (line <= s->turn.line) {
-        s->turn.last_line = s->turn.line;
-        s->turn.again = true;
-        s->turn.count++;
-    } else if (s->turn.again && line > s->turn.last_line) {
-        s->turn.again = false;
-        s->turn.count++;
-    }
-    s->turn.line = line;
-}
-
 static void read_script(excerpt *s, const trace_event *e)
 {
-    read_turn(s, e->line);
     if (s->script_last && trace_texts_are_equal(s->script_last->e, e)) {
         s->script_last->count++;
         return;
@@ -542,8 +510,6 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_HOLD:
         return NULL;
     }
-    if (e->kind == SIM_EVENT_REQUEST && !e->line) /* without a script */
-        read_turn(s, 0);
     return node && s->column_of[node] >= 0 ? read_node(s, e, node, before) : NULL;
 }
 
@@ -556,7 +522,6 @@ static void begin_view(excerpt *s, uint64_t first)
     s->first = first;
     s->moments.n = 0;
     s->script = s->script_last = NULL;
-    memset(&s->turn, 0, sizeof s->turn);
     s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
     memcpy(s->start, s->now, sizeof s->start);
     memcpy(s->end, s->now, sizeof s->end);

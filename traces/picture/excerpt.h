@@ -83,13 +83,9 @@ typedef enum moment_kind {
 } moment_kind;
 
 typedef enum fold_kind {
-    FOLD_HEARTBEATS, /* that change nothing */
-    FOLD_RETRIES,    /* messages that were tried before, with the same answer */
-    FOLD_TIMERS,     /* that change nothing */
-    FOLD_CHUNKS,     /* of a snapshot */
-    FOLD_TURNS,      /* of a loop of the script, or of one client request after the other */
-    FOLD_TRAFFIC,    /* that commits nothing at the leader, where there is much */
-    FOLD_ELECTIONS,  /* one after the other, without a word of the script */
+    FOLD_CYCLE,   /* the repeats of a trace_cycle */
+    FOLD_CHUNKS,  /* of a snapshot */
+    FOLD_TRAFFIC, /* that commits nothing at the leader, where there is much */
 } fold_kind;
 
 typedef struct moment {
@@ -97,8 +93,7 @@ typedef struct moment {
     moment_kind kind;
     int32_t column;
     uint64_t seq, at_us;
-    uint32_t turn; /* see excerpt.turn */
-    bool again, elects;
+    uint32_t cycle; /* while folding: 1 + the index of the cycle that it repeats, or 0 */
     script_line *script;
     const char *ignored; /* why nothing came of it, or NULL */
     const char *reason;  /* of a LOSS; of a NOTE or a FAILURE that no event tells: its text */
@@ -117,13 +112,8 @@ typedef struct moment {
         fold_kind kind;
         int32_t column; /* whose doing it is */
         uint32_t count;
-        sim_set silent;                /* nodes whose answer did not come */
-        const trace_event *sent;       /* the first message of an attempt */
-        uint64_t term;                 /* that a candidate came to; 0: none */
-        const char *why;               /* nobody heeds the timer */
+        const char *label;             /* of a CYCLE */
         uint64_t first, last;          /* what was committed; 0: nothing */
-        bool differs;                  /* not all turns got the same answers */
-        const char *told, *told_last;  /* the first and the last answer to a client, or NULL */
         struct moment *all, *all_last; /* by next_folded */
     } fold;
     const server_cuts *cuts;           /* of LINKS: the state from here on */
@@ -163,13 +153,6 @@ typedef struct excerpt {
     const trace_event *configs[CONFIGS_KEPT]; /* the latest that it shows, by index */
     moment_index index;
     script_line *script, *script_last; /* waiting for their moment */
-    struct {            /* of a loop of the script; what stands behind it counts as one, too */
-        uint32_t count; /* how many began */
-        bool again;     /* this one repeats the one before */
-        uint32_t
-            elections; /* since the last line of the script: from the second on, a turn each */
-        uint32_t line, last_line; /* of the script: now, and the last one of the loop */
-    } turn;
     moment_list moments;
 } excerpt;
 

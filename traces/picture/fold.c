@@ -1,62 +1,15 @@
-/* fold.c - what repeats itself is told once.
- *
- * A round is a moment that no message led to, with all that came of it: a heartbeat and its
- * answers, say.  Rounds that change nothing become one line; so do the turns of a loop that
- * bring nothing new, and the chunks of a snapshot. */
-#include "sim/base/hash.h"
+/* fold.c - replaces runs of moments by one line each: the repeats of a cycle (see
+ * traces/model/cycles.h), the chunks of a snapshot, and traffic that decides nothing. */
 #include "sim/base/memory.h"
 #include "traces/origin.h"
 #include "traces/picture/excerpt.h"
-#include "traces/typed_fields.h"
+#include "traces/text/cycle_label.h"
 #include <stdlib.h>
 #include <string.h>
-
-/* ---- rounds ---------------------------------------------------------------------------- */
-
-typedef struct round {
-    moment_list all;  /* the first one began it */
-    sim_set silent;   /* whose answer did not come */
-    bool ended;       /* all messages arrived, or were lost */
-    bool has_effects; /* something changed, or is marked */
-    bool appends;     /* nothing but appends and heartbeats, none refused */
-    bool late;        /* it begins with an answer, which waited for a disk */
-} round;
 
 static bool is_root(const moment *m)
 {
     return m->kind == MOMENT_NODE && !m->received && !m->shown_in;
-}
-
-/* A candidate that tries once more. */
-static bool is_retry(const moment *m)
-{
-    return m->effects && !m->effects->next && m->effects->again;
-}
-
-static void follow(const trace *t, round *r, moment *root)
-{
-    const moment_list empty = {r->all.at, 0, r->all.capacity};
-    *r = (round){.all = empty, .ended = true, .appends = true};
-    moments_add(&r->all, root);
-    for (size_t i = 0; i < r->all.n; i++) {
-        const moment *m = r->all.at[i];
-        r->has_effects |= (m->effects && !(m == root && is_retry(m))) || m->marks;
-        for (const message *x = m->sent; x; x = x->next_sent) {
-            r->late |= m == root && message_is_answer(x->send);
-            const trace_envelope *is = trace_envelope_of(x->send);
-            r->appends &= message_is_append(x->send) && (!is->reply || is->answer == TRACE_YES);
-            if (t->foreign && !is->reply && !trace_own(is, "entries", TRACE_TEXTS))
-                r->appends &=
-                    root->head.first->kind == SIM_EVENT_TIMER; /* else it may have some */
-            r->ended &= (x->to || x->waits) && !x->copied && !x->held;
-            if (x->to)
-                moments_add(&r->all, x->to);
-            if (!x->to || x->to->kind == MOMENT_LOSS ||
-                (t->foreign && !is->reply && !x->to->sent))
-                r->silent |=
-                    sim_one(message_is_answer(x->send) ? message_from(x) : message_to(x));
-        }
-    }
 }
 
 /* ---- lines ----------------------------------------------------------------------------- */
@@ -70,8 +23,6 @@ static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
     m->at_us = like->at_us;
     m->fold.kind = kind;
     m->fold.column = like->column;
-    m->fold.sent = like->sent ? like->sent->send : NULL;
-    m->fold.why = like->ignored;
     return m;
 }
 
@@ -102,10 +53,6 @@ static void put_into(moment *line, moment *m)
     m->shown_in = line;
     line->led |= m->led;
     for (const effect *x = m->effects; x; x = x->next) {
-        if (x->e->kind == SIM_EVENT_RESPONSE) {
-            line->fold.told_last = answer_words(x->e);
-            line->fold.told = line->fold.told ? line->fold.told : line->fold.told_last;
-        }
         if (x->e->kind != SIM_EVENT_COMMIT)
             continue;
         const uint64_t from = x->e->as->range.from, to = x->e->as->range.to;
@@ -119,14 +66,6 @@ static void put_into(moment *line, moment *m)
     line->fold.all_last = m;
 }
 
-static void put_round(moment *line, const round *r)
-{
-    for (size_t i = 0; i < r->all.n; i++)
-        put_into(line, r->all.at[i]);
-    line->fold.count++;
-    line->fold.silent |= r->silent;
-}
-
 /* What stands at the place of a moment: itself, the line that begins there, or nothing. */
 static moment *shown(moment *m)
 {
@@ -135,220 +74,84 @@ static moment *shown(moment *m)
     return m->shown_in->seq == m->seq ? m->shown_in : NULL;
 }
 
-/* ---- turns of a loop ------------------------------------------------------------------- */
+/* ---- cycles ---------------------------------------------------------------------------- */
 
-enum {
-    TURNS_MIN = 3, /* fewer are drawn one by one */
-    LONG_MIN = 20, /* but two of so many moments are not */
-    SEEN_MAX = 4096,
-};
-
-typedef struct seen { /* what happened before, as numbers */
-    uint64_t at[SEEN_MAX];
-    size_t n;
-} seen;
-
-static bool is_first(seen *k, uint64_t what)
-{
-    for (size_t i = 0; i < k->n; i++) {
-        if (k->at[i] == what)
-            return false;
-    }
-    if (k->n < SEEN_MAX)
-        k->at[k->n++] = what;
-    return true;
-}
-
-static uint64_t number_of(uint64_t kind, uint64_t column, const char *detail)
-{
-    return sim_hash_bytes(sim_hash_mix(kind, column), detail, strlen(detail));
-}
-
-/* Such an event is never folded in a recording, or if it led to the failure. */
 static bool is_turning_point(const trace_event *e)
 {
     return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
            (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
 }
 
-/* What a node did for the first time is worth a look; so is an answer that none was before. Who
- * it is that wins does not matter where one election follows the other. */
-static bool shows_new(const excerpt *s, seen *k, const moment *m, bool elects)
+/* The facts of a violation are never folded. Nor is a turning point of a recording, or one that
+ * led to the failure. */
+static bool must_be_drawn(const void *self, const trace_event *e)
 {
-    const bool is_cause = s->focus.distance && m->led;
-    bool is_new =
-        m->marks || m->kind >= MOMENT_FAILURE || (is_cause && m->kind == MOMENT_LINKS);
-    for (const effect *x = m->effects; x; x = x->next) {
-        if (x->e->kind == SIM_EVENT_SEND)
-            continue;
-        is_new |= (is_cause || trace_is_recording(s->t)) && is_turning_point(x->e);
-        const char *detail = effect_detail(x->e);
-        const bool anywhere = x->e->kind == SIM_EVENT_COMMIT ||
-                              x->e->kind == SIM_EVENT_RESPONSE ||
-                              x->e->kind == SIM_EVENT_SNAPSHOT;
-        const uint64_t where = (uint64_t)m->column + 1;
-        const bool new_here = is_first(k, number_of((uint64_t)x->e->kind, where, detail));
-        const bool new_anywhere = is_first(k, number_of((uint64_t)x->e->kind, 0, detail));
-        is_new |= anywhere || elects ? new_anywhere : new_here;
+    const excerpt *s = self;
+    const moment *m = moments_of(&s->index, e->seq);
+    const bool is_cause = m && s->focus.distance && m->led;
+    return m && (m->marks || (is_cause && m->kind == MOMENT_LINKS) ||
+                 ((is_cause || trace_is_recording(s->t)) && is_turning_point(e)));
+}
+
+/* A moment may end one round and begin the next. It is folded only if both are repeats. */
+static void assign_cycles(const excerpt *s, const trace_cycles *cycles)
+{
+    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+        moment *m = moments_of(&s->index, seq);
+        const trace_cycle *cycle = trace_cycle_at(cycles, seq);
+        if (m && (m->seq == seq || m->cycle))
+            m->cycle = cycle ? (uint32_t)(cycle - cycles->at) + 1 : 0;
     }
-    if (m->received && message_is_answer(m->received->send)) {
-        const trace_event *send = m->received->send;
-        const trace_envelope *reply = trace_envelope_of(send);
-        const bool decides = message_is_refusal(send) || message_look(send) == LOOK_VOTE;
-        is_new |= is_first(k, number_of(SIM_EVENT_COUNT, decides ? reply->answer : 0, ""));
-    }
-    return is_new;
+    /* A row of requests has counted the turns of its loop already. */
+    bool *counted = sim_alloc((cycles->n + 1) * sizeof *counted);
+    for (size_t i = 0; i < s->moments.n; i++)
+        counted[s->moments.at[i]->cycle] |= s->moments.at[i]->shown_in != NULL;
+    for (size_t i = 0; i < s->moments.n; i++)
+        if (counted[s->moments.at[i]->cycle])
+            s->moments.at[i]->cycle = 0;
+    free(counted);
 }
 
-typedef struct turns { /* one after the other, without anything new */
-    size_t from, to;   /* moments */
-    uint32_t n;
-    size_t moments;
-    bool differs; /* the answers of one are not those of the turn before it */
-} turns;
-
-/* Adds a moment's answers, to clients and to servers, to those of its turn. */
-static void add_answers(const moment *m, uint64_t *to_clients, uint64_t *to_servers)
+static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycles)
 {
-    for (const effect *x = m->effects; x; x = x->next)
-        if (x->e->kind == SIM_EVENT_RESPONSE)
-            *to_clients = number_of(*to_clients, x->e->as->request.status, answer_words(x->e));
-    const trace_envelope *reply = m->received ? trace_envelope_of(m->received->send) : NULL;
-    if (reply && reply->reply && reply->answer != TRACE_YES && reply->rpc != TRACE_RPC_SNAPSHOT)
-        *to_servers |= UINT64_C(1) << (reply->rpc * 2 + reply->answer);
+    sim_text label = {0};
+    moment *line = new_line(s, m, FOLD_CYCLE);
+    trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1], &label);
+    line->fold.label = words_join(&s->arena, label.at, NULL);
+    sim_text_free(&label);
+    return line;
 }
 
-static void fold_turns(excerpt *s, const turns *t)
+static void fold_cycles(excerpt *s)
 {
-    moment *line = NULL;
-    const bool many = t->n >= TURNS_MIN || (t->n == 2 && t->moments >= LONG_MIN);
-    for (size_t i = t->from; i < t->to && many; i++) {
-        moment *m = s->moments.at[i];
-        if (m->shown_in)
-            continue;
-        line = line ? line : new_line(s, m, m->elects ? FOLD_ELECTIONS : FOLD_TURNS);
-        line->fold.term = m->after.term > line->fold.term ? m->after.term : line->fold.term;
-        add_script(line, m);
-        put_into(line, m);
-        line->fold.count = t->n;
-        line->fold.differs = t->differs;
-    }
-}
-
-static void fold_loops(excerpt *s)
-{
-    seen *k = sim_alloc(sizeof *k);
-    turns repeated = {0};
-    uint64_t previous = 0;
-    for (size_t i = 0, end; i < s->moments.n; i = end) {
-        const moment *first = s->moments.at[i];
-        bool is_new = !first->again;
-        size_t any = 0;
-        uint64_t to_clients = 0, to_servers = 0;
-        for (end = i; end < s->moments.n && s->moments.at[end]->turn == first->turn; end++) {
-            const moment *m = s->moments.at[end];
-            any += !m->shown_in;
-            add_answers(m, &to_clients, &to_servers);
-            is_new |= shows_new(s, k, m, first->elects);
-        }
-        repeated.differs |= !is_new && any && to_clients + to_servers != previous;
-        previous = any ? to_clients + to_servers : previous;
-        if (is_new) {
-            fold_turns(s, &repeated);
-            repeated = (turns){.from = end, .to = end};
-        } else {
-            repeated.to = end;
-            repeated.n += any > 0;
-            repeated.moments += any;
-        }
-    }
-    fold_turns(s, &repeated);
-    free(k);
-}
-
-/* ---- rounds that change nothing -------------------------------------------------------- */
-
-typedef struct attempt { /* what a node tried last */
-    const char *type;
-    sim_set silent;
-    uint32_t times;
-} attempt;
-
-/* What everybody answers is drawn three times: there is more to see. */
-static bool is_again(attempt *last, const round *r)
-{
-    const moment *m = r->all.at[0];
-    attempt now = {m->sent ? trace_envelope_of(m->sent->send)->type : "", r->silent, 1};
-    if (last->type && last->silent == now.silent && strcmp(last->type, now.type) == 0)
-        now.times += last->times;
-    *last = now;
-    return now.times > (now.silent ? 1 : 3);
-}
-
-/* The first one that the script asks for is there to be seen. */
-static bool is_example(const excerpt *s, const moment *m, sim_set *shown)
-{
-    const trace_event *cause =
-        m->head.first->cause ? &s->t->events[m->head.first->cause - 1] : NULL;
-    const sim_set one = UINT64_C(1) << m->column;
-    if (!trace_command_is(cause, "heartbeat") || (*shown & one))
-        return false;
-    *shown |= one;
-    return true;
-}
-
-/* Joins a line that tells of such rounds already: other lines in between do not matter. */
-static void fold_round(excerpt *s, const round *r, fold_kind kind, moment_list *lines)
-{
-    moment *m = r->all.at[0], *line = NULL;
-    lines->n = m->script ? 0 : lines->n;
-    for (size_t i = 0; i < lines->n && !line; i++) {
-        moment *l = lines->at[i];
-        line = l->fold.kind == kind && l->fold.column == m->column ? l : NULL;
-    }
-    if (!line) {
-        line = new_line(s, m, kind);
-        moments_add(lines, line);
-    }
-    if (is_retry(m))
-        line->fold.term = m->after.term;
-    add_script(line, m);
-    put_round(line, r);
-}
-
-static void fold_rounds(excerpt *s, round *r)
-{
-    attempt tried[SIM_NODES_MAX] = {{0}};
-    sim_set examples = 0;    /* columns */
-    moment_list lines = {0}; /* since the last moment that is drawn */
-    moment *nothing = sim_arena_take(&s->arena, sizeof *nothing);
+    trace_cycle_range range = {s->first, s->last, .keeps = must_be_drawn, .self = s};
+    for (sim_id id = 1; id <= s->t->header.nodes_n; id++)
+        range.paused |= s->start[id].paused ? sim_one(id) : 0;
+    trace_cycles cycles;
+    trace_cycles_find(s->t, &range, &cycles);
+    assign_cycles(s, &cycles);
+    moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
+    moment *hidden = sim_arena_take(&s->arena, sizeof *hidden); /* collects their script */
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         if (m->shown_in)
             continue;
-        if (!is_root(m) || (m->effects && !is_retry(m))) {
-            lines.n = 0;
-            continue;
+        const bool is_empty = is_root(m) && !m->ignored && !m->marks && !m->sent && !m->effects;
+        if (hidden->script || is_empty) {
+            add_script(hidden, m);
+            m->script = is_empty ? NULL : hidden->script;
+            hidden->script = is_empty ? hidden->script : NULL;
         }
-        if (!m->ignored && !m->marks && !m->sent && !m->effects) { /* nothing came of it */
-            add_script(nothing, m);
-            m->shown_in = nothing;
-            continue;
+        if (is_empty) {
+            m->shown_in = hidden;
+        } else if (m->cycle) {
+            lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
+            add_script(lines[m->cycle], m);
+            put_into(lines[m->cycle], m);
         }
-        add_script(nothing, m);
-        m->script = nothing->script;
-        nothing->script = NULL;
-        follow(s->t, r, m);
-        const bool again = is_again(&tried[m->column], r);
-        const bool unchanged = r->ended && !r->has_effects && m->sent;
-        if (m->ignored)
-            fold_round(s, r, FOLD_TIMERS, &lines);
-        else if (unchanged && !r->late && (r->appends || again) && !is_example(s, m, &examples))
-            fold_round(s, r, r->appends ? FOLD_HEARTBEATS : FOLD_RETRIES, &lines);
-        else
-            lines.n = 0;
     }
-    free(lines.at);
+    free(lines);
+    trace_cycles_free(&cycles);
 }
 
 /* ---- rows of requests and of chunks ---------------------------------------------------- */
@@ -367,7 +170,7 @@ static bool is_lone_request(const moment *m)
 
 /* Requests that came before anything else moved: the first one asks for all, and what is lost
  * at a cut link is drawn once for each server. */
-static void fold_requests(const excerpt *s, size_t i)
+static void fold_requests(excerpt *s, size_t i)
 {
     const moment_list *all = &s->moments;
     moment *first = all->at[i], *lost = NULL;
@@ -422,14 +225,13 @@ static void fold_chunks(excerpt *s, size_t i)
     line->fold.count = (uint32_t)(end - i) / 2 - 1;
 }
 
-static void fold_rows(excerpt *s)
+static void fold_rows(excerpt *s, bool (*begins)(const moment *),
+                      void (*fold)(excerpt *, size_t))
 {
     for (size_t i = 0; i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
-        if (!m->shown_in && is_lone_request(m))
-            fold_requests(s, i);
-        else if (!m->shown_in && is_chunk(m))
-            fold_chunks(s, i);
+        if (!m->shown_in && begins(m))
+            fold(s, i);
     }
 }
 
@@ -519,11 +321,9 @@ static void lift_above_failure(moment_list *out)
 
 void excerpt_fold(excerpt *s)
 {
-    round r = {0};
-    fold_rows(s);
-    fold_loops(s);
-    fold_rounds(s, &r);
-    free(r.all.at);
+    fold_rows(s, is_lone_request, fold_requests);
+    fold_cycles(s);
+    fold_rows(s, is_chunk, fold_chunks);
     fold_traffic(s);
     const moment_list in = s->moments;
     moment_list out = {0};
@@ -547,41 +347,17 @@ void excerpt_fold(excerpt *s)
 const char *fold_words(excerpt *s, const moment *line)
 {
     sim_arena *a = &s->arena;
-    const uint32_t n = line->fold.count;
-    const char *count = words_number(a, n), *who = "", *silent = "";
-    if (line->fold.column >= 0)
-        who = s->t->header.nodes[s->columns[line->fold.column].first - 1];
-    if (line->fold.silent)
-        silent = words_join(a, ", no answer from ", names_words(s, line->fold.silent), NULL);
+    const char *count = words_number(a, line->fold.count);
     switch (line->fold.kind) {
-    case FOLD_HEARTBEATS:
-        return words_join(a, who, ": ", count, n > 1 ? " heartbeats" : " heartbeat",
-                          *silent ? silent : ", all acknowledged", NULL);
-    case FOLD_RETRIES:
-        return words_join(
-            a, who, ": ", count, " more × ", trace_envelope_of(line->fold.sent)->type, silent,
-            line->fold.term ? ", up to T" : NULL, words_number(a, line->fold.term), NULL);
-    case FOLD_TIMERS:
-        return words_join(a, who, ": ", line->fold.why, n > 1 ? " ×" : NULL, count, NULL);
     case FOLD_CHUNKS:
-        return words_join(a, who, ": ", count, " more chunks of the snapshot", NULL);
+        return words_join(a, s->t->names[s->columns[line->fold.column].first], ": ", count,
+                          " more chunks of the snapshot", NULL);
     case FOLD_TRAFFIC:
         return words_join(a, count, " more appends and answers",
                           line->fold.last ? ": followers commit " : NULL,
                           words_range(a, line->fold.first, line->fold.last), NULL);
-    case FOLD_ELECTIONS:
-        return words_join(a, count, " more elections, up to T",
-                          words_number(a, line->fold.term),
-                          line->fold.last ? ": commits " : NULL,
-                          words_range(a, line->fold.first, line->fold.last), NULL);
-    case FOLD_TURNS:
+    case FOLD_CYCLE:
         break;
     }
-    const char *told = line->fold.told, *told_last = line->fold.told_last;
-    told = told ? words_join(a, " (", told, " … ", told_last, ")", NULL) : "";
-    return words_join(a, line->fold.differs ? "" : "the same ", count, " times more",
-                      line->fold.differs ? words_join(a, ", with different answers", told, NULL)
-                                         : "",
-                      line->fold.last ? ": commits " : NULL,
-                      words_range(a, line->fold.first, line->fold.last), NULL);
+    return line->fold.label;
 }

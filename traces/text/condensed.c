@@ -2,6 +2,7 @@
 #include "traces/condensed.h"
 #include "sim/base/memory.h"
 #include "traces/model/moments.h"
+#include "traces/text/cycle_label.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -98,6 +99,7 @@ typedef struct cell {
     trace_node before, after;
     bool matters; /* more than a message that changes nothing */
     const char *failure;
+    const trace_cycle *cycle; /* all of its events are repeats */
 } cell;
 
 typedef struct condenser {
@@ -105,6 +107,7 @@ typedef struct condenser {
     trace_model *model;
     const trace *t;
     moment_index moments;
+    trace_cycles cycles;
     cell *cells, **end;
     size_t cells_n;
     const char **scripts;
@@ -251,6 +254,8 @@ static void add_event(condenser *c, const trace_event *e)
     } else if (node) { /* its effects continue the cell of its cause */
         at = moments_of(&c->moments, e->cause);
     }
+    if (at && (at->head.first == e || at->cycle))
+        at->cycle = trace_cycle_at(&c->cycles, e->seq);
     moments_put(&c->moments, e, at);
     trace_model_step(c->model);
     if (at && at->head.node == node)
@@ -370,11 +375,33 @@ static trace_condensed_row *new_row(condenser *c, uint32_t *script, uint32_t unt
     return row;
 }
 
+/* The first cell of a cycle gives way to a row with its label. */
+static void put_cycle(condenser *c, const cell *at, uint32_t *script, bool *labeled)
+{
+    labeled += at->cycle - c->cycles.at;
+    if (*labeled || !trace_cycle_has_label(at->cycle))
+        return;
+    if (c->out->rows_n == TRACE_CONDENSED_ROWS) {
+        c->out->left_out++;
+        return;
+    }
+    *labeled = true;
+    c->out->nodes |= sim_one(at->head.node);
+    trace_condensed_row *row = new_row(c, script, at->script, at->head.first->at_us);
+    trace_cycle_label(c->t, &c->cycles, at->cycle, &c->text);
+    row->repeats = move_text(c);
+}
+
 static void put_rows(condenser *c)
 {
     trace_condensed *out = c->out;
     uint32_t script = 0;
-    const bool many = c->cells_n > TRACE_CONDENSED_CELLS;
+    size_t unrepeated = 0;
+    for (const cell *at = c->cells; at; at = at->next)
+        unrepeated += !at->cycle;
+    const bool folds = c->cells_n > TRACE_CONDENSED_CELLS;
+    const bool many = unrepeated > TRACE_CONDENSED_CELLS;
+    bool *labeled = sim_arena_take(&out->arena, (c->cycles.n + 1) * sizeof *labeled);
     for (cell *at = c->cells; at; at = at->next) {
         const uint64_t at_us = at->head.first->at_us;
         trace_condensed_row *row = out->rows_n ? &out->rows[out->rows_n - 1] : NULL;
@@ -384,14 +411,18 @@ static void put_rows(condenser *c)
             new_row(c, &script, at->script, at_us)->failure = at->failure;
             continue;
         }
+        if (folds && at->cycle) {
+            put_cycle(c, at, &script, labeled);
+            continue;
+        }
         put_changes(&c->text, &at->before, &at->after);
         const char *delta = move_text(c), *role = role_of(&at->after);
         if (many && !at->matters && !*delta && strcmp(role, role_of(&at->before)) == 0) {
             out->idle++;
             continue;
         }
-        const bool fits = row && !row->failure && at->script == script && row->at_us == at_us &&
-                          !row->cells[at->head.node - 1].role &&
+        const bool fits = row && !row->failure && !row->repeats && at->script == script &&
+                          row->at_us == at_us && !row->cells[at->head.node - 1].role &&
                           !(at->cause && at->cause->row == out->rows_n);
         if (!fits && out->rows_n == TRACE_CONDENSED_ROWS) {
             out->left_out++;
@@ -414,10 +445,17 @@ void trace_condense(trace_model *m, uint64_t first, uint64_t last, trace_condens
     c.end = &c.cells;
     out->rows = sim_arena_take(&out->arena, TRACE_CONDENSED_ROWS * sizeof *out->rows);
     trace_model_seek(m, first - 1);
+    trace_cycle_range range = {.first = first, .last = last};
+    uint32_t nodes_n;
+    const trace_node *nodes = trace_model_nodes(m, &nodes_n);
+    for (sim_id id = 1; id <= nodes_n; id++)
+        range.paused |= nodes[id - 1].paused ? sim_one(id) : 0;
+    trace_cycles_find(t, &range, &c.cycles);
     for (uint64_t seq = first; seq <= last; seq++)
         add_event(&c, &t->events[seq - 1]);
     put_rows(&c);
     sim_text_free(&c.text);
+    trace_cycles_free(&c.cycles);
     free(c.moments.of);
     free(c.scripts);
 }
