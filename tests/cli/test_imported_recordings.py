@@ -137,7 +137,8 @@ def one_log_does_not_give_a_quorum_or_a_cause(t):
     events = (observes("c", "unreachable", "solved", peer="a")
               + observes("c", "reachable", peer="a") + CAMPAIGNS)
     t.wavetank("check", logged(t, events, logs="c", date="no_year", zone="unknown")).expect(
-        0, out=["c.log:8, Dec 24 22:00:08)", "log of a, and of any other voter", "The cause is unknown"],
+        0, out=["c.log:8, Dec 24 22:00:08)", "log of a, and of any other voter",
+                "The cause is unknown"],
         not_out=["quorum", "solved", "logged none"])
 
 

@@ -65,7 +65,8 @@ def problems(reply):
 
 
 def hints(reply):
-    return [(h["position"]["line"], h["position"]["character"], h["label"]) for h in reply["result"]]
+    return [(h["position"]["line"], h["position"]["character"], h["label"])
+            for h in reply["result"]]
 
 
 @test

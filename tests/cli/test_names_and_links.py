@@ -104,8 +104,8 @@ def a_let_without_a_node_fails_or_is_skipped_with_its_uses(t):
 
 @test
 def heal_of_a_node_removes_only_its_cuts(t):
-    run(t, """cluster 3; elect n1; isolate n3; cut n1 -> n2; link n3 -> n1 loss 100%; heal n3; heal n3
-heartbeat n1; expect message n1 -> n3 and no message n1 -> n2 and event heal 1 times
+    run(t, """cluster 3; elect n1; isolate n3; cut n1 -> n2; link n3 -> n1 loss 100%; heal n3
+heal n3; heartbeat n1; expect message n1 -> n3 and no message n1 -> n2 and event heal 1 times
 settle; expect event drop from n3 reason lossy""").expect(0)
 
 
@@ -149,8 +149,8 @@ expect event crash n1 how shutdown; crash n1; restart n1; timeout n1; expect n1 
 @test
 def a_damaged_record_keeps_the_server_down_until_it_is_wiped(t):
     for record in ("vote", "snapshot"):
-        start = f"""cluster 3; preset elected n1; snapshot n3; corrupt disk n3 {record}; expect n3 up
-crash n3; restart n3; restart all; expect n3 crashed and no event restart; """
+        start = f"""cluster 3; preset elected n1; snapshot n3; corrupt disk n3 {record}
+expect n3 up; crash n3; restart n3; restart all; expect n3 crashed and no event restart; """
         run(t, start + "restart n3 wiped; expect n3 up term 0; elect n2; converge; crash n3; "
                        "restart n3; expect n3 up last 2").expect(0)
         run(t, start + "await n3 up within 1s").expect(

@@ -610,8 +610,7 @@ static void explain_unknown(debugger *d, const char *line)
         return;
     }
     const scenario_command_info *row;
-    for (uint32_t i = 0;
-         (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
+    for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
             sim_text_format(&d->answer, "did you mean ':do %s'?\n", line);
             return;

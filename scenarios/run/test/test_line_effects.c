@@ -159,10 +159,10 @@ static void observe(void *self, const sim_event *e)
 static moment look(const sim *t)
 {
     moment m = {.queued = sim_queue_length(t), .now = sim_now(t)};
-    for (sim_id id = 1; id <= NODES; id++) {
+    for (sim_id id = 1; id <= (sim_id)NODES; id++) {
         m.views[id] = *sim_view_of(t, id);
         m.lifecycles[id] = sim_lifecycle_of(t, id);
-        for (sim_id to = 1; to <= NODES; to++) {
+        for (sim_id to = 1; to <= (sim_id)NODES; to++) {
             m.cut_to[id] |= to != id && !sim_reachable(t, id, to) ? sim_one(to) : 0;
             m.degraded_to[id] |= to != id && sim_link_is_degraded(t, id, to) ? sim_one(to) : 0;
             m.held_to[id] |= to != id && sim_is_held(t, id, to) ? sim_one(to) : 0;
@@ -180,7 +180,7 @@ typedef const char *const *words;
 
 static sim_id node_of(const char *word)
 {
-    for (sim_id id = 1; id <= NODES; id++)
+    for (sim_id id = 1; id <= (sim_id)NODES; id++)
         if (is(word, names[id]))
             return id;
     return 0;
@@ -354,7 +354,7 @@ static void check_idle(oracle *o)
 {
     idle_lines++;
     REQUIRE(o, o->before.queued == o->after.queued && o->before.now == o->after.now);
-    for (sim_id id = 1; id <= NODES; id++) {
+    for (sim_id id = 1; id <= (sim_id)NODES; id++) {
         const sim_view *was = &o->before.views[id], *now = &o->after.views[id];
         REQUIRE(o, is_same_log(was, now) && was->role == now->role && was->vote == now->vote &&
                        was->commit == now->commit && was->leader == now->leader);
@@ -380,7 +380,7 @@ static void check_clause(oracle *o, words word)
     if (is(*word, "cut") || (is(*word, "healed") && word[1])) {
         check_links(o, o->after.cut_to, word + 1, is(*word, "cut"));
     } else if (is(*word, "healed")) {
-        for (sim_id id = 1; id <= NODES; id++)
+        for (sim_id id = 1; id <= (sim_id)NODES; id++)
             REQUIRE(o, !o->after.cut_to[id]);
     } else if (is(*word, "holding") && o->kinds[SIM_EVENT_COMMAND] == 1) {
         check_links(o, o->after.held_to, word + 1, true);
