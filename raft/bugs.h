@@ -33,7 +33,7 @@
       "stepping down within the term clears the vote", "Election Safety", "election.c") \
     X(VOTE_STALE_TERM, "vote_stale_term", "grants a vote to a lower term", \
       "Election Safety", "step.c") \
-    X(VOTE_COUNTED_TWICE, "vote_counted_twice", "a doubled reply counts twice", \
+    X(VOTE_COUNTED_TWICE, "vote_counted_twice", "a duplicated reply counts twice", \
       "Election Safety", "election.c") \
     X(VOTE_FROM_OLD_TERM, "vote_from_old_term", "a reply of an earlier term counts", \
       "Election Safety", "step.c") \
@@ -89,10 +89,10 @@
       "monotonic applied", "replicate.c") \
     /* membership (thesis 4) */ \
     X(CHANGE_BEFORE_OWN_TERM, "change_before_own_term", \
-      "a change before an entry of the own term is committed", "Election Safety", \
+      "a leader changes members before it commits in its term", "Election Safety", \
       "membership_change.c") \
-    X(TWO_CHANGES, "two_changes", "a second change while one is open", "Election Safety", \
-      "membership_change.c") \
+    X(TWO_CHANGES, "two_changes", "a second change starts while one is in progress", \
+      "Election Safety", "membership_change.c") \
     X(CONFIG_SURVIVES_TRUNCATION, "config_survives_truncation", \
       "a truncated configuration stays in force", "Election Safety", "membership_change.c") \
     X(REMOVED_LEADER_COUNTS, "removed_leader_counts", \
@@ -124,16 +124,16 @@
     X(SNAPSHOT_OF_COMMIT, "snapshot_of_commit", \
       "a snapshot is labelled with the commit index, whatever was applied", "equal state", \
       "snapshot.c") \
-    X(CHUNK_TWICE, "chunk_twice", "a doubled chunk of a snapshot is appended once more", \
+    X(CHUNK_TWICE, "chunk_twice", "a duplicated snapshot chunk is appended twice", \
       "application", "snapshot.c") \
     X(CHUNKS_MIXED, "chunks_mixed", \
-      "goes on with a newer snapshot where an older one stopped", "equal state", \
+      "continues a newer snapshot at an older one's offset", "equal state", \
       "snapshot.c") \
     /* clients and reads (thesis 6.3, 6.4) */ \
     X(READ_UNCONFIRMED, "read_unconfirmed", "an index read without asking the quorum", \
       "linearizable", "read_index.c") \
     X(READ_BEFORE_OWN_TERM, "read_before_own_term", \
-      "an index read before the own term's first commit", "linearizable", "read_index.c") \
+      "an index read before the term's first commit", "linearizable", "read_index.c") \
     X(READ_JOINS_ROUND, "read_joins_round", \
       "a read is confirmed by a round of heartbeats that began before it", "linearizable", \
       "read_index.c") \
@@ -159,14 +159,14 @@
     X(TRANSFER_TO_LAGGING, "transfer_to_lagging", \
       "tells a node that is behind to campaign", "no progress", "transfer.c") \
     X(TRANSFER_NEVER_ENDS, "transfer_never_ends", \
-      "a transfer that nothing comes of is not given up", "no progress", "step.c") \
-    X(NO_NOOP, "no_noop", "a leader opens its term with no entry", "no progress", \
+      "a stalled transfer is never aborted", "no progress", "step.c") \
+    X(NO_NOOP, "no_noop", "a new leader appends no no-op", "no progress", \
       "replicate.c") \
     X(QUORUM_HEARD_ONCE, "quorum_heard_once", \
       "check-quorum counts who answered in an earlier period", "no progress", \
       "election.c") \
     X(PRE_VOTE_NEVER_LEARNS, "pre_vote_never_learns", \
-      "a refused pre-vote does not tell the higher term", "no progress", "election.c") \
+      "a refused pre-vote does not report the higher term", "no progress", "election.c") \
     X(PROBE_STUCK, "probe_stuck", "after a snapshot the leader never resumes replication", \
       "no progress", "snapshot.c") \
     X(TIME_WRAPS, "time_wraps", "a 32-bit millisecond clock (24.8 days)", "no progress", \

@@ -22,52 +22,53 @@ typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
  * TOGGLE (on, off), TOGGLE3 (on, off, auto). */
 #define SIM_OPTIONS(X)                                                                         \
     X(election_timeout, RANGE, "150ms..300ms", SIM_SPAN(150000, 300000), 1, SIM_OPTION_US_MAX, \
-      "how long a follower waits for a leader before it stands for election")                  \
+      "how long a follower waits for a leader before it starts an election")                   \
     X(heartbeat, DURATION, "50ms", 50000, 1, SIM_OPTION_US_MAX,                                \
-      "how often a leader shows that it lives")                                                \
+      "the interval between a leader's heartbeats")                                            \
     X(latency, RANGE, "1ms..5ms", SIM_SPAN(1000, 5000), 0, SIM_OPTION_US_MAX,                  \
-      "how long a message travels when time flows")                                            \
+      "the network delay of a message in timed mode")                                          \
     X(disk_latency, RANGE, "0ms..2ms", SIM_SPAN(0, 2000), 0, SIM_OPTION_US_MAX,                \
-      "how long a write takes to be durable when time flows")                                  \
+      "how long a write takes to become durable in timed mode")                                \
     X(persisted_latency, RANGE, "0ms..0ms", SIM_SPAN(0, 0), 0, SIM_OPTION_US_MAX,              \
-      "how long a node takes to hear that a write is durable when time flows; messages that "  \
-      "waited for the write do not wait for that")                                             \
+      "the delay of the persisted notification in timed mode; it does not delay messages "     \
+      "that waited for the write")                                                             \
     X(pre_vote, TOGGLE, "off", SIM_OFF, 0, 1,                                                  \
-      "ask before standing for election (thesis 9.6); use it with check_quorum")               \
+      "run a pre-vote before starting an election (thesis 9.6); use it with check_quorum")     \
     X(check_quorum, TOGGLE, "off", SIM_OFF, 0, 1,                                              \
-      "a leader that hears no majority for an election timeout steps down (thesis 6.2)")       \
+      "a leader steps down if it does not hear from a majority for an election timeout "       \
+      "(thesis 6.2)")                                                                          \
     X(disruption_guard, TOGGLE3, "auto", SIM_AUTO, 0, 2,                                       \
-      "ignore requests for votes while a leader lives (thesis 4.2.3); auto: on with "          \
+      "ignore vote requests while a leader is active (thesis 4.2.3); auto: on with "           \
       "pre_vote, check_quorum or lease_reads")                                                 \
-    X(batch_max, COUNT, "64", 64, 1, 4096, "entries in one AppendEntries")                     \
+    X(batch_max, COUNT, "64", 64, 1, 4096, "maximum entries in one AppendEntries")             \
     X(batch_bytes_max, BYTES, "1MiB", 1 << 20, 0, UINT32_MAX,                                  \
-      "payload bytes in one AppendEntries; 0: no limit; one entry always fits")                \
-    X(pipeline_max, COUNT, "16", 16, 1, 256, "AppendEntries in flight to one follower")        \
+      "maximum payload bytes in one AppendEntries; 0: no limit; one entry always fits")        \
+    X(pipeline_max, COUNT, "16", 16, 1, 256,                                                   \
+      "maximum AppendEntries in flight to one follower")                                       \
     X(inflight_bytes_max, BYTES, "0", 0, 0, UINT32_MAX,                                        \
-      "payload bytes in flight to one follower; 0: no limit; one entry always fits")           \
+      "maximum payload bytes in flight to one follower; 0: no limit; one entry always fits")   \
     X(snapshot_chunk, BYTES, "64KiB", 64 << 10, 1, UINT32_MAX,                                 \
-      "bytes of a snapshot in one InstallSnapshot (thesis 5)")                                 \
+      "maximum snapshot bytes in one InstallSnapshot (thesis 5)")                              \
     X(snapshot_every, COUNT, "0", 0, 0, UINT64_MAX,                                            \
-      "entries in the log after which a node takes a snapshot by itself; 0: by hand only")     \
+      "the log length at which a node takes a snapshot automatically; 0: never")               \
     X(log_max, COUNT, "0", 0, 0, UINT64_MAX,                                                   \
-      "entries in a leader's log after which it refuses more with log_full, until a snapshot " \
-      "makes room; 0: no limit")                                                               \
+      "the log length at which a leader refuses commands with log_full, until a snapshot "     \
+      "frees space; 0: no limit")                                                              \
     X(catch_up_rounds, COUNT, "10", 10, 1, UINT32_MAX,                                         \
-      "rounds in which a new voter must have caught up (thesis 4.2.1)")                        \
+      "maximum replication rounds for a new voter to catch up (thesis 4.2.1)")                 \
     X(lease_reads, TOGGLE, "off", SIM_OFF, 0, 1,                                               \
-      "a leader answers lease reads without asking, as far as clock_drift allows "             \
-      "(thesis 6.4.1)")                                                                        \
+      "a leader serves lease reads locally; the lease allows for clock_drift (thesis 6.4.1)")  \
     X(sessions_max, COUNT, "1000", 1000, 1, UINT32_MAX,                                        \
-      "client sessions that are kept; the one used longest ago expires first (thesis 6.3)")    \
+      "maximum client sessions; the least recently used expires first (thesis 6.3)")           \
     X(session_ttl, COUNT, "0", 0, 0, UINT64_MAX,                                               \
-      "entries of the log after which a session that is not used expires; it goes with the "   \
-      "next entry of any session (thesis 6.3); 0: never")                                      \
+      "an unused session expires after this many log entries, at the next entry of any "       \
+      "session (thesis 6.3); 0: never")                                                        \
     X(clock_drift, PPM, "0%", 0, 0, 200000,                                                    \
-      "each node's clock runs fast or slow by up to this, chosen when it is created")          \
+      "maximum clock drift, fast or slow; each node's drift is chosen when it is created")     \
     X(settle_limit, COUNT, "100000", 100000, 1, UINT32_MAX,                                    \
-      "deliveries in one settle before it counts as going round in circles")                   \
+      "maximum deliveries in one settle; more end the run with no progress")                   \
     X(advance_limit, COUNT, "100000000", 100000000, 1, UINT64_MAX,                             \
-      "events in one advance or await before it counts as going round in circles")
+      "maximum events in one advance or await; more end the run with no progress")
 
 #define SIM_OPTION_US_MAX (UINT64_C(1000000) * 3600 * 24 * 365)
 /* clang-format off */

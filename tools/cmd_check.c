@@ -12,7 +12,8 @@ enum { FEATURES, QUIET, ENGINE };
 enum { CHECK_FEATURE_BYTES_MAX = 1 << 20 };
 
 static const cmd_option options[] = {
-    [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
+    [FEATURES] = {"features", 0, "DIR",
+                  "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only mistakes"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
@@ -162,21 +163,20 @@ static int action(const cmd_args *args)
 
 const cmd cmd_check = {
     .name = "check",
-    .summary = "look for mistakes in scenarios, features and traces, without running",
+    .summary = "check scenarios, features and traces without running them",
     .usage = "[OPTIONS] [PATH…]",
     .text =
-        "Files that end in .scenario are parsed, files that end in .jsonl are read as traces "
-        "and judged by every invariant, files that end in .md in a folder of 'features' are "
-        "read as features; folders are searched for all three. Every mistake is reported. The "
-        "exit code is 1 when an invariant is violated, 2 when there are mistakes; a warning "
-        "alone, about what can hardly be meant, leaves it at 0. A trace that ends stuck "
-        "gets the paragraph 'Why it waits'.\n\n"
-        "With --engine and no path an engine is tried: everything that it says it can is asked "
-        "of it once, and what is wrong with its answers is told in plain words.",
-    .examples = "wavetank check scenarios features\tall that is in the tree\n"
-                "wavetank check x.trace.jsonl\tjudge a trace, also one that another program "
-                "wrote\n"
-                "wavetank check --engine \"python3 main.py\"\ttry a Raft of your own\n",
+        "Parses .scenario files, checks .jsonl traces against every invariant, and reads .md "
+        "files in a 'features' folder as features. Folders are searched for all three. Every "
+        "mistake is reported. The exit code is 1 when an invariant is violated, and 2 when "
+        "there are mistakes. Warnings, which mark what is probably unintended, leave it at 0. "
+        "A trace that ends stuck gets the paragraph 'Why it waits'.\n\n"
+        "With --engine and no path, it checks the engine: it exercises each declared "
+        "capability once, and explains what is wrong with the answers.",
+    .examples = "wavetank check scenarios features\tcheck all scenarios and features\n"
+                "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another "
+                "program\n"
+                "wavetank check --engine \"python3 main.py\"\tcheck your own engine\n",
     .options = options,
     .action = action,
 };

@@ -22,7 +22,7 @@ static const cmd_option options[] = {
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
     [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
-                 "seconds that an engine has for an answer (default: 10)"},
+                 "seconds to wait for each answer from an engine (default: 10)"},
     [DIFFERS] = {"differs", 0, NULL,
                  "for a student's lab: also show the causes that only differ"},
     {0},
@@ -197,7 +197,7 @@ static int action(const cmd_args *args)
 
 const cmd cmd_conformance = {
     .name = "conformance",
-    .summary = "find what is unsafe in a Raft, and what only differs",
+    .summary = "test a Raft engine, and separate bugs from mere differences",
     .usage = "[OPTIONS] ENGINE…",
     .text =
         "Runs the catalogue past failed expectations, and a fixed range of random runs, on "

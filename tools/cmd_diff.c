@@ -113,13 +113,13 @@ static int action(const cmd_args *args)
 
 const cmd cmd_diff = {
     .name = "diff",
-    .summary = "show the first event where two traces part, and both states",
+    .summary = "show the first event at which two traces differ, and both states",
     .usage = "[OPTIONS] A B",
     .text =
         "Compares two traces or recordings event by event, as replay does. The exit code is 0 "
         "if their events and results are the same, and 1 if they differ. Headers are not "
         "compared.",
-    .examples = "wavetank diff good.trace.jsonl bad.trace.jsonl\twhere do the runs part?\n"
+    .examples = "wavetank diff good.trace.jsonl bad.trace.jsonl\tfind where two runs diverge\n"
                 "wavetank diff --ignore-script a.trace.jsonl b.trace.jsonl\tcompare runs of "
                 "different scenarios\n",
     .options = options,

@@ -17,13 +17,15 @@ static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR",
              "write the pages to DIR/rst, pictures to DIR/svg (default: out)"},
     [FROM] = {"from", 0, "PATH",
-              "make pages of these stored traces; may be given several times"},
-    [INTO] = {"into", 0, "DIR", "copy pages into the documentation of another project, too"},
-    [MAP] = {"map", 0, "FILE", "which pages go where in it (default: wavetank.map there)"},
-    [CHECK] = {"check", 0, NULL, "write nothing: say which pages are missing or stale"},
+              "generate pages from these stored traces; may be given several times"},
+    [INTO] = {"into", 0, "DIR", "also copy the pages into another project's documentation"},
+    [MAP] = {"map", 0, "FILE",
+             "the file that assigns pages to its folders (default: wavetank.map there)"},
+    [CHECK] = {"check", 0, NULL, "only report which pages are missing or stale"},
     [PLAYGROUND] = {"playground", 0, "URL",
                     "link each scenario to the playground at this address"},
-    [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
+    [FEATURES] = {"features", 0, "DIR",
+                  "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
     {0},
 };
@@ -462,22 +464,22 @@ static int action(const cmd_args *args)
 
 const cmd cmd_docs = {
     .name = "docs",
-    .summary = "make pages of scenarios, with pictures, for Sphinx",
+    .summary = "generate Sphinx pages with pictures from scenarios",
     .usage = "[OPTIONS] [PATH…]",
     .text =
         "Runs each scenario and writes rst/NAME.rst: what it shows, its source, and for each "
-        "section its features, its picture, and a table of what each node did. Beside these "
-        "pages stand one for each feature that they name, an index with small pictures, "
-        "a matrix of features and scenarios, and a legend. All else that can be made of a "
-        "trace is written, too, in folders by kind.\n\n"
-        "Sphinx builds them as they are, without extensions: sphinx-build -C out/rst site. "
-        "Only what changed is made again. --into copies pages and pictures into another "
-        "documentation tree, where the file wavetank.map says which go to which folder.",
-    .examples = "wavetank docs scenarios\tpages of them all, below out/rst\n"
-                "wavetank docs --from out/json\tof traces that are there\n"
+        "section its features, its picture, and a table of what each node did. It also writes "
+        "a page for each feature that the scenarios name, an index with thumbnails, a matrix "
+        "of features and scenarios, and a legend. The other outputs of each trace go to their "
+        "usual folders.\n\n"
+        "Sphinx builds the pages without extensions: sphinx-build -C out/rst site. Only what "
+        "has changed is regenerated. --into copies pages and pictures into another "
+        "documentation tree, where the file wavetank.map assigns them to folders.",
+    .examples = "wavetank docs scenarios\tpages for all scenarios, in out/rst\n"
+                "wavetank docs --from out/json\tpages for stored traces\n"
                 "wavetank docs --check scenarios\twhich pages are missing or stale?\n"
-                "wavetank docs scenarios --into ../project/docs\tcopy those that its "
-                "wavetank.map names\n",
+                "wavetank docs scenarios --into ../project/docs\tcopy the pages that its "
+                "wavetank.map lists\n",
     .options = options,
     .action = action,
 };

@@ -71,12 +71,12 @@ static int action(const cmd_args *args)
 
 const cmd cmd_explain = {
     .name = "explain",
-    .summary = "print the rules that the core runs on",
+    .summary = "print the built-in core's tables of roles and message handlers",
     .usage = "[OPTIONS] [roles|handlers]",
     .text =
-        "Prints the core's own tables: the roles, what each may become and what always holds "
-        "in it; and for each role and message the rule, or why it is ignored, with the section "
-        "of the thesis.",
+        "Prints the tables of the built-in core. 'roles' lists each role with its transitions "
+        "and invariants. 'handlers' gives the rule for each role and message, or why the "
+        "message is ignored, with the section of the thesis.",
     .examples = "wavetank explain roles\tthe roles only\n",
     .options = options,
     .action = action,

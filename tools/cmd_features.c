@@ -8,10 +8,11 @@ enum { CHECK, MATRIX, CSV, FEATURES, SCENARIOS };
 
 static const cmd_option options[] = {
     [CHECK] = {"check", 0, NULL,
-               "print the matrix, errors and holes: features that no scenario tests"},
+               "print the matrix, errors, and features that no scenario tests"},
     [MATRIX] = {"matrix", 0, NULL, "print which scenario tests or uses which feature"},
     [CSV] = {"csv", 0, NULL, "the matrix as CSV: feature,scenario,relation"},
-    [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
+    [FEATURES] = {"features", 0, "DIR",
+                  "the folder of features (default: located automatically)"},
     [SCENARIOS] = {"scenarios", 0, "DIR", "the scenarios (default: beside the features)"},
     {0},
 };
@@ -161,17 +162,17 @@ static int action(const cmd_args *args)
 
 const cmd cmd_features = {
     .name = "features",
-    .summary = "what Raft and the simulator can do, and which scenarios show it",
+    .summary = "list the features and the scenarios that test them",
     .usage = "[OPTIONS] [NAME…]",
-    .text =
-        "Without options prints the tree of features; with a NAME its text and the scenarios "
-        "that test and use it; with any other word the features that speak of it.",
+    .text = "Without arguments, prints the tree of features. With a feature's NAME, prints its "
+            "description and the scenarios that test or use it. With any other word, lists the "
+            "features that mention it.",
     .examples = "wavetank features\tthe tree\n"
                 "wavetank features log_replication.conflict_resolution\tone of them\n"
-                "wavetank features conflict\tthose that speak of conflicts\n"
+                "wavetank features conflict\tthose that mention conflicts\n"
                 "wavetank features --matrix\twhich scenario tests what\n"
-                "wavetank features --check\tthe same, errors, with exit code 2, and holes: "
-                "features that no scenario tests\n",
+                "wavetank features --check\tthe matrix, errors (exit code 2), and features "
+                "that no scenario tests\n",
     .options = options,
     .action = action,
 };

@@ -97,7 +97,7 @@ static void add_list(const scenario_group *groups, const char *title, sim_text *
 
 static void add_language(sim_text *out)
 {
-    sim_text_put(out, "The words of a scenario; wavetank help WORD tells more.\n");
+    sim_text_put(out, "The words of a scenario; wavetank help WORD explains each.\n");
     add_list(scenario_commands, NULL, out);
     sim_text_put(out, "\nConditions, after expect, await and settle until\n");
     add_list(scenario_conditions, scenario_conditions[0].title, out);
@@ -326,10 +326,9 @@ const cmd cmd_help = {
     .summary = "explain a subcommand, or a word of the scenario language",
     .usage = "[OPTIONS] [WORD]",
     .text =
-        "WORD is a subcommand, a command or condition of the scenario language, an option of a "
-        "scenario, a refusal, an application, a planted bug, an invariant, or 'language' for a "
-        "list "
-        "of all of these.",
+        "WORD is a subcommand, a command or condition of the scenario language, a scenario "
+        "option, a refusal, an application, a planted bug, an invariant, or 'language' for a "
+        "list of all of these.",
     .examples = "wavetank help run\ta subcommand\n"
                 "wavetank help partition\ta command of the language\n"
                 "wavetank help language\tall words\n"

@@ -11,7 +11,7 @@ enum { OUT, QUIET };
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "FILE", "the recording (default: out/merged.trace.jsonl)"},
-    [QUIET] = {"quiet", 'q', NULL, "do not print where it is, and what it lacks"},
+    [QUIET] = {"quiet", 'q', NULL, "do not print the path, or what the recordings lack"},
     {0},
 };
 
@@ -91,15 +91,14 @@ static int action(const cmd_args *args)
 
 const cmd cmd_merge = {
     .name = "merge",
-    .summary = "put together what several servers have recorded",
+    .summary = "combine the recordings of several servers",
     .usage = "[OPTIONS] RECORDING…",
     .text =
-        "Each server of a cluster writes down what it does, in a file of its own. These become "
-        "one recording, which check, render, replay --step and page take. Each server's events "
-        "keep their order, and a message is sent before it arrives, also where clocks "
-        "differ.\n\n"
-        "Messages that never arrived are shown as lost, those that came twice as doubled. What "
-        "the recordings lack is said.",
+        "Combines the recordings of a cluster's servers into one, for check, render, replay "
+        "--step and page. Each server's events keep their order, and a message is sent before "
+        "it arrives, even if the clocks differ.\n\n"
+        "Messages that never arrived are shown as lost, and those that arrived twice as "
+        "duplicated. It reports what the recordings lack.",
     .examples = "wavetank merge n1.jsonl n2.jsonl n3.jsonl\tinto out/merged.trace.jsonl\n"
                 "wavetank check out/merged.trace.jsonl\tjudge it\n",
     .options = options,

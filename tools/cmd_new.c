@@ -365,14 +365,13 @@ static int action(const cmd_args *args)
 
 const cmd cmd_new = {
     .name = "new",
-    .summary = "write a scenario to start from, or a Raft of your own",
+    .summary = "create a scenario, or an adapter for your own Raft",
     .usage = "[OPTIONS] NAME",
-    .text = "Writes NAME.scenario, which passes as it stands. A file that exists is never "
+    .text = "Writes NAME.scenario, which passes as it is. An existing file is never "
             "overwritten.\n\n"
-            "With --engine it writes a folder NAME that runs at once: a small Raft in that "
-            "language "
-            "and the glue between it and Wavetank, for you to put your own library there "
-            "(docs/engines.md).\n\n"
+            "With --engine it writes a working project in the folder NAME: a small Raft in "
+            "that language, which you replace with your own library, and its adapter to "
+            "Wavetank (docs/engines.md).\n\n"
             "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
             "and prints the commands that build and judge it. The solution's files are only "
             "read. Judging runs the student's code with your permissions (docs/lab.md).",

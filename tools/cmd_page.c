@@ -10,7 +10,7 @@ enum { OUT, QUIET, ENGINE };
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "FILE", "the page (default: out/wavetank.html)"},
-    [QUIET] = {"quiet", 'q', NULL, "do not print where it is"},
+    [QUIET] = {"quiet", 'q', NULL, "do not print the path"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -201,18 +201,18 @@ static int action(const cmd_args *args)
 
 const cmd cmd_page = {
     .name = "page",
-    .summary = "write a web page to play with scenarios and to explore runs",
+    .summary = "write a web page for editing scenarios and exploring runs",
     .usage = "[OPTIONS] [SCENARIO|TRACE…]",
     .text =
-        "Writes one HTML file that needs no server and nothing beside it. Scenarios can be "
-        "changed there: each key press runs them again, and the picture follows. A trace, or a "
-        "recording of another Raft, is shown as it was: every event, every node at any moment, "
-        "and what led to it. Without a name it holds the catalogue.\n\n"
-        "Running scenarios in a page needs Wavetank as WebAssembly, which ./tools/page builds. "
-        "Without that they are run now, and the page shows these runs.",
+        "Writes one self-contained HTML file that needs no server. You can edit scenarios in "
+        "it: each key press reruns the scenario and updates the picture. For a trace, or a "
+        "recording of another Raft, it shows every event, its causes, and the state of every "
+        "node at that point. Without arguments, the page contains the catalogue.\n\n"
+        "Running scenarios in a page needs Wavetank as WebAssembly, which ./tools/page "
+        "builds. Without it, the scenarios run now, and the page shows their traces.",
     .examples =
-        "wavetank page\tthe catalogue, to play with\n"
-        "wavetank page --out case.html my.scenario\ta page to send to somebody\n"
+        "wavetank page\tthe catalogue, ready to edit\n"
+        "wavetank page --out case.html my.scenario\ta page to share\n"
         "wavetank page --out run.html out/json/partitions/x.trace.jsonl\texplore a run\n",
     .options = options,
     .action = action,

@@ -10,16 +10,16 @@ enum { OUT, THEME, WIDTH, SECTION, EVENTS, NODES, PREPARE, JAR, QUIET };
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR", "where to write (default: out)"},
-    [THEME] = {"theme", 0, "NAME", "light, dark, or auto: as the reader's browser has it"},
+    [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
     [WIDTH] = {"width", 0, "PIXELS",
-               "of a picture, or more when its words need it (default: 900)"},
-    [SECTION] = {"section", 0, "N", "draw this section alone"},
+               "picture width; wider if the text needs it (default: 900)"},
+    [SECTION] = {"section", 0, "N", "draw only this section"},
     [EVENTS] = {"events", 0, "A..B", "draw only these events, by their numbers"},
     [NODES] = {"nodes", 0, "LIST", "draw only these nodes: n1,n2"},
-    [PREPARE] = {"prepare", 0, NULL, "draw sections that only prepare, too"},
+    [PREPARE] = {"prepare", 0, NULL, "also draw 'prepare' sections"},
     [JAR] = {"jar", 0, "FILE",
              "PlantUML's jar (default: $WAVETANK_PLANTUML_JAR, else Debian's)"},
-    [QUIET] = {"quiet", 'q', NULL, "do not print where the files are"},
+    [QUIET] = {"quiet", 'q', NULL, "do not print the paths"},
     {.more = outputs_picture_options},
 };
 
@@ -256,20 +256,20 @@ static int action(const cmd_args *args)
 
 const cmd cmd_render = {
     .name = "render",
-    .summary = "draw traces, and make tables of them",
+    .summary = "draw traces, and export them as tables",
     .usage = "[OPTIONS] TRACE…",
     .text =
-        "Draws a picture of each section of each trace, svg/NAME_N.svg; a long section goes on "
-        "in NAME_N-2.svg. Options ask for other things, in folders by kind as `run` has "
-        "them.\n\n"
-        "Sequence diagrams are texts that can be edited: plantuml/NAME_N.puml and, with "
-        "--plantuml-svg, its picture beside it, all drawn by one start of PlantUML; "
-        "mermaid/NAME_N.mmd for pages of code hosts, which draw it by themselves.",
+        "Draws a picture of each section of each trace, svg/NAME_N.svg; a long section "
+        "continues in NAME_N-2.svg. Options select other outputs, which go to the same "
+        "folders as with `run`.\n\n"
+        "Sequence diagrams are editable text: plantuml/NAME_N.puml, and mermaid/NAME_N.mmd, "
+        "which code hosting sites can display directly. --plantuml-svg puts an SVG beside "
+        "each .puml file, and starts PlantUML only once.",
     .examples =
         "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
         "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"
         "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"
-        "wavetank render --mermaid out/json\ttexts for a page of a code host\n",
+        "wavetank render --mermaid out/json\tdiagrams for a code hosting site\n",
     .options = options,
     .action = action,
     .retired = retired,

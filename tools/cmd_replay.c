@@ -19,12 +19,14 @@ static const cmd_option options[] = {
     [AT] = {"at", 'a', "SEQ",
             "print the state right after this event; with --step: start there"},
     [STEP] = {"step", 's', NULL, "step through it"},
-    [SEED] = {"seed", 0, "N", "of a scenario: use this seed instead of its own"},
+    [SEED] = {"seed", 0, "N", "for a scenario: use this seed instead of its own"},
     [BUG] = {"bug", 0, "NAME",
-             "of a scenario: plant this bug besides its own; may be given several times"},
+             "for a scenario: plant this bug in addition to its own; may be given several "
+             "times"},
     [HIDE_BUG] = {"hide-bug", 0, NULL,
                   "with --step or --at: hide the names of planted bugs, for exercises"},
-    [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
+    [FEATURES] = {"features", 0, "DIR",
+                  "the folder of features (default: located automatically)"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -230,23 +232,20 @@ static int action(const cmd_args *args)
 
 const cmd cmd_replay = {
     .name = "replay",
-    .summary = "run a trace again and compare; look at any moment; step through it",
+    .summary = "rerun a trace and compare, inspect any event, or step through it",
     .usage = "[OPTIONS] TRACE|SCENARIO",
     .text =
-        "A trace holds its scenario. Without options it is run again and every event is "
-        "compared "
-        "with the trace: the first that differs is shown with what was before it, exit code 1. "
-        "A scenario is run first, in memory.\n\n"
+        "A trace contains its scenario. Without options, replay runs it again and compares "
+        "every event with the trace. It shows the first difference with the preceding events, "
+        "and exits with 1. Given a scenario, it first runs it in memory.\n\n"
         "--at shows every node, the queue and the last events at one point. --step walks "
         "through the trace in the terminal; press h there for the keys. A colon opens a "
         "command line: go to a condition (:until, :back), stop on one (:break, :watch), ask "
-        "for "
-        "causes (:why), or try an alternative (:do, :resume, :save). :save refuses to "
+        "for causes (:why), or try an alternative (:do, :resume, :save). :save refuses to "
         "replace a file that you wrote or edited, and :save! does it. Piped input takes the "
-        "same "
-        "keys and commands, one per line.",
+        "same keys and commands, one per line.",
     .examples =
-        "wavetank replay out/json/partitions/x.trace.jsonl\tdoes it still do the same?\n"
+        "wavetank replay out/json/partitions/x.trace.jsonl\tcheck that the run is unchanged\n"
         "wavetank replay --at 40 x.trace.jsonl\tthe state after event 40\n"
         "wavetank replay --step x.trace.jsonl\tstep through it\n",
     .options = options,

@@ -42,8 +42,8 @@ enum {
 };
 
 static const cmd_option options[] = {
-    [OUT] = {"out", 'o', "DIR", "write traces and what is made from them here (default: out)"},
-    [JOBS] = {"jobs", 'j', "N", "scenarios at a time (default: one for each core)"},
+    [OUT] = {"out", 'o', "DIR", "write traces and derived files here (default: out)"},
+    [JOBS] = {"jobs", 'j', "N", "scenarios to run in parallel (default: one for each core)"},
     [FILTER] = {"filter", 'f', "TEXT", "run only scenarios with TEXT in their path"},
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenarios' own"},
     [SEEDS] = {"seeds", 0, "A..B", "run with each of these seeds, and report which fail"},
@@ -52,13 +52,14 @@ static const cmd_option options[] = {
     [DROPS] = {"drops", 0, "N", "with --every-order: also lose up to N messages"},
     [CRASHES] = {"crashes", 0, "N", "with --every-order: also crash and restart up to N times"},
     [MAX_STATES] = {"max-states", 0, "N",
-                    "with --every-order: states for each scenario (default: by their cost)"},
+                    "with --every-order: state limit for each scenario (default: depends on "
+                    "their cost)"},
     [MAX_MEMORY] = {"max-memory", 0, "N",
-                    "with --every-order: MiB for each scenario (default: 256)"},
+                    "with --every-order: memory limit in MiB for each scenario (default: 256)"},
     [FOUND] = {"found", 0, "DIR",
                "with --every-order: write failing orders here (default: found)"},
     [BUG] = {"bug", 0, "NAME",
-             "plant this bug besides the scenarios' own; may be given several times"},
+             "plant this bug in addition to the scenarios' own; may be given several times"},
     [OPTION] = {"option", 0, "NAME=VALUE",
                 "override this option of the scenarios; may be given several times"},
     [KEEP_GOING] = {"keep-going", 'k', NULL,
@@ -70,10 +71,12 @@ static const cmd_option options[] = {
                       "with --junit: no file attributes, as Jenkins' xUnit schema requires"},
     [TAP] = {"tap", 0, NULL, "print the results as TAP"},
     [GOLDEN] = {"golden", 0, "DIR", "compare each trace with DIR/NAME.trace.jsonl"},
-    [BLESS] = {"bless", 0, NULL, "with --golden: rewrite those that differ, and say how"},
+    [BLESS] = {"bless", 0, NULL,
+               "with --golden: rewrite the traces that differ, and show the difference"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
     [NO_TRACE] = {"no-trace", 0, NULL, "write nothing below --out"},
-    [FEATURES] = {"features", 0, "DIR", "the folder of features (default: found)"},
+    [FEATURES] = {"features", 0, "DIR",
+                  "the folder of features (default: located automatically)"},
     OUTSIDE_OPTIONS(ENGINE),
     {.more = outputs_picture_options},
 };
@@ -446,51 +449,42 @@ const cmd cmd_run = {
     .usage = "[OPTIONS] PATH…",
     .text =
         "Runs each scenario, and every scenario below each folder, in the order of their "
-        "paths. "
-        "A scenario that fails is printed with every node's state, the queue, the last ten "
-        "events "
-        "and the commands to replay and draw it.\n\n"
-        "The catalogue is found from every folder: scenarios/elections, for example. The path "
+        "paths. A scenario that fails is printed with every node's state, the queue, the last "
+        "ten events and the commands to replay and draw it.\n\n"
+        "Paths in the catalogue, such as scenarios/elections, work from any folder. The path "
         "- reads standard input. A scenario that has 'with' lines runs once for each "
         "combination, with a name such as x@cluster=5,pre_vote=on.\n\n"
-        "Below --out stand, in folders by kind, json/NAME.trace.jsonl (the whole trace) and "
-        "metadata/NAME.json; options add tables, csv/NAME.csv and digest_csv/NAME.csv, and "
-        "diagrams. "
-        "NAME is the scenario's path below the nearest folder that is called "
-        "'scenarios', else below the current folder, without '.scenario'.\n\n"
-        "--keep-going continues after a failed expect, await, never, settle until or converge. "
-        "A violation or an impossible command still ends the run. The trace records "
+        "The --out folder gets json/NAME.trace.jsonl (the whole trace) and "
+        "metadata/NAME.json. Options add tables (csv/NAME.csv, digest_csv/NAME.csv) and "
+        "diagrams. NAME is the scenario's path below the nearest folder named 'scenarios', or "
+        "else below the current folder, without '.scenario'.\n\n"
+        "--keep-going continues after a failed expect, await, never, settle until or "
+        "converge. A violation or an impossible command still ends the run. The trace records "
         "--keep-going and --option, so replay needs neither.\n\n"
-        "--annotate prints the scenario instead of a report, with the effect of each line as a "
-        "comment, up to the failure. The output is a scenario with the same events. Verdicts "
-        "go "
-        "to standard error. See docs/editors.md.\n\n"
+        "--annotate prints the scenario instead of a report, with the effect of each line as "
+        "a comment, up to the failure. The output is a scenario with the same events. "
+        "Verdicts go to standard error. See docs/editors.md.\n\n"
         "--seeds lists the failing seeds and reports the first in full. --every-order tries "
         "each order in which settle, elect and converge can deliver, and writes a failing one "
-        "to "
-        "found/NAME.scenario. With --drops or --crashes, only invariants are judged. A search "
-        "that reaches a limit exits with 3. See docs/every_order.md.\n\n"
+        "to found/NAME.scenario. With --drops or --crashes, only invariants are judged. A "
+        "search that reaches a limit exits with 3. See docs/every_order.md.\n\n"
         "The exit code is the worst of all scenarios: 130 (interrupted), 4, 2, 3, 1, 0. A "
-        "scenario with mistakes runs nothing of itself; the others still run. One that needs "
-        "what "
-        "the engine of --engine cannot do is reported as not applicable, and changes no exit "
-        "code. "
-        "An interrupt "
-        "(SIGINT, SIGTERM) ends the run between two events and keeps what was finished; a "
-        "second one ends the program at once.",
+        "scenario with mistakes does not run; the others still do. A scenario that needs a "
+        "capability that the engine lacks is reported as not applicable, and does not affect "
+        "the exit code. An interrupt (SIGINT, SIGTERM) ends the run between two events and "
+        "keeps the finished results; a second one ends the program at once.",
     .examples =
         "wavetank run scenarios\trun them all\n"
         "wavetank run --annotate scenarios/partitions/bridge.scenario\tsee what each line "
         "does\n"
         "wavetank run --svg scenarios/partitions\trun some and draw them\n"
         "wavetank run --junit out/junit.xml scenarios\tfor a CI system\n"
-        "wavetank run --golden tests/golden scenarios\tcompare with traces kept before\n"
+        "wavetank run --golden tests/golden scenarios\tcompare with stored traces\n"
         "wavetank run --bug vote_twice scenarios\tsee which scenarios notice a broken rule\n"
         "wavetank run -k --option pre_vote=on scenarios/elections\tsee what pre-vote changes\n"
         "wavetank run --seeds 1..100 scenarios/elections\tsee which seeds fail\n"
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
-        "wavetank run --engine ./mine.so scenarios\ta Raft of your own instead (see "
-        "docs/engines.md)\n",
+        "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/engines.md)\n",
     .options = options,
     .action = action,
 };

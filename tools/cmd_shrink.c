@@ -11,7 +11,7 @@ static const cmd_option options[] = {
     [FOUND] = {"found", 0, "DIR", "write the short scenario here (default: found)"},
     [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
     [BUG] = {"bug", 0, "NAME",
-             "plant this bug besides the scenario's own; may be given several times"},
+             "plant this bug in addition to the scenario's own; may be given several times"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };

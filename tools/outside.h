@@ -12,16 +12,16 @@
 #define OUTSIDE_OPTIONS(at)                                                                    \
     [at] = {                                                                                   \
         .name = "engine", .value = "WHAT",                                                     \
-        .help = "whose Raft runs: a plug-in ./mine.so, a command, or a name; may be given "    \
-                "several times, for scenarios that name theirs",                               \
+        .help = "the Raft to run: a plug-in ./mine.so, a command, or a name; may be given " \
+                "several times, for scenarios that name their engine",                               \
     },                                                                                         \
     [(at) + 1] = {                                                                             \
         .name = "engine-log", .value = "FILE",                                                 \
-        .help = "write all that is said with the command of --engine to this file",            \
+        .help = "log the exchange with the engine's command to this file",            \
     },                                                                                         \
     [(at) + 2] = {                                                                             \
         .name = "engine-timeout", .value = "N",                                                \
-        .help = "seconds that the engine of --engine has for an answer (default: 10)",        \
+        .help = "seconds to wait for each answer from the engine (default: 10)",        \
     }
 /* clang-format on */
 

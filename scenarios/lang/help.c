@@ -59,16 +59,16 @@ static const lang_refusal *refusal_named(const char *name)
 
 static void help_refusal(const lang_refusal *r, sim_text *out)
 {
-    sim_text_format(out, "%s - why a request came to nothing\n\n", r->name);
+    sim_text_format(out, "%s - a reason why a request did not succeed\n\n", r->name);
     put_wrapped(out, r->meaning, 0);
     sim_text_format(out, "\n    expect NAME refused %s\n", r->name);
 }
 
 /* What all applications have in common. */
 static const char app_manners[] =
-    "Words of a command that hold blanks stand in quotes: `propose n1 \"put k \\\"two "
-    "words\\\"\"`. What an application does not understand, or refuses, changes nothing and is "
-    "answered with `error: …`: an answer like any other, so the request is `ok`.";
+    "Quote arguments that contain spaces: `propose n1 \"put k \\\"two words\\\"\"`. An "
+    "invalid or rejected command changes nothing and returns `error: …`. That is an ordinary "
+    "answer, so the request is `ok`.";
 
 static void help_app(const sim_app *app, sim_text *out)
 {
@@ -289,11 +289,13 @@ static void put_cell(sim_text *out, const char *s)
 static void reference_options(sim_text *out)
 {
     sim_text_put(out,
-                 "## Options\n\nSet by `option NAME VALUE` before the first action. Times "
-                 "are written with their unit, `20ms`, and a range with both ends, "
-                 "`1ms..5ms`, or as one time; sizes in bytes, `100`, or as `64KiB`, `1MiB`; "
-                 "ratios as `5%` or `1/200`; switches as `on` or `off`; all else is a "
-                 "count.\n\n| option | default | what it is |\n|---|---|---|\n");
+                 "## Options\n\n"
+                 "Set them with `option NAME VALUE` before the first action. A duration has a "
+                 "unit: `20ms`. A range is `1ms..5ms` or a single duration. A size is `100` "
+                 "(bytes), `64KiB` or `1MiB`. A ratio is `5%` or `1/200`. A switch is `on` or "
+                 "`off`. All other values are counts.\n\n"
+                 "| option | default | meaning |\n"
+                 "|---|---|---|\n");
     for (const sim_option_info *o = sim_option_table; o->name; o++) {
         sim_text_format(out, "| `%s` | `%s` | ", o->name, o->standard);
         put_cell(out, o->help);
@@ -321,9 +323,11 @@ static void reference_messages(sim_text *out)
 static void reference_events(sim_text *out)
 {
     sim_text_put(out, "## Events and their values\n\n"
-                      "What `event` can ask for. The events about messages (send, deliver, "
-                      "drop, duplicate, hold) also know the fields of the message.\n\n"
-                      "| kind | values |\n|---|---|\n");
+                      "The `event` condition can match these values. Message events (send, "
+                      "deliver, drop, duplicate, hold) also have the fields of their "
+                      "message.\n\n"
+                      "| kind | values |\n"
+                      "|---|---|\n");
     for (uint32_t i = 0; i < SIM_EVENT_COUNT; i++) {
         sim_text_format(out, "| `%s` | ", sim_event_kind_name((sim_event_kind)i));
         for (const sim_event_value *v = sim_event_values((sim_event_kind)i); v->name; v++)
@@ -336,8 +340,11 @@ static void reference_events(sim_text *out)
 
 static void reference_invariants(sim_text *out)
 {
-    sim_text_put(out, "## Invariants\n\nChecked after every step; `violation` names them.\n\n"
-                      "| name | cite | what it says |\n|---|---|---|\n");
+    sim_text_put(out, "## Invariants\n\n"
+                      "They are checked after every event. The `violation` condition takes "
+                      "these names.\n\n"
+                      "| name | source | statement |\n"
+                      "|---|---|---|\n");
     for (const sim_invariant_info *i = sim_invariants; i->name; i++)
         sim_text_format(out, "| `%s` | %s | %s |\n", i->name, i->cite, i->meaning);
     sim_text_char(out, '\n');
@@ -348,11 +355,11 @@ static void reference_bugs(sim_text *out)
     const char *const *names = sim_engine_native.bug_names;
     if (!names || !*names)
         return;
-    sim_text_put(out,
-                 "## Bugs that can be planted\n\n"
-                 "[Planted bugs](../bugs.md) tells how to use them, and [the thesis, section "
-                 "by section](thesis.md) which rule each one breaks.\n\n"
-                 "| name | what it does | what catches it |\n|---|---|---|\n");
+    sim_text_put(out, "## Bugs that can be planted\n\n"
+                      "[Planted bugs](../bugs.md) explains how to use them, and [the thesis, "
+                      "section by section](thesis.md) which rule each one breaks.\n\n"
+                      "| name | what it does | what catches it |\n"
+                      "|---|---|---|\n");
     for (size_t i = 0; names[i]; i++)
         sim_text_format(out, "| `%s` | %s | %s |\n", names[i], sim_engine_native.bug_texts[i],
                         sim_engine_native.bug_catchers[i]);
@@ -361,8 +368,11 @@ static void reference_bugs(sim_text *out)
 
 static void reference_refusals(sim_text *out)
 {
-    sim_text_put(out, "## Refusals\n\nWhy a request came to nothing, as `NAME refused WHY` "
-                      "names it, and `response` in the trace.\n\n| name | when |\n|---|---|\n");
+    sim_text_put(out, "## Refusals\n\n"
+                      "The reasons why a request can fail. `NAME refused WHY` and the trace's "
+                      "`response` events use these names.\n\n"
+                      "| name | when |\n"
+                      "|---|---|\n");
     for (const lang_refusal *r = lang_refusals; r->name; r++) {
         sim_text_format(out, "| `%s` | ", r->name);
         put_cell(out, r->meaning);
@@ -374,8 +384,8 @@ static void reference_refusals(sim_text *out)
 static void reference_apps(sim_text *out)
 {
     sim_text_format(out,
-                    "## Applications\n\n%s Those that say so can also be asked with "
-                    "`read`.\n\n",
+                    "## Applications\n\n"
+                    "%s Commands marked in the last column also work with `read`.\n\n",
                     app_manners);
     for (const char *const *name = sim_app_names; *name; name++) {
         const sim_app *app = sim_app_find(*name);
@@ -392,39 +402,38 @@ static void reference_apps(sim_text *out)
 
 static const char opening[] =
     "# The scenario language\n\n"
-    "*This page is made from the table of commands: `wavetank help --reference`. Every "
+    "*This page is generated from the table of commands: `wavetank help --reference`. Every "
     "example on it is run by a test.*\n\n"
-    "A scenario is a text file, `NAME.scenario`, that sets up a cluster, moves it step by step "
-    "and says what must be true. One command a line, words separated by blanks, text in "
-    "\"double quotes\" (with `\\\"`, `\\\\`, `\\n`, `\\$`), longer text between `\"\"\"`, "
-    "comments from `#`. Indentation is for people. The symbols `->`, `<->` and `|` need no "
-    "blanks around them. Durations are `150us`, `20ms`, `2s`, `5min`, `1h`; ranges "
+    "A scenario is a text file, `NAME.scenario`, that sets up a cluster, drives it step by "
+    "step and states expectations. Each line has one command, with spaces between its words. "
+    "Text goes in \"double quotes\" (with `\\\"`, `\\\\`, `\\n`, `\\$`), longer text between "
+    "`\"\"\"`. `#` starts a comment. Indentation is ignored. The symbols `->`, `<->` and `|` "
+    "need no spaces around them. Durations are `150us`, `20ms`, `2s`, `5min`, `1h`; ranges "
     "`150ms..300ms`; ratios `5%` or `1/200`. `[ ]` is optional, `…` repeats.\n\n"
-    "In **manual mode**, the default, virtual time stands still: `deliver` moves one message, "
-    "`settle` all that can move, timers fire only by `timeout` and `heartbeat`, and a write is "
-    "durable at once unless the disk is held. Time **flows** in `advance` and `await`: "
-    "messages "
-    "arrive after their latency, writes finish after theirs, timers fire. Both mix freely.\n\n"
-    "**Nodes** are named one by one, or by a word: `all`; `leader`, which is the one of the "
-    "highest term; `followers`, which are all that are followers at that moment; `others`, "
-    "which are those that the line does not name. Where several nodes are named, they act in "
-    "the order of the cluster. `crash all`, `restart all`, `pause all` and `resume all` mean "
-    "all that are not so yet.\n\n"
-    "**Messages** are meant by their link, their type, or their number: `#7` after `deliver`, "
-    "`drop`, `duplicate`, `delay`, `corrupt`, `hold` and `release` is the seventh that was "
-    "sent; everywhere else "
-    "`#` starts a comment. What is not said is any; of several that fit, the oldest is "
-    "taken.\n\n"
-    "A `cluster` must be set up, everything else has a default. Set-up stands before the first "
-    "action. Every mistake of a file is reported before anything runs. A command that cannot "
-    "do "
-    "what it says fails the scenario, and so does the first broken invariant.\n\n";
+    "In **manual mode**, the default, virtual time stands still: `deliver` delivers one "
+    "message, `settle` delivers all deliverable messages, timers fire only through `timeout` "
+    "and `heartbeat`, and a write is durable at once unless the disk is held. `advance`, "
+    "`await` and `never` run in **timed mode**: messages and writes take their latency, and "
+    "timers fire when due. A scenario can mix both modes.\n\n"
+    "**Nodes** are given by name or by a selector: `all`; `leader` (the leader with the "
+    "highest term); `followers` (the current followers); `others` (the nodes that the line "
+    "does not name). Several nodes act in the order of the `cluster` line. `crash all`, "
+    "`restart all`, `pause all` and `resume all` skip nodes that are already in the resulting "
+    "state.\n\n"
+    "**Messages** are selected by link, type or number. `#7` after `deliver`, `drop`, "
+    "`duplicate`, `delay`, `corrupt`, `hold` and `release` is the seventh message sent; "
+    "everywhere else `#` starts a comment. An omitted filter matches everything. If several "
+    "messages match, the oldest is used.\n\n"
+    "`cluster` is required; everything else has a default. Set-up commands come before the "
+    "first action. All mistakes in a file are reported before anything runs. An impossible "
+    "command fails the scenario, and so does the first invariant violation.\n\n";
 
 void scenario_reference(sim_text *out)
 {
     sim_text_put(out, opening);
     reference_groups(scenario_commands, "##", "###", out);
-    sim_text_put(out, "## Conditions\n\nAfter `expect`, `await` and `settle until`.\n\n");
+    sim_text_put(out, "## Conditions\n\n"
+                      "Conditions follow `expect`, `await`, `never` and `settle until`.\n\n");
     reference_groups(scenario_conditions, "###", "####", out);
     reference_options(out);
     reference_messages(out);

@@ -293,30 +293,30 @@ static void bank_show(const void *self, sim_text *out)
 }
 
 static const sim_app_command bank_commands[] = {
-    {"open A", "ok: an account with nothing on it; an error when there is one already", false},
+    {"open A", "ok; opens an empty account; an error if it exists", false},
     {"deposit A N",
-     "the balance after it; an error without such an account, or when all money together would "
-     "not fit into 64 bits",
+     "the new balance; an error if the account does not exist, or the total of all accounts "
+     "would overflow 64 bits",
      false},
     {"withdraw A N",
-     "the balance after it; an error without such an account, or when it holds less than N",
-     false},
+     "the new balance; an error if the account does not exist or holds less than N", false},
     {"transfer A B N",
-     "ok: N goes from A to B; an error without one of the accounts, or when A holds less than "
-     "N",
+     "ok; moves N from A to B; an error if either account does not exist, or A holds less "
+     "than N",
      false},
-    {"balance A", "what the account holds; an error when there is none", true},
-    {"accounts", "their names in byte order, or (none)", true},
-    {"total", "what all accounts hold together", true},
+    {"balance A", "the balance; an error if the account does not exist", true},
+    {"accounts", "the names in byte order, or (none)", true},
+    {"total", "the sum of all balances", true},
     {NULL, NULL, false},
 };
 
 const sim_app sim_app_bank = {
     .name = "bank",
-    .summary = "accounts and money; a change answers the balance or ok, an overdraft an error",
-    .text = "N is a whole number without a sign. It promises that money is conserved: the "
-            "accounts hold what was deposited less what was withdrawn. Its state lists the "
-            "accounts in byte order: alice=5 bob=7.",
+    .summary = "bank accounts; a change returns the balance or ok, an overdraft returns an "
+               "error",
+    .text = "N is an unsigned integer. The invariant is that money is conserved: the balances "
+            "add up to deposits minus withdrawals. The state lists the accounts in byte "
+            "order: alice=5 bob=7.",
     .commands = bank_commands,
     .create = bank_create,
     .apply = bank_apply,

@@ -120,17 +120,17 @@ static const char *counter_check(const void *self, sim_text *out)
 }
 
 static const sim_app_command counter_commands[] = {
-    {"add N", "the value after it; an error when that would not fit into 64 bits", false},
-    {"sub N", "likewise", false},
-    {"set N", "the value after it", false},
+    {"add N", "the new value; an error if it would overflow 64 bits", false},
+    {"sub N", "the new value; an error if it would overflow 64 bits", false},
+    {"set N", "the new value", false},
     {"get", "the value", true},
     {NULL, NULL, false},
 };
 
 const sim_app sim_app_counter = {
     .name = "counter",
-    .summary = "one number that is added to; each command answers the new value",
-    .text = "The number is signed, has 64 bits and is 0 at first. Its state is the number.",
+    .summary = "a single number; each command returns the new value",
+    .text = "The number is a signed 64-bit integer, initially 0. The state is this number.",
     .commands = counter_commands,
     .create = counter_create,
     .apply = counter_apply,

@@ -263,21 +263,22 @@ static void kv_show(const void *self, sim_text *out)
 }
 
 static const sim_app_command kv_commands[] = {
-    {"get K", "the value, or (none) when there is no such key", true},
+    {"get K", "the value, or (none) if the key does not exist", true},
     {"put K V", "ok", false},
-    {"append K V", "ok: V stands at the end of the value; a missing key starts empty", false},
+    {"append K V", "ok; appends V to the value, which is empty for a missing key", false},
     {"cas K OLD NEW",
-     "ok when the value was OLD and now is NEW; else 'no: ' and the value, unchanged. OLD "
-     "(none) means that there is no such key",
+     "ok if the value was OLD, and sets it to NEW; otherwise 'no: ' and the unchanged value. "
+     "(none) as OLD matches a missing key",
      false},
-    {"delete K", "ok, or (none) when there was no such key", false},
+    {"delete K", "ok, or (none) if the key did not exist", false},
     {NULL, NULL, false},
 };
 
 const sim_app sim_app_kv = {
     .name = "kv",
-    .summary = "keys and values; get answers the value or (none), a change answers ok",
-    .text = "No value may be the text (none). Its state lists the keys in byte order: x=1 y=2.",
+    .summary = "a key-value store; get returns the value or (none), a change returns ok",
+    .text = "The text (none) is not allowed as a value. The state lists the keys in byte "
+            "order: x=1 y=2.",
     .commands = kv_commands,
     .create = kv_create,
     .apply = kv_apply,

@@ -498,30 +498,31 @@ static void locks_show(const void *self, sim_text *out)
 
 static const sim_app_command lock_commands[] = {
     {"acquire LOCK OWNER [ttl TICKS]",
-     "granted, or 'waiting 2' with the place in the line. To acquire it again begins the "
-     "owner's time anew, and changes the ttl of who waits",
+     "granted, or 'waiting 2' with the position in the queue. Acquiring again renews the "
+     "owner's ttl, or changes a waiter's ttl",
      false},
     {"release LOCK OWNER",
-     "ok: the first who waits has it now, and who only waits leaves the line; else 'no: ' and "
-     "whose it is",
+     "ok; the lock passes to the first waiter, or OWNER leaves the queue if it was only "
+     "waiting; otherwise 'no: ' and the owner",
      false},
     {"drop OWNER",
-     "how many locks it held: it gives up all that it holds and waits for, as one that crashed",
+     "the number of locks that OWNER held; releases them and leaves all queues, as if OWNER "
+     "had crashed",
      false},
-    {"owner LOCK", "whose it is, or (none)", true},
-    {"waiters LOCK", "who waits, in their order, or (none)", true},
+    {"owner LOCK", "the owner, or (none)", true},
+    {"waiters LOCK", "the waiters in order, or (none)", true},
     {NULL, NULL, false},
 };
 
 const sim_app sim_app_lock = {
     .name = "lock",
-    .summary = "locks with one owner each and a line of those who wait, granted in order",
-    .text = "A tick is one command that is applied, so expiry is decided by the log: what was "
-            "granted with a ttl of 5 goes to the next in line before the fifth command from "
-            "then on is carried out. No owner may be called (none). It promises that a lock "
-            "has one owner, who does not wait for it too. Its state lists the locks that are "
-            "held in byte order, each with its owner, the tick at which it expires, and those "
-            "who wait: db=alice web=bob@17,carol.",
+    .summary = "locks, each with one owner and a queue of waiters that are served in order",
+    .text = "A tick is one applied command, so the log determines expiry: a lock granted with "
+            "a ttl of 5 passes to the next waiter before the fifth following command is "
+            "applied. The text (none) is not allowed as an owner. The invariant is that a "
+            "lock has one owner, which is not also waiting for it. The state lists the held "
+            "locks in byte order, each with its owner, the tick at which it expires, and its "
+            "waiters: db=alice web=bob@17,carol.",
     .commands = lock_commands,
     .create = locks_create,
     .apply = locks_apply,

@@ -36,20 +36,21 @@
       "a node applies every entry once and in order while it runs, and none that it has not " \
       "committed") \
     X(ACKNOWLEDGED, "acknowledged", "Raft thesis 3.5, 3.8, 6.3", "append commit response.at", \
-      "a request that was answered ok is committed at the place that the answer names, and a " \
-      "session's has taken effect there or before") \
+      "a request that was answered ok is committed at the index that the answer names; " \
+      "with a session, it has taken effect there or earlier") \
     X(EQUAL_STATE, "equal state", "Raft thesis 3.2, 5.1", "append apply.hashes", \
-      "two nodes that have applied the same index have the same state, whether by entries or " \
-      "by a snapshot, and a snapshot is of the state that it says") \
+      "two nodes that have applied the same index have the same state, whether by entries " \
+      "or by a snapshot, and a snapshot holds the state at its index") \
     X(EXACTLY_ONCE, "exactly once", "Raft thesis 6.3", "append apply.session", \
       "a session's request takes effect at one index only, however often it is sent, and " \
       "there on every node") \
     X(LINEARIZABLE, "linearizable", "Raft thesis 6.4", \
       "append commit apply request.linearizable response", \
-      "a read is answered with a state that has all that was committed when the read began") \
+      "a read is answered with a state that includes everything that was committed when " \
+      "the read began") \
     X(APPLICATION, "application", "Raft thesis 2.1, 5.1", "apply", \
-      "what the application promises of its own state holds (money is conserved, no message is " \
-      "lost or doubled, a lock has one owner), and it can read every snapshot that it is given") \
+      "the application's own invariant holds (money is conserved, no message is lost or " \
+      "duplicated, a lock has one owner), and it can read every snapshot that it is given") \
     X(KNOWN_LEARNERS, "known learners", "Raft thesis 4.1, 4.2.1", "append", \
       "a node's learners are those of the newest configuration in its log; a difference in them " \
       "alone changes no majority")

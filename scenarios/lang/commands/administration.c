@@ -154,9 +154,9 @@ static bool parse_mend(lang_parser *p, lang_args *out)
 const scenario_command_info lang_admin_commands[] = {
     {.name = "elect",
      .forms = "elect NODE",
-     .summary = "Timeout and settle; a failure if the node did not become leader.",
-     .text = "What every scenario needs before it begins. The followers have the leader's "
-             "first entry then, and learn with the next message that it is committed.",
+     .summary = "Runs `timeout` and `settle`, and fails unless the node becomes leader.",
+     .text = "Most scenarios begin with it. Afterwards the followers have the leader's first "
+             "entry, and learn from its next message that the entry is committed.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader term 1 commit 1\n"
@@ -166,8 +166,8 @@ const scenario_command_info lang_admin_commands[] = {
                               .depends_on_engine = true}},
     {.name = "step_down",
      .forms = "step_down NODE",
-     .summary = "A leader or candidate becomes a follower of its own will.",
-     .text = "It keeps its term. A node that is a follower already cannot.",
+     .summary = "Makes a leader or candidate step down to follower.",
+     .text = "The node keeps its term. The command fails if it is already a follower.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "step_down n1\n"
@@ -179,11 +179,11 @@ const scenario_command_info lang_admin_commands[] = {
                               .depends_on_engine = true}},
     {.name = "transfer",
      .forms = "transfer NODE -> NODE [as NAME]\ntransfer NODE [as NAME]",
-     .summary = "A leader hands leadership over (thesis 3.10).",
-     .text = "It takes no more commands, brings the other up to date and tells it to stand for "
-             "election at once; after an election timeout it gives up and serves again. "
-             "Without a target the leader chooses the voter that lacks least of its log. The "
-             "request is ok when the other node leads, or refused with the reason.",
+     .summary = "Transfers leadership to another node (thesis 3.10).",
+     .text = "The leader stops accepting commands, brings the target up to date and tells it "
+             "to start an election at once. After an election timeout, it aborts the transfer "
+             "and accepts commands again. Without a target, it chooses the most up-to-date "
+             "voter. The request is ok when the target leads, or is refused with a reason.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "transfer n1 -> n2 as handing_over\n"
@@ -210,7 +210,7 @@ const scenario_command_info lang_admin_commands[] = {
     {.name = "promote",
      .forms = "promote NODE [at NODE] [as NAME]",
      .summary = "Makes a learner a voter.",
-     .text = "It must have caught up, or it is refused with not_caught_up.",
+     .text = "If the learner has not caught up, the request is refused with not_caught_up.",
      .example = "cluster 3\n"
                 "learner n4\n"
                 "preset elected n1\n"
@@ -232,9 +232,9 @@ const scenario_command_info lang_admin_commands[] = {
      .ops = &(const lang_ops){.parse = parse_demote, .run = run_change, .definable = true}},
     {.name = "remove",
      .forms = "remove NODE [at NODE] [as NAME]",
-     .summary = "Takes a voter or a learner out of the cluster.",
-     .text = "The last voter cannot go: last_voter. A leader that removes itself steps down "
-             "when that is committed (thesis 4.2.2).",
+     .summary = "Removes a voter or a learner from the cluster.",
+     .text = "Removing the last voter is refused with last_voter. A leader that removes "
+             "itself steps down when that is committed (thesis 4.2.2).",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "remove n3 as it\n"
@@ -243,10 +243,10 @@ const scenario_command_info lang_admin_commands[] = {
      .ops = &(const lang_ops){.parse = parse_remove, .run = run_change}},
     {.name = "reconfigure",
      .forms = "reconfigure NODES [by hand] [at NODE] [as NAME]",
-     .summary = "Makes these the voters, by joint consensus (thesis 4.3).",
-     .text = "Old and new majorities decide together until the joint configuration is left: "
-             "by the leader when it is committed, or with `by hand` when `leave` says so. "
-             "Learners that are not named stay what they are.",
+     .summary = "Replaces the set of voters, using joint consensus (thesis 4.3).",
+     .text = "Decisions need a majority of both the old and the new voters until the joint "
+             "configuration ends. The leader ends it once it is committed; with `by hand`, it "
+             "waits for `leave`. Learners that are not named remain learners.",
      .example = "cluster 3\n"
                 "spare n4\n"
                 "preset elected n1\n"
@@ -260,8 +260,8 @@ const scenario_command_info lang_admin_commands[] = {
                               .depends_on_engine = true}},
     {.name = "leave",
      .forms = "leave [at NODE] [as NAME]",
-     .summary = "Leaves a joint configuration that was entered by hand.",
-     .text = "Otherwise the leader leaves it by itself.",
+     .summary = "Leaves a joint configuration that was entered with `by hand`.",
+     .text = "Without `by hand`, the leader leaves it automatically.",
      .example = "cluster 3\n"
                 "spare n4\n"
                 "preset elected n1\n"
@@ -274,11 +274,11 @@ const scenario_command_info lang_admin_commands[] = {
      .ops = &(const lang_ops){.parse = parse_leave, .run = run_change}},
     {.name = "snapshot",
      .forms = "snapshot NODES\nsnapshot NODE as NAME",
-     .summary = "Nodes take a snapshot of what they have applied (thesis 5).",
-     .text = "It replaces the log up to there: from then on the log begins after it. The "
-             "option `snapshot_every` makes nodes do so by themselves. A request like any "
-             "other: it is refused with nothing_to_snapshot when the node has applied nothing "
-             "that its snapshot does not hold already.",
+     .summary = "Makes nodes take a snapshot of their applied state (thesis 5).",
+     .text = "The snapshot replaces the log up to the last applied entry. The option "
+             "`snapshot_every` takes snapshots automatically. This is a request, and is "
+             "refused with nothing_to_snapshot if the node has applied nothing since its last "
+             "snapshot.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "propose n1 \"add 1\"\n"
@@ -290,10 +290,9 @@ const scenario_command_info lang_admin_commands[] = {
                               .needs = SIM_NEEDS_SNAPSHOT}},
     {.name = "fail",
      .forms = "fail app NODES [for good]",
-     .summary = "Makes applications fail every entry until they are mended.",
-     .text = "The node applies nothing; a leader steps aside. With `for good` the failure "
-             "is one that trying again does not help: the node takes no part until it is "
-             "mended.",
+     .summary = "Makes applications fail to apply any entry until `mend`.",
+     .text = "The node applies nothing, and a leader gives up its leadership. With `for "
+             "good`, the failure is not retryable: the node stops participating until `mend`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "fail app n2\n"
@@ -307,8 +306,8 @@ const scenario_command_info lang_admin_commands[] = {
      .ops = &(const lang_ops){.parse = parse_fail, .each = fail_for_now}},
     {.name = "mend",
      .forms = "mend app NODES",
-     .summary = "Makes applications work again; they go on where they were.",
-     .text = "What was committed meanwhile is applied at once.",
+     .summary = "Repairs failed applications; they continue where they stopped.",
+     .text = "Entries that were committed in the meantime are applied at once.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "fail app n2 for good\n"

@@ -144,11 +144,10 @@ static bool run_read(lang_run *r, const lang_args *a)
 const scenario_command_info lang_client_commands[] = {
     {.name = "propose",
      .forms = "propose NODE \"command\" [as NAME]",
-     .summary = "Gives a command to a node, as a client does that tries once.",
-     .text = "What becomes of it is asked with `expect NAME pending`, `ok`, `failed`, "
-             "`redirect`, `retry` or `timeout`. A name that is used again means the newest "
-             "request from then on. `leader` finds the node itself: the one of the highest "
-             "term.",
+     .summary = "Submits a command to a node once, without a session or retries.",
+     .text = "Check the result with `expect NAME pending`, `ok`, `failed`, `redirect`, "
+             "`retry` or `timeout`. A reused name refers to the newest request. `leader` as "
+             "the node selects the leader with the highest term.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "propose n2 \"add 1\" as wrong\n"
@@ -160,11 +159,11 @@ const scenario_command_info lang_client_commands[] = {
      .ops = &(const lang_ops){.parse = parse_propose, .run = run_propose}},
     {.name = "request",
      .forms = "request CLIENT \"command\" [to NODE] [as NAME]",
-     .summary = "Gives a command as a client with a session does (thesis 6.3).",
-     .text = "The client, any name, registers with its first request and numbers what it asks, "
-             "so that a command that it sends again is carried out once. Without `to` it looks "
-             "for the leader itself. It follows redirects; in manual mode it tries again when "
-             "`retry` says so, in timed mode after an election timeout.",
+     .summary = "Submits a command from a client with a session (thesis 6.3).",
+     .text = "CLIENT is any name. The client registers with its first request and numbers its "
+             "commands, so a retried command is applied only once. Without `to`, it finds the "
+             "leader itself. It follows redirects. In manual mode it retries only at a "
+             "`retry` command; in timed mode, after an election timeout.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "request alice \"add 1\" as one\n"
@@ -173,9 +172,9 @@ const scenario_command_info lang_client_commands[] = {
      .ops = &(const lang_ops){.parse = parse_request, .run = run_request}},
     {.name = "retry",
      .forms = "retry NAME [to NODE]",
-     .summary = "A client with a session sends a request of its again.",
-     .text = "If it was carried out meanwhile it is answered from the session, and not "
-             "carried out a second time. A request that was answered is over.",
+     .summary = "Makes a client with a session send its request again.",
+     .text = "If the command was already applied, the answer comes from the session and the "
+             "command is not applied again. A request that has been answered is finished.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "request alice \"add 1\" as one\n"
@@ -187,14 +186,14 @@ const scenario_command_info lang_client_commands[] = {
          &(const lang_ops){.parse = parse_retry, .run = run_retry, .depends_on_engine = true}},
     {.name = "read",
      .forms = "read NODE \"query\" [index|lease|stale] [as NAME]",
-     .summary = "Asks the application without a place in the log (thesis 6.4).",
+     .summary = "Queries the application without appending to the log (thesis 6.4).",
      .text =
-         "`index`, the default, is linearizable: the leader makes sure that it still leads, "
-         "and answers when it has applied what was committed; a follower asks the leader "
-         "where that is. `lease` is answered at once by a leader that a majority has answered "
-         "lately (6.4.1; option `lease_reads`), and refused with `no_lease` by one that would "
-         "have to ask: the lease has run out, has not come with a heartbeat yet, or was given "
-         "up for a transfer. `stale` answers at once with what the node has.",
+         "`index`, the default, is linearizable: the leader confirms that it still leads, and "
+         "answers once it has applied up to the commit index; a follower gets that index from "
+         "the leader. `lease` is answered at once by a leader that has recently heard from a "
+         "majority (6.4.1; option `lease_reads`). It is refused with `no_lease` if the lease "
+         "has expired, has not yet been established by a heartbeat, or was given up for a "
+         "transfer. `stale` is answered at once from the node's current state.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "propose n1 \"add 3\"\n"

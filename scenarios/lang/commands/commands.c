@@ -17,8 +17,8 @@ const scenario_group scenario_commands[] = {
     {"Raft administration", lang_admin_commands},
     {"Clients", lang_client_commands},
     {"Time", lang_time_commands},
-    {"Say what must be true", lang_expect_commands},
-    {"Look", lang_show_commands},
+    {"Expectations", lang_expect_commands},
+    {"Inspection", lang_show_commands},
     {"Repeat", lang_block_commands},
     {NULL, NULL},
 };

@@ -142,9 +142,9 @@ const scenario_command_info lang_describe_commands[] = {
     {.name = "scenario",
      .forms = "scenario \"title\"",
      .summary = "Names the scenario.",
-     .text = "The title stands on the page, over the diagrams and in the summary of a run, so "
-             "it best says what the scenario shows, as a sentence. Without this line the "
-             "file's base name is the title.",
+     .text = "The title appears on the scenario's page, above its diagrams and in the summary "
+             "of a run. Write it as a sentence that says what the scenario shows. The default "
+             "is the file's base name.",
      .example = "scenario \"A lone node elects itself\"\n"
                 "cluster 1\n"
                 "timeout n1\n"
@@ -152,10 +152,9 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_scenario}},
     {.name = "about",
      .forms = "about \"text\"\nabout \"\"\"\ntext\n\"\"\"",
-     .summary = "Tells the story in a few sentences.",
-     .text = "The text opens the scenario's page. A long text stands between three quotes and "
-             "may span lines; what all of them are indented by is taken away, and nothing in "
-             "it needs an escape.",
+     .summary = "Describes the scenario in a few sentences.",
+     .text = "The text opens the scenario's page. Text between triple quotes may span lines "
+             "and needs no escapes; its common indentation is removed.",
      .example = "about \"\"\"\n"
                 "  The smallest cluster: its only node is a majority of one.\n"
                 "\"\"\"\n"
@@ -165,9 +164,8 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_about}},
     {.name = "cite",
      .forms = "cite \"source\"",
-     .summary = "Names where the shown behaviour is written down.",
-     .text = "One source a line, as many lines as there are sources. They stand on the page "
-             "and in the trace.",
+     .summary = "Cites a source for the behavior that the scenario shows.",
+     .text = "Use one line for each source. Sources appear on the page and in the trace.",
      .example = "cite \"Raft thesis 3.4\"\n"
                 "cluster 3\n"
                 "elect n1\n"
@@ -175,9 +173,9 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_cite}},
     {.name = "prepare",
      .forms = "prepare \"title\"",
-     .summary = "Starts a section that only leads to what the scenario is about.",
-     .text = "Like `section`, but marked as preparation: pages and diagrams may show it "
-             "smaller. What it needs of Raft is named with `uses`.",
+     .summary = "Starts a section that only prepares for what the scenario shows.",
+     .text = "Like `section`, but marked as preparation, which pages and diagrams may "
+             "abbreviate or omit. List the features that it relies on with `uses`.",
      .example = "cluster 3\n"
                 "prepare \"A leader\"\n"
                 "  uses leader_election.all_yes_votes\n"
@@ -190,10 +188,10 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_section}},
     {.name = "section",
      .forms = "section \"title\"",
-     .summary = "Starts a section of the scenario: one diagram, one part of the page.",
-     .text = "Everything up to the next `section` or `prepare` belongs to it. What stands "
-             "before the first is a section of its own, called like the scenario. Counting "
-             "conditions (`sent`, `event`) start anew with each section.",
+     .summary = "Starts a section, which gets its own diagram and its own part of the page.",
+     .text = "It extends to the next `section` or `prepare`. Lines before the first section "
+             "form one that has the scenario's title. The counts of `sent` and `event` "
+             "restart in each section.",
      .example = "cluster 3\n"
                 "section \"An election\"\n"
                 "  elect n2\n"
@@ -204,10 +202,10 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_section}},
     {.name = "uses",
      .forms = "uses FEATURE…",
-     .summary = "Says which features this section needs without testing them.",
-     .text = "A feature is named `primary.branch`; `wavetank features` prints the tree. An "
-             "unknown one is a mistake, and the nearest name is suggested. A section names a "
-             "feature once, either here or with `tests`.",
+     .summary = "Lists the features that this section relies on but does not test.",
+     .text = "Feature names have the form `primary.branch`; `wavetank features` lists them. "
+             "An unknown name is an error, and the closest name is suggested. A section lists "
+             "a feature only once, either here or with `tests`.",
      .example = "cluster 3\n"
                 "prepare \"A leader\"\n"
                 "  uses leader_election.all_yes_votes\n"
@@ -216,7 +214,7 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_features}},
     {.name = "tests",
      .forms = "tests FEATURE…",
-     .summary = "Says which features this section tests.",
+     .summary = "Lists the features that this section tests.",
      .text = "`wavetank features --check` reports each feature that no scenario tests, and "
              "each scenario that names no feature.",
      .example = "cluster 3\n"
@@ -227,21 +225,20 @@ const scenario_command_info lang_describe_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_features}},
     {.name = "note",
      .forms = "note \"text\"",
-     .summary = "Puts a remark into the trace and onto the diagram.",
-     .text = "It stands between the events where it stands in the scenario.",
+     .summary = "Adds a note to the trace and the diagram.",
+     .text = "It appears between the events of the lines before and after it.",
      .example = "cluster 3\n"
-                "note \"Nobody has voted yet.\"\n"
+                "note \"No node has voted yet.\"\n"
                 "timeout n1\n"
                 "expect n1 vote n1\n",
      .ops = &(const lang_ops){.parse = parse_note, .run = run_note, .own_event = true}},
     {.name = "include",
      .forms = "include \"file\"",
-     .summary = "Takes the definitions of another file.",
-     .text = "The file is looked for in the folder of the file that includes it. It may hold "
-             "`define` blocks, further includes and comments, and nothing that acts; a file "
-             "that is included twice counts once. Definitions may be used before the line "
-             "that includes them. The trace carries the text of included files, so that it "
-             "replays without them.",
+     .summary = "Imports the definitions of another file.",
+     .text = "The path is relative to the folder of the including file. The file may contain "
+             "only `define` blocks, further includes and comments. Including it twice has no "
+             "further effect. Definitions may be used before the line that includes them. The "
+             "trace stores the text of included files, so replay does not need them.",
      .example = "# include \"common.inc\"   would take the definition below from a file\n"
                 "cluster 3\n"
                 "define settle_and_count n\n"

@@ -27,15 +27,14 @@ static bool run_expect(lang_run *r, const lang_args *a)
 const scenario_command_info lang_expect_commands[] = {
     {.name = "expect",
      .forms = "expect CONDITION [and|or CONDITION]…\nexpect not CONDITION",
-     .summary = "Says what must be true now; the scenario fails when it is not.",
-     .text = "The conditions stand below. `not` belongs to the condition after it, up to the "
-             "next `and` or `or`. `and` binds more tightly than `or`. A condition on nodes "
-             "names one or more of them and says one or more "
-             "things of each: `expect n1 n2 follower follows n3`. Of several nodes all must "
-             "meet it. `all` is every node, `leader` the leader of the highest term, "
-             "`followers` all that are followers now, `others` those that its side of `or` "
-             "does not "
-             "name. The safety of Raft is checked after every step without being asked.",
+     .summary = "Fails the scenario unless the condition holds now.",
+     .text = "The conditions are listed below. `not` belongs to the condition after it, up to "
+             "the next `and` or `or`. `and` binds more tightly than `or`. A node condition "
+             "names one or more nodes and one or more properties: `expect n1 n2 follower "
+             "follows n3`. Every named node must have every property. `all` is every node, "
+             "`leader` is the leader with the highest term, `followers` are the current "
+             "followers, and `others` are the nodes not named on that side of `or`. Raft's "
+             "safety invariants are checked automatically after every event.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader term 1 and others follower\n"

@@ -149,12 +149,12 @@ const scenario_command_info lang_let_commands[] = {
      .forms = "let NAME = NODES [other than NODES]\n"
               "let NAME = any follower [other than NODES]\n"
               "let NAME = any NODES [other than NODES]",
-     .summary = "Gives a name to the nodes that a selector means now.",
-     .text = "Later lines can use the name wherever they can use a node, also inside loops and "
-             "definitions. It keeps its nodes when their roles change, until another `let` "
-             "sets it again. With `any`, the seed chooses one node. `any follower` is a voter "
-             "that is a follower and not crashed. The command fails if no node fits. A "
-             "scenario with such names does not depend on which node wins an election.",
+     .summary = "Gives a name to the nodes that a selector matches now.",
+     .text = "Later lines can use the name wherever they can use a node, also inside loops "
+             "and definitions. It keeps its nodes when their roles change, until another "
+             "`let` sets it again. With `any`, the seed chooses one node. `any follower` is a "
+             "voter that is a follower and not crashed. The command fails if no node matches. "
+             "A scenario with such names does not depend on which node wins an election.",
      .example = "cluster 5\n"
                 "await leader within 2s\n"
                 "let old = leader\n"

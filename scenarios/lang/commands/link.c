@@ -143,7 +143,7 @@ const scenario_command_info lang_link_quality_commands[] = {
              "set both `loss` and `latency`. They apply to messages that are sent afterwards, "
              "until `ok` or a plain `heal`. The seed decides which messages are lost, also in "
              "manual mode. `latency` replaces the option of that name on these links, so it "
-             "matters only while time flows.",
+             "matters only in timed mode.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "link n1 <-> n2 n3 loss 20% latency 10ms..20ms\n"

@@ -424,9 +424,9 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "partition",
      .forms = "partition NODES | NODES [| NODES]…",
      .summary = "Cuts every link between the groups.",
-     .text = "Nodes that no group names are a group of their own, together. What is in flight "
-             "on a cut link is lost, and so is what is sent into it, until `heal`. `others` "
-             "are the nodes that the line does not name.",
+     .text = "Nodes that the line does not name form one more group. Messages in flight on a "
+             "cut link are lost, and so are those sent on it until `heal`. `others` selects "
+             "the nodes that the line does not name.",
      .example = "cluster 5\n"
                 "preset elected n1\n"
                 "partition n1 n2 | others\n"
@@ -437,8 +437,8 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = parse_partition, .run = run_partition}},
     {.name = "isolate",
      .forms = "isolate NODES",
-     .summary = "Cuts each of the nodes off from every other.",
-     .text = "The same as a partition in which each of them is alone.",
+     .summary = "Cuts all links to and from each of the nodes.",
+     .text = "This is a partition in which each of them is alone.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "isolate n3\n"
@@ -450,7 +450,7 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "cut",
      .forms = "cut A -> B\ncut A <-> B",
      .summary = "Cuts a link, one way or both.",
-     .text = "Messages in flight on it are lost, and those that are sent into it. Both sides "
+     .text = "Messages in flight on it are lost, and so are those sent on it later. Each side "
              "may be several nodes: `cut n1 -> n2 n3`.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
@@ -462,20 +462,18 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "hold",
      .forms = "hold A -> B [TYPE]\nhold A <-> B [TYPE]\nhold TYPE\nhold #ID\n"
               "hold disk NODES\nhold persisted NODES\nhold noop NODES",
-     .summary = "Keeps what is on a link, what a disk should write, or what a node hears of "
-                "its disk, for later.",
-     .text = "Unlike a cut link, a held one loses nothing: messages wait until `release`. "
-             "With a type, only those messages wait, including later ones, and other types "
-             "pass them. `#12` holds one message that is in flight. A held disk takes writes "
-             "but does not make "
-             "them durable: a crash before `release "
-             "disk` or `sync` loses them, and what must not be said before they are durable "
-             "is not said. With `hold persisted` writes become durable, and messages that "
-             "waited for them leave, but the node itself is not told: a leader does not count "
-             "itself, a snapshot that arrived is not taken over. A crash forgets what was not "
-             "told, and the node finds it on its disk. `hold noop` withholds the no-op that "
-             "Wavetank proposes for a new leader whose library appends none. It has no effect "
-             "on other engines.",
+     .summary = "Postpones messages, disk writes or persisted notifications.",
+     .text = "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
+             "With a type, only messages of that type wait, including later ones, and other "
+             "types overtake them. `#12` holds one message that is in flight. A held disk "
+             "accepts writes but does not make them durable: a crash before `release disk` or "
+             "`sync` loses them, and messages that depend on them are not sent. With `hold "
+             "persisted`, writes become durable and the messages that waited for them are "
+             "sent, but the node is not notified: a leader does not count itself toward the "
+             "quorum, and a received snapshot is not installed. A crash discards the "
+             "notifications, and the node finds the data on its disk. `hold noop` withholds "
+             "the no-op that Wavetank proposes for a new leader whose library appends none. "
+             "It has no effect on other engines.",
      .example = "cluster 3\n"
                 "hold n1 -> n2\n"
                 "timeout n1\n"
@@ -497,12 +495,11 @@ const scenario_command_info lang_link_commands[] = {
      .forms = "release A -> B [TYPE]\nrelease A <-> B [TYPE]\nrelease TYPE\nrelease #ID\n"
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
-     .text = "It takes the same filter as `hold`. A link without a type ends every hold on it. "
-             "`#12` lets that message go, even if its link or type stays held. The writes of a "
-             "disk are made durable; the "
-             "node is told of one write after the other, each time how far its log was durable "
-             "with it, which need not be what its log holds now. A node that still leads gets "
-             "its withheld no-op.",
+     .text = "It takes the same filter as `hold`. A link without a type ends every hold on "
+             "that link. `#12` releases that message, even if its link or type stays held. A "
+             "released disk makes its writes durable. The node gets one notification for each "
+             "write, with the log position that this write made durable; its log may have "
+             "changed since. A node that still leads gets its withheld no-op.",
      .example = "cluster 3\n"
                 "hold disk n2\n"
                 "timeout n1\n"
@@ -530,8 +527,9 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = parse_heal, .run = run_heal}},
     {.name = "pause",
      .forms = "pause NODES",
-     .summary = "Freezes a process: its timers and its inbox wait.",
-     .text = "Messages to a paused node stay in the queue and cannot move; its disk goes on.",
+     .summary = "Freezes nodes: their timers and incoming messages wait.",
+     .text = "Messages to a paused node stay in the queue and are not deliverable. Its disk "
+             "keeps working.",
      .example = "cluster 3\n"
                 "pause n2\n"
                 "timeout n1\n"
@@ -545,8 +543,9 @@ const scenario_command_info lang_link_commands[] = {
          const lang_ops){.parse = lang_parse_several, .each = sim_pause, .from = 1 << SIM_UP}},
     {.name = "resume",
      .forms = "resume NODES",
-     .summary = "Lets a paused node go on.",
-     .text = "Timers that were due meanwhile fire as soon as time flows.",
+     .summary = "Resumes paused nodes.",
+     .text = "Timers that expired during the pause fire as soon as the scenario enters timed "
+             "mode.",
      .example = "cluster 3\n"
                 "pause n2 n3\n"
                 "resume n2\n"
@@ -557,10 +556,10 @@ const scenario_command_info lang_link_commands[] = {
                               .from = 1 << SIM_PAUSED}},
     {.name = "crash",
      .forms = "crash NODES",
-     .summary = "Stops nodes; they lose all but what is durable on their disks.",
-     .text = "Term, vote and log come back with `restart` as far as they were durable. What "
-             "the node had sent stays in flight; what arrives while it is down is lost. A "
-             "request that waits for it becomes `timeout`.",
+     .summary = "Stops nodes; they lose all state that is not durable.",
+     .text = "`restart` recovers the durable term, vote and log. Messages that the node has "
+             "sent stay in flight; messages that arrive while it is down are lost. A request "
+             "that waits for the node ends as `timeout`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "crash leader\n"
@@ -593,11 +592,10 @@ const scenario_command_info lang_link_commands[] = {
      .summary = "Boots crashed nodes from their disks, or with `wiped` from empty ones.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "
              "from now on, as in a rolling upgrade; it first shuts a running node down "
-             "cleanly. "
-             "A wiped node has forgotten its vote and what it acknowledged. The checkers know "
-             "that it was the operator and do not blame the node for what it lost; but when a "
-             "majority forgets, Raft promises nothing any more, and a second leader of a term "
-             "or a committed entry that is gone for good is still a violation.",
+             "cleanly. A wiped node has lost its vote and the entries that it acknowledged. "
+             "The checkers do not report that loss itself. Raft does not guarantee safety "
+             "after it, however, and a second leader in a term or the permanent loss of a "
+             "committed entry is still reported as a violation.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "crash n2\n"
@@ -613,7 +611,7 @@ const scenario_command_info lang_link_commands[] = {
                               .from = 1 << SIM_CRASHED}},
     {.name = "sync",
      .forms = "sync NODES",
-     .summary = "The disks make durable what was written so far, also while they are held.",
+     .summary = "Makes all pending writes durable, even on a held disk.",
      .text = "A held disk stays held: later writes wait again.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
@@ -626,10 +624,10 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = lang_parse_several, .each = sim_disk_sync}},
     {.name = "disk",
      .forms = "disk NODES fail\ndisk NODES full\ndisk NODES slow DURATION\ndisk NODES ok",
-     .summary = "Makes disks fail, be full, be slow, or be well again.",
-     .text = "A node whose write fails stops and says so, since it must never acknowledge "
-             "what it cannot keep; a full disk fails when entries are appended. `slow` adds "
-             "to the time of every write in timed mode.",
+     .summary = "Makes disks failing, full, slow, or normal again.",
+     .text = "A node whose write fails reports the failure and stops, because it must never "
+             "acknowledge data that it cannot store. A full disk fails when entries are "
+             "appended. `slow` adds to the duration of every write in timed mode.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "disk n2 full\n"
@@ -641,9 +639,9 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "torn",
      .forms = "torn crash NODES",
      .summary = "Crashes nodes in the middle of a write.",
-     .text = "The disk holds half of an entry: of the oldest write that is not durable, or of "
-             "the last one when nothing is pending. At the restart the node finds it by its "
-             "checksum and cuts it off.",
+     .text = "The disk is left with half an entry, from the oldest pending write, or from the "
+             "last write if none is pending. At the restart, the node detects it by its "
+             "checksum and truncates it.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "hold disk n2\n"
@@ -658,19 +656,19 @@ const scenario_command_info lang_link_commands[] = {
      .forms = "skew NODES +DURATION\nskew NODES -DURATION",
      .summary = "Sets a node's clock forward or back.",
      .text =
-         "Raft measures only how long something takes: the clock that jumps makes timers "
-         "fire early or late. Only leases (`lease_reads`) trust in clocks that do not jump: "
-         "a voter whose clock is set forward thinks that the lease is over, and helps to "
-         "elect another leader while the old one still answers reads from its own state.",
+         "Raft measures only durations, so a clock jump makes timers fire early or late. Only "
+         "leases (`lease_reads`) depend on clocks for safety: a voter whose clock jumps "
+         "forward considers the lease expired, and can help to elect a new leader while the "
+         "old one still serves reads locally.",
      .example = "cluster 3\n"
                 "skew n2 +200ms\n"
                 "await leader within 5s\n",
      .ops = &(const lang_ops){.parse = parse_skew, .run = run_skew, .fault = SIM_FAULT_CLOCK}},
     {.name = "drift",
      .forms = "drift NODES PERCENT",
-     .summary = "Makes a node's clock run fast or, with a minus, slow.",
-     .text = "`drift n2 1%` gains a hundredth of a second a second; at most 50%. The option "
-             "`clock_drift` gives every node a drift of its own.",
+     .summary = "Makes a node's clock run fast, or slow if the value is negative.",
+     .text = "`drift n2 1%` gains 10ms per second. The limit is 50%. The option `clock_drift` "
+             "gives every node its own drift.",
      .example = "cluster 3\n"
                 "drift n2 -5%\n"
                 "await leader within 5s\n",

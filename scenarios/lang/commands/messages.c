@@ -188,11 +188,11 @@ static bool run_corrupt(lang_run *r, const lang_args *a)
 const scenario_command_info lang_message_commands[] = {
     {.name = "deliver",
      .forms = "deliver [A -> B] [TYPE] [#ID]\ndeliver N",
-     .summary = "Delivers one message, the oldest that fits, or the next N.",
-     .text = "Without any filter it is the oldest message that can move. A message that is "
-             "held, delayed, or on its way to a paused node cannot. When no message fits, the "
-             "scenario fails. Messages are numbered #1, #2 and so on in the order of sending, "
-             "as traces show them.",
+     .summary = "Delivers the oldest matching message, or the next N messages.",
+     .text = "Without a filter, it takes the oldest deliverable message. A message is not "
+             "deliverable if it is held, delayed, or addressed to a paused node. If no "
+             "message matches, the scenario fails. Messages are numbered #1, #2 and so on in "
+             "sending order, as in traces.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "deliver n1 -> n2 RequestVote\n"
@@ -204,11 +204,10 @@ const scenario_command_info lang_message_commands[] = {
                               .depends_on_engine = true}},
     {.name = "settle",
      .forms = "settle [only NODES] [until CONDITION]",
-     .summary = "Delivers messages, oldest first, until nothing can move.",
-     .text = "With `only`, just those between the named nodes; with `until`, up to the moment "
-             "when the condition holds, and it is a failure when it never does. Timers do not "
-             "fire. More deliveries than the option `settle_limit` count as going round in "
-             "circles: the run ends as one without progress.",
+     .summary = "Delivers messages, oldest first, until none is deliverable.",
+     .text = "`only` limits it to messages between the named nodes. `until` stops as soon as "
+             "the condition holds, and fails if it never does. Timers do not fire. More "
+             "deliveries than the option `settle_limit` allows end the run with no progress.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "settle until n1 leader\n"
@@ -236,10 +235,10 @@ const scenario_command_info lang_message_commands[] = {
          &(const lang_ops){.parse = lang_parse_several, .each = sim_busy, .definable = true}},
     {.name = "drop",
      .forms = "drop [all] [A -> B] [TYPE] [#ID]",
-     .summary = "The network loses the oldest message that fits, or with `all` every one.",
-     .text = "When no message fits, the scenario fails. The diagram shows the message with a "
+     .summary = "Drops the oldest matching message, or with `all` every matching one.",
+     .text = "If no message matches, the scenario fails. The diagram shows the message with a "
              "cross. A and B may be several nodes, also for `delay`, `duplicate` and "
-             "`corrupt`. Without `all`, each of those links must have a message that fits.",
+             "`corrupt`. Without `all`, each of those links must have a matching message.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "drop n1 -> n3\n"
@@ -252,8 +251,8 @@ const scenario_command_info lang_message_commands[] = {
      .ops = &(const lang_ops){.parse = parse_drop, .run = run_drop, .depends_on_engine = true}},
     {.name = "duplicate",
      .forms = "duplicate [all] [A -> B] [TYPE] [#ID]",
-     .summary = "The network doubles a message: the copy joins the end of the queue.",
-     .text = "Raft must not care (thesis 3.7): every handler is idempotent.",
+     .summary = "Duplicates a message; the copy joins the end of the queue.",
+     .text = "Raft must tolerate duplicates (thesis 3.7): every handler is idempotent.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "duplicate n1 -> n2 RequestVote\n"
@@ -266,9 +265,9 @@ const scenario_command_info lang_message_commands[] = {
                               .depends_on_engine = true}},
     {.name = "delay",
      .forms = "delay [all] [A -> B] [TYPE] [#ID] DURATION",
-     .summary = "Keeps a message from moving for so long from now on.",
-     .text = "`deliver` and `settle` pass it over until the clock has come that far; in manual "
-             "mode a timer or `advance` moves the clock.",
+     .summary = "Makes a message undeliverable for this duration, starting now.",
+     .text = "`deliver` and `settle` skip it until that time. In manual mode, a timer or "
+             "`advance` moves the clock. To slow down a whole link, use `link`.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "delay n1 -> n2 1s\n"
@@ -279,7 +278,7 @@ const scenario_command_info lang_message_commands[] = {
          &(const lang_ops){.parse = parse_delay, .run = run_delay, .depends_on_engine = true}},
     {.name = "reorder",
      .forms = "reorder A -> B",
-     .summary = "The newest message of the link overtakes all others.",
+     .summary = "Moves the newest message of a link ahead of its other messages.",
      .text = "When the link holds fewer than two messages, the scenario fails.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
@@ -287,7 +286,7 @@ const scenario_command_info lang_message_commands[] = {
                 "propose n1 \"add 2\"\n"
                 "reorder n1 -> n2\n"
                 "deliver n1 -> n2\n"
-                "expect n2 last 1             # what came first has a gap before it\n"
+                "expect n2 last 1             # the newer entry would leave a gap\n"
                 "settle\n"
                 "heartbeat n1\n"
                 "settle\n"
@@ -299,11 +298,11 @@ const scenario_command_info lang_message_commands[] = {
     {.name = "inject",
      .forms = "inject A -> B TYPE [FIELD VALUE]…",
      .summary = "Puts a forged message into the queue, as if A had sent it to B.",
-     .text = "The way to script a peer's reply, or to play a stale or wrong one. Fields that "
-             "are not named are zero, no or empty; `term` is the sender's current one. "
-             "Entries stand in one text, \"2@2 add 5, 3@2\": index@term and the command, "
-             "without one a no-op. The fields of each type stand under \"Messages and their "
-             "fields\".",
+     .text = "Use it to script a peer's reply, or to send a stale or incorrect one. Omitted "
+             "fields are zero, no or empty, except `term`, which is the sender's current "
+             "term. Entries are one text, such as \"2@2 add 5, 3@2\": each has index@term and "
+             "a command, or no command for a no-op. \"Messages and their fields\" lists the "
+             "fields of each type.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "inject n2 -> n1 RequestVoteReply term 1 granted yes\n"

@@ -184,16 +184,15 @@ const scenario_command_info lang_preset_commands[] = {
     {.name = "preset",
      .forms = "preset elected NODE\npreset log NODES \"1@1 2@1 3@2\"\npreset term NODES N\n"
               "preset vote NODE NODE",
-     .summary = "Starts the scenario where it gets interesting.",
-     .text = "`elected` runs a whole election before the first section: the node's timer "
-             "fires, all messages are delivered, and a heartbeat tells the others what is "
-             "committed. `log` is what nodes find on their disks, index@term from 1 on; the "
-             "term is that of the last entry unless `term` says more, and `vote` is whom the "
-             "node voted for in it. Where fewer than a majority hold an entry of the newest "
-             "term, all nodes start in that term: a majority has elected its leader. Logs that "
-             "no run of Raft can lead to are mistakes: terms "
-             "that go down, or two logs that agree about an entry but not about what is "
-             "before it.",
+     .summary = "Sets the initial state: a leader, logs, terms or votes.",
+     .text = "`elected` runs a complete election before the first section: the node's timer "
+             "fires, all messages are delivered, and a heartbeat spreads the commit index. "
+             "`log` sets the log on the nodes' disks, as index@term starting at index 1. A "
+             "node's term is that of its last entry, unless `term` sets a higher one. `vote` "
+             "sets its vote in that term. If fewer than a majority hold an entry of the "
+             "newest term, all nodes start in that term, because a majority must have elected "
+             "its leader. Logs that Raft cannot produce are errors: decreasing terms, or two "
+             "logs that share an entry but differ before it.",
      .example = "cluster 3\n"
                 "preset log n1 n2 \"1@1 2@1\"\n"
                 "preset log n3 \"1@1\"\n"

@@ -4,9 +4,9 @@
 const scenario_command_info lang_block_commands[] = {
     {.name = "repeat",
      .forms = "repeat N\n  …\nend",
-     .summary = "Carries its lines out N times.",
-     .text = "At least once. A scenario has at most 1000000 commands in all when its blocks "
-             "are unrolled.",
+     .summary = "Runs its lines N times.",
+     .text = "N must be at least 1. A scenario may have at most 1000000 commands after its "
+             "blocks are unrolled.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "repeat 3\n"
@@ -17,10 +17,11 @@ const scenario_command_info lang_block_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_BLOCK}},
     {.name = "for",
      .forms = "for NAME in WORD…\n  …\nend",
-     .summary = "Carries its lines out for each of the words; $NAME is the word.",
+     .summary = "Runs its lines once for each word, with $NAME set to that word.",
      .text =
-         "`$n` is replaced in words and in texts; `\\$` is a dollar. `1..5` stands for five "
-         "words, `all` for every node of the cluster. Sections may stand inside.",
+         "`$n` is replaced in words and in quoted text; `\\$` is a literal dollar sign. "
+         "`1..5` expands to five words, and `all` to every node of the cluster. The block may "
+         "contain sections.",
      .example = "cluster 3\n"
                 "for n in n1 n2 n3\n"
                 "  section \"$n leads\"\n"
@@ -30,11 +31,11 @@ const scenario_command_info lang_block_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_BLOCK}},
     {.name = "define",
      .forms = "define NAME [PARAMETER]…\n  …\nend",
-     .summary = "Makes a command of its own.",
-     .text = "`NAME word word` then carries the lines out, with $PARAMETER replaced by the "
-             "words; a text in quotes is one word. A definition stands at the top of a file, "
-             "before or after its use, and does not use itself. Mistakes inside it name the "
-             "line that called it.",
+     .summary = "Defines a new command.",
+     .text = "`NAME word word` then runs the lines, with each $PARAMETER replaced by its "
+             "argument; quoted text is one argument. A definition must be at the top level of "
+             "a file, before or after its use, and cannot be recursive. An error inside it "
+             "also names the calling line.",
      .example = "cluster 3\n"
                 "define elect_and_commit node text\n"
                 "  elect $node\n"
@@ -48,7 +49,7 @@ const scenario_command_info lang_block_commands[] = {
     {.name = "end",
      .forms = "end",
      .summary = "Closes the innermost repeat, for or define.",
-     .text = "Blocks may stand in each other, but a definition only at the top.",
+     .text = "Blocks may be nested, but a definition must be at the top level.",
      .example = "cluster 3\n"
                 "repeat 2\n"
                 "  for n in all\n"

@@ -187,18 +187,19 @@ static bool parse_tolerant(lang_parser *p, lang_args *out)
 const scenario_command_info lang_setup_commands[] = {
     {.name = "cluster",
      .forms = "cluster N\ncluster NAME…",
-     .summary = "Says how many nodes there are, or what they are called.",
-     .text = "1 to 64 nodes. With a number they are n1, n2, and so on. All are members, "
-             "followers of term 0 with an empty log, and their election timers run.",
+     .summary = "Sets the number of nodes, or their names.",
+     .text = "A cluster has 1 to 64 nodes. With a number, they are named n1, n2 and so on. "
+             "All start as members: followers in term 0, with an empty log and a running "
+             "election timer.",
      .example = "cluster alice bob carol\n"
                 "elect bob\n"
                 "expect alice carol follows bob\n",
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_cluster}},
     {.name = "spare",
      .forms = "spare NODE…",
-     .summary = "Nodes that run but are no members.",
-     .text = "They stand after `cluster`, and are added to it unless it has them already. A "
-             "spare does not vote and never stands for election; `add` makes it a member.",
+     .summary = "Declares nodes that run but are not members.",
+     .text = "The line comes after `cluster`, and creates the nodes that do not exist yet. A "
+             "spare does not vote or start elections; `add` makes it a member.",
      .example = "cluster 3\n"
                 "spare n4\n"
                 "preset elected n1\n"
@@ -209,8 +210,8 @@ const scenario_command_info lang_setup_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_spare}},
     {.name = "learner",
      .forms = "learner NODE…",
-     .summary = "Nodes that learn from the start: they receive the log, and do not vote.",
-     .text = "They stand after `cluster`, and are added to it unless it has them already. "
+     .summary = "Declares initial learners, which receive the log but do not vote.",
+     .text = "The line comes after `cluster`, and creates the nodes that do not exist yet. "
              "`promote` makes a learner a voter.",
      .example = "cluster 3\n"
                 "learner n4\n"
@@ -220,9 +221,10 @@ const scenario_command_info lang_setup_commands[] = {
     {.name = "bug",
      .forms = "bug NAME",
      .summary = "Plants a known bug in every node.",
-     .text = "Each is one deviation from one rule, which real libraries have shipped. The "
-             "scenario ends in the `expect violation` that it leads to. A scenario may plant "
-             "several; `wavetank run --bug NAME` plants them from outside.",
+     .text = "Each bug breaks one rule of Raft; real libraries have shipped such bugs. End "
+             "the scenario with `expect violation` for the invariant that the bug breaks. A "
+             "scenario may plant several. `wavetank run --bug NAME` plants one from the "
+             "command line.",
      .example = "cluster 3\n"
                 "bug vote_twice\n"
                 "timeout n1\n"
@@ -246,10 +248,10 @@ const scenario_command_info lang_setup_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = lang_parse_option}},
     {.name = "app",
      .forms = "app counter|kv|bank|queue|lock",
-     .summary = "Chooses the state machine that the nodes run.",
-     .text = "`counter` is the default. What an application answers to a command is what "
-             "`expect NAME ok \"…\"` sees, and its state is what `expect NODE state \"…\"` "
-             "sees. Their commands and answers stand under \"Applications\".",
+     .summary = "Selects the state machine that the nodes run.",
+     .text = "The default is `counter`. `expect NAME ok \"…\"` checks the application's "
+             "answer to a command, and `expect NODE state \"…\"` checks its state. "
+             "\"Applications\" lists the commands and their answers.",
      .example = "cluster 3\n"
                 "app counter\n"
                 "elect n1\n"
@@ -260,8 +262,8 @@ const scenario_command_info lang_setup_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_app}},
     {.name = "engine",
      .forms = "engine NAME",
-     .summary = "Chooses which Raft the nodes run.",
-     .text = "`native`, the default, is the Raft that the simulator ships.",
+     .summary = "Selects the Raft implementation that the nodes run.",
+     .text = "The default, `native`, is the built-in core.",
      .example = "engine native\n"
                 "cluster 3\n"
                 "elect n1\n"
@@ -269,9 +271,9 @@ const scenario_command_info lang_setup_commands[] = {
      .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_engine}},
     {.name = "seed",
      .forms = "seed N",
-     .summary = "Starts every random decision of the run.",
+     .summary = "Sets the seed for all random choices of the run.",
      .text = "The same file with the same seed gives the same trace, byte for byte. The "
-             "default is 1; `wavetank run --seed` sets another.",
+             "default is 1; `wavetank run --seed` overrides it.",
      .example = "cluster 3\n"
                 "seed 7\n"
                 "await leader within 5s\n",

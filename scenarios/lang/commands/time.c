@@ -54,10 +54,10 @@ static bool run_never(lang_run *r, const lang_args *a)
 const scenario_command_info lang_time_commands[] = {
     {.name = "advance",
      .forms = "advance DURATION",
-     .summary = "Lets time flow for so long.",
-     .text = "Messages arrive after their latency, writes are durable after theirs, timers "
-             "fire. What is overdue acts first. More events than the option `advance_limit` "
-             "end the run as one without progress.",
+     .summary = "Runs in timed mode for this duration.",
+     .text = "Messages and writes take their latency, and timers fire when due. Overdue "
+             "events come first. More events than the option `advance_limit` allows end the "
+             "run with no progress.",
      .example = "cluster 3\n"
                 "advance 2s\n"
                 "expect leader\n"
@@ -65,18 +65,18 @@ const scenario_command_info lang_time_commands[] = {
      .ops = &(const lang_ops){.parse = parse_advance, .run = run_advance}},
     {.name = "await",
      .forms = "await CONDITION within DURATION",
-     .summary = "Lets time flow until the condition holds.",
-     .text = "It is asked first and after every event; it is a failure when it does not hold "
-             "in time.",
+     .summary = "Runs in timed mode until the condition holds.",
+     .text = "The condition is checked at the start and after every event. The scenario fails "
+             "if it does not hold within the duration.",
      .example = "cluster 5\n"
                 "await leader within 5s\n"
                 "await all commit 1 within 1s\n",
      .ops = &(const lang_ops){.parse = parse_await, .run = run_await}},
     {.name = "never",
      .forms = "never CONDITION within DURATION",
-     .summary = "Lets time flow, and fails when the condition comes to hold.",
-     .text = "The contrary of `await`: how a scenario shows that something does not happen, or "
-             "that a planted bug keeps the cluster from ever getting somewhere.",
+     .summary = "Runs in timed mode, and fails if the condition ever holds.",
+     .text = "The opposite of `await`. Use it to show that something does not happen, or that "
+             "a planted bug prevents progress.",
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",

@@ -15,10 +15,10 @@ static bool parse_campaign(lang_parser *p, lang_args *out)
 const scenario_command_info lang_timer_commands[] = {
     {.name = "timeout",
      .forms = "timeout NODE",
-     .summary = "Moves the clock to a node's election deadline, and only that timer fires.",
-     .text = "The usual start of an election in manual mode. A node without an election timer "
-             "cannot: one that is crashed, or a leader (unless `check_quorum` is on: then the "
-             "timer asks whether a majority was heard).",
+     .summary = "Moves the clock to a node's election deadline and fires only that timer.",
+     .text = "This is the usual way to start an election in manual mode. It fails for a node "
+             "without an election timer: a crashed node, or a leader. With `check_quorum`, a "
+             "leader has this timer, and uses it to check that it has heard from a majority.",
      .example = "cluster 3\n"
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
@@ -28,8 +28,9 @@ const scenario_command_info lang_timer_commands[] = {
                               .depends_on_engine = true}},
     {.name = "heartbeat",
      .forms = "heartbeat NODE",
-     .summary = "Fires the heartbeat timer of a leader now: it sends to every follower.",
-     .text = "A heartbeat also tells followers what is committed, and finds what they lack.",
+     .summary = "Fires a leader's heartbeat timer now, so that it sends to every follower.",
+     .text = "A heartbeat also carries the commit index, and reveals which entries a follower "
+             "lacks.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "expect n2 commit 0\n"
@@ -41,12 +42,12 @@ const scenario_command_info lang_timer_commands[] = {
                               .depends_on_engine = true}},
     {.name = "campaign",
      .forms = "campaign NODE [anyway]",
-     .summary = "Starts an election now; the clock stays.",
-     .text = "The node obeys the same rules as when its timer fires: with `pre_vote` it asks "
-             "first. One that is no voter cannot, nor one that has just heard a leader while "
-             "`lease_reads` is on: that leader answers reads as long as nobody else can be "
-             "elected, and the command fails with `lease_given`. `anyway` breaks that promise, "
-             "to show what comes of it.",
+     .summary = "Starts an election now, without moving the clock.",
+     .text = "The same rules apply as when the node's timer fires: with `pre_vote`, it runs a "
+             "pre-vote first. The command fails for a node that is not a voter. With "
+             "`lease_reads`, it also fails, with `lease_given`, for a node that has recently "
+             "heard from a leader, because that leader's lease assumes that no other node can "
+             "be elected. `anyway` ignores the lease, to demonstrate the consequences.",
      .example = "cluster 3\n"
                 "option lease_reads on\n"
                 "preset elected n1\n"

@@ -162,8 +162,8 @@ const scenario_command_info lang_cluster_conditions[] = {
     {.name = "logs",
      .forms = "logs equal",
      .summary = "All members have the same log, entry by entry.",
-     .text = "Of a crashed node the log on its disk counts. Where a snapshot stands for the "
-             "beginning of a log only the rest is compared.",
+     .text = "For a crashed node, the log on its disk counts. If a snapshot has replaced the "
+             "beginning of a log, only the rest is compared.",
      .example = "cluster 3\nelect n1\nexpect logs equal\n",
      .ops = &(const lang_ops){.reads = SIM_STATE_LAST,
                               .cluster_parse = parse_logs,
@@ -172,10 +172,10 @@ const scenario_command_info lang_cluster_conditions[] = {
     {.name = "message",
      .forms =
          "message [A -> B] [TYPE] [FIELD VALUE]…\nno message [A -> B] [TYPE] [FIELD VALUE]…",
-     .summary = "Such a message is in flight, or none is.",
-     .text = "Held and delayed ones count. The fields of each type stand under \"Messages and "
-             "their fields\"; `entries 2` is a number of entries, `entries \"2@1 3@1\"` their "
-             "places, `entries \"2@1 add 5\"` the whole of them.",
+     .summary = "A matching message is in flight, or with `no`, none is.",
+     .text = "Held and delayed messages count. \"Messages and their fields\" lists the fields "
+             "of each type. `entries 2` matches the number of entries, `entries \"2@1 3@1\"` "
+             "their indexes and terms, and `entries \"2@1 add 5\"` also their commands.",
      .example = "cluster 3\ntimeout n1\nexpect message n1 -> n2 RequestVote term 1 last 0@0\n"
                 "expect no message n2 -> n1\n",
      .ops = &(const lang_ops){.cluster_parse = parse_message,
@@ -184,8 +184,8 @@ const scenario_command_info lang_cluster_conditions[] = {
                               .cluster_pending = link_is_empty}},
     {.name = "queue",
      .forms = "queue [at least|most] N",
-     .summary = "So many messages are in flight.",
-     .text = "Those that are held or delayed are among them.",
+     .summary = "The number of messages in flight.",
+     .text = "Held and delayed messages count.",
      .example =
          "cluster 3\nexpect queue 0\ntimeout n1\nexpect queue 2\nexpect queue at most 5\n",
      .ops = &(const lang_ops){.cluster_parse = lang_parse_value,

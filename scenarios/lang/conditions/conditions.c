@@ -9,11 +9,11 @@
 enum { ATOMS_MAX = 32, PREDICATES_MAX = 16 };
 
 const scenario_group scenario_conditions[] = {
-    {"Of nodes", lang_node_conditions},
-    {"Of the cluster", lang_cluster_conditions},
-    {"Of what happened", lang_history_conditions},
-    {"Of requests", lang_request_conditions},
-    {"Of replication", lang_replication_conditions},
+    {"Node conditions", lang_node_conditions},
+    {"Cluster conditions", lang_cluster_conditions},
+    {"History conditions", lang_history_conditions},
+    {"Request conditions", lang_request_conditions},
+    {"Replication conditions", lang_replication_conditions},
     {NULL, NULL},
 };
 

@@ -421,9 +421,9 @@ static void show_violated(lang_run *r, const lang_predicate *t, sim_text *out)
 const scenario_command_info lang_history_conditions[] = {
     {.name = "sent",
      .forms = "sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]",
-     .summary = "Such a message was sent so often since the section began.",
-     .text = "Without a number: at least once. Link or type may be left out. Messages that a "
-             "script injected do not count, those that were lost do.",
+     .summary = "The number of matching messages sent since the section began.",
+     .text = "Without a number, it means at least once. The link or the type may be omitted. "
+             "Lost messages count; injected messages do not.",
      .example = "cluster 3\nelect n1\nexpect sent n1 -> n2 RequestVote 1 times\n"
                 "expect sent n2 -> n1 RequestVoteReply granted yes 1 times\n"
                 "expect not sent n2 -> n3 AppendEntries\nadvance 1s\n"
@@ -435,9 +435,10 @@ const scenario_command_info lang_history_conditions[] = {
     {.name = "event",
      .forms = "event KIND [NODE] [FIELD VALUE]… [[at least|most] N times]\n"
               "no event KIND [NODE] [FIELD VALUE]…",
-     .summary = "Such an event is in the trace since the section began.",
-     .text = "Without a number: at least once. Kinds and their values are those of the trace; "
-             "they stand under \"Events and their values\". NODE is the one whose event it is.",
+     .summary = "The number of matching events since the section began.",
+     .text = "Without a number, it means at least once. Kinds and values are those of the "
+             "trace, listed under \"Events and their values\". NODE is the node on which the "
+             "event occurred.",
      .example = "cluster 3\nelect n1\nexpect event role n1 to leader\n"
                 "expect event vote candidate n1 3 times\nexpect no event crash\n",
      .ops = &(const lang_ops){.cluster_parse = parse_event,
@@ -446,11 +447,12 @@ const scenario_command_info lang_history_conditions[] = {
                               .cluster_pending = has_not_happened}},
     {.name = "violation",
      .forms = "violation \"INVARIANT\"",
-     .summary = "This invariant was broken: how a scenario with a planted bug ends.",
-     .text = "A violation fails a scenario on the spot, unless it plants a `bug` and names the "
-             "invariant in an `expect violation` further down: then the scenario passes and "
-             "ends when it comes, wherever that is before the line. Another violation, or none "
-             "up to the line, fails it. The name may be written with _ for blanks.",
+     .summary = "This invariant was violated, as expected with a planted bug.",
+     .text = "A violation fails a scenario immediately, unless the scenario plants a `bug` "
+             "and names that invariant in a later `expect violation`. In that case it ends "
+             "and passes as soon as the violation occurs, anywhere before that line. It fails "
+             "if another invariant is violated, or if it reaches the line without a "
+             "violation. The name may have _ instead of spaces.",
      .example = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\n",
      .ops = &(const lang_ops){.available = has_violations,

@@ -551,29 +551,30 @@ const scenario_command_info lang_node_conditions[] = {
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "pre_candidate",
      .forms = "NODES pre_candidate",
-     .summary = "They ask whether an election could be won (thesis 9.6).",
+     .summary = "The nodes are running a pre-vote (thesis 9.6).",
      .text = "Only with the option `pre_vote`.",
      .example = "cluster 3\noption pre_vote on\ntimeout n1\nexpect n1 pre_candidate\n",
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "candidate",
      .forms = "NODES candidate",
-     .summary = "They stand for election.",
+     .summary = "The nodes are candidates.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 candidate\n",
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "learner",
      .forms = "NODES learner",
-     .summary = "They receive the log and count for nothing (thesis 4.2.1).",
-     .text = "A spare that is no member yet is a follower that never stands for election.",
+     .summary = "The nodes are learners: they receive the log but do not vote (thesis 4.2.1).",
+     .text = "A spare is not a learner, but a follower that never starts an election.",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n4 learner and not n1 learner\n",
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "leader",
      .forms = "NODES leader\nleader\nleader NODE\nleader other than NODES\nno leader",
-     .summary = "The nodes are leaders; without nodes in front, the cluster has a leader.",
+     .summary = "The nodes are leaders; without nodes, the cluster has a leader.",
      .text = "The cluster's leader is the one with the highest term among the nodes that are "
-             "not crashed. An isolated leader stays that until another one is elected, so "
-             "`await leader` returns at once; `await leader other than old` waits for its "
-             "successor. `expect n3 leader` also holds for a leader of an older term.",
+             "not crashed. An isolated leader remains the cluster's leader until another one "
+             "is elected, so `await leader` returns at once; `await leader other than old` "
+             "waits for its successor. `expect n3 leader` also holds for a leader of an older "
+             "term.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .ops =
@@ -581,22 +582,22 @@ const scenario_command_info lang_node_conditions[] = {
                            .cluster_holds = has_leader, .cluster_actual = show_leader}},
     {.name = "term",
      .forms = "NODES term [at least|most] N",
-     .summary = "Their current term.",
-     .text = "A crashed node shows what its disk would give it back; the same goes for `vote`, "
-             "`last`, `first`, `durable` and `log`.",
+     .summary = "The nodes' current term.",
+     .text = "For a crashed node, this is the value that it would recover from its disk. The "
+             "same applies to `vote`, `last`, `first`, `durable` and `log`.",
      .example = "cluster 3\ntimeout n1\nexpect n1 term 1\nexpect n2 term 0\n",
      .ops = &(const lang_ops){NUMBER(term), .reads = SIM_STATE_TERM}},
     {.name = "vote",
      .forms = "NODES vote NODE\nNODES vote nobody",
-     .summary = "Whom they voted for in their term.",
+     .summary = "The candidate that the nodes voted for in their current term.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 vote n1\nexpect n2 vote nobody\n",
      .ops = &(const lang_ops){NODE(vote), .reads = SIM_STATE_VOTE}},
     {.name = "follows",
      .forms = "NODES follows NODE\nNODES follows nobody",
-     .summary = "Whom they know as the leader of their term.",
-     .text = "A leader follows nobody. `all follows n1` holds when n1 leads and all others "
-             "follow it.",
+     .summary = "The node that they know as the leader of their term.",
+     .text = "For a leader, `follows nobody` holds. `all follows n1` holds when n1 leads and "
+             "all others follow it.",
      .example = "cluster 3\nelect n1\nexpect n2 n3 follows n1\nexpect n1 follows nobody\n"
                 "expect followers follows leader\nexpect all follows n1\n",
      .ops = &(const lang_ops){.value = followed,
@@ -606,22 +607,21 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_followed}},
     {.name = "commit",
      .forms = "NODES commit [at least|most] N",
-     .summary = "The highest index that they know to be committed.",
-     .text = "Each new leader first appends an entry of its own, which counts, too. It is not "
-             "kept on "
-             "disk: a node that restarts begins at 0 (thesis 3.8). One message can commit "
-             "several entries: `await` with `at least`, or the number may be stepped over.",
+     .summary = "The nodes' commit index.",
+     .text = "The no-op that each new leader appends counts too. The commit index is not "
+             "stored on disk: a restarted node begins at 0 (thesis 3.8). One message can "
+             "commit several entries and skip a value, so use `at least` with `await`.",
      .example = "cluster 3\nelect n1\nexpect n1 commit 1 and n2 commit 0\n"
                 "propose n1 \"add 1\"\npropose n1 \"add 2\"\n"
                 "await n2 commit at least 2 within 1s\nexpect all commit at most 3\n",
      .ops = &(const lang_ops){NUMBER(commit), .reads = SIM_STATE_COMMIT}},
     {.name = "applied",
      .forms = "NODES applied [at least|most] N\nall applied equal",
-     .summary = "The highest index that their application has carried out.",
+     .summary = "The highest index that the nodes have applied.",
      .text =
-         "`all applied equal` holds when no member is crashed, all have applied equally far "
-         "and their applications are in the same state. Members are those of the configuration "
-         "that the leader of the highest term uses; without a leader, all nodes.",
+         "`all applied equal` holds when no member is crashed, and all have the same applied "
+         "index and application state. The members are those in the configuration of the "
+         "leader with the highest term; without a leader, all nodes.",
      .example = "cluster 3\nelect n1\nexpect n1 applied 1\nexpect not all applied equal\n"
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
      .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
@@ -629,7 +629,7 @@ const scenario_command_info lang_node_conditions[] = {
                               .cluster_actual = show_applied_equal, .not_first = true}},
     {.name = "last",
      .forms = "NODES last [at least|most] N\nNODES last N@T",
-     .summary = "The last index of their log, and its term.",
+     .summary = "The index and term of the last entry in the nodes' logs.",
      .text = "0, or 0@0, is the empty log.",
      .example = "cluster 3\nexpect all last 0@0\nelect n1\nexpect all last 1@1\n",
      .ops = &(const lang_ops){.node_parse = parse_last,
@@ -638,22 +638,23 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_last}},
     {.name = "first",
      .forms = "NODES first [at least|most] N",
-     .summary = "The lowest index that they keep in their log.",
-     .text = "It is 1 as long as nothing was compacted, and the one after the snapshot then.",
+     .summary = "The first index in the nodes' logs.",
+     .text = "It is 1 until the log is compacted, and then the index after the snapshot.",
      .example = "cluster 3\npreset elected n1\nexpect n1 first 1\nsnapshot n1\n"
                 "expect n1 first 2\n",
      .ops = &(const lang_ops){NUMBER(first), .reads = SIM_STATE_SNAPSHOT}},
     {.name = "durable",
      .forms = "NODES durable [at least|most] N",
-     .summary = "The highest index that is safe on their disks.",
-     .text = "Less than `last` while writes are under way or the disk is held.",
+     .summary = "The highest index that is durable on the nodes' disks.",
+     .text = "It is less than `last` while writes are pending, as on a held disk.",
      .example = "cluster 3\npreset elected n1\nhold disk n2\npropose n1 \"add 1\"\nsettle\n"
                 "expect n2 last 2 durable 1\n",
      .ops = &(const lang_ops){NUMBER(durable), .reads = SIM_STATE_DURABLE}},
     {.name = "log",
      .forms = "NODES log \"1@1 2@1 …\"",
-     .summary = "Their whole log, index@term from the first on that they keep.",
-     .text = "An empty text is an empty log. What a snapshot stands for is not in it.",
+     .summary = "The nodes' whole log, as index@term for each entry.",
+     .text = "An empty text is an empty log. Entries that a snapshot has replaced are not "
+             "included.",
      .example = "cluster 3\nexpect all log \"\"\nelect n1\nexpect all log \"1@1\"\n",
      .ops = &(const lang_ops){.node_parse = parse_log,
                               .reads = SIM_STATE_LAST,
@@ -661,8 +662,8 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_log}},
     {.name = "snapshot",
      .forms = "NODES snapshot N@T",
-     .summary = "The last entry, and its term, that their snapshot stands for (thesis 5).",
-     .text = "`snapshot 0@0` is none.",
+     .summary = "The index and term of the last entry in the nodes' snapshot (thesis 5).",
+     .text = "`snapshot 0@0` means no snapshot.",
      .example = "cluster 3\npreset elected n1\nexpect all snapshot 0@0\nsnapshot n2\n"
                 "expect n2 snapshot 1@1 log \"\"\n",
      .ops = &(const lang_ops){.node_parse = parse_snapshot,
@@ -671,10 +672,10 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_snapshot}},
     {.name = "config",
      .forms = "NODES config NODE…\nNODES config NODE… | NODE…",
-     .summary = "Who votes, as far as they know; in joint consensus old | new (thesis 4).",
+     .summary = "The voters in the nodes' configuration; if it is joint, old | new (thesis 4).",
      .text =
-         "A configuration is in force as soon as it stands in a node's log, committed or "
-         "not (thesis 4.1), so nodes can differ. A spare knows who is, and is not among them.",
+         "A configuration takes effect as soon as it is in a node's log, committed or not "
+         "(thesis 4.1), so nodes can differ. A spare knows the voters but is not one of them.",
      .example = "cluster 3\nspare n4\npreset elected n1\nexpect n1 config n1 n2 n3\n"
                 "add n4\nsettle\nexpect n1 config n1 n2 n3 n4\n",
      .ops = &(const lang_ops){.node_parse = parse_members,
@@ -683,48 +684,48 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_config}},
     {.name = "learners",
      .forms = "NODES learners NODE…\nNODES learners nobody",
-     .summary = "Who learns without a vote, as far as they know (thesis 4.2.1).",
+     .summary = "The learners in the nodes' configuration (thesis 4.2.1).",
      .text = "",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n1 config n1 n2 n3 learners n4\n",
      .ops = &(const lang_ops){SET(learners), .reads = SIM_STATE_CONFIG}},
     {.name = "transferring",
      .forms = "NODES transferring NODE\nNODES transferring nobody",
-     .summary = "To whom they are handing leadership over (thesis 3.10).",
-     .text = "While that goes on a leader refuses commands.",
+     .summary = "The target of the nodes' leadership transfer (thesis 3.10).",
+     .text = "A leader refuses commands during a transfer.",
      .example = "cluster 3\npreset elected n1\nisolate n2\ntransfer n1 -> n2\n"
                 "expect n1 leader transferring n2\n",
      .ops = &(const lang_ops){SET(transferring), .reads = SIM_STATE_TRANSFERRING}},
     {.name = "sessions",
      .forms = "NODES sessions [at least|most] N",
-     .summary = "How many clients have an open session in their state (thesis 6.3).",
-     .text = "Sessions are made and expire by the log, so nodes that have applied as much "
-             "have the same. One that has not been used for so long (`session_ttl`) goes when "
-             "the next entry of any session is applied.",
+     .summary = "The number of open client sessions in the nodes' state (thesis 6.3).",
+     .text = "Log entries create and expire sessions, so nodes with the same applied index "
+             "have the same sessions. A session that has been unused for `session_ttl` "
+             "entries is removed when the next entry of any session is applied.",
      .example = "cluster 3\npreset elected n1\nrequest alice \"add 1\" as one\nsettle\n"
                 "expect one ok \"1\" and n1 sessions 1\n",
      .ops = &(const lang_ops){NUMBER(sessions), .available = has_sessions}},
     {.name = "up",
      .forms = "NODES up",
-     .summary = "They run: neither crashed nor paused.",
+     .summary = "The nodes are running: neither crashed nor paused.",
      .text = "",
      .example = "cluster 3\nexpect all up\n",
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "crashed",
      .forms = "NODES crashed",
-     .summary = "They are down.",
+     .summary = "The nodes are down.",
      .text = "",
      .example = "cluster 3\ncrash n2\nexpect n2 crashed\n",
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "paused",
      .forms = "NODES paused",
-     .summary = "Their process is frozen.",
+     .summary = "The nodes are paused.",
      .text = "",
      .example = "cluster 3\npause n2\nexpect n2 paused\n",
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "state",
      .forms = "NODES state \"text\"",
-     .summary = "What their application shows of itself.",
-     .text = "A crashed node's application is gone until it restarts.",
+     .summary = "The state of the nodes' application, as text.",
+     .text = "A crashed node has no application state until it restarts.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 2\"\nsettle\nexpect n1 state \"2\"\n",
      .ops = &(const lang_ops){.node_parse = parse_state,
                               .available = has_app_show,
@@ -732,7 +733,8 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_actual = show_state}},
     {.name = "role_changes",
      .forms = "NODES role_changes [at least|most] N",
-     .summary = "How often they changed their role since the scenario began.",
+     .summary = "The number of times that the nodes have changed role since the scenario "
+                "began.",
      .text = "",
      .example = "cluster 3\nelect n1\nexpect n1 role_changes 2\nexpect n2 role_changes 0\n",
      .ops = &(const lang_ops){NUMBER(role_changes), .available = has_role_changes}},

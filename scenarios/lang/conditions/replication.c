@@ -185,7 +185,7 @@ const scenario_command_info lang_replication_conditions[] = {
                               .cluster_actual = show_committed}},
     {.name = "has",
      .forms = "NODES has NAME",
-     .summary = "Their log or snapshot holds the entry of this request.",
+     .summary = "The nodes' log or snapshot holds the entry of this request.",
      .text = "The entry need not be durable or committed. For a crashed node, its disk counts.",
      .example = "cluster 3\nelect n1\nisolate n2\npropose n1 \"add 5\" as five\nconverge\n"
                 "snapshot n3\nexpect n1 n3 has five and not n2 has five\n",
@@ -197,7 +197,7 @@ const scenario_command_info lang_replication_conditions[] = {
                               .node_actual = show_has}},
     {.name = "sees",
      .forms = "NODES sees NODE match [at least|most] N",
-     .summary = "They lead, and know that this node's log matches theirs up to N.",
+     .summary = "The nodes are leaders, and know that NODE's log matches theirs up to N.",
      .text = "This is `matchIndex` in the thesis, and 0 for a node that is not a member. The "
              "scenario is not applicable to an engine that does not expose it.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 5\"\ndeliver n1 -> n2\n"

@@ -8,32 +8,32 @@ enum { ANSWER_SHOWN_MAX = 200 };
 /* The names that reach a client (thesis 3.10, 4, 6). */
 const lang_refusal lang_refusals[] = {
     {"not_leader", "another node leads; the answer names it if it is known (`redirect`)"},
-    {"no_leader_yet", "nobody is known to lead (`retry`)"},
+    {"no_leader_yet", "no leader is known (`retry`)"},
     {"change_in_progress",
-     "a change of members is open: the last one is not committed, the leader has not yet "
-     "committed an entry of its own term, a newcomer is catching up, or a joint configuration "
-     "was not left"},
+     "the membership cannot change yet: the previous change is not committed, the leader has "
+     "not yet committed an entry of its own term, a new server is catching up, or the "
+     "configuration is still joint"},
     {"not_caught_up",
-     "a newcomer needed too many or too long rounds (`catch_up_rounds`), or a learner lacks "
-     "too much to be promoted"},
-    {"transferring", "the leader is handing over, and takes no commands and changes meanwhile"},
-    {"unknown_node", "that node is not among those whom this is about: no member, or for a "
-                     "transfer no other voter"},
-    {"already_member", "the node is already what it was to become, or the configuration that "
-                       "was asked for is in force"},
-    {"last_voter", "nobody would be left to vote"},
-    {"log_full", "the leader's log holds `log_max` entries; a snapshot makes room"},
-    {"disk_failed", "the node stopped because a write to its disk failed; whether the request "
-                    "was carried out is open (`timeout`)"},
-    {"session_expired", "the log has let the client's session go; its next request registers "
-                        "it anew; whether an earlier attempt was carried out is open"},
+     "a new server's catch-up rounds were too many (`catch_up_rounds`) or too slow, or a "
+     "learner is too far behind to be promoted"},
+    {"transferring", "the leader is transferring leadership, and accepts no commands or "
+                     "membership changes meanwhile"},
+    {"unknown_node", "the named node is not a member, or the target of a transfer is not "
+                     "another voter"},
+    {"already_member", "the node already has the requested role, or the requested "
+                       "configuration is already in effect"},
+    {"last_voter", "the change would leave no voter"},
+    {"log_full", "the leader's log holds `log_max` entries; a snapshot frees space"},
+    {"disk_failed", "the node stopped because a write to its disk failed; the request may or "
+                    "may not have been applied (`timeout`)"},
+    {"session_expired", "the client's session has expired; its next request registers a new "
+                        "one; an earlier attempt may or may not have been applied"},
     {"no_lease",
-     "the leader would have to ask before it may answer: its lease has run out, has "
-     "not come with a heartbeat yet, was given up for a transfer, or is not wanted "
-     "(`lease_reads`)"},
-    {"timeout", "the node crashed or left the cluster, a newcomer was silent, or a transfer "
-                "led nowhere; whether a command was carried out is open"},
-    {"nothing_to_snapshot", "the node's snapshot holds all that it has applied"},
+     "the leader has no lease: it has expired, has not yet been established by a heartbeat, "
+     "was given up for a transfer, or `lease_reads` is off"},
+    {"timeout", "the node crashed or left the cluster, a new server did not respond, or a "
+                "transfer did not complete; a command may or may not have been applied"},
+    {"nothing_to_snapshot", "the node has applied nothing since its last snapshot"},
     {NULL, NULL},
 };
 
@@ -147,15 +147,14 @@ const scenario_command_info lang_request_conditions[] = {
      .forms =
          "NAME pending\nNAME ok [\"answer\"]\nNAME failed [\"why\"]\nNAME redirect [NODE]\n"
          "NAME retry\nNAME timeout\nNAME refused [WHY]",
-     .summary = "What became of a request that `… as NAME` made.",
+     .summary = "The result of the request that was named with `as NAME`.",
      .text =
-         "`pending`: nothing yet. `ok`: committed and applied, with the application's "
-         "answer. `failed`: it was refused, or its entry was replaced by another leader's. "
-         "`redirect`: the "
-         "node is not the leader and named it. `retry`: no leader is known yet. "
-         "`timeout`: the node crashed, or left the cluster; whether the command was carried "
-         "out is open. `refused`: it came to nothing, whatever the status, and by which "
-         "name; they stand under \"Refusals\", and each has its own help.",
+         "`pending`: no result yet. `ok`: committed and applied, with the application's "
+         "answer. `failed`: the request was refused, or another leader replaced its entry. "
+         "`redirect`: the node is not the leader, and named the leader. `retry`: no leader is "
+         "known yet. `timeout`: the node crashed or left the cluster; the command may or may "
+         "not have been applied. `refused`: the request did not succeed, whatever its status; "
+         "WHY is a name from \"Refusals\", each of which has its own help.",
      .example = "cluster 3\npropose n1 \"add 1\" as early\nexpect early retry\nelect n1\n"
                 "propose n2 \"add 1\" as there\nexpect there redirect n1\n"
                 "propose n1 \"add 1\" as here\nexpect here pending\nsettle\n"

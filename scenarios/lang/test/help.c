@@ -24,7 +24,7 @@ START_TEST(help_knows_commands_conditions_and_options)
     ck_assert(helps("settle_limit", &t));
     ck_assert_ptr_nonnull(strstr(t.at, "option settle_limit 100000"));
     ck_assert(helps("expect", &t));
-    ck_assert_ptr_nonnull(strstr(t.at, "Of requests"));
+    ck_assert_ptr_nonnull(strstr(t.at, "Request conditions"));
     sim_text_free(&t);
 }
 END_TEST
@@ -44,7 +44,7 @@ START_TEST(help_lists_the_names_that_a_word_takes)
         {"message", "\n    RequestVoteReply        term granted"},
         {"AppendEntries", "\n    AppendEntriesReply      term ok prev match"},
         {"event", "\n    crash"},
-        {"option", "\n    pre_vote                ask before standing"},
+        {"option", "\n    pre_vote                run a pre-vote before"},
         {"bug", "\n    vote_twice "},
         {"violation", "\n    Log Matching "},
     };

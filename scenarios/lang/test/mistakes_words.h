@@ -166,9 +166,9 @@ static const struct mistake of_words[] = {
           "option batch_max 0\n"
           "option election_timeout 300ms..150ms\n"
           "option heartbeat\n"),
-     "2:17+5 expected on or off | pre_vote: ask before standing for election (thesis 9.6); use it with check_quorum; default off\n"
-     "3:18+1 batch_max must be between 1 and 4096 | batch_max: entries in one AppendEntries; default 64\n"
-     "4:25+12 the range begins above its end | election_timeout: how long a follower waits for a leader before it stands for election; default 150ms..300ms\n"
+     "2:17+5 expected on or off | pre_vote: run a pre-vote before starting an election (thesis 9.6); use it with check_quorum; default off\n"
+     "3:18+1 batch_max must be between 1 and 4096 | batch_max: maximum entries in one AppendEntries; default 64\n"
+     "4:25+12 the range begins above its end | election_timeout: how long a follower waits for a leader before it starts an election; default 150ms..300ms\n"
      "5:17+1 the value of 'heartbeat' is missing here | write: option NAME VALUE, or option "
      "NODE… NAME VALUE\n"},
     {"a doubled option",
