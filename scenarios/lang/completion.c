@@ -2,6 +2,7 @@
 #include "scenarios/lang/arguments.h"
 #include "scenarios/lang/outline.h"
 
+#include <stdio.h>
 #include <string.h>
 
 void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
@@ -34,51 +35,298 @@ void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self)
     sim_text_free(&word);
 }
 
-/* Words after which only names of one kind may stand. */
-static const char *only_kind(const scenario_word *words, uint32_t n)
+/* ---- matching the typed words against forms ---------------------------------------------- */
+
+/* Forms are ambiguous, so all readings advance together.  Bit i: a reading has used i words.
+ * Whatever a reading asks for after the last typed word is a candidate. */
+typedef uint64_t readings;
+enum { WORDS_MAX = 62, TERM_BYTES = 48 };
+
+typedef struct matcher {
+    const scenario_completer *completer;
+    const scenario_word *words;
+    uint32_t n;
+    const char *command, *topic;
+    char keyword[TERM_BYTES]; /* the last one of the form so far; it tells what NAME means */
+    bool any_name;            /* unknown names count as nodes and requests */
+    bool reached;             /* a reading has used all words */
+} matcher;
+
+/* What the help of these commands says in its text, and not in its forms. */
+static const char more_forms[] = "link A -> B loss PERCENT latency RANGE\n"
+                                 "link A -> B latency RANGE loss PERCENT\n"
+                                 "restart NODES [wiped] with [OPTION VALUE]…";
+static const char sent_on_any_link[] = "sent [TYPE] [FIELD VALUE]… [[at least|most] N times]";
+static const char ellipsis[] = "…";
+
+static bool is_at_cursor(matcher *m, readings from)
+{
+    const bool is_there = (from >> m->n) & 1;
+    m->reached |= is_there;
+    return is_there;
+}
+
+static void offer(const matcher *m, const char *kind, const char *keyword, const char *topic)
+{
+    m->completer->offer(m->completer->self, &(scenario_candidate){kind, keyword, topic});
+}
+
+typedef bool word_test(const matcher *m, const scenario_word *word, const char *wanted);
+
+static readings take_word(matcher *m, readings from, word_test *fits, const char *wanted)
+{
+    readings to = 0;
+    for (uint32_t i = 0; i < m->n; i++)
+        if ((from >> i) & 1 && fits(m, &m->words[i], wanted))
+            to |= UINT64_C(2) << i;
+    return to;
+}
+
+static bool is_keyword(const matcher *m, const scenario_word *word, const char *wanted)
+{
+    (void)m;
+    const bool both_ways = strcmp(wanted, "->") == 0 && strcmp(word->text, "<->") == 0;
+    return !word->quoted && (both_ways || strcmp(word->text, wanted) == 0);
+}
+
+static bool is_of_kind(const matcher *m, const scenario_word *word, const char *kind)
+{
+    const char *text = word->text;
+    const bool is_node = strcmp(kind, "node") == 0;
+    if (!*kind || strchr(text, '$'))
+        return true;
+    if (strcmp(kind, "number") == 0)
+        return !word->quoted && strchr("0123456789+-#", *text) && !strchr(text, '>');
+    if (strcmp(kind, "text") == 0)
+        return word->quoted;
+    if (strcmp(kind, "message") == 0)
+        return !word->quoted && *text >= 'A' && *text <= 'Z';
+    if (!is_node && strcmp(kind, "request") != 0)
+        return true;
+    if (is_node && lang_has_word("all leader followers others", text))
+        return true;
+    if (m->any_name)
+        return lang_is_name(text, strlen(text)) && !lang_is_reserved(text, is_node);
+    return m->completer->is_own(m->completer->self, kind, text);
+}
+
+/* The kind of word that a placeholder stands for; "" if any word fits. */
+static const char *kind_of(const char *placeholder, const char *keyword)
 {
     static const struct {
-        const char *word, *kind;
-        bool is_command; /* it counts only as the first word */
+        const char *placeholder, *after, *kind;
     } rows[] = {
-        {"option", "option", true}, {"bug", "bug", true},       {"app", "app", true},
-        {"engine", "engine", true}, {"retry", "request", true}, {"refused", "refusal", false},
-        {"event", "event", false},  {"has", "request", false},
+        {"NODE", NULL, "node"},       {"NODES", NULL, "node"},
+        {"A", NULL, "node"},          {"B", NULL, "node"},
+        {"TYPE", NULL, "message"},    {"KIND", NULL, "event"},
+        {"WHY", NULL, "refusal"},     {"OPTION", NULL, "option"},
+        {"FEATURE", NULL, "feature"}, {"NAME", "", "request"},
+        {"NAME", "retry", "request"}, {"NAME", "has", "request"},
+        {"NAME", "option", "option"}, {"NAME", "bug", "bug"},
+        {"NAME", "app", "app"},       {"NAME", "engine", "engine"},
+        {"N", NULL, "number"},        {"N@T", NULL, "number"},
+        {"#ID", NULL, "number"},      {"DURATION", NULL, "number"},
+        {"RANGE", NULL, "number"},    {"PERCENT", NULL, "number"},
     };
-    if (lang_has_word("tests uses", words[0].text))
-        return "feature";
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        if (strcmp(words[n - 1].text, rows[i].word) == 0 && rows[i].is_command == (n == 1))
+        if (strcmp(placeholder, rows[i].placeholder) == 0 &&
+            (!rows[i].after || strcmp(keyword, rows[i].after) == 0))
             return rows[i].kind;
-    return NULL;
+    return *placeholder == '"' ? "text" : "";
 }
 
-static bool mentions(const char *forms, const char *placeholder)
+/* term: one keyword or symbol, or several keywords with bars between them. */
+static readings match_keywords(matcher *m, const char *term, readings from)
 {
-    return strstr(forms, placeholder) != NULL;
-}
-
-static void complete_arguments(const char *forms, scenario_name_fn *fn, void *self)
-{
-    const bool has_condition = mentions(forms, "CONDITION");
-    scenario_keywords(forms, fn, self);
-    if (has_condition || mentions(forms, "NODE") || mentions(forms, "A -> B") ||
-        mentions(forms, "WORD")) {
-        fn(self, "node", NULL);
-        scenario_keywords(" all leader followers others", fn, self);
+    readings to = 0;
+    while (*term) {
+        const size_t len = 1 + strcspn(term + 1, "|");
+        const char *word = m->keyword;
+        (void)snprintf(m->keyword, sizeof m->keyword, "%.*s", (int)len, term);
+        if (is_at_cursor(m, from) && *word >= 'a' && *word <= 'z')
+            offer(m, "keyword", word,
+                  strcmp(m->command, "app") == 0  ? word
+                  : lang_has_word("all no", word) ? m->command /* several rows have these */
+                                                  : m->topic);
+        to |= take_word(m, from, is_keyword, word);
+        term += len + (term[len] == '|');
     }
-    if (has_condition || mentions(forms, "TYPE"))
-        fn(self, "message", NULL);
-    if (mentions(forms, "OPTION"))
-        fn(self, "option", NULL);
-    if (!has_condition)
-        return;
-    fn(self, "request", NULL);
-    fn(self, "condition", NULL);
-    scenario_keywords(" and or not no", fn, self);
+    return to;
+}
+
+static void offer_switch_values(matcher *m, readings from)
+{
+    for (const sim_option_info *o = sim_option_table; o->name; o++)
+        for (uint32_t i = 0; strchr(o->kind, '|') && i < m->n; i++)
+            if (strcmp(m->words[i].text, o->name) == 0 &&
+                (i + 1 == m->n || strcmp(m->command, "with") == 0)) {
+                m->topic = o->name;
+                match_keywords(m, o->kind, from);
+                m->topic = m->command;
+            }
+}
+
+static void offer_own_names(const matcher *m)
+{
+    offer(m, "node", NULL, NULL);
+    offer(m, "request", NULL, NULL);
+    offer(m, "definition", NULL, NULL);
+}
+
+/* Returns whether the word is a type of message, or a kind of event after `event`. */
+static bool offer_fields_of(const matcher *m, const scenario_word *word)
+{
+    const sim_engine *e = &sim_engine_native;
+    for (uint32_t type = 0; type < e->type_count; type++) {
+        if (strcmp(word->text, e->types[type].name) != 0)
+            continue;
+        for (uint32_t i = 0; sim_message_field(e, type, i); i++)
+            offer(m, "field", sim_message_field(e, type, i), m->topic);
+        return true;
+    }
+    for (sim_event_kind kind = 0; kind < SIM_EVENT_COUNT; kind++) {
+        if (strcmp(word[-1].text, "event") != 0 ||
+            strcmp(word->text, sim_event_kind_name(kind)) != 0)
+            continue;
+        for (const sim_event_value *v = sim_event_values(kind); v->name; v++)
+            offer(m, "field", v->name, m->topic);
+        return true;
+    }
+    return false;
+}
+
+static void offer_fields(const matcher *m)
+{
+    uint32_t i = m->n - 1;
+    while (i > 0 && !offer_fields_of(m, &m->words[i]))
+        i--;
+}
+
+static readings match_placeholder(matcher *m, const char *term, readings from)
+{
+    const char *kind = kind_of(term, m->keyword);
+    const bool several =
+        strcmp(term, "NODES") == 0 || strcmp(term, "A") == 0 || strcmp(term, "B") == 0;
+    readings to = take_word(m, from, is_of_kind, kind);
+    for (readings last = to; several && last; to |= last)
+        last = take_word(m, last, is_of_kind, kind);
+    if (!is_at_cursor(m, several ? from | to : from))
+        return to;
+    if (strcmp(term, "VALUE") == 0 && m->topic == m->command)
+        offer_switch_values(m, from);
+    else if (strcmp(term, "FIELD") == 0)
+        offer_fields(m);
+    else if (strcmp(term, "WORD") == 0)
+        offer_own_names(m);
+    else if (*kind && !lang_has_word("number text", kind))
+        offer(m, kind, NULL, NULL);
+    /* Set-up lines are read before any node has a role. */
+    if (strcmp(kind, "node") == 0 && !lang_has_word("option spare learner", m->command)) {
+        offer(m, "keyword", "leader", m->command);
+        for (const char *const *w = (const char *const[]){"all", "followers", "others", NULL};
+             several && *w; w++)
+            if (strcmp(m->command, "let") != 0 || strcmp(*w, "others") != 0)
+                offer(m, "keyword", *w, m->command);
+    }
+    return to;
+}
+
+static readings match_condition(matcher *m, readings from);
+static readings match_sequence(matcher *m, const char **form, readings from);
+
+/* An optional group, a quoted text or one term. */
+static readings match_element(matcher *m, const char **form, readings from)
+{
+    const char *at = *form;
+    if (*at == '[') {
+        ++*form;
+        const readings to = match_sequence(m, form, from);
+        *form += **form == ']';
+        return from | to;
+    }
+    size_t len = *at == '"' ? 1 + strcspn(at + 1, "\"\n") : 1 + strcspn(at + 1, " ]\n\xE2");
+    len += *at == '"' && at[len] == '"';
+    char term[TERM_BYTES];
+    (void)snprintf(term, sizeof term, "%.*s", (int)len, at);
+    *form += len;
+    if (strcmp(term, "CONDITION") == 0)
+        return match_condition(m, from);
+    if (*term == '"' || strpbrk(term, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
+        return match_placeholder(m, term, from);
+    return match_keywords(m, term, from);
+}
+
+/* Up to the end of the form or of the group. */
+static readings match_sequence(matcher *m, const char **form, readings from)
+{
+    for (*form += strspn(*form, " "); !strchr("]\n", **form); *form += strspn(*form, " ")) {
+        const char *element = *form;
+        from = match_element(m, form, from);
+        if (strncmp(*form, ellipsis, strlen(ellipsis)) != 0)
+            continue;
+        *form += strlen(ellipsis);
+        for (readings known = 0; from != known;) {
+            const char *again = element;
+            known = from;
+            from |= match_element(m, &again, from);
+        }
+    }
+    return from;
+}
+
+/* The forms that begin with a term, without that term.  With "", all forms as they are. */
+static readings match_forms(matcher *m, const char *forms, const char *first, readings from)
+{
+    const size_t len = strlen(first);
+    readings to = 0;
+    for (const char *at = forms; from && *at; at += *at == '\n') {
+        if (!len || (strncmp(at, first, len) == 0 && strchr(" \n", at[len]))) {
+            at += len;
+            (void)snprintf(m->keyword, sizeof m->keyword, "%s", first);
+            to |= match_sequence(m, &at, from);
+        }
+        at += strcspn(at, "\n");
+    }
+    return to;
+}
+
+static readings match_rows(matcher *m, const char *first, readings from)
+{
+    readings to = 0;
     const scenario_command_info *row;
-    for (uint32_t i = 0; (row = scenario_row(scenario_conditions, i, NULL)); i++)
-        scenario_keywords(row->forms, fn, self);
+    for (uint32_t i = 0; from && (row = scenario_row(scenario_conditions, i, NULL)); i++) {
+        m->topic = row->name;
+        to |= match_forms(m, row->forms, first, from);
+        if (strcmp(row->name, "sent") == 0)
+            to |= match_forms(m, sent_on_any_link, first, from);
+    }
+    m->topic = m->command;
+    return to;
+}
+
+/* Several conditions may follow one list of nodes: `n1 leader term 2`. */
+static readings match_condition(matcher *m, readings from)
+{
+    readings to = 0;
+    for (readings tried = 0; from & ~tried; from |= match_keywords(m, "and|or", to)) {
+        readings start = from & ~tried;
+        tried = from;
+        start |= match_keywords(m, "not", start);
+        to |= match_rows(m, "", start);
+        for (readings last = match_rows(m, "NODES", match_placeholder(m, "NODES", start)); last;
+             to |= last)
+            last = match_rows(m, "NODES", last);
+    }
+    return to;
+}
+
+static void match_command(matcher *m, const scenario_command_info *command)
+{
+    const readings after_first = 2;
+    const readings to = command ? match_forms(m, command->forms, command->name, after_first) |
+                                      match_forms(m, more_forms, command->name, after_first)
+                                : match_forms(m, "[WORD]…", "", after_first);
+    is_at_cursor(m, to);
 }
 
 static bool is_in_comment(const scenario_line *line, uint32_t column)
@@ -87,26 +335,45 @@ static bool is_in_comment(const scenario_line *line, uint32_t column)
            column > sim_text_columns(line->start, (size_t)(line->comment - line->start)) + 1;
 }
 
+/* The word at the cursor is still being typed, unless it is a symbol such as `->`. */
+static bool is_before(const scenario_word *word, uint32_t column)
+{
+    const uint32_t end = word->column + word->width;
+    return end < column || (end == column && scenario_word_is_symbol(word));
+}
+
+bool scenario_word_is_symbol(const scenario_word *word)
+{
+    return !word->quoted && !word->text[strspn(word->text, "<->|")];
+}
+
 void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_t column,
-                       scenario_name_fn *fn, void *self)
+                       const scenario_completer *completer)
 {
     const scenario_line *line = scenario_line_at(outline, number);
-    uint32_t n = 0; /* the words before the one that is being typed */
+    matcher m = {.completer = completer};
     if (line && (line->last_number != line->number || is_in_comment(line, column)))
         return;
-    while (line && n < line->words_n && line->words[n].column + line->words[n].width < column)
-        n++;
-    if (line && n < line->words_n && line->words[n].quoted && line->words[n].column < column)
+    while (line && m.n < line->words_n && is_before(&line->words[m.n], column))
+        m.n++;
+    if (m.n > WORDS_MAX || (line && m.n < line->words_n && line->words[m.n].quoted &&
+                            line->words[m.n].column < column))
         return;
-    if (!n) {
-        fn(self, "command", NULL);
-        fn(self, "definition", NULL);
+    if (!m.n) {
+        offer(&m, "command", NULL, NULL);
+        offer(&m, "definition", NULL, NULL);
         return;
     }
-    const char *kind = only_kind(line->words, n), *first = line->words[0].text;
-    const scenario_command_info *command = lang_command_named(first, strlen(first));
-    if (kind)
-        fn(self, kind, NULL);
-    else if (strcmp(line->words[n - 1].text, "as") != 0) /* a new name follows that word */
-        complete_arguments(command ? command->forms : "NODE", fn, self);
+    const char *first = line->words[0].text;
+    const scenario_command_info *command =
+        completer->is_own(completer->self, "definition", first)
+            ? NULL
+            : lang_command_named(first, strlen(first));
+    m.words = line->words;
+    m.topic = m.command = command ? command->name : "";
+    match_command(&m, command);
+    /* A file of definitions does not know the names of the scenario that includes it. */
+    m.any_name = !m.reached;
+    if (m.any_name)
+        match_command(&m, command);
 }

@@ -46,6 +46,8 @@ const scenario_word *scenario_word_at(const scenario_line *line, uint32_t column
 const char *scenario_line_section(const scenario_line *line);
 /* The path as it is written if the line includes a file, else NULL. */
 const char *scenario_line_include(const scenario_line *line);
+/* The name that the line gives with `let`, `define` or `as`, else NULL. */
+const char *scenario_line_new_name(const scenario_line *line);
 /* Whether the text is meant to be included: it has definitions, and nothing that acts. */
 bool scenario_has_only_definitions(const scenario_outline *outline);
 /* Appends a text that includes the file and accepts any name for a node.  Parsing it finds the
@@ -79,10 +81,26 @@ uint32_t scenario_elected_line(const scenario *s);
  * "node", which includes the names of `let`, "request" and "definition". */
 void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self);
 
-/* Receives a kind of name that may stand at a place: one of scenario_names() or of
- * scenario_own_names(), or "feature", with the name NULL; or "keyword" with one word. */
+/* What may stand at a place.  The texts are valid only during the call that reports it. */
+typedef struct scenario_candidate {
+    /* One of scenario_names() or scenario_own_names(), or "feature"; with a keyword, "keyword"
+     * or "field". */
+    const char *kind;
+    const char *keyword; /* NULL: every name of that kind */
+    const char *topic;   /* of a keyword: the word whose help explains it here */
+} scenario_candidate;
+
+typedef struct scenario_completer {
+    void (*offer)(void *self, const scenario_candidate *candidate); /* possibly several times */
+    bool (*is_own)(void *self, const char *kind, const char *name); /* scenario_own_names() */
+    void *self;
+} scenario_completer;
+
+/* Offers what the forms of the line's command allow after the words before this column. */
 void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_t column,
-                       scenario_name_fn *fn, void *self);
+                       const scenario_completer *completer);
+/* Whether it is an arrow or a bar, which needs no blank before the next word. */
+bool scenario_word_is_symbol(const scenario_word *word);
 /* Reports the lowercase words of a row's forms that follow its name. */
 void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
 

@@ -1,72 +1,14 @@
 """Transcripts of wavetank lsp."""
 
-import json
 import os
 import re
+import shutil
 import subprocess
+import sys
 from pathlib import Path
 
-from harness import PROGRAM, check, main, test
-
-START = {"id": "start", "method": "initialize", "params": {"capabilities": {}}}
-END = [{"id": "end", "method": "shutdown"}, {"method": "exit"}]
-
-
-def frame(message):
-    if isinstance(message, bytes):
-        return message
-    body = json.dumps({"jsonrpc": "2.0", **message}).encode()
-    return b"Content-Length: %d\r\n\r\n%s" % (len(body), body)
-
-
-def session(t, *messages):
-    """What the server sends between its answers to `initialize` and `shutdown`."""
-    sent = b"".join(map(frame, [START, *messages, *END]))
-    done = subprocess.run(
-        [PROGRAM, "lsp"], input=sent, cwd=t.folder, env=t.environment(), capture_output=True,
-        check=False,
-    )  # fmt: skip
-    check(done.returncode == 0 and not done.stderr, done)
-    replies, rest = [], done.stdout
-    while rest:
-        header = re.match(rb"Content-Length: (\d+)\r\n\r\n", rest)
-        end = header.end() + int(header[1])
-        replies.append(json.loads(rest[header.end() : end]))
-        rest = rest[end:]
-    check(replies[0]["result"]["capabilities"]["inlayHintProvider"], replies[0])
-    return replies[1:-1]
-
-
-def document(t, name="x.scenario", **more):
-    return {"textDocument": {"uri": Path(t.path(name)).as_uri(), **more}}
-
-
-def opened(t, text, name="x.scenario"):
-    return {"method": "textDocument/didOpen", "params": document(t, name, text=text, version=1)}
-
-
-def changed(t, text, name="x.scenario"):
-    params = {**document(t, name, version=2), "contentChanges": [{"text": text}]}
-    return {"method": "textDocument/didChange", "params": params}
-
-
-def ask(t, method, line=0, character=0):
-    at = {"line": line, "character": character}
-    whole = {"start": at, "end": {"line": 9999, "character": 0}}
-    params = {**document(t), "position": at, "range": whole}
-    return {"id": 1, "method": f"textDocument/{method}", "params": params}
-
-
-def problems(reply):
-    return [
-        (d["range"]["start"]["line"], d["range"]["start"]["character"], d["message"].split("\n")[0])
-        for d in reply["params"]["diagnostics"]
-    ]
-
-
-def hints(reply):
-    return [(h["position"]["line"], h["position"]["character"], h["label"])
-            for h in reply["result"]]
+from harness import PROGRAM, ROOT, Skipped, check, main, test
+from lsp_session import ask, changed, hints, opened, problems, session
 
 
 @test
@@ -93,17 +35,135 @@ def half_typed_lines_keep_the_earlier_hints(t):
     check(problems(replies[0]) and not problems(replies[-2]), replies)
 
 
+NAMED = """cluster a b c
+elect a
+let old = leader
+read old "get" as w
+define go x
+end
+"""
+COMPLETIONS = {  # what is offered, and after the bar what is not
+    "hea": "heal heartbeat go | a",
+    "let ": "| a any",
+    "let x = ": "any leader old all | x later others other",
+    "let x = any ": "follower a old | any",
+    "let x = any follower ": "other | a",
+    "link old->": "a old | loss later",
+    "link old <-> b c ": "loss latency ok |",
+    "link a -> b loss 5% ": "latency | ok a",
+    "heal ": "a old | w later",
+    "option a ": "election_timeout b | leader",
+    "option a pre_vote ": "on off | auto a",
+    "restart old ": "with wiped | pre_vote",
+    "restart old with pre_vote on ": "check_quorum | a on",
+    "corrupt disk old ": "vote snapshot entry | a disk",
+    "expect ": "w old not | ok commit",
+    "expect w ": "ok committed | commit a",
+    "expect old leader ": "term and | ok",
+    "await leader other than old ": "within or | commit",
+    "expect unknown ": "commit ok |",
+    "expect old has ": "w | a",
+    "expect sent RequestVoteReply ": "granted and | prev",
+    "expect event drop ": "reason a | granted",
+    "with app ": "bank | seed",
+    "go ": "a w |",
+    "tests leader_": "leader_election.re_election | a",
+    'propose a "he': "| a as heal",
+    "heal # ": "| a heal",
+}
+HOVERS = {  # of the last word
+    "let": "let - ",
+    "let x = all other": "let - ",
+    "link a -> b ok": "link - ",
+    "link a -> b latency": "link - ",
+    "restart a with": "restart - ",
+    "restart a with pre_vote": "option pre_vote - ",
+    "corrupt disk": "corrupt - ",
+    "corrupt disk a vote": "corrupt - ",
+    "expect a vote": "vote - ",
+    "await leader": "leader - ",
+    "await leader other": "leader - ",
+    "expect all": "expect - ",
+    "app bank": "app bank - ",
+    "uses leader_election.re_election": "leader_election.re_election",
+    "heal old": "line 3: let old = leader\nold = a\n",
+    "expect w": 'line 4: read old "get" as w\n',
+    "go": "line 5: define go x\n",
+}
+
+
+def at_the_end_of(t, lines, method, back=0):
+    """The result for each line, when it follows NAMED."""
+    messages = []
+    for line in lines:
+        text = f"{NAMED}{line}\nlet later = a\n"
+        messages += [opened(t, text), ask(t, method, NAMED.count("\n"), len(line) - back)]
+    return zip(lines, (r["result"] for r in session(t, *messages)[1::2]), strict=True)
+
+
 @test
-def words_names_and_features_are_completed_and_explained(t):
-    text = 'cluster a b\nsection "S"\ntests \nlet old = a\nread a "get" as w\nexpect \nhea\n'
-    places = {(2, 6): "leader_election.", (5, 7): "old w b commit", (6, 3): "heal heartbeat"}
-    asked = [ask(t, "completion", *place) for place in places]
-    replies = session(t, opened(t, text), *asked, ask(t, "hover", 3, 1), ask(t, "documentSymbol"))
-    for reply, wanted in zip(replies[1:4], places.values(), strict=True):
-        labels = [re.sub(r"\..*", ".", item["label"]) for item in reply["result"]]
-        check(set(wanted.split()) <= set(labels), labels)
-    check(replies[4]["result"]["contents"]["value"].startswith("let - "), replies[4])
-    check([s["name"] for s in replies[5]["result"]] == ["S"], replies[5])
+def completion_offers_what_can_follow(t):
+    for line, items in at_the_end_of(t, COMPLETIONS, "completion"):
+        labels = {item["label"] for item in items}
+        wanted, unwanted = (set(part.split()) for part in COMPLETIONS[line].split("|"))
+        check(wanted <= labels and not unwanted & labels, f"{line!r}: {sorted(labels)}")
+
+
+@test
+def completion_offers_the_words_of_the_examples_in_the_help(t):
+    """This fails when the forms of a new command have something that completion cannot read."""
+    reference = t.wavetank("help", "--reference").expect(0).out
+    messages, words = [], []
+    for name, text in re.findall(r"^#+ `(\w+)`.*?```scenario\n(.*?)```", reference, re.M | re.S):
+        if name in ("about", "cluster", "define", "for", "let", "request", "tests", "uses"):
+            continue  # these have new names or free text
+        messages.append(opened(t, text))
+        for number, line in enumerate(text.splitlines()):
+            bare = re.sub(r'"(\\.|[^"])*"| as \w+|#.*', lambda m: " " * len(m[0]), line)
+            if name not in bare.split() or re.search(r"\b(event|inject|message|sent)\b", bare):
+                continue  # the values of fields are not completed
+            for word in re.finditer(r"(?<!\S)[A-Za-z]\w*(?!\S)", bare):
+                messages.append(ask(t, "completion", number, word.start()))
+                words.append((word[0], line))
+    results = [reply["result"] for reply in session(t, *messages) if "id" in reply]
+    missing = [
+        word
+        for word, items in zip(words, results, strict=True)
+        if word[0] not in {item["label"] for item in items}
+    ]
+    check(len(words) > 200 and not missing, (len(words), missing))
+
+
+@test
+def hover_explains_a_word_as_what_it_means_in_its_line(t):
+    for line, result in at_the_end_of(t, HOVERS, "hover", back=1):
+        check(result["contents"]["value"].startswith(HOVERS[line]), f"{line!r}: {result}")
+
+
+@test
+def sections_are_symbols(t):
+    text = 'cluster 3\nprepare "P"\nelect n1\nsection "S"\n'
+    symbols = session(t, opened(t, text), ask(t, "documentSymbol"))[1]["result"]
+    ends = [(s["name"], s["range"]["end"]["line"]) for s in symbols]
+    check(ends == [("P", 2), ("S", 3)], symbols)
+
+
+@test
+def links_restarts_and_damaged_disks_have_hints(t):
+    lines = {
+        "link old -> c loss 20%": "a -> c loss 20%",
+        "isolate c": "cut c | a b",
+        "heal c": "healed",
+        "restart b with pre_vote on": "b restarted follower T1",
+        "crash c": "c crashed",
+        "corrupt disk c vote": "c disk damaged (vote)",
+        "restart c": "c refuses to start (corrupt vote)",
+        "expect c up": "FAILED: found c crashed",
+    }
+    found, shown = session(t, opened(t, NAMED + "\n".join(lines)), ask(t, "inlayHint"))
+    for hint, wanted in zip(hints(shown)[-len(lines) :], lines.values(), strict=True):
+        check(hint[2].startswith(wanted), (hint, wanted))
+    check(problems(found) == [(13, 0, "expected c up, found c crashed")], found)
 
 
 @test
@@ -132,11 +192,62 @@ def an_endless_scenario_stops_at_the_budget(t):
 
 
 @test
-def no_program_is_started(t):
-    t.write("engine.sh", "#!/bin/sh\ntouch started\n")
+def the_budget_is_for_all_combinations_together(t):
+    text = "with seed {}\ncluster 3\nelect n1\nadvance 4min\n"
+    one, four = session(t, opened(t, text.format("1")), changed(t, text.format("1 2 3 4")))
+    check(not problems(one) and "budget of 100000 events" in problems(four)[0][2], (one, four))
+
+
+@test
+def no_program_is_started_and_no_plug_in_is_loaded(t):
+    if not shutil.which("cc"):
+        raise Skipped("there is no C compiler")
+    t.write("engine.sh", "#!/bin/sh\nmkdir started\n")
     os.chmod(t.path("engine.sh"), 0o755)
-    (found,) = session(t, opened(t, "engine ./engine.sh\ncluster 3\nelect n1\n"))
-    check("there is no engine" in problems(found)[0][2] and not t.exists("started"), found)
+    t.write(
+        "engine.c",
+        "#include <sys/stat.h>\n"
+        '__attribute__((constructor)) static void mark(void) { mkdir("started", 0700); }\n',
+    )
+    subprocess.run(["cc", "-shared", "-fPIC", "engine.c", "-oengine.so"], cwd=t.folder, check=True)
+    t.scenario("plain.scenario", "cluster 3\nelect n1\n")
+    for engine in ("./engine.sh", "./engine.so", t.path("engine.so")):
+        t.write("engine.inc", f"engine {engine}\n")
+        heads = [f"engine {engine}", f'engine "{engine}"', 'include "engine.inc"']
+        replies = session(t, *(opened(t, f"{head}\ncluster 3\nelect n1\n") for head in heads))
+        check(len(replies) == 3 and all(problems(reply) for reply in replies), replies)
+        check("there is no engine" in problems(replies[0])[0][2], replies[0])
+        check(not t.exists("started"), engine)
+        t.wavetank("run", "--no-trace", "--engine", engine, "plain.scenario")
+        check(t.exists("started"), f"{engine} leaves no mark, so this test shows nothing")
+        os.rmdir(t.path("started"))
+
+
+@test
+def it_has_help_completion_and_a_manual_page(t):
+    t.wavetank("--help").expect(0, out="\n  lsp ")
+    t.wavetank("lsp", "--help").expect(0, out=["Usage: wavetank lsp", "100,000", "  wavetank lsp"])
+    t.wavetank("help", "--man").expect(0, out='.SS "lsp')
+    t.write("completion.bash", t.wavetank("help", "--completion").expect(0).out)
+    for words, wanted in (("wavetank ls", "lsp"), ("wavetank lsp --h", "--help")):
+        script = f"""source completion.bash; COMP_WORDS=({words}); COMP_CWORD={words.count(" ")}
+            _wavetank; echo "${{COMPREPLY[@]}}" """
+        found = subprocess.check_output(["bash", "-c", script], cwd=t.folder, text=True)
+        check(found.split() == [wanted], found)
+    t.wavetank("lsp", "x.scenario").expect(2, err="it takes no file")
+
+
+@test
+def the_benchmark_measures_only_scenarios_that_run_to_their_end(t):
+    def benchmark(text):
+        t.write("x.scenario", text)
+        command = [sys.executable, Path(ROOT, "bench/hint_latency.py"), PROGRAM, t.folder]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    done = benchmark("cluster 3\nelect n1\n")
+    check(len(re.findall(r"median [\d.]+ ms, slowest .*\(x.scenario\)", done.stdout)) == 2, done)
+    done = benchmark("cluster 3\nelect n1\nexpect n2 leader\n")
+    check(done.returncode == 1 and "expected n2 leader" in done.stderr and not done.stdout, done)
 
 
 @test

@@ -38,14 +38,50 @@ json_t *lsp_inlay_hints(const lsp_document *d, const json_t *params)
     return hints;
 }
 
-/* ---- hover --------------------------------------------------------------------------------
- */
+/* ---- the scenario's own names ------------------------------------------------------------ */
 
-static void note_feature(void *self, const char *kind, const char *name)
+/* The first member of both a hover and a completion. */
+typedef struct query {
+    const lsp_document *document;
+    lsp_place at;
+} query;
+
+static const json_t *own_names(const lsp_document *d, const char *kind)
 {
-    (void)name;
-    *(bool *)self |= strcmp(kind, "feature") == 0;
+    return json_object_get(json_object_get(d->analysis, "names"), kind);
 }
+
+static bool is_own(void *self, const char *kind, const char *name)
+{
+    const json_t *names = own_names(((const query *)self)->document, kind);
+    for (size_t i = 0; i < json_array_size(names); i++)
+        if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
+            return true;
+    return false;
+}
+
+/* The last line up to this one that gives the name, or else the first later one, or NULL. */
+static const scenario_line *line_that_names(const lsp_document *d, const char *name,
+                                            uint32_t number)
+{
+    const scenario_line *found = NULL;
+    for (size_t i = 0; i < d->outline.lines_n; i++) {
+        const scenario_line *line = &d->outline.lines[i];
+        const char *given = scenario_line_new_name(line);
+        if (given && strcmp(given, name) == 0 && (!found || line->number <= number))
+            found = line;
+    }
+    return found;
+}
+
+/* ---- hover ------------------------------------------------------------------------------- */
+
+typedef struct hover {
+    query query;
+    const char *word;
+    const char *kind;             /* that is being searched */
+    sim_text as_keyword, as_name; /* the help for each meaning that the word can have here */
+} hover;
 
 static bool explain_feature(const lsp_document *d, const char *name, sim_text *out)
 {
@@ -67,27 +103,61 @@ static bool explain_bug(const char *name, sim_text *out)
     return out->len > 0;
 }
 
-static bool is_own_name(const lsp_document *d, const char *word)
+/* Shows the line that gives the name, and its hint, such as "old = n1". */
+static void explain_own_name(const query *q, const char *name, sim_text *out)
 {
-    const char *kind;
-    json_t *names;
-    json_object_foreach(json_object_get(d->analysis, "names"), kind,
-                        names) for (size_t i = 0; i < json_array_size(names);
-                                    i++) if (strcmp(json_string_value(json_array_get(names, i)),
-                                                    word) == 0) return true;
-    return false;
+    const scenario_line *line = line_that_names(q->document, name, q->at.line);
+    if (!line)
+        return;
+    const char *start = line->start + strspn(line->start, " \t");
+    sim_text_format(out, "line %u: %.*s\n", line->number, (int)(line->words_end - start),
+                    start);
+    const json_t *hints = json_object_get(q->document->analysis, "hints");
+    for (size_t i = 0; i < json_array_size(hints); i++) {
+        const json_t *hint = json_array_get(hints, i);
+        lsp_place at;
+        if (lsp_place_of(q->document, json_object_get(hint, "position"), &at) &&
+            at.line == line->last_number)
+            sim_text_format(out, "%s\n", json_string_value(json_object_get(hint, "label")));
+    }
 }
 
-/* A name of the scenario has no help, even if the language has the same word. */
-static bool explain_word(const lsp_document *d, const scenario_word *word, sim_text *out)
+static void explain_topic(const char *topic, sim_text *out)
 {
-    const bool found = !word->quoted && !is_own_name(d, word->text) &&
-                       (explain_bug(word->text, out) || scenario_help(word->text, out));
-    if (!found)
-        sim_text_clear(out);
-    return found;
+    if (!out->len && !scenario_help(topic, out))
+        sim_text_clear(out); /* it holds the nearest word */
 }
 
+static void explain_listed_name(void *self, const char *kind, const char *name)
+{
+    hover *h = self;
+    if (strcmp(kind, h->kind) == 0 && strcmp(name, h->word) == 0 &&
+        !explain_bug(name, &h->as_name))
+        explain_topic(strcmp(kind, "event") == 0 ? kind : name, &h->as_name);
+}
+
+static void explain_candidate(void *self, const scenario_candidate *c)
+{
+    hover *h = self;
+    h->kind = c->kind;
+    if (h->as_name.len || (c->keyword && strcmp(c->keyword, h->word) != 0))
+        return;
+    if (c->keyword) {
+        /* The condition `leader` says more than the selector, whose topic is the command. */
+        if (strcmp(c->topic, h->word) == 0)
+            sim_text_clear(&h->as_keyword);
+        explain_topic(c->topic, &h->as_keyword);
+    } else if (is_own(h, c->kind, h->word)) {
+        explain_own_name(&h->query, h->word, &h->as_name);
+    } else if (strcmp(c->kind, "feature") == 0) {
+        explain_feature(h->query.document, h->word, &h->as_name);
+    } else {
+        scenario_names(explain_listed_name, h);
+    }
+}
+
+/* A word is explained as what it means at its place: `vote` in `corrupt disk n1 vote` is not
+ * the condition of that name.  A word without help of its own gets that of its command. */
 json_t *lsp_hover(const lsp_document *d, const json_t *params)
 {
     lsp_place at;
@@ -98,25 +168,29 @@ json_t *lsp_hover(const lsp_document *d, const json_t *params)
         line && line->number == at.line ? scenario_word_at(line, at.column) : NULL;
     if (!word)
         return json_null();
-    bool is_feature = false;
-    scenario_complete(&d->outline, at.line, at.column, note_feature, &is_feature);
-    sim_text help = {0};
+    hover h = {.query = {d, at}, .word = word->text};
+    if (!word->quoted)
+        scenario_complete(&d->outline, at.line, word->column,
+                          &(scenario_completer){explain_candidate, is_own, &h});
+    sim_text *help = h.as_name.len ? &h.as_name : &h.as_keyword;
+    if (!is_own(&h, "definition", line->words[0].text))
+        explain_topic(line->words[0].text, help);
     json_t *result = json_null();
-    if ((is_feature && explain_feature(d, word->text, &help)) || explain_word(d, word, &help) ||
-        explain_word(d, &line->words[0], &help))
+    if (help->len)
         result = json_pack(
-            "{s{ssso}so}", "contents", "kind", "plaintext", "value", lsp_string(help.at),
+            "{s{ssso}so}", "contents", "kind", "plaintext", "value", lsp_string(help->at),
             "range", lsp_range(d, at.line, word->column, at.line, word->column + word->width));
-    sim_text_free(&help);
+    sim_text_free(&h.as_name);
+    sim_text_free(&h.as_keyword);
     return result;
 }
 
-/* ---- completion ---------------------------------------------------------------------------
- */
+/* ---- completion -------------------------------------------------------------------------- */
 
 typedef struct completion {
-    const lsp_document *document;
+    query query;
     json_t *items;    /* by label, so that each is offered once */
+    json_t *listed;   /* the kinds that have been offered, as keys */
     json_t *range;    /* the beginning of the word, which an item replaces */
     const char *kind; /* that is being listed */
 } completion;
@@ -130,16 +204,16 @@ static void offer(completion *c, const char *label, int kind, const char *detail
                                       "newText", label));
 }
 
-static void offer_rows(completion *c, const scenario_group *groups, int kind)
+static void offer_commands(completion *c)
 {
     const scenario_command_info *row;
-    for (uint32_t i = 0; (row = scenario_row(groups, i, NULL)); i++)
-        offer(c, row->name, kind, row->summary);
+    for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)); i++)
+        offer(c, row->name, ITEM_FUNCTION, row->summary);
 }
 
 static void offer_features(completion *c)
 {
-    feature_registry *registry = features_of(c->document);
+    feature_registry *registry = features_of(c->query.document);
     if (!registry)
         return;
     uint32_t n;
@@ -156,19 +230,36 @@ static void offer_if_wanted(void *self, const char *kind, const char *name)
         offer(c, name, ITEM_CONSTANT, kind);
 }
 
-static void offer_kind(void *self, const char *kind, const char *keyword)
+/* Outside blocks, lines run in the order of the text, so a later line's name is unknown. */
+static void offer_own_names(completion *c)
+{
+    const lsp_document *d = c->query.document;
+    const uint32_t number = c->query.at.line;
+    const scenario_line *line = scenario_line_at(&d->outline, number);
+    const bool in_order = line && line->top == number && strcmp(c->kind, "definition") != 0;
+    const json_t *names = own_names(d, c->kind);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        const scenario_line *giver = in_order ? line_that_names(d, name, number - 1) : NULL;
+        if (!giver || giver->number < number || giver->top != giver->number)
+            offer(c, name, ITEM_VARIABLE, c->kind);
+    }
+}
+
+static void offer_candidate(void *self, const scenario_candidate *candidate)
 {
     completion *c = self;
-    const json_t *own = json_object_get(json_object_get(c->document->analysis, "names"), kind);
-    for (size_t i = 0; i < json_array_size(own); i++)
-        offer(c, json_string_value(json_array_get(own, i)), ITEM_VARIABLE, kind);
-    c->kind = kind;
-    if (keyword)
-        offer(c, keyword, ITEM_KEYWORD, kind);
-    else if (strcmp(kind, "command") == 0)
-        offer_rows(c, scenario_commands, ITEM_FUNCTION);
-    else if (strcmp(kind, "condition") == 0)
-        offer_rows(c, scenario_conditions, ITEM_KEYWORD);
+    const char *kind = c->kind = candidate->kind;
+    if (candidate->keyword) {
+        offer(c, candidate->keyword, ITEM_KEYWORD, kind);
+        return;
+    }
+    if (json_object_get(c->listed, kind))
+        return;
+    json_object_set_new(c->listed, kind, json_true());
+    offer_own_names(c);
+    if (strcmp(kind, "command") == 0)
+        offer_commands(c);
     else if (strcmp(kind, "feature") == 0)
         offer_features(c);
     else
@@ -186,12 +277,17 @@ json_t *lsp_completion(const lsp_document *d, const json_t *params)
     if (!line && memchr(line_start, '#', (size_t)(d->text.at + at.offset - line_start)))
         return items; /* a line that is only a comment */
     const scenario_word *word = line ? scenario_word_at(line, at.column - 1) : NULL;
-    const uint32_t start = word && !strchr("|<-", *word->text) ? word->column : at.column;
-    completion c = {d, json_object(), lsp_range(d, at.line, start, at.line, at.column), NULL};
-    scenario_complete(&d->outline, at.line, at.column, offer_kind, &c);
+    const uint32_t start = word && !scenario_word_is_symbol(word) ? word->column : at.column;
+    completion c = {.query = {d, at},
+                    .items = json_object(),
+                    .listed = json_object(),
+                    .range = lsp_range(d, at.line, start, at.line, at.column)};
+    scenario_complete(&d->outline, at.line, at.column,
+                      &(scenario_completer){offer_candidate, is_own, &c});
     const char *label;
     json_object_foreach(c.items, label, item) json_array_append(items, item);
     json_decref(c.items);
+    json_decref(c.listed);
     json_decref(c.range);
     return items;
 }
