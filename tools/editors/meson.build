@@ -3,7 +3,7 @@ vim_dir = 'share/wavetank/editors/vim'
 vscode_dir = 'share/wavetank/editors/vscode'
 install_data('ftdetect.vim', 'ftplugin.vim', install_dir: vim_dir,
   rename: ['ftdetect/wavetank.vim', 'ftplugin/wavetank.vim'])
-install_data('language-configuration.json', install_dir: vscode_dir)
+install_data('extension.js', 'language-configuration.json', install_dir: vscode_dir)
 configure_file(input: 'vscode-package.json', output: 'package.json', install_dir: vscode_dir,
   configuration: {'version': meson.project_version()})
 if meson.can_run_host_binaries()

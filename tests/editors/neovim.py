@@ -1,0 +1,23 @@
+"""The language server in Neovim, with the manual's set-up."""
+
+import subprocess
+from pathlib import Path
+
+from harness import check, main, test
+from installation import PATH, from_manual, install
+
+
+@test
+def neovim_shows_diagnostics_hints_help_completions_and_sections(t):
+    install(t)
+    t.write("config/nvim/init.lua", from_manual(t, "lua"))
+    homes = {f"XDG_{x.upper()}_HOME": t.path(x) for x in ("config", "data", "state", "cache")}
+    done = subprocess.run(
+        ["nvim", "--clean", "-l", Path(__file__).with_name("neovim_user.lua")],
+        cwd=t.folder, env=t.environment(PATH=PATH, **homes), capture_output=True, text=True,
+        check=False,
+    )  # fmt: skip
+    check(done.returncode == 0 and done.stdout == "finished\n", done.stdout + done.stderr)
+
+
+main()

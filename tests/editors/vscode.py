@@ -1,0 +1,62 @@
+"""The VS Code extension with its real client library and server, on a stand-in for the editor."""
+
+import json
+import subprocess
+from pathlib import Path
+
+from harness import PROGRAM, check, main, test
+from installation import PATH, from_manual, install
+
+
+def use(t, folder, **settings):
+    """What the extension has shown for x.scenario."""
+    script = Path(__file__).with_name("vscode_stand_in.cjs")
+    command = ["node", script, t.path(folder), t.path("x.scenario"), json.dumps(settings)]
+    environment = t.environment(PATH=PATH, NODE_PATH=None)
+    return json.loads(subprocess.check_output(command, cwd=t.folder, env=environment, timeout=120))
+
+
+def install_with_library(t):
+    install(t)
+    subprocess.run(["sh", "-ec", from_manual(t, "sh")], check=True, stdout=subprocess.PIPE)
+
+
+@test
+def the_extension_shows_what_the_server_finds(t):
+    install_with_library(t)
+    for settings in ({}, {"path": PROGRAM}):
+        shown = use(t, "wavetank-vscode", **settings)
+        check(not shown["messages"], shown)
+        check(shown["diagnostics"] == [["expected n1 term 2, found n1 term 1"], []], shown)
+        check(shown["hints"] == ["n1 leader T1 last 1@1 commit 1", "old = n1", "holds"], shown)
+        check("old = n1" in shown["hover"] and "old" in shown["completions"], shown)
+        check(shown["symbols"] == ["Élection 😀"], shown)
+
+
+@test
+def a_missing_or_old_program_gives_one_warning(t):
+    install_with_library(t)
+    for program in (t.path("missing"), "false"):
+        (message,) = use(t, "wavetank-vscode", path=program)["messages"]
+        check(f'"{program} lsp" does not run. Set wavetank.path' in message, message)
+
+
+@test
+def a_missing_library_gives_one_warning(t):
+    install(t)
+    (message,) = use(t, "editors/vscode")["messages"]
+    check(f'Run "npm install" in {t.path("editors/vscode")}' in message, message)
+
+
+@test
+def highlighting_is_declared_also_for_untrusted_folders(t):
+    """VS Code disables an extension with code there, unless it says that it is safe."""
+    install(t)
+    package = json.loads(t.read("editors/vscode/package.json"))
+    check(package["contributes"]["grammars"][0]["language"] == "wavetank", package)
+    check(package["capabilities"]["untrustedWorkspaces"]["supported"] is True, package)
+    setting = package["contributes"]["configuration"]["properties"]["wavetank.path"]
+    check(setting["scope"] == "machine", "a folder's settings could choose the program")
+
+
+main()
