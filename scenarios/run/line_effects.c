@@ -157,6 +157,24 @@ const line_effect *line_effect_of(const line_effects *effects, uint32_t line)
                       : NULL;
 }
 
+void line_effects_write_json(const line_effects *effects, trace_out *o)
+{
+    const char *start = "[";
+    trace_out_char(o, '[');
+    for (size_t i = 0; i < effects->n; i++) {
+        const line_effect *e = &effects->at[i];
+        if (e->kind == TRACE_OBSERVED || !*e->changes)
+            continue;
+        trace_out_put(o, start);
+        trace_out_u64(o, e->span.line);
+        trace_out_put(o, e->kind == TRACE_UNCHANGED ? ",\"idle\"," : ",\"changed\",");
+        trace_out_json_text(o, e->changes);
+        trace_out_char(o, ']');
+        start = ",[";
+    }
+    trace_out_char(o, ']');
+}
+
 void line_effects_free(line_effects *effects)
 {
     sim_arena_free(&effects->arena);

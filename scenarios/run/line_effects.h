@@ -1,6 +1,6 @@
 /* line_effects.h - what each line of a scenario did in one run.
  *
- * `run --annotate`, reports, the debugger and the language server all show these
+ * `run --annotate`, reports, the debugger, the language server and the web page all show these
  * effects.  Only lines outside blocks have one: a loop or a call has the total effect of all
  * that it runs.
  *
@@ -13,6 +13,7 @@
 #define SCENARIOS_RUN_LINE_EFFECTS_H
 #include "scenarios/run/run.h"
 #include "traces/changes.h"
+#include "traces/out.h"
 
 typedef struct line_span {
     uint32_t line;
@@ -40,6 +41,9 @@ void line_effects_of_trace(const trace *t, const scenario *s, line_effects *out)
 /* NULL if the line has no effect. */
 const line_effect *line_effect_of(const line_effects *effects, uint32_t line);
 void line_effects_free(line_effects *effects);
+
+/* Writes [[line, kind, changes], …] for the web page, which marks failures itself. */
+void line_effects_write_json(const line_effects *effects, trace_out *o);
 
 /* Whether a command, an expectation or a note of the scenario begins with this event. */
 bool line_event_opens_step(const trace_event *e);

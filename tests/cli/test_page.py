@@ -69,6 +69,16 @@ def row(b, node):
                    "c => c.textContent).slice(1)")
 
 
+def ask(b, command):
+    """The answer to a command of the debugger."""
+    b.value("$('main').focus()")
+    b.press(":")
+    b.type(command)
+    b.press("Enter")
+    b.wait("!busy")
+    return b.value("$('reply').textContent")
+
+
 # ---- the file -----------------------------------------------------------------------------------
 
 
@@ -134,7 +144,7 @@ def the_catalogue_fits_into_a_small_page(t):
         raise Skipped("Wavetank was not built as WebAssembly")
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
-    check(size < 600_000, f"{size} bytes")
+    check(size < 680_000, f"{size} bytes")
 
 
 @test
@@ -191,6 +201,92 @@ def each_key_runs_the_scenario(t):
     check(b.value("document.querySelector('.wrong').textContent") == "lead", "it is not underlined")
     check(b.value("$('pictures').classList.contains('old')"), "the old picture looks new")
     check("expect -" in b.value("$('help').textContent"), "no help for the line")
+    check(not b.problems, b.problems)
+
+
+TRAP = 'scenario "t"\ncluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\nheal\nsettle\n'
+
+
+def effects(b):
+    """The effect beside each line that has one."""
+    texts = b.value("Array.from($('colours').children, row => row.querySelector('.effect')?.textContent)")
+    return {line: text for line, text in enumerate(texts, 1) if text}
+
+
+def annotations(t):
+    """The same from the command line, for a scenario without comments."""
+    lines = t.wavetank("run", "--annotate", "a.scenario").expect(0).out.splitlines()
+    return {line: text.split("# ")[1] for line, text in enumerate(lines, 1)
+            if "# " in text and not text.startswith("expect")}
+
+
+@test
+def effects_stand_beside_the_lines_and_follow_an_edit(t):
+    b = playground(t, TRAP + "expect n1 commit 2\nrepeat 2\nheartbeat n1\nsettle\nend\n")
+    check(effects(b) == annotations(t) and 10 in effects(b), (effects(b), annotations(t)))
+    check(b.value("document.querySelector('.idle').parentNode.textContent") == "settlenothing changes",
+          "the idle line does not stand out")
+    check(mark(b, 9) == "✓", mark(b, 9))
+    put_caret(b, 8)
+    b.type("heartbeat n1\n")
+    b.wait("shownText === $('text').value")
+    check("n3 last 2@1 commit 2" in effects(b)[9], effects(b))
+    check(not b.problems, b.problems)
+
+
+@test
+def a_stored_run_has_its_effects(t):
+    t.scenario("a.scenario", TRAP)
+    t.wavetank("run", "--html", "a.scenario").expect(0)
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait(RESULT)
+    check(effects(b) == annotations(t) and effects(b)[8] == "nothing changes", effects(b))
+
+
+NEW_WORDS = """cluster 3
+option n1 election_timeout 20ms..30ms
+await all follows leader within 5s
+let old = leader
+let buddy = any follower
+partition old buddy | others
+heal
+isolate old
+await leader other than old within 5s
+heal old
+link old -> buddy loss 20%
+link n1 <-> n2 n3 latency 5ms..20ms
+request alice "add 1" as w
+await w ok within 10s
+link old -> buddy ok
+heal
+crash n2
+restart n2 with pre_vote on
+await all state "1" within 10s
+snapshot n3
+advance 10ms
+crash n3
+corrupt disk n3 snapshot
+restart n3
+expect n3 crashed
+crash n2
+corrupt disk n2 vote
+restart n2
+expect n2 crashed
+"""
+
+
+@test
+def names_links_and_damaged_disks_work_as_on_the_command_line(t):
+    b = playground(t, NEW_WORDS)
+    check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
+    check(effects(b) == annotations(t), (effects(b), annotations(t)))
+    t.wavetank("run", "--html", "a.scenario").expect(0)
+    stored, = data_of(t.read("out/html/a.html"))["documents"]
+    check(b.value("shown.events") == stored["events"], "the events differ")
+    for line, word in (5, "let"), (12, "link"):
+        put_caret(b, line)
+        b.wait(f"$('help').textContent.startsWith('{word} - ')")
     check(not b.problems, b.problems)
 
 
@@ -364,6 +460,55 @@ def keys_step_through_the_run(t):
 
 
 @test
+def debugger_commands_print_stop_and_list(t):
+    b = playground(t, TRAP)
+    check(ask(b, ":print n1 commit") == "n1 commit 2", "at the end")
+    ask(b, "break 5")
+    check(ask(b, "rc") == "breakpoint 1: line 5", "it does not stop")
+    check(b.value("document.querySelector('.row.here').textContent").startswith("propose"), "the line is not lit")
+    check(ask(b, "print n1 commit") == "n1 commit 1", "at the breakpoint")
+    check(re.search(r"^> +5 \| propose.*# n1 last 2@1", ask(b, "list"), re.M), ask(b, "list"))
+    ask(b, "watch all commit")
+    for node, before in (2, 0), (1, 1):
+        answer = ask(b, "continue")
+        check(answer == f"watch 2: n{node} commit {before} -> {before + 1}", answer)
+        check(row(b, node)[3] == str(before + 1), "the table did not follow")
+    b.click("[data-key=Home]")
+    check(ask(b, "print n1 term") == "n1 term 0", "it does not follow the slider")
+    check("write 'crash n1' into the scenario" in ask(b, "crash n1"), "no hint")
+    check(":help expect lists" in ask(b, "until n1 zzzzzz"), "the hint is for a terminal")
+    b.press("ArrowUp", "ArrowUp")
+    check(b.value("$('command').value") == "crash n1", "no history")
+    b.press("Escape")
+    check(b.value("$('reply').hidden") and not b.problems, b.problems)
+
+
+@test
+def debugger_commands_are_about_the_run_that_is_shown(t):
+    b = playground(t, "with cluster 3 5\nelect n1\nexpect n1 leader\n")
+    check("no node 'n5'" in ask(b, "print n5 term"), "the first combination has three nodes")
+    b.value("$('combination').value = 'cluster=5'; $('combination').onchange()")
+    b.wait("shown.nodes.length == 5")
+    check(ask(b, "print n5 term") == "n5 term 1", "it is another combination")
+    ask(b, "break 3")
+    b.value("$('text').value += 'elect n2'; edited(run)")
+    b.wait("shownText === $('text').value")
+    check(ask(b, "print n5 term") == "n5 term 2", "it is the run before the edit")
+    check(ask(b, "break") == "breakpoint 1: line 3", "the edit removed the breakpoint")
+    b.value("open({ text: 'cluster 5\\nelect n1' })")
+    b.wait("shownText === $('text').value")
+    check("no breakpoints" in ask(b, "break"), "it belongs to another scenario")
+    b.value("['until n1 leader', 'back n1 candidate', 'print n1 role'].forEach((line, i) => "
+            "{ if (!i) go(1); runCommand(line); })")
+    b.wait("!busy")
+    check("candidate" in b.value("$('reply').textContent"), "a command did not wait for the one before it")
+    b.value("$('text').value += '\\nadvance 10000000s'; edited(run)")
+    b.wait(RESULT + " == 'stopped'")
+    check("shorten the scenario" in ask(b, "print n1 term"), "an endless run was repeated")
+    check(not b.problems, b.problems)
+
+
+@test
 def a_failure_can_be_read_to_its_end(t):
     b = window()
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/learner_counts.scenario")).expect(0)
@@ -404,6 +549,48 @@ def the_line_that_failed_is_in_view(t):
     b.wait("$('help').textContent")
     b.wait("(() => { const [x, y] = ['#colours .here', '#edit'].map(s => document.querySelector(s)"
            ".getBoundingClientRect()); return x.top >= y.top && x.bottom <= y.bottom; })()")
+
+
+ROLLS_BACK = """cluster 2
+bug snapshot_rolls_back
+seed 160
+option batch_max 1
+option snapshot_every 3
+preset elected n2
+propose n2 "add 1"
+propose n2 "add 1"
+reconfigure n2
+request client_z "add 1" as probe
+advance 1min
+"""
+
+
+@test
+def the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
+    b = playground(t, ROLLS_BACK)
+    b.click("#to_failure")
+    loss = "n1 loses 4@1 here"
+    pale = b.value("Array.from(document.querySelectorAll('#pictures text'), "
+                   "x => [x.textContent, !!x.closest('.pale')])")
+    check([loss, False] in pale, "the diagram does not name the loss")
+    check({is_pale for text, is_pale in pale if "ignored" in text} == {True}, "ignored replies are not pale")
+    b.click("#tab_events")
+    marked = b.value("Array.from(document.querySelectorAll('#list .why'), x => x.textContent).join('|')")
+    check(loss in marked and "InstallSnapshotReply" not in marked, marked)
+
+
+@test
+def the_harm_says_which_commands_differ(t):
+    with open(os.path.join(ROOT, "scenarios/bugs/deposed_appends.scenario"), encoding="utf-8") as f:
+        b = playground(t, f.read())
+    harm = '3@2 is "add 1" on n1 and "add 5" on n2.'
+    check(harm in b.value("$('harm').innerText") and not b.value("$('harm').hidden"), "it is not shown")
+    b.value("$('text').value = 'cluster 1'; edited()")
+    b.wait("$('harm').hidden")
+    t.wavetank("run", "--html", "a.scenario").expect(0)
+    b.open(t.path("out/html/a.html"))
+    b.wait(RESULT)
+    check(harm in b.value("$('harm').innerText") and not b.value("$('harm').hidden"), "it is not stored")
 
 
 @test

@@ -361,6 +361,8 @@ static bool command_why(debugger *d, const char *unused)
 
 /* ---- branches ----------------------------------------------------------------------- */
 
+/* The web page has no files, and its editor takes the place of branches. */
+#ifndef __wasm__
 static void add_verdict(debugger *d)
 {
     const trace_footer *footer = &d->trace->footer;
@@ -493,6 +495,7 @@ static bool command_quit(debugger *d, const char *unused)
     d->done = true;
     return true;
 }
+#endif
 
 /* ---- the table ---------------------------------------------------------------------- */
 
@@ -533,15 +536,19 @@ static const struct command {
     {"log", "NODE", "show a server's log", command_log, false, 0},
     {"queue", "", "show all messages in flight", command_queue, false, 0},
     {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, false, 0},
+#ifndef __wasm__
     {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, true, 0},
     {"resume", "", "run the rest of the scenario on this branch", command_resume, true, 0},
     {"undo", "", "remove the last step of the branch", command_undo, true, 0},
     {"save", "FILE", "write the branch as a scenario", command_save, false, 0},
     {"save!", "FILE", "the same, even over a file that you wrote or edited",
      command_save_forced, false, 0},
+#endif
     {"help", "[WORD]", "show this list, or explain a word of the language", command_help, false,
      'h'},
+#ifndef __wasm__
     {"quit", "", "quit", command_quit, false, 'q'},
+#endif
 };
 enum { COMMANDS = sizeof commands / sizeof *commands };
 
@@ -554,14 +561,16 @@ static const struct gdb_word {
     {"where", "why", NULL},
     {"rc", "reverse", NULL},
     {"reverse-continue", "reverse", NULL},
+#ifndef __wasm__ /* the web page has other keys */
     {"step", NULL, "the key n goes to the next event, and :next to the next command"},
     {"reverse-step", NULL, "the key p goes to the previous event"},
     {"reverse-next", NULL, "the key p goes to the previous event, and :back LINE to a line"},
     {"up", NULL, "the key c goes to the cause"},
     {"down", NULL, "the key v goes to the first effect"},
+    {"run", NULL, "the key < goes to the start, and :continue to the next stop"},
+#endif
     {"frame", NULL, ":list shows the current line"},
     {"finish", NULL, ":next goes to the end of this command"},
-    {"run", NULL, "the key < goes to the start, and :continue to the next stop"},
     {"display", NULL, ":watch NODE FIELD stops where a value changes"},
     {"tbreak", NULL, ":until CONDITION or :until LINE stops once"},
 };
@@ -612,7 +621,10 @@ static void explain_unknown(debugger *d, const char *line)
     const scenario_command_info *row;
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
-            sim_text_format(&d->answer, "did you mean ':do %s'?\n", line);
+            sim_text_format(&d->answer,
+                            command_of("do") ? "did you mean ':do %s'?\n"
+                                             : "write '%s' into the scenario\n",
+                            line);
             return;
         }
     const char *names[COMMANDS];

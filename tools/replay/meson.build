@@ -1,22 +1,21 @@
-# The comparison of traces, and the debugger.
-tools_files += files(
+# The comparison of traces, and the debugger.  The web page has these files, too.
+debugger_files = files(
   'branch_point.c',
   'branch_run.c',
   'branches.c',
   'cause_tree.c',
   'compare.c',
-  'debugger.c',
   'debugger_commands.c',
   'debugger_lines.c',
   'debugger_stops.c',
   'debugger_values.c',
   'debugger_view.c',
-  'line_editor.c',
   'log_view.c',
   'overview.c',
   'probe.c',
   'sampled_state.c',
 )
+tools_files += debugger_files + files('debugger.c', 'line_editor.c')
 
 # Without libedit, the debugger's command line has no history and no completion.
 libedit = dependency('libedit', version: '>=3.1', required: false)

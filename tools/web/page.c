@@ -1,9 +1,12 @@
 /* page.c - see page.h. */
 #include "tools/web/page.h"
+#include "scenarios/run/line_effects.h"
 #include "tools/io/files.h"
 #include "tools/io/pack.h"
+#include "tools/load.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
+#include <assert.h>
 #include <string.h>
 
 static void put_text(trace_out *o, const char *key, const char *text, size_t len)
@@ -37,7 +40,22 @@ void page_add_scenario(page *p, const char *path, const char *title, const char 
 
 void page_add_run(page *p, const trace *t)
 {
+    load parsed;
+    line_effects effects;
+    line_effects_of_trace(t, load_from_header(&parsed, &t->header) ? parsed.scenario : NULL,
+                          &effects);
     trace_export_page(t, 0, add_document(p));
+    /* The export cannot parse a scenario, so the effects are added to its object here. */
+    assert(p->documents.at[p->documents.len - 1] == '}');
+    p->documents.len--;
+    trace_out *o = trace_out_new(trace_text_sink(&p->documents));
+    trace_out_put(o, ",\"effects\":");
+    line_effects_write_json(&effects, o);
+    trace_out_char(o, '}');
+    trace_out_flush(o);
+    trace_out_free(o);
+    line_effects_free(&effects);
+    load_free(&parsed);
 }
 
 static void put_style(trace_out *o, const char *name, trace_picture_theme theme)

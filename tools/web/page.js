@@ -64,10 +64,11 @@ function startWorker() {
         if (data.help !== undefined) return showHelp(data.help);
         clearTimeout(timer);
         busy = false;
-        if (started) lasted = performance.now() - started;
+        if (started && !data.reply) lasted = performance.now() - started;
         started = 0;
         if (data.words) learn(data.words);
         else if (data.trap) restart('crashed', data.trap);
+        else if (data.id === id && data.reply) showReply(data.reply);
         else if (data.id === id) show(data.answer);
         runNext();
     };
@@ -109,7 +110,9 @@ function run() {
 const widthOfPictures = () =>
     matchMedia('(max-width: 860px)').matches ? Math.max(400, Math.min(900, innerWidth - 8)) : 900;
 function runNext() {
-    if (busy || !waiting) return;
+    if (busy) return;
+    waiting ??= nextCommand();
+    if (!waiting) return;
     busy = true;
     started = performance.now();
     worker.postMessage(waiting);
@@ -152,11 +155,13 @@ function open(chosen) {
     withheld = playFrom = null;
     typingLine = 0;
     earlierTexts = [];
+    typedCommands = [];
+    session++;
     say('', 'running…', '');
     clearRun();
     findGap();
     showGoal(false);
-    $('reported').hidden = $('combination').hidden = true;
+    for (const name of ['reported', 'combination', 'harm', 'command', 'reply']) $(name).hidden = true;
     $('moves').hidden = !module || !subject.text;
     $('plant').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
@@ -167,7 +172,7 @@ function open(chosen) {
     chooseTab(subject.text ? 'scenario' : 'events');
     $('tab_scenario').hidden = !subject.text;
     $('main').scrollTop = $('edit').scrollTop = 0;
-    if (subject.events) show({ mistakes: [], run: subject, text: $('text').value }, true);
+    if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value }, true);
     else run();
     help();
 }
@@ -185,6 +190,10 @@ function show(answer, fromStart) {
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
     if (run) shownText = answer.text;
+    if (run) $('command').hidden = run === subject; // only the worker's own runs can be debugged
+    $('reply').hidden = true;
+    $('harm').hidden = !run?.harm;
+    $('harm_text').textContent = run?.harm ?? '';
     marks = new Map();
     for (const m of mistakes)
         mark(m.line, {
@@ -198,6 +207,7 @@ function show(answer, fromStart) {
         const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
         if (line) marks.set(+line, [{ css: 'bad', text: why }]);
         if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
+        for (const [line, kind, text] of answer.effects ?? []) mark(line, { css: 'effect ' + kind, text });
     }
     if (errors.length)
         say(
@@ -253,6 +263,32 @@ function sayResult(run) {
 }
 function mark(line, m) {
     marks.set(line, [...(marks.get(line) ?? []), m]);
+}
+
+// ---- the debugger's commands --------------------------------------------------------------------
+
+let typedCommands = []; // each waits for the one before it, which may move to another event
+let session = 0; // counts the scenarios that were opened: each begins without breakpoints
+
+function focusCommand() {
+    if ($('command').offsetParent) $('command').focus();
+    else if ($('moves').hidden) notify('This is a stored run. Use wavetank replay --step for commands.');
+    else if (shown === subject) notify('This is a stored run. Edit the scenario to run it here.');
+}
+function runCommand(command) {
+    if (!canAct()) return;
+    typedCommands.push(command);
+    runNext();
+}
+function nextCommand() {
+    if (shownText !== $('text').value) typedCommands = [];
+    return typedCommands.length ? { id, command: typedCommands.shift(), seq: at, session } : null;
+}
+function showReply({ text, seq }) {
+    $('reply').textContent = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1');
+    $('reply').hidden = !text;
+    $('reply').scrollTop = 0;
+    if (seq !== at) go(seq, true);
 }
 
 // ---- actions: the ring and the menus ------------------------------------------------------------
@@ -390,6 +426,7 @@ const pageKeys = {
     v: () => enter('events', 'list'),
     e: () => enter('scenario', 'text'),
     u: undo,
+    ':': focusCommand,
 };
 function press(key) {
     if (pageKeys[key]) pageKeys[key]();
@@ -403,8 +440,9 @@ let browsing = false; // arrows move through the closed list of scenarios, which
 function keyDown(e) {
     const { target, key } = e;
     if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector('dialog[open]')) return;
-    if (target === $('text')) {
+    if (target === $('text') || target === $('command')) {
         if (key === 'Escape') $('main').focus();
+        if (key === 'Escape' && target === $('command')) $('reply').hidden = true;
     } else if (target.tagName === 'SELECT' && key !== '?') {
         browsing = /^(Arrow|Page|Home|End)/.test(key);
         if (module && /^\S$/.test(key)) enter('scenario', 'text'); // a letter would choose another scenario
@@ -435,6 +473,7 @@ function listen() {
             write(button.dataset.write, line);
         };
     $('undo').onclick = undo;
+    attachCommandLine($('command'), runCommand);
     $('new').onclick = offerClusters;
     $('plant').onclick = offerBugs;
     $('export').onclick = offerExports;

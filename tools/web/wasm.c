@@ -8,8 +8,9 @@
  * An answer stays until the next call.  A broken assertion, or no memory, is a trap: the
  * instance is done for, and the page starts another.  There is no system below this: nothing
  * here reads a file or a clock. */
-#include "scenarios/run/run.h"
+#include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
+#include "tools/web/wasm_debugger.h"
 #include "traces/out.h"
 
 #include <stdlib.h>
@@ -21,6 +22,7 @@
 
 static const char path[] = "page.scenario";
 static sim_text answer;
+static sim_text ran_combination; /* of the last run, or empty */
 
 static trace_sink start_answer(void)
 {
@@ -140,6 +142,7 @@ static bool run_combinations(trace_out *o, const scenario *all, const char *chos
     trace_out_put(o, "\"combinations\":");
     trace_out_json_texts(o, names, n);
     put_text(o, "combination", names[at]);
+    sim_text_put(&ran_combination, names[at]);
     trace_out_char(o, ',');
     sim_arena_free(&arena);
     return ran;
@@ -174,6 +177,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     const trace_sink sink = start_answer();
     trace_out *o = trace_out_new(sink);
     trace_out_char(o, '{');
+    sim_text_clear(&ran_combination);
     scenario *s = scenario_parse(path, text, len, NULL, NULL, &mistakes);
     const bool ran =
         !mistakes.errors && (scenario_combinations_n(s)
@@ -183,15 +187,34 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     put_mistakes(o, &mistakes);
     if (ran) {
         put_report(o, &r);
+        line_effects effects;
+        line_effects_of_run(&r, &effects);
+        trace_out_put(o, ",\"effects\":");
+        line_effects_write_json(&effects, o);
+        line_effects_free(&effects);
         trace_out_put(o, ",\"run\":");
         trace_out_flush(o);
         trace_export_page(r.trace, width, sink);
-        run_free(&r);
+        wasm_debugger_take(&r, ran_combination.at);
     }
     trace_out_char(o, '}');
     trace_out_flush(o);
     trace_out_free(o);
     scenario_diagnostics_free(&mistakes);
+}
+
+/* A command of the debugger, at event seq of the last run: {"text": its answer, "seq": the
+ * event afterwards}. */
+EXPORT(void, page_command, char *line, uint32_t seq)
+{
+    uint64_t place = seq;
+    trace_out *o = trace_out_new(start_answer());
+    trace_out_put(o, "{\"text\":");
+    trace_out_json_text(o, wasm_debugger_command(line, &place));
+    put_number(o, "seq", place);
+    trace_out_char(o, '}');
+    trace_out_flush(o);
+    trace_out_free(o);
 }
 
 /* The trace as `wavetank run` writes it; name: of the scenario, as it stands there. */

@@ -49,6 +49,10 @@ async function openWavetank(module) {
             withTexts([text, name, combination], (at, len, path, _, chosen) => c.page_trace(path, chosen, at, len))
                 ? answer()
                 : null,
+        command(line, seq) {
+            withTexts([line], at => c.page_command(at, seq));
+            return JSON.parse(answer());
+        },
         help: word => (withTexts([word], at => c.page_help(at)) ? answer() : ''),
         words() {
             c.page_words();

@@ -6,6 +6,7 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/dependencies.h"
+#include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
@@ -407,6 +408,22 @@ void trace_source_alone(const trace_header *h, sim_text *out)
     }
 }
 
+/* ---- the violation --------------------------------------------------------------------- */
+
+/* The sentences about the first violation. Absent without one. */
+static void put_harm(trace_out *o, const trace *t)
+{
+    uint64_t i = 0;
+    while (i < t->events_n && t->events[i].kind != SIM_EVENT_VIOLATION)
+        i++;
+    sim_text sentences = {0};
+    if (i < t->events_n)
+        trace_harm(t, &t->events[i], &sentences);
+    if (sentences.len)
+        put_text(o, "harm", sentences.at);
+    sim_text_free(&sentences);
+}
+
 /* ---- the whole ------------------------------------------------------------------------ */
 
 bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
@@ -435,6 +452,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
                       (!t->imported || put_timeline(o, t)) &&
                       put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
                       put_diagrams(o, t, "mermaid", trace_export_mermaid);
+    put_harm(o, t);
     put_traffic(o, t);
     put_events(o, t, moments);
     put_nodes(o, t);

@@ -1,0 +1,76 @@
+/* wasm_debugger.c - see wasm_debugger.h. */
+#include "tools/web/wasm_debugger.h"
+#include "tools/cmd.h"
+#include "tools/load.h"
+#include "tools/replay/debugger_commands.h"
+
+#include <string.h>
+
+static run last_run;
+static sim_text last_combination;
+static debugger session;
+
+/* ---- what the debugger needs of tools/cmd.c and tools/load.c, without a system ---------- */
+
+volatile bool cmd_interrupted;
+
+const char *cmd_hint_near(const char *near, const char *otherwise)
+{
+    static sim_text hint;
+    sim_text_clear(&hint);
+    sim_text_format(&hint, "did you mean '%s'?", near ? near : "");
+    return near ? hint.at : otherwise;
+}
+
+/* A scenario of the page includes no file. */
+bool load_from_header(load *l, const trace_header *header)
+{
+    const trace_source *source = &header->source[0];
+    *l = (load){0};
+    l->scenario = scenario_parse_combination(source->path, last_combination.at, source->text,
+                                             source->len, NULL, NULL, &l->diags);
+    return l->diags.errors == 0;
+}
+
+void load_free(load *l)
+{
+    scenario_free(l->scenario);
+    scenario_diagnostics_free(&l->diags);
+}
+
+/* ---- the session ------------------------------------------------------------------------ */
+
+static bool has_same_nodes(const trace_header *a, const trace_header *b)
+{
+    bool same = a->nodes_n == b->nodes_n;
+    for (uint32_t i = 0; same && i < a->nodes_n; i++)
+        same = strcmp(a->nodes[i], b->nodes[i]) == 0;
+    return same;
+}
+
+void wasm_debugger_take(run *r, const char *combination)
+{
+    if (last_run.trace && !has_same_nodes(&last_run.trace->header, &r->trace->header))
+        debugger_free(&session);
+    branches_free(&session.branches);
+    session.branches.original = r->trace;
+    debugger_switch_trace(&session, 1);
+    run_free(&last_run);
+    last_run = *r;
+    sim_text_clear(&last_combination);
+    sim_text_put(&last_combination, trace_or_empty(combination));
+}
+
+const char *wasm_debugger_command(char *line, uint64_t *seq)
+{
+    if (!last_run.trace || !*seq || *seq > last_run.trace->events_n)
+        return "there is no run to look at; change the scenario to run it again";
+    /* Commands run the scenario again, and would do so without the page's limit of events. */
+    if (last_run.outcome.result == SCENARIO_STOPPED)
+        return "this run was stopped before its end; shorten the scenario to use commands";
+    sim_text_clear(&session.answer);
+    session.seq = *seq;
+    debugger_command(&session, line);
+    *seq = session.seq;
+    return trace_or_empty(session.answer.at);
+}

@@ -1,0 +1,12 @@
+/* wasm_debugger.h - the commands of `replay --step`, on the web page's last run. */
+#ifndef TOOLS_WEB_WASM_DEBUGGER_H
+#define TOOLS_WEB_WASM_DEBUGGER_H
+#include "scenarios/run/run.h"
+
+/* Takes over the run, and frees the previous one.  Breakpoints and watches stay if both have
+ * the same nodes.  combination: the name of its combination, or NULL. */
+void wasm_debugger_take(run *r, const char *combination);
+/* Runs a command at event *seq, and updates *seq.  The answer is valid until the next call. */
+const char *wasm_debugger_command(char *line, uint64_t *seq);
+
+#endif
