@@ -132,7 +132,7 @@ def the_page_opens_on_the_timeline(t):
     t.wavetank("page", OUT, "--out", "x.html").expect(0)
     with browser.Browser(t.path("profile")) as window:
         window.open(t.path("x.html"))
-        window.wait("document.querySelector('#view_timeline:not([hidden]) .ring')")
+        window.wait("!!document.querySelector('#view_timeline:not([hidden]) .ring')")
 
 
 def compare_with_truth(t, name, path):
