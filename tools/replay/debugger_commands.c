@@ -355,6 +355,9 @@ static bool command_why(debugger *d, const char *unused)
         sim_text_format(&d->answer, "\nThe run is stuck at event %" PRIu64 ".\n",
                         trace_failing_seq(t));
         add_waiting(d, &why);
+    } else if (is_view && !at_failure) {
+        sim_text_put(&d->answer, "\nAt the end of the logs:\n");
+        add_waiting(d, &why);
     }
     return true;
 }
