@@ -1,24 +1,26 @@
 /* annotation_syntax.c - tells a comment that `run --annotate` wrote from one of the author.
  *
  * Annotations carry no mark.  So a comment counts as one only if it stands behind the full gap
- * and consists entirely of the phrases below.  These are the phrases of traces/text/changes.c
- * and node_changes.c; a property test checks that all their output is recognized. */
-#include "scenarios/lang/arguments.h"
+ * and consists entirely of the phrases below.  These are the phrases of traces/changes.h;
+ * a property test checks that all their output is recognized. */
+#include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/outline.h"
 
 #include <ctype.h>
 #include <string.h>
 
 /* In a phrase, @ is a name of the scenario, N a number, P an entry, T a term, + a duration, V a
- * ratio or a range, W what happens to a disk, Q a text in quotes or parentheses, * all the
- * rest, and a/b either word. Phrases with a name come first, because a name can also be one of
- * the words. */
+ * ratio or a range, W what happens to a disk, O an option, Q a text in quotes or parentheses, *
+ * all the rest, and a/b either word. Phrases with a name come first, because a name can also be
+ * one of the words. */
 static const char *const phrases[] = {
     "@ no-op held/released",
     "@ app fails/works",
     "@ clock set",
     "@ = @",
     "@ clock rate set",
+    "@ option O on/off",
+    "@ option O V",
     "@ redirect @",
     "@ pending/ok/failed/redirect/retry/timeout Q",
     "@ pending/ok/failed/redirect/retry/timeout",
@@ -122,6 +124,8 @@ static bool word_fits(const reader *r, const char *pattern, size_t len)
         return isdigit((unsigned char)*word);
     case 'Q':
         return *word == '"' || *word == '(';
+    case 'O':
+        return lang_is_option(&(lang_token){.text = word, .len = (uint32_t)r->word.len});
     case 'W':
         return lang_has_word("corrupt damaged discarded fail full held ok released slow", word);
     default:

@@ -138,9 +138,70 @@ heal                           # nothing changes
 crash n1 n3                    # n1 n3 crashed
 corrupt disk n3 vote           # n3 disk damaged (vote)
 restart n3                     # n3 refuses to start (corrupt vote)
-restart n1 with pre_vote on    # n1 restarted follower T1 last 1@1
+restart n1 with pre_vote on    # n1 option pre_vote on; n1 restarted follower T1 last 1@1
 """
     expect_annotated(t, wanted)
+
+
+def expect_effects(t, *rows):
+    """Each row is a line or a block, with "; " between its lines, and then its effect."""
+    text = "cluster 5\n" + "".join(lines.replace("; ", "\n  ") + "\n" for lines, _ in rows)
+    found = annotate(t, text)
+    tops = [line for line in found.splitlines()[1:] if not line.startswith(" ")]
+    for (lines, wanted), line in zip(rows, tops, strict=True):
+        check(line.partition("    # ")[2] == wanted, (lines, line))
+    check(annotate(t, found) == found, found)
+
+
+@test
+def a_block_shows_the_final_settings_that_differ(t):
+    expect_effects(
+        t,
+        ("for n in n2 n3 n4 n5; link n1 -> $n loss 100%; end", "n1 -> n2 n3 n4 n5 loss 100%"),
+        ("link n1 -> n2 loss 100%", "nothing changes"),
+        ("link n2 -> n1 ok", "nothing changes"),
+        ("link n1 -> n2 ok", "n1 -> n2 loss 0%"),
+        ("repeat 2; heal; link n1 -> n3 loss 100%; end", "n1 -> n4 n5 loss 0%"),
+        ("repeat 1; link n1 -> n2 loss 50%; heal; end", "healed"),
+        ("repeat 1; link n1 -> n2 loss 50%; heal; end", "nothing changes"),
+        ("repeat 1; link n1 -> n2 loss 5%; heal; link n1 -> n2 loss 5%; end", "n1 -> n2 loss 5%"),
+        ("link n1 n3 -> n2 loss 5% latency 5s",
+         "n1 -> n2 latency 5s; n3 -> n2 loss 5% latency 5s"),
+        ("link n1 -> n2 latency 5s..5s", "nothing changes"),
+        ("link n1 n2 n3 <-> n1 n2 n3 loss 1%", "n1 n2 n3 <-> n1 n2 n3 loss 1%"),
+        ("for n in n1 n2 n3 n4; let x = $n; let y = n5; end", "x = n4; y = n5"),
+        ("for n in n1 n4; let x = $n; end", "nothing changes"),
+        ("for n in n2 n3 n4 n5; hold n1 -> $n; skew $n +1ms; end",
+         "holding n1 -> n2 n3 n4 n5; n2 n3 n4 n5 clock set"),
+        ("repeat 1; release n1 -> n2 n3; hold n1 -> n2; end", "released n1 -> n3"),
+        ("repeat 1; fail app n1 n2; mend app n1; end", "n2 app fails"),
+    )
+
+
+@test
+def cuts_and_heals_do_not_hide_other_faults(t):
+    expect_effects(
+        t,
+        ("link n1 -> n2 loss 50%", "n1 -> n2 loss 50%"),
+        ("isolate n3", "cut n3 | n1 n2 n4 n5"),
+        ("isolate n2", "cut n2 <-> n1 n4 n5"),
+        ("heal n2", "healed n2 <-> n1 n3 n4 n5"),
+        ("heal n3", "healed n3 <-> n1 n4 n5"),
+        ("heal", "healed"),
+    )
+
+
+@test
+def a_restart_shows_its_options_and_ends_a_refusal(t):
+    up = "restarted follower T0 last 0@0"
+    expect_effects(
+        t,
+        ("repeat 1; timeout n3; drop all; crash n3; corrupt disk n3 vote; restart n3; "
+         "restart n3 wiped; end", f"n3 {up}; 4 lost"),
+        ("for n in n1 n2; restart $n with pre_vote on heartbeat 20ms; end",
+         f"n1 n2 option pre_vote on; n1 n2 option heartbeat 20ms; n1 n2 {up}"),
+        ("for v in off on; restart n1 with pre_vote $v; end", f"n1 {up}"),
+    )
 
 
 @test

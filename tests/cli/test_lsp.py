@@ -154,7 +154,7 @@ def links_restarts_and_damaged_disks_have_hints(t):
         "link old -> c loss 20%": "a -> c loss 20%",
         "isolate c": "cut c | a b",
         "heal c": "healed",
-        "restart b with pre_vote on": "b restarted follower T1",
+        "restart b with pre_vote on": "b option pre_vote on; b restarted follower T1",
         "crash c": "c crashed",
         "corrupt disk c vote": "c disk damaged (vote)",
         "restart c": "c refuses to start (corrupt vote)",

@@ -3,7 +3,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests.h"
+#include "traces/text/link_words.h"
 #include "traces/text/node_changes.h"
+#include "traces/text/setting_changes.h"
 #include "traces/typed_fields.h"
 
 #include <assert.h>
@@ -12,7 +14,6 @@
 #include <string.h>
 
 enum {
-    SETTINGS_SHOWN_MAX = 3,
     REQUESTS_SHOWN_MAX = 4,
     ANSWER_COLUMNS_MAX = 40,
     REASON_COLUMNS_MAX = 200,
@@ -29,6 +30,7 @@ struct trace_change_reader {
     named_request *requests; /* a hash table by name; its size is a power of two */
     size_t requests_n, slots_n;
     trace_node_comparison nodes;
+    trace_settings *settings;
     trace_changes result;
 };
 
@@ -39,11 +41,10 @@ typedef struct tally {
     uint64_t cluster_events; /* all but those of the script, and of links */
     uint64_t delayed, skipped;
     const trace_event *command, *input;    /* the last of each */
+    const trace_event *unfinished;         /* see unfinished_command() */
     const trace_event *failed, *violation; /* the first of each */
     bool waits, flows;
     bool opaque; /* a command may have had an effect that no event shows */
-    const trace_event *settings[SETTINGS_SHOWN_MAX];
-    uint64_t settings_n;
     const char *requests[REQUESTS_SHOWN_MAX];
     uint64_t requests_n;
     const trace_event *refusal, *answer; /* the last ones to requests without a name */
@@ -75,86 +76,24 @@ static void put_plain(const char *text, size_t columns_max, bool quoted, sim_tex
 
 /* ---- commands ------------------------------------------------------------------------- */
 
-/* Events show all that these do, so without events they have changed nothing. */
+/* The clauses show all that these do, so without one they have changed nothing. */
 static bool is_transparent(const trace_event *command)
 {
-    static const char *const verbs[] = {
-        "advance", "await",   "converge", "cut",       "delay",  "drop", "duplicate",
-        "heal",    "isolate", "never",    "partition", "settle", "sync"};
+    static const char *const verbs[] = {"advance", "await",     "converge",  "cut",     "delay",
+                                        "drop",    "duplicate", "heal",      "isolate", "let",
+                                        "link",    "never",     "partition", "settle",  "sync"};
     for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
         if (trace_command_is(command, verbs[i]))
             return true;
     return false;
 }
 
-/* Commands whose effect has no event.  Their nodes and messages stand between the two texts. */
-static const struct setting {
-    const char *verb, *before, *after;
-    bool needs_op; /* only the forms whose event names an `op` */
-} settings[] = {
-    {"let", "", "", true},
-    {"link", "", "", true},
-    {"hold", "holding", "", true},
-    {"release", "released", "", true},
-    {"hold", "", "no-op held", false},
-    {"release", "", "no-op released", false},
-    {"fail", "", "app fails", false},
-    {"mend", "", "app works", false},
-    {"skew", "", "clock set", false},
-    {"drift", "", "clock rate set", false},
-    {"reorder", "reordered", "", false},
-    {"corrupt", "corrupted", "", false},
-};
-
-static const struct setting *setting_of(const trace *t, const trace_event *command)
-{
-    const trace_event *next = command->seq < t->events_n ? command + 1 : NULL;
-    if (!command->as->command.verb ||
-        (next && next->kind == SIM_EVENT_NOTE && next->as->text.skipped))
-        return NULL;
-    if (next && next->kind == SIM_EVENT_DISK && !next->as->disk.write)
-        return NULL; /* the form for disks, which has its event */
-    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
-        if (trace_command_is(command, settings[i].verb) &&
-            (!settings[i].needs_op || command->as->text.op))
-            return &settings[i];
-    return NULL;
-}
-
-static void add_command(const trace *t, tally *sum, const trace_event *e)
+static void add_command(tally *sum, const trace_event *e)
 {
     sum->command = e;
     sum->opaque |= !is_transparent(e);
     sum->waits |= trace_command_is(e, "await");
     sum->flows |= trace_command_is(e, "advance") || trace_command_is(e, "never");
-    if (setting_of(t, e) && sum->settings_n++ < SETTINGS_SHOWN_MAX)
-        sum->settings[sum->settings_n - 1] = e;
-}
-
-static void put_setting(const trace *t, const trace_event *e, sim_text *out)
-{
-    const struct setting *setting = setting_of(t, e);
-    const char *const parts[] = {setting->before, trace_command_on(e),
-                                 trace_command_messages(t, e), setting->after};
-    if (e->as->command.name)
-        sim_text_format(out, "%s = ", e->as->command.name);
-    const size_t start = out->len;
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-        if (*parts[i])
-            sim_text_format(out, "%s%s", out->len > start ? " " : "", parts[i]);
-    if (e->as->command.loss)
-        sim_text_format(out, " loss %s", e->as->command.loss);
-    if (e->as->command.latency)
-        sim_text_format(out, " latency %s", e->as->command.latency);
-}
-
-/* Of many settings, later ones probably undo earlier ones, so none is shown. */
-static void put_settings(const trace *t, const tally *sum, const trace_event *unfinished,
-                         sim_text *out)
-{
-    for (uint64_t i = 0; sum->settings_n <= SETTINGS_SHOWN_MAX && i < sum->settings_n; i++)
-        if (sum->settings[i] != unfinished && trace_begin_clause(out))
-            put_setting(t, sum->settings[i], out);
 }
 
 /* ---- requests ------------------------------------------------------------------------- */
@@ -318,11 +257,12 @@ static uint64_t waited_us(const trace *t, const tally *sum, uint64_t last)
 /* ---- the verdict ---------------------------------------------------------------------- */
 
 /* The last command of a run that was stopped in it, or that failed without an event. */
-static const trace_event *unfinished_command(const trace *t, const tally *sum, uint64_t last)
+static const trace_event *unfinished_command(const trace *t, uint64_t first, uint64_t last)
 {
-    const trace_event *command = last == t->events_n ? sum->command : NULL;
-    return command && (!t->complete || trace_failure_at_line(t, command->line)) ? command
-                                                                                : NULL;
+    const trace_event *command = last == t->events_n ? trace_last_command(t) : NULL;
+    if (!command || command->seq < first)
+        return NULL;
+    return !t->complete || trace_failure_at_line(t, command->line) ? command : NULL;
 }
 
 static void put_failed(uint32_t line, const trace_event *e, const char *lead, const char *text,
@@ -340,7 +280,7 @@ static void put_failed(uint32_t line, const trace_event *e, const char *lead, co
 static void put_verdict(const trace *t, const tally *sum, uint32_t line, uint64_t last,
                         trace_changes *out)
 {
-    const trace_event *unfinished = unfinished_command(t, sum, last);
+    const trace_event *unfinished = sum->unfinished;
     if (sum->violation) {
         const bool expected = t->complete && strcmp(t->footer.result, "passed") == 0;
         sim_text *to = expected ? &out->text : &out->failure;
@@ -363,9 +303,11 @@ static void add_event(trace_change_reader *r, tally *sum, const trace_event *e)
     sum->kinds[e->kind]++;
     sum->cluster_events += e->node_id && e->kind != SIM_EVENT_NOTE;
     trace_comparison_add(&r->nodes, e);
+    if (e != sum->unfinished)
+        trace_settings_add(r->settings, e);
     add_request(r, sum, e);
     if (e->kind == SIM_EVENT_COMMAND) {
-        add_command(r->t, sum, e);
+        add_command(sum, e);
     } else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_TIMER) {
         sum->input = e;
     } else if (e->kind == SIM_EVENT_HOLD) {
@@ -397,11 +339,27 @@ static void put_absence(const tally *sum, uint64_t link_events, trace_changes *o
     }
 }
 
+static bool has_cuts(const trace *t, const trace_node *nodes)
+{
+    for (uint32_t i = 0; i < t->header.nodes_n; i++)
+        if (nodes[i].cut_to)
+            return true;
+    return false;
+}
+
 static void describe(trace_change_reader *r, const tally *sum, uint32_t line, uint64_t last)
 {
     sim_text *text = &r->result.text;
-    put_settings(r->t, sum, unfinished_command(r->t, sum, last), text);
-    trace_put_link_changes(&r->nodes, text);
+    /* A bare "healed" says that all links work, so it replaces the clauses about single ones.
+     */
+    const bool healed =
+        !has_cuts(r->t, r->nodes.after) && !trace_settings_degrade_links(r->settings) &&
+        (has_cuts(r->t, r->nodes.before) || trace_settings_were_healed(r->settings));
+    trace_put_setting_changes(r->settings, !healed, text);
+    if (!healed)
+        trace_put_link_changes(&r->nodes, text);
+    else if (trace_begin_clause(text))
+        sim_text_put(text, "healed");
     trace_put_node_changes(&r->nodes, text);
     put_requests(r, sum, text);
     put_ignored(sum, text);
@@ -429,7 +387,8 @@ const trace_changes *trace_changes_read(trace_change_reader *r, uint32_t line, u
     memcpy(r->nodes.before, nodes, n * sizeof *nodes);
     r->nodes.after = nodes;
     trace_comparison_reset(&r->nodes);
-    tally sum = {.first = first};
+    trace_settings_begin_range(r->settings);
+    tally sum = {.first = first, .unfinished = unfinished_command(r->t, first, last)};
     for (uint64_t seq = first; seq <= last; seq++) {
         add_event(r, &sum, &r->t->events[seq - 1]);
         trace_model_step(r->model);
@@ -446,6 +405,7 @@ trace_change_reader *trace_change_reader_new(const trace *t)
     trace_change_reader *r = sim_alloc(sizeof *r);
     r->t = r->nodes.t = t;
     r->model = trace_model_new(t);
+    r->settings = trace_settings_new(t);
     sim_text_put(&r->result.text, "");
     sim_text_put(&r->result.failure, "");
     return r;
@@ -454,6 +414,7 @@ trace_change_reader *trace_change_reader_new(const trace *t)
 void trace_change_reader_free(trace_change_reader *r)
 {
     trace_model_free(r->model);
+    trace_settings_free(r->settings);
     free(r->requests);
     sim_text_free(&r->result.text);
     sim_text_free(&r->result.failure);

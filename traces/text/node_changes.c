@@ -1,39 +1,26 @@
 /* node_changes.c - see node_changes.h. */
 #include "traces/text/node_changes.h"
 #include "sim/membership.h"
+#include "traces/text/link_words.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-enum { TEXT_BYTES_MAX = 400 };
-
-bool trace_begin_clause(sim_text *out)
-{
-    static const char more[] = "; …";
-    if (out->len < TEXT_BYTES_MAX) {
-        sim_text_put(out, out->len ? "; " : "");
-        return true;
-    }
-    if (strcmp(out->at + out->len - strlen(more), more) != 0)
-        sim_text_put(out, more);
-    return false;
-}
 
 void trace_comparison_reset(trace_node_comparison *c)
 {
     memset(c->history, 0, c->t->header.nodes_n * sizeof *c->history);
     c->link_events = 0;
-    c->links_reset = false;
+}
+
+/* Damage, or a start that it has prevented.  Both are over once the node starts. */
+static bool ends_at_restart(const sim_event_data *as)
+{
+    return strcmp(as->disk.op, "damaged") == 0 ||
+           (strcmp(as->disk.op, "corrupt") == 0 && as->disk.what);
 }
 
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_COMMAND && (e->as->command.loss || e->as->command.latency))
-        c->links_degraded = true;
-    if (e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0) {
-        c->links_reset |= c->links_degraded;
-        c->links_degraded = false;
-    }
     if (trace_disk_is(e, "damaged"))
         c->damaged |= sim_one(e->node_id);
     else if (e->kind == SIM_EVENT_RESTART)
@@ -44,6 +31,8 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
     if (!e->node_id)
         return;
     trace_node_history *history = &c->history[e->node_id - 1];
+    if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk))
+        history->disk = NULL;
     if (e->kind == SIM_EVENT_RESTART)
         history->restarted = true;
     else if (e->kind == SIM_EVENT_CRASH)
@@ -53,54 +42,24 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->disk = e->as;
 }
 
-static void put_names(const trace *t, sim_set nodes, sim_text *out)
-{
-    const char *blank = "";
-    for (sim_id id = 0; (id = sim_next(nodes, id)); blank = " ")
-        sim_text_format(out, "%s%s", blank, t->names[id]);
-}
-
 /* ---- links ---------------------------------------------------------------------------- */
-
-/* "cut n1 <-> n2 n3, n2 -> n3".  links[id - 1] has the receivers of a node. */
-static void put_links(const trace *t, const char *word, const sim_set *links, sim_text *out)
-{
-    bool any = false;
-    for (sim_id from = 0; (from = sim_next(sim_first_nodes(t->header.nodes_n), from));) {
-        sim_set mutual = 0;
-        for (sim_id to = 0; (to = sim_next(links[from - 1], to));)
-            mutual |= sim_has(links[to - 1], from) ? sim_one(to) : 0;
-        const sim_set groups[] = {mutual & ~sim_first_nodes(from), links[from - 1] & ~mutual};
-        for (int i = 0; i < 2; i++) {
-            if (!groups[i])
-                continue;
-            if ((!any || out->len >= TEXT_BYTES_MAX) && !trace_begin_clause(out))
-                return;
-            sim_text_format(out, "%s %s %s ", any ? "," : word, t->names[from],
-                            i ? "->" : "<->");
-            put_names(t, groups[i], out);
-            any = true;
-        }
-    }
-}
 
 void trace_put_link_changes(const trace_node_comparison *c, sim_text *out)
 {
-    sim_set cut[SIM_NODES_MAX] = {0}, healed[SIM_NODES_MAX] = {0};
-    bool any_cut = false, any_healed = false, cuts_remain = false;
+    if (!c->link_events)
+        return;
+    sim_set cut[SIM_NODES_MAX] = {0}, healed[SIM_NODES_MAX] = {0}, any_cut = 0;
+    /* "n2 | n1 n3" reads as the whole network, so it is used only if no other link is cut. */
+    bool only_last_cut = c->last_cut != NULL;
     for (uint32_t i = 0; i < c->t->header.nodes_n; i++) {
         cut[i] = c->after[i].cut_to & ~c->before[i].cut_to;
         healed[i] = c->before[i].cut_to & ~c->after[i].cut_to;
-        any_cut |= cut[i] != 0;
-        any_healed |= healed[i] != 0;
-        cuts_remain |= c->after[i].cut_to != 0;
+        any_cut |= cut[i];
+        only_last_cut = only_last_cut && c->after[i].cut_to == c->last_cut->as->links.to[i];
     }
-    if (cuts_remain)
-        put_links(c->t, "healed", healed, out);
-    else if ((any_healed || c->links_reset) && trace_begin_clause(out))
-        sim_text_put(out, "healed");
-    if (c->link_events > 1)
-        put_links(c->t, "cut", cut, out);
+    trace_put_links(c->t, "healed", healed, out);
+    if (!only_last_cut)
+        trace_put_links(c->t, "cut", cut, out);
     else if (any_cut && trace_begin_clause(out))
         sim_text_format(out, "cut %s", c->last_cut->as->links.text);
 }
@@ -283,7 +242,7 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
         sim_set same = 0;
         for (sim_id id = 0; (id = sim_next(changed, id));)
             same |= strcmp(words[id - 1].at, words[first - 1].at) == 0 ? sim_one(id) : 0;
-        put_names(c->t, same, out);
+        trace_put_names(c->t, same, out);
         sim_text_put(out, words[first - 1].at);
         changed &= ~same;
     }

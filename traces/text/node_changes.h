@@ -17,10 +17,7 @@ typedef struct trace_node_comparison {
     trace_node_history history[SIM_NODES_MAX];
     const trace_event *last_cut;
     uint64_t link_events;
-    bool links_reset; /* a `heal` has followed a `link` */
-    /* These two describe the whole run so far. */
-    sim_set damaged;     /* nodes whose disk was damaged after their last start */
-    bool links_degraded; /* a `link` has come after the last `heal` */
+    sim_set damaged; /* in the whole run: nodes whose disk was damaged after their last start */
 } trace_node_comparison;
 
 /* Starts a new range. */
@@ -31,8 +28,5 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e);
 /* Both append clauses.  Nodes with the same changes share one. */
 void trace_put_link_changes(const trace_node_comparison *c, sim_text *out);
 void trace_put_node_changes(const trace_node_comparison *c, sim_text *out);
-/* Separates a new clause from the earlier ones.  False: the text is long enough, and now ends
- * in an ellipsis. */
-bool trace_begin_clause(sim_text *out);
 
 #endif

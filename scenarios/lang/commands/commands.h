@@ -20,6 +20,7 @@ void lang_warn_of_half_cut_links(lang_parser *p);
 
 /* options.c */
 bool lang_parse_option(lang_parser *p, lang_args *out);
+bool lang_is_option(const lang_token *t);
 bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
 bool lang_parse_restart_options(lang_parser *p, lang_args *out);

@@ -65,6 +65,8 @@ static bool parse_latency(lang_parser *p, link_args *out)
     const char *mistake = sim_options_set(options, "latency", t->text, &text);
     if (mistake)
         lang_mistake(p, t, "write: latency 50ms..200ms, or latency 100ms", "%s", mistake);
+    else if (options->latency.low == options->latency.high)
+        sim_text_us(&text, options->latency.low);
     else
         sim_options_get(options, "latency", &text);
     out->latency_text = lang_keep(p->arena, &text);

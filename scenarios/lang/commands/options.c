@@ -9,7 +9,7 @@ typedef struct setting {
     uint32_t row; /* in sim_option_table */
 } setting;
 
-static bool is_option(const lang_token *t)
+bool lang_is_option(const lang_token *t)
 {
     const sim_option_info *option = sim_option_table;
     while (option->name && !lang_is_word(t, option->name))
@@ -72,7 +72,7 @@ bool lang_option_names_nodes(const lang_parser *p)
 {
     const lang_token *first = lang_peek(p);
     return first && (lang_is_nodes(p, first) || lang_looks_like_node(first)) &&
-           (p->n > 3 || !is_option(first));
+           (p->n > 3 || !lang_is_option(first));
 }
 
 static bool parse_option_nodes(lang_parser *p, sim_set *out)
@@ -82,7 +82,7 @@ static bool parse_option_nodes(lang_parser *p, sim_set *out)
     lang_nodes nodes;
     if (!lang_need_cluster(p))
         return false;
-    p->n -= p->n > 3 && is_option(&p->tokens[p->n - 2]) ? 2 : 0;
+    p->n -= p->n > 3 && lang_is_option(&p->tokens[p->n - 2]) ? 2 : 0;
     const bool valid = lang_parse_nodes(p, &nodes);
     p->n = all;
     *out = nodes.fixed;

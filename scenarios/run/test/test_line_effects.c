@@ -115,8 +115,9 @@ typedef struct oracle {
     uint64_t kinds[SIM_EVENT_COUNT], skipped; /* events of the current line */
     uint64_t newest[2];                       /* the numbers of the named requests */
     bool queued[2];                           /* a newer one waits, without a number yet */
-    sim_set mentioned;
-    sim_id x; /* the node of `let x`, according to the annotations; 0: unknown */
+    sim_set mentioned, described_to[NODES + 1];
+    sim_id x;      /* the node of `let x`, according to the annotations */
+    sim_id chosen; /* according to the events; 0: the `let` has failed */
     const char *text, *scenario;
     uint32_t line;
 } oracle;
@@ -141,9 +142,7 @@ static void observe(void *self, const sim_event *e)
     oracle *o = self;
     o->kinds[e->kind]++;
     if (e->kind == SIM_EVENT_COMMAND && e->as.command.name)
-        o->x = 0;
-    if (e->kind == SIM_EVENT_COMMAND && o->x && is(e->as.text.text, "isolate x"))
-        REQUIRE(o, e->as.command.node == o->x);
+        o->chosen = e->as.command.node;
     o->skipped += e->kind == SIM_EVENT_NOTE && e->as.text.skipped;
     for (int i = 0; i < 2; i++) {
         const bool is_request = e->kind == SIM_EVENT_REQUEST && e->as.request.name;
@@ -246,14 +245,14 @@ static bool check_value(oracle *o, sim_id id, const char *word, const char *valu
     return true;
 }
 
-/* A setting is reported as it was made, so only a single command must leave it in force. */
 static bool check_setting(oracle *o, sim_id id, words word)
 {
-    const bool alone = o->kinds[SIM_EVENT_COMMAND] == 1;
     if (is(*word, "app"))
-        REQUIRE(o, !alone || sim_app_is_failing(o->t, id) == is(word[1], "fails"));
+        REQUIRE(o, sim_app_is_failing(o->t, id) == is(word[1], "fails"));
     else if (is(*word, "no-op"))
-        REQUIRE(o, !alone || sim_noop_is_held(o->t, id) == is(word[1], "held"));
+        REQUIRE(o, sim_noop_is_held(o->t, id) == is(word[1], "held"));
+    else if (is(*word, "option"))
+        REQUIRE(o, is(word[1], "heartbeat") && is(word[2], "20ms"));
     else
         return is(*word, "clock");
     return true;
@@ -292,7 +291,7 @@ static void check_pairs(oracle *o, const sim_set *matrix, sim_set from, sim_set 
 {
     for (sim_id a = 0; (a = sim_next(from, a));)
         for (sim_id b = 0; (b = sim_next(to, b));)
-            REQUIRE(o, sim_has(matrix[a], b) == wanted);
+            REQUIRE(o, a == b || sim_has(matrix[a], b) == wanted);
 }
 
 /* "n1 | n2 n3", or "n1 -> n2 n3 , n2 <-> n3". */
@@ -364,13 +363,27 @@ static void check_idle(oracle *o)
     }
 }
 
+/* A link without loss can still be slow, and the reverse. */
+static void check_quality(oracle *o, words word)
+{
+    sim_set from, to;
+    const words symbol = take_nodes(word, &from);
+    bool degrades = false;
+    for (words at = take_nodes(symbol + 1, &to); *at; at += 2)
+        degrades |= !is(at[1], "0%") && !is(at[1], "default");
+    if (degrades)
+        check_links(o, o->after.degraded_to, word, true);
+    for (sim_id id = 1; id <= (sim_id)NODES; id++)
+        o->described_to[id] |=
+            (sim_has(from, id) ? to : 0) | (is(*symbol, "<->") && sim_has(to, id) ? from : 0);
+}
+
 static void check_clause(oracle *o, words word)
 {
     sim_set nodes;
     const words rest = take_nodes(word, &nodes);
     if (is(*rest, "->") || is(*rest, "<->")) {
-        if (o->kinds[SIM_EVENT_COMMAND] == 1)
-            check_links(o, o->after.degraded_to, word, !is(rest[3], "0%"));
+        check_quality(o, word);
         return;
     }
     if (is(*word, "x"))
@@ -380,9 +393,11 @@ static void check_clause(oracle *o, words word)
     if (is(*word, "cut") || (is(*word, "healed") && word[1])) {
         check_links(o, o->after.cut_to, word + 1, is(*word, "cut"));
     } else if (is(*word, "healed")) {
-        for (sim_id id = 1; id <= (sim_id)NODES; id++)
-            REQUIRE(o, !o->after.cut_to[id]);
-    } else if (is(*word, "holding") && o->kinds[SIM_EVENT_COMMAND] == 1) {
+        for (sim_id id = 1; id <= (sim_id)NODES; id++) {
+            REQUIRE(o, !o->after.cut_to[id] && !o->after.degraded_to[id]);
+            o->described_to[id] = sim_first_nodes(NODES);
+        }
+    } else if (is(*word, "holding")) {
         check_links(o, o->after.held_to, word + 1, true);
     } else if (is(*word, "w") || is(*word, "r")) {
         check_request(o, is(*word, "r"), word + 1);
@@ -401,6 +416,10 @@ static void check_clause(oracle *o, words word)
  */
 static void check_completeness(oracle *o)
 {
+    REQUIRE(o, !o->chosen || o->x == o->chosen);
+    for (sim_id id = 1; id <= (sim_id)NODES; id++)
+        REQUIRE(o, !((o->before.degraded_to[id] ^ o->after.degraded_to[id]) &
+                     ~o->described_to[id]));
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(NODES) & ~o->mentioned, id));) {
         const sim_view *was = &o->before.views[id], *now = &o->after.views[id];
         REQUIRE(o, o->before.lifecycles[id] == o->after.lifecycles[id]);
@@ -419,6 +438,7 @@ static void check_text(oracle *o, const char *text)
     size_t n = 0;
     o->text = text;
     o->mentioned = 0;
+    memset(o->described_to, 0, sizeof o->described_to);
     for (const char *at = text; *at; at += *at == ' ') {
         size_t len = *at == '(' ? strcspn(at, ")") + 1 : *at == ',' ? 1 : strcspn(at, " ;,");
         for (size_t i = 1; *at == '"'; i += at[i] == '\\' ? 2 : 1)
@@ -470,7 +490,7 @@ static void compare_with_simulator(const random_scenario *g, const scenario *s,
 {
     scenario_diagnostics mistakes = {0};
     scenario_outcome outcome;
-    oracle o = {.t = scenario_cluster(s, NULL, &mistakes), .scenario = annotated};
+    oracle o = {.t = scenario_cluster(s, NULL, &mistakes), .x = 1, .scenario = annotated};
     sim_observe(o.t, (sim_observer){.event = observe, .self = &o});
     scenario_stepper *stepper = scenario_stepper_new(s, o.t, NULL, false, &outcome);
     bool running = true;
