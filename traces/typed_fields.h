@@ -15,6 +15,8 @@ const trace_event *trace_last_command(const trace *t); /* or NULL */
 const char *trace_command_on(const trace_event *command);
 const char *trace_command_request(const trace_event *command);
 const char *trace_command_messages(const trace *t, const trace_event *command);
+/* The nodes that a `let` has chosen, or "" for any other event. */
+const char *trace_let_choice(const trace_event *e);
 
 enum { TRACE_PARTS_MAX = 32 };
 typedef struct trace_parts {

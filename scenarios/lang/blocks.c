@@ -561,7 +561,9 @@ static void unroll_call(unroller *x, definition *d)
                           .values = tokens + 1,
                           .n = d->parameters_n,
                           .up = p->frame};
+    const size_t before = p->s->steps_n;
     unroll_lines(x, d->lines, d->at + 1, head->match, inner);
+    inner->steps_n = p->s->steps_n - before;
 }
 
 /* Definitions are commands too, where a name is looked for. */

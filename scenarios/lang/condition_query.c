@@ -116,6 +116,22 @@ void scenario_query_reset(scenario_query *q)
                    lang_counts_by_node_n(&q->run, i) * sizeof(uint64_t));
 }
 
+bool scenario_query_select(const scenario_query *q, const char *word, sim_set *out)
+{
+    uint32_t let = 0;
+    while (let < q->scenario->lets_n && strcmp(q->scenario->lets[let].name, word) != 0)
+        let++;
+    if (let < q->scenario->lets_n)
+        *out = q->run.lets[let];
+    else if (strcmp(word, "leader") == 0)
+        *out = sim_one(lang_leader(&q->run));
+    else if (strcmp(word, "followers") == 0)
+        *out = lang_followers(&q->run);
+    else
+        return false;
+    return true;
+}
+
 bool scenario_query_holds(scenario_query *q)
 {
     q->run.met_unknown = false;

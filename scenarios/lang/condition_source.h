@@ -70,6 +70,9 @@ void scenario_query_free(scenario_query *q); /* NULL is fine */
 bool scenario_query_observe(scenario_query *q, const sim_event *event);
 /* Restarts the counts, as a new section does. */
 void scenario_query_reset(scenario_query *q);
+/* The nodes that `leader`, `followers` or a name of `let` means now, which may be none.  False:
+ * the word is none of these. */
+bool scenario_query_select(const scenario_query *q, const char *word, sim_set *out);
 bool scenario_query_holds(scenario_query *q);
 /* Whether the last scenario_query_holds() was false and met an unknown value. */
 bool scenario_query_is_unknown(const scenario_query *q);

@@ -58,6 +58,7 @@ typedef struct lang_frame {
     const lang_token *values;
     uint32_t n;
     const struct lang_frame *up;
+    size_t steps_n; /* of a call; the rounds of a `repeat` share one frame */
 } lang_frame;
 
 /* ---- requests.c -------------------------------------------------------------------- */

@@ -166,6 +166,26 @@ bool scenario_next_step(const scenario *s, scenario_step_cursor *cursor)
     return true;
 }
 
+size_t scenario_call_steps(const scenario *s, const scenario_step_cursor *cursor, uint32_t line)
+{
+    for (const lang_frame *f = s->steps[cursor->next_step - 1].frame; f; f = f->up)
+        if (f->kind == LANG_IN_DEFINE && f->line->file == &s->files[0] &&
+            f->line->number == line)
+            return f->steps_n;
+    return 0;
+}
+
+uint32_t scenario_skip_loop_heads(const scenario *s, uint32_t line)
+{
+    const lang_lines *lines = &s->lines[0];
+    for (size_t i = 0; i + 1 < lines->n; i++) {
+        const lang_line *l = &lines->at[i];
+        if (l->number == line && l->match && strcmp(l->tokens[0].text, "define") != 0)
+            line = l[1].number;
+    }
+    return line;
+}
+
 uint32_t scenario_elected_line(const scenario *s)
 {
     if (!s->elected || s->elected_at.frame)

@@ -72,6 +72,12 @@ typedef struct scenario_step_cursor {
 
 /* Moves to the next step.  False: there is none. */
 bool scenario_next_step(const scenario *s, scenario_step_cursor *cursor);
+/* If a call on this line of the scenario leads to the cursor's step, the number of steps that
+ * the call runs; else 0. */
+size_t scenario_call_steps(const scenario *s, const scenario_step_cursor *cursor,
+                           uint32_t line);
+/* For a line that opens a loop, the first line inside that does not; else the line itself. */
+uint32_t scenario_skip_loop_heads(const scenario *s, uint32_t line);
 /* The line of `preset elected`, if it stands outside all blocks; else 0. */
 uint32_t scenario_elected_line(const scenario *s);
 

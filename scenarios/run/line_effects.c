@@ -41,25 +41,52 @@ static bool is_first_event(const scenario_step_cursor *step, const trace_event *
     return e->line == step->line && e->kind == kinds[step->emits];
 }
 
-static void match_steps(const trace *t, const scenario *s, span_list *spans)
+/* Zero-initialized, it stands before the first step. */
+typedef struct step_match {
+    scenario_step_cursor step;
+    uint64_t seq; /* the step's first event */
+    bool violated;
+} step_match;
+
+/* Moves to the next step that has run.  False: there is none. */
+static bool match_next_step(const trace *t, const scenario *s, step_match *m)
 {
-    scenario_step_cursor step = {0};
-    bool has_step = scenario_next_step(s, &step), violated = false;
-    if (scenario_elected_line(s) && t->events_n && t->events[0].kind != SIM_EVENT_SECTION)
-        continue_with(spans, t, scenario_elected_line(s), 1);
-    for (uint64_t seq = 1; has_step && seq <= t->events_n; seq++) {
-        const trace_event *e = &t->events[seq - 1];
-        violated |= e->kind == SIM_EVENT_VIOLATION;
+    if (!scenario_next_step(s, &m->step))
+        return false;
+    while (m->seq < t->events_n) {
+        const trace_event *e = &t->events[m->seq++];
+        m->violated |= e->kind == SIM_EVENT_VIOLATION;
         if (!line_event_opens_step(e) || trace_command_is(e, "option")) /* set-up is no step */
             continue;
         /* An expected violation skips to the last step. */
-        for (bool more = violated; more;)
-            more = scenario_next_step(s, &step);
-        if (is_first_event(&step, e)) {
-            continue_with(spans, t, step.top, seq);
-            has_step = scenario_next_step(s, &step);
+        for (bool more = m->violated; more;)
+            more = scenario_next_step(s, &m->step);
+        if (is_first_event(&m->step, e))
+            return true;
+    }
+    return false;
+}
+
+static void match_steps(const trace *t, const scenario *s, span_list *spans)
+{
+    if (scenario_elected_line(s) && t->events_n && t->events[0].kind != SIM_EVENT_SECTION)
+        continue_with(spans, t, scenario_elected_line(s), 1);
+    for (step_match m = {0}; match_next_step(t, s, &m);)
+        continue_with(spans, t, m.step.top, m.seq);
+}
+
+bool line_calls_find(const trace *t, const scenario *s, uint32_t line, line_call_fn *fn,
+                     void *self)
+{
+    size_t next_call = 0;
+    for (step_match m = {0}; match_next_step(t, s, &m);) {
+        const size_t steps_n = scenario_call_steps(s, &m.step, line);
+        if (steps_n && m.step.next_step >= next_call) {
+            next_call = m.step.next_step + steps_n;
+            fn(self, m.seq);
         }
     }
+    return next_call != 0;
 }
 
 static int by_line(const void *a, const void *b)

@@ -47,6 +47,10 @@ void line_effects_write_json(const line_effects *effects, trace_out *o);
 
 /* Whether a command, an expectation or a note of the scenario begins with this event. */
 bool line_event_opens_step(const trace_event *e);
+/* Reports the first event of each call of a definition on this line.  False: there is none. */
+typedef void line_call_fn(void *self, uint64_t seq);
+bool line_calls_find(const trace *t, const scenario *s, uint32_t line, line_call_fn *fn,
+                     void *self);
 /* The first half of line_effects_of_trace(), which formats nothing. */
 const line_span *line_spans_find(const trace *t, const scenario *s, sim_arena *arena,
                                  size_t *n);

@@ -150,6 +150,58 @@ def values_lines_and_the_words_of_gdb(t):
 
 
 @test
+def calls_and_loops_inside_blocks_take_breakpoints(t):
+    text = """cluster 1
+define twice
+  repeat 2
+    note "a"
+  end
+end
+note "first"
+repeat 2
+  twice
+  for i in 1..2
+    note "b"
+  end
+end
+repeat 3
+  twice
+end
+"""
+    trace = traced(t, text)
+    first = places(step(t, trace, "/first"))[-1]
+    for line, wanted in ((9, [1, 5]), (10, [3, 4, 7, 8]), (15, [9, 11, 13]), (8, [1])):
+        out = step(t, trace, f":break {line}", *[":continue"] * 5).expect(0).out
+        stops = re.findall(r"(?m)^breakpoint 1: line \d+\n.+\nevent (\d+)", out)
+        check([int(seq) - first for seq in stops] == wanted, (line, out))
+    step(t, trace, ":break 2").expect(2, out="no event of this run begins at line 2")
+
+
+@test
+def selectors_and_names_can_be_watched_and_printed(t):
+    text = "cluster 3\nelect n1\nlet old = leader\nelect n2\nlet old = leader\n"
+    script = """:print old
+        :print leader
+        :watch old role
+        :continue
+        :print leader
+        :print followers
+        :print followers term
+        :print n1 leader
+        :continue
+        :continue
+        :delete
+        :watch leader term
+        :rc
+        :rc
+        :delete
+        :watch n1 n3 term
+        :continue
+        :watch n1 odl term"""
+    transcript(t, "selectors", traced(t, text), script, code=2)
+
+
+@test
 def a_branch_is_extended_resumed_saved_and_undone(t):
     script = """:until n2 vote n1
         :do crash n3
@@ -335,6 +387,32 @@ def a_narrow_screen_keeps_the_reason_for_a_drop(t):
         trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
         drops = re.findall(r".* drop #.*", frame(t, 80, "/drop\r", trace))
         check(len(drops) == 2 and all(line.endswith(": cut") for line in drops), drops)
+
+
+@test
+def answers_fit_80_columns_and_a_search_leaves_a_page(t):
+    text = """cluster alexandria byzantium carthage damascus ephesus
+elect alexandria
+repeat 2
+  propose alexandria "add 1"
+  converge
+  snapshot carthage
+end
+remove ephesus
+isolate damascus
+"""
+    trace = traced(t, text)
+    shown = ""
+    for command in (":info", ":list 5"):
+        screen = Screen(t, 16, 80, "replay", "--step", trace)
+        screen.wait_for("q quit")
+        page = screen.press(f">{command}\r", "q goes back")
+        page = page.split("\x1b[H")[-1].split("q goes back")[0]
+        shown += "".join(line.rstrip() + "\n" for line in without_ansi(page).split("\n"))
+        screen.press("/section\r", "event 1 of")
+        os.write(screen.fd, b"q")
+        check(screen.end()[0] == 0, command)
+    golden("debugger/narrow.txt", shown)
 
 
 @test

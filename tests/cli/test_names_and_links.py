@@ -2,6 +2,7 @@
 
 import json
 import os
+from pathlib import Path
 
 from harness import ROOT, Skipped, check, main, needs_bugs, test
 
@@ -97,6 +98,8 @@ def the_seed_chooses_among_the_running_voters_that_follow(t):
 def a_let_without_a_node_fails_or_is_skipped_with_its_uses(t):
     run(t, "cluster 3; let old = leader").expect(1, out="there is no leader")
     run(t, "cluster 1; elect n1; let x = any follower").expect(1, out="no followers")
+    run(t, "cluster 3; elect n1; let x = any follower other than n2 n3").expect(
+        1, out="only n2 n3 can be chosen, but 'other than' excludes them")
     run(t, "cluster 3; tolerant; let x = n1; let x = leader; crash x; expect all up").expect(0)
     run(t, "cluster 3; tolerant; let x = leader; elect n1; expect leader other than x").expect(1)
     run(t, "cluster 3; define unused n; let x = $n; crash x; end; elect n1").expect(0)
@@ -191,6 +194,22 @@ def a_trace_has_typed_fields_and_every_tool_reads_it(t):
 
 
 @test
+def diagrams_show_names_settings_and_a_refused_start(t):
+    run(t, """cluster 3; section "one"; elect n2; for n in n1 n3; let x = any $n; end
+let old = leader; link old -> x loss 20%; restart n1 with pre_vote on; section "two"; crash x
+corrupt disk x vote; restart x""").expect(0)
+    t.wavetank("render", "--out", "shown", "--svg", "--plantuml", trace_path(t)).expect(0)
+    shown = {suffix: "".join(p.read_text("utf-8") for p in Path(t.path("shown")).rglob(suffix))
+             for suffix in ("*.svg", "*.puml")}
+    for words in ("let old = leader (n2)", "link old -> x loss 20", "restart n1 with pre_vote on",
+                  "old = n2, x = n3", "refuses to start: corrupt vote"):
+        check(words in shown["*.puml"], (words, shown["*.puml"]))
+    check(all(f"(n{i})" in shown["*.svg"] for i in (1, 2, 3)), shown["*.svg"])
+    t.wavetank("replay", "--step", trace_path(t), stdin="/let old\n/refuses\n").expect(
+        0, out=["> let old = leader (n2)", "n3  refuses to start: corrupt vote"])
+
+
+@test
 def the_debugger_knows_the_names(t):
     run(t, "cluster 3; elect n2; let old = leader; isolate old; elect n1; heal; converge").expect(0)
     typed = ":until old follower\n:do crash old\n:do let new = leader\n:do isolate new\n"
@@ -261,6 +280,9 @@ def a_mistake_has_its_position_and_a_hint(t):
             ("restart n1 with", 16, "name of an option", "with OPTION VALUE"),
             ("restart n1 with prevote on", 17, "no option", "did you mean 'pre_vote'"),
             ("restart n1 with pre_vote yes", 26, "on or off", "default off"),
+            ("restart n2 pre_vote on", 12, "'with' is missing", "restart n2 with pre_vote on"),
+            ("restart n2 wiped log_max 9", 18, "'with' is missing", "n2 wiped with log_max 9"),
+            ("restart n2 with pre_vote on wiped", 29, "before 'with'", "NODES wiped with"),
             ("corrupt disk n1 votes", 17, "no part", "did you mean 'vote'")]:
         line = 2 + lines.count("; ") - lines.endswith("end")
         run(t, "cluster 3; " + lines).expect(2, err=[f"x.scenario:{line}:{column}:", text, hint])

@@ -380,7 +380,7 @@ static void do_key(debugger *s, line_editor *editor, int code)
         ask_command(s, editor);
         return;
     }
-    if (s->paging && code != KEY_CLOSED) /* any other key closes the page */
+    if (s->paging && code != KEY_CLOSED && !(k && k->ask)) /* it only closes the page */
         return;
     if (!k) {
         say(s, "h lists the keys");

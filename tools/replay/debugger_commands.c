@@ -123,7 +123,13 @@ static const char *keep(debugger *d, const char *text)
 /* The stop gets the next number, which announce_stop() then uses up. */
 static bool add_stop(debugger *d, debugger_stop stop, const char *label)
 {
-    if (!stop.line) {
+    if (stop.selector) {
+        stop_hit hit;
+        const bool valid = find_stop(d, stop, d->seq + 1, d->seq, false, &hit);
+        stop_hit_free(&hit);
+        if (!valid)
+            return false;
+    } else if (!stop.line) {
         probe *p = probe_new(&d->branches, stop.condition, &d->answer);
         if (!p)
             return false;
@@ -185,20 +191,50 @@ static bool add_watch(debugger *d, sim_id node, const debugger_field *field, con
     return added;
 }
 
+/* Whether the words mean the same nodes at every event. */
+static bool are_fixed_nodes(const debugger *d, const char *words)
+{
+    for (; *words; words = next_word(words))
+        if (trace_node_index(&d->trace->header, words, word_len(words)) < 0 &&
+            (word_len(words) != strlen("all") || strncmp(words, "all", strlen("all")) != 0))
+            return false;
+    return true;
+}
+
+static bool add_selection_watch(debugger *d, const char *selector, const debugger_field *field,
+                                const char *label)
+{
+    sim_text watched = {0};
+    sim_text_format(&watched, "%s %s", selector, field->name);
+    const bool added = add_stop(d,
+                                (debugger_stop){.condition = field->condition,
+                                                .watched = watched.at,
+                                                .leader_of = strcmp(field->name, "leader") == 0,
+                                                .selector = keep(d, selector)},
+                                label);
+    sim_text_free(&watched);
+    return added;
+}
+
 static bool command_watch(debugger *d, const char *argument)
 {
-    const char *names[DEBUGGER_FIELDS], *word = next_word(argument);
+    const char *names[DEBUGGER_FIELDS], *word;
     for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
         names[i] = debugger_fields[i].name;
-    const bool all = word_len(argument) == 3 && strncmp(argument, "all", 3) == 0;
-    const int node = all ? 0 : choose_node(d, argument, word_len(argument));
-    const int field =
-        node < 0 ? -1 : choose(d, "field", word, strlen(word), names, DEBUGGER_FIELDS);
+    sim_set nodes;
+    const char *selector = debugger_split_field(d, argument, &word);
+    const char *unknown = debugger_select(d, selector, &nodes);
+    if (*unknown) {
+        choose_node(d, unknown, word_len(unknown));
+        return false;
+    }
+    const int field = choose(d, "field", word, strlen(word), names, DEBUGGER_FIELDS);
     if (field < 0)
         return false;
+    if (!are_fixed_nodes(d, selector))
+        return add_selection_watch(d, selector, &debugger_fields[field], argument) &&
+               announce_stop(d);
     const size_t before = d->stops_n;
-    const sim_set nodes =
-        all ? sim_first_nodes(d->trace->header.nodes_n) : sim_one((sim_id)(node + 1));
     for (sim_id id = 0; (id = sim_next(nodes, id));)
         if (!add_watch(d, id, &debugger_fields[field], argument)) {
             d->stops_n = before;
@@ -226,17 +262,6 @@ static bool command_delete(debugger *d, const char *argument)
     return found && command_break(d, "");
 }
 
-/* "n1 term 2" without the words that the label "n1 term" has already. */
-static const char *bare_value(const char *value, const char *label)
-{
-    while (*label && *next_word(value) && word_len(value) == word_len(label) &&
-           strncmp(value, label, word_len(label)) == 0) {
-        value = next_word(value);
-        label = next_word(label);
-    }
-    return value;
-}
-
 /* Each hit narrows the range for the remaining stops. All stops of the nearest event are named.
  */
 static bool run_to_stop(debugger *d, bool backward)
@@ -256,9 +281,10 @@ static bool run_to_stop(debugger *d, bool backward)
                 sim_text_clear(&hits);
             target = hit.seq;
             describe_stop(&stop, stop.watched ? stop.watched : stop.label, &hits);
+            const char *said = stop.selector ? "" : stop.watched;
             if (stop.watched)
-                sim_text_format(&hits, " %s -> %s", bare_value(hit.was.at, stop.watched),
-                                bare_value(hit.is_now.at, stop.watched));
+                sim_text_format(&hits, " %s -> %s", debugger_bare_value(hit.was.at, said),
+                                debugger_bare_value(hit.is_now.at, said));
             sim_text_char(&hits, '\n');
         }
         stop_hit_free(&hit);
@@ -526,8 +552,8 @@ static const struct command {
     {"next", "", "go to the next command of the scenario", command_next, true, 'n'},
     {"break", "[CONDITION]", "stop where it becomes true, or at a LINE; alone: list",
      command_break, false, 'b'},
-    {"watch", "NODE FIELD", "stop where this value changes; NODE may be all", command_watch,
-     false, 0},
+    {"watch", "NODES FIELD", "stop where this value changes, such as: leader term",
+     command_watch, false, 0},
     {"delete", "[N]", "remove one stop, or all", command_delete, false, 0},
     {"continue", "", "go to the next stop", command_continue, true, 'c'},
     {"reverse", "", "go to the previous stop; also :rc", command_reverse, true, 0},

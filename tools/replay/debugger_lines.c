@@ -1,13 +1,15 @@
 /* debugger_lines.c - see debugger_lines.h. */
 #include "tools/replay/debugger_lines.h"
+#include "scenarios/lang/outline.h"
 #include "scenarios/run/annotated_text.h"
+#include "tools/io/terminal.h"
 #include "tools/load.h"
 #include "traces/origin.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { LINES_AROUND = 4 };
+enum { LINES_AROUND = 4, MARGIN_COLUMNS = 8, COLUMNS_MIN = 30 };
 
 /* The scenario cannot be parsed if it uses words of an engine that was not given.  The effects
  * are then found without it. */
@@ -32,18 +34,42 @@ static bool begins_line(const trace *t, uint64_t seq)
     return line_event_opens_step(e);
 }
 
+typedef struct line_search {
+    uint64_t low, high, found;
+    bool wants_last;
+} line_search;
+
+static void offer_event(void *self, uint64_t seq)
+{
+    line_search *search = self;
+    if (search->low <= seq && seq <= search->high && (search->wants_last || !search->found))
+        search->found = seq;
+}
+
+/* No event names a loop or a call, so these are found through the scenario's steps. */
+static void search_in_blocks(const trace *t, uint32_t line, line_search *search)
+{
+    load parsed;
+    const scenario *s = load_from_header(&parsed, &t->header) ? parsed.scenario : NULL;
+    line = s ? scenario_skip_loop_heads(s, line) : line;
+    if (!s || !line_calls_find(t, s, line, offer_event, search))
+        for (uint64_t seq = search->low; seq <= search->high; seq++)
+            if (t->events[seq - 1].line == line && begins_line(t, seq))
+                offer_event(search, seq);
+    load_free(&parsed);
+}
+
 uint64_t debugger_find_line(debugger *d, uint32_t line, uint64_t low, uint64_t high,
                             bool wants_last)
 {
     annotate(d);
     const line_effect *effect = line_effect_of(&d->effects, line);
-    if (effect) /* it runs once, and may be a loop or a call, which no event names */
-        return low <= effect->span.first && effect->span.first <= high ? effect->span.first : 0;
-    uint64_t found = 0;
-    for (uint64_t seq = low; seq <= high && (wants_last || !found); seq++)
-        if (d->trace->events[seq - 1].line == line && begins_line(d->trace, seq))
-            found = seq;
-    return found;
+    line_search search = {.low = low, .high = high, .wants_last = wants_last};
+    if (effect)
+        offer_event(&search, effect->span.first);
+    else
+        search_in_blocks(d->trace, line, &search);
+    return search.found;
 }
 
 static bool has_scenario(debugger *d)
@@ -67,6 +93,48 @@ bool debugger_check_line(debugger *d, uint64_t line)
     return false;
 }
 
+/* The bytes of a comment that go into one row: whole clauses, or else whole words. */
+static size_t comment_part(const char *text, int columns)
+{
+    const size_t len = strlen(text), fits = terminal_fitting(text, len, columns);
+    for (size_t end = fits; fits < len && end; end--)
+        if (text[end] == ' ' && text[end - 1] == ';')
+            return end;
+    for (size_t end = fits; fits < len && end; end--)
+        if (text[end] == ' ')
+            return end;
+    return fits;
+}
+
+/* A comment that is too wide moves closer to the words, or else into rows below them. */
+static void put_line(const char *line, const line_effect *effect, int columns, sim_text *out)
+{
+    static const char margin[] = "\n      |     # ";
+    sim_text text = {0};
+    sim_text_format(&text, "    # %s", effect ? effect->text : "");
+    const char *gap = columns >= COLUMNS_MIN ? strstr(line, text.at) : NULL;
+    sim_text_free(&text);
+    const size_t room = (size_t)columns - MARGIN_COLUMNS;
+    if (!gap || sim_text_columns(line, strlen(line)) <= room) {
+        sim_text_put(out, line);
+        return;
+    }
+    const char *comment = gap + strlen("    # ");
+    while (gap > line && gap[-1] == ' ')
+        gap--;
+    sim_text_add(out, line, (size_t)(gap - line));
+    if (sim_text_columns(line, (size_t)(gap - line)) + strlen("  # ") +
+            sim_text_columns(comment, strlen(comment)) <=
+        room) {
+        sim_text_format(out, "  # %s", comment);
+        return;
+    }
+    for (size_t len; *comment; comment += len + strspn(comment + len, " ")) {
+        len = comment_part(comment, columns - (int)strlen(margin + 1));
+        sim_text_format(out, "%s%.*s", margin, (int)len, comment);
+    }
+}
+
 bool debugger_list_lines(debugger *d, uint64_t line)
 {
     if (!has_scenario(d))
@@ -76,7 +144,7 @@ bool debugger_list_lines(debugger *d, uint64_t line)
     const uint64_t middle = line ? line : current;
     const char *at = d->annotated.at + (strncmp(d->annotated.at, "\xEF\xBB\xBF", 3) ? 0 : 3);
     uint64_t number = 1;
-    sim_text lines = {0}, text = {0};
+    sim_text lines = {0}, text = {0}, printable = {0};
     for (; *at && number <= middle + LINES_AROUND; number++) {
         const size_t len = strcspn(at, "\n");
         if (number + LINES_AROUND >= middle) {
@@ -84,7 +152,10 @@ bool debugger_list_lines(debugger *d, uint64_t line)
             sim_text_add(&text, at, len - (len && at[len - 1] == '\r'));
             sim_text_format(&lines, "%c%4" PRIu64 " |%s", number == current ? '>' : ' ', number,
                             text.len ? " " : "");
-            trace_put_printable(trace_or_empty(text.at), &lines);
+            sim_text_clear(&printable);
+            trace_put_printable(trace_or_empty(text.at), &printable);
+            put_line(trace_or_empty(printable.at),
+                     line_effect_of(&d->effects, (uint32_t)number), d->columns, &lines);
             sim_text_char(&lines, '\n');
         }
         at += len + (at[len] == '\n');
@@ -95,5 +166,6 @@ bool debugger_list_lines(debugger *d, uint64_t line)
         sim_text_format(&d->answer, "the scenario has only %" PRIu64 " lines\n", number - 1);
     sim_text_free(&lines);
     sim_text_free(&text);
+    sim_text_free(&printable);
     return middle < number;
 }

@@ -21,6 +21,26 @@ static void read_value(probe *p, debugger_stop stop, sim_text *value)
         assign(value, "unknown");
 }
 
+static void compare_value(const char *value, uint64_t seq, stop_hit *hit)
+{
+    if (strcmp(value, hit->is_now.at) == 0)
+        return;
+    hit->seq = seq;
+    assign(&hit->was, hit->is_now.at);
+    assign(&hit->is_now, value);
+}
+
+const char *debugger_bare_value(const char *value, const char *label)
+{
+    for (size_t len; *label; label += len + (label[len] == ' ')) {
+        len = strcspn(label, " ");
+        if (strncmp(value, label, len) != 0 || value[len] != ' ')
+            break;
+        value += len + 1;
+    }
+    return value;
+}
+
 static void find_change(probe *p, debugger_stop stop, uint64_t low, uint64_t high,
                         bool wants_last, stop_hit *hit)
 {
@@ -31,11 +51,7 @@ static void find_change(probe *p, debugger_stop stop, uint64_t low, uint64_t hig
         if (!probe_step(p))
             continue;
         read_value(p, stop, &value);
-        if (strcmp(value.at, hit->is_now.at) == 0)
-            continue;
-        hit->seq = seq;
-        assign(&hit->was, hit->is_now.at);
-        assign(&hit->is_now, value.at);
+        compare_value(value.at, seq, hit);
     }
     sim_text_free(&value);
 }
@@ -53,10 +69,89 @@ static void find_rise(probe *p, uint64_t low, uint64_t high, bool wants_last, st
     }
 }
 
+/* ---- a watch of changing nodes ---------------------------------------------------------- */
+
+typedef struct selection_watch {
+    debugger_stop stop;
+    const trace *trace;
+    probe *probes[SIM_NODES_MAX + 1]; /* the selector's, then one for each node */
+    uint32_t probes_n;
+} selection_watch;
+
+static bool step_all(selection_watch *w)
+{
+    bool matters = false;
+    for (uint32_t i = 0; i < w->probes_n; i++)
+        matters |= probe_step(w->probes[i]);
+    return matters;
+}
+
+/* "2 (n1), 1 (n3)" */
+static void read_selection(selection_watch *w, sim_text *out)
+{
+    sim_set nodes = 0;
+    sim_text value = {0}, label = {0};
+    const char *field = strrchr(w->stop.watched, ' ') + 1;
+    probe_select(w->probes[0], w->stop.selector, &nodes);
+    assign(out, nodes ? "" : "no node");
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        read_value(w->probes[id], (debugger_stop){.leader_of = w->stop.leader_of ? id : 0},
+                   &value);
+        sim_text_clear(&label);
+        sim_text_format(&label, "%s %s", w->trace->names[id], field);
+        sim_text_format(out, "%s%s (%s)", out->len ? ", " : "",
+                        debugger_bare_value(value.at, label.at), w->trace->names[id]);
+    }
+    sim_text_free(&value);
+    sim_text_free(&label);
+}
+
+static void find_selection_change(selection_watch *w, uint64_t low, uint64_t high,
+                                  bool wants_last, stop_hit *hit)
+{
+    sim_text value = {0};
+    for (uint64_t seq = 1; seq < low; seq++)
+        step_all(w);
+    read_selection(w, &hit->is_now);
+    for (uint64_t seq = low; seq <= high && (wants_last || !hit->seq) && !cmd_interrupted;
+         seq++) {
+        if (!step_all(w))
+            continue;
+        read_selection(w, &value);
+        compare_value(value.at, seq, hit);
+    }
+    sim_text_free(&value);
+}
+
+static bool find_in_selection(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
+                              bool wants_last, stop_hit *hit, sim_text *error)
+{
+    selection_watch w = {stop, branches_trace(b), {probe_new_selector(b, error)}, 1};
+    sim_text condition = {0};
+    bool valid = true;
+    while (valid && w.probes_n <= w.trace->header.nodes_n) {
+        sim_text_clear(&condition);
+        sim_text_format(&condition, "%s %s", w.trace->names[w.probes_n], stop.condition);
+        w.probes[w.probes_n] = probe_new(b, condition.at, error);
+        valid = w.probes[w.probes_n] != NULL;
+        w.probes_n += valid;
+    }
+    sim_text_free(&condition);
+    if (valid)
+        find_selection_change(&w, low, high, wants_last, hit);
+    while (w.probes_n)
+        valid &= probe_finish(w.probes[--w.probes_n]);
+    return valid && !cmd_interrupted;
+}
+
+/* ---- any stop --------------------------------------------------------------------------- */
+
 bool debugger_stop_find(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
                         bool wants_last, stop_hit *hit, sim_text *error)
 {
     *hit = (stop_hit){0};
+    if (stop.selector)
+        return find_in_selection(b, stop, low, high, wants_last, hit, error);
     probe *p = probe_new(b, stop.condition, error);
     if (!p)
         return false;

@@ -12,8 +12,11 @@ typedef struct debugger_stop {
     sim_id leader_of;
     uint32_t
         line; /* a breakpoint on this line of the scenario, or 0; debugger_lines.h finds it */
-    uint32_t number;   /* the user's; a watch of all nodes has one stop for each */
+    uint32_t number;   /* the user's; a watch of several nodes has one stop for each */
     const char *label; /* as the user gave it */
+    /* A watch of nodes that change during the run, such as "leader"; or NULL.  The condition
+     * then lacks its node, and leader_of is only a flag. */
+    const char *selector;
 } debugger_stop;
 
 typedef struct stop_hit {
@@ -26,6 +29,8 @@ typedef struct stop_hit {
  * be evaluated; error then explains it. The caller frees *hit in both cases. */
 bool debugger_stop_find(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
                         bool wants_last, stop_hit *hit, sim_text *error);
+/* "n1 term 2" without the words that the label "n1 term" has already. */
+const char *debugger_bare_value(const char *value, const char *label);
 /* Frees both values. */
 void stop_hit_free(stop_hit *hit);
 

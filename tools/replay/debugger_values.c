@@ -1,6 +1,5 @@
 /* debugger_values.c - see debugger_values.h. */
 #include "tools/replay/debugger_values.h"
-#include "sim/membership.h"
 #include "tools/replay/probe.h"
 
 #include <string.h>
@@ -57,19 +56,6 @@ static probe *try_probe(debugger *d, const char *subject, size_t len, const char
     return p;
 }
 
-/* The rows of these nodes in the table of the screen. */
-static bool print_nodes(debugger *d, sim_set nodes)
-{
-    sim_text table = {0};
-    trace_model_table(d->model, d->colour, &table);
-    sim_id row = 0;
-    for (const char *line = table.at; *line; line += strcspn(line, "\n") + 1, row++)
-        if (!row || sim_has(nodes, row))
-            sim_text_add(&d->answer, line, strcspn(line, "\n") + 1);
-    sim_text_free(&table);
-    return true;
-}
-
 static bool print_field(debugger *d, sim_set nodes, const debugger_field *field)
 {
     sim_text condition = {0};
@@ -92,52 +78,62 @@ static const debugger_field *field_named(const char *name)
     return NULL;
 }
 
-/* The nodes that a word means at this event: a node, `all`, or a name of `let`. */
-static sim_set nodes_named(const debugger *d, const char *word, size_t len)
+const char *debugger_select(debugger *d, const char *words, sim_set *nodes)
 {
-    const trace *t = d->trace;
-    const int index = trace_node_index(&t->header, word, len);
-    if (index >= 0)
-        return sim_one((sim_id)(index + 1));
-    if (len == strlen("all") && strncmp(word, "all", len) == 0)
-        return sim_first_nodes(t->header.nodes_n);
-    for (const trace_event *e = t->events + d->seq; e-- > t->events;) {
-        const char *name = e->kind == SIM_EVENT_COMMAND ? e->as->command.name : NULL;
-        const char *on = name ? trace_or_empty(e->as->command.on) : "";
-        sim_membership nodes = {0};
-        if (name && strlen(name) == len && strncmp(name, word, len) == 0)
-            return sim_membership_parse(on, strlen(on), t->names, &nodes) ? nodes.voters : 0;
-    }
-    return 0;
+    probe *p = probe_new_selector(&d->branches, &d->answer);
+    for (uint64_t seq = 0; seq < d->seq; seq++)
+        probe_step(p);
+    *nodes = 0;
+    const char *rest = probe_select(p, words, nodes);
+    probe_finish(p);
+    return rest;
 }
 
-/* The condition whose actual value answers "queue", "REQUEST" or "leader FIELD"; or NULL. */
-static probe *probe_of_value(debugger *d, const char *text)
+const char *debugger_split_field(debugger *d, const char *argument, const char **field)
 {
-    const size_t len = strcspn(text, " \t");
-    const char *rest = text + len + strspn(text + len, " \t");
-    if (!*rest)
-        return try_probe(d, text, len, strcmp(text, "queue") == 0 ? "0" : "pending");
-    return field_named(rest) ? try_probe(d, text, len, field_named(rest)->condition) : NULL;
+    size_t len = strlen(argument);
+    while (len && !strchr(" \t", argument[len - 1]))
+        len--;
+    *field = len ? argument + len : "";
+    while (len && strchr(" \t", argument[len - 1]))
+        len--;
+    return len ? sim_arena_text(&d->arena, argument, len) : argument;
+}
+
+/* Answers "NODES" and "NODES FIELD", and sets *valid.  False: the argument is neither. */
+static bool print_nodes(debugger *d, const char *argument, bool *valid)
+{
+    const char *word, *selector = debugger_split_field(d, argument, &word);
+    const debugger_field *field = field_named(word);
+    selector = field ? selector : argument;
+    sim_set nodes;
+    if (*debugger_select(d, selector, &nodes))
+        return false;
+    *valid = true;
+    if (!nodes)
+        sim_text_format(&d->answer, "'%s' means no node at this event\n", selector);
+    else if (field)
+        *valid = print_field(d, nodes, field);
+    else
+        debugger_answer_nodes(d, nodes);
+    return true;
 }
 
 bool debugger_print_value(debugger *d, const char *argument)
 {
-    probe *p = try_probe(d, argument, strlen(argument), "");
+    /* `leader` alone means the node.  `n1 leader` and `leader n1` are conditions. */
+    const size_t len = strlen(argument);
+    const bool is_word = !strpbrk(argument, " \t");
+    bool valid = false;
+    if (is_word && print_nodes(d, argument, &valid))
+        return valid;
+    probe *p = try_probe(d, argument, len, "");
     if (p)
         return answer_with(d, p, true);
-    sim_set nodes = 0;
-    const char *rest = argument;
-    for (sim_set more; *rest && (more = nodes_named(d, rest, strcspn(rest, " \t")));) {
-        nodes |= more;
-        rest += strcspn(rest, " \t");
-        rest += strspn(rest, " \t");
-    }
-    if (nodes && !*rest)
-        return print_nodes(d, nodes);
-    if (nodes && field_named(rest))
-        return print_field(d, nodes, field_named(rest));
-    p = nodes ? NULL : probe_of_value(d, argument);
+    if (!is_word && print_nodes(d, argument, &valid))
+        return valid;
+    if (is_word)
+        p = try_probe(d, argument, len, strcmp(argument, "queue") == 0 ? "0" : "pending");
     if (p)
         return answer_with(d, p, false);
     p = probe_new(&d->branches, argument, &d->answer); /* for its mistake */

@@ -10,6 +10,11 @@ typedef struct debugger_field {
 enum { DEBUGGER_FIELDS = 18 };
 extern const debugger_field debugger_fields[DEBUGGER_FIELDS];
 
+/* As probe_select(), at the current event. */
+const char *debugger_select(debugger *d, const char *words, sim_set *nodes);
+/* Returns the NODES of "NODES FIELD".  *field is "" if there is only one word. */
+const char *debugger_split_field(debugger *d, const char *argument, const char **field);
+
 /* Answers with a condition's truth, a field of nodes, whole nodes, a request or the queue's
  * length.  False: the argument is none of these, and the answer says why. */
 bool debugger_print_value(debugger *d, const char *argument);

@@ -314,6 +314,66 @@ static size_t mark_places(const sim_text *table, bool used[TABLE_COLUMNS_MAX])
     return widest;
 }
 
+/* The second of two blanks, which a narrow screen leaves out. */
+static bool is_spare(const bool used[TABLE_COLUMNS_MAX], size_t place)
+{
+    return place > 0 && place < TABLE_COLUMNS_MAX && !used[place] && !used[place - 1];
+}
+
+/* Adds a line without its hidden places, and returns the number of all its places. */
+static size_t add_places(const char *line, const bool hidden[TABLE_COLUMNS_MAX], sim_text *out)
+{
+    const char *end = line + strcspn(line, "\n"), *from = line;
+    size_t place = 0, len = 0;
+    for (const char *at = line; (at = next_place(at, end, &len)) != NULL; place++) {
+        sim_text_add(out, from, (size_t)(at - from)); /* its colours */
+        if (!hidden[place < TABLE_COLUMNS_MAX ? place : TABLE_COLUMNS_MAX - 1])
+            sim_text_add(out, at, len);
+        from = at += len;
+    }
+    sim_text_add(out, from, (size_t)(end - from));
+    return place;
+}
+
+/* The end of the last column from `start` on that fits into the room; at least of one. */
+static size_t end_of_columns(const bool used[TABLE_COLUMNS_MAX], size_t start, size_t room)
+{
+    size_t end = 0;
+    for (size_t place = start, taken = 0; place + 2 < TABLE_COLUMNS_MAX; place++) {
+        taken += !is_spare(used, place);
+        if (used[place] && is_spare(used, place + 2) && (!end || taken <= room))
+            end = place + 1;
+    }
+    return end ? end : TABLE_COLUMNS_MAX;
+}
+
+void debugger_answer_nodes(debugger *s, sim_set nodes)
+{
+    bool used[TABLE_COLUMNS_MAX] = {false}, hidden[TABLE_COLUMNS_MAX];
+    sim_text all = {0}, table = {0};
+    trace_model_table(s->model, s->colour, &all);
+    sim_id row = 0;
+    for (const char *line = all.at; *line; line += strcspn(line, "\n") + 1, row++)
+        if (!row || sim_has(nodes, row))
+            sim_text_add(&table, line, strcspn(line, "\n") + 1);
+    const size_t width = mark_places(&table, used), columns = (size_t)s->columns;
+    const bool squeeze = columns && width > columns;
+    const size_t names = end_of_columns(used, 0, 0);
+    for (size_t start = names, end = 0; end < width && end < TABLE_COLUMNS_MAX; start = end) {
+        end = squeeze ? end_of_columns(used, start, columns > names ? columns - names : 0)
+                      : TABLE_COLUMNS_MAX;
+        for (size_t place = 0; place < TABLE_COLUMNS_MAX; place++)
+            hidden[place] = (squeeze && is_spare(used, place)) || place >= end ||
+                            (place >= names && place < start);
+        for (const char *line = table.at; *line; line += strcspn(line, "\n") + 1) {
+            add_places(line, hidden, &s->answer);
+            sim_text_char(&s->answer, '\n');
+        }
+    }
+    sim_text_free(&all);
+    sim_text_free(&table);
+}
+
 /* The first of the nodes that are shown when only some fit: the one that the event is about
  * is among them. */
 static int first_shown(const debugger *s, int nodes, int shown)
@@ -327,12 +387,12 @@ static int first_shown(const debugger *s, int nodes, int shown)
  * screen gets one blank between its columns. The logs take the remaining width. */
 static void add_table(const debugger *s, int rows, int columns, sim_text *out)
 {
-    bool used[TABLE_COLUMNS_MAX] = {false};
+    bool used[TABLE_COLUMNS_MAX] = {false}, hidden[TABLE_COLUMNS_MAX];
     sim_text table = {0};
-    size_t len = 0;
     trace_model_table(s->model, s->colour, &table);
     const size_t width = mark_places(&table, used);
-    const bool squeeze = width > (size_t)columns;
+    for (size_t place = 0; place < TABLE_COLUMNS_MAX; place++)
+        hidden[place] = width > (size_t)columns && is_spare(used, place);
     const int nodes = (int)s->trace->header.nodes_n;
     const int shown = nodes + 1 <= rows ? nodes : rows > 3 ? rows - 2 : 1;
     const int first = first_shown(s, nodes, shown);
@@ -340,17 +400,7 @@ static void add_table(const debugger *s, int rows, int columns, sim_text *out)
     for (const char *line = table.at; *line; line += strcspn(line, "\n") + 1, row++) {
         if (row >= 0 && (row < first || row >= first + shown))
             continue;
-        const char *end = line + strcspn(line, "\n"), *from = line;
-        size_t place = 0;
-        for (const char *at = line; (at = next_place(at, end, &len)) != NULL; place++) {
-            bool spare = squeeze && place > 0 && place < TABLE_COLUMNS_MAX && !used[place] &&
-                         !used[place - 1];
-            sim_text_add(out, from, (size_t)(at - from)); /* its colours */
-            if (!spare)
-                sim_text_add(out, at, len);
-            from = at += len;
-        }
-        sim_text_add(out, from, (size_t)(end - from));
+        const size_t place = add_places(line, hidden, out);
         sim_text_format(out, "%*s", (int)(width - place) + 1, "");
         log_view_strip(s->model, row, columns - (int)width - 1, out);
         sim_text_char(out, '\n');
@@ -437,6 +487,7 @@ void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
 {
     enum { LIST_ROWS = 9, TABLE_MIN = 8 };
     sim_text answer = {0};
+    s->columns = columns;
     if (s->hide_bug)
         bugs_hide(&s->trace->header, &s->answer);
     add_wrapped(trace_or_empty(s->answer.at), columns, &answer);

@@ -29,6 +29,7 @@ typedef struct debugger {
     uint32_t stops_numbered;
     line_effects effects; /* of the trace; both are made when they are first needed */
     sim_text annotated;
+    int columns; /* of the last screen; 0: there is none */
 } debugger;
 
 /* Goes to an event of the branches' current trace, after that has changed. */
@@ -39,6 +40,9 @@ void debugger_free(debugger *s);
 void debugger_screen(debugger *s, int rows, int columns, sim_text *out);
 /* The same without a screen: the event, its cause, the nodes, the queue. */
 void debugger_print(debugger *s, sim_text *out);
+
+/* Answers with the rows of these nodes, in several tables if one is too wide for the screen. */
+void debugger_answer_nodes(debugger *s, sim_set nodes);
 
 bool debugger_has_failure(const trace *t);
 

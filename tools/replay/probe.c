@@ -395,6 +395,27 @@ probe *probe_new(branches *b, const char *condition, sim_text *error)
     return NULL;
 }
 
+probe *probe_new_selector(branches *b, sim_text *error)
+{
+    return probe_new(b, "queue 0", error); /* it is never evaluated */
+}
+
+const char *probe_select(probe *p, const char *words, sim_set *nodes)
+{
+    for (size_t len; *words; words += len + strspn(words + len, " \t")) {
+        len = strcspn(words, " \t");
+        sim_arena_clear(&p->scratch);
+        const char *word = sim_arena_text(&p->scratch, words, len);
+        sim_set more = sim_one(id_of(p, word));
+        if (!more && strcmp(word, "all") == 0)
+            more = sim_first_nodes(p->nodes_n);
+        if (!more && !scenario_query_select(p->query, word, &more))
+            break;
+        *nodes |= more;
+    }
+    return words;
+}
+
 /* True if the event may have changed its node. */
 static bool update_node(probe *p, const trace_event *e)
 {

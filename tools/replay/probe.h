@@ -17,6 +17,11 @@ probe *probe_new(branches *b, const char *condition, sim_text *error);
 bool probe_step(probe *p);
 /* The condition at this moment. Unless actual is NULL, the values found are appended to it. */
 probe_truth probe_evaluate(probe *p, sim_text *actual);
+/* A probe without a condition, for probe_select(). */
+probe *probe_new_selector(branches *b, sim_text *error);
+/* Adds the nodes that the words mean at this moment: nodes, `all`, `leader`, `followers` and
+ * names of `let`.  Returns the text from the first other word on. */
+const char *probe_select(probe *p, const char *words, sim_set *nodes);
 /* The state of a node at this moment. It counts as read by the last evaluation. */
 const trace_node *probe_node(probe *p, sim_id node);
 /* Frees the probe. False if its results are invalid, for a reason that error has received. */

@@ -4,9 +4,10 @@
  * One walk over the events writes an arrow for each message that arrives, a cross for each that
  * does not, and notes.  PlantUML and Mermaid understand nearly the same lines; where they
  * differ, the dialects below say how.  The words are those of the debugger (shorthand.h). */
-#include "traces/picture/cuts.h"
 #include "traces/dependencies.h"
+#include "traces/picture/cuts.h"
 #include "traces/shorthand.h"
+#include "traces/typed_fields.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -313,6 +314,45 @@ static void put_change(diagram *d, const trace_event *e)
         put_cuts(d, e->seq);
 }
 
+/* No other event shows what `let`, `link` and the options of single nodes do. */
+static bool is_setting(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_COMMAND && (*trace_let_choice(e) || e->as->command.loss ||
+                                            e->as->command.latency || e->as->command.options);
+}
+
+static void put_setting(diagram *d, const trace_event *e)
+{
+    sim_text_put(&d->words, e->as->text.text);
+    if (*trace_let_choice(e))
+        sim_text_format(&d->words, " (%s)", trace_let_choice(e));
+    put_note(d, NOBODY, LINKS);
+}
+
+/* The names that earlier sections have given, newest first. */
+static void put_names(diagram *d, uint64_t seq)
+{
+    enum { NAMES_MAX = 64 };
+    const char *names[NAMES_MAX];
+    size_t n = 0;
+    while (seq-- && n < NAMES_MAX) {
+        const trace_event *e = &d->t->events[seq];
+        if (e->kind != SIM_EVENT_COMMAND || !e->as->command.name)
+            continue;
+        size_t i = 0;
+        while (i < n && strcmp(names[i], e->as->command.name) != 0)
+            i++;
+        if (i < n)
+            continue;
+        names[n++] = e->as->command.name;
+        if (*trace_let_choice(e))
+            sim_text_format(&d->words, "%s%s = %s", d->words.len ? ", " : "", names[i],
+                            trace_let_choice(e));
+    }
+    if (d->words.len)
+        put_note(d, NOBODY, LINKS);
+}
+
 static void put_failure(diagram *d, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_VIOLATION &&
@@ -337,6 +377,8 @@ static void put_event(diagram *d, const trace_event *e)
     } else if (e->kind == SIM_EVENT_NOTE) {
         sim_text_put(&d->words, e->as->text.text);
         put_note(d, e->node_id - 1, PLAIN);
+    } else if (is_setting(e)) {
+        put_setting(d, e);
     } else if (is_shown(e) || e->seq == d->focus.facts[0] || e->seq == d->focus.facts[1]) {
         put_change(d, e);
     }
@@ -511,6 +553,7 @@ static bool export_all(const trace *t, const dialect *is, trace_files files)
             if (leader_changes(&d, id, s.first))
                 toggle_leader(&d, id);
         }
+        put_names(&d, s.first);
         put_cuts(&d, s.first);
         put_events(&d, &s);
         for (sim_id id = 1; is->closes_bars && id <= n; id++) {

@@ -34,6 +34,11 @@ const char *trace_command_on(const trace_event *command)
     return blank ? blank + 1 : "";
 }
 
+const char *trace_let_choice(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_COMMAND && e->as->command.name ? trace_command_on(e) : "";
+}
+
 const char *trace_command_request(const trace_event *command)
 {
     if (command->as->command.verb)

@@ -470,7 +470,8 @@ static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
 
 static void read_script(excerpt *s, const trace_event *e)
 {
-    if (s->script_last && trace_texts_are_equal(s->script_last->e, e)) {
+    if (s->script_last && trace_texts_are_equal(s->script_last->e, e) &&
+        strcmp(trace_let_choice(s->script_last->e), trace_let_choice(e)) == 0) {
         s->script_last->count++;
         return;
     }

@@ -2,6 +2,7 @@
  *
  * A row becomes as high as it needs, so there is always a place, and no two labels overlap. */
 #include "traces/picture/page.h"
+#include "traces/typed_fields.h"
 #include <string.h>
 
 /* ---- columns --------------------------------------------------------------------------- */
@@ -365,19 +366,25 @@ static void add_script_line(layout *l, moment *m, const char *text, const trace_
     take(l, r, line, 0, l->margin - 8 * PX);
 }
 
+static const char *script_words(sim_arena *a, const trace_event *e)
+{
+    const char *text = e->as->text.text, *nodes = trace_let_choice(e);
+    return *nodes ? words_join(a, text, " (", nodes, ")", NULL) : text;
+}
+
 static void place_script(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
     int32_t lines = 0;
     for (const script_line *x = m->script; x && !l->compact; x = x->next) {
-        const char *text = x->e->as->text.text;
+        const char *text = script_words(a, x->e);
         if (x->count > 1)
             text = words_join(a, words_number(a, x->count), "× ", text, NULL);
         if (lines >= SCRIPT_LINES_MAX && x->next) {
             add_script_line(l, m, "…", x->e);
             while (x->next)
                 x = x->next;
-            text = x->e->as->text.text;
+            text = script_words(a, x->e);
         }
         for (int n = 0; n < SCRIPT_WRAPPED_MAX && *text; n++, lines++) {
             const int32_t room = SCRIPT_ROOM - (n ? 7 * PX : 0);

@@ -2,6 +2,7 @@
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
 #include "traces/refusal.h"
+#include "traces/typed_fields.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -226,6 +227,7 @@ static const char *fill(filler *f, const char *form, bool *whole)
 
 void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
 {
+    static const uint16_t record_field[] = {AS(disk.what)};
     bool whole = true;
     const size_t start = out->len;
     filler f = {t, e, trace_sim_event(e), trace_shorthand[e->kind].fields, out};
@@ -234,6 +236,12 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
         form = "forgets its vote in term {term}";
         f.next++;
     }
+    if (trace_disk_is(e, "corrupt") && e->as->disk.what) {
+        form = "refuses to start: corrupt {what}";
+        f.next = record_field;
+    }
     (void)fill(&f, form, &whole);
+    if (*trace_let_choice(e))
+        sim_text_format(out, " (%s)", trace_let_choice(e));
     clean(out, start);
 }

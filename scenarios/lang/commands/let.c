@@ -110,6 +110,16 @@ static sim_set members_among(const lang_run *r, sim_set nodes)
     return nodes;
 }
 
+static void refuse_excluded(lang_run *r, sim_set candidates)
+{
+    sim_text names = {0};
+    lang_put_set(r, candidates, &names);
+    lang_refuse(r, lang_format(&r->out->arena,
+                               "only %s can be chosen, but 'other than' excludes %s", names.at,
+                               sim_count(candidates) == 1 ? "it" : "them"));
+    sim_text_free(&names);
+}
+
 /* Returns the empty set, and refuses the step, if no node fits. */
 static sim_set select_nodes(lang_run *r, const let_args *args)
 {
@@ -118,9 +128,12 @@ static sim_set select_nodes(lang_run *r, const let_args *args)
     if (!lang_find_nodes(r, args->nodes, 0, &nodes) ||
         !lang_find_nodes(r, args->excluded, 0, &excluded))
         return 0;
-    nodes = (args->only_members ? members_among(r, nodes) : nodes) & ~excluded;
+    nodes = args->only_members ? members_among(r, nodes) : nodes;
     if (!nodes)
-        lang_refuse(r, excluded ? "there is no other such node" : "no member is a follower");
+        lang_refuse(r, "no member is a follower");
+    else if (!(nodes & ~excluded))
+        refuse_excluded(r, nodes);
+    nodes &= ~excluded;
     return nodes && args->any ? sim_one(sim_choose_node(r->t, nodes)) : nodes;
 }
 

@@ -269,13 +269,25 @@ static bool starts_options(const lang_parser *p, uint32_t at)
             (at + 1 < p->n && !lang_is_nodes(p, t + 1) && !lang_is_word(t + 1, "wiped")));
 }
 
+static bool refuse_bare_option(lang_parser *p)
+{
+    const uint32_t at = p->at + lang_next_is(p, "wiped");
+    if (at >= p->n || !lang_is_option(&p->tokens[at]))
+        return true;
+    const char *hint =
+        lang_format(p->arena, "write: %s with %s", lang_join(p->arena, p->tokens, at),
+                    lang_join(p->arena, p->tokens + at, p->n - at));
+    return lang_mistake(p, &p->tokens[at], hint, "'with' is missing before %s",
+                        lang_q(p, &p->tokens[at]));
+}
+
 static bool parse_restart(lang_parser *p, lang_args *out)
 {
     const uint32_t all = p->n;
     for (uint32_t i = p->at + 1; i < p->n; i++)
         if (starts_options(p, i))
             p->n = i;
-    const bool valid = lang_parse_nodes(p, &out->nodes) &&
+    const bool valid = lang_parse_nodes(p, &out->nodes) && refuse_bare_option(p) &&
                        lang_parse_last_word(p, "wiped", restart_wiped, out);
     p->n = all;
     if (!valid || !lang_take_if(p, "with"))
