@@ -300,9 +300,11 @@ static inline const char *sim_outbox_why(const sim_outbox *o, sim_role role)
         return "a majority would vote for it";
     if (role != SIM_FOLLOWER)
         return o->stands ? o->stands : "stands for election";
-    return o->view.term > o->term ? "heard a higher term"
-           : o->view.leader       ? "heard the leader of this term"
-                                  : "gave up";
+    if (o->view.term > o->term)
+        return "heard a higher term";
+    /* A leader that resigns may still name itself as the leader. */
+    return o->view.leader && o->view.role != SIM_LEADER ? "heard the leader of this term"
+                                                        : "gave up";
 }
 
 static inline void sim_outbox_put_role(sim_outbox *o, uint32_t at, sim_role role)

@@ -58,7 +58,7 @@ def a_server_that_answers_without_progress_is_named(t):
     script = "cluster 3; bug probe_stuck; preset elected n1; isolate n3; propose n1 'add 1'; "
     script += "settle; snapshot n1; propose n1 'add 1'; settle; heal; await n3 last 3 within 2s"
     lines = paragraph(run(t, script.replace("'", '"'), "--no-trace").expect(1).out)
-    check(lines[-1].endswith("without getting it; the last was InstallSnapshot."), lines)
+    check(lines[-1].startswith("n1 sent the same InstallSnapshot to n3 40 times"), lines)
 
 
 @test

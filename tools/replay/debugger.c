@@ -427,6 +427,9 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
         s.colour = cmd_colour(stdout);
         if (!seq && debugger_has_failure(t))
             failure(&s, "");
+        const uint64_t end = debugger_has_failure(t) ? trace_failing_seq(t) : t->events_n;
+        if ((!seq || seq == end) && !t->imported && debugger_explain_wait(&s))
+            s.seq = end;
         code = walk_screen(&s);
         terminal_close();
     } else {

@@ -362,6 +362,17 @@ static void add_waiting(debugger *d, const trace_waiting *why)
     sim_text_free(&paragraph);
 }
 
+bool debugger_explain_wait(debugger *d)
+{
+    trace_waiting why;
+    const bool stuck = trace_ends_stuck(d->trace, &why) ||
+                       (debugger_has_failure(d->trace) && !d->trace->first_failure &&
+                        trace_why_command_waits(d->trace, "elect", &why));
+    if (stuck)
+        add_waiting(d, &why);
+    return stuck;
+}
+
 static bool command_why(debugger *d, const char *unused)
 {
     (void)unused;
@@ -401,9 +412,7 @@ static void add_verdict(debugger *d)
         sim_text_format(&d->answer, "%s (%" PRIu64 " expectation%s, %" PRIu64 " events)\n",
                         footer->result, footer->expects, sim_plural(footer->expects),
                         footer->events);
-    trace_waiting why;
-    if (trace_ends_stuck(d->trace, &why))
-        add_waiting(d, &why);
+    debugger_explain_wait(d);
 }
 
 static bool command_do(debugger *d, const char *command)

@@ -5,6 +5,8 @@
 
 /* Whether the line's first word names a command. */
 bool debugger_is_command(const char *line);
+/* Adds "Why it waits" to the answer.  False: the trace does not end stuck. */
+bool debugger_explain_wait(debugger *d);
 /* Carries out a line without its colon, and puts the answer into d->answer. The line is
  * modified. A mistake is counted and changes nothing else. */
 void debugger_command(debugger *d, char *line);

@@ -67,7 +67,7 @@ PARTS = [
     Part(
         "traces/waiting/*.c",
         "waiting",
-        "wavetank waiting,wavetank imported_recordings",
+        "wavetank waiting,wavetank whole_wait,wavetank imported_recordings",
         "docs/waiting.md,wavetank debugger,wavetank typed_fields,wavetank import",
     ),
 ]

@@ -81,7 +81,8 @@ static bool is_first(forms *f, uint64_t hash)
 
 static uint64_t mix(uint64_t hash, uint64_t one, uint64_t other)
 {
-    return sim_hash_mix(sim_hash_mix(hash + 1, one), other);
+    /* The first argument may be small too, and must not cancel out with the second. */
+    return sim_hash_mix(sim_hash_mix(sim_hash_mix(UINT64_MAX, hash), one), other);
 }
 
 static uint64_t mix_text(uint64_t hash, const char *text)

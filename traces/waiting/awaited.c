@@ -294,13 +294,46 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     return false;
 }
 
+/* The first fault that kept the request waiting until it failed, or "". */
+static const char *past_obstacle(inquiry *q, wait_request r)
+{
+    inquiry *past = wait_open(q->t, r.response->seq - 1);
+    const char *text = "";
+    if (r.response->at_us > r.attempt->at_us) {
+        wait_for_request(past, wait_request_of(past, r.attempt));
+        wait_say_obstacles(past);
+    }
+    for (uint32_t i = 0; !*text && i < past->sentences_n; i++)
+        if (past->ranks[i] == WAIT_OBSTACLE)
+            text =
+                wait_format(q, "; the obstacle then: %.*s",
+                            (int)strlen(past->sentences[i].text) - 1, past->sentences[i].text);
+    wait_close(past);
+    return text;
+}
+
+static void say_failed_request(inquiry *q)
+{
+    const wait_request r = wait_failed_request(q);
+    if (!r.attempt)
+        return;
+    wait_cite(q, r.response);
+    wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.60s'%s",
+             wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
+             wait_answer(r.response), past_obstacle(q, r));
+}
+
 static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
 {
+    if (waits && !q->t->imported) {
+        wait_say_whole_wait(q);
+        say_failed_request(q);
+    }
     *out = (trace_waiting){.unknown = waits && !(q->explained && certain)};
     if (waits) {
         wait_say_obstacles(q);
         if (out->unknown)
-            wait_say(q, WAIT_DETAIL, "%s",
+            wait_say(q, WAIT_CONTEXT, "%s",
                      q->explained ? "whether this is the cause is unknown"
                                   : "the cause is unknown");
         wait_pack(q, out);

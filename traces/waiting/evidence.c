@@ -165,6 +165,7 @@ static void read_send(inquiry *q, wait_call **calls, const trace_event *e)
     const trace_envelope *m = trace_envelope_of(e);
     wait_server *s = &q->servers[m->head.from];
     const wait_topic topic = topic_of(q, m);
+    s->to[m->head.to].sent = e;
     if (topic == WAIT_TOPICS) {
         const trace_event *delivery = wait_delivery_behind(q, e);
         const trace_envelope *asked = delivery ? trace_envelope_of(delivery) : NULL;

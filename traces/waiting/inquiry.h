@@ -7,12 +7,16 @@
  *     stalls.c      knows who calls whom for an election, an entry or a request
  *     obstacles.c   names the faults that the scenario has put between them
  *     replies.c     says what became of the calls on a path without such a fault
- *     logged.c      replaces the last three for a recording that was imported from logs
+ *     counts.c      counts what each server did during the whole wait
+ *     whole_wait.c  names the omissions and repetitions in these counts
+ *     request_history.c   tells what became of a request earlier
+ *     logged.c      replaces the last six for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
+#include "sim/options.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -53,6 +57,7 @@ typedef struct wait_call {
 typedef struct wait_link {
     const trace_event *fault[WAIT_LINK_FAULTS]; /* in force, or NULL */
     const trace_event *old_cut, *healed;
+    const trace_event *sent; /* the latest message */
     wait_call *latest[WAIT_TOPICS], *delivered[TRACE_RPC_COUNT];
 } wait_link;
 
@@ -71,7 +76,41 @@ typedef struct wait_server {
     sim_set blamed_links[WAIT_LINK_FAULTS];
 } wait_server;
 
-typedef enum wait_rank { WAIT_SUBJECT, WAIT_OBSTACLE, WAIT_DETAIL } wait_rank; /* in order */
+typedef struct wait_link_counts {
+    uint64_t requests, ignored; /* delivered; with a reason for ignoring them */
+    uint64_t outdated;          /* their term was below the receiver's */
+    uint64_t answers;           /* sent back */
+} wait_link_counts;
+
+typedef struct wait_server_counts { /* the short arrays are indexed by trace_rpc */
+    uint64_t requests[TRACE_RPC_COUNT], replies[TRACE_RPC_COUNT]; /* sent; from voters */
+    sim_set asked[TRACE_RPC_COUNT];
+    uint64_t agreements[TRACE_RPC_COUNT]; /* replies that count toward an election or commit */
+    bool had_quorum[TRACE_RPC_COUNT];     /* of these, in one round */
+    uint64_t timers[SIM_TIMER_COUNT], elections, leaderships, commits;
+    uint64_t led_us, term_us,
+        longest_term_us; /* as leader: in all; the latest term; the longest */
+    bool campaigned, sends_at_heartbeats;
+    const trace_event *ignored_timer;
+    uint64_t votes_for[SIM_NODES_MAX + 1];
+    wait_link_counts from[SIM_NODES_MAX + 1][TRACE_RPC_COUNT];
+} wait_server_counts;
+
+typedef struct wait_counts {
+    uint64_t since, lasted_us; /* the events after this seq are counted */
+    wait_server_counts *of;
+    sim_options options; /* of the cluster */
+} wait_counts;
+
+typedef enum wait_rank { /* in the order of the text */
+                         WAIT_SUBJECT,
+                         WAIT_COUNTED, /* in the whole wait */
+                         WAIT_OBSTACLE,
+                         WAIT_DETAIL,
+                         WAIT_SYMPTOM, /* a detail of the last messages, which a counted
+                                          omission replaces */
+                         WAIT_CONTEXT,
+} wait_rank;
 enum { WAIT_SENTENCES_MAX = 24 };
 
 typedef struct inquiry {
@@ -87,6 +126,8 @@ typedef struct inquiry {
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
+    const wait_counts *counts;        /* see wait_count() */
+    const trace_event *named_request; /* the attempt that the text is about */
 
     sim_set blamed[WAIT_FAULTS];
     bool explained; /* a cause was found */
@@ -181,6 +222,31 @@ void wait_say_obstacles(inquiry *q);
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
                          uint64_t since, sim_set *unasked);
 
+/* " was dropped (line 5)" or the like. */
+const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop);
+
+/* ---- counts.c ---- */
+
+/* NULL if time stands still, or if the trace may omit events. */
+const wait_counts *wait_count(inquiry *q);
+
+/* ---- whole_wait.c ---- */
+
+void wait_say_whole_wait(inquiry *q);
+/* Says why these voters start no election, as far as the counts show.  Returns those. */
+sim_set wait_say_idle_voters(inquiry *q, sim_set idle);
+void wait_say_unheard_leader(inquiry *q, sim_id leader);
+
+/* ---- request_history.c ---- */
+
+const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
+const char *wait_answer(const trace_event *response);
+/* The latest one that is older than the request that the text is about. */
+wait_request wait_failed_request(const inquiry *q);
+/* False: no message of the request itself, such as a forwarded read, was lost. */
+bool wait_say_lost_message(inquiry *q, wait_request r);
+void wait_say_failed_transfer(inquiry *q, wait_request r);
+
 /* ---- logged.c ---- */
 
 /* False: there is a leader, or the logs do not show that one is missing. */
@@ -191,9 +257,11 @@ bool wait_for_logged_leader(inquiry *q);
 const char *wait_format(inquiry *q, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT
- * states a cause. */
+ * and WAIT_CONTEXT states a cause. */
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+void wait_forget_symptoms(inquiry *q);
+const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
 const char *wait_places(inquiry *q);                      /* of all cited: "lines 5 and 6" */

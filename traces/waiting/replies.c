@@ -36,8 +36,8 @@ static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_call
     if (leg->end->kind == SIM_EVENT_HOLD)
         return leg->end->as->message.due && leg->end->as->message.due <= q->now_us ? IN_FLIGHT
                                                                                    : HELD;
-    if (leg->end->kind == SIM_EVENT_DROP)
-        return LOST;
+    if (leg->end->kind == SIM_EVENT_DROP) /* a refused vote would not have helped */
+        return refused && call->round ? REFUSED : LOST;
     if (call->late && q->timers_run)
         return LATE;
     if (!call->reply.send)
@@ -117,6 +117,15 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
                      wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
                                  wait_entry(q, call->voter.last), last.index, last.term,
                                  reply_fields(q, call)));
+    const uint64_t callers_term = wait_node(q, m->head.from)->term;
+    if (pre_vote && !m->term_unknown && m->head.term < call->voter.term &&
+        callers_term < call->voter.term && call->reply.end &&
+        call->reply.end->kind == SIM_EVENT_DELIVER) /* thesis 9.6: it must adopt that term */
+        return verbs(q, "is", "are",
+                     wait_format(q,
+                                 " already in term %" PRIu64 ", but %s stays in term %" PRIu64
+                                 " after the PreVoteReply",
+                                 call->voter.term, wait_name(q, m->head.from), callers_term));
     if (call->round && !m->term_unknown && m->head.term < call->voter.term)
         return verbs(q, "is", "are",
                      wait_format(q, " already in term %" PRIu64, call->voter.term));
@@ -146,7 +155,7 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
                             : verbs(q, "ignores", "ignore", rest);
 }
 
-static const char *loss(inquiry *q, const wait_link *link, const trace_event *drop)
+const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop)
 {
     if (!drop || (q->t->foreign && !link->healed)) /* `merge` infers drops */
         return " never arrived";
@@ -200,7 +209,7 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
     const char *rest = " is in flight; try `settle`";
     assert(f != HELD || leg->end);
     if (f == LOST)
-        rest = loss(q, link, leg->end);
+        rest = wait_loss(q, link, leg->end);
     else if (f == HELD && leg->end->as->message.due)
         rest = wait_format(q, " is delayed until %s (%s)",
                            wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));

@@ -47,6 +47,12 @@ const char *wait_entry(inquiry *q, sim_entry_id id)
                                 : wait_format(q, "%" PRIu64, id.index);
 }
 
+const char *wait_number(inquiry *q, uint64_t n)
+{
+    return n < 1000 ? wait_format(q, "%" PRIu64, n)
+                    : wait_format(q, "%s,%03" PRIu64, wait_number(q, n / 1000), n % 1000);
+}
+
 const char *wait_time(inquiry *q, uint64_t us)
 {
     uint64_t unit = 1;
@@ -152,6 +158,22 @@ static void join_shortest(inquiry *q)
     }
 }
 
+static wait_rank place_of(wait_rank rank)
+{
+    return rank == WAIT_SYMPTOM ? WAIT_DETAIL : rank;
+}
+
+void wait_forget_symptoms(inquiry *q)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (q->ranks[i] != WAIT_SYMPTOM) {
+            q->sentences[kept] = q->sentences[i];
+            q->ranks[kept++] = q->ranks[i];
+        }
+    q->sentences_n = kept;
+}
+
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 {
     sim_text text = {0};
@@ -169,14 +191,14 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     q->draft.events_n = 0;
     append(&sentence, text.at);
     sim_text_free(&text);
-    q->explained |= rank != WAIT_SUBJECT;
+    q->explained |= rank != WAIT_SUBJECT && rank != WAIT_CONTEXT;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         if (strcmp(q->sentences[i].text, sentence.text) == 0)
             return;
     if (q->sentences_n == WAIT_SENTENCES_MAX)
         join_shortest(q);
     uint32_t at = q->sentences_n++;
-    for (; at > 0 && q->ranks[at - 1] > rank; at--) {
+    for (; at > 0 && place_of(q->ranks[at - 1]) > place_of(rank); at--) {
         q->sentences[at] = q->sentences[at - 1];
         q->ranks[at] = q->ranks[at - 1];
     }

@@ -52,6 +52,17 @@ static void say_no_timer(inquiry *q, const char *command, sim_id id)
              command, wait_name(q, id));
 }
 
+static void say_unasked(inquiry *q, sim_id leader, sim_set peers, uint64_t since)
+{
+    bool replied = false;
+    for (sim_id id = 0; (id = sim_next(peers, id));)
+        replied |= wait_seq(q->servers[leader].to[id].sent) > since;
+    wait_say(q, WAIT_SYMPTOM, "%s has sent %s to %s since %s%s", wait_name(q, leader),
+             replied ? "only replies" : "nothing", wait_names(q, peers),
+             q->timers_run ? wait_format(q, "event %" PRIu64, since) : "then",
+             q->timers_run ? wait_option(q, "heartbeat") : "");
+}
+
 /* Explains the leader's calls to the peers after event `since`. False: all were accepted. */
 static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes, uint64_t since)
 {
@@ -59,12 +70,11 @@ static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes,
     const sim_set reachable = wait_blame_paths(q, leader, peers, writes);
     const char *replies = wait_replies(q, leader, reachable, WAIT_LOG, since, &unasked);
     if (*replies)
-        wait_say(q, WAIT_DETAIL, "%s", replies);
+        wait_say(q, WAIT_SYMPTOM, "%s", replies);
     if (q->t->foreign) /* it may omit messages */
         unasked = 0;
     if (unasked)
-        wait_say(q, WAIT_DETAIL, "%s has sent nothing to %s since then%s", wait_name(q, leader),
-                 wait_names(q, unasked), q->timers_run ? wait_option(q, "heartbeat") : "");
+        say_unasked(q, leader, unasked, since);
     if (unasked && q->timers_run)
         wait_blame(q, sim_one(leader), WAIT_DISK_HELD, WAIT_DISK_SLOW);
     uint32_t in_flight;
@@ -109,8 +119,8 @@ static void explain_step_down(inquiry *q, const trace_event *e)
                  why);
         return;
     }
-    wait_say(q, WAIT_DETAIL, "leaders stepped down %" PRIu64 " times, for example %s%s%s",
-             q->step_downs, e->node, why, wait_option(q, "heartbeat"));
+    wait_say(q, WAIT_DETAIL, "leaders stepped down %s times, for example %s%s%s",
+             wait_number(q, q->step_downs), e->node, why, wait_option(q, "heartbeat"));
     const sim_set voters = wait_voters(q, e->node_id);
     wait_blame(q, voters & q->running, WAIT_DISK_SLOW, WAIT_APP_FAILS);
     for (sim_id id = 0; (id = sim_next(voters & q->running, id));)
@@ -163,9 +173,9 @@ static void explain_candidates(inquiry *q, sim_set candidates)
                 wait_cite(q, q->servers[id].election);
             }
         const char *result = election_result(q, first); /* again, for its events */
-        wait_say(q, *result ? WAIT_DETAIL : WAIT_SUBJECT,
-                 "%s started %" PRIu64 " election%s%s%s", wait_names(q, alike), elections,
-                 sim_plural(elections), *result ? ": " : "", result);
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s election%s%s%s",
+                 wait_names(q, alike), wait_number(q, elections), sim_plural(elections),
+                 *result ? ": " : "", result);
         candidates &= ~alike;
     }
 }
@@ -207,13 +217,14 @@ void wait_for_election(inquiry *q, sim_set candidates)
     explain_candidates(q, able & started);
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);
-    if (able && !(able & started) && !q->leader && q->step_downs < UNSTABLE_STEP_DOWNS) {
+    const sim_set idle = able & ~(q->leader ? able : wait_say_idle_voters(q, able & ~started));
+    if (idle && !(able & started) && !q->leader && q->step_downs < UNSTABLE_STEP_DOWNS) {
         const uint64_t since = q->step_downs ? q->step_down->seq : q->changed;
         const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
         if (q->step_downs)
             explain_step_down(q, q->step_down);
-        wait_say(q, WAIT_DETAIL, "%s %s not started an election%s", wait_names(q, able),
-                 wait_verb(able, "has", "have"),
+        wait_say(q, WAIT_DETAIL, "%s %s not started an election%s", wait_names(q, idle),
+                 wait_verb(idle, "has", "have"),
                  q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
                                              wait_option(q, "election_timeout"))
                                : "");
@@ -252,12 +263,17 @@ static bool explain_administration(inquiry *q, sim_id leader)
         return false;
     const sim_id target = s->transfer ? e->delta->transferring : e->delta->catching_up;
     wait_cite(q, e);
+    const uint64_t lasted = q->now_us - e->at_us;
+    const char *overdue =
+        lasted < TRACE_STUCK_US
+            ? ""
+            : wait_format(q, "; %s has not given this up in %s", e->node, wait_time(q, lasted));
     if (s->transfer)
-        wait_say(q, WAIT_SUBJECT, "%s is transferring leadership to %s", e->node,
-                 wait_name(q, target));
+        wait_say(q, WAIT_SUBJECT, "%s is transferring leadership to %s%s", e->node,
+                 wait_name(q, target), overdue);
     else
-        wait_say(q, WAIT_SUBJECT, "%s must catch up first (round %u of %u)",
-                 wait_name(q, target), e->delta->round, e->delta->rounds);
+        wait_say(q, WAIT_SUBJECT, "%s must catch up first (round %u of %u)%s",
+                 wait_name(q, target), e->delta->round, e->delta->rounds, overdue);
     if (q->servers[target].elections && wait_reachable(q, leader, sim_one(target), true))
         wait_for_election(q, sim_one(target));
     else
@@ -310,6 +326,8 @@ void wait_for_step_down(inquiry *q, sim_id id)
     if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT) || explain_administration(q, id))
         return;
     const bool alone = explain_lost_quorum(q, id);
+    if (alone)
+        wait_say_unheard_leader(q, id);
     if (id != q->leader)
         wait_for_contact(q, id);
     else if (!alone && q->timers_run)
@@ -383,9 +401,24 @@ static void explain_writes(inquiry *q, sim_set writers)
                  wait_verb(writers, "is", "are"), wait_option(q, "disk_latency"));
 }
 
+/* A new voter should have caught up before it counts (thesis 4.2.1). */
+static void say_empty_voters(inquiry *q, sim_id leader, sim_set voters)
+{
+    sim_set empty = 0;
+    for (sim_id id = 0; !q->t->foreign && (id = sim_next(voters & q->running, id));)
+        empty |= wait_node(q, id)->last.index ? 0 : sim_one(id);
+    if (empty)
+        wait_say(
+            q, WAIT_SUBJECT, "%s already counts %s as %s", wait_name(q, leader),
+            wait_names(q, empty),
+            wait_verb(empty, "a voter, whose log is empty", "voters, whose logs are empty"));
+}
+
 static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
 {
     const trace_node *n = wait_node(q, leader);
+    if (q->timers_run && n->commit < index) /* the later entries may be retries */
+        index = n->commit + 1;
     while (index < n->last.index && entry_at(q, leader, index).term < n->term)
         index++; /* an older entry commits with the first of this term (thesis 3.6.2) */
     const sim_entry_id entry = entry_at(q, leader, index);
@@ -413,6 +446,8 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
                  n->term, n->name);
         return;
     }
+    if (index == q->servers[leader].config_index)
+        say_empty_voters(q, leader, lacking);
     bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
     /* Some engines commit nothing before the leader's own write is done. */
     hindered |= wait_blame(q, sim_one(leader), WAIT_DISK_HELD,
@@ -425,6 +460,8 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     }
     if (leader != q->leader)
         say_leader(q, WAIT_DETAIL);
+    if (!wait_reaches_quorum(q, leader))
+        wait_say_unheard_leader(q, leader);
     explain_no_successor(q, leader);
 }
 
@@ -455,14 +492,15 @@ static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
         repeats += call->reply.send != NULL;
     if (repeats >= REPEATS_MIN) {
         wait_cite(q, latest->request.send);
-        wait_say(q, WAIT_DETAIL,
-                 "%s has answered %" PRIu64 " messages without getting it; the last was %s",
-                 wait_name(q, id), repeats, trace_envelope_of(latest->request.send)->type);
+        wait_say(q, WAIT_SYMPTOM,
+                 "%s has answered %s messages without getting it; the last was %s",
+                 wait_name(q, id), wait_number(q, repeats),
+                 trace_envelope_of(latest->request.send)->type);
     } else if (!q->timers_run) {
         say_no_timer(q, "heartbeat", q->leader);
     } else if (wait_seq(s->appended) > q->changed) {
         wait_cite(q, s->appended);
-        wait_say(q, WAIT_DETAIL, "%s is still catching up: it appended %s in the last %s",
+        wait_say(q, WAIT_SYMPTOM, "%s is still catching up: it appended %s in the last %s",
                  wait_name(q, id), wait_entry(q, wait_node(q, id)->last),
                  wait_time(q, q->now_us - s->appended->at_us));
     }
@@ -567,6 +605,11 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r)
             explain_calls(q, id, targets, true, wait_seq(q->servers[id].elected));
         if (!hindered && !wait_blame(q, targets, WAIT_DISK_SLOW, WAIT_DISK_SLOW) && r.response)
             explain_moving_target(q, r, targets);
+    } else if (r.attempt->as->request.linearizable && n->last.term < n->term &&
+               !q->t->foreign) { /* thesis 6.4 */
+        wait_say(q, WAIT_DETAIL,
+                 "a read needs a committed entry of term %" PRIu64 ", and %s has appended none",
+                 n->term, n->name);
     } else if (r.attempt->as->request.linearizable) {
         wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
         explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : r.attempt->seq);
@@ -578,16 +621,14 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r)
 void wait_for_request(inquiry *q, wait_request r)
 {
     const sim_id id = r.attempt->node_id;
-    const char *name = *r.attempt->as->request.name ? r.attempt->as->request.name
-                                                    : r.attempt->as->request.command;
-    name = *name ? wait_format(q, "request '%.60s'", name)
-                 : wait_format(q, "request %" PRIu64, r.attempt->as->request.id);
+    const char *name = wait_request_name(q, r.attempt);
+    q->named_request = r.attempt;
     const char *answer = r.response ? trace_or_empty(r.response->as->request.answer) : "";
     wait_cite(q, r.response ? r.response : r.attempt);
     if (r.response) {
         const sim_status status = r.response->as->request.status;
         wait_say(q, WAIT_SUBJECT, "%s to %s returned '%.60s'", name, r.attempt->node,
-                 *answer ? answer : sim_status_name(status));
+                 wait_answer(r.response));
         q->explained |= *answer && strcmp(answer, "timeout") != 0 &&
                         (status == SIM_STATUS_FAILED || !q->timers_run);
     } else {
@@ -599,6 +640,9 @@ void wait_for_request(inquiry *q, wait_request r)
         return;
     }
     const bool stopped = wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT);
+    if (!stopped && wait_say_lost_message(q, r))
+        return;
+    wait_say_failed_transfer(q, r);
     const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
     if (wait_seq(q->servers[id].deposed) > r.attempt->seq &&
         q->step_downs < UNSTABLE_STEP_DOWNS)

@@ -1,0 +1,108 @@
+""""Why it waits" counts over the whole wait, also when the engine's bug is the obstacle."""
+
+import shutil
+import subprocess
+
+from broken_template import template_runs
+from harness import PROGRAM, Skipped, check, main, needs_bugs, test
+from screen import Screen
+from waiting_claims import blames, explain, false_claims, score
+
+
+def needs_compiler():
+    if not shutil.which("cc") or not shutil.which("make"):
+        raise Skipped("cc and make are not both installed")
+
+
+def why(t, script, *arguments):
+    found = explain(PROGRAM, t.path("."), script.replace("; ", "\n") + "\n", *arguments)
+    check(found and not false_claims(*found), found and (found[0], false_claims(*found)))
+    return found[0]
+
+
+def plugin(t, before, addition):
+    needs_compiler()
+    t.wavetank("new", "--engine", "c", "mine").expect(0)
+    check(before in t.read("mine/raft.c"), before)
+    t.write("mine/raft.c", t.read("mine/raft.c").replace(before, f"{addition} {before}", 1))
+    subprocess.run(["make", "-sC", t.path("mine"), "CFLAGS=-O0"], check=True, capture_output=True)
+    return "--engine", "mine/mine.so"
+
+
+@test
+def a_broken_template_is_blamed_with_true_counts(t):
+    needs_compiler()
+    stuck, missed, wrong = score(template_runs(PROGRAM, t.path("."), 48, seed=3))
+    check(stuck >= 20 and len(missed) * 10 <= stuck and not wrong, (stuck, missed, wrong))
+
+
+@test
+def the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
+    engine = plugin(t, "    uint32_t known = 0;", "if (r->last == 1) return;")
+    script = 'cluster 2\nelect n1\nrequest client "add 1" as w\nawait w ok within 3s\n'
+    text, events = explain(PROGRAM, t.path("."), script, *engine)
+    check("Entry 2@1" in text and "sent nothing" not in text and "in flight" not in text, text)
+    check(blames(text, {"n2"}, "AppendEntries") and not false_claims(text, events), text)
+    check(not blames(text, {"n1"}, "AppendEntries"), text)
+    check(false_claims(text.replace("n2 received ", "n2 received 1"), events), "any count passes")
+
+
+@test
+def a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
+    needs_bugs(t)
+    for leader, other in (("n1", "n2"), ("n2", "n1"), ("n3", "n2")):
+        script = f"cluster 3; spare {other}; preset elected {leader}; snapshot {leader}; "
+        text = why(t, script + f"add {other} as it; await it ok within 1s", "--bug", "probe_stuck")
+        check(f"{leader} sent the same InstallSnapshot to {other}" in text, text)
+
+
+@test
+def votes_that_restart_timers_are_named_with_their_cut(t):
+    script = "cluster 3; option election_timeout 150ms..200ms; cut n2 n3 -> n1; drift n1 50%; "
+    text = why(t, script + "await n2 leader or n3 leader within 5s")
+    check("n2 and n3 keep voting for n1" in text and "(cut, line 3)" in text, text)
+    check("election_timeout" not in text, text)
+
+
+@test
+def a_lost_message_of_a_forwarded_read_is_named(t):
+    for link, kind in (("n1 -> n2", "ReadIndexReply"), ("n2 -> n1", "ReadIndex")):
+        script = 'cluster 3; preset elected n1; read n2 "get" as one; '
+        script += f"settle until message {link} {kind}; drop {link} {kind}; settle; expect one ok"
+        text = why(t, script)
+        check(text.endswith(f"The {kind} to {link[-2:]} was dropped (line 5)."), text)
+
+
+@test
+def an_earlier_request_is_named_with_its_reason(t):
+    script = "cluster 2; spare n2; preset elected n1; isolate n2; add n2; advance 9s; heal; "
+    text = why(t, script + "await n2 leader within 1s")
+    check("request 'add n2' to n1 (line 5) failed with" in text, text)
+    check(text.endswith("n2 does not hear n1 (cut, line 4)."), text)
+
+
+@test
+def a_lost_refusal_is_reported_as_a_refusal(t):
+    script = 'cluster 2; preset log n1 "1@1 2@1"; timeout n2; deliver n2 -> n1; drop all; '
+    text = why(t, script + "expect n2 leader")
+    check("n1 refuses" in text and "dropped" not in text, text)
+
+
+@test
+def a_leader_that_resigns_has_heard_no_leader(t):
+    resign = "if (r->last == 2) r->role = RAFT_FOLLOWER;"
+    engine = plugin(t, "    if (m->yes && m->index > r->match", resign)
+    t.scenario("x.scenario", 'cluster 2\nelect n1\npropose n1 "add 1"\nsettle\nexpect n1 leader\n')
+    t.wavetank("run", *engine, "x.scenario").expect(1, out="gave up", not_out="heard the leader")
+
+
+@test
+def the_debugger_opens_on_the_explanation(t):
+    t.scenario("x.scenario", 'cluster 3\nelect n1\ncrash n2 n3\npropose n1 "add 1" as w\n'
+               "await w ok within 1s\n")
+    t.wavetank("run", "x.scenario").expect(1)
+    screen = Screen(t, 40, 100, "replay", "--step", "out/json/x.trace.jsonl")
+    check("Why it waits" in screen.wait_for("n2 and n3 are down"), "no heading")
+
+
+main(at_once=2)

@@ -1,0 +1,170 @@
+/* counts.c - counts what each server did during the whole wait. */
+#include "sim/quorum.h"
+#include "traces/model/rules.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+/* ---- where the wait begins ---- */
+
+static uint64_t earlier(uint64_t seq, const trace_event *e)
+{
+    return e && e->seq < seq ? e->seq : seq;
+}
+
+static const trace_event *first_attempt(const inquiry *q, const trace_event *attempt)
+{
+    for (const trace_event *e = q->t->events; attempt && e < attempt; e++)
+        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == attempt->as->request.id)
+            return e;
+    return attempt;
+}
+
+/* The oldest of: the waiting command, an open request, and the leader's uncommitted entries.
+ * What happened before the last fault or repair may have had another cause. */
+static uint64_t first_event_of_wait(const inquiry *q)
+{
+    uint64_t seq = earlier(q->seq, q->command);
+    seq = earlier(seq, first_attempt(q, wait_find_request(q, NULL).attempt));
+    if (q->leader && wait_node(q, q->leader)->commit < wait_node(q, q->leader)->last.index)
+        seq = earlier(seq, q->servers[q->leader].backlog);
+    return seq > q->changed ? seq : q->changed;
+}
+
+/* ---- counting ---- */
+
+typedef struct counter {
+    const inquiry *q;
+    trace_model *model;
+    const trace_node *nodes;
+    wait_counts *out;
+    sim_set agreed[SIM_NODES_MAX + 1][TRACE_RPC_COUNT]; /* in the server's current round */
+} counter;
+
+static bool leads(const trace_node *n)
+{
+    return !n->crashed && strcmp(n->role, sim_role_name(SIM_LEADER)) == 0;
+}
+
+/* Whether a correct receiver must count this reply toward its election or its next commit. */
+static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
+{
+    const trace_node *n = &c->nodes[m->head.to - 1];
+    if (!m->reply || m->answer != TRACE_YES || m->rpc == TRACE_RPC_SNAPSHOT)
+        return false;
+    if (m->rpc == TRACE_RPC_PRE_VOTE)
+        return strcmp(n->role, sim_role_name(SIM_PRE_CANDIDATE)) == 0;
+    if (m->head.term != n->term)
+        return false;
+    if (m->rpc == TRACE_RPC_VOTE)
+        return strcmp(n->role, sim_role_name(SIM_CANDIDATE)) == 0;
+    const trace_value *match = trace_own(m, "match", TRACE_NUMBER);
+    uint64_t term = 0;
+    if (!leads(n) || !match || match->number <= n->commit)
+        return false;
+    trace_model_entry(c->model, m->head.to - 1U, match->number, &term, NULL);
+    return term == n->term; /* thesis 3.6.2 */
+}
+
+static void count_delivery(counter *c, const trace_event *e, const trace_envelope *m)
+{
+    const sim_id id = m->head.to;
+    wait_server_counts *to = &c->out->of[id];
+    if (!m->reply) {
+        to->from[m->head.from][m->rpc].requests++;
+        to->from[m->head.from][m->rpc].outdated += m->head.term < c->nodes[id - 1].term;
+        to->from[m->head.from][m->rpc].ignored += e->as->message.ignored != NULL;
+        return;
+    }
+    to->replies[m->rpc] += sim_has(wait_voters(c->q, id), m->head.from);
+    if (!counts_toward_quorum(c, m))
+        return;
+    const sim_membership *members = &c->q->servers[id].members;
+    sim_set *agreed = &c->agreed[id][m->rpc];
+    *agreed |= sim_one(m->head.from);
+    to->agreements[m->rpc]++;
+    to->had_quorum[m->rpc] |=
+        sim_is_quorum(*agreed | sim_one(id), members->voters, members->outgoing, false);
+}
+
+static void count_send(counter *c, const trace_envelope *m)
+{
+    wait_server_counts *from = &c->out->of[m->head.from];
+    if (m->reply) {
+        from->from[m->head.to][m->rpc].answers++;
+        if (m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
+            from->votes_for[m->head.to]++;
+        return;
+    }
+    from->requests[m->rpc]++;
+    from->asked[m->rpc] |= sim_one(m->head.to);
+    if (m->rpc <= TRACE_RPC_VOTE) /* a new election */
+        c->agreed[m->head.from][m->rpc] = 0;
+}
+
+/* The model has not taken the event yet. */
+static void count_event(counter *c, const trace_event *e)
+{
+    wait_server_counts *s = &c->out->of[e->node_id];
+    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DELIVER) {
+        const trace_envelope *m = trace_envelope_of(e);
+        if (!m->rpc || !m->head.from || !m->head.to)
+            return;
+        const trace_event *cause = e->cause ? &c->q->t->events[e->cause - 1] : e;
+        s->sends_at_heartbeats |=
+            cause->kind == SIM_EVENT_TIMER && cause->as->timer.timer == SIM_TIMER_HEARTBEAT;
+        if (e->kind == SIM_EVENT_SEND)
+            count_send(c, m);
+        else
+            count_delivery(c, e, m);
+    } else if (e->kind == SIM_EVENT_TIMER) {
+        s->timers[e->as->timer.timer]++;
+        s->ignored_timer = e->as->timer.ignored ? e : s->ignored_timer;
+    } else if (e->kind == SIM_EVENT_VOTE) {
+        s->elections += e->as->vote.candidate == e->node_id;
+    } else if (e->kind == SIM_EVENT_COMMIT) {
+        s->commits++;
+    } else if (e->kind == SIM_EVENT_ROLE) {
+        s->leaderships += e->as->role.to == SIM_LEADER;
+        s->campaigned |= e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_PRE_CANDIDATE;
+        c->agreed[e->node_id][TRACE_RPC_APPEND] = s->term_us = 0;
+    }
+}
+
+static void count_time_as_leader(wait_server_counts *s, uint64_t us)
+{
+    s->led_us += us;
+    s->term_us += us;
+    s->longest_term_us = s->term_us > s->longest_term_us ? s->term_us : s->longest_term_us;
+}
+
+const wait_counts *wait_count(inquiry *q)
+{
+    /* A recording may omit events, so it never shows that something did not happen. */
+    if (q->counts || !q->timers_run || q->t->foreign || !q->seq)
+        return q->counts;
+    counter c = {q, trace_model_new(q->t), .out = sim_arena_take(&q->arena, sizeof *c.out)};
+    uint32_t nodes_n;
+    c.nodes = trace_model_nodes(c.model, &nodes_n);
+    *c.out = (wait_counts){.since = first_event_of_wait(q),
+                           .of = sim_arena_take(&q->arena, (nodes_n + 1) * sizeof *c.out->of)};
+    memset(c.out->of, 0, (nodes_n + 1) * sizeof *c.out->of);
+    assert(c.out->since >= 1);
+    sim_options_default(&c.out->options);
+    for (uint32_t i = 0; i < q->t->header.options_n; i++)
+        sim_options_set(&c.out->options, q->t->header.options[i].name,
+                        q->t->header.options[i].value, NULL);
+    for (uint64_t i = 0; i < q->seq; i++) {
+        const trace_event *e = &q->t->events[i];
+        if (e->seq > c.out->since) {
+            for (sim_id id = 0; e->at_us > e[-1].at_us && (id = sim_next(q->all, id));)
+                if (leads(&c.nodes[id - 1]))
+                    count_time_as_leader(&c.out->of[id], e->at_us - e[-1].at_us);
+            count_event(&c, e);
+        }
+        trace_model_step(c.model);
+    }
+    c.out->lasted_us = q->now_us - q->t->events[c.out->since - 1].at_us;
+    trace_model_free(c.model);
+    return q->counts = c.out;
+}

@@ -1,0 +1,123 @@
+/* request_history.c - tells what became of a request before the end of the run. */
+#include "traces/waiting/inquiry.h"
+
+const char *wait_request_name(inquiry *q, const trace_event *attempt)
+{
+    const char *name =
+        *attempt->as->request.name ? attempt->as->request.name : attempt->as->request.command;
+    return *name ? wait_format(q, "request '%.60s'", name)
+                 : wait_format(q, "request %" PRIu64, attempt->as->request.id);
+}
+
+const char *wait_answer(const trace_event *response)
+{
+    const char *answer = trace_or_empty(response->as->request.answer);
+    return *answer ? answer : sim_status_name(response->as->request.status);
+}
+
+wait_request wait_failed_request(const inquiry *q)
+{
+    enum { REQUESTS_MAX = 32 }; /* each takes a pass over the later events */
+    uint32_t left = REQUESTS_MAX;
+    uint64_t seen[REQUESTS_MAX];
+    for (uint64_t seq = wait_seq(q->request); seq && left; seq--) {
+        const trace_event *e = &q->t->events[seq - 1];
+        if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
+            continue;
+        uint32_t i = left;
+        while (i < REQUESTS_MAX && seen[i] != e->as->request.id)
+            i++;
+        if (i < REQUESTS_MAX) /* an earlier attempt */
+            continue;
+        seen[--left] = e->as->request.id;
+        const wait_request r = wait_request_of(q, e);
+        const trace_event *named = q->named_request;
+        if (r.response && r.response->as->request.status != SIM_STATUS_OK &&
+            (!named || (e < named && e->as->request.id != named->as->request.id)))
+            return r;
+    }
+    return (wait_request){0};
+}
+
+/* The latest message of a type outside the four calls that the request's server sent or was
+ * sent after the attempt, such as a forwarded read.  *end: its delivery or drop, or NULL. */
+static const trace_event *latest_own_message(const inquiry *q, wait_request r,
+                                             const trace_event **end)
+{
+    const trace_event *send = NULL;
+    const sim_id id = r.attempt->node_id;
+    *end = NULL;
+    for (uint64_t i = r.attempt->seq; i < (r.response ? r.response->seq : q->seq); i++) {
+        const trace_event *e = &q->t->events[i];
+        const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
+        if (!m || m->rpc || (m->head.from != id && m->head.to != id))
+            continue;
+        if (e->kind == SIM_EVENT_SEND) {
+            send = e;
+            *end = NULL;
+        } else if (trace_send_of(q->t, e) == send &&
+                   (e->kind == SIM_EVENT_DELIVER || (e->kind == SIM_EVENT_DROP && !*end))) {
+            *end = e;
+        }
+    }
+    return send;
+}
+
+bool wait_say_lost_message(inquiry *q, wait_request r)
+{
+    const trace_event *end, *send = latest_own_message(q, r, &end);
+    if (!send || !end || end->kind != SIM_EVENT_DROP || q->t->foreign)
+        return false;
+    const trace_envelope *m = trace_envelope_of(send);
+    if (!wait_reachable(q, m->head.from, sim_one(m->head.to), false))
+        return false; /* the fault in force is named instead */
+    wait_say(q, WAIT_DETAIL, "the %s to %s%s", m->type, wait_name(q, m->head.to),
+             wait_loss(q, &q->servers[m->head.from].to[m->head.to], end));
+    return true;
+}
+
+static sim_entry_id last_before(const trace_event *first, const trace_event *e, sim_id id)
+{
+    while (e-- > first)
+        if (e->node_id == id && e->delta->changed & SIM_STATE_LAST)
+            return e->delta->last;
+    return (sim_entry_id){0};
+}
+
+/* A target wins only if its log is as complete as the leader's (thesis 3.10). */
+void wait_say_failed_transfer(inquiry *q, wait_request r)
+{
+    const sim_id leader = r.attempt->node_id;
+    const trace_event *order = NULL;
+    uint64_t appended = 0;
+    bool transfers = false;
+    for (const trace_event *e = r.attempt; r.response && e < r.response; e++) {
+        if (e->node_id != leader)
+            continue;
+        if (e->delta->changed & SIM_STATE_TRANSFERRING)
+            transfers = e->delta->transferring != 0;
+        if (e->kind == SIM_EVENT_ROLE)
+            break;
+        if (e->kind == SIM_EVENT_APPEND && transfers)
+            appended += e->as->append.n;
+        if (e->kind == SIM_EVENT_SEND && !order &&
+            strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0)
+            order = e;
+    }
+    if (order) {
+        const sim_id target = trace_envelope_of(order)->head.to;
+        const sim_entry_id own = last_before(q->t->events, order, leader),
+                           theirs = last_before(q->t->events, order, target);
+        wait_cite(q, order);
+        if (theirs.index && wait_log_is_ahead(own, theirs))
+            wait_say(
+                q, WAIT_DETAIL,
+                "%s sent TimeoutNow to %s while its own log ended at %s and that of %s at %s",
+                r.attempt->node, wait_name(q, target), wait_entry(q, own), wait_name(q, target),
+                wait_entry(q, theirs));
+        q->draft.events_n = 0;
+    }
+    if (order && appended)
+        wait_say(q, WAIT_DETAIL, "%s appended %s more entr%s during the transfer",
+                 r.attempt->node, wait_number(q, appended), appended == 1 ? "y" : "ies");
+}

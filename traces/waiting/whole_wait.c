@@ -1,0 +1,291 @@
+/* whole_wait.c - names what a server did, again and again, that a working one would not.
+ *
+ * The last moment of a stuck run shows only its newest retry.  An engine's bug shows in the
+ * counts of the whole wait.  Each sentence here names the event since which it counts. */
+#include "traces/model/cycles.h"
+#include "traces/model/rules.h"
+#include "traces/waiting/inquiry.h"
+
+enum {
+    OFTEN = 4,            /* occurrences, below which chance or a slow reply may explain it */
+    LONG_US = 500 * 1000, /* for a timer that never fires */
+};
+
+static const char *since(inquiry *q)
+{
+    return wait_format(q, "since event %" PRIu64, q->counts->since);
+}
+
+/* The running servers whose silence no disk and no application explains. */
+static sim_set able_servers(const inquiry *q)
+{
+    const sim_options *o = &q->counts->options;
+    const bool writes_are_slow =
+        OFTEN * (o->disk_latency.high + o->persisted_latency.high) > q->counts->lasted_us;
+    sim_set able = writes_are_slow ? 0 : q->running;
+    for (sim_id id = 0; (id = sim_next(q->running, id));) {
+        bool hindered = false;
+        for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
+            hindered |= q->servers[id].fault[fault] != NULL;
+        able &= hindered ? ~sim_one(id) : able;
+    }
+    return able;
+}
+
+static sim_set peers_of(const inquiry *q, sim_id id)
+{
+    return wait_voters(q, id) & q->all & ~sim_one(id);
+}
+
+/* ---- what is missing; each function returns whether it found something ---- */
+
+static bool say_unanswered(inquiry *q, sim_id id, trace_rpc rpc)
+{
+    const wait_server_counts *s = &q->counts->of[id];
+    sim_set callers = 0;
+    uint64_t requests = 0, outdated = 0;
+    for (sim_id from = 0; (from = sim_next(q->all, from));) {
+        const wait_link_counts *link = &s->from[from][rpc];
+        if (!link->answers && link->requests - link->ignored >= OFTEN) {
+            callers |= sim_one(from);
+            requests += link->requests;
+            outdated += link->outdated;
+        }
+    }
+    /* A server that has a leader may ignore candidates (thesis 4.2.3). */
+    if (!callers || (rpc <= TRACE_RPC_VOTE && q->leader && *wait_node(q, id)->leader))
+        return false;
+    wait_say(
+        q, WAIT_COUNTED, "%s received %s %s from %s %s and answered none with %s %sReply%s",
+        wait_name(q, id), wait_number(q, requests), trace_rpc_names[rpc],
+        wait_names(q, callers), since(q), rpc > TRACE_RPC_VOTE ? "an" : "a",
+        trace_rpc_names[rpc], outdated == requests ? "; all had a term below its own" : "");
+    return true;
+}
+
+static bool say_silent_candidate(inquiry *q, sim_id id)
+{
+    const wait_server_counts *s = &q->counts->of[id];
+    const sim_set unasked = peers_of(q, id) & ~s->asked[TRACE_RPC_VOTE];
+    if (s->elections < OFTEN || !unasked)
+        return false;
+    wait_say(q, WAIT_COUNTED, "%s started %s elections %s and sent no RequestVote to %s",
+             wait_name(q, id), wait_number(q, s->elections), since(q), wait_names(q, unasked));
+    return true;
+}
+
+static bool say_silent_leader(inquiry *q, sim_id id)
+{
+    const wait_server_counts *s = &q->counts->of[id];
+    const uint64_t fired = s->timers[SIM_TIMER_HEARTBEAT];
+    const sim_set members = peers_of(q, id) | q->servers[id].members.learners;
+    const sim_set unasked = members & q->all & ~sim_one(id) & ~s->asked[TRACE_RPC_APPEND] &
+                            ~s->asked[TRACE_RPC_SNAPSHOT];
+    if (!(members & ~sim_one(id)) || s->longest_term_us < 2 * q->counts->options.heartbeat)
+        return false;
+    if (!fired)
+        wait_say(q, WAIT_COUNTED, "%s led for %s %s, and its heartbeat timer never fired%s",
+                 wait_name(q, id), wait_time(q, s->led_us), since(q),
+                 wait_option(q, "heartbeat"));
+    else if (unasked)
+        wait_say(q, WAIT_COUNTED,
+                 "%s led for %s %s, its heartbeat timer fired %s time%s, and it sent no "
+                 "AppendEntries to %s",
+                 wait_name(q, id), wait_time(q, s->led_us), since(q), wait_number(q, fired),
+                 sim_plural(fired), wait_names(q, unasked));
+    else if (!s->sends_at_heartbeats && fired > 1 &&
+             s->requests[TRACE_RPC_APPEND] <= fired * sim_count(members))
+        wait_say(
+            q, WAIT_COUNTED,
+            "the heartbeat timer of %s fired %s times %s, and it sent only %s AppendEntries",
+            wait_name(q, id), wait_number(q, fired), since(q),
+            wait_number(q, s->requests[TRACE_RPC_APPEND]));
+    else
+        return false;
+    return true;
+}
+
+static bool say_unused_quorum(inquiry *q, sim_id id, trace_rpc rpc)
+{
+    const wait_server_counts *s = &q->counts->of[id];
+    const uint64_t progress = rpc == TRACE_RPC_PRE_VOTE ? s->elections
+                              : rpc == TRACE_RPC_VOTE   ? s->leaderships
+                                                        : s->commits;
+    if (progress || !s->had_quorum[rpc] || s->agreements[rpc] < OFTEN)
+        return false;
+    wait_say(q, WAIT_COUNTED,
+             "%s received %s %sReply that %s %s, enough for a quorum, and never %s",
+             wait_name(q, id), wait_number(q, s->agreements[rpc]), trace_rpc_names[rpc],
+             rpc == TRACE_RPC_APPEND ? "acknowledge an uncommitted entry" : "grant the vote",
+             since(q),
+             rpc == TRACE_RPC_PRE_VOTE ? "became a candidate"
+             : rpc == TRACE_RPC_VOTE   ? "became leader"
+                                       : "committed");
+    return true;
+}
+
+static bool say_omissions(inquiry *q, sim_set able)
+{
+    bool found = false;
+    for (sim_id id = 0; (id = sim_next(able, id));) {
+        found |= say_silent_candidate(q, id);
+        found |= say_silent_leader(q, id);
+        for (trace_rpc rpc = TRACE_RPC_PRE_VOTE; rpc < TRACE_RPC_COUNT; rpc++) {
+            found |= say_unanswered(q, id, rpc);
+            found |= say_unused_quorum(q, id, rpc);
+        }
+    }
+    return found;
+}
+
+/* ---- what repeats ---- */
+
+static bool carries_data(const trace_envelope *m)
+{
+    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
+    return m->rpc == TRACE_RPC_SNAPSHOT || (entries && entries->n);
+}
+
+/* The last or else the first call of the series, if its reply has arrived.  Or NULL. */
+static const wait_call *answered_call(const inquiry *q, const trace_series *series)
+{
+    const sim_message *m = &trace_envelope_of(series->rhythm.last)->head;
+    for (const wait_call *call = q->servers[m->from].to[m->to].latest[WAIT_LOG];
+         call && call->request.send >= series->rhythm.first; call = call->previous)
+        if ((call->request.send == series->rhythm.last ||
+             call->request.send == series->rhythm.first) &&
+            call->reply.end && call->reply.end->kind == SIM_EVENT_DELIVER)
+            return call;
+    return NULL;
+}
+
+/* Returns an example if the series is a request that is still repeated although it arrives and
+ * is answered.  Heartbeats that are accepted are meant to repeat. */
+static const wait_call *futile_call(const inquiry *q, const trace_series *series, sim_set able)
+{
+    const trace_event *last = series->rhythm.last;
+    if (last->kind != SIM_EVENT_SEND || series->rhythm.count < OFTEN ||
+        q->now_us - last->at_us > q->counts->lasted_us / 2)
+        return NULL;
+    const trace_envelope *m = trace_envelope_of(last);
+    if (m->reply || m->rpc < TRACE_RPC_APPEND || !sim_has(able, m->head.from) ||
+        !wait_reachable(q, m->head.from, sim_one(m->head.to) & able, true))
+        return NULL;
+    const wait_call *call = answered_call(q, series);
+    return call && (carries_data(m) || trace_envelope_of(call->reply.send)->answer == TRACE_NO)
+               ? call
+               : NULL;
+}
+
+static void say_series(inquiry *q, const trace_series *series, const trace_event *answer)
+{
+    const trace_envelope *m = trace_envelope_of(series->rhythm.last);
+    const trace_envelope *reply = trace_envelope_of(answer);
+    const uint64_t period = trace_rhythm_period_us(&series->rhythm);
+    const bool refused = reply->answer == TRACE_NO && m->rpc == TRACE_RPC_APPEND;
+    if (!refused) /* the reason of a refusal stays */
+        wait_forget_symptoms(q);
+    wait_cite(q, answer);
+    wait_say(q, WAIT_COUNTED,
+             "%s sent %s%s%s to %s %s times %s%s, although %s %s it (%s, event %" PRIu64 ")",
+             wait_name(q, m->head.from), series->identical ? "the same " : "", m->type,
+             series->identical ? "" : " with the same indexes", wait_name(q, m->head.to),
+             wait_number(q, series->rhythm.count), since(q),
+             period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
+             wait_name(q, m->head.to),
+             reply->answer == TRACE_YES ? "accepted"
+             : refused                  ? "refused"
+                                        : "answered",
+             reply->type, answer->seq);
+}
+
+/* The most frequent one of each type.  A refused append and a snapshot can take turns. */
+static void say_repeated_requests(inquiry *q, sim_set able)
+{
+    trace_cycles cycles;
+    const trace_series *most[TRACE_RPC_COUNT] = {0};
+    trace_cycles_find(q->t, &(trace_cycle_range){.first = q->counts->since + 1, .last = q->seq},
+                      &cycles);
+    for (const trace_series *s = cycles.series; s && s < cycles.series + cycles.series_n; s++) {
+        if (!futile_call(q, s, able))
+            continue;
+        const trace_series **best = &most[trace_envelope_of(s->rhythm.last)->rpc];
+        *best = !*best || s->rhythm.count > (*best)->rhythm.count ? s : *best;
+    }
+    for (trace_rpc rpc = TRACE_RPC_SNAPSHOT; rpc >= TRACE_RPC_APPEND; rpc--)
+        if (most[rpc])
+            say_series(q, most[rpc], answered_call(q, most[rpc])->reply.send);
+    trace_cycles_free(&cycles);
+}
+
+void wait_say_whole_wait(inquiry *q)
+{
+    if (!wait_count(q))
+        return;
+    const sim_set able = able_servers(q);
+    if (say_omissions(q, able))
+        wait_forget_symptoms(q);
+    else
+        say_repeated_requests(q, able);
+}
+
+/* ---- for the parts of stalls.c ---- */
+
+sim_set wait_say_idle_voters(inquiry *q, sim_set idle)
+{
+    const wait_counts *counts = wait_count(q);
+    sim_set told = 0, silent = 0;
+    if (!counts)
+        return 0;
+    for (sim_id candidate = 0; (candidate = sim_next(q->all, candidate));) {
+        sim_set voters = 0;
+        uint64_t votes = 0;
+        for (sim_id id = 0; (id = sim_next(q->running, id));)
+            if (counts->of[id].votes_for[candidate] >= OFTEN && !counts->of[id].campaigned) {
+                voters |= sim_one(id);
+                votes += counts->of[id].votes_for[candidate];
+            }
+        if (!(voters & idle))
+            continue;
+        wait_say(q, WAIT_COUNTED, "%s %s voting for %s (%s votes %s), and started no election",
+                 wait_names(q, voters), wait_verb(voters, "keeps", "keep"),
+                 wait_name(q, candidate), wait_number(q, votes), since(q));
+        wait_blame_paths(q, candidate, voters, false);
+        told |= voters;
+    }
+    for (sim_id id = 0; (id = sim_next(idle & ~told, id));) {
+        const wait_server_counts *s = &counts->of[id];
+        const uint64_t fired = s->timers[SIM_TIMER_ELECTION];
+        if (s->campaigned || s->elections || s->requests[TRACE_RPC_PRE_VOTE] || s->led_us)
+            continue;
+        silent |= !fired && counts->lasted_us >= LONG_US ? sim_one(id) : 0;
+        if (fired < OFTEN)
+            continue;
+        wait_say(q, WAIT_COUNTED,
+                 "the election timer of %s fired %s times %s, and it sent no RequestVote%s",
+                 wait_name(q, id), wait_number(q, fired), since(q),
+                 s->ignored_timer ? wait_format(q, " (%s)", s->ignored_timer->as->timer.ignored)
+                                  : "");
+        told |= sim_one(id);
+    }
+    if (silent)
+        wait_say(
+            q, WAIT_COUNTED,
+            "the election timer of %s never fired in the %s %s%s, so %s sent no RequestVote",
+            wait_names(q, silent), wait_time(q, counts->lasted_us), since(q),
+            wait_option(q, "election_timeout"), wait_verb(silent, "it", "they"));
+    return told | silent;
+}
+
+void wait_say_unheard_leader(inquiry *q, sim_id leader)
+{
+    const wait_server_counts *s = wait_count(q) ? &q->counts->of[leader] : NULL;
+    if (s && s->requests[TRACE_RPC_APPEND] >= OFTEN && !s->replies[TRACE_RPC_APPEND] &&
+        s->term_us == q->counts->lasted_us && s->term_us >= LONG_US)
+        wait_say(
+            q, WAIT_SUBJECT,
+            "%s received no AppendEntriesReply from the voters %s in the %s %s, and has not "
+            "stepped down",
+            wait_name(q, leader), wait_names(q, peers_of(q, leader)),
+            wait_time(q, q->counts->lasted_us), since(q));
+}
