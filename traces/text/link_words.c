@@ -41,7 +41,7 @@ static sim_set receivers_of(const sim_set *links, sim_id from, bool mutual)
 /* The node with the most links of this kind, and all that have the same receivers. */
 static arrow widest_arrow(sim_set all, const sim_set *links, bool mutual)
 {
-    sim_set receivers[SIM_NODES_MAX], clique = 0;
+    sim_set receivers[SIM_NODES_MAX] = {0}, clique = 0;
     sim_id widest = 1;
     for (sim_id id = 0; (id = sim_next(all, id));) {
         receivers[id - 1] = receivers_of(links, id, mutual);
