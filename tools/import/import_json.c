@@ -97,9 +97,25 @@ static const char **groups_by_section(const import_summary *s)
     return names;
 }
 
-static json_t *leaderships_of(const import_summary *s, const char *const *groups)
+static int append_bytes(const char *bytes, size_t n, void *out)
 {
-    json_t *list = json_array();
+    sim_text_add(out, bytes, n);
+    return 0;
+}
+
+/* Appends a value to the open list or object, and frees it. One tree of all leaderships and
+ * periods would take more memory than the rest of the report. */
+static void put_value(json_t *value, size_t flags, sim_text *out)
+{
+    if (!strchr("[{", out->at[out->len - 1]))
+        sim_text_put(out, ",");
+    json_dump_callback(value, append_bytes, out, JSON_COMPACT | flags);
+    json_decref(value);
+}
+
+static void put_leaderships(const import_summary *s, const char *const *groups, sim_text *out)
+{
+    sim_text_put(out, ",\"leaderships\":[");
     for (size_t i = 0; i < s->history.leaderships_n; i++) {
         const trace_leadership *l = &s->history.leaderships[i];
         sim_text ending = {0};
@@ -110,14 +126,15 @@ static json_t *leaderships_of(const import_summary *s, const char *const *groups
                       known(l->term), "indirect", l->indirect, "from", moment(s->t, l->began),
                       "until", moment(s->t, l->ended), "ended", take(&ending), "may_continue",
                       l->may_continue, "observations", observations_of(s, l));
-        json_array_append_new(list, with_group(groups, l->began, item));
+        put_value(with_group(groups, l->began, item), 0, out);
     }
-    return list;
+    sim_text_put(out, "]");
 }
 
-static json_t *periods_of(const import_summary *s, bool proven, const char *const *groups)
+static void put_periods(const import_summary *s, bool proven, const char *const *groups,
+                        sim_text *out)
 {
-    json_t *list = json_array();
+    sim_text_put(out, proven ? ",\"without_leader\":[" : ",\"leader_unknown\":[");
     for (size_t i = 0; i < s->history.periods_n; i++) {
         const trace_period *p = &s->history.periods[i];
         if (p->proven != proven)
@@ -135,9 +152,9 @@ static json_t *periods_of(const import_summary *s, bool proven, const char *cons
                 json_array_append_new(servers, json_string(s->t->names[id]));
             json_object_set_new(item, "servers_without_leader", servers);
         }
-        json_array_append_new(list, with_group(groups, p->from, item));
+        put_value(with_group(groups, p->from, item), 0, out);
     }
-    return list;
+    sim_text_put(out, "]");
 }
 
 static json_t *topics_of(const import_summary *s)
@@ -189,18 +206,20 @@ void import_put_json(const import_summary *summary, sim_text *out)
         "without_event", (json_int_t)r->tally.without_event, "not_understood",
         (json_int_t)r->tally.not_understood, "too_long", (json_int_t)r->too_long);
     const char **groups = groups_by_section(summary);
-    json_t *report = json_pack(
-        "{so so so so so so so so so sb sb so so so so}", "recording", plain(summary->path),
-        "format", plain(r->format->name), "lines", lines, "servers", servers_of(r), "groups",
-        groups_of(summary), "leaderships", leaderships_of(summary, groups), "without_leader",
-        periods_of(summary, true, groups), "leader_unknown", periods_of(summary, false, groups),
-        "observations", topics_of(summary), "voters_assumed", summary->history.voters_assumed,
-        "ends_stuck", summary->end == TRACE_LOGS_STUCK, "why_it_waits", why, "samples",
-        samples_of(&r->tally), "warnings", list_of(r->warnings, r->warnings_n), "next",
-        take(&next));
+    sim_text_put(out, "{");
+    put_value(json_pack("{so so so so so}", "recording", plain(summary->path), "format",
+                        plain(r->format->name), "lines", lines, "servers", servers_of(r),
+                        "groups", groups_of(summary)),
+              JSON_EMBED, out);
+    put_leaderships(summary, groups, out);
+    put_periods(summary, true, groups, out);
+    put_periods(summary, false, groups, out);
+    put_value(json_pack("{so sb sb so so so so}", "observations", topics_of(summary),
+                        "voters_assumed", summary->history.voters_assumed, "ends_stuck",
+                        summary->end == TRACE_LOGS_STUCK, "why_it_waits", why, "samples",
+                        samples_of(&r->tally), "warnings", list_of(r->warnings, r->warnings_n),
+                        "next", take(&next)),
+              JSON_EMBED, out);
+    sim_text_put(out, "}\n");
     free(groups);
-    char *text = json_dumps(report, JSON_COMPACT);
-    sim_text_format(out, "%s\n", text);
-    free(text);
-    json_decref(report);
 }
