@@ -26,6 +26,7 @@ typedef struct trace_leader_history {
     sim_set voters;       /* as listed; 0 if they are unknown or the list seems outdated */
     sim_set lacking_logs; /* possible voters without a log */
     sim_set ended_logs;   /* possible voters whose log ends before the last period does */
+    sim_set down;         /* have stopped, and nothing suggests a restart */
 } trace_leader_history;
 
 /* Reads the events up to seq, as if the logs ended there. */

@@ -33,6 +33,7 @@ typedef struct trace_leadership {
     const trace_event *shown;    /* the latest event that shows it as leader */
     uint64_t final_term; /* if `term` is unknown: the term in which a follower lost it, or 0 */
     bool may_continue;   /* after `ended`; only trace_leader_history_of() sets this */
+    bool heeded;         /* its successor's own log shows the arrival of `handover` */
 } trace_leadership;
 
 /* Whether its first event is its election. Otherwise that lies before the event. */

@@ -1,5 +1,6 @@
 """What `wavetank import` claims about leaders: the three states, evidence, reasons and groups."""
 
+import json
 import subprocess
 import sys
 from pathlib import Path
@@ -77,6 +78,9 @@ def an_ending_cites_observations_and_the_summary_counts_them(t):
     t.wavetank("import", log(t, "x.log", *lines)).expect(
         0, out=["observed on a: has a slow disk: a sync took 4.5s (x.log:4", "3 of 4 times: a slow"]
     )
+    lines = ["election won: term=6 tally=2", "core: stepping down from active operation"]
+    report = imported(t, log(t, "x.log", *enumerate([*lines, "entering follower state"])))
+    check([x["topic"] for x in report["observations"]] == ["a planned transfer"], report)
     lines = ["election won: term=6 tally=2", "core: marked as sealed", "entering follower state"]
     t.wavetank("import", log(t, "x.log", *enumerate(lines))).expect(0, out="shut down (x.log:2")
 
@@ -112,16 +116,159 @@ def a_line_whose_role_is_unread_is_not_understood(t):
 
 
 @test
+def a_line_with_no_break_spaces_is_read(t):
+    path = log(t, "x.log", (1, "a\u00a0became leader at\u00a0term\u00a08"))
+    check(leaders(imported(t, path)) == [("a", 8)], "not read")
+
+
+@test
 def groups_are_judged_separately(t):
     line = "I250301 02:00:00.100000 raft/raft.go:1  [n1,s1,r{}/1:/T] {} became leader at term 6\n"
     t.write("x.log", line.format(10, 1) + line.format(11, 2))
     check([x["name"] for x in imported(t, "x.log")["groups"]] == ["10", "11"], "groups")
     check([x["end"] for x in imported(t, "x.log")["groups"]] == ["leader"] * 2, "their ends")
     check(leaders(imported(t, "x.log", "--group", "11")) == [("2", 6)], "--group")
+    check(leaders(imported(t, "x.log", "--group", "r11")) == [("2", 6)], "as in the log")
+    t.write("y.log", line.format(12, 1) + line.format(12, 1).replace("leader", "follower"))
+    t.wavetank("import", "x.log", "y.log").expect(
+        0, out=["2 won term 6\n", "ends with the leader unknown", "other servers have this ID"]
+    )
     t.wavetank("import", "x.log", "--group", "12").expect(2, err="not '12'")
     line = "[02:00:00Z INFO  raft::raft] became leader at term 3, raft_id: {}, region_id: {}\n"
     t.write("x.log", "".join(line.format(i, i) for i in range(1, 200)) + line.format(500, 199))
     imported(t, "x.log", verdict=1)
+
+
+def won(t):
+    """The log of a, which wins term 4."""
+    return log(t, "a.log", (0, f"a {VOTERS}"), (0, "a became leader at term 4"))
+
+
+@test
+def a_stop_at_the_end_of_a_log_proves_nothing_much_later(t):
+    b = log(t, "b.log", (1, "b became follower at term 4"), (9, "received signal; shutting down"))
+    missed = [(s, "peer b became inactive") for s in range(10, 600, 30)]
+    for begin, before, stuck in ((20, [], True), (600, [], False), (600, missed, True)):
+        lines = [(begin + s, "c became pre-candidate at term 4") for s in range(4)]
+        report = imported(t, won(t), b, log(t, "c.log", *before, *lines))
+        check(report["ends_stuck"] == bool(report["without_leader"]) == stuck, report)
+        check(any("b is down" in line for line in report["why_it_waits"]) == stuck, report)
+
+
+@test
+def a_campaign_in_an_earlier_term_does_not_end_a_leadership(t):
+    for term, ends in ((3, False), (4, True)):
+        report = imported(t, won(t), log(t, "b.log", (3, f"b became pre-candidate at term {term}")))
+        check(bool(report["leaderships"][0]["ended"]) == ends, report)
+
+
+@test
+def the_target_of_a_transfer_shows_one_leadership_before_its_own(t):
+    lines = ["a [term 6] received MsgTimeoutNow from b and starts", "a became candidate at term 7"]
+    lines += ["raft.node: a lost leader b at term 7", "a became leader at term 7"]
+    report = imported(t, log(t, "x.log", *((1, x) for x in lines)))
+    check(leaders(report) == [("b", 6), ("a", 7)], report)
+    check(report["leaderships"][0]["ended"] == "b handed over its leadership to a", report)
+    lines = ["b became leader at term 6", "b sends MsgTimeoutNow to a immediately"]
+    lines += ["b became follower at term 7", "raft.node: b elected leader a at term 7"]
+    first = imported(t, log(t, "x.log", *((1, x) for x in lines)))["leaderships"][0]
+    check(first["ended"] == "b began to hand over its leadership to a", first)  # it may be lost
+    heir = log(t, "a.log", (1.002, "a is starting a new election at term 6"))
+    imported(t, log(t, "b.log", *((1, x) for x in lines[:2])), heir)
+    check('"timer"' not in t.read(OUT), "the excerpt may begin after the order's arrival")
+
+
+@test
+def a_change_of_leader_shows_the_former_one(t):
+    lines = ["a [term: 8] received a MsgHeartbeat message with higher term from c [term: 12]"]
+    lines += ["a became follower at term 12", "raft.node: a changed leader from b to c at term 12"]
+    report = imported(t, log(t, "x.log", *((1, x) for x in lines)))
+    check(sorted(leaders(report)) == [("b", 8), ("c", 12)] and not report["why_it_waits"], report)
+
+
+@test
+def an_ending_says_no_more_than_its_line(t):
+    seen = log(t, "b.log", (1, "raft.node: b elected leader a at term 4"))
+    for lines, ending in (
+        (["a became leader at term 4", "a became follower at term 4"], "was no longer the leader"),
+        (["a became leader at term 4", "a became candidate at term 7"], "was in the higher term 7"),
+    ):
+        report = imported(t, log(t, "a.log", *zip((0, 9), lines)), seen)
+        check(report["leaderships"][0]["ended"] == f"a {ending}", report)
+    acts = "failed to contact: server-id=c time=1s"
+    first = imported(t, log(t, "a.log", (1, acts)), log(t, "b.log", (2, acts)))["leaderships"][0]
+    check(first["may_continue"] and first["ended"] == "b also acted as leader", first)
+    a, b = log(t, "a.log", (1, acts), (3, acts)), log(t, "b.log", (2, follower(2, "c")))
+    first = imported(t, a, b)["leaderships"][0]
+    check(first["may_continue"] and first["ended"] == "b named a leader that may be newer", first)
+
+
+@test
+def a_restart_cites_what_preceded_the_last_line(t):
+    for line, topic in (
+        ("write 0.wal: no space left on device", "a full disk"),
+        ("alarm NOSPACE raised by peer a", "a full disk"),
+        ("disk stall detected", "a slow sync"),
+    ):
+        lines = ["a became leader at term 4", line, "newRaft a [peers: [], term: 4, commit: 1"]
+        report = imported(t, log(t, "x.log", *zip((0, 100, 900), lines)))
+        check([x["topic"] for x in report["observations"]] == [topic], report)
+
+
+def follower(number, leader=""):
+    node = f"Node at 192.0.2.{number}:1 [Follower]"
+    return f'entering follower state: follower="{node}" leader-address={leader}'
+
+
+@test
+def an_announced_name_is_linked_only_by_the_winner(t):
+    announced = "New leader elected: payload=elm"
+    lines = [follower(1), "election won: term=2 tally=2", announced]
+    for second, servers in ((1.2, 1), (30, 2)):
+        report = imported(t, log(t, "x.log", *zip((0, 1, second), lines)))
+        check(len(report["servers"]) == servers, report)
+    lines = [follower(3), announced, "heartbeat timeout reached, starting election"]
+    lines[2] += ": last-leader-addr=192.0.2.1:1"
+    lines += ["entering candidate state: term=3", follower(3, "192.0.2.1:1")]
+    report = imported(t, log(t, "x.log", *zip((0, 1, 50, 50, 60), lines)))
+    check(leaders(report) == [("elm", None), ("192.0.2.1:1", None)], report)
+    check(
+        report["leaderships"][0]["may_continue"] and report["leader_unknown"][-1]["until"], report
+    )
+    check(len(report["warnings"]) == 1, report)
+
+
+@test
+def an_unknown_time_does_not_span_the_line_that_names_a_leader(t):
+    start = "initial configuration: index=1 servers=[]"
+    lines = [start, follower(2), "New leader elected: payload=elm", start, follower(2)]
+    report = imported(t, log(t, "x.log", *zip((0, 0, 5, 200, 200), lines)))
+    check([x["duration_us"] // 10**6 for x in report["leader_unknown"]] == [5, 195], report)
+
+
+@test
+def the_leader_is_unknown_just_before_its_successor_wins(t):
+    a = log(t, "a.log", (0, "a became leader at term 4"), (20, "a became follower at term 5"))
+    b = log(t, "b.log", (9, "b became candidate at term 5"), (9.05, "b became leader at term 5"))
+    periods = imported(t, a, b)["leader_unknown"]
+    check([x["duration_us"] for x in periods] == [50_000], periods)
+
+
+@test
+def pre_votes_that_only_the_time_pairs_do_not_delay_an_election(t):
+    grant = (
+        "{} [logterm: 1, index: 1, vote: 0] cast MsgPreVote for {} [logterm: 1, index: 1] at term 4"
+    )
+    ask = "{} [logterm: 1, index: 1] sent MsgPreVote request to {} at term 4"
+    wins = (1.005, "a became leader at term 5")
+    c = log(t, "c.log", (0, "c became follower at term 4"), (5, "c became follower at term 5"))
+    repeat = [(1, grant.format("a", "b"))], [(1.02, ask.format("b", "a"))]
+    cycle = [[(1, grant.format(x, y)), (1.001, ask.format(x, y))] for x, y in ("ab", "ba")]
+    for a, b in (repeat, cycle):
+        report = imported(t, log(t, "a.log", *a, wins), log(t, "b.log", *b), c)
+        recording = Path(t.path(OUT)).read_text("utf-8").splitlines()
+        election = json.loads(recording[report["leaderships"][0]["from"]["event"]])
+        check(election["at_us"] == 1_005_000, election)
 
 
 @test

@@ -6,15 +6,17 @@ import re
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import chain, combinations
 from pathlib import Path
 from typing import Any
 
 Json = dict[str, Any]
 EPOCH_US = 946684800 * 10**6  # of the engines' logs
 SLACK_US = 1000  # hashicorp/raft logs milliseconds
-WINDOWS = 6
-ENDINGS = {"timed out": "timer", "restarted": "restart", "saw the higher term": "term"}
+PROMPT_US = 100_000  # an ending that is called certain may be this much too early
+REACTION_US = 5000  # from a timeout to the lines that it causes
+LEAD_UP_US = 60 * 10**6  # observations are at most this far from the ending
+WINDOWS = 3  # of each kind
 
 
 class Truth:
@@ -25,6 +27,7 @@ class Truth:
         self.size = len(header["nodes"])
         self.events = [e for e in events if e.get("node")]
         self.elections: dict[tuple[str, int], int] = {}
+        self.states: dict[str, list[tuple[int, Json]]] = {n: [(0, {})] for n in header["nodes"]}
         self.outages: list[list[int]] = [[0, 2**62]]
         states: dict[str, Json] = {node: {} for node in header["nodes"]}
         for e in self.events:
@@ -32,6 +35,8 @@ class Truth:
             state.update(e.get("state", {}))
             if e["kind"] == "crash":
                 state.update(role="down", leader="")
+            if "state" in e or e["kind"] == "crash":
+                self.states[e["node"]].append((e["at_us"], dict(state)))
             if e["kind"] == "role" and e["to"] == "leader":
                 self.elections[e["node"], state["term"]] = e["at_us"]
             following = sum(
@@ -51,12 +56,18 @@ class Truth:
         """The time without a leader between two times."""
         return sum(max(0, min(end, b) - max(begin, a)) for a, b in self.outages)
 
-    def has(self, node: str, kind: str, at_us: int) -> bool:
-        """Whether the node had such an event at that time."""
+    def has(self, begin: int, end: int, fields: Json) -> bool:
+        """Whether an event between two times has these fields."""
         return any(
-            e["kind"] == kind and e["node"] == node and abs(e["at_us"] - at_us) <= SLACK_US
+            begin - SLACK_US <= e["at_us"] <= end + SLACK_US and fields.items() <= e.items()
             for e in self.events
         )
+
+    def states_during(self, node: str, begin: int, end: int) -> list[Json]:
+        """The states that a node had between two times."""
+        states = [(at, state) for at, state in self.states[node] if at <= end + SLACK_US]
+        first = sum(at < begin - SLACK_US for at, _ in states)
+        return [state for _, state in states[max(0, first - 1) :]]
 
 
 @dataclass
@@ -96,23 +107,111 @@ def spans(report: Json, *keys: str) -> list[tuple[int, int]]:
     return [(time_of(p["from"]), time_of(p["from"]) + p["duration_us"]) for p in periods]
 
 
+def is_true_ending(led: Json, term: int, truth: Truth) -> bool:
+    """Whether the stated end of a term's leadership happened. An unknown wording is false."""
+    server, at = node_of(led["server"]), time_of(led["until"])
+    text, _, witness = led["ended"].partition(", according to ")
+    if text == "a newer leader was elected":
+        return any(t > term and when <= at + SLACK_US for (_, t), when in truth.elections.items())
+    name, what = text.split(" ", 1)
+    node = node_of(name)
+    since = truth.elections[server, term] if witness else at  # another server learns it later
+    states = truth.states_during(node, since, at)
+
+    def happened(**fields: object) -> bool:
+        return truth.has(since, at, {"node": node, **fields})
+
+    if handover := re.fullmatch(r"(handed|began to hand) over its leadership to (\w+)", what):
+        heir, kind = node_of(handover[2]), "deliver" if handover[1] == "handed" else "send"
+        order = {"kind": kind, "type": "TimeoutNow", "from": server, "to": heir}
+        won = truth.elections.get((heir, term + 1))
+        return won is not None and truth.has(truth.elections[server, term], max(won, at), order)
+    if found := re.fullmatch(r"was in the higher term (\d+)", what):
+        return any(state.get("term") == int(found[1]) for state in states)
+    if higher := re.fullmatch(r"saw the higher term (\d+)(?: in a message from (\w+))?", what):
+        sender = {"from": node_of(higher[2])} if higher[2] else {}
+        return happened(kind="term", to=int(higher[1])) and happened(kind="deliver", **sender)
+    campaigns = any("candidate" in state.get("role", "") for state in states)
+    # A former leader's replication routines log for a moment longer.
+    resigned = {"node": node, "kind": "role", "from": "leader"}
+    resigns, has_resigned = happened(**resigned), truth.has(since - PROMPT_US, at, resigned)
+    moves_on = any(state.get("term", 0) > term for state in states)
+    later = truth.states_during(node, truth.elections[server, term], at)
+    timed_out = truth.has(since - REACTION_US, at, {"node": node, "kind": "timer"})
+    newer_term = any(  # hashicorp/raft steps down without entering it
+        truth.states_during(other, at, at)[-1].get("term", 0) > term for other in truth.states
+    )
+    return {
+        "timed out and began an election": campaigns and timed_out,
+        "began an election": campaigns,
+        "moved on to a higher term": moves_on,
+        "lost its leader": moves_on or campaigns or any(s.get("leader") != server for s in states),
+        "lost its quorum": resigns and happened(kind="timer"),
+        "stepped down": resigns,
+        "was no longer the leader": states[-1].get("role") != "leader",
+        "named a leader that may be newer": any(state.get("leader") for state in later),
+        "also acted as leader": has_resigned or states[-1].get("role") == "leader",
+        "saw a newer term": has_resigned and newer_term,
+        "restarted, and its log does not show when it stopped": happened(kind="restart"),
+    }.get(what, False)
+
+
+def is_over(led: Json, term: int, truth: Truth) -> bool:
+    """Whether the leader has resigned, been replaced or lost its majority at the stated end."""
+    server, at = node_of(led["server"]), time_of(led["until"])
+    soon = at + PROMPT_US
+    state = truth.states_during(server, soon, soon)[-1]
+    return (
+        (state["role"], state["term"]) != ("leader", term)
+        or any(t > term and when <= soon + SLACK_US for (_, t), when in truth.elections.items())
+        or truth.outage_us(at - SLACK_US, soon + SLACK_US) > 0
+    )
+
+
+def is_true_observation(seen: Json, ended_us: int, truth: Truth) -> bool:
+    """Whether the trace has what a server is said to have logged."""
+    node, at = node_of(seen["server"]), time_of(seen["at"])
+    if abs(at - ended_us) > LEAD_UP_US or f"{node}.log:" not in seen["at"]["source"]:
+        return False
+    if seen["text"].startswith("begins to hand over its leadership"):
+        return truth.has(0, at, {"kind": "request"}) and any(
+            state.get("role") == "leader" for state in truth.states_during(node, at, at)
+        )
+    if unreachable := re.match(r"cannot reach (\w+)", seen["text"]):
+        peer = node_of(unreachable[1])
+        signs = [{"kind": "drop", "from": a, "to": b} for a, b in ((node, peer), (peer, node))]
+        signs += [{"kind": kind, "node": n} for kind in ("pause", "crash") for n in (node, peer)]
+        expired = truth.has(at, at, {"kind": "timer", "node": node})  # with its pending calls
+        asked = truth.has(0, at, {"kind": "send", "from": node, "to": peer})
+        return asked and (expired or any(truth.has(0, at, sign) for sign in signs))
+    return False
+
+
+def leadership_contradictions(led: Json, truth: Truth) -> Iterator[str]:
+    """What is false in one leadership. Without a stated term, any earlier one may be meant."""
+    terms = [
+        term
+        for (node, term), at in truth.elections.items()
+        if node == node_of(led["server"])
+        and led["term"] in (None, term)
+        and at <= time_of(led["from"]) + SLACK_US
+    ]
+    if not terms:
+        yield "false leadership"
+    elif led["ended"] and led["ended"] != "the logs of this cluster end":
+        if not any(is_true_ending(led, term, truth) for term in terms):
+            yield "false reason"
+        if not led["may_continue"] and not is_over(led, max(terms), truth):
+            yield "false certainty of the end"
+        for seen in led["observations"]:
+            if not is_true_observation(seen, time_of(led["until"]), truth):
+                yield f"false observation '{seen['text']}'"
+
+
 def contradictions(report: Json, truth: Truth) -> Iterator[str]:
     """Each statement of a report that the trace refutes."""
     for led in report["leaderships"]:
-        server, ended = node_of(led["server"]), led["ended"] or ""
-        if not any(
-            node == server and led["term"] in (None, term) and at <= time_of(led["from"]) + SLACK_US
-            for (node, term), at in truth.elections.items()
-        ):
-            yield f"false leadership: {led}"
-        for words, kind in ENDINGS.items():
-            is_own = words in ended and "according to" not in ended
-            if is_own and not truth.has(node_of(ended.split()[0]), kind, time_of(led["until"])):
-                yield f"false reason: {led}"
-        if "handed over" in ended and not any(
-            e["node"] == server and "TimeoutNow" in e.get("type", "") for e in truth.events
-        ):
-            yield f"false handover: {led}"
+        yield from (f"{what}: {led}" for what in leadership_contradictions(led, truth))
     for begin, end in spans(report, "without_leader"):
         if end - begin - truth.outage_us(begin, end) > SLACK_US:
             yield f"false outage from {begin} to {end}"
@@ -131,18 +230,34 @@ def unlisted_outages(report: Json, truth: Truth) -> Iterator[str]:
             yield f"the outage before the election at {at} is not listed"
 
 
+def random_windows(logs: dict[str, list[str]], seed: int) -> Iterator[list[tuple[str, str]]]:
+    """Lines with their files: of one log, of one period of all logs, and of unrelated periods."""
+    choose = random.Random(seed)
+
+    def window(lines: list[tuple[str, str]]) -> list[tuple[str, str]]:
+        length = choose.randint(5, 30)
+        return lines[choose.randrange(max(1, len(lines) - length)) :][:length]
+
+    each = [[(name, line) for line in lines] for name, lines in logs.items()]
+    merged = sorted(chain(*each), key=lambda x: re.findall(r"\d\d:\d\d:[\d.]+", x[1])[:1])
+    for _ in range(WINDOWS):
+        yield window(choose.choice(each))
+        yield window(merged)
+        yield list(chain(*map(window, choose.sample(each, choose.randint(2, len(each))))))
+
+
 def check_excerpts(program: str, folder: Path, truth: Truth, seed: int, tally: Tally) -> str:
     """Imports all logs, each one, each pair and random windows. Returns what is wrong, or ""."""
     logs = sorted(path.name for path in folder.glob("n*.log"))
     cases = [logs, *([log] for log in logs), *map(list, combinations(logs, 2))]
-    choose = random.Random(seed)
-    for i in range(WINDOWS):
-        log, length = choose.choice(logs), choose.randint(5, 30)
-        lines = (folder / log).read_text().splitlines(keepends=True)
-        first = choose.randrange(max(1, len(lines) - length))
+    lines = {log: (folder / log).read_text().splitlines(keepends=True) for log in logs}
+    for i, window in enumerate(random_windows(lines, seed)):
         (folder / f"window{i}").mkdir()
-        (folder / f"window{i}" / log).write_text("".join(lines[first : first + length]))
-        cases.append([f"window{i}/{log}"])
+        names = sorted({name for name, _ in window})
+        for name in names:
+            text = "".join(line for log, line in window if log == name)
+            (folder / f"window{i}" / name).write_text(text)
+        cases.append([f"window{i}/{name}" for name in names])
     problems = []
     tally.true_us += truth.outage_us(0, 2**62)
     for files in cases:

@@ -103,6 +103,8 @@ static void put_server(const log_server *server, sim_text *out)
     }
     sim_text_put(out, server->file ? ", in " : ", known only from the logs of others");
     trace_put_printable(trace_or_empty(server->file), out);
+    if (server->several_hosts)
+        sim_text_put(out, "; in other groups, other servers have this ID");
     if (llabs(server->clock_shift_us) >= SHIFT_SHOWN_US) {
         sim_text_put(out, "; its clock seems to be ");
         put_duration((uint64_t)llabs(server->clock_shift_us), out);
@@ -118,14 +120,16 @@ static void put_group(const import_summary *s, const log_group *group, sim_text 
     trace_put_printable(group->name, out);
     sim_text_format(out, ": %" PRIu64 " line%s", group->lines, sim_plural(group->lines));
     if (group->leader) {
-        sim_text_format(out, ", %" PRIu64 " term%s with a leader, the last ", group->led_terms,
+        sim_text_format(out, ", %" PRIu64 " term%s with a leader; ", group->led_terms,
                         sim_plural(group->led_terms));
-        sim_text_format(out, "%" PRIu64 " with ", group->term);
         trace_put_printable(group->leader, out);
+        sim_text_format(out, " won term %" PRIu64, group->term);
     }
     sim_text_put(out, group->two_leaders ? "; two leaders in one term" : "");
     if (end && strcmp(end, "without_leader") == 0)
         sim_text_put(out, "; ends stuck");
+    else if (end && strcmp(end, "leader_unknown") == 0)
+        sim_text_put(out, "; ends with the leader unknown");
     sim_text_put(out, end ? "\n" : "; not in the recording\n");
 }
 
@@ -238,6 +242,11 @@ static void put_open_end(const import_summary *s, const trace_leadership *l,
     }
 }
 
+static bool is_same_line(const trace_event *a, const trace_event *b)
+{
+    return strcmp(a->origin->source, b->origin->source) == 0;
+}
+
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
     const trace *t = s->t;
@@ -256,7 +265,7 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     put_citation(t, cited, out);
     const trace_obstacles seen = import_observations(s, l);
     for (uint32_t i = 0; i < seen.n; i++)
-        if (seen.at[i] != cited)
+        if (!is_same_line(seen.at[i], cited))
             put_note(t, "    observed on ", seen.at[i], out);
     /* A leader that steps down at once was neither paused nor cut off. */
     const bool was_alive = l->resigned && l->resigned->kind != SIM_EVENT_RESTART &&
@@ -269,7 +278,8 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
             sim_text_put(out, " since this line");
         put_citation(t, l->last_seen, out);
     }
-    if (l->resigned && l->resigned > cited && !trace_witness(l->resigned)) {
+    if (l->resigned && l->resigned > cited && !trace_witness(l->resigned) &&
+        !is_same_line(l->resigned, cited)) {
         const char *verb = l->resigned->kind == SIM_EVENT_CRASH ? "stopped" : "stepped down";
         sim_text_format(out, "    %s %s later", name,
                         l->resigned->kind == SIM_EVENT_RESTART ? "restarted" : verb);
@@ -375,7 +385,9 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
         if (l->leader != id)
             continue;
         const char *why = import_logged_reason(s->t, l);
-        why = *why ? why : l->may_continue ? "lost a follower" : endings[l->reason];
+        if (!*why && l->may_continue)
+            why = l->reason == TRACE_REPLACED ? "may have been replaced" : "lost a follower";
+        why = *why ? why : endings[l->reason];
         const uint32_t number = key_number(&counts, why, strlen(why));
         counts.at[number].value++;
         total++;
@@ -442,7 +454,8 @@ static void put_total_time(const import_summary *s, bool proven, bool colour, si
         return;
     put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour, out);
     put_span(s, "  ", total_us, at_least, out);
-    sim_text_format(out, " in %zu periods. The longest:\n", n);
+    sim_text_format(out, " in %zu periods%s. The longest:\n", n,
+                    s->result->group_sections ? ", summed over the groups" : "");
     put_longest(s, proven, h->leaderships_n > LISTED_MAX ? LONGEST_PERIODS : 1, out);
 }
 

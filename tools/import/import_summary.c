@@ -109,7 +109,8 @@ const char *import_logged_reason(const trace *t, const trace_leadership *leaders
 {
     const trace_event *e = leadership->ended;
     if (leadership->handover)
-        return "handed over its leadership";
+        return leadership->heeded ? "handed over its leadership"
+                                  : "began to hand over its leadership";
     if (import_ending_event(leadership) != e)
         return "was shut down";
     if (leadership->reason != TRACE_STEPPED_DOWN && leadership->reason != TRACE_SAW_NEWER_TERM)
@@ -126,6 +127,18 @@ static bool begins_campaign(const trace *t, const trace_event *term)
            term[1].node_id == term->node_id && term[1].as->vote.candidate == term->node_id;
 }
 
+/* Whether a change of role is known to be the step-down itself. Another server shows it only
+ * afterwards, and an excerpt may end in the first lines of a restart. */
+static bool is_step_down(const trace *t, const trace_event *role)
+{
+    if (trace_witness(role) || trace_campaigns(role))
+        return false;
+    for (const trace_event *e = role + 1; e < t->events + t->events_n; e++)
+        if (e->node_id == role->node_id && !trace_witness(e))
+            return true;
+    return role->origin->term_unknown;
+}
+
 void import_put_ending(const trace *t, const trace_leadership *leadership, sim_text *out)
 {
     const trace_event *e = leadership->ended;
@@ -133,7 +146,7 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     const char *leader = t->names[leadership->leader],
                *why = import_logged_reason(t, leadership);
     if (leadership->handover) {
-        sim_text_format(out, "%s handed over its leadership to %s", leader,
+        sim_text_format(out, "%s %s to %s", leader, why,
                         t->names[trace_envelope_of(leadership->handover)->head.to]);
         return;
     }
@@ -144,8 +157,16 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     switch (leadership->reason) {
     case TRACE_STEPPED_DOWN:
     case TRACE_SAW_NEWER_TERM:
-        if (*why || leadership->reason == TRACE_STEPPED_DOWN) {
-            sim_text_format(out, "%s %s", leader, *why ? why : "stepped down");
+        if (!*why && leadership->reason == TRACE_STEPPED_DOWN)
+            why = !leadership->indirect && is_step_down(t, e) ? "stepped down"
+                                                              : "was no longer the leader";
+        if (*why) {
+            sim_text_format(out, "%s %s", leader, why);
+            break;
+        }
+        if (begins_campaign(t, e) ||
+            (leadership->indirect && cause->kind != SIM_EVENT_DELIVER)) {
+            sim_text_format(out, "%s was in the higher term %" PRIu64, leader, e->delta->term);
             break;
         }
         sim_text_format(out, "%s saw the higher term %" PRIu64, leader, e->delta->term);
@@ -164,13 +185,18 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
             sim_text_format(out, "%s lost its leader", e->node);
         else if (cause->kind == SIM_EVENT_TIMER)
             sim_text_format(out, "%s timed out and began an election", e->node);
-        else if (e->kind == SIM_EVENT_ROLE || begins_campaign(t, e))
+        else if (trace_campaigns(e) || begins_campaign(t, e))
             sim_text_format(out, "%s began an election", e->node);
         else
             sim_text_format(out, "%s moved on to a higher term", e->node);
         break;
     case TRACE_REPLACED:
-        sim_text_put(out, "a newer leader was elected");
+        if (leadership->may_continue)
+            sim_text_format(out, "%s %s", e->node,
+                            e->kind == SIM_EVENT_NOTE ? "named a leader that may be newer"
+                                                      : "also acted as leader");
+        else
+            sim_text_put(out, "a newer leader was elected");
         break;
     case TRACE_CLUSTER_ENDED:
     case TRACE_STILL_LEADS:

@@ -303,6 +303,8 @@ static void tell_message(narrator *n, const log_fact *fact)
                           .term_known = fact->has_term || (hands_over && s->has_term)});
     if (fact->kind == FACT_RECEIVES && hands_over)
         n->servers[fact->server].urged = fact;
+    else if (hands_over && !n->servers[fact->peer].previous) /* its log may lack the arrival */
+        n->servers[fact->peer].urged = fact;
 }
 
 /* ---- observations ---- */
@@ -411,9 +413,12 @@ static bool is_credible(const narrator *n, const log_fact *fact)
     if (named->role == UNKNOWN ? logs_after && (n->leader || named->wins)
                                : named->next || logs_before)
         return false; /* its own log would show the election */
-    if (fact->peer == n->former_leader && n->servers[fact->server].seen_leader != n->leader)
+    const server *s = &n->servers[fact->server];
+    if (fact->peer == n->former_leader && s->seen_leader != n->leader)
         return false;
-    return differs_from_leader(n, fact);
+    /* After it has lost a leader without a log, any leader is news, under whatever name. */
+    return differs_from_leader(n, fact) ||
+           (s->seen_leader == n->leader && !s->follows && !n->servers[n->leader].previous);
 }
 
 static void see_leader(narrator *n, const log_fact *fact)
@@ -432,10 +437,9 @@ static void see_leader(narrator *n, const log_fact *fact)
     if (!other)
         find_leading(n, fact, fact->has_term);
     if (fact->has_term && !(*key_value(&n->winners, fact->peer, fact->term, 0))++ &&
-        can_be_in(n, fact->peer, fact->term)) {
-        enter_term(n, fact->peer, fact->term);
+        can_be_in(n, fact->peer, fact->term) &&
+        (enter_term(n, fact->peer, fact->term) || n->servers[fact->peer].role != LEADER))
         take_role(n, fact->peer, LEADER, "");
-    }
     const bool announces =
         s->next && s->next->kind == FACT_FOLLOWER && s->next->term == fact->term;
     if (other && fact->has_term && !announces && can_be_in(n, fact->server, fact->term))
@@ -485,8 +489,14 @@ static void lose_leader(narrator *n, const log_fact *fact)
             change_leader(n, fact->peer, fact->term);
         s->seen_leader = fact->peer;
     }
+    /* If the line may have another word for the leader that it followed, it has lost that. */
+    log_fact loss = *fact;
+    if (other && fact->peer != n->leader && s->follows && s->seen_leader == n->leader &&
+        !differs_from_leader(n, fact))
+        loss.peer = 0;
     s->follows = false;
-    note(n, fact, "no_leader", other ? "has lost its leader \1" : "has no leader");
+    const char *own_loss = fact->peer ? "is no longer the leader" : "has no leader";
+    note(n, &loss, "no_leader", other ? "has lost its leader \1" : own_loss);
     event_flag(n->w, "lasts", fact->lasts);
     if (s->role != LEADER)
         event_state_leader(n->w, 0);

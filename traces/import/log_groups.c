@@ -6,6 +6,7 @@
 #include "traces/import/log_facts.h"
 #include "traces/import/log_names.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -120,6 +121,14 @@ static void remove_facts(log_import *import, log_facts facts)
         facts.at[i].kind = FACT_REMOVED;
 }
 
+/* CockroachDB writes range 48 as r48. */
+static bool is_wanted(const log_group *group, const char *wanted)
+{
+    return strcmp(group->name, wanted) == 0 ||
+           (wanted[0] == 'r' && isdigit((unsigned char)wanted[1]) &&
+            strcmp(group->name, wanted + 1) == 0);
+}
+
 /* Returns the number of selected groups. */
 static uint32_t select_groups(log_import *import, group_facts *list)
 {
@@ -127,7 +136,7 @@ static uint32_t select_groups(log_import *import, group_facts *list)
     uint32_t labels[SIM_NODES_MAX], labels_n = 0, n = 0;
     qsort(list, import->result.groups_n, sizeof *list, by_importance);
     for (group_facts *g = list; g < list + import->result.groups_n; g++) {
-        g->group->selected = wanted ? strcmp(g->group->name, wanted) == 0
+        g->group->selected = wanted ? is_wanted(g->group, wanted)
                                     : add_servers(g->facts, labels, &labels_n) || !n;
         n += g->group->selected;
         for (size_t i = 0; i < g->facts.n; i++)

@@ -2,6 +2,8 @@
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 
+#include <stdlib.h>
+
 enum { AMBIGUITIES_SHOWN = 3, UUID_BYTES = 36 };
 
 typedef struct node {
@@ -9,7 +11,7 @@ typedef struct node {
     const log_stream *stream; /* the largest with its own lines, or NULL */
     int64_t first_us, last_us;
     sim_set peers; /* that it talks to, so they are other servers */
-    bool has_role;
+    bool has_role, several_places;
 } node;
 
 typedef struct census {
@@ -79,6 +81,7 @@ static void describe_nodes(census *c)
             own->first_us = fact->at_us;
         if (!own->stream || fact->at_us > own->last_us)
             own->last_us = fact->at_us;
+        own->several_places |= own->stream && own->stream->place != stream->place;
         if (!own->stream || stream->facts_n > own->stream->facts_n)
             own->stream = stream;
         own->has_role |= fact->kind <= FACT_CAMPAIGN;
@@ -119,6 +122,31 @@ static bool identify_by_elimination(census *c)
     return false;
 }
 
+/* Consul announces a new leader by a name that no line of Raft has. The winner of an election
+ * logs its own announcement at once. */
+static bool identify_by_announcement(census *c)
+{
+    const log_facts all = c->labels.import->facts;
+    const log_fact *roles[LOG_SERVER_SLOTS] = {0};
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++) {
+        if (fact->kind <= FACT_CAMPAIGN)
+            roles[node_of(c, fact->server)] = fact;
+        if (fact->kind != FACT_SEES_LEADER || fact->has_term ||
+            c->labels.streams[c->labels.import->parts[fact->part].stream].author.second)
+            continue;
+        const sim_id own = node_of(c, fact->server), named = node_of(c, fact->peer);
+        const log_fact *role = roles[own];
+        if (own && named && role && role->kind == FACT_LEADER && role->part == fact->part &&
+            fact->stamp.form && llabs(fact->at_us - role->at_us) <= LOG_SECOND &&
+            c->labels.at[c->nodes[named].root].sorts == 1U << LABEL_NAME &&
+            sim_has(possible_twins(c, own, false), named)) {
+            log_labels_join(&c->labels, c->nodes[own].root, c->nodes[named].root);
+            return node_of(c, fact->server) == node_of(c, fact->peer);
+        }
+    }
+    return false;
+}
+
 static void name_nodes(census *c)
 {
     static const int choice_of_sort[] = {NAME_ID, NAME_DECLARED, NAME_ADDRESS, NAME_ADDRESS};
@@ -145,6 +173,8 @@ static void name_nodes(census *c)
             continue;
         const log_part *part = &import->parts[stream->part];
         import->result.servers[id].file = import->files[part->file].name;
+        import->result.servers[id].several_hosts =
+            import->result.group_sections && c->nodes[id].several_places;
         choices[id][NAME_LAST_RESORT] = log_path_component(import, stream->stem, 0);
         /* In another group, the same ID may be on another host. */
         if (!stream->author.second && (c->labels.split || *part->host) &&
@@ -195,7 +225,12 @@ static void report_twins(const census *c)
     for (sim_id id = 1, shown = 0; id <= c->n; id++) {
         const sim_set twins = possible_twins(c, id, false);
         import->distinct[id] = ~(twins | sim_one(id));
-        if (!twins || mentioned & sim_one(id) || shown++ >= AMBIGUITIES_SHOWN)
+        /* One word that may be any of several servers gets one warning, not one for each. */
+        const bool is_one_of_several =
+            sim_count(twins) == 1 &&
+            sim_count(possible_twins(c, sim_next(twins, 0), false)) > 1;
+        if (!twins || is_one_of_several || mentioned & sim_one(id) ||
+            shown++ >= AMBIGUITIES_SHOWN)
             continue;
         mentioned |= twins;
         sim_text_clear(&names);
@@ -247,9 +282,10 @@ bool log_identify(log_import *import)
 {
     census c = {0};
     bool known = log_labels_resolve(&c.labels, import);
-    for (bool joined = known; joined; joined = known && identify_by_elimination(&c)) {
+    for (bool joined = known; joined;) {
         known = add_nodes(&c);
         describe_nodes(&c);
+        joined = known && (identify_by_elimination(&c) || identify_by_announcement(&c));
     }
     if (known) {
         name_nodes(&c);

@@ -61,6 +61,7 @@ typedef struct log_server {
     uint32_t aliases_n;
     const char *file;       /* the first with its own lines; NULL if there is none */
     int64_t clock_shift_us; /* added to its clock */
+    bool several_hosts;     /* its ID is used in several groups, and not only in `file` */
 } log_server;
 
 typedef struct log_group { /* one of several Raft groups in the same logs */

@@ -49,8 +49,10 @@ static void date_lost_leaders(log_facts history)
                    !take_term_from_campaign(fact, end) && is_same_step(role, fact)) {
             if (fact->peer == fact->server && role->kind == FACT_FOLLOWER)
                 (before_role ? before_role : role)->was_leading = true;
-            fact->has_term = before_role != NULL;
-            fact->term = before_role ? before_role->term : 0;
+            /* The target of a transfer campaigns without first stating its term. */
+            const bool campaigns = role->kind == FACT_CANDIDATE && role->term > 1;
+            fact->term = before_role ? before_role->term : campaigns ? role->term - 1 : 0;
+            fact->has_term = before_role || campaigns;
             role = NULL;
         }
     }

@@ -1,7 +1,7 @@
 /* leader_history.c - see traces/leader_history.h.
  *
  * A server's state is known only between two of its own lines. After its last line it may do
- * anything, unless that line is its stop. Within its log, it follows no leader while
+ * anything, unless that line is a recent stop. Within its log, it follows no leader while
  *
  *   - it campaigns or is down, because every format logs the end of these states;
  *   - it has lost its leader, in a format that logs each new one;
@@ -32,6 +32,7 @@ typedef struct server_state {
     const trace_event *last, *next; /* in its own log; NULL: there is none */
     const trace_event *campaign;    /* its latest since the latest leadership began */
     uint64_t term;                  /* it is at least in this term */
+    uint64_t down_us;               /* its stop, or a later report that it is unreachable */
 } server_state;
 
 typedef struct sweep {
@@ -164,6 +165,21 @@ static void read_contact(sweep *s, const trace_event *e, sim_id id)
         set_role(s, sim_one(id), NULL);
 }
 
+/* Its restart may also be in a file that was not given. So such a stop proves nothing after a
+ * while, unless others keep missing the server or the time without a leader has begun. */
+static void expire_stops(sweep *s, const trace_event *e)
+{
+    const trace_leader_history *h = s->history;
+    const bool is_proven = s->in_period && h->periods[h->periods_n - 1].proven;
+    for (sim_id id = 0; !is_proven && (id = sim_next(s->down & ~s->covered, id));)
+        if (e->at_us - s->servers[id].down_us > SILENCE_US_MAX)
+            set_role(s, sim_one(id), NULL);
+    if (e->kind == SIM_EVENT_CRASH)
+        s->servers[e->node_id].down_us = e->at_us;
+    else if (trace_observes(e, SIM_OBSERVED_UNREACHABLE))
+        s->servers[e->as->text.peer].down_us = e->at_us;
+}
+
 static void read_term(sweep *s, const trace_event *e)
 {
     const sim_set own = sim_one(e->node_id);
@@ -187,6 +203,7 @@ static void read_event(sweep *s, const trace_event *e)
 {
     const sim_set own = sim_one(e->node_id);
     voters_read(&s->voters, e);
+    expire_stops(s, e);
     read_term(s, e);
     if (is_own(e))
         advance_log(s, e);
@@ -328,8 +345,13 @@ static trace_period state_after(const sweep *s, const trace_event *now, sim_set 
 
 /* ---- periods ---- */
 
-static bool continues(const trace_period *p, const trace_period *state)
+static bool continues(const sweep *s, const trace_period *p, const trace_period *state)
 {
+    /* A line that names the present leader interrupts an unknown time, if only for a moment. */
+    const trace_event *named = s->current ? s->current->began : NULL;
+    if (!p->proven && named && named > p->from && trace_period_us(p) &&
+        !trace_observes(named, SIM_OBSERVED_HAD_LEADER))
+        return false;
     return state->from && p->proven == state->proven &&
            (p->without & state->without || p->without == state->without);
 }
@@ -356,7 +378,7 @@ static void enter_state(sweep *s, const trace_event *now, trace_period state)
     while (s->in_period) {
         trace_period *p = &h->periods[h->periods_n - 1];
         p->until = now;
-        if (continues(p, &state)) {
+        if (continues(s, p, &state)) {
             p->without &= state.without;
             return;
         }
@@ -408,6 +430,7 @@ static void describe_end(const sweep *s)
     const sim_set possible = listed ? listed : s->voters.named;
     h->voters = listed;
     h->lacking_logs = possible & ~s->logged;
+    h->down = s->down;
     h->ended_logs = 0;
     for (sim_id id = 0; (id = sim_next(possible & s->logged & ~s->down, id));)
         h->ended_logs |= s->servers[id].last->at_us < s->end[-1].at_us ? sim_one(id) : 0;
@@ -448,6 +471,14 @@ static void read_cluster(sweep *s, const trace *t, const trace_event *first)
     describe_end(s);
 }
 
+/* A paused leader and its followers can write their lines long after its successor's. */
+static bool is_surely_newer(const trace_leadership *next, const trace_leadership *l)
+{
+    const bool same_follower =
+        l->indirect && next->indirect && l->shown->node_id == next->began->node_id;
+    return trace_was_elected(next) || (l->term && next->term) || same_follower;
+}
+
 /* A follower that leaves its leader may only be cut off from it. The end is certain if the
  * leader's own end, its successor or a time without a leader follows at once. */
 static void judge_endings(trace_leader_history *h)
@@ -455,17 +486,19 @@ static void judge_endings(trace_leader_history *h)
     const trace_period *p = h->periods, *const end = p ? p + h->periods_n : NULL;
     for (size_t i = 0; i < h->leaderships_n; i++) {
         trace_leadership *l = &h->leaderships[i];
+        if (l->reason == TRACE_REPLACED && i + 1 < h->leaderships_n && l[1].began == l->ended)
+            l->may_continue = !is_surely_newer(l + 1, l);
         if (l->reason != TRACE_LOST_BY_FOLLOWERS)
             continue;
         const uint64_t soon_us = l->ended->at_us + TRACE_PROMPT_US;
-        while (p != end && (!p->proven || p->until < l->ended))
+        while (p != end && (!p->proven || !trace_period_us(p) || p->until < l->ended))
             p++;
         const bool replaced = i + 1 < h->leaderships_n && trace_was_elected(l + 1) &&
                               l[1].began->section == l->ended->section &&
                               l[1].began->at_us <= soon_us;
         const bool proven =
             p != end && p->from->section == l->ended->section && p->from->at_us <= soon_us;
-        l->may_continue = !replaced && !proven && !l->handover && !l->stopping &&
+        l->may_continue = !replaced && !proven && !l->stopping &&
                           !(l->resigned && l->resigned->at_us <= soon_us);
     }
 }

@@ -16,6 +16,7 @@ typedef struct server_history {
     const trace_event *seen; /* its latest own event */
     const trace_event *left; /* since this event it does not follow the newest leader */
     bool only_campaigned;    /* so it may return to that leader without a word */
+    bool behind;             /* at `left` it had not reached that leader's term */
 } server_history;
 
 typedef struct succession {
@@ -54,7 +55,7 @@ static void end_if_silent(const succession *s)
         if (!h->left && h->seen && h->seen->kind != SIM_EVENT_CRASH && h->seen->seq > alive)
             alive = h->seen->seq;
     for (const server_history *h = s->servers + 1; h <= s->servers + s->nodes_n; h++)
-        if (h->left && h->left->seq > alive && (!first || h->left < first))
+        if (h->left && !h->behind && h->left->seq > alive && (!first || h->left < first))
             first = h->left;
     if (first)
         end(s, at(s, s->newest), TRACE_LOST_BY_FOLLOWERS, first);
@@ -76,13 +77,19 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
     if (e->kind == SIM_EVENT_TIMER && l->handover && !l->ended &&
         trace_envelope_of(l->handover)->head.to == e->node_id)
         l->handover = NULL; /* the TimeoutNow did not start this election */
+    if (e->kind == SIM_EVENT_DELIVER && l->handover && !trace_witness(e) &&
+        trace_envelope_of(e) == trace_envelope_of(l->handover))
+        l->heeded = true;
     const bool has_left = (l->term && h->term > l->term) ||
                           (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
                            (!e->as->text.peer || e->as->text.peer == l->leader));
     if (campaigns || has_left) {
         h->only_campaigned = !has_left && (!h->left || h->only_campaigned);
-        h->left = h->left ? h->left : e;
-        if (!majority_remains(s)) {
+        if (!h->left || h->behind) {
+            h->left = e;
+            h->behind = h->term && h->term < l->term;
+        }
+        if (!h->behind && !majority_remains(s)) {
             end_if_silent(s);
             end(s, l, TRACE_LOST_BY_FOLLOWERS, e);
         }
@@ -94,8 +101,10 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
 static void read_leader(succession *s, trace_leadership *l, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SEND && !l->ended &&
-        strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0)
+        strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0) {
         l->handover = e;
+        l->heeded = false;
+    }
     if (!l->ended && trace_observes(e, SIM_OBSERVED_NO_QUORUM)) /* the handover has failed */
         l->handover = NULL;
     if (!l->ended && trace_observes(e, SIM_OBSERVED_STOPPING))
@@ -206,8 +215,15 @@ static void read_claim(succession *s, const trace_event *e, sim_id leader, uint6
     if (!is_newest)
         return;
     s->servers[e->node_id].left = NULL;
+    const trace_event *handover =
+        trace_observes(e, SIM_OBSERVED_HAD_LEADER) ? l->handover : NULL;
     if (l->reason == TRACE_LOST_BY_FOLLOWERS && !l->resigned && majority_remains(s))
-        *l = (trace_leadership){leader, l->term, l->indirect, .began = l->began,
+        *l = (trace_leadership){leader,
+                                l->term,
+                                l->indirect,
+                                .began = l->began,
+                                .handover = handover,
+                                .heeded = l->heeded,
                                 .final_term = l->final_term};
     l->shown = l->ended ? l->shown : e;
 }

@@ -161,9 +161,12 @@ trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadershi
                 add_unless_repeated(&found, e, have_same_topic);
     const trace_event *bound = previous ? previous->ended : NULL;
     bound = trace_was_elected(leadership) ? leadership->began : bound;
+    /* A restart may come long after the failure. */
+    const bool died = leadership->reason == TRACE_RESTARTED && leadership->last_seen;
+    const uint64_t end_us = (died ? leadership->last_seen : ended)->at_us;
     for (uint64_t seq = ended->seq - 1; seq > (bound ? bound->seq : 0); seq--) {
         const trace_event *e = &t->events[seq - 1];
-        if (e->at_us + TRACE_LEAD_UP_US < ended->at_us || e->kind == SIM_EVENT_SECTION)
+        if (e->at_us + TRACE_LEAD_UP_US < end_us || e->kind == SIM_EVENT_SECTION)
             break;
         if (!e->node_id)
             continue;

@@ -124,9 +124,14 @@ static void say_stopped_servers(const outage *o)
     for (sim_id id = 0;
          (id = sim_next(o->history->voters ? o->history->voters : q->all, id));) {
         const logged_server *s = &o->servers[id];
-        if (s->seen && s->seen->kind == SIM_EVENT_CRASH)
+        const bool stopped = s->seen && s->seen->kind == SIM_EVENT_CRASH;
+        if (stopped && sim_has(o->history->down, id))
             wait_say(q, WAIT_OBSTACLE, "%s is down (%s)", wait_name(q, id),
                      wait_place(q, s->seen));
+        else if (stopped)
+            wait_say(q, WAIT_DETAIL,
+                     "the log of %s ends with a stop, but it may run again (%s)",
+                     wait_name(q, id), wait_place(q, s->seen));
         else if (s->seen && candidate->elections > 1 && !s->campaign &&
                  s->seen->at_us + TRACE_STUCK_US < candidate->campaign->at_us &&
                  !sim_has(candidate->answered, id))
@@ -199,7 +204,7 @@ static void say_advice(const outage *o)
                  wait_verb(lacking, "log", "logs"), wait_names(q, lacking),
                  o->history->voters ? "" : ", and of any other voter,", gain);
     else if (ended && !o->period->proven)
-        wait_say(q, WAIT_DETAIL, "later lines of %s%s would show %s", wait_names(q, ended),
+        wait_say(q, WAIT_DETAIL, "later Raft lines of %s%s would show %s", wait_names(q, ended),
                  o->history->voters ? "" : ", and the logs of any other voter,", gain);
     else if (!o->period->proven)
         wait_say(q, WAIT_DETAIL, "%s would show %s",
