@@ -285,6 +285,7 @@ struct scenario {
     const lang_line *setup_last; /* the last line that set something up */
     lang_let lets[LANG_LETS_MAX];
     uint32_t lets_n;
+    uint32_t option_at[64]; /* the line that sets each row of sim_option_table, or 0 */
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };

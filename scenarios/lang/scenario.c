@@ -179,6 +179,11 @@ const sim_config *scenario_config(const scenario *s)
     return &s->config;
 }
 
+uint32_t scenario_option_line(const scenario *s, uint32_t row)
+{
+    return row < sizeof s->option_at / sizeof *s->option_at ? s->option_at[row] : 0;
+}
+
 void scenario_flatten(const scenario *s, sim_text *out)
 {
     sim_text_add(out, s->setup.at, s->setup.len);

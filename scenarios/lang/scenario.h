@@ -121,6 +121,8 @@ const char *const *scenario_cites(const scenario *s, uint32_t *n);
 const scenario_section *scenario_sections(const scenario *s, uint32_t *n);
 const scenario_file *scenario_files(const scenario *s, uint32_t *n);
 const sim_config *scenario_config(const scenario *s); /* as the file sets it up */
+/* The line that sets this row of sim_option_table for the whole cluster, or 0. */
+uint32_t scenario_option_line(const scenario *s, uint32_t row);
 /* Appends the set-up and then the commands, one per line.  Blocks and includes are expanded.
  * Title and comments are left out.  So are sections, unless a condition counts within them. */
 void scenario_flatten(const scenario *s, sim_text *out);

@@ -63,6 +63,20 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     out->options_n = n;
 }
 
+static void header_option_lines(const scenario *s, sim_arena *arena, trace_header *out)
+{
+    const char **lines = sim_arena_take(arena, out->options_n * sizeof *lines);
+    sim_text text = {0};
+    for (uint32_t row = 0; row < out->options_n; row++)
+        if (scenario_option_line(s, row)) {
+            sim_text_format(&text, "%s=%u", out->options[row].name,
+                            scenario_option_line(s, row));
+            lines[out->option_lines_n++] = kept(arena, &text);
+        }
+    sim_text_free(&text);
+    out->option_lines = lines;
+}
+
 static bool is_planted(const char *bug, const sim_config *config,
                        const scenario_overrides *over)
 {
@@ -127,6 +141,7 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
     out->cites = scenario_cites(s, &out->cites_n);
     header_members(config, arena, out);
     header_options(config, &o->over, arena, out);
+    header_option_lines(s, arena, out);
     header_bugs(config, &o->over, arena, out);
     header_source(s, o, arena, out);
 }

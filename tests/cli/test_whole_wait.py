@@ -1,5 +1,6 @@
 """"Why it waits" counts over the whole wait, also when the engine's bug is the obstacle."""
 
+import json
 import shutil
 import subprocess
 
@@ -79,6 +80,15 @@ def an_earlier_request_is_named_with_its_reason(t):
     text = why(t, script + "await n2 leader within 1s")
     check("request 'add n2' to n1 (line 5) failed with" in text, text)
     check(text.endswith("n2 does not hear n1 (cut, line 4)."), text)
+
+
+@test
+def an_option_is_cited_from_the_header(t):
+    script = "cluster 3; option election_timeout 2s..3s; option heartbeat 1s; "
+    text = why(t, script + "await leader within 1s")
+    check("(option election_timeout, line 2)" in text, text)
+    header = json.loads(t.lines("out/json/x.trace.jsonl")[0])
+    check(sorted(header["option_lines"]) == ["election_timeout=2", "heartbeat=3"], header)
 
 
 @test

@@ -34,6 +34,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(seed, NUMBER, "the seed; a string above 2^53", IMPLIED),
     FIELD(bugs, TEXTS, "the planted bugs", COUNT(bugs_n), IF(bugs_n)),
     FIELD(overrides, TEXTS, "each NAME=VALUE of `run --option`", COUNT(overrides_n), IF(overrides_n)),
+    FIELD(option_lines, TEXTS, "NAME=LINE for each option that the scenario sets for all nodes",
+          COUNT(option_lines_n), IF(option_lines_n)),
     FIELD(keep_going, YESNO, "failed expectations did not end the run", IF(keep_going)),
     FIELD(commits_with_half, YESNO, "half of an even number of voters can commit",
           IF(commits_with_half)),

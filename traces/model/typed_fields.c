@@ -267,12 +267,56 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
     return event ? sim_arena_text(arena, text, (size_t)(event - text)) : text;
 }
 
-/* ---- what every trace has only as text ---- */
+/* ---- requests and options ---- */
 
 static bool starts_with(const char *text, const char *start)
 {
     return strncmp(text, start, strlen(start)) == 0;
 }
+
+sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)
+{
+    const trace_event *command = request->cause ? &t->events[request->cause - 1] : request;
+    const bool is_typed = command->kind == SIM_EVENT_COMMAND && command->as->command.verb;
+    sim_arena arena = {0};
+    words word =
+        split(&arena, is_typed ? trace_command_on(command) : request->as->request.command);
+    const char *verb = is_typed ? command->as->command.verb : *word++;
+    const sim_set asked = sim_one(request->node_id);
+    sim_set named = 0;
+    for (; is(verb, "transfer add promote reconfigure") && **word; word++)
+        named |= sim_one((sim_id)(trace_node_of(t, *word) + 1));
+    if (named == asked && is(verb, "transfer"))
+        named = voters;
+    sim_arena_free(&arena);
+    return named & ~asked;
+}
+
+static uint32_t option_line_in_text(const char *at, const char *name)
+{
+    for (uint32_t line = 1; *at; line++) {
+        at += strspn(at, " \t");
+        const char *rest = starts_with(at, "option") ? at + strlen("option") : "";
+        if (starts_with(rest + strspn(rest, " \t"), name))
+            return line;
+        at += strcspn(at, "\n");
+        at += *at != '\0';
+    }
+    return 0;
+}
+
+uint32_t trace_option_line(const trace *t, const char *name)
+{
+    const trace_header *h = &t->header;
+    uint64_t line = 0;
+    for (uint32_t i = 0; i < h->option_lines_n; i++)
+        if (starts_with(h->option_lines[i], name) && h->option_lines[i][strlen(name)] == '=')
+            trace_parse_u64(h->option_lines[i] + strlen(name) + 1, &line);
+    return h->option_lines_n || !h->source_n ? (uint32_t)line
+                                             : option_line_in_text(h->source[0].text, name);
+}
+
+/* ---- what every trace has only as text ---- */
 
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b)
 {
@@ -294,20 +338,6 @@ bool trace_reason_is_leader(const char *why)
     return strstr(why, "lead") != NULL;
 }
 
-sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)
-{
-    sim_arena arena = {0};
-    words word = split(&arena, request->as->request.command);
-    const sim_set asked = sim_one(request->node_id);
-    sim_set named = 0;
-    for (words at = word + 1; is(*word, "transfer add promote reconfigure") && **at; at++)
-        named |= sim_one((sim_id)(trace_node_of(t, *at) + 1));
-    if (named == asked && is(*word, "transfer"))
-        named = voters;
-    sim_arena_free(&arena);
-    return named & ~asked;
-}
-
 const char *trace_read_query(const char *command, size_t *bytes)
 {
     static const char start[] = "read \"";
@@ -323,18 +353,4 @@ const char *trace_failure_at_line(const trace *t, uint32_t line)
     (void)snprintf(start, sizeof start, "line %u: ", line);
     return t->complete && starts_with(t->footer.why, start) ? t->footer.why + strlen(start)
                                                             : NULL;
-}
-
-uint32_t trace_option_line(const trace *t, const char *name)
-{
-    const char *at = t->header.source_n ? t->header.source[0].text : "";
-    for (uint32_t line = 1; *at; line++) {
-        at += strspn(at, " \t");
-        const char *rest = starts_with(at, "option") ? at + strlen("option") : "";
-        if (starts_with(rest + strspn(rest, " \t"), name))
-            return line;
-        at += strcspn(at, "\n");
-        at += *at != '\0';
-    }
-    return 0;
 }

@@ -135,6 +135,7 @@ bool lang_parse_option(lang_parser *p, lang_args *out)
     if (p->options_at[s.row])
         return is_set_twice(p, &s, p->options_at[s.row]->number);
     p->options_at[s.row] = p->line;
+    p->s->option_at[s.row] = lang_trace_line(p);
     const bool valid = apply_setting(p, &s, &p->s->config.options);
     out->needs = sim_option_needs(&p->s->config.options, s.row);
     return valid;
