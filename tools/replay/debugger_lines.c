@@ -2,7 +2,6 @@
 #include "tools/replay/debugger_lines.h"
 #include "scenarios/lang/outline.h"
 #include "scenarios/run/annotated_text.h"
-#include "tools/io/terminal.h"
 #include "tools/load.h"
 #include "traces/origin.h"
 
@@ -96,7 +95,10 @@ bool debugger_check_line(debugger *d, uint64_t line)
 /* The bytes of a comment that go into one row: whole clauses, or else whole words. */
 static size_t comment_part(const char *text, int columns)
 {
-    const size_t len = strlen(text), fits = terminal_fitting(text, len, columns);
+    const size_t len = strlen(text);
+    size_t fits = 0;
+    for (bool printable; fits < len && columns-- > 0;)
+        fits += sim_text_next(text + fits, len - fits, &printable);
     for (size_t end = fits; fits < len && end; end--)
         if (text[end] == ' ' && text[end - 1] == ';')
             return end;
