@@ -248,7 +248,8 @@ def an_unknown_time_does_not_span_the_line_that_names_a_leader(t):
 
 @test
 def the_leader_is_unknown_just_before_its_successor_wins(t):
-    a = log(t, "a.log", (0, "a became leader at term 4"), (20, "a became follower at term 5"))
+    lines = [f"a {VOTERS}", "a became leader at term 4", "peer c became inactive"]
+    a = log(t, "a.log", *zip((0, 0, 9.01), lines), (20, "a became follower at term 5"))
     b = log(t, "b.log", (9, "b became candidate at term 5"), (9.05, "b became leader at term 5"))
     periods = imported(t, a, b)["leader_unknown"]
     check([x["duration_us"] for x in periods] == [50_000], periods)
