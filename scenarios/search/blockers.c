@@ -109,7 +109,18 @@ static sim_set reachable_members(const sim *t, sim_id leader, bool only_voters)
     return members;
 }
 
-/* A quorum, the holders, has the leader's first uncommitted entry. */
+/* An older entry commits only with the first one of the leader's term (thesis 3.6.2). */
+static uint64_t first_committable(const sim *t, sim_id leader)
+{
+    const sim_view *l = sim_view_of(t, leader);
+    uint64_t index = l->commit + 1;
+    for (sim_entry e;
+         index < l->last.index && sim_entry_of(t, leader, index, &e) && e.term < l->term;)
+        index++;
+    return index;
+}
+
+/* A quorum, the holders, has the first entry that the leader could commit. */
 static const char *commit_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
                                   sim_set holders, sim_us since)
 {
@@ -118,7 +129,8 @@ static const char *commit_blocker(const search_traffic *traffic, const sim *t, s
     for (sim_id id = 0; (id = sim_next(holders & ~sim_one(leader), id));) {
         const struct search_node_traffic *node = &traffic->nodes[id];
         silent |= node->answered <= since ? sim_one(id) : 0;
-        if (node->acknowledged.term == l->term && node->acknowledged.index > l->commit)
+        if (node->acknowledged.term == l->term &&
+            node->acknowledged.index >= first_committable(t, leader))
             confirmed |= sim_one(id);
         else if (node->accepted > since) /* a refusal may be right */
             withholding |= sim_one(id);
@@ -141,13 +153,13 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
     const sim_view *l = sim_view_of(t, leader);
     const bool uncommitted = l->commit < l->last.index;
     const sim_set members = reachable_members(t, leader, uncommitted);
+    const uint64_t wanted = uncommitted ? first_committable(t, leader) : l->commit;
     sim_set holders = 0, informed = 0, applied = 0;
     for (sim_id id = 0; (id = sim_next(members, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (v->term > l->term)
             return "a member stays in a higher term than the leader";
         /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
-        const uint64_t wanted = l->commit + uncommitted;
         sim_entry own, leaders;
         const bool differs = sim_entry_of(t, id, wanted, &own) &&
                              sim_entry_of(t, leader, wanted, &leaders) &&

@@ -1,6 +1,7 @@
 """"Why it waits" counts over the whole wait, also when the engine's bug is the obstacle."""
 
 import json
+import re
 import shutil
 import subprocess
 
@@ -55,6 +56,31 @@ def a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
         script = f"cluster 3; spare {other}; preset elected {leader}; snapshot {leader}; "
         text = why(t, script + f"add {other} as it; await it ok within 1s", "--bug", "probe_stuck")
         check(f"{leader} sent the same InstallSnapshot to {other}" in text, text)
+
+
+@test
+def retries_of_a_client_do_not_split_a_count(t):
+    engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
+    script = 'cluster 2; elect n1; request client "add 1" as w; await w ok within 3s'
+    check("n1 received" in why(t, script, *engine), "the leader ignores acknowledgments")
+    shutil.rmtree(t.path("mine"))
+    engine = plugin(t, "    uint32_t known = 0;", "yes = yes && r->last < 1;")
+    text = why(t, script, *engine)
+    count = re.search(r"n1 sent AppendEntries with prev 0@0 to n2 ([\d,]+) times", text)
+    check(count and int(count[1].replace(",", "")) > 50 and "n2 refused it" in text, text)
+
+
+@test
+def a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
+    text = why(t, 'cluster 3; elect n1; isolate n1; elect n2; read n1 "get" as r; '
+               "await r ok within 1s")
+    check("n1 still leads" in text and "n2 still leads" not in text, text)
+
+
+@test
+def a_value_that_was_passed_is_no_unknown_cause(t):
+    text = why(t, 'cluster 3; elect n1; propose n1 "add 1"; settle; await n1 commit 1 within 1s')
+    check(text == "n1 has passed commit 1; try `at least`.", text)
 
 
 @test

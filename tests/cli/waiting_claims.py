@@ -57,6 +57,9 @@ def false_claims(text, events):
         rf"(n\d) received {COUNT} (\w+) from {NAMES} {SINCE} and answered none": unanswered,
         rf"(n\d) received {COUNT} (\w+) that [\w ]+ {SINCE}, [\w ]+, and never ([\w ]+)": unused,
         rf"(n\d) sent (?:the same )?(\w+)[a-z ]* to (n\d) {COUNT} times {SINCE}": repeated,
+        rf"(n\d) sent AppendEntries with prev (\S+) to (n\d) {COUNT} times {SINCE}":
+            lambda node, prev, to, count, since: number(count)
+            == len(sent(since, node, "AppendEntries", to=to, prev=prev)),
         rf"(n\d) started {COUNT} elections {SINCE} and sent no RequestVote to {NAMES}":
             lambda node, count, since, to: not sent(since, node, "RequestVote", to=names(to))
             and len(find(since, "vote", node=node, candidate=node)) == number(count),

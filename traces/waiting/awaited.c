@@ -147,6 +147,10 @@ static void explain_index(inquiry *q, const goal *g)
         g->stage == SIM_STATE_LAST && reached == g->number && q->leader;
     if (reached < g->number || may_be_other_term)
         wait_for_entry(q, g->id, g->stage, g->number);
+    else if (g->number && reached > g->number && trace_command_is(q->command, "await") &&
+             q->command->line == q->t->events[q->seq - 1].line)
+        wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; try `at least`", n->name,
+                 g->part->subject, g->number);
 }
 
 static void explain_log(inquiry *q, const goal *g)

@@ -164,8 +164,10 @@ const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop
         return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, link->old_cut),
                            wait_place(q, link->healed));
     if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause)
-        return wait_format(q, " was lost (lossy link, %s)",
-                           wait_place(q, &q->t->events[drop->cause - 1]));
+        return wait_format(
+            q, " was %slost (lossy link, %s)",
+            q->timers_run && link->delivered[trace_envelope_of(drop)->rpc] ? "often " : "",
+            wait_place(q, &q->t->events[drop->cause - 1]));
     if (reason == SIM_DROP_CRASHED)
         return " was lost while the receiver was down";
     return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",

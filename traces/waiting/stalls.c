@@ -653,7 +653,9 @@ void wait_for_request(inquiry *q, wait_request r)
         wait_for_contact(q, stopped && q->leader ? q->leader : id);
     if (!q->leader && stopped && q->timers_run)
         explain_no_leader(q);
-    if (q->leader && q->leader != id && (!leads || q->timers_run))
+    /* A client may retry a write elsewhere, but a read stays with a server that leads. */
+    if (q->leader && q->leader != id &&
+        (!leads || (q->timers_run && !r.attempt->as->request.linearizable)))
         explain_leader(q, q->leader, r);
     explain_instability(q);
 }

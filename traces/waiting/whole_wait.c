@@ -177,26 +177,58 @@ static const wait_call *futile_call(const inquiry *q, const trace_series *series
                : NULL;
 }
 
+static const char *prev_of(const trace_event *send)
+{
+    const trace_value *prev = trace_own(trace_envelope_of(send), "prev", TRACE_TEXT);
+    return prev ? prev->text : "";
+}
+
+/* A client's retries add entries, so the same append comes in many series. */
+static uint64_t count_with_same_prev(const inquiry *q, const trace_event *example)
+{
+    const sim_message *m = &trace_envelope_of(example)->head;
+    uint64_t count = 0;
+    for (const wait_call *call = q->servers[m->from].to[m->to].latest[WAIT_LOG];
+         *prev_of(example) && call && call->request.send->seq > q->counts->since;
+         call = call->previous)
+        count += trace_envelope_of(call->request.send)->rpc == TRACE_RPC_APPEND &&
+                 strcmp(prev_of(call->request.send), prev_of(example)) == 0;
+    return count;
+}
+
+static const char *answer_words(inquiry *q, const trace_envelope *reply)
+{
+    const trace_value *match = trace_own(reply, "match", TRACE_NUMBER);
+    if (reply->answer == TRACE_YES)
+        return match ? wait_format(q, "accepted it with match %" PRIu64, match->number)
+                     : "accepted it";
+    return reply->answer == TRACE_NO && reply->rpc == TRACE_RPC_APPEND ? "refused it"
+                                                                       : "answered it";
+}
+
 static void say_series(inquiry *q, const trace_series *series, const trace_event *answer)
 {
-    const trace_envelope *m = trace_envelope_of(series->rhythm.last);
-    const trace_envelope *reply = trace_envelope_of(answer);
-    const uint64_t period = trace_rhythm_period_us(&series->rhythm);
-    const bool refused = reply->answer == TRACE_NO && m->rpc == TRACE_RPC_APPEND;
-    if (!refused) /* the reason of a refusal stays */
+    const trace_event *send = series->rhythm.last;
+    const trace_envelope *m = trace_envelope_of(send), *reply = trace_envelope_of(answer);
+    const uint64_t similar = count_with_same_prev(q, send);
+    const bool is_part = similar > series->rhythm.count;
+    const uint64_t count = is_part ? similar : series->rhythm.count;
+    const uint64_t period = is_part ? 0 : trace_rhythm_period_us(&series->rhythm);
+    /* A short streak among many other requests is not what the cluster waits for. */
+    if (count * OFTEN < q->counts->of[m->head.to].from[m->head.from][m->rpc].requests)
+        return;
+    if (reply->answer != TRACE_NO || m->rpc != TRACE_RPC_APPEND) /* a refusal's reason stays */
         wait_forget_symptoms(q);
     wait_cite(q, answer);
     wait_say(q, WAIT_COUNTED,
-             "%s sent %s%s%s to %s %s times %s%s, although %s %s it (%s, event %" PRIu64 ")",
-             wait_name(q, m->head.from), series->identical ? "the same " : "", m->type,
-             series->identical ? "" : " with the same indexes", wait_name(q, m->head.to),
-             wait_number(q, series->rhythm.count), since(q),
+             "%s sent %s to %s %s times %s%s, although %s %s (%s, event %" PRIu64 ")",
+             wait_name(q, m->head.from),
+             is_part             ? wait_format(q, "%s with prev %s", m->type, prev_of(send))
+             : series->identical ? wait_format(q, "the same %s", m->type)
+                                 : wait_format(q, "%s with the same indexes", m->type),
+             wait_name(q, m->head.to), wait_number(q, count), since(q),
              period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
-             wait_name(q, m->head.to),
-             reply->answer == TRACE_YES ? "accepted"
-             : refused                  ? "refused"
-                                        : "answered",
-             reply->type, answer->seq);
+             wait_name(q, m->head.to), answer_words(q, reply), reply->type, answer->seq);
 }
 
 /* The most frequent one of each type.  A refused append and a snapshot can take turns. */
@@ -283,7 +315,7 @@ void wait_say_unheard_leader(inquiry *q, sim_id leader)
     if (s && s->requests[TRACE_RPC_APPEND] >= OFTEN && !s->replies[TRACE_RPC_APPEND] &&
         s->term_us == q->counts->lasted_us && s->term_us >= LONG_US)
         wait_say(
-            q, WAIT_SUBJECT,
+            q, WAIT_CONTEXT,
             "%s received no AppendEntriesReply from the voters %s in the %s %s, and has not "
             "stepped down",
             wait_name(q, leader), wait_names(q, peers_of(q, leader)),

@@ -33,6 +33,10 @@ static const struct {
      "the leader does not commit an entry that a quorum has"},
     {"cluster 3\nbug no_noop\nelect n1\nhold n2 n3 -> n1\n" WRITE "settle\ncrash n1\n" WAIT,
      MOVE_PROBE_WRITE, "the leader has no entry of its own term"},
+    {"cluster 2\noption pre_vote on\npreset log n1 n2 \"1@1\"\ntimeout n1\nsettle until n1 "
+     "leader\n"
+     "hold n1 -> n2\n" WAIT,
+     MOVE_PROBE_WRITE, "the leader sends entries again and again"},
     {ELECTED WAIT WRITE, MOVE_PROBE_WRITE, "the leader sends entries again and again"},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_WRITE, ""},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP,
