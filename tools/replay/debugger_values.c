@@ -121,16 +121,15 @@ static bool print_nodes(debugger *d, const char *argument, bool *valid)
 
 bool debugger_print_value(debugger *d, const char *argument)
 {
-    /* `leader` alone means the node.  `n1 leader` and `leader n1` are conditions. */
+    /* A condition comes first, such as `leader` or `n1 leader`, because scripts read its truth.
+     */
     const size_t len = strlen(argument);
     const bool is_word = !strpbrk(argument, " \t");
     bool valid = false;
-    if (is_word && print_nodes(d, argument, &valid))
-        return valid;
     probe *p = try_probe(d, argument, len, "");
     if (p)
         return answer_with(d, p, true);
-    if (!is_word && print_nodes(d, argument, &valid))
+    if (print_nodes(d, argument, &valid))
         return valid;
     if (is_word)
         p = try_probe(d, argument, len, strcmp(argument, "queue") == 0 ? "0" : "pending");
