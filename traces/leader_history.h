@@ -15,6 +15,8 @@ typedef struct trace_period {
     bool open;       /* the cluster's logs end in it. If it is also proven, they end stuck. */
     sim_set without; /* if unknown: the servers that follow no leader throughout */
     const trace_event *growth; /* a later note that a log has grown in this time, or NULL */
+    /* These two ignore the order of lines with equal stamps, so they can have more servers. */
+    sim_set always_without, sometimes_without;
 } trace_period;
 
 typedef struct trace_leader_history {

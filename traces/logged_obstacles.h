@@ -20,11 +20,14 @@ typedef struct trace_obstacles {
  * event `after` (0: any in the section), and not before `earliest_us`. */
 trace_obstacles trace_present_obstacles(const trace *t, uint64_t after, uint64_t earliest_us,
                                         uint64_t last);
-/* What the servers logged just before a leadership ended, the latest note of each topic.
+/* What the servers logged just before a leadership ended, the latest note of each topic,
+ * server and peer. If these are too many, each topic comes before a repeated one.
  * previous: the leadership before it, or NULL. */
 trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadership *leadership,
                                            const trace_leadership *previous);
 /* The name under which an obstacle is counted: "a slow sync". */
 const char *trace_obstacle_topic(const trace_event *note);
+/* Whether one of the first n obstacles has the topic of this note. */
+bool trace_topic_is_among(const trace_obstacles *found, uint32_t n, const trace_event *note);
 
 #endif

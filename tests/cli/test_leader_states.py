@@ -273,6 +273,111 @@ def pre_votes_that_only_the_time_pairs_do_not_delay_an_election(t):
 
 
 @test
+def a_lost_leader_led_within_the_gap_only_after_a_change_of_role(t):
+    timeout = "heartbeat timeout reached, starting election: last-leader-addr={}:1"
+    lost = [(900, timeout.format("elm")), (900, "entering candidate state: term=4")]
+    lines = [(1, timeout.format("ash")), (1, "entering candidate state: term=3")]
+    t.wavetank("import", log(t, "x.log", *lines, (2, "entering follower state"), *lost)).expect(
+        0, out=["unknown for 14min 59s", "elm:1 led within this time", "that it lost (x.log:4"]
+    )
+    lines = [(1, "sync duration of 4.5s"), (900, "a became pre-candidate at term 4")]
+    lines += [(900, "raft.node: a lost leader b at term 4")]
+    t.wavetank("import", log(t, "x.log", *lines)).expect(
+        0, out=["unknown for 14min 59s", "b was leader"], not_out="led within"
+    )
+
+
+@test
+def adjacent_unknown_periods_are_one_gap(t):
+    lines = ["a became candidate at term 4", "a became leader at term 4"]
+    lines += ["a stepped down to follower since quorum is not active"]
+    lines += ["a became candidate at term 5", "a became leader at term 5"]
+    path = log(t, "x.log", *zip((0.5, 1.5, 10.5, 16.5, 46.5), lines))
+    t.wavetank("import", path).expect(
+        0,
+        out=["37s in 2 periods", "unknown for 36s (x.log:3", "a followed none for 30s (x.log:4"],
+    )
+    check(len(imported(t, path)["leader_unknown"]) == 3, "--json keeps the parts")
+
+
+@test
+def a_gap_that_took_no_time_is_not_counted(t):
+    lines = []
+    for term, start, end in ((4, 0.5, 1.5), (5, 10.5, 10.5), (6, 20.5, 22.5)):
+        lines += [(start, f"a became candidate at term {term}")]
+        lines += [(end, f"a became leader at term {term}")]
+    path = log(t, "x.log", *lines, (30.5, "a became candidate at term 7"))
+    t.wavetank("import", path).expect(
+        0, out=["3s in 2 periods", "unknown until the logs end"], not_out="less than"
+    )
+
+
+@test
+def a_log_that_has_grown_ends_a_gap(t):
+    ask = "a [logterm: 8, index: {}] sent MsgPreVote request to b at term 8"
+    role = "a became pre-candidate at term 8"
+    lines = [role, ask.format(10), "a became follower at term 8", role, ask.format(90)]
+    t.wavetank("import", log(t, "x.log", *zip((1, 1, 2, 30, 33), lines))).expect(
+        0, out=["unknown for 29s (x.log:1", "unknown for 3s until the logs end"]
+    )
+
+
+@test
+def every_campaigning_server_is_named(t):
+    def tries(server, seconds):
+        lines = [(s, f"{server} became pre-candidate at term 4") for s in seconds]
+        return log(t, f"{server}.log", *lines)
+
+    a = tries("a", (1, 5, 9))
+    t.wavetank("import", a, tries("b", (1, 9))).expect(
+        0, out=["; a and b followed none (", "a started 3 elections", "b started 2 elections"]
+    )
+    t.wavetank("import", a, tries("b", (3, 9))).expect(
+        0, out="; a followed none, as did b for part of that time ("
+    )
+
+
+@test
+def why_it_waits_names_the_other_groups_that_wait(t):
+    line = "[02:00:0{}Z INFO  raft::raft] became {} at term {}, raft_id: {}, region_id: {}\n"
+    lines = [line.format(0, "leader", 3, group, group) for group in range(1, 31)]
+    for waiting, others in (((29,), None), ((2, 28, 29), "2, 28. --group explains each.")):
+        lost = [line.format(5, "candidate", 4, group, group) for group in waiting]
+        t.write("x.log", "".join(lines + lost))
+        out = t.wavetank("import", "x.log").expect(0, out="[Group 29] This is only").out
+        check(out.count("; ends with the leader unknown") == len(waiting), out)
+        check(others in out if others else "Other groups" not in out, out)
+    check(imported(t, "x.log")["why_it_waits"][-1].endswith(others), "--json lacks them")
+
+
+@test
+def a_step_down_after_the_announcement_is_part_of_the_shutdown(t):
+    lines = ["election won: term=6 tally=2", "core: marked as sealed", "entering follower state"]
+    t.wavetank("import", log(t, "x.log", *enumerate(lines))).expect(
+        0, out="stepped down during its shutdown (x.log:3", not_out="stepped down later"
+    )
+
+
+@test
+def an_ending_cites_each_server_and_counts_the_topic_once(t):
+    def cited(*files):
+        report = imported(t, *files)
+        check({x["leaderships"] for x in report["observations"]} == {1}, report)
+        return [(x["server"], x["topic"]) for x in report["leaderships"][0]["observations"]]
+
+    def slow(server):
+        syncs = [(s, "sync duration of 4.5s") for s in (5, 6)]
+        return log(t, f"{server}.log", (1, f"{server} became follower at term 4"), *syncs)
+
+    lines = ["a became leader at term 4", "write 0.wal: no space left on device"]
+    a = log(t, "a.log", *zip((0, 2, 9), [*lines, "a became follower at term 5"]))
+    expected = [("a", "a full disk"), ("b", "a slow sync"), ("c", "a slow sync")]
+    check(sorted(cited(a, slow("b"), slow("c"))) == expected, "one server stands for both")
+    many = cited(a, *map(slow, "bcdef0"))
+    check(len(many) == 5 and expected[0] in many, many)
+
+
+@test
 def the_page_opens_on_the_timeline(t):
     if not browser.find():
         raise Skipped("Chromium is not installed")

@@ -200,6 +200,8 @@ void import_put_json(const import_summary *summary, sim_text *out)
     sim_text next = {0};
     for (uint32_t i = 0; i < summary->why.lines_n; i++)
         json_array_append_new(why, plain(summary->why.lines[i].text));
+    if (summary->other_groups.len)
+        json_array_append_new(why, plain(summary->other_groups.at));
     import_put_command(summary, "render --timeline", &next);
     json_t *lines = json_pack(
         "{sI sI sI sI sI}", "total", (json_int_t)r->lines, "used", (json_int_t)r->tally.used,

@@ -1,5 +1,5 @@
 /* import_report.c - the report of `wavetank import` for people. */
-#include "tools/import/import_summary.h"
+#include "tools/import/import_gaps.h"
 #include "traces/import/key_table.h"
 #include "traces/origin.h"
 
@@ -11,6 +11,7 @@ enum {
     LISTED_FIRST = 3,
     LISTED_LAST = 5,
     PERIODS_MAX = 10, /* in a row; of more, too, only the first and the last are listed */
+    PARTS_MAX = 4,    /* of one gap, in which servers followed no leader */
     LONGEST_PERIODS = 3,
     COUNTED_FROM = 3, /* ended leaderships, from which on their observations are counted */
     COMPLAINTS_MAX = 3,
@@ -137,11 +138,14 @@ static void put_group(const import_summary *s, const log_group *group, sim_text 
 static void put_groups(const import_summary *s, bool all, bool colour, sim_text *out)
 {
     const log_result *r = s->result;
-    uint32_t shown = 0, left_out = 0, room = LISTED_MAX;
+    uint32_t shown = 0, left_out = 0, room = LISTED_MAX, unknown = 0;
     put_heading("Raft groups", colour, out);
     for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
         const char *end = import_group_end(s, g);
-        const bool alarms = g->two_leaders || (end && strcmp(end, "without_leader") == 0);
+        const bool is_unknown = end && strcmp(end, "leader_unknown") == 0;
+        unknown += is_unknown;
+        const bool alarms = g->two_leaders || (end && strcmp(end, "without_leader") == 0) ||
+                            (is_unknown && unknown <= LISTED_MAX);
         left_out += !end;
         if (!all && r->groups_n > LISTED_MAX && !alarms && !(end && room))
             continue;
@@ -177,34 +181,80 @@ static void put_note(const trace *t, const char *words, const trace_event *e, si
     put_citation(t, e, out);
 }
 
-static void put_period(const import_summary *s, const trace_period *p, const char *indent,
-                       sim_text *out)
+/* Appends who followed no leader in a period, and for how long if `timed` is set. */
+static void put_servers_without(const import_summary *s, const trace_period *p, bool timed,
+                                sim_text *out)
 {
-    sim_text_format(out, "%s%s", indent, p->proven ? "no leader" : "leader unknown");
-    if (wall_of(p->from) && (!p->open || trace_period_us(p)))
-        put_span(s, " for ", trace_period_us(p), import_is_lower_bound(s, p), out);
-    if (p->open)
-        sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
-                                                   : " until the logs end");
-    if (p->without) {
-        sim_text_put(out, "; ");
-        put_names(s->t, p->without, out);
-        sim_text_put(out, " followed none");
+    const sim_set always = p->without | p->always_without;
+    const sim_set others = p->sometimes_without & ~always;
+    put_names(s->t, always, out);
+    sim_text_put(out, " followed none");
+    if (timed && wall_of(p->from))
+        put_span(s, " for ", trace_period_us(p), false, out);
+    if (others) {
+        sim_text_put(out, ", as did ");
+        put_names(s->t, others, out);
+        sim_text_put(out, " for part of that time");
     }
-    put_citation(s->t, p->from, out);
-    if (p->growth)
-        put_note(s->t, "    afterwards, ", p->growth, out);
 }
 
-static void put_periods(const import_summary *s, size_t from, size_t to, const char *indent,
-                        bool all, sim_text *out)
+/* The periods of a gap in which some servers followed no leader. */
+static void put_parts(const import_summary *s, const import_gap *gap, const char *indent,
+                      bool all, sim_text *out)
 {
-    for (size_t i = from; i < to; i++) {
-        if (all || to - from <= PERIODS_MAX || i < from + LISTED_FIRST || i >= to - LISTED_LAST)
-            put_period(s, &s->history.periods[i], indent, out);
-        else if (i == from + LISTED_FIRST)
+    size_t n = 0;
+    for (const trace_period *p = gap->first; p <= gap->last; p++) {
+        if (!p->without || !import_gap_took_time(s, &(import_gap){.first = p, .last = p}) ||
+            (!all && ++n > PARTS_MAX))
+            continue;
+        sim_text_format(out, "%s  ", indent);
+        put_servers_without(s, p, true, out);
+        put_citation(s->t, p->from, out);
+    }
+    if (n > PARTS_MAX)
+        sim_text_format(out, "%s  … %zu more; list them with --all\n", indent, n - PARTS_MAX);
+}
+
+static void put_gap(const import_summary *s, const import_gap *gap, const char *indent,
+                    bool all, sim_text *out)
+{
+    const trace_period *first = gap->first, *last = gap->last;
+    const uint64_t us = import_gap_us(gap);
+    const bool is_uniform = first == last || (us && trace_period_us(first) == us);
+    sim_text_format(out, "%s%s", indent, first->proven ? "no leader" : "leader unknown");
+    if (wall_of(first->from) && (!last->open || us))
+        put_span(s, " for ", us, import_is_lower_bound(s, first), out);
+    if (last->open)
+        sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
+                                                   : " until the logs end");
+    if (is_uniform && first->without) {
+        sim_text_put(out, "; ");
+        put_servers_without(s, first, false, out);
+    }
+    put_citation(s->t, first->from, out);
+    if (!is_uniform)
+        put_parts(s, gap, indent, all, out);
+    if (last->growth) {
+        sim_text_put(out, indent);
+        put_note(s->t, "  afterwards, ", last->growth, out);
+    }
+    if (gap->led) {
+        sim_text_format(out,
+                        "%s  %s led within this time: %s names it as the leader that it lost",
+                        indent, s->t->names[gap->led->leader], gap->led->began->node);
+        put_citation(s->t, gap->led->began, out);
+    }
+}
+
+static void put_gaps(const import_summary *s, import_gaps gaps, const char *indent, bool all,
+                     sim_text *out)
+{
+    for (size_t i = 0; i < gaps.n; i++) {
+        if (all || gaps.n <= PERIODS_MAX || i < LISTED_FIRST || i >= gaps.n - LISTED_LAST)
+            put_gap(s, &gaps.at[i], indent, all, out);
+        else if (i == LISTED_FIRST)
             sim_text_format(out, "%s… %zu more periods; list them with --all\n", indent,
-                            to - from - LISTED_FIRST - LISTED_LAST);
+                            gaps.n - LISTED_FIRST - LISTED_LAST);
     }
 }
 
@@ -247,6 +297,18 @@ static bool is_same_line(const trace_event *a, const trace_event *b)
     return strcmp(a->origin->source, b->origin->source) == 0;
 }
 
+/* What the leader logged after the line that is cited for its end. */
+static const char *resignation_words(const trace_leadership *l)
+{
+    if (l->resigned->kind == SIM_EVENT_RESTART)
+        return "restarted later";
+    if (l->resigned->kind == SIM_EVENT_CRASH)
+        return "stopped later";
+    return l->stopping && l->resigned->at_us - l->stopping->at_us <= TRACE_LEAD_UP_US
+               ? "stepped down during its shutdown"
+               : "stepped down later";
+}
+
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
     const trace *t = s->t;
@@ -280,9 +342,7 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     }
     if (l->resigned && l->resigned > cited && !trace_witness(l->resigned) &&
         !is_same_line(l->resigned, cited)) {
-        const char *verb = l->resigned->kind == SIM_EVENT_CRASH ? "stopped" : "stepped down";
-        sim_text_format(out, "    %s %s later", name,
-                        l->resigned->kind == SIM_EVENT_RESTART ? "restarted" : verb);
+        sim_text_format(out, "    %s %s", name, resignation_words(l));
         put_citation(t, l->resigned, out);
     }
 }
@@ -290,7 +350,8 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
 typedef struct listing { /* how far the list has come */
     const import_summary *s;
     bool all;
-    size_t period;
+    import_gaps gaps;
+    size_t gap;
     const trace_event *section; /* the first event whose title is not printed yet */
 } listing;
 
@@ -301,57 +362,49 @@ static void put_title(listing *c, const trace_event *e, sim_text *out)
             sim_text_format(out, "  [%s]\n", c->section->as->section.title);
 }
 
-/* Passes the periods that begin before an event (NULL: all), and prints them if `out` is set.
- */
-static void pass_periods(listing *c, const trace_event *before, const char *indent,
-                         sim_text *out)
+/* The event at which a gap begins, or NULL after the last one. */
+static const trace_event *gap_start(const listing *c, size_t i)
 {
-    const trace_leader_history *h = &c->s->history;
-    while (c->period < h->periods_n && (!before || h->periods[c->period].from < before)) {
-        const size_t first = c->period;
-        while (c->period < h->periods_n && (!before || h->periods[c->period].from < before) &&
-               h->periods[c->period].from->section == h->periods[first].from->section)
-            c->period++;
+    return i < c->gaps.n ? c->gaps.at[i].first->from : NULL;
+}
+
+/* Passes the gaps that begin before an event (NULL: all), and prints them if `out` is set. */
+static void pass_gaps(listing *c, const trace_event *before, const char *indent, sim_text *out)
+{
+    while (c->gap < c->gaps.n && (!before || gap_start(c, c->gap) < before)) {
+        const size_t first = c->gap;
+        while (c->gap < c->gaps.n && (!before || gap_start(c, c->gap) < before) &&
+               gap_start(c, c->gap)->section == gap_start(c, first)->section)
+            c->gap++;
         if (out) {
-            put_title(c, h->periods[first].from, out);
-            put_periods(c->s, first, c->period, indent, c->all, out);
+            put_title(c, gap_start(c, first), out);
+            put_gaps(c->s, (import_gaps){c->gaps.at + first, c->gap - first}, indent, c->all,
+                     out);
         }
     }
 }
 
-/* Prints the periods after which a line shows the same leadership again. */
+/* Prints the gaps after which a line shows the same leadership again. */
 static void pass_interruptions(listing *c, const trace_leadership *l, sim_text *out)
 {
-    const trace_leader_history *h = &c->s->history;
-    size_t end = c->period;
-    while (end < h->periods_n && !h->periods[end].open &&
-           h->periods[end].until->at_us <= l->shown->at_us && h->periods[end].from < l->shown)
+    const import_gap *gaps = c->gaps.at;
+    size_t end = c->gap;
+    while (end < c->gaps.n && !gaps[end].last->open &&
+           gaps[end].last->until->at_us <= l->shown->at_us && gap_start(c, end) < l->shown)
         end++;
-    pass_periods(c, end < h->periods_n ? h->periods[end].from : NULL, "    ", out);
+    pass_gaps(c, gap_start(c, end), "    ", out);
 }
 
-/* A server names the leader that it has lost just after it begins to campaign. That leadership
- * is listed before the campaign. */
-static const trace_event *place_in_list(const trace *t, const trace_leadership *l)
-{
-    const trace_event *e = l->began;
-    if (trace_observes(e, SIM_OBSERVED_HAD_LEADER))
-        while (e > t->events && l->began->at_us - e[-1].at_us <= TRACE_PROMPT_US &&
-               e[-1].node_id == l->began->node_id && e->kind != SIM_EVENT_TIMER)
-            e--;
-    return e;
-}
-
-static void put_leaderships(const import_summary *s, bool all, sim_text *out)
+static void put_leaderships(const import_summary *s, import_gaps gaps, bool all, sim_text *out)
 {
     const size_t n = s->history.leaderships_n;
-    listing c = {s, all, .section = s->t->events};
+    listing c = {s, all, gaps, .section = s->t->events};
     if (!n)
         sim_text_put(out, "  These lines show no leader.\n");
     for (size_t i = 0; i < n; i++) {
         const trace_leadership *l = &s->history.leaderships[i];
         const bool listed = all || n <= LISTED_MAX || i < LISTED_FIRST || i >= n - LISTED_LAST;
-        pass_periods(&c, place_in_list(s->t, l), "  ", listed ? out : NULL);
+        pass_gaps(&c, import_place_in_list(s->t, l), "  ", listed ? out : NULL);
         if (!listed && i == LISTED_FIRST)
             sim_text_format(
                 out, "  … %zu more; list them with --all, or select with --since and --until\n",
@@ -364,7 +417,7 @@ static void put_leaderships(const import_summary *s, bool all, sim_text *out)
             pass_interruptions(&c, l, out);
         put_end(s, l, out);
     }
-    pass_periods(&c, NULL, "  ", out);
+    pass_gaps(&c, NULL, "  ", out);
 }
 
 /* For a long list: how often a server led, and how those leaderships ended. */
@@ -416,38 +469,43 @@ static void put_topics(const import_summary *s, bool colour, sim_text *out)
                         s->topics[i].name);
 }
 
-static bool is_longer(const trace_period *a, const trace_period *b)
+static bool is_longer(const import_gap *a, const import_gap *b)
 {
-    return trace_period_us(a) != trace_period_us(b) ? trace_period_us(a) > trace_period_us(b)
-                                                    : a < b;
+    return import_gap_us(a) != import_gap_us(b) ? import_gap_us(a) > import_gap_us(b) : a < b;
 }
 
-static void put_longest(const import_summary *s, bool proven, size_t n, sim_text *out)
+static bool is_counted(const import_summary *s, const import_gap *gap, bool proven)
 {
-    const trace_period *const end = s->history.periods + s->history.periods_n;
-    for (const trace_period *previous = NULL; n; n--) {
-        const trace_period *longest = NULL;
-        for (const trace_period *p = s->history.periods; p < end; p++)
-            if (p->proven == proven && (!previous || is_longer(previous, p)) &&
-                (!longest || is_longer(p, longest)))
-                longest = p;
+    return gap->first->proven == proven && wall_of(gap->first->from) &&
+           import_gap_took_time(s, gap);
+}
+
+static void put_longest(const import_summary *s, import_gaps gaps, bool proven, size_t n,
+                        sim_text *out)
+{
+    for (const import_gap *previous = NULL; n; n--) {
+        const import_gap *longest = NULL;
+        for (const import_gap *gap = gaps.at; gap < gaps.at + gaps.n; gap++)
+            if (is_counted(s, gap, proven) && (!previous || is_longer(previous, gap)) &&
+                (!longest || is_longer(gap, longest)))
+                longest = gap;
         if (longest)
-            put_period(s, previous = longest, "  ", out);
+            put_gap(s, previous = longest, "  ", false, out);
     }
 }
 
-static void put_total_time(const import_summary *s, bool proven, bool colour, sim_text *out)
+static void put_total_time(const import_summary *s, import_gaps gaps, bool proven, bool colour,
+                           sim_text *out)
 {
     const trace_leader_history *h = &s->history;
     uint64_t total_us = 0;
     size_t n = 0;
     bool at_least = false;
-    for (size_t i = 0; i < h->periods_n; i++) {
-        const trace_period *p = &h->periods[i];
-        if (p->proven == proven && wall_of(p->from)) {
+    for (size_t i = 0; i < gaps.n; i++) {
+        if (is_counted(s, &gaps.at[i], proven)) {
             n++;
-            total_us += trace_period_us(p);
-            at_least |= import_is_lower_bound(s, p);
+            total_us += import_gap_us(&gaps.at[i]);
+            at_least |= import_is_lower_bound(s, gaps.at[i].first);
         }
     }
     if (n < 2 || !total_us)
@@ -456,7 +514,7 @@ static void put_total_time(const import_summary *s, bool proven, bool colour, si
     put_span(s, "  ", total_us, at_least, out);
     sim_text_format(out, " in %zu periods%s. The longest:\n", n,
                     s->result->group_sections ? ", summed over the groups" : "");
-    put_longest(s, proven, h->leaderships_n > LISTED_MAX ? LONGEST_PERIODS : 1, out);
+    put_longest(s, gaps, proven, h->leaderships_n > LISTED_MAX ? LONGEST_PERIODS : 1, out);
 }
 
 /* What the periods rest on, and what would turn unknown ones into known ones. */
@@ -531,7 +589,8 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     for (uint32_t id = 1; id <= summary->result->servers_n; id++)
         put_server(&summary->result->servers[id], out);
     put_heading("Who led when", colour, out);
-    put_leaderships(summary, all, out);
+    const import_gaps gaps = import_find_gaps(summary);
+    put_leaderships(summary, gaps, all, out);
     put_limits(summary, out);
     if (summary->history.leaderships_n > LISTED_MAX) {
         put_heading("In total", colour, out);
@@ -540,12 +599,15 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
             put_counts(summary, id, out);
     }
     put_topics(summary, colour, out);
-    put_total_time(summary, true, colour, out);
-    put_total_time(summary, false, colour, out);
+    put_total_time(summary, gaps, true, colour, out);
+    put_total_time(summary, gaps, false, colour, out);
+    free(gaps.at);
     if (summary->why.lines_n)
         trace_waiting_print(&summary->why, colour, out);
     else
         put_complaints(summary, colour, out);
+    if (summary->other_groups.len)
+        sim_text_format(out, "  %s\n", summary->other_groups.at);
     import_put_samples(summary->result, colour, out);
     import_put_warnings(summary->result, colour, out);
     put_heading("What next", false, out);

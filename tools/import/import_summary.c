@@ -9,6 +9,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+enum { NAMED_GROUPS_MAX = 10 };
+
 trace_obstacles import_observations(const import_summary *summary,
                                     const trace_leadership *leadership)
 {
@@ -30,6 +32,8 @@ static void count_topics(import_summary *s)
     for (size_t i = 0; i < s->history.leaderships_n; i++) {
         const trace_obstacles seen = import_observations(s, &s->history.leaderships[i]);
         for (uint32_t k = 0; k < seen.n; k++) {
+            if (trace_topic_is_among(&seen, k, seen.at[k]))
+                continue;
             const char *name = trace_obstacle_topic(seen.at[k]);
             size_t at = 0;
             while (at < s->topics_n && strcmp(s->topics[at].name, name) != 0)
@@ -44,12 +48,42 @@ static void count_topics(import_summary *s)
         qsort(s->topics, s->topics_n, sizeof *s->topics, by_frequency);
 }
 
+/* The section whose lines "Why it waits" cites, or 0. */
+static uint32_t explained_section(const import_summary *s)
+{
+    for (uint32_t i = 0; i < s->why.lines_n; i++)
+        if (s->why.lines[i].events_n)
+            return s->t->events[s->why.lines[i].events[0] - 1].section;
+    return 0;
+}
+
+static void name_other_groups(import_summary *s)
+{
+    const log_result *r = s->result;
+    const uint32_t explained = explained_section(s);
+    sim_text *out = &s->other_groups;
+    uint32_t n = 0;
+    for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
+        if (!g->section || g->section == explained ||
+            !trace_final_period(&s->history, g->section) || ++n > NAMED_GROUPS_MAX)
+            continue;
+        sim_text_put(out, n > 1 ? ", " : "Other groups that end without a known leader: ");
+        trace_put_printable(g->name, out);
+    }
+    if (n > NAMED_GROUPS_MAX)
+        sim_text_format(out, " and %" PRIu32 " more", n - NAMED_GROUPS_MAX);
+    if (n)
+        sim_text_put(out, ". --group explains each.");
+}
+
 import_summary import_summarize(const log_result *result, const trace *t, const char *path)
 {
     assert(t->events_n);
     import_summary s = {result, t, path, .history = trace_leader_history_of(t, t->events_n)};
     count_topics(&s);
     s.end = trace_why_logs_end(t, &s.history, &s.why);
+    if (result->group_sections && s.why.lines_n)
+        name_other_groups(&s);
     return s;
 }
 
@@ -57,6 +91,7 @@ void import_summary_free(import_summary *summary)
 {
     trace_leader_history_free(&summary->history);
     free(summary->topics);
+    sim_text_free(&summary->other_groups);
 }
 
 /* The latest leadership that began up to this event, or NULL. */

@@ -19,7 +19,8 @@ typedef struct import_summary {
     import_topic *topics; /* the most frequent first */
     size_t topics_n;
     trace_log_end end;
-    trace_waiting why; /* has no lines if the end is quiet */
+    trace_waiting why;     /* has no lines if the end is quiet */
+    sim_text other_groups; /* a last line for `why` if it omits groups that wait; or empty */
 } import_summary;
 
 /* The arguments are borrowed. The recording has at least one event. */

@@ -55,6 +55,7 @@ typedef struct sweep {
     sim_set refused;  /* in their latest campaign */
     sim_set deserted; /* do not show that the current leader still leads */
     sim_set outdated; /* have not given up the current leader since its election */
+    sim_set without;  /* of the state after the previous line */
 } sweep;
 
 static void put_in(sim_set *set, sim_set servers, bool inside)
@@ -372,9 +373,19 @@ static bool is_negligible(const sweep *s, const trace_period *p, const trace_per
     return follows_period(s, p) ? !p->proven || p[-1].proven : !p->without && !p->proven;
 }
 
+/* Records who has followed no leader since the previous line. */
+static void pass_time(trace_period *p, sim_set without)
+{
+    p->always_without = trace_period_us(p) ? p->always_without & without : without;
+    p->sometimes_without |= without;
+}
+
 static void enter_state(sweep *s, const trace_event *now, trace_period state)
 {
     trace_leader_history *h = s->history;
+    if (s->in_period && now->at_us > h->periods[h->periods_n - 1].until->at_us)
+        pass_time(&h->periods[h->periods_n - 1], s->without);
+    s->without = state.without;
     while (s->in_period) {
         trace_period *p = &h->periods[h->periods_n - 1];
         p->until = now;

@@ -99,6 +99,31 @@ static void add_unless_repeated(trace_obstacles *found, const trace_event *note,
         found->at[found->n++] = note;
 }
 
+static bool have_same_topic_and_servers(const trace_event *a, const trace_event *b)
+{
+    return a->node_id == b->node_id && a->as->text.peer == b->as->text.peer &&
+           have_same_topic(a, b);
+}
+
+bool trace_topic_is_among(const trace_obstacles *found, uint32_t n, const trace_event *note)
+{
+    assert(n <= found->n);
+    for (uint32_t i = 0; i < n; i++)
+        if (have_same_topic(found->at[i], note))
+            return true;
+    return false;
+}
+
+/* In a full list, a new topic replaces a repeated one. */
+static void add_observation(trace_obstacles *found, const trace_event *note)
+{
+    if (found->n == TRACE_OBSTACLES_MAX && !trace_topic_is_among(found, found->n, note))
+        for (uint32_t i = found->n - 1; i && found->n == TRACE_OBSTACLES_MAX; i--)
+            if (trace_topic_is_among(found, i, found->at[i]))
+                found->at[i] = found->at[--found->n];
+    add_unless_repeated(found, note, have_same_topic_and_servers);
+}
+
 static trace_obstacles oldest_first(trace_obstacles found)
 {
     for (uint32_t i = 1; i < found.n; i++) {
@@ -158,7 +183,7 @@ trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadershi
         for (const trace_event *e = resigned; e > ended; e--)
             if (e->node_id == leadership->leader && may_precede_change(e) &&
                 !trace_observes(e, SIM_OBSERVED_TRANSFER))
-                add_unless_repeated(&found, e, have_same_topic);
+                add_observation(&found, e);
     const trace_event *bound = previous ? previous->ended : NULL;
     bound = trace_was_elected(leadership) ? leadership->began : bound;
     /* A restart may come long after the failure. */
@@ -172,7 +197,7 @@ trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadershi
             continue;
         read_event(&later, e);
         if (may_precede_change(e) && still_applies(&later, e))
-            add_unless_repeated(&found, e, have_same_topic);
+            add_observation(&found, e);
     }
     return oldest_first(found);
 }

@@ -88,13 +88,13 @@ static void read_event(outage *o, const trace_event *e)
         s->since = e;
 }
 
-static void say_campaign(const outage *o)
+static void say_campaign(const outage *o, sim_id id)
 {
     inquiry *q = o->q;
-    const logged_server *s = &o->servers[o->candidate];
-    const uint32_t voters = sim_count(o->history->voters);
+    const logged_server *s = &o->servers[id];
+    const uint32_t voters = id == o->candidate ? sim_count(o->history->voters) : 0;
     wait_say(q, WAIT_SUBJECT, "%s started %" PRIu64 " election%s without winning (%s%s)%s",
-             wait_name(q, o->candidate), s->elections, sim_plural(s->elections),
+             wait_name(q, id), s->elections, sim_plural(s->elections),
              s->elections > 1 ? "the last at " : "", wait_place(q, s->campaign),
              voters ? wait_format(q, "; a quorum is %u of %u",
                                   sim_quorum_size(o->history->voters, false), voters)
@@ -229,8 +229,11 @@ static bool explain(outage *o)
     if (!o->waiting && !o->period->proven)
         return false;
     say_state(o);
+    for (sim_id id = 0; (id = sim_next(o->waiting, id));)
+        if (id != o->candidate && o->servers[id].campaign && !wait_node(q, id)->crashed)
+            say_campaign(o, id);
     if (o->candidate) {
-        say_campaign(o);
+        say_campaign(o, o->candidate);
         say_answers(o);
     }
     say_obstacles(o);

@@ -1,0 +1,80 @@
+/* import_gaps.c - see import_gaps.h. */
+#include "tools/import/import_gaps.h"
+
+#include "sim/base/memory.h"
+#include "traces/origin.h"
+
+/* A server names the leader that it has lost just after it begins to campaign. That leadership
+ * is listed before the campaign. */
+const trace_event *import_place_in_list(const trace *t, const trace_leadership *leadership)
+{
+    const trace_event *began = leadership->began, *e = began;
+    if (trace_observes(e, SIM_OBSERVED_HAD_LEADER))
+        while (e > t->events && began->at_us - e[-1].at_us <= TRACE_PROMPT_US &&
+               e[-1].node_id == began->node_id && e->kind != SIM_EVENT_TIMER)
+            e--;
+    return e;
+}
+
+bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
+{
+    const trace_origin *origin = gap->first->from->origin;
+    return import_gap_us(gap) || summary->result->whole_seconds || !origin || !origin->wall_us;
+}
+
+/* A server forgets its leader when it restarts or changes its role. If it does so in the gap
+ * and later loses a leader, it has heard from that leader in between. */
+static bool led_within(const trace *t, const trace_leadership *l, const import_gap *gap)
+{
+    const trace_event *loss = l->began, *from = gap->first->from;
+    const trace_event *place = import_place_in_list(t, l);
+    if (gap->first->proven || !trace_observes(loss, SIM_OBSERVED_HAD_LEADER) ||
+        loss->section != from->section || gap->last->until < place)
+        return false;
+    for (const trace_event *e = place; e > t->events && e[-1].at_us >= from->at_us;) {
+        e--;
+        if (e->node_id == loss->node_id && e->section == loss->section && !trace_witness(e) &&
+            (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART) &&
+            e->at_us + TRACE_PROMPT_US < loss->at_us)
+            return true;
+    }
+    return false;
+}
+
+/* Whether the period after p belongs to the same gap. next: the position of the first
+ * leadership that is listed after p. */
+static bool gap_continues(const import_summary *s, const trace_period *p, size_t next)
+{
+    const trace_leader_history *h = &s->history;
+    if (p + 1 == h->periods + h->periods_n || p->until != p[1].from || p->proven ||
+        p[1].proven || p->growth)
+        return false;
+    const trace_event *shown = next ? h->leaderships[next - 1].shown : NULL;
+    if (shown && shown > p->from && shown <= p->until)
+        return false;
+    return next == h->leaderships_n ||
+           import_place_in_list(s->t, &h->leaderships[next]) > p->until;
+}
+
+import_gaps import_find_gaps(const import_summary *summary)
+{
+    const trace_leader_history *h = &summary->history;
+    import_gaps gaps = {0};
+    size_t capacity = 0, next = 0;
+    for (size_t i = 0; i < h->periods_n; i++) {
+        import_gap gap = {.first = &h->periods[i]};
+        while (next < h->leaderships_n &&
+               import_place_in_list(summary->t, &h->leaderships[next]) <= gap.first->from)
+            next++;
+        while (gap_continues(summary, &h->periods[i], next))
+            i++;
+        gap.last = &h->periods[i];
+        if (!gap.last->open && !import_gap_took_time(summary, &gap))
+            continue;
+        if (next < h->leaderships_n && led_within(summary->t, &h->leaderships[next], &gap))
+            gap.led = &h->leaderships[next];
+        gaps.at = sim_grow(gaps.at, &capacity, gaps.n + 1, sizeof *gaps.at);
+        gaps.at[gaps.n++] = gap;
+    }
+    return gaps;
+}
