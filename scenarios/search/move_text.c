@@ -12,13 +12,6 @@ static void write_node(const sim_config *config, sim_id id, sim_text *out)
         sim_text_format(out, "n%u", id);
 }
 
-void search_write_range(sim_range range, sim_text *out)
-{
-    sim_text_us(out, range.low);
-    sim_text_put(out, "..");
-    sim_text_us(out, range.high);
-}
-
 static void write_value(char placeholder, const search_move *m, const sim_config *config,
                         sim_text *out)
 {

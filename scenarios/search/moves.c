@@ -23,6 +23,13 @@ const search_workload *search_workload_of(const sim_app *app)
     return all;
 }
 
+void search_write_range(sim_range range, sim_text *out)
+{
+    sim_text_us(out, range.low);
+    sim_text_put(out, "..");
+    sim_text_us(out, range.high);
+}
+
 /* ---- requests ---------------------------------------------------------------------------- */
 
 static uint64_t propose(search_player *p, sim_id node)
