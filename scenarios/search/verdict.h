@@ -28,9 +28,9 @@ typedef enum search_result {
     VERDICT_COUNT
 } search_result;
 
-static inline bool search_is_finding(search_result result)
+static inline bool search_is_finding(search_result ending)
 {
-    return result > VERDICT_UNMET;
+    return ending > VERDICT_UNMET;
 }
 
 /* Why a failure is not the engine's fault.  From EXCUSE_CLOCK on, each covers only a stale

@@ -76,15 +76,15 @@ def expect(code, out, wanted, *lines):
 
 
 def the_one_that_differs_is_named(folder):
-    code, out = Stage(folder, ("gcc", "clang")).run("--quick", DIFFERS="clang-O0")
-    expect(code, out, 1, "DIFFERS   clang-O0 ", "a.trace.jsonl differ",
-           "6 builds give the same traces, 1 do not")
+    code, out = Stage(folder, ("gcc", "clang")).run("--quick", DIFFERS="clang-O3")
+    expect(code, out, 1, "DIFFERS   clang-O3 ", "a.trace.jsonl differ",
+           "3 builds give the same traces, 1 do not")
 
 
 def a_run_that_fails_is_named(folder):
-    code, out = Stage(folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O0-sanitizers")
-    expect(code, out, 1, "FAILED    gcc-O0-sanitizers", "the catalogue does not pass",
-           "6 builds give the same traces, 1 do not")
+    code, out = Stage(folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
+    expect(code, out, 1, "FAILED    gcc-O3", "the catalogue does not pass",
+           "3 builds give the same traces, 1 do not")
 
 
 def what_is_not_there_is_left_out(folder):
@@ -98,20 +98,20 @@ def what_is_not_there_is_left_out(folder):
 def a_compiler_without_sanitizers_is_used_without(folder):
     stage = Stage(folder, ("gcc",))
     stage.play("clang", WORKING.replace("-m32)", "-fsanitize*)"))
-    code, out = stage.run("--quick")
+    code, out = stage.run()
     expect(code, out, 0, "the same  clang-O3 ", "left out, not installed: clang's sanitizers")
 
 
 def equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(folder):
     stage = Stage(folder, ("gcc", "clang"))
     code, out = stage.run("--quick")
-    expect(code, out, 0, "first     gcc-O0", "the same  clang-O0-sanitizers",
-           "the same  webassembly", "7 builds give the same traces, 0 do not")
+    expect(code, out, 0, "first     gcc-O0", "the same  clang-O3",
+           "the same  webassembly", "4 builds give the same traces, 0 do not")
     assert "left out" not in out and "apt-get" not in out, out
-    expect(*stage.run("--quick"), 0, "7 builds give the same traces")
+    expect(*stage.run("--quick"), 0, "4 builds give the same traces")
     with open(os.path.join(folder, "meson.calls"), encoding="utf-8") as calls:
         calls = calls.read().splitlines()
-    assert [c.split()[0] for c in calls] == ["setup"] * 7 + ["configure"] * 7, calls
+    assert [c.split()[0] for c in calls] == ["setup"] * 4 + ["configure"] * 4, calls
     assert calls[0] == "setup build-determinism/gcc-O0 --buildtype=debug", calls
     script = "source tools/common.sh; mkdir x; touch x/build.ninja; configure x --cross-file f -Da=b"
     subprocess.run(["bash", "-c", script], cwd=folder, check=True,
