@@ -133,6 +133,15 @@ def a_leader_that_resigns_has_heard_no_leader(t):
 
 
 @test
+def the_last_events_begin_with_the_cycle_of_the_wait(t):
+    t.scenario("x.scenario", "cluster 3\ncrash n2 n3\nawait leader within 5s\n")
+    out = t.wavetank("run", "x.scenario").expect(1).out
+    found = re.search(r"Last events\n  repeated from #\d+: n1: (\d+) more × RequestVote", out)
+    timers = sum('"kind":"timer"' in line for line in t.lines("out/json/x.trace.jsonl"))
+    check(found and timers - 2 <= int(found[1]) < timers, (timers, out))
+
+
+@test
 def the_debugger_opens_on_the_explanation(t):
     t.scenario("x.scenario", 'cluster 3\nelect n1\ncrash n2 n3\npropose n1 "add 1" as w\n'
                "await w ok within 1s\n")

@@ -1,4 +1,5 @@
 /* report.c - a moment of a trace, and the one at which a person wants to look first. */
+#include "traces/text/cycle_label.h"
 #include "traces/trace.h"
 
 #include <inttypes.h>
@@ -25,7 +26,43 @@ static void add_events(const trace *t, uint64_t seq, uint32_t events_max, bool c
     }
 }
 
-enum { QUEUE_SHOWN_MAX = 20 };
+enum { QUEUE_SHOWN_MAX = 20, CYCLES_SHOWN_MAX = 3, CYCLE_ROUNDS_MIN = 4 };
+
+/* The last events of a long wait are only its newest round, so its longest cycles come first.
+ */
+static void add_cycles(trace_model *model, uint64_t seq, sim_text *out)
+{
+    const trace *t = trace_model_trace(model);
+    const trace_event *failure = &t->events[seq - 1];
+    if (failure->kind != SIM_EVENT_EXPECT || failure->as->expect.passed)
+        return;
+    trace_cycle_range range = {.first = seq, .last = seq};
+    while (range.first > 1 && t->events[range.first - 1].kind != SIM_EVENT_COMMAND)
+        range.first--;
+    uint32_t nodes_n;
+    trace_model_seek(model, range.first - 1);
+    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
+    for (uint32_t i = 0; i < nodes_n; i++)
+        range.paused |= nodes[i].paused ? sim_one((sim_id)(i + 1)) : 0;
+    trace_cycles cycles;
+    trace_cycles_find(t, &range, &cycles);
+    for (int shown = 0; shown < CYCLES_SHOWN_MAX; shown++) {
+        trace_cycle *longest = NULL;
+        for (size_t i = 0; i < cycles.n; i++) {
+            trace_cycle *c = &cycles.at[i];
+            if (c->rounds.count >= CYCLE_ROUNDS_MIN && trace_cycle_has_label(c) &&
+                (!longest || c->rounds.count > longest->rounds.count))
+                longest = c;
+        }
+        if (!longest)
+            break;
+        sim_text_format(out, "repeated from #%" PRIu64 ": ", longest->rounds.first->seq);
+        trace_cycle_label(t, &cycles, longest, out);
+        sim_text_char(out, '\n');
+        longest->rounds.count = 0;
+    }
+    trace_cycles_free(&cycles);
+}
 
 /* The oldest messages: a link that is held for long has hundreds. */
 static void add_queue(const trace_model *model, uint32_t n, bool colour, sim_text *out)
@@ -63,6 +100,7 @@ void trace_moment(const trace *t, uint64_t seq, uint32_t events_max, bool colour
 
     if (events_max > 0 && seq > 0) {
         heading(seq > 1 ? "Last events" : "Last event", colour, out);
+        add_cycles(model, seq, &part);
         add_events(t, seq, events_max, colour, &part);
         sim_text_lines(out, part.at ? part.at : "", "  ");
     }
