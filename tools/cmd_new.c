@@ -216,14 +216,21 @@ static int report_missing_templates(void)
 }
 
 /* The folder of the language, and the scenario that stands beside it for all. */
-static int copy_all(const char *from, const char *path, const placeholder *placeholders)
+static int copy_all(const char *from, const char *language, const char *path,
+                    const placeholder *placeholders)
 {
     files_error error;
-    sim_text to = {0}, readme = {0}, first = {0};
+    sim_text to = {0}, readme = {0}, first = {0}, binding = {0}, binding_readme = {0};
     sim_text_format(&first, "%s/../first.scenario", from);
     sim_text_format(&to, "%s/first.scenario", path);
     bool good = copy(first.at, to.at, placeholders, &readme, &error) &&
                 copy_tree(from, path, placeholders, &readme, &error);
+    sim_text_format(&binding, "%s/../../sdk/%s", from, language);
+    sim_text_clear(&to);
+    sim_text_format(&to, "%s/wavetank", path);
+    if (good && files_exists(binding.at))
+        good =
+            copy_tree(binding.at, to.at, (const placeholder[]){{0}}, &binding_readme, &error);
     if (good)
         print_next(path, readme.at);
     else
@@ -231,6 +238,8 @@ static int copy_all(const char *from, const char *path, const placeholder *place
     sim_text_free(&to);
     sim_text_free(&readme);
     sim_text_free(&first);
+    sim_text_free(&binding);
+    sim_text_free(&binding_readme);
     return good ? CMD_OK : CMD_SYSTEM;
 }
 
@@ -270,9 +279,13 @@ static int write_engine(const char *language, const char *path)
         code = CMD_SYSTEM;
     } else {
         include.at[include.len - strlen(header)] = '\0';
-        const placeholder placeholders[] = {
-            {"my_raft", name}, {"/usr/local/include/wavetank", include.at}, {0}};
-        code = copy_all(from.at, path, placeholders);
+        sim_text_clear(&place);
+        sim_text_format(&place, "../../sdk/%s", language);
+        const placeholder placeholders[] = {{"my_raft", name},
+                                            {"/usr/local/include/wavetank", include.at},
+                                            {place.at, "./wavetank"},
+                                            {0}};
+        code = copy_all(from.at, language, path, placeholders);
     }
     sim_text_free(&place);
     sim_text_free(&installed);
