@@ -226,6 +226,8 @@ typedef enum sim_ability {
     /* Every SIM_DO_ARM sets after_writes.  True means that a vote is being written: the election
      * timer does not expire until all writes so far are durable, and counts from then. */
     SIM_CAN_ARM_AFTER_WRITES = 1 << 1,
+    /* A follower answers a read() itself, with its leader's help.  Otherwise it may redirect. */
+    SIM_CAN_FOLLOWER_READS = 1 << 8,
 } sim_ability;
 
 /* What a leader's membership change waits for before it enters the log (thesis 4.2.1). */

@@ -47,6 +47,7 @@ const sim_trait sim_traits[] = {
     {"read", SIM_TRAIT_CAPABILITY, FUNCTION(read)},
     {"snapshot", SIM_TRAIT_CAPABILITY, FUNCTION(snapshot)},
     {"lease_read", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEASE_READ)},
+    {"follower_reads", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_FOLLOWER_READS)},
     {"learners", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEARNERS)},
     {"demote", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_DEMOTE)},
     {"joint", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_JOINT)},

@@ -589,5 +589,5 @@ const sim_engine sim_engine_native = {
     .message_reason = native_message_reason,
     .catch_up = native_catch_up,
     .match = native_match,
-    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
+    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_FOLLOWER_READS,
 };
