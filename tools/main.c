@@ -1,6 +1,7 @@
 /* main.c - the program: which subcommands there are, and the way to each. */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
 #include "tools/io/files.h"
@@ -64,6 +65,8 @@ static int unknown(const char *word)
 
 int main(int argc, char **argv)
 {
+    if (argc == 3 && strcmp(argv[1], LINE_LIBRARY_HOST) == 0)
+        return line_library_serve(argv[2]);
     signal(SIGPIPE, SIG_IGN); /* a closed pipe is an error of write */
     signal(SIGXFSZ, SIG_IGN); /* so is a file that may not grow */
     sim_memory_on_failure(no_memory);

@@ -1,5 +1,6 @@
 /* outside.c - engines from the command line (see outside.h). */
 #include "tools/outside.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/files.h"
 #include "tools/io/worker_pool.h"
@@ -15,7 +16,7 @@ static const char *nearest(const char *name)
 
 bool outside_names_plugin(const char *what)
 {
-    return files_ends_in(what, ".so");
+    return files_ends_in(what, ".so") && !line_library_is(what);
 }
 
 /* A name that is nearly one of ours was hardly meant as a command. */
@@ -27,6 +28,7 @@ static const sim_engine *find(const char *what, sim_error *error)
         return outside_fail(error, cmd_hint_near(near, NULL), "there is no engine '%s'", what);
     return known                        ? known
            : outside_names_plugin(what) ? outside_plugin(what, error)
+           : files_ends_in(what, ".so") ? outside_line_library(what, error)
                                         : outside_process(what, error);
 }
 

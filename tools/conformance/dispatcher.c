@@ -225,6 +225,7 @@ int conformance_dispatch(conformance *c, bool shows_progress)
                                  .work = work,
                                  .receive = receive,
                                  .lose = lose,
+                                 .repeats_tasks = true,
                                  .describe = shows_progress ? describe : NULL}))
         d.code = pool_report_refusal();
     free(d.jobs);

@@ -325,6 +325,21 @@ static void report_late_hang(task_state *x, const char *call)
     x->result.hung = true;
 }
 
+/* A line library failed in the worker that had this run first, but not in this one. */
+static void report_vanished_failure(task_state *x, size_t index)
+{
+    const conformance *c = x->c;
+    if (x->result.result > VERDICT_UNMET)
+        return;
+    report_nondeterminism(x);
+    x->result.is_extra = index < c->scenarios_n;
+    sim_text_clear(&x->text);
+    if (index >= c->seeds_from)
+        search_run_write(&x->space, x->played, &x->text);
+    else if (index >= c->scenarios_n)
+        sim_text_put(&x->text, c->traps.at[index - c->scenarios_n]);
+}
+
 static void carry_out(task_state *x, const conformance_task *task, const char *text)
 {
     const conformance *c = x->c;
@@ -348,6 +363,8 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
     } else {
         examine_trap(x, c->traps.at[task->index - c->scenarios_n]);
     }
+    if (task->kind == TASK_RUN && pool_failure_vanished())
+        report_vanished_failure(x, task->index);
     const char *unanswered = outside_take_unanswered_call();
     if (unanswered && task->kind != TASK_SHRINK)
         report_late_hang(x, unanswered);

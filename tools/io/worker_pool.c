@@ -2,6 +2,7 @@
 #include "tools/io/worker_pool.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/guard.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/output.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
@@ -32,7 +33,8 @@ enum {
 
 typedef struct shared_state {
     outside_watch watch;
-    atomic_bool has_output; /* the parent holds output of the worker */
+    atomic_bool has_output;     /* the parent holds output of the worker */
+    volatile bool uses_library; /* its task has called a line library directly */
 } shared_state;
 
 typedef struct process {
@@ -44,6 +46,7 @@ typedef struct process {
     shared_state *shared;
     uint64_t call, call_us; /* the plug-in's current call, and its duration so far */
     uint64_t task_us, limit_us;
+    pool_message task; /* a copy, if the client repeats tasks */
 } process;
 
 typedef struct supervisor {
@@ -57,6 +60,7 @@ typedef struct supervisor {
 static struct {
     shared_state *shared; /* NULL in the main process */
     int channel, output;  /* output: the reading end, only to see whether the pipe is empty */
+    bool repeats_task;
 } parent;
 
 static bool progress_shown;
@@ -109,6 +113,16 @@ static bool receive_message(int channel, pool_message *m)
     return whole;
 }
 
+static pool_message copy_message(const pool_message *m)
+{
+    pool_message copy = {.head = sim_alloc(m->head_bytes + 1), .head_bytes = m->head_bytes};
+    if (m->head_bytes)
+        memcpy(copy.head, m->head, m->head_bytes);
+    for (int i = 0; i < POOL_TEXTS; i++)
+        sim_text_add(&copy.texts[i], m->texts[i].at, m->texts[i].len);
+    return copy;
+}
+
 static void free_message(pool_message *m)
 {
     free(m->head);
@@ -139,6 +153,11 @@ void pool_take_output(sim_text *out)
     if (out)
         sim_text_add(out, answer.texts[0].at, answer.texts[0].len);
     free_message(&answer);
+}
+
+bool pool_failure_vanished(void)
+{
+    return parent.repeats_task && outside_failures() == 0; /* it is the worker's first task */
 }
 
 /* A worker must not keep another one's pipes open, or that one would not see them close. */
@@ -190,8 +209,13 @@ static _Noreturn void serve(const process *p, int channel, int output)
         setrlimit(RLIMIT_CORE, &(struct rlimit){0});
     }
     pool_message task;
-    for (; receive_message(parent.channel, &task); free_message(&task))
+    for (; receive_message(parent.channel, &task); free_message(&task)) {
+        const bool is_direct = client->repeats_tasks && !task.is_repeated;
+        parent.repeats_task = task.is_repeated;
+        p->shared->uses_library = false;
+        line_library_allow(is_direct ? &p->shared->uses_library : NULL);
         client->work(client->self, &task);
+    }
     free_message(&task);
     outside_reuse(false);
     exit(CMD_OK);
@@ -205,6 +229,7 @@ static void release(process *p)
     outside_output_close(&p->output);
     if (p->shared)
         munmap(p->shared, sizeof *p->shared);
+    free_message(&p->task);
     *p = (process){.worker.index = p->worker.index, .supervisor = p->supervisor};
 }
 
@@ -243,6 +268,10 @@ void pool_assign(pool_worker *w, const pool_message *task, uint64_t limit_s)
     w->busy = true;
     p->task_us = 0;
     p->limit_us = limit_s * SECOND;
+    if (p->supervisor->client->repeats_tasks) {
+        free_message(&p->task);
+        p->task = copy_message(task);
+    }
     send_message(p->channel, task); /* the next wait notices a failure */
 }
 
@@ -272,6 +301,16 @@ void pool_stop(pool_worker *w)
     release(p);
 }
 
+/* False: no new worker can be started. */
+static bool repeat_task(process *p, pool_message *task, uint64_t limit_us)
+{
+    task->is_repeated = true;
+    if (!pool_start(&p->worker, true))
+        return false;
+    pool_assign(&p->worker, task, limit_us / SECOND);
+    return true;
+}
+
 /* `overdue`: the pool has decided to kill it. */
 static void lose(process *p, bool overdue)
 {
@@ -299,8 +338,14 @@ static void lose(process *p, bool overdue)
                  WEXITSTATUS(loss.status));
     sim_text_put(&loss.output, "");
     outside_output_take(&p->output, &loss.output);
+    const bool repeats = p->shared->uses_library && !cmd_interrupted && (!overdue || loss.call);
+    const uint64_t limit_us = p->limit_us;
+    pool_message task = p->task;
+    p->task = (pool_message){0};
     release(p);
-    client->lose(client->self, &p->worker, &loss);
+    if (!repeats || !repeat_task(p, &task, limit_us))
+        client->lose(client->self, &p->worker, &loss);
+    free_message(&task);
     sim_text_free(&loss.output);
 }
 

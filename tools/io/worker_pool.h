@@ -30,6 +30,7 @@ typedef struct pool_message {
     sim_text texts[POOL_TEXTS];
     bool more;         /* of a reply: the task goes on */
     bool about_output; /* the pool's own, for pool_take_output() */
+    bool is_repeated;  /* of a task: a line library ended the worker that had it first */
 } pool_message;
 
 /* Lends a string to a message that is to be sent. */
@@ -69,6 +70,9 @@ typedef struct pool_client {
     /* true: an interrupt is passed on, and the workers still reply.  false: it kills them, and
      * because their engine is expected to crash often, they dump no core. */
     bool interactive;
+    /* Workers may call a line library directly.  If it ends one, the task begins again in a new
+     * worker, with the library in a separate process, and `lose` is not called. */
+    bool repeats_tasks;
 } pool_client;
 
 /* Runs until no work is left, or until an interrupt.  Returns false and sets errno if work is
@@ -96,6 +100,8 @@ void pool_stop(pool_worker *w);
 void pool_reply(const pool_message *reply);
 /* Appends the end of what this worker has printed since the last call.  NULL discards it. */
 void pool_take_output(sim_text *out);
+/* Whether this task is repeated and its engine has not failed again so far. */
+bool pool_failure_vanished(void);
 
 /* ---- a single call ----------------------------------------------------------------------- */
 

@@ -104,9 +104,12 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
     orders_result result;
     outside_reuse(true);
+    outside_remember(true);
     orders_search(l->scenario, &options, &l->diags, &result);
+    const bool is_dependent = outside_remembered_wrongly();
+    outside_remember(false);
     outside_reuse(false);
-    switch (result.verdict) {
+    switch (is_dependent ? ORDERS_UNREPEATABLE : result.verdict) {
     case ORDERS_HOLDS:
         run_result_set(out, RUN_PASSED, CMD_OK);
         describe_success(&options, &result, &out->why);
@@ -128,8 +131,11 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     case ORDERS_UNREPEATABLE:
         run_result_set(out, RUN_FAILED, CMD_FAILED);
         sim_text_format(
-            &out->why, "the engine '%s' is not deterministic, so its orders cannot be searched",
-            scenario_config(l->scenario)->engine->name);
+            &out->why, "the engine '%s' %s, so its orders cannot be searched",
+            scenario_config(l->scenario)->engine->name,
+            is_dependent
+                ? "declares independent_nodes, but a node answered the same calls differently"
+                : "is not deterministic");
         break;
     case ORDERS_STOPPED:
         run_result_set(out, RUN_STOPPED, CMD_INTERRUPTED);

@@ -243,7 +243,7 @@ static void schedule(void *self, pool_worker *w)
 static void work(void *self, pool_message *task)
 {
     const scheduler *all = self;
-    worker_carry_out(all->campaign, all->board, task->head, task->texts[0].at);
+    worker_carry_out(all->campaign, all->board, task);
 }
 
 static void describe(void *self, sim_text *line)
@@ -277,6 +277,7 @@ int campaign_run(campaign *c)
                                  .work = work,
                                  .receive = receive,
                                  .lose = lose,
+                                 .repeats_tasks = true,
                                  .describe = c->json ? NULL : describe}))
         all.code = pool_report_refusal();
     add_up(&all);

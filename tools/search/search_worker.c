@@ -127,25 +127,40 @@ static void report_failure(const campaign *c, worker_slot *slot, bool isolate)
     sim_text_free(&text);
 }
 
-static void search(const campaign *c, worker_board *board, worker_slot *slot)
+static search_result run_seed(const campaign *c, worker_slot *slot, uint64_t seed)
 {
     campaign_totals *totals = &slot->totals;
     search_coverage coverage = {.reached = totals->reached};
+    /* An observer slows a run down, so it is left out once it has seen everything. */
+    const sim_observer observer = search_coverage_observer(&coverage);
+    const bool observed = c->situations & ~coverage.reached;
+    slot->seed = seed;
+    slot->before = *totals;
+    totals->runs++;
+    const search_result result =
+        search_run_seed(&c->space, seed, observed ? &observer : NULL, &slot->run);
+    totals->commands += slot->run.moves_n;
+    totals->events += slot->run.events;
+    totals->reached = coverage.reached;
+    if (search_is_finding(result))
+        report_failure(c, slot, false);
+    return result;
+}
+
+static void search(const campaign *c, worker_board *board, worker_slot *slot)
+{
     const uint64_t until = cmd_wall_us() + SLICE_US;
     uint64_t seed;
-    while (cmd_wall_us() < until && worker_seed_at(c, board->taken++, &seed)) {
-        /* An observer slows a run down, so it is left out once it has seen everything. */
-        const sim_observer observer = search_coverage_observer(&coverage);
-        const bool observed = c->situations & ~coverage.reached;
-        totals->runs++;
-        const search_result result =
-            search_run_seed(&c->space, seed, observed ? &observer : NULL, &slot->run);
-        totals->commands += slot->run.moves_n;
-        totals->events += slot->run.events;
-        totals->reached = coverage.reached;
-        if (search_is_finding(result))
-            report_failure(c, slot, false);
-    }
+    while (cmd_wall_us() < until && worker_seed_at(c, board->taken++, &seed))
+        run_seed(c, slot, seed);
+}
+
+/* A line library has ended the previous worker during the slot's seed. */
+static void repeat_seed(const campaign *c, worker_slot *slot)
+{
+    slot->totals = slot->before;
+    if (!search_is_finding(run_seed(c, slot, slot->seed)) && pool_failure_vanished())
+        report_failure(c, slot, false);
 }
 
 static void report_improvement(void *self, const char *text, const search_verdict *verdict,
@@ -177,13 +192,16 @@ static bool shrink(const campaign *c, const char *text, bool isolate)
     return end >= (c->searches ? SHRINK_MINIMAL : SHRINK_FINISHED);
 }
 
-void worker_carry_out(const campaign *c, worker_board *board, const worker_message *task,
-                      const char *text)
+void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message)
 {
+    const worker_message *task = message->head;
+    const char *text = message->texts[0].at;
     worker_slot *slot = &board->slots[task->slot];
     worker_message done = {.kind = WORKER_DONE};
     outside_reuse(true);
-    if (task->kind == WORKER_SEARCH)
+    if (task->kind == WORKER_SEARCH && message->is_repeated)
+        repeat_seed(c, slot);
+    else if (task->kind == WORKER_SEARCH)
         search(c, board, slot);
     else if (task->kind == WORKER_REPEAT)
         report_failure(c, slot, true);

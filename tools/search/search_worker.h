@@ -31,7 +31,9 @@ typedef struct worker_message {
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
     campaign_totals totals;
-    search_run run; /* the current one */
+    search_run run;         /* the current one */
+    uint64_t seed;          /* the same, set before the run begins */
+    campaign_totals before; /* the totals without it */
 } worker_slot;
 typedef struct worker_board {
     _Atomic uint64_t taken; /* seeds of this shard that workers have claimed */
@@ -41,8 +43,7 @@ typedef struct worker_board {
 /* Computes the shard's seed at a position from 0.  Returns false past its end. */
 bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
 /* Carries out one task in a worker. */
-void worker_carry_out(const campaign *c, worker_board *board, const worker_message *task,
-                      const char *text);
+void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
 /* Like search_judge() in a new process.  The loss of that process is a crash or a hang. */
 search_judge_fn worker_judge_isolated;
 /* Makes the verdict for a process that the engine has ended, or that was killed. */

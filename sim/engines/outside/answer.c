@@ -511,7 +511,12 @@ const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_are
 {
     size_t len;
     char *said = outside_child_ask(c, line->at, line->len, &len);
-    const sim_json *answer = said ? sim_json_read(said, len, arena) : NULL;
+    return said ? outside_read_line(c, said, len, arena) : NULL;
+}
+
+const sim_json *outside_read_line(outside_child *c, char *said, size_t len, sim_arena *arena)
+{
+    const sim_json *answer = sim_json_read(said, len, arena);
     if (answer && answer->kind == SIM_JSON_OBJECT)
         return outside_child_is_silent(c) ? answer : NULL;
     const char *there = outside_child_said(c);
@@ -555,7 +560,9 @@ void outside_ask(outside_node *n)
 {
     const sim_view before = n->out.view;
     sim_text_put(&n->cluster->line, "}\n");
-    const sim_json *answer = outside_ask_line(n->child, &n->cluster->line, &n->step);
+    const sim_json *answer = n->cluster->remembers
+                                 ? outside_ask_remembering(n)
+                                 : outside_ask_line(n->child, &n->cluster->line, &n->step);
     const char *unsupported = answer ? outside_text(n->child, answer, "unsupported", NULL) : "";
     if (*unsupported) {
         add_unsupported(n, unsupported);

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/engines/outside/guard.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/output.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
@@ -34,6 +35,7 @@ typedef struct exchange {
 } exchange;
 
 struct outside_child {
+    line_function *loaded; /* then there is no process, and only `in` is used */
     os_child process;
     int to, from;
     outside_output errors;
@@ -50,6 +52,12 @@ struct outside_child {
 
 static int timeout_s = OUTSIDE_TIMEOUT_S, log_file = -1;
 static sim_text unanswered; /* the last line at which a program has hung */
+static uint64_t failures;
+
+uint64_t outside_failures(void)
+{
+    return failures;
+}
 
 bool outside_set(const char *log, int seconds, sim_error *error)
 {
@@ -107,6 +115,21 @@ outside_child *outside_child_start(char *const *argv)
     return c;
 }
 
+outside_child *outside_child_load(const char *library)
+{
+    line_function *function = log_file < 0 ? line_library_acquire(library) : NULL;
+    if (!function)
+        return NULL;
+    outside_child *c = sim_alloc(sizeof *c);
+    *c = (outside_child){.loaded = function, .errors.pipe = -1};
+    return c;
+}
+
+bool outside_child_is_loaded(const outside_child *c)
+{
+    return c->loaded != NULL;
+}
+
 /* ---- ending ------------------------------------------------------------------------------ */
 
 /* Real time: a program that hangs does so in ours.  No event depends on it. */
@@ -133,6 +156,12 @@ static int poll_until(outside_child *c, int file, short events, int64_t now, int
 
 void outside_child_end(outside_child *c)
 {
+    if (c->loaded) {
+        line_library_release();
+        free(c->in);
+        free(c);
+        return;
+    }
     const int64_t now = now_ms();
     close(c->to);
     if (!c->trouble.len) /* its output is closed when it has ended */
@@ -227,8 +256,11 @@ const char *outside_child_said(const outside_child *c)
 
 void outside_child_blame(outside_child *c, const char *format, ...)
 {
+    if (c->loaded) /* the pool repeats the task with a process, whose report is complete */
+        _exit(EXIT_FAILURE);
     if (c->trouble.len)
         return;
+    failures++;
     va_list args;
     va_start(args, format);
     sim_text_vformat(&c->trouble, format, args);
@@ -359,8 +391,19 @@ static void write_log(const char *before, const char *s, size_t len)
     sim_text_free(&line);
 }
 
+static char *ask_loaded(outside_child *c, const char *line, size_t len, size_t *answer_len)
+{
+    const char *answer = line_library_call(c->loaded, line, len - 1, answer_len);
+    if (*answer_len >= c->in_capacity)
+        c->in = sim_grow(c->in, &c->in_capacity, *answer_len + 1, 1);
+    c->in[*answer_len] = '\0';
+    return memcpy(c->in, answer, *answer_len);
+}
+
 char *outside_child_ask(outside_child *c, const char *line, size_t len, size_t *answer_len)
 {
+    if (c->loaded)
+        return ask_loaded(c, line, len, answer_len);
     if (c->trouble.len || !take_more(c) || !outside_child_is_silent(c))
         return NULL;
     c->in_n = c->taken = 0;

@@ -21,6 +21,10 @@ typedef struct outside_child outside_child;
 
 /* argv: the program and its arguments, a NULL behind the last. */
 outside_child *outside_child_start(char *const *argv);
+/* A line library in this process, or NULL if line_library_acquire() refuses.  Any trouble with
+ * it ends the process. */
+outside_child *outside_child_load(const char *library);
+bool outside_child_is_loaded(const outside_child *c);
 /* Gives it a moment to end by itself. */
 void outside_child_end(outside_child *c);
 

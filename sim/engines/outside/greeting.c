@@ -91,6 +91,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->version = strdup(outside_text(c, a, "version", NULL));
     out->for_each = one_of(c, a, "processes", processes) == 1;
     out->resets = outside_yes(c, a, "reset");
+    out->independent_nodes = outside_yes(c, a, "independent_nodes");
     e->members_count =
         (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
     read_traits(c, a, e);

@@ -1,6 +1,7 @@
 /* inner.h - what the files of an engine behind a program share, lowest first:
  *
  *     child.c      the program and its pipes: a line there, a line back
+ *     remembered.c answers that a node has given before
  *     json.c       a line of JSON, read where it stands
  *     lines.c      values as the protocol writes them
  *     entries.c    what went to the library and is found again when it comes back
@@ -27,6 +28,8 @@ typedef struct outside_program {
     char **argv;
     bool for_each; /* node a child of its own: a crash is a kill */
     bool resets;   /* it understands the call "reset" */
+    bool independent_nodes;
+    const char *library; /* its path, if it is a line library; argv then starts a host for it */
     struct outside_program *before;
 } outside_program;
 
@@ -74,6 +77,8 @@ typedef struct outside_cluster {
     outside_snapshot *snapshots[OUTSIDE_BUCKETS]; /* by hash */
     const char *kept[OUTSIDE_BUCKETS];            /* texts, by hash */
     sim_text line;                                /* the call that is written */
+    bool remembers;                               /* answers may come from remembered.c */
+    bool is_in_engine; /* then: the engine has seen a call of this run */
 } outside_cluster;
 
 /* ---- a node ---------------------------------------------------------------------------- */
@@ -112,6 +117,10 @@ typedef struct outside_node {
     bool transfers; /* somebody waits for the end of that */
     sim_us now;
     sim_arena step; /* what its actions point to */
+    /* For remembered.c: hashes of its calls, and of those that the engine has seen. */
+    uint64_t calls, calls_sent;
+    sim_text skipped; /* the lines between the two */
+    bool is_in_engine;
 } outside_node;
 
 /* ---- lines.c --------------------------------------------------------------------------- */
@@ -189,8 +198,18 @@ void outside_ask(outside_node *n);
 /* Its answer to a line; NULL: it is to blame, as with all that comes of it.  Valid until the
  * next call, and as long as the arena. */
 const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena);
+/* The same for an answer that has come; it is parsed in place. */
+const sim_json *outside_read_line(outside_child *c, char *said, size_t len, sim_arena *arena);
 /* Greets it; false: it is to blame.  out: what it says of itself; or NULL. */
 bool outside_greet(outside_child *c, outside_program *out);
+
+/* ---- remembered.c ---------------------------------------------------------------------- */
+
+bool outside_remembers(const outside_program *p);
+/* Like outside_ask_line() for the cluster's line. */
+const sim_json *outside_ask_remembering(outside_node *n);
+/* Call this when a run has ended, so that no node uses the table. */
+void outside_forget_if_full(void);
 
 /* ---- process.c ------------------------------------------------------------------------- */
 

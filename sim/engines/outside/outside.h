@@ -14,6 +14,9 @@ const sim_engine *outside_plugin(const char *path, sim_error *error);
 /* A program that speaks the protocol on its standard input and output; command: its name and
  * arguments, split as a shell does it.  The path of an existing program is not split. */
 const sim_engine *outside_process(const char *command, sim_error *error);
+/* A shared library that speaks the protocol (line_library.h); it counts as a program.  Only the
+ * wavetank program can host one. */
+const sim_engine *outside_line_library(const char *path, sim_error *error);
 /* For all programs: log, a file that gets all that is said, or NULL; seconds that an answer may
  * take. False: the file cannot be written. */
 enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1 };
@@ -23,6 +26,13 @@ bool outside_set(const char *log, int seconds, sim_error *error);
  * off ends the waiting program.  Turn it on after fork(), not before.  It is off by default,
  * because only a fresh process shows whether a run is repeatable. */
 void outside_reuse(bool on);
+/* While on, the answers of an engine that declares `independent_nodes` are remembered, and it
+ * is spared the calls that a node has had before.  Change it only between runs. */
+void outside_remember(bool on);
+/* Whether a node has since answered a call differently than before. */
+bool outside_remembered_wrongly(void);
+/* How often a program has failed since this process started. */
+uint64_t outside_failures(void);
 /* Returns "stop" or "reset" if a program has hung in that call since this function last
  * returned, else NULL.  At the end of a run, such a hang is not part of the run's result. */
 const char *outside_take_unanswered_call(void);

@@ -3,6 +3,8 @@
 #include "sim/base/memory.h"
 #include "sim/base/ring.h"
 #include "sim/engines/outside/inner.h"
+#include "sim/engines/outside/line_library.h"
+#include "sim/os/os.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -194,12 +196,17 @@ static struct {
     outside_child *child;
 } idle;
 
+static void end_idle_child(void)
+{
+    if (idle.child)
+        outside_child_end(idle.child);
+    idle.child = NULL;
+}
+
 void outside_reuse(bool on)
 {
-    if (idle.child && !on) {
-        outside_child_end(idle.child);
-        idle.child = NULL;
-    }
+    if (!on)
+        end_idle_child();
     idle.wanted = on;
 }
 
@@ -225,10 +232,15 @@ static bool ask_to_clean_up(outside_child *c, const char *call, const char *line
     return false;
 }
 
-static void release_child(const outside_program *p, outside_child *c)
+static void release_child(const outside_program *p, outside_child *c, bool is_unused)
 {
     static const char reset[] = "{\"call\":\"reset\"}\n";
-    if (idle.wanted && !idle.child && p->resets && ask_to_clean_up(c, "reset", reset)) {
+    const bool is_kept =
+        outside_child_is_loaded(c) || (idle.wanted && !idle.child && p->resets);
+    if (is_kept &&
+        ((is_unused && outside_child_is_well(c)) || ask_to_clean_up(c, "reset", reset)) &&
+        idle.wanted) {
+        end_idle_child();
         idle.program = p;
         idle.child = c;
     } else {
@@ -238,12 +250,17 @@ static void release_child(const outside_program *p, outside_child *c)
 
 static outside_child *start_child(const outside_program *p)
 {
+    const bool loads = p->library && p->resets && idle.wanted && line_library_is_allowed();
+    if (idle.child && p->library && outside_child_is_loaded(idle.child) != loads)
+        end_idle_child();
     if (idle.child && idle.program == p) {
         outside_child *reused = idle.child;
         idle.child = NULL;
         return reused;
     }
-    outside_child *c = outside_child_start(p->argv);
+    outside_child *c = loads ? outside_child_load(p->library) : NULL;
+    if (!c)
+        c = outside_child_start(p->argv);
     outside_greet(c, NULL); /* who does not answer is to blame at the next call */
     return c;
 }
@@ -257,6 +274,7 @@ static outside_cluster *cluster_of(const sim_engine_config *config)
     c->names = config->names;
     c->arena = config->arena;
     c->pool = config->pool;
+    c->remembers = outside_remembers(c->program);
     if (!c->program->for_each)
         c->child = start_child(c->program);
     return c;
@@ -266,7 +284,9 @@ static void process_free_shared(void *shared)
 {
     outside_cluster *c = shared;
     if (c->child)
-        release_child(c->program, c->child);
+        release_child(c->program, c->child, c->remembers && !c->is_in_engine);
+    if (c->remembers)
+        outside_forget_if_full();
     sim_text_free(&c->line);
 }
 
@@ -286,11 +306,12 @@ static void process_free(void *self)
     outside_stand_on(n, NULL);
     if (n->child != n->cluster->child) {
         outside_child_end(n->child);
-    } else {
+    } else if (!n->cluster->remembers || n->is_in_engine) {
         sim_text *to = begin(n, n->now, "stop", 0);
         sim_text_put(to, "}\n");
         ask_to_clean_up(n->child, "stop", to->at);
     }
+    sim_text_free(&n->skipped);
     sim_outbox_free(&n->out);
 }
 
@@ -485,24 +506,44 @@ static void say_why(const char *command, outside_child *c, sim_error *error)
     sim_text_free(&said);
 }
 
-const sim_engine *outside_process(const char *command, sim_error *error)
+static outside_program *new_program(size_t words)
 {
     static outside_program
         *last; /* they live until the program ends, also one that is no good */
     outside_program *p = sim_alloc(sizeof *p);
     p->before = last;
     last = p;
-    p->argv = sim_alloc((strlen(command) + 2) * sizeof *p->argv);
-    if (strchr(command, '/') && access(command, X_OK) == 0)
-        p->argv[0] = strdup(command);
-    else if (!split(command, p->argv))
-        return outside_fail(error, NULL, "a quote is missing in: %s", command);
-    if (!p->argv[0])
-        return outside_fail(error, NULL, "an empty command is no engine");
+    p->argv = sim_alloc((words + 1) * sizeof *p->argv);
+    return p;
+}
+
+static const sim_engine *greet_first(outside_program *p, const char *command, sim_error *error)
+{
     outside_child *c = outside_child_start(p->argv);
     const bool well = outside_greet(c, p);
     if (!well)
         say_why(command, c, error);
     outside_child_end(c);
     return well ? &p->engine : NULL;
+}
+
+const sim_engine *outside_line_library(const char *path, sim_error *error)
+{
+    outside_program *p = new_program(3);
+    p->argv[0] = strdup(os_program_path());
+    p->argv[1] = strdup(LINE_LIBRARY_HOST);
+    p->library = p->argv[2] = strdup(path);
+    return greet_first(p, path, error);
+}
+
+const sim_engine *outside_process(const char *command, sim_error *error)
+{
+    outside_program *p = new_program(strlen(command) + 1);
+    if (strchr(command, '/') && access(command, X_OK) == 0)
+        p->argv[0] = strdup(command);
+    else if (!split(command, p->argv))
+        return outside_fail(error, NULL, "a quote is missing in: %s", command);
+    if (!p->argv[0])
+        return outside_fail(error, NULL, "an empty command is no engine");
+    return greet_first(p, command, error);
 }

@@ -1,0 +1,36 @@
+/* line_library.h - a shared library that speaks the engine protocol through one function.
+ *
+ * Normally a new process of this program loads the library and serves it on its standard input
+ * and output, so it behaves exactly like an engine program.  A worker of a search loads it
+ * directly, which saves the system calls.  That worker ends at any failure of the library, and
+ * the pool repeats the task with a separate process, which then reports the failure. */
+#ifndef SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
+#define SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
+#include <stdbool.h>
+#include <stddef.h>
+
+/* The call has no newline.  The answer may end with one, and is valid until the next call. */
+typedef const char *line_function(const char *call, size_t length, size_t *answer_length);
+
+/* The first argument with which this program starts itself to serve a library. */
+#define LINE_LIBRARY_HOST "(library host)"
+
+/* Whether the file has that function.  It is not loaded: Go's runtime does not survive fork().
+ */
+bool line_library_is(const char *path);
+/* Serves the library until the standard input closes.  Returns the exit code. */
+int line_library_serve(const char *path);
+
+/* A worker calls this before each task.  `in_use` is set when the task calls a library
+ * directly; NULL forbids that. */
+void line_library_allow(volatile bool *in_use);
+/* Returns the function if this task may call it directly and no other cluster has it, else
+ * NULL.  line_library_release() gives it back. */
+line_function *line_library_acquire(const char *path);
+void line_library_release(void);
+bool line_library_is_allowed(void);
+/* Calls the function so that the pool can end a call that takes too long. */
+const char *line_library_call(line_function *function, const char *call, size_t length,
+                              size_t *answer_length);
+
+#endif
