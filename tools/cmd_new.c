@@ -190,6 +190,18 @@ static bool copy(const char *from, const char *to, const placeholder *placeholde
     return good;
 }
 
+/* Whether a path below a template or a binding lies in a folder that a build or a run made. */
+static bool is_build_output(const char *path)
+{
+    static const char *const folders[] = {"/__pycache__/", "/build/",    "/classes/",
+                                          "/dist/",        ".egg-info/", "/htmlcov/",
+                                          "/out/",         "/target/"};
+    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
+        if (strstr(path, folders[i]))
+            return true;
+    return false;
+}
+
 /* Copies a file, or all files below a folder. */
 static bool copy_tree(const char *from, const char *path, const placeholder *placeholders,
                       sim_text *readme, files_error *error)
@@ -198,6 +210,8 @@ static bool copy_tree(const char *from, const char *path, const placeholder *pla
     sim_text to = {0};
     bool good = files_walk(from, "", &found, error);
     for (size_t i = 0; good && i < found.n; i++) {
+        if (is_build_output(found.at[i] + strlen(from)))
+            continue;
         sim_text_clear(&to);
         sim_text_put(&to, path);
         fill(found.at[i] + strlen(from), placeholders, &to);

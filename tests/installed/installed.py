@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 MESON, BUILD = sys.argv[1:]
 ROOT = os.environ["ROOT"]
@@ -117,6 +118,33 @@ def hints(prefix, program, folder):
                code == 4 and "share/wavetank is missing" in out, out)
 
 
+def contents(folder):
+    return {path.relative_to(folder): path.read_bytes()
+            for path in Path(folder).rglob("*") if path.is_file()}
+
+
+def bindings(prefix, program, folder):
+    """An installation writes the same engines as the checkout, whatever was built in either."""
+    languages = ("go", "java", "python", "rust")
+    installed = Path(prefix, "share/wavetank/engines")
+    built = [path for path in contents(installed) if {"target", "classes", "__pycache__"} & {*path.parts}]
+    missing = [path for path in Path(ROOT, "sim/engines/sdk").glob("*/README.md")
+               if not (installed / "sdk" / path.parent.name / path.name).exists()]
+    yield test(16, "the bindings are installed without build output", not built + missing, built + missing)
+    for language in languages:
+        for leftover in ("target/report.txt", "__pycache__/a.txt", "a.egg-info/PKG-INFO"):
+            for part in ("new", "sdk"):
+                if (installed / part / language).exists():
+                    (installed / part / language / leftover).parent.mkdir()
+                    (installed / part / language / leftover).write_text("built\n")
+        run(program, "new", "--engine", language, f"installed/{language}", cwd=folder)
+        run(os.path.join(BUILD, "wavetank"), "new", "--engine", language, f"checkout/{language}", cwd=folder)
+    here, there = (contents(Path(folder, name)) for name in ("installed", "checkout"))
+    differing = [path for path in {*here, *there} if here.get(path) != there.get(path)]
+    yield test(17, "each language's engine is the same as from the checkout",
+               {path.parts[0] for path in here} == {*languages} and not differing, differing)
+
+
 def told(done):
     return done[0] == 0, done[1]
 
@@ -126,7 +154,7 @@ def main():
         code, out = run(MESON, "install", "-C", BUILD, "--no-rebuild", "--destdir", folder)
         files = {os.path.join(at, name) for at, _, names in os.walk(folder) for name in names}
         program = next((f for f in files if f.endswith("/bin/wavetank")), None)
-        print("1..15")
+        print("1..17")
         results = [test(1, "meson install installs the program", code == 0 and program, out)]
         if not program:
             sys.exit(1)
@@ -136,7 +164,7 @@ def main():
                   if not f.endswith(("/pkgconfig/wavetank.pc", "/libwavetank.a"))
                   and not (f.startswith("include/wavetank/") and f.endswith(".h"))
                   and not f.startswith(("share/wavetank/engines/new/", "share/wavetank/engines/lab/",
-                                        "share/doc/wavetank/"))
+                                        "share/wavetank/engines/sdk/", "share/doc/wavetank/"))
                   and not (f.startswith("share/wavetank/") and f.endswith((".md", ".scenario", ".wasm")))}
         results.append(test(2, "with manual page, completion, features, scenarios, the part of pages "
                             "and the library, no more",
@@ -153,6 +181,7 @@ def main():
             results += engines(prefix, program, elsewhere)
             results += library(prefix, program, elsewhere)
             results += hints(prefix, program, elsewhere)
+            results += bindings(prefix, program, elsewhere)
     sys.exit(0 if all(results) else 1)
 
 

@@ -7,8 +7,16 @@ install_subdir(top / 'features', install_dir: data, exclude_directories: 'test',
   exclude_files: ['meson.build', 'feature.h', 'registry.h'] + feature_sources)
 install_subdir(top / 'scenarios', install_dir: data,
   exclude_directories: ['lang', 'run', 'search'], exclude_files: 'meson.build')
-install_subdir(top / 'sim/engines/new', install_dir: data / 'engines',
-  exclude_directories: ['java/classes', 'python/__pycache__', 'rust/target'])
+# What the tools of each language leave in a template or a binding.  Meson takes no patterns here.
+built_folders = ['java/classes', 'java/target', 'rust/target', 'python/build', 'python/dist',
+  'python/wavetank.egg-info', 'python/htmlcov', 'python/.pytest_cache', 'python/.mypy_cache',
+  'python/.ruff_cache', 'python/__pycache__', 'python/wavetank/__pycache__',
+  'python/tests/__pycache__', 'c/out', 'go/out', 'java/out', 'python/out', 'rust/out']
+built_files = ['c/my_raft.so', 'go/engine', 'go/engine.so', 'go/engine.h', 'python/.coverage']
+foreach folder : ['new', 'sdk']
+  install_subdir(top / 'sim/engines' / folder, install_dir: data / 'engines',
+    exclude_directories: built_folders, exclude_files: built_files)
+endforeach
 install_subdir(top / 'sim/engines/lab', install_dir: data / 'engines')
 install_subdir(top / 'docs/exercises', install_dir: data,
   exclude_files: ['README.md', 'solutions.md'])
