@@ -313,15 +313,13 @@ static int write_engine(const char *language, const char *path)
 
 static const char lab_example[] = "for example: wavetank new --engine lab --from 6.5840 anna";
 
-/* The adapter gets its own copy of the Go kit, so that it builds wherever it is. */
+/* The adapter gets its own copy of the Go binding, so that it builds wherever it is. */
 static int copy_lab(const char *adapter, const char *path, const lab_solution *solution)
 {
-    static const placeholder placeholders[] = {{"../new/go", "./kit"}, {0}};
+    static const placeholder placeholders[] = {{"../sdk/go", "./wavetank"}, {0}};
     static const struct {
         const char *from, *to;
-    } parts[] = {{"", ""},
-                 {"/../new/go/go.mod", "/kit/go.mod"},
-                 {"/../new/go/wavetank", "/kit/wavetank"}};
+    } parts[] = {{"", ""}, {"/../sdk/go", "/wavetank"}};
     files_error error;
     sim_text from = {0}, to = {0}, settings = {0}, readme = {0};
     if (!lab_solution_settings(solution, &settings))

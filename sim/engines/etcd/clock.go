@@ -5,7 +5,7 @@ import (
 	"time"
 	"unsafe"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"go.etcd.io/raft/v3"
 )

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"go.etcd.io/raft/v3"
 )

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"

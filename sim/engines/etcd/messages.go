@@ -3,7 +3,7 @@ package main
 import (
 	"encoding/binary"
 
-	"engine/wavetank"
+	"wavetank"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"

@@ -3,10 +3,10 @@ module hashicorp
 go 1.26
 
 require (
-	engine v0.0.0
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/go-msgpack/v2 v2.1.5
 	github.com/hashicorp/raft v1.8.0
+	wavetank v0.3.0
 )
 
 require (
@@ -19,4 +19,4 @@ require (
 	golang.org/x/sys v0.47.0 // indirect
 )
 
-replace engine => ../new/go
+replace wavetank => ../sdk/go

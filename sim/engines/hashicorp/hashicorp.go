@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/raft"
 )

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/go-hclog"
 )

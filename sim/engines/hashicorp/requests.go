@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/raft"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/raft"

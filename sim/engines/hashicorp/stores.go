@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/raft"
 )

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/raft"
 )

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"engine/wavetank"
+	"wavetank"
 
 	"github.com/hashicorp/raft"
 )

@@ -2,6 +2,6 @@ module lab
 
 go 1.22
 
-require engine v0.0.0
+require wavetank v0.3.0
 
-replace engine => ../new/go
+replace wavetank => ../sdk/go

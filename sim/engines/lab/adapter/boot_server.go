@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"engine/wavetank"
+	"wavetank"
 )
 
 func start(node *wavetank.Node) *server {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"engine/wavetank"
 	"lab/hooks"
+	"wavetank"
 )
 
 // A call into the solution is deadlocked if it outlasts the timeouts of several RPCs.

@@ -15,9 +15,9 @@ import (
 	"runtime/debug"
 	"time"
 
-	"engine/wavetank"
 	"lab/hooks"
 	"lab/shape"
+	"wavetank"
 )
 
 // Limits on a server's own clock.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
-	"engine/wavetank"
+	"wavetank"
 )
 
 // service is the application above a solution. It reads applyCh and takes snapshots. The

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"slices"
 
-	"engine/wavetank"
 	"lab/shape"
+	"wavetank"
 )
 
 // disk is what outlives a crash: the student's persister, and a copy of what the simulator has

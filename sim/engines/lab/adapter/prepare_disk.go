@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"slices"
 
-	"engine/wavetank"
 	"lab/shape"
+	"wavetank"
 )
 
 // prepareDisk returns a disk with the content that a scenario prescribes, or nil. Only the

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
-	"engine/wavetank"
 	"lab/shape"
+	"wavetank"
 )
 
 // fieldAt follows a path. The result is invalid if the path is absent or meets a nil pointer.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"engine/wavetank"
 	"lab/hooks"
 	"lab/shape"
+	"wavetank"
 )
 
 const (

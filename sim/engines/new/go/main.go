@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 
 	"engine/raft"
-	"engine/wavetank"
+	"wavetank"
 )
 
 func main() {

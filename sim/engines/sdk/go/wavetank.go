@@ -1,19 +1,24 @@
 // Package wavetank runs a Raft library in Wavetank's simulator.
 //
-// The simulator starts the program and speaks with it by lines of JSON on standard input and
-// output. This package reads and writes them. What is left to write is a [Server]: one node of the
-// cluster with the library inside. [Run] makes one whenever a node starts, hands it what happens to
-// the node, and asks it after every call, by [Server.Answer], what the library wants.
+// An adapter implements [Server]: one node of the cluster, with the library inside. [Run] creates
+// a server whenever a node starts, passes it each input, and then calls [Server.Answer] to collect
+// the library's output. [Test] runs scenarios and a search as ordinary Go tests.
 //
-// The simulator has the network, the disks, the clocks and the clients. A server therefore has no
-// files and no goroutines, never looks at the time of day, and draws dice from [Node.Seed] alone:
-// then every run can be repeated.
+// The simulator owns the network, the disks, the clocks and the clients. A run is repeatable if a
+// server opens no files, takes the time from [Node.Now] and random numbers from [Node.Seed], and
+// has no runnable goroutine when it answers.
 //
-// What the program prints with fmt.Println or log goes to standard error, where Wavetank shows it
-// when something went wrong.
+// What the library prints goes to standard error, and belongs to the event of that call. A panic,
+// also in another goroutine, ends the run as an engine failure with its stack.
 package wavetank
 
-import "time"
+import (
+	"slices"
+	"time"
+)
+
+// Version is the release of Wavetank that this binding belongs to.
+const Version = "0.3.0"
 
 // Server is one node while it runs. It is dropped when the node crashes, and made anew from
 // what the disk kept.
@@ -57,6 +62,8 @@ type (
 	Shutdowner interface{ Shutdown() error }
 	// Stopper ends its goroutines when the node is dropped. It can no longer write or send.
 	Stopper interface{ Stop() }
+	// Waker is called at the time that it has requested with [Answer.WakeAt].
+	Waker interface{ Wake() error }
 	// Clock counts the time itself: it is told what the node's clock shows before every call.
 	Clock interface{ Pass(now time.Duration) }
 )
@@ -73,6 +80,8 @@ type About struct {
 	// What its functions do not show: "learners", "demote", "joint", "pre_vote", "check_quorum",
 	// "lease_read", "forged"; "disruption_guard", and the limits that it keeps: "batch_max",
 	// "batch_bytes_max", "pipeline_max", "inflight_bytes_max", "log_max", "catch_up_rounds".
+	// "applied" promises [Answer.Applied] and [Answer.Restored], "match" promises [Answer.Match],
+	// and with "follower_reads" a follower answers reads itself.
 	// With "busy", [Server.Answer] is called only after the last message of a busy server.
 	Can []string
 	// The same calls may give other answers the next time: something in it is left to chance.
@@ -101,6 +110,19 @@ type About struct {
 	LeasesAllReads bool
 	// Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on".
 	Settings []string
+	// A server's answers depend only on the calls to it since its start, so Wavetank may remember
+	// them. Servers must then share no state.
+	IndependentNodes bool
+	// Other legal ways to use the library, at most 8 words. See [Node.Mode].
+	Modes []string
+	// All names that are passed to [Sometimes], at most 64.
+	Sometimes []string
+	// Leaders are ordered by term and then by node, so one term can have several in turn.
+	LeadersOrderedByNode bool
+	// A follower stores its leader as its vote.
+	StoresLeaderAsVote bool
+	// A leader may continue its term after a restart.
+	LeaderResumes bool
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".
@@ -120,6 +142,7 @@ type Message struct {
 	Values []any
 }
 
+// After says what must be durable before a message leaves.
 type After string
 
 const (
@@ -128,6 +151,7 @@ const (
 	Nothing After = "nothing" // it leaves at once
 )
 
+// Timer names one of the two timers that the simulator keeps for each node.
 type Timer string
 
 const (
@@ -135,6 +159,7 @@ const (
 	Heartbeat Timer = "heartbeat"
 )
 
+// Role is a server's part in its current term.
 type Role string
 
 const (
@@ -166,14 +191,18 @@ const (
 // EntryID names an entry of a log, "3@2" in traces. The zero value is the place before the first.
 type EntryID struct{ Index, Term uint64 }
 
+// Entry is one entry of a log.
 type Entry struct {
 	Term uint64
 	Kind Kind
 	Data []byte
 	// Who is a member by a Config entry; nil when only applying it shows that.
 	Members *Members
+	// The library's own bytes. [Answer.Append] stores them with the entry.
+	Extra []byte
 }
 
+// Kind says what an entry holds.
 type Kind string
 
 const (
@@ -202,6 +231,7 @@ type Snapshot struct {
 	Last    EntryID
 	Members Members
 	Data    []byte
+	Extra   []byte // the library's own; stored by [Answer.Install] and [Answer.CompactExtra]
 }
 
 // Disk is what a node finds when it starts.
@@ -211,6 +241,7 @@ type Disk struct {
 	Commit   uint64    // as SaveCommit wrote it
 	Snapshot *Snapshot // nil: none
 	Entries  []Entry   // behind the snapshot
+	Extra    []byte    // as SaveExtra wrote it
 }
 
 // Node is what the simulator tells a server when it starts.
@@ -228,10 +259,18 @@ type Node struct {
 	Limits                           map[string]uint64 // those that About.Can has; 0: no limit
 	Seed                             uint64
 	Disk                             Disk
-	now                              time.Duration
-	said                             State // by the last answer
-	silent                           bool  // there was none yet
+	// The run keeps the library's output. Otherwise, do not even format log lines.
+	Log bool
+
+	modes  []string
+	now    time.Duration
+	said   State        // by the last answer
+	silent bool         // there was none yet
+	match  []matchIndex // as last reported in this leadership
 }
+
+// Mode reports whether the run has turned on this word of About.Modes.
+func (n *Node) Mode(name string) bool { return slices.Contains(n.modes, name) }
 
 // Now is the time of the node's own clock, which stands still during a call.
 func (n *Node) Now() time.Duration { return n.now }
