@@ -281,6 +281,8 @@ struct sim {
     bool hung;                    /* that failure is a hang */
     void *engine_shared;          /* what the engine keeps for all nodes */
     sim_observer observers[SIM_OBSERVERS_MAX];
+    sim_library_observer library_observer;
+    uint64_t library_reached; /* see sim_library_reached() */
 };
 
 static inline sim_node *sim_node_at(const sim *t, sim_id id)

@@ -223,10 +223,14 @@ typedef enum sim_lack {
 /* Parts of the interface that are used only if the engine declares them. */
 typedef enum sim_ability {
     SIM_CAN_DEMOTE = 1 << 0, /* change() takes SIM_CHANGE_DEMOTE */
-    /* Every SIM_DO_ARM sets after_writes.  True means that a vote is being written: the election
-     * timer does not expire until all writes so far are durable, and counts from then. */
+    /* Every SIM_DO_ARM sets after_writes.  True means that a vote is being written: the
+     * election timer does not expire until all writes so far are durable, and counts from then.
+     */
     SIM_CAN_ARM_AFTER_WRITES = 1 << 1,
-    /* A follower answers a read() itself, with its leader's help.  Otherwise it may redirect. */
+    /* reports() has every command and snapshot that the library's state machine gets. */
+    SIM_CAN_APPLIED = 1 << 12,
+    /* A follower answers a read() itself, with its leader's help.  Otherwise it may redirect.
+     */
     SIM_CAN_FOLLOWER_READS = 1 << 8,
 } sim_ability;
 
@@ -235,6 +239,39 @@ typedef struct sim_catch_up {
     sim_id who;             /* a new voter that is behind; 0: the leader waits for none */
     uint32_t round, rounds; /* round 3 of at most 10 */
 } sim_catch_up;
+
+typedef enum sim_library_report_kind {
+    SIM_LIBRARY_APPLIED,          /* its state machine got the entry at index */
+    SIM_LIBRARY_RESTORED,         /* its state machine loaded a snapshot up to index */
+    SIM_LIBRARY_ASSERTION_FAILED, /* name does not hold */
+    SIM_LIBRARY_REACHED,          /* name is one of sim_engine.sometimes */
+} sim_library_report_kind;
+
+/* What came with an applied entry or a restored snapshot. */
+typedef enum sim_library_data {
+    SIM_DATA_NONE,
+    SIM_DATA_CLIENTS,   /* bytes from the cluster: a client's command, or a snapshot */
+    SIM_DATA_OTHER,     /* bytes that were never proposed, such as a configuration's */
+    SIM_DATA_FORGOTTEN, /* a command that is too old to be compared */
+} sim_library_data;
+
+/* What happened inside the library during a call.  Reports are judged after the call's actions.
+ * They have no events, so a correct library runs alike with and without them.  sim/outbox.h
+ * fills this struct.  Plug-ins hold arrays of it, so its size must not change. */
+typedef struct sim_library_report {
+    sim_library_report_kind kind;
+    sim_library_data data;
+    uint64_t index, term; /* term 0: not given */
+    uint64_t checksum;    /* of the data: sim_entry_checksum(), for a snapshot with kind 0 */
+    sim_entry_id origin;  /* where this very command came into a log; 0@0: unknown */
+    bool has_digest;
+    uint64_t digest; /* of the state machine afterwards */
+    const char *name;
+    /* For people, or NULL: the command, the digest, and the detail of an assertion. */
+    const char *command_text, *digest_text, *detail;
+} sim_library_report;
+
+enum { SIM_SOMETIMES_MAX = 64, SIM_LIBRARY_NAME_BYTES = 200 };
 
 typedef struct sim_engine {
     const char *name;
@@ -351,6 +388,15 @@ typedef struct sim_engine {
     /* Where the adapter departs from the library's defaults, such as "PreVote=true if
      * pre_vote=on" (docs/engines.md).  NULL-terminated, or NULL. */
     const char *const *settings;
+    /* The reports of the last call, in order.  They are valid until the next call. */
+    const sim_library_report *(*reports)(void *self, uint32_t *n);
+    /* The names of situations that a search should reach.  NULL-terminated, or NULL. */
+    const char *const *sometimes;
+    /* Called before each create(): whether this run keeps what the library prints.  If not, the
+     * library need not format log lines. */
+    void (*set_logging)(bool on);
+    /* What was printed since the last time, or NULL.  Wavetank provides it for a plug-in. */
+    const char *(*take_output)(size_t *bytes);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

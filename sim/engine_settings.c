@@ -125,3 +125,33 @@ void sim_engine_describe(const sim_engine *e, const sim_options *options, sim_te
         }
     }
 }
+
+bool sim_library_name_is_valid(const char *name)
+{
+    const size_t len = strlen(name);
+    bool printable = len > 0 && len <= SIM_LIBRARY_NAME_BYTES;
+    for (size_t at = 0; at < len && printable;)
+        at += sim_text_next(name + at, len - at, &printable);
+    return printable;
+}
+
+bool sim_engine_sometimes_check(const sim_engine *engine, sim_text *mistake)
+{
+    const char *const *names = engine->sometimes;
+    for (size_t i = 0; names && names[i]; i++) {
+        size_t first = 0;
+        while (strcmp(names[first], names[i]) != 0)
+            first++;
+        if (i == SIM_SOMETIMES_MAX)
+            sim_text_format(mistake, "'sometimes' has more than %d names", SIM_SOMETIMES_MAX);
+        else if (!sim_library_name_is_valid(names[i]))
+            sim_text_format(mistake, "name %zu of 'sometimes' is invalid. %s", i + 1,
+                            SIM_LIBRARY_NAME_HINT);
+        else if (first < i)
+            sim_text_format(mistake, "'sometimes' has '%s' twice", names[i]);
+        else
+            continue;
+        return false;
+    }
+    return true;
+}

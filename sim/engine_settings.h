@@ -19,4 +19,12 @@ bool sim_engine_settings_check(const sim_engine *e, sim_text *mistake);
  * them are left out.  The settings must have passed the check. */
 void sim_engine_describe(const sim_engine *e, const sim_options *options, sim_text *out);
 
+/* For the name of an assertion or a situation.  It is shown in reports, and is part of causes.
+ */
+bool sim_library_name_is_valid(const char *name);
+#define SIM_LIBRARY_NAME_HINT "A name is one line of printable UTF-8, of 1 to 200 bytes."
+/* False, with the reason, if sim_engine.sometimes is too long, or has an invalid or double
+ * name. */
+bool sim_engine_sometimes_check(const sim_engine *engine, sim_text *mistake);
+
 #endif

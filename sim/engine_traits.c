@@ -63,6 +63,8 @@ const sim_trait sim_traits[] = {
     {"catch_up_rounds", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_CATCH_UP_ROUNDS)},
     {"busy", SIM_TRAIT_CAPABILITY, FUNCTION(receive_more)},
     {"shutdown", SIM_TRAIT_CAPABILITY, FUNCTION(shutdown)},
+    {"applied", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_APPLIED)},
+    {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {0},
 };
 

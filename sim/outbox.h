@@ -7,7 +7,11 @@
  *     raft_receive(s->raft, m);          calls sim_outbox_save(), _append(), _send(), _timer()
  *     sim_outbox_end(&s->out, role, leader, commit);
  *
- * Then `outbox` returns sim_outbox_todo(&s->out), and `inspect` copies s->out.view.
+ * Then `outbox` returns sim_outbox_todo(&s->out), `reports` returns sim_outbox_reports(), and
+ * `inspect` copies s->out.view.
+ *
+ * These names are reserved, so no field of a message type can have them: after, at_us, call,
+ * cause, do, forged, from, id, kind, line, node, now, raw, section, seq, state, term, to, type.
  *
  * All of it is inline, for C and C++: a plug-in includes it and is linked to nothing. */
 #ifndef SIM_OUTBOX_H
@@ -37,6 +41,10 @@ typedef struct sim_outbox {
     bool in_parallel;
     uint64_t writes, saved,
         durable; /* so many writes, the last of term and vote, so many done */
+    sim_library_report *reports;
+    uint32_t reports_capacity, reports_n;
+    /* Copies of the texts of the call's first failed assertion. */
+    char assertion[SIM_LIBRARY_NAME_BYTES + 2], detail[1024];
 } sim_outbox;
 
 static inline void *sim_outbox_grow(void *at, uint32_t *capacity, uint32_t wanted, size_t size)
@@ -67,7 +75,8 @@ static inline void sim_outbox_begin(sim_outbox *o)
 {
     o->writes += o->todo.writes > 0; /* all of a call are one */
     memset(&o->todo, 0, sizeof o->todo);
-    o->entries_n = 0;
+    o->entries_n = o->reports_n = 0;
+    o->assertion[0] = '\0';
     o->term = o->view.term;
     o->last = o->view.last.index;
     o->placed = 0;
@@ -110,6 +119,7 @@ static inline void sim_outbox_free(sim_outbox *o)
 {
     free(o->actions);
     free(o->entries);
+    free(o->reports);
 }
 
 /* ---- entries in packets ------------------------------------------------------------------ */
@@ -183,6 +193,15 @@ static inline void sim_outbox_append(sim_outbox *o, uint64_t index, const sim_en
     o->view.last.term = entries[n - 1].term;
 }
 
+/* Removes the entries after `last`, and writes none in their place. */
+static inline void sim_outbox_truncate(sim_outbox *o, sim_entry_id last)
+{
+    if (last.index >= o->view.last.index)
+        return;
+    sim_outbox_add(o, SIM_DO_TRUNCATE)->index = last.index + 1;
+    o->view.last = last;
+}
+
 /* A message of so many bytes that begins with a sim_message, all else zero; it leaves when what
  * was written so far is durable. */
 static inline void *sim_outbox_send(sim_outbox *o, uint8_t type, sim_id to, uint64_t term,
@@ -235,6 +254,20 @@ static inline void sim_outbox_refuse(sim_outbox *o, uint64_t ticket, const char 
     a->leader = leader;
 }
 
+/* The read of this ticket may be answered once the entry at index is applied. */
+static inline void sim_outbox_ready(sim_outbox *o, uint64_t ticket, uint64_t index)
+{
+    sim_action *a = sim_outbox_add(o, SIM_DO_READ_READY);
+    a->ticket = ticket;
+    a->index = index;
+}
+
+/* The membership change of this ticket is complete; with ticket 0, the leadership transfer. */
+static inline void sim_outbox_done(sim_outbox *o, uint64_t ticket)
+{
+    sim_outbox_add(o, SIM_DO_DONE)->ticket = ticket;
+}
+
 /* Why the call changed nothing. */
 static inline void sim_outbox_ignored(sim_outbox *o, const char *why)
 {
@@ -273,6 +306,87 @@ static inline void sim_outbox_install(sim_outbox *o, sim_entry_id last, const si
     a->membership = *m;
     o->view.first = last.index + 1;
     o->view.commit = last.index;
+}
+
+/* ---- what the library applies and asserts ------------------------------------------------ */
+
+static inline sim_library_report *sim_outbox_report(sim_outbox *o, sim_library_report_kind kind)
+{
+    o->reports = (sim_library_report *)sim_outbox_grow(o->reports, &o->reports_capacity,
+                                                       o->reports_n + 1, sizeof *o->reports);
+    sim_library_report *r = &o->reports[o->reports_n++];
+    memset(r, 0, sizeof *r);
+    r->kind = kind;
+    return r;
+}
+
+/* The library hands this entry to its state machine.  An entry without a command may be NULL,
+ * or be left out.  The engine must declare SIM_CAN_APPLIED. */
+static inline void sim_outbox_applied(sim_outbox *o, uint64_t index, const sim_entry *entry)
+{
+    sim_library_report *r = sim_outbox_report(o, SIM_LIBRARY_APPLIED);
+    r->index = index;
+    if (!entry || entry->kind == SIM_ENTRY_NOOP || entry->kind == SIM_ENTRY_CONFIG)
+        return;
+    r->data = SIM_DATA_CLIENTS;
+    r->term = entry->term;
+    r->checksum = entry->checksum;
+}
+
+/* The state machine loads a snapshot up to index, also at a start.  bytes: what snapshot() gave
+ * for it, or NULL. */
+static inline void sim_outbox_restored(sim_outbox *o, uint64_t index, const void *bytes,
+                                       uint32_t n)
+{
+    sim_library_report *r = sim_outbox_report(o, SIM_LIBRARY_RESTORED);
+    r->index = index;
+    r->data = bytes ? SIM_DATA_CLIENTS : SIM_DATA_NONE;
+    r->checksum = bytes ? o->config->checksum(0, bytes, n) : 0;
+}
+
+/* A number that stands for the state after the last sim_outbox_applied() or _restored() of this
+ * call.  Equal indexes must have equal digests on all servers. */
+static inline void sim_outbox_digest(sim_outbox *o, uint64_t digest)
+{
+    for (uint32_t i = o->reports_n; i--;) {
+        sim_library_report *r = &o->reports[i];
+        if (r->kind == SIM_LIBRARY_APPLIED || r->kind == SIM_LIBRARY_RESTORED) {
+            r->has_digest = true;
+            r->digest = digest;
+            return;
+        }
+    }
+}
+
+static inline const char *sim_outbox_copy(char *to, size_t room, const char *text)
+{
+    const size_t len = strlen(text) < room ? strlen(text) : room - 1;
+    to[len] = '\0';
+    return (const char *)memcpy(to, text, len);
+}
+
+/* An invariant of the library.  Each name is a cause of its own, so what varies belongs in
+ * `detail`, which may be NULL.  Both are copied. */
+static inline void sim_outbox_always(sim_outbox *o, const char *name, bool holds,
+                                     const char *detail)
+{
+    if (holds || o->assertion[0])
+        return;
+    sim_library_report *r = sim_outbox_report(o, SIM_LIBRARY_ASSERTION_FAILED);
+    r->name = sim_outbox_copy(o->assertion, sizeof o->assertion, name);
+    r->detail = detail ? sim_outbox_copy(o->detail, sizeof o->detail, detail) : NULL;
+}
+
+/* The library has reached this situation of sim_engine.sometimes.  The name is not copied. */
+static inline void sim_outbox_sometimes(sim_outbox *o, const char *name)
+{
+    sim_outbox_report(o, SIM_LIBRARY_REACHED)->name = name;
+}
+
+static inline const sim_library_report *sim_outbox_reports(const sim_outbox *o, uint32_t *n)
+{
+    *n = o->reports_n;
+    return o->reports;
 }
 
 /* ---- how it looks now ---------------------------------------------------------------------
@@ -405,6 +519,12 @@ static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, u
 
 static inline const sim_actions *sim_outbox_todo(sim_outbox *o)
 {
+    if (o->reports_n && !o->config->engine->reports) { /* they would be lost unnoticed */
+        o->reports_n = 0;
+        sim_outbox_failed(o,
+                          "the engine makes reports, but has no function 'reports'\n"
+                          "Set sim_engine.reports to one that returns sim_outbox_reports().\n");
+    }
     for (uint32_t i = 0; i < o->todo.writes; i++)
         if (o->actions[i].kind == SIM_DO_APPEND)
             o->actions[i].entries = o->entries + o->actions[i].offset;

@@ -88,6 +88,15 @@ typedef struct sim_node_option {
     const char *name, *value;
 } sim_node_option;
 
+/* Gets what a hosted library printed and reported during an event (docs/engines.md).  That
+ * event has been emitted before, except for seq 1, to which the first boots belong.  The text
+ * is lines of sim_text_plain(), and is valid during the call. */
+typedef enum sim_library_text { SIM_LIBRARY_OUTPUT, SIM_LIBRARY_REPORTS } sim_library_text;
+typedef struct sim_library_observer {
+    void (*text)(void *self, uint64_t seq, sim_library_text what, const char *text, size_t len);
+    void *self;
+} sim_library_observer;
+
 typedef struct sim_config {
     uint32_t nodes;           /* 1..SIM_NODES_MAX */
     const char *const *names; /* NULL: n1, n2, … */
@@ -108,6 +117,7 @@ typedef struct sim_config {
     bool seeds_by_event;
     const sim_node_option *node_options; /* applied in this order, on top of `options` */
     uint32_t node_options_n;
+    sim_library_observer library_observer; /* zero: the engine is told not to log */
 } sim_config;
 
 typedef struct sim_error {
@@ -393,6 +403,11 @@ uint64_t sim_durable_last(const sim *t, sim_id node);
 bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out);
 /* A leader's matchIndex for the follower.  The engine must have SIM_NEEDS_MATCH. */
 uint64_t sim_match(const sim *t, sim_id leader, sim_id follower);
+/* The first command that the node has committed and its library's state machine has not got.  0
+ * if there is none, the node is crashed, or the engine lacks SIM_CAN_APPLIED. */
+uint64_t sim_library_unapplied(const sim *t, sim_id node);
+/* Bit i: the library has reached sim_engine.sometimes[i]. */
+uint64_t sim_library_reached(const sim *t);
 void sim_app_show(const sim *t, sim_id node, sim_text *out);
 uint64_t sim_app_hash(const sim *t, sim_id node);
 /* How often the node changed its role since it was created. */
@@ -425,6 +440,7 @@ typedef struct sim_violation_info {
     uint64_t one_seq, other_seq; /* the events that caused each; 0: it was so from the start */
     const char *rule;            /* as in the event; NULL if the engine has failed */
     sim_id one_node; /* whose act the first fact is; 0: it describes a log or a state */
+    const char *assertion, *detail; /* of a library's failed assertion; else NULL */
 } sim_violation_info;
 const sim_violation_info *sim_violation(const sim *t);
 /* For a run that is meant to show the damage of a bug.  A false acknowledgment, or an older

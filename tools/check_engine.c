@@ -40,6 +40,8 @@ static bool expect(trial *a, bool good, const char *format, ...)
     } else if (v) {
         sim_text_format(&a->wrong, "%s is violated (%s): %s; %s", v->invariant, v->cite, v->one,
                         v->other);
+        if (v->detail && *v->detail)
+            sim_text_format(&a->wrong, ": %.*s", (int)strcspn(v->detail, "\n"), v->detail);
     } else {
         va_list args;
         va_start(args, format);
@@ -485,6 +487,58 @@ static bool try_snapshot(trial *a)
            elect(a, 2, 3) && heartbeat(a, 2) && shows(a, 1, "5");
 }
 
+static bool has_got_all(void *self)
+{
+    const trial *a = self;
+    return !sim_library_unapplied(a->t, 1) && !sim_library_unapplied(a->t, 2) &&
+           !sim_library_unapplied(a->t, 3);
+}
+
+/* A library may apply in a task of its own, which needs time. */
+static bool applies_all(trial *a, const char *when)
+{
+    sim_await(a->t, 2000000, has_got_all, a, &a->error);
+    for (sim_id id = 1; id <= 3; id++)
+        if (!expect(a, !sim_library_unapplied(a->t, id),
+                    "%s, n%d has committed the command at index %" PRIu64
+                    ", but reports neither `applied` nor `restored` for it",
+                    when, id, sim_library_unapplied(a->t, id)))
+            return false;
+    return true;
+}
+
+static bool try_applied(trial *a)
+{
+    if (!lead(a) || !propose(a, 1, "add 5") || !propose(a, 1, "add 2") || !heartbeat(a, 1) ||
+        !applies_all(a, "after two commands"))
+        return false;
+    sim_crash(a->t, 2, false, &a->error);
+    sim_restart(a->t, 2, false, &a->error);
+    if (!heartbeat(a, 1) || !applies_all(a, "after a restart"))
+        return false;
+    if (!a->engine->snapshot)
+        return true;
+    sim_free(a->t);
+    a->t = NULL;
+    return try_snapshot(a) && applies_all(a, "after a snapshot") && propose(a, 2, "add 2") &&
+           heartbeat(a, 2) && applies_all(a, "after a snapshot");
+}
+
+static bool try_match(trial *a)
+{
+    if (!lead(a))
+        return false;
+    const uint64_t before = view(a, 1)->last.index;
+    sim_isolate(a->t, sim_one(3));
+    return propose(a, 1, "add 5") &&
+           expect(a,
+                  sim_match(a->t, 1, 2) == view(a, 1)->last.index &&
+                      sim_match(a->t, 1, 3) == before,
+                  "n2 and n3 have acknowledged %" PRIu64 " and %" PRIu64
+                  ", but `match` of n1 has %" PRIu64 " and %" PRIu64,
+                  view(a, 1)->last.index, before, sim_match(a->t, 1, 2), sim_match(a->t, 1, 3));
+}
+
 static bool try_pre_vote(trial *a)
 {
     return boot(a, "pre_vote") &&
@@ -642,6 +696,8 @@ static const struct {
      OFFERED(receive_more), 0},
     {"shutdown", "all nodes shut down cleanly and keep their data", try_shutdown, false,
      OFFERED(shutdown), 0},
+    {"applied", "each state machine gets every command once", try_applied, false, 0, 0},
+    {"match", "n1 shows how far its followers are", try_match, false, OFFERED(match), 0},
     {"time", "14 seconds with crashes and partitions", try_time, false, 0, 0},
     {"deterministic", "the same runs again take the same course", try_again, false, 0, 0},
 };
@@ -655,6 +711,7 @@ static bool is_offered(const sim_engine *e, size_t i)
     const uint32_t lacks = e->lacks & ~(e->always_pre_vote ? SIM_LACKS_PRE_VOTE : 0U);
     return (!trials[i].function || function) && !(lacks & trials[i].lacks) &&
            (trials[i].try != try_slow_disk || !e->synchronous_writes) &&
+           (trials[i].try != try_applied || e->can & SIM_CAN_APPLIED) &&
            (trials[i].try != try_again || !e->unrepeatable);
 }
 

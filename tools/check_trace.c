@@ -116,7 +116,8 @@ static void print_unsupported(const char *path, const trace_judgement *j)
     sim_text lists[2] = {0}, text = {0};
     for (size_t i = 0; sim_invariants[i].name; i++) {
         sim_text *list = &lists[j->lacks[i].need != NULL];
-        sim_text_format(list, "%s%s", list->len ? ", " : "", sim_invariants[i].name);
+        if (*sim_invariants[i].needs)
+            sim_text_format(list, "%s%s", list->len ? ", " : "", sim_invariants[i].name);
     }
     sim_text_format(&text, "%s: judged as far as the logs name terms: %s\n", path, lists[0].at);
     sim_text_format(&text, "%s: not judged: %s, because logs do not show entries\n", path,
@@ -156,7 +157,7 @@ static void print_lacks(const char *path, const trace *t, const trace_judgement 
 static bool judged_nothing(const trace_judgement *j)
 {
     size_t i = 0;
-    while (sim_invariants[i].name && j->lacks[i].need)
+    while (sim_invariants[i].name && (j->lacks[i].need || !*sim_invariants[i].needs))
         i++;
     return !sim_invariants[i].name;
 }

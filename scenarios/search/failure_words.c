@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* %n: the node of the violation.  %o: that of the first fact.  %i, %j: the index of each fact.
- */
+ * %a: the name of the assertion. */
 /* clang-format off */
 static const char *const clauses[RULE_COUNT] = {
     [RULE_two_votes] = "%n votes for two candidates in one term",
@@ -67,6 +67,15 @@ static const char *const clauses[RULE_COUNT] = {
     [RULE_invalid_state] = "%n reaches a state that its application forbids",
     [RULE_unreadable_snapshot] = "%n receives a snapshot that its application cannot read",
     [RULE_other_learners] = "%n uses other learners than its log names",
+    [RULE_library_applies_uncommitted] = "the state machine of %n gets entry %j before it is committed",
+    [RULE_library_applies_twice] = "the state machine of %n gets entry %j twice",
+    [RULE_library_skips_command] = "the state machine of %n misses entry %j",
+    [RULE_library_applies_other_entry] = "the state machine of %n gets another entry %j than the committed one",
+    [RULE_library_restores_uncommitted] = "the state machine of %n restores a snapshot of uncommitted entries",
+    [RULE_library_restores_other_snapshot] = "the state machine of %n restores a wrong snapshot for entry %j",
+    [RULE_library_digests_differ] = "the state machine of %n has a second, different digest after entry %j",
+    [RULE_library_restored_digest_differs] = "a snapshot up to entry %j gives a state machine another digest",
+    [RULE_assertion_fails] = "the assertion '%a' fails on %n",
 };
 /* clang-format on */
 
@@ -105,22 +114,22 @@ void search_name_violation(search_outline *out, const sim *cluster, sim_id node,
                            const uint64_t index[2])
 {
     const sim_violation_info *violation = sim_violation(cluster);
-    check_rule rule = 0;
-    while (strcmp(check_rules[rule].id, violation->rule) != 0)
-        rule++;
-    assert(clauses[rule]);
+    const check_rule rule = check_rule_named(violation->rule);
+    assert(rule < RULE_COUNT && clauses[rule]);
     sim_text text = {0};
     for (const char *at = clauses[rule]; *at; at++) {
         if (*at != '%') {
             sim_text_char(&text, *at);
         } else if (*++at == 'i' || *at == 'j') {
             sim_text_u64(&text, index[*at == 'j']);
+        } else if (*at == 'a') {
+            sim_text_put(&text, violation->assertion);
         } else {
             const sim_id who = *at == 'n' ? node : violation->one_node;
             sim_text_put(&text, who ? sim_name(cluster, who) : "a server");
         }
     }
     search_name_failure(out, text.at);
-    out->begins_with_name = node != 0;
+    out->begins_with_name = node != 0 && clauses[rule][0] == '%';
     sim_text_free(&text);
 }

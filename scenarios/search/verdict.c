@@ -176,13 +176,15 @@ static void observe(void *self, const sim_event *e)
 
 static void append_rule(char *cause, const sim_violation_info *violation, const sim *t)
 {
-    check_rule rule = 0;
-    while (strcmp(check_rules[rule].id, violation->rule) != 0)
-        rule++;
+    const check_rule rule = check_rule_named(violation->rule);
     search_append_line(cause, " ");
     search_append_line(cause, check_rules[rule].cause);
     if (rule == RULE_invalid_state) /* only the application's own words say what is wrong */
         search_append_wording(cause, violation->other, "(:", t);
+    if (violation->assertion) {
+        search_append_line(cause, " ");
+        search_append_line(cause, violation->assertion);
+    }
 }
 
 static bool is_about_leases(const run_state *w, const sim_violation_info *violation)
@@ -285,6 +287,10 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         search_append_line(v->message, violation->one);
         search_append_line(v->message, "; ");
         search_append_line(v->message, violation->other);
+        if (violation->detail && *violation->detail) {
+            search_append_line(v->message, ": ");
+            search_append_line(v->message, violation->detail);
+        }
     } else if (stuck) {
         describe_stuck(w, stuck, v);
     } else if (outcome->result != SCENARIO_STOPPED) {

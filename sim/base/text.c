@@ -283,3 +283,33 @@ const char *sim_text_nearest(const char *word, const char *const *names, size_t 
     }
     return best;
 }
+
+/* The length of a code such as "\033[1;31m" at s, or 0. */
+static size_t color_code_bytes(const char *s, size_t len)
+{
+    size_t n = 2;
+    if (len < 3 || s[0] != '\033' || s[1] != '[')
+        return 0;
+    while (n < len && (s[n] == ';' || (s[n] >= '0' && s[n] <= '9')))
+        n++;
+    return n < len && s[n] == 'm' ? n + 1 : 0;
+}
+
+void sim_text_plain(sim_text *t, const char *s, size_t len)
+{
+    sim_text_put(t, "");
+    for (size_t at = 0, n; at < len; at += n) {
+        bool printable;
+        n = color_code_bytes(s + at, len - at);
+        if (n)
+            continue;
+        n = sim_text_next(s + at, len - at, &printable);
+        if (printable || s[at] == '\n')
+            sim_text_add(t, s + at, n);
+        else if (s[at] == '\t')
+            sim_text_put(t, "    ");
+        else if (s[at] != '\r' || at + 1 == len || s[at + 1] != '\n')
+            for (size_t i = 0; i < n; i++)
+                sim_text_format(t, "\\x%02x", (unsigned char)s[at + i]);
+    }
+}

@@ -65,6 +65,11 @@ bool sim_text_utf8(const char *s, size_t len, size_t *bad);
  * character: a terminal would act on them, or XML not carry them. */
 size_t sim_text_next(const char *s, size_t len, bool *printable);
 
+/* Appends any bytes as lines of printable text.  Color codes and a carriage return before a
+ * newline are dropped, a tab becomes blanks, and other unprintable bytes become "\x1b".  Text
+ * that went through it once does not change again. */
+void sim_text_plain(sim_text *t, const char *s, size_t len);
+
 /* The name among n that is nearest to word by edit distance, or NULL when none is near
  * enough to be worth suggesting (more than a third of its letters differ). */
 const char *sim_text_nearest(const char *word, const char *const *names, size_t n);

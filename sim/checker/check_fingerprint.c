@@ -63,5 +63,7 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     fold_facts(&hash, c, &c->leaders);
     fold_facts(&hash, c, &c->sessions);
     fold_facts(&hash, c, &c->reads);
+    if (c->library)
+        SIM_FOLD(&hash, check_library_fingerprint(c));
     return hash;
 }

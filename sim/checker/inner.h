@@ -12,6 +12,7 @@
  *   state.c        what is applied, and snapshots
  *   restart.c      crashes, and what nodes come back with
  *   clients.c      the answers that clients get
+ *   library.c      what a library reports of its own state machine and assertions
  *   checker.c      which of them judges which event
  * Each uses only those above it. */
 #ifndef SIM_CHECKER_INNER_H
@@ -190,6 +191,7 @@ struct sim_check {
     sim_id deferred_node;
     check_past_membership *past; /* the oldest first */
     size_t past_capacity, past_n;
+    struct check_library *library; /* NULL until an engine needs it */
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -346,6 +348,7 @@ bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_sn
 bool check_session(sim_check *c, const sim_event *n);
 bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wrong);
 void check_request(sim_check *c, const sim_event *n);
+uint64_t check_library_fingerprint(const sim_check *c);
 /* Of what stands in logs. */
 bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_entry *e,
                          uint64_t seq);

@@ -3,7 +3,8 @@
  *
  * An invariant is judged in the file of what it speaks of: it compares a new fact with what is
  * known and says both, with the broken rule (rules.h).  What it needs is a list of kinds of
- * events, some with a field: "apply.hashes". */
+ * events, some with a field: "apply.hashes".  If it is empty, only a running engine can show
+ * it. */
 #ifndef SIM_CHECKER_INVARIANTS_H
 #define SIM_CHECKER_INVARIANTS_H
 
@@ -53,7 +54,9 @@
       "duplicated, a lock has one owner), and it can read every snapshot that it is given") \
     X(KNOWN_LEARNERS, "known learners", "Raft thesis 4.1, 4.2.1", "append", \
       "a node's learners are those of the newest configuration in its log; a difference in them " \
-      "alone changes no majority")
+      "alone changes no majority") \
+    X(ASSERTION, "assertion", "the library's own", "", \
+      "every condition that the library asserts with `always` holds")
 /* clang-format on */
 
 #define SIM_NAME(constant, name, cite, needs, meaning) constant,

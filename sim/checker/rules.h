@@ -7,6 +7,8 @@
 #define SIM_CHECKER_RULES_H
 #include "sim/checker/invariants.h"
 
+#include <stdbool.h>
+
 /* clang-format off */
 #define RULES(X) \
     X(two_votes, ELECTION_SAFETY, "voted for in term; voted for in term") \
@@ -102,7 +104,23 @@
     X(invalid_state, APPLICATION, "has applied up to index which must leave a valid state;") \
     X(unreadable_snapshot, APPLICATION, \
       "committed; the application of cannot read the snapshot of what is committed up to there") \
-    X(other_learners, KNOWN_LEARNERS, "the log names other learners than the node uses")
+    X(other_learners, KNOWN_LEARNERS, "the log names other learners than the node uses") \
+    /* From here on, the rules judge a library's reports (library.c). */ \
+    X(library_applies_uncommitted, MONOTONIC_APPLIED, \
+      "the library's state machine gets a command that is not committed") \
+    X(library_applies_twice, MONOTONIC_APPLIED, "the library's state machine gets a command twice") \
+    X(library_skips_command, MONOTONIC_APPLIED, "the library's state machine misses a command") \
+    X(library_applies_other_entry, STATE_MACHINE_SAFETY, \
+      "the library's state machine gets another entry than the committed one") \
+    X(library_restores_uncommitted, STATE_MACHINE_SAFETY, \
+      "the library's state machine restores a snapshot that is not committed") \
+    X(library_restores_other_snapshot, EQUAL_STATE, \
+      "the library's state machine restores a snapshot that is not the one of its index") \
+    X(library_digests_differ, EQUAL_STATE, \
+      "the library's state machine has two digests after one entry") \
+    X(library_restored_digest_differs, EQUAL_STATE, \
+      "the library's state machine has another digest after it restores a snapshot") \
+    X(assertion_fails, ASSERTION, "does not hold:")
 /* clang-format on */
 
 #define SIM_NAME(id, invariant, cause) RULE_##id,
@@ -115,5 +133,13 @@ typedef struct check_rule_info {
     const char *cause;
 } check_rule_info;
 extern const check_rule_info check_rules[RULE_COUNT];
+/* RULE_COUNT if there is no rule with this ID, or the ID is NULL. */
+check_rule check_rule_named(const char *id);
+
+/* Whether the rule judges what a library reports, for which a trace has no events. */
+static inline bool check_rule_is_about_reports(check_rule rule)
+{
+    return rule >= RULE_library_applies_uncommitted && rule <= RULE_assertion_fails;
+}
 
 #endif

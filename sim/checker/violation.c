@@ -16,6 +16,14 @@ const sim_invariant_info sim_invariants[] = {INVARIANTS(SIM_NAME){NULL, NULL, NU
 const check_rule_info check_rules[RULE_COUNT] = {RULES(SIM_NAME)};
 #undef SIM_NAME
 
+check_rule check_rule_named(const char *id)
+{
+    check_rule rule = id ? 0 : RULE_COUNT;
+    while (rule < RULE_COUNT && strcmp(check_rules[rule].id, id) != 0)
+        rule++;
+    return rule;
+}
+
 void sim_check_finding_name(sim_check_finding *finding, check_rule rule)
 {
     assert(rule < RULE_COUNT);

@@ -387,7 +387,8 @@ static bool boot_all(sim *t, const sim_config *c, sim_error *error)
         emit_preset(t, &t->node[id]);
         sim_input_start(t, &t->node[id], 0);
     }
-    if (!t->violation.invariant || t->failure || !c->presets_n)
+    if (!t->violation.invariant || t->failure || !c->presets_n ||
+        check_rule_is_about_reports(check_rule_named(t->violation.rule)))
         return true; /* the first that moves it will be told */
     sim_fail(error, "the presets contradict each other: %s; %s", t->violation.one,
              t->violation.other);
@@ -418,6 +419,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->seed = c->seed;
     t->seeds_by_event = c->seeds_by_event;
     t->chooser = c->chooser;
+    t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;
     t->first.voters = sim_first_nodes(c->nodes) & ~c->spares & ~c->learners;
     t->engine = c->engine ? c->engine : &sim_engine_native;

@@ -98,6 +98,8 @@ sim_durable sim_node_boot(sim *t, sim_node *n, uint64_t cause)
     sim_node_inspect_disk(t, n);
     n->lifecycle = SIM_UP;
     n->due = 0;
+    if (t->engine->set_logging)
+        t->engine->set_logging(t->library_observer.text != NULL);
     n->engine = t->engine->create(&config);
     sim_app_boot(t, n, cause);
     n->reported_term = d->term;
@@ -173,6 +175,8 @@ static void stop(sim *t, sim_node *n, const char *how, bool torn, bool disk, uin
     sim_disk_lose(&n->disk);
     sim_timers_clear(n);
     forget(t, n);
+    if (t->hosted)
+        sim_library_pass_output(t, n, seq);
     sim_node_inspect_disk(t, n);
     sim_requests_stopped(t, n, disk, seq);
 }

@@ -230,6 +230,17 @@ sim_snapshot_data *sim_snapshot_installed(sim *t, sim_node *n, sim_event *event,
 /* Applies what is committed up to to, as far as the application lets it. */
 void sim_apply(sim *t, sim_node *n, uint64_t to, uint64_t cause);
 
+/* ---- library_reports.c ------------------------------------------------------------- */
+
+/* For hosted engines.  seq is the event of the engine's last call, or 0 at the first boot. */
+
+/* Before that call's actions are carried out: notes a snapshot that the call has passed. */
+void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq);
+/* After them: passes on its output, and has its reports judged. */
+void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq);
+/* Passes on the output of a call that has no actions. */
+void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq);
+
 /* ---- lifecycle.c ------------------------------------------------------------------- */
 
 /* Makes an engine and an application; the engine is to start on what is returned. */

@@ -531,11 +531,22 @@ SIM_NOINLINE static void carry_out_hosted(sim *t, sim_node *n, sim_event *wrap, 
         n->due |= SIM_DUE_DISK;
 }
 
+SIM_NOINLINE static void step_hosted(sim *t, sim_node *n, sim_event *wrap, uint64_t cause,
+                                     const sim_actions *todo)
+{
+    sim_library_begin_step(t, n, cause);
+    if (todo->n || wrap)
+        carry_out_hosted(t, n, wrap, cause, todo);
+    sim_library_end_step(t, n, wrap ? wrap->seq : cause);
+}
+
 const char *sim_carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause)
 {
     const sim_actions *todo = t->engine->outbox(n->engine);
     const char *ignored = todo->ignored;
-    if (todo->n || wrap) /* else nothing that can be seen has changed */
-        (t->hosted ? carry_out_hosted : carry_out)(t, n, wrap, cause, todo);
+    if (t->hosted)
+        step_hosted(t, n, wrap, cause, todo);
+    else if (todo->n || wrap) /* else nothing that can be seen has changed */
+        carry_out(t, n, wrap, cause, todo);
     return ignored;
 }

@@ -355,12 +355,12 @@ START_TEST(table_is_whole)
 {
     size_t n = 0;
     for (const sim_invariant_info *i = sim_invariants; i->name; i++, n++) {
-        ck_assert_ptr_nonnull(strstr(i->cite, "Raft thesis"));
+        ck_assert(strstr(i->cite, "Raft thesis") || strcmp(i->name, "assertion") == 0);
         ck_assert_uint_gt(strlen(i->meaning), 20);
         for (const sim_invariant_info *j = sim_invariants; j < i; j++)
             ck_assert_str_ne(i->name, j->name);
     }
-    ck_assert_uint_eq(n, 15);
+    ck_assert_uint_eq(n, 16);
 }
 END_TEST
 

@@ -98,7 +98,7 @@ def a_good_one_passes(t):
 
 @test
 def our_own_can_all(t):
-    t.wavetank("check", "--engine", "native").expect(0, out="24 right, 0 wrong")
+    t.wavetank("check", "--engine", "native").expect(0, out="25 right, 0 wrong")
 
 
 @test

@@ -2,6 +2,7 @@
 
 The file has additions to the `greeting`, and `answers`. Each timeout, proposal and change takes
 the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
+A number as the data of `restored` is the position of a snapshot among all so far.
 """
 
 import json
@@ -20,7 +21,7 @@ TIMER = {"do": "timer", "timer": "election", "min": 10**9, "max": 10**9}
 
 def serve(script: dict[str, Any]) -> None:
     answers = iter(script["answers"])
-    snapshot = ""
+    snapshots = [""]
     for line in sys.stdin:
         call = json.loads(line)
         answer: dict[str, Any] = {}
@@ -29,14 +30,16 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] == "start":
             answer = {"do": [TIMER]}
         elif call["call"] == "snapshot":
-            snapshot = call["data"]
+            snapshots.append(call["data"])
             answer = {"do": [{"do": "compact", "last": call["last"]}]}
         elif call["call"] in ("timer", "propose", "change"):
             answer = next(answers)
             answer["do"].append(TIMER)
             for action in answer["do"]:
                 if action["do"] == "install":
-                    action["data"] = snapshot
+                    action["data"] = snapshots[-1]
+                if action["do"] == "restored" and isinstance(action.get("data"), int):
+                    action["data"] = snapshots[action["data"]]
         print(json.dumps(answer), flush=True)
 
 

@@ -119,11 +119,31 @@ static bool promises_nothing(const trace *t, const sim_event *e)
                                         : claim.kind != SIM_CLAIM_HOLDS || !claim.last;
 }
 
+/* A trace has no events for a library's reports, so the run's own finding stands. */
+static bool is_found_in_reports(const trace_judging *j, const sim_event *e)
+{
+    const check_rule rule =
+        e->kind == SIM_EVENT_VIOLATION ? check_rule_named(e->as.violation.rule) : RULE_COUNT;
+    if (!check_rule_is_about_reports(rule))
+        return false;
+    sim_check_finding *found = &j->out->found;
+    *found = (sim_check_finding){.one_seq = e->as.violation.one_seq,
+                                 .other_seq = e->as.violation.other_seq,
+                                 .one_index = e->as.violation.one_index,
+                                 .other_index = e->as.violation.other_index};
+    sim_check_finding_name(found, rule);
+    snprintf(found->one, sizeof found->one, "%s", e->as.violation.one);
+    snprintf(found->other, sizeof found->other, "%s", e->as.violation.other);
+    return true;
+}
+
 bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unknown,
                        const trace_origin *origin)
 {
     if (j->testimony)
         return testimony_hear(j->testimony, e, unknown, origin);
+    if (is_found_in_reports(j, e))
+        return false;
     const stored_append append = {j->t, e};
     if (e->kind == SIM_EVENT_APPEND)
         sim_check_read_configs(j->check, e->as.append.members_n ? read_members : NULL, &append);
@@ -137,7 +157,7 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
 
 uint64_t trace_judge_end(const trace_judging *j)
 {
-    bool deferred = sim_check_raise_deferred(j->check);
+    bool deferred = !j->out->found.invariant && sim_check_raise_deferred(j->check);
     if (deferred)
         j->out->found = *sim_check_violation(j->check);
     if (j->testimony) {

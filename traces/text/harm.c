@@ -368,6 +368,16 @@ static void compare_answers(harm *x)
 
 /* ---- the rules --------------------------------------------------------------------------- */
 
+static void put_text(harm *x, const char *text);
+
+/* The first fact has an index only if the data is that of another snapshot. */
+static void describe_other_snapshot(harm *x)
+{
+    put_text(x, x->index[0] ? "%n goes on after index %j with the state of index %i, so it %m."
+                            : "%n goes on after index %j with a state that need not be the "
+                              "result of the committed commands.");
+}
+
 #define TWO_LEADERS "Two leaders of one term can accept different writes for the same index."
 #define NO_OVERLAP                                                                             \
     "Majorities need not overlap then, so two groups can each commit their own writes."
@@ -391,6 +401,7 @@ static void compare_answers(harm *x)
  *   %i  the index of the first fact     %j  that of the second
  *   %1  the entry of the first fact     %2  that of the second
  *   %c  the committed entry at %i       %r  the request that was answered
+ *   %C  the committed entry at %j
  *   %d  the entry at %j that %n had before the second fact
  *   %s  the committed entries between %i and %j; %m: the same after "skips" or "repeats"
  *   %l  the committed entries up to %i that %n lacks
@@ -497,6 +508,25 @@ static const struct {
         {NULL, "%n cannot restore the state up to %c, so it cannot serve clients."},
     [RULE_other_learners] = {NULL, "No majority is affected, but as a leader %n would send its "
                                    "log to the wrong learners."},
+    [RULE_library_applies_uncommitted] =
+        {NULL, "%n applies index %j before it is committed.\nClients can see an effect that a "
+               "new leader undoes."},
+    [RULE_library_applies_twice] = {NULL, "On %n, %C takes effect twice."},
+    [RULE_library_skips_command] = {NULL, "The state machine of %n goes on without %C."},
+    [RULE_library_applies_other_entry] =
+        {NULL, "The state machine of %n gets something else in the place of %C."},
+    [RULE_library_restores_uncommitted] = {NULL, UNCOMMITTED_SNAPSHOT},
+    [RULE_library_restores_other_snapshot] = {describe_other_snapshot, NULL},
+    [RULE_library_digests_differ] =
+        {NULL,
+         "The same commands, up to %C, lead to two states. A client's answer then depends "
+         "on the server that it asks, and on when that server started."},
+    [RULE_library_restored_digest_differs] =
+        {NULL,
+         "A snapshot up to %C does not give the state that other runs of the state machine "
+         "have there. A server that restores it loses or changes data."},
+    [RULE_assertion_fails] = {NULL,
+                              "The library on %n is in a state that its own code rules out."},
 };
 
 static void put_entry(const harm *x, history_entry entry)
@@ -524,8 +554,8 @@ static void put_placeholder(harm *x, char letter)
         sim_text_u64(x->out, x->index[letter == 'j']);
     } else if (letter == '1' || letter == '2') {
         put_entry(x, entry_at_fact(x, letter == '2', x->index[letter == '2']));
-    } else if (letter == 'c') {
-        put_entry(x, committed_entry(x, x->index[0]));
+    } else if (letter == 'c' || letter == 'C') {
+        put_entry(x, committed_entry(x, x->index[letter == 'C']));
     } else if (letter == 'd') {
         put_entry(
             x, history_entry_of(&x->history, node, x->index[1], second ? second->seq - 1 : 0));
@@ -567,10 +597,7 @@ static check_rule rule_of(const trace_event *violation)
         return RULE_stale_read;
     if (!id)
         return strcmp(invariant, "equal state") == 0 ? RULE_states_differ : RULE_COUNT;
-    check_rule rule = 0;
-    while (rule < RULE_COUNT && strcmp(check_rules[rule].id, id) != 0)
-        rule++;
-    return rule;
+    return check_rule_named(id);
 }
 
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out)

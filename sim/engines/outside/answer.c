@@ -325,6 +325,10 @@ static const struct {
     {"ready", ready, false, {"ticket", "index"}},
     {"done", done, false, {"ticket"}},
     {"refuse", refuse, false, {"ticket", "why"}},
+    {"applied", outside_read_applied, false, {"index"}},
+    {"restored", outside_read_restored, false, {"index"}},
+    {"always", outside_read_always, false, {"name", "holds"}},
+    {"sometimes", outside_read_sometimes, false, {"name"}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 
@@ -466,6 +470,7 @@ static void read_answer(outside_node *n, const sim_json *a)
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;
     read_state(n, a, &now);
+    outside_read_match(n, a);
     if (carry_out(n, sim_json_get(a, "do")))
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
@@ -495,6 +500,7 @@ static void give_up(outside_node *n, const sim_view *before)
 {
     n->out.view = *before;
     n->out.todo = (sim_actions){0};
+    n->out.reports_n = 0;
     const char *trouble = outside_child_trouble(n->child);
     const size_t line = strcspn(trouble, "\n");
     sim_text text = {0};

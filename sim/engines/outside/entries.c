@@ -85,6 +85,17 @@ static outside_entry *command_of(const outside_cluster *c, uint64_t number)
                                                                        : NULL;
 }
 
+const outside_entry *outside_proposal_of(const outside_cluster *c, const char *data, size_t len,
+                                         bool *is_forgotten)
+{
+    uint64_t number;
+    const bool has_number = sim_parse_u64(data, strspn(data, "0123456789"), &number) &&
+                            number && number <= c->proposed;
+    const outside_entry *e = has_number ? command_of(c, number) : NULL;
+    *is_forgotten = has_number && !e;
+    return e && len == e->data_n && memcmp(data, e->data, len) == 0 ? e : NULL;
+}
+
 static outside_entry *find_command(outside_node *n, const char *data, size_t len,
                                    sim_entry_id at)
 {
@@ -273,6 +284,16 @@ outside_snapshot *outside_find_snapshot(outside_node *n, const sim_json *action)
         outside_child_blame(n->child, "installs the snapshot '%s', which nobody has taken",
                             data);
     return s;
+}
+
+const outside_snapshot *outside_snapshot_of(outside_cluster *c, const char *data, size_t len)
+{
+    enum { DIGITS = 16 };
+    const size_t skip = sizeof snapshot_word - 1;
+    if (len != skip + DIGITS || memcmp(data, snapshot_word, skip) != 0 ||
+        strspn(data + skip, "0123456789abcdef") != DIGITS)
+        return NULL;
+    return *place_of(c, strtoull(data + skip, NULL, 16));
 }
 
 void outside_stand_on(outside_node *n, outside_snapshot *s)

@@ -96,6 +96,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
         (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
     read_traits(c, a, e);
     read_settings(c, a, e);
+    outside_read_situations(c, a, e);
     outside_read_messages(c, a, e);
 }
 

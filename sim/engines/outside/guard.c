@@ -36,6 +36,8 @@ typedef struct server {
     sim_view view;           /* as the last call left it */
     const sim_actions *todo; /* the same */
     sim_catch_up catch_up;   /* the same */
+    const sim_library_report *reports; /* the same */
+    uint32_t reports_n;
     bool broken;
     bool fell; /* in a call: its memory is in disorder */
     sim_action last_word;
@@ -244,6 +246,8 @@ static void look(server *s)
         s->real->inspect(s->self, &s->view);
     if (!s->broken && s->real->catch_up)
         s->catch_up = s->real->catch_up(s->self);
+    if (!s->broken && s->real->reports)
+        s->reports = s->real->reports(s->self, &s->reports_n);
 }
 
 /* They are the cluster's now: a list that comes a second time is known by that. */
@@ -314,6 +318,13 @@ static uint64_t watched_match(const void *self, sim_id follower)
 static const sim_actions *watched_outbox(void *self)
 {
     return ((const server *)self)->todo;
+}
+
+static const sim_library_report *watched_reports(void *self, uint32_t *n)
+{
+    const server *s = self;
+    *n = s->broken ? 0 : s->reports_n;
+    return s->reports;
 }
 
 static sim_catch_up watched_catch_up(const void *self)
@@ -387,6 +398,7 @@ const sim_engine *outside_guard(const sim_engine *real)
     WRAP(app_mended);
     WRAP(catch_up);
     WRAP(match);
+    WRAP(reports);
     WRAP(receive_more);
     WRAP(shutdown);
 #undef WRAP

@@ -6,6 +6,7 @@
  *     lines.c      values as the protocol writes them
  *     entries.c    what went to the library and is found again when it comes back
  *     messages.c   messages by the table of the greeting, and the library's own bytes
+ *     reports.c    what the library applies and asserts, and its match indexes
  *     answer.c     an answer becomes actions and what inspect() shows
  *     greeting.c   the first answer becomes an engine
  *     process.c    the engine's functions: each is a call of the protocol
@@ -121,6 +122,7 @@ typedef struct outside_node {
     uint64_t calls, calls_sent;
     sim_text skipped; /* the lines between the two */
     bool is_in_engine;
+    uint64_t match[SIM_NODES_MAX + 1]; /* by id, as last reported */
 } outside_node;
 
 /* ---- lines.c --------------------------------------------------------------------------- */
@@ -162,6 +164,11 @@ static inline const outside_entry *outside_entry_of(const sim_entry *e)
     return (const outside_entry *)(const void *)(e->data - offsetof(outside_entry, bytes));
 }
 
+/* The command that was proposed as this text, or NULL.  *is_forgotten: it may have been. */
+const outside_entry *outside_proposal_of(const outside_cluster *c, const char *data, size_t len,
+                                         bool *is_forgotten);
+/* The snapshot that was given as exactly this text, or NULL. */
+const outside_snapshot *outside_snapshot_of(outside_cluster *c, const char *data, size_t len);
 /* The library has refused the newest one. */
 void outside_refused(outside_cluster *c);
 /* The same for the application's state: its bytes stay here, and a text stands for them. */
@@ -183,6 +190,15 @@ const char *outside_reason(const sim_message *m);
 sim_claim outside_claim(const sim_message *m);
 /* Writes what `receive` says of one. */
 void outside_put_message(outside_cluster *c, const sim_message *m);
+
+/* ---- reports.c ------------------------------------------------------------------------- */
+
+void outside_read_applied(outside_node *n, const sim_json *action);
+void outside_read_restored(outside_node *n, const sim_json *action);
+void outside_read_always(outside_node *n, const sim_json *action);
+void outside_read_sometimes(outside_node *n, const sim_json *action);
+void outside_read_match(outside_node *n, const sim_json *answer);
+void outside_read_situations(outside_child *c, const sim_json *greeting, sim_engine *out);
 
 /* ---- answer.c -------------------------------------------------------------------------- */
 

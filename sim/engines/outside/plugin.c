@@ -39,11 +39,17 @@ static const char *missing(const sim_engine *e)
         bool is_there;
         const char *name;
     } parts[] = {
-        {e->name && *e->name, "name"}, {e->types && e->type_count, "types"},
-        {e->create, "create"},         {e->start, "start"},
-        {e->receive, "receive"},       {e->timer, "timer"},
-        {e->persisted, "persisted"},   {e->propose, "propose"},
-        {e->outbox, "outbox"},         {e->inspect, "inspect"},
+        {e->name && *e->name, "name"},
+        {e->types && e->type_count, "types"},
+        {e->create, "create"},
+        {e->start, "start"},
+        {e->receive, "receive"},
+        {e->timer, "timer"},
+        {e->persisted, "persisted"},
+        {e->propose, "propose"},
+        {e->outbox, "outbox"},
+        {e->inspect, "inspect"},
+        {e->reports || !(e->can & SIM_CAN_APPLIED || e->sometimes), "reports"},
     };
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         if (!parts[i].is_there)
@@ -89,10 +95,11 @@ static const sim_engine *check_types(const char *path, const sim_engine *e, sim_
 static bool check_settings(const char *path, const sim_engine *e, sim_error *error)
 {
     sim_text mistake = {0};
-    const bool valid = sim_engine_settings_check(e, &mistake);
+    const bool has_settings = sim_engine_settings_check(e, &mistake);
+    const bool valid = has_settings && sim_engine_sometimes_check(e, &mistake);
     if (!valid)
-        outside_fail(error, "for example: PreVote=true if pre_vote=on", "%s: %s", path,
-                     mistake.at);
+        outside_fail(error, has_settings ? NULL : "for example: PreVote=true if pre_vote=on",
+                     "%s: %s", path, mistake.at);
     sim_text_free(&mistake);
     return valid;
 }

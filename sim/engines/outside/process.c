@@ -10,6 +10,14 @@
 #include <string.h>
 #include <unistd.h>
 
+/* Whether the run of the node that is created next keeps the library's output. */
+static bool is_logging;
+
+static void process_set_logging(bool on)
+{
+    is_logging = on;
+}
+
 /* ---- calls ------------------------------------------------------------------------------- */
 
 /* Begins a line: the caller adds what belongs to the call, and outside_ask() ends it. */
@@ -250,7 +258,9 @@ static void release_child(const outside_program *p, outside_child *c, bool is_un
 
 static outside_child *start_child(const outside_program *p)
 {
-    const bool loads = p->library && p->resets && idle.wanted && line_library_is_allowed();
+    /* Only a process has a standard error of its own. */
+    const bool loads =
+        p->library && p->resets && idle.wanted && !is_logging && line_library_is_allowed();
     if (idle.child && p->library && outside_child_is_loaded(idle.child) != loads)
         end_idle_child();
     if (idle.child && idle.program == p) {
@@ -274,7 +284,7 @@ static outside_cluster *cluster_of(const sim_engine_config *config)
     c->names = config->names;
     c->arena = config->arena;
     c->pool = config->pool;
-    c->remembers = outside_remembers(c->program);
+    c->remembers = !is_logging && outside_remembers(c->program); /* output is not remembered */
     if (!c->program->for_each)
         c->child = start_child(c->program);
     return c;
@@ -378,6 +388,8 @@ static void put_settings(outside_node *n)
     if (!(c->engine->lacks & SIM_LACKS_GUARD))
         outside_put_yes(to, ",\"disruption_guard\":", c->disruption_guard);
     put_limits(n);
+    if (is_logging)
+        outside_put_yes(to, ",\"log\":", true);
     outside_put_number(to, ",\"seed\":", c->seed >> 11); /* 53 bits fit everywhere */
 }
 
@@ -400,6 +412,16 @@ static const sim_actions *process_outbox(void *self)
 static void process_inspect(const void *self, sim_view *out)
 {
     *out = ((const outside_node *)self)->out.view;
+}
+
+static const sim_library_report *process_reports(void *self, uint32_t *count)
+{
+    return sim_outbox_reports(&((const outside_node *)self)->out, count);
+}
+
+static uint64_t process_match(const void *self, sim_id follower)
+{
+    return ((const outside_node *)self)->match[follower];
 }
 
 static bool process_membership_of(const sim_entry *e, sim_membership *out)
@@ -434,6 +456,9 @@ const sim_engine outside_process_functions = {
     .message_reason = outside_reason,
     .receive_more = process_receive_more,
     .shutdown = process_shutdown,
+    .match = process_match,
+    .reports = process_reports,
+    .set_logging = process_set_logging,
 };
 
 bool outside_is_process(const sim_engine *engine)

@@ -1,0 +1,24 @@
+/* library.h - judges what a library reports: the entries and snapshots that its own state
+ * machine gets, the digests of that state, and its assertions.
+ *
+ * Reports are no events, so the simulator passes them in after the events of each call,
+ * together with the committed entries and the snapshots to compare them with.  `seq` is always
+ * the event of that call, or 0 at the first boot. */
+#ifndef SIM_CHECKER_LIBRARY_H
+#define SIM_CHECKER_LIBRARY_H
+#include "sim/checker/checker.h"
+
+/* The next committed index whose entry the checker needs; 0: it has all. */
+uint64_t sim_check_library_wanted(sim_check *c);
+/* The entry of that index; NULL: unknown. */
+void sim_check_library_committed(sim_check *c, const sim_entry *entry);
+/* The node's library is given a snapshot up to index. */
+void sim_check_library_snapshot(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                                uint64_t checksum);
+/* False: an invariant is violated.  An assertion's name must be printable. */
+bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
+                              const sim_library_report *report);
+/* The first command that the running node has committed and its state machine lacks, or 0. */
+uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
+
+#endif

@@ -1,0 +1,184 @@
+/* library_reports.c - what a hosted library reports and prints during a call goes to the
+ * checker and to the library observer. */
+#include "sim/checker/library.h"
+#include "sim/engine_settings.h"
+#include "sim/node/node.h"
+
+#include <string.h>
+
+/* ---- for people -------------------------------------------------------------------------- */
+
+/* A command's event, and the first event of the run, do not say whose text it is. */
+static void pass_on(const sim *t, const sim_node *n, uint64_t seq, sim_library_text what,
+                    const char *bytes, size_t len)
+{
+    sim_text plain = {0};
+    sim_text_plain(&plain, bytes, len);
+    if (plain.len && plain.at[plain.len - 1] != '\n')
+        sim_text_char(&plain, '\n');
+    if (plain.len && (!seq || seq == t->command)) {
+        sim_text prefix = {0};
+        sim_text named = {0};
+        sim_text_format(&prefix, "%s%s: ", t->names[n->id], seq ? "" : " at start");
+        sim_text_lines(&named, plain.at, prefix.at);
+        sim_text_free(&prefix);
+        sim_text_free(&plain);
+        plain = named;
+    }
+    if (plain.len)
+        t->library_observer.text(t->library_observer.self, seq ? seq : 1, what, plain.at,
+                                 plain.len);
+    sim_text_free(&plain);
+}
+
+void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq)
+{
+    size_t len = 0;
+    const char *output = t->library_observer.text && t->engine->take_output
+                             ? t->engine->take_output(&len)
+                             : NULL;
+    if (output)
+        pass_on(t, n, seq, SIM_LIBRARY_OUTPUT, output, len);
+}
+
+static void describe(const sim_library_report *r, sim_text *out)
+{
+    enum { COMMAND_SHOWN_BYTES = 80 };
+    if (r->kind == SIM_LIBRARY_REACHED) {
+        sim_text_format(out, "reached \"%s\"", r->name);
+    } else if (r->kind == SIM_LIBRARY_ASSERTION_FAILED) {
+        sim_text_format(out, "\"%s\" does not hold", r->name);
+        if (r->detail && *r->detail)
+            sim_text_format(out, ": %s", r->detail);
+    } else {
+        sim_text_format(out, "%s %" PRIu64,
+                        r->kind == SIM_LIBRARY_APPLIED ? "applied" : "restored", r->index);
+        if (r->command_text)
+            sim_text_format(out, " \"%.*s%s\"", COMMAND_SHOWN_BYTES, r->command_text,
+                            strlen(r->command_text) > COMMAND_SHOWN_BYTES ? "…" : "");
+        if (r->digest_text)
+            sim_text_format(out, ", digest %s", r->digest_text);
+        else if (r->has_digest)
+            sim_text_format(out, ", digest %016" PRIx64, r->digest);
+    }
+    sim_text_char(out, '\n');
+}
+
+/* ---- judging ----------------------------------------------------------------------------- */
+
+SIM_COLD static void blame(sim *t, const sim_node *n, uint64_t seq, const char *mistake,
+                           const char *name, const char *hint)
+{
+    sim_text text = {0};
+    sim_text_format(&text, "the engine '%s' %s", t->engine->name, mistake);
+    if (name) {
+        sim_text_put(&text, ": '");
+        sim_text_plain(&text, name, strnlen(name, SIM_LIBRARY_NAME_BYTES));
+        sim_text_char(&text, '\'');
+    }
+    sim_text_format(&text, " (node %s)\n%s\n", t->names[n->id], hint);
+    sim_engine_failed(t, n->id, text.at, seq);
+    sim_text_free(&text);
+}
+
+static void reach(sim *t, const sim_node *n, uint64_t seq, const char *name)
+{
+    const char *const *listed = t->engine->sometimes;
+    for (uint32_t i = 0; listed && listed[i] && i < SIM_SOMETIMES_MAX; i++) {
+        if (strcmp(listed[i], name) == 0) {
+            t->library_reached |= UINT64_C(1) << i;
+            return;
+        }
+    }
+    blame(t, n, seq, "reports a situation that it has not listed", name,
+          "List every name in `sometimes` of the greeting, or of the plug-in's sim_engine, so "
+          "that "
+          "a search can say which it never reached.");
+}
+
+static const char *keep_plain(sim *t, const char *text)
+{
+    sim_text plain = {0};
+    sim_text_plain(&plain, text, strlen(text));
+    const char *kept = sim_arena_text(&t->arena, plain.at, plain.len);
+    sim_text_free(&plain);
+    return kept;
+}
+
+static void judge(sim *t, const sim_node *n, uint64_t seq, const sim_library_report *r)
+{
+    const bool asserts = r->kind == SIM_LIBRARY_ASSERTION_FAILED;
+    if (r->kind == SIM_LIBRARY_REACHED) {
+        reach(t, n, seq, r->name);
+    } else if (asserts && !sim_library_name_is_valid(r->name)) {
+        blame(t, n, seq, "has an assertion with an invalid name", r->name,
+              SIM_LIBRARY_NAME_HINT);
+    } else if (!asserts && !(t->engine->can & SIM_CAN_APPLIED)) {
+        blame(t, n, seq, "reports its apply path, but has not declared that", NULL,
+              "Add \"applied\" to `can` of the greeting, or SIM_CAN_APPLIED to that of the "
+              "plug-in's sim_engine.");
+    } else if (r->kind == SIM_LIBRARY_APPLIED && !r->index) {
+        blame(t, n, seq, "reports an applied entry with the index 0", NULL,
+              "A log begins at index 1. Use the indexes of the engine's appends.");
+    } else if (!sim_check_library_report(t->check, seq, n->id, r)) {
+        sim_violated(t, n->id, seq);
+        if (asserts && sim_check_violation(t->check)->rule == RULE_assertion_fails) {
+            t->violation.assertion = keep_plain(t, r->name);
+            t->violation.detail = keep_plain(t, r->detail ? r->detail : "");
+        }
+    }
+}
+
+/* The first node that commits an entry has it in its log. */
+static void pass_committed(sim *t, const sim_node *n)
+{
+    for (uint64_t index; (index = sim_check_library_wanted(t->check));)
+        sim_check_library_committed(
+            t->check, index <= n->view.commit ? sim_disk_written(&n->disk, index) : NULL);
+}
+
+/* A synchronous write that fails never returns, so the rest of the call has not happened. */
+static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
+{
+    return t->engine->synchronous_writes && sim_disk_busy(&n->disk) && sim_storage_will_fail(n);
+}
+
+void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)
+{
+    if (n->taking && t->engine->can & SIM_CAN_APPLIED)
+        sim_check_library_snapshot(
+            t->check, seq, n->id, n->applied,
+            sim_entry_checksum(0, n->taking->bytes, (uint32_t)n->taking->n));
+}
+
+void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
+{
+    sim_library_pass_output(t, n, seq);
+    if (!t->engine->reports)
+        return;
+    if (t->engine->can & SIM_CAN_APPLIED && !t->violation.invariant)
+        pass_committed(t, n);
+    uint32_t count = 0;
+    const sim_library_report *reports = t->engine->reports(n->engine, &count);
+    if (!count || is_stopped_by_its_disk(t, n))
+        return;
+    if (t->library_observer.text) {
+        sim_text text = {0};
+        for (uint32_t i = 0; i < count; i++)
+            describe(&reports[i], &text);
+        pass_on(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
+        sim_text_free(&text);
+    }
+    for (uint32_t i = 0; i < count && !t->violation.invariant; i++)
+        judge(t, n, seq, &reports[i]);
+}
+
+uint64_t sim_library_unapplied(const sim *t, sim_id node)
+{
+    return sim_check_library_unapplied(t->check, node);
+}
+
+uint64_t sim_library_reached(const sim *t)
+{
+    return t->library_reached;
+}
