@@ -235,6 +235,8 @@ void sim_read_ready(sim *t, sim_node *n, uint64_t id, uint64_t index, uint64_t c
 {
     if (!sim_request_is_pending(t, id) || record(t, id)->kind != SIM_REQUEST_READ)
         return;
+    if (record(t, id)->node != n->id)
+        return; /* its client waits at another node */
     if (n->applied >= index) {
         sim_in_progress_remove(&n->in_progress, id);
         answer_read(t, n, id, cause);
