@@ -18,7 +18,7 @@ GREETINGS = [
     "go/wavetank/run.go",
     "java/wavetank/About.java",
     "python/wavetank.py",
-    "rust/src/wavetank/run.rs",
+    "../sdk/rust/src/about.rs",
 ]
 
 

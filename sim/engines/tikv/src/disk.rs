@@ -1,9 +1,9 @@
 //! What a node has on its disk, as the library wants to read it.
 use crate::members::ids;
-use crate::wavetank::{self, Kind, Node};
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot, SnapshotMetadata};
 use raft::util::limit_size;
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
+use wavetank::{Kind, Node};
 
 #[derive(Default)]
 pub struct Disk {

@@ -1,5 +1,4 @@
 //! The library's log lines, in the layout that slog-stdlog and env_logger give them.
-use crate::wavetank::now;
 use slog::{Drain, Key, Level, Logger, Never, OwnedKVList, Record, Serializer, KV};
 use std::collections::BTreeMap;
 use std::fmt::{Arguments, Write as _};
@@ -7,6 +6,7 @@ use std::fs::{create_dir_all, File};
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::Mutex;
+use wavetank::now;
 
 /// These stay open, so a restarted server appends and a new process starts with empty files.
 static FILES: Mutex<BTreeMap<String, File>> = Mutex::new(BTreeMap::new());

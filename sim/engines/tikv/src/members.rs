@@ -1,11 +1,11 @@
 //! Who is a member: the library's words for it, and its changes.
-use crate::wavetank::{Answer, Done, Members, Node};
 use crate::Server;
 use protobuf::Message as _;
 use raft::eraftpb::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, Entry,
 };
 use raft::StateRole;
+use wavetank::{Answer, Done, Members, Node};
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 
 fn numbers(node: &Node, names: &[String]) -> Vec<u64> {

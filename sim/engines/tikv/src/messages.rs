@@ -1,8 +1,8 @@
 //! What people see of a message.  The library's own bytes travel beside that.
 use crate::members::names;
-use crate::wavetank::{self, object, After, EntryId, Json, Kind, Node};
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
+use wavetank::{object, After, EntryId, Json, Kind, Node};
 
 pub const TYPES: wavetank::Messages = &[
     ("RequestVote", &[("last", "entry")]),
