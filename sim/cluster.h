@@ -9,6 +9,7 @@
 #define SIM_CLUSTER_H
 #include "sim/base/random.h"
 #include "sim/devices/disk.h"
+#include "sim/devices/extras.h"
 #include "sim/devices/network.h"
 #include "sim/devices/schedule.h"
 #include "sim/sim.h"
@@ -105,7 +106,7 @@ typedef struct sim_node {
     sim_pool *memory, *state;       /* the engine's; that of application and sessions */
     sim_view view;    /* after its last step; crashed: what the disk would give back */
     uint64_t applied; /* <= view.commit */
-    sim_node_timer timers[SIM_TIMER_COUNT];
+    sim_node_timer timers[SIM_TIMER_WAKE + 1];
     struct {
         uint64_t write;        /* that the election timer waits for; 0: none */
         int64_t since, timeout; /* on the node's clock */
@@ -147,6 +148,11 @@ typedef struct sim_node {
     struct sim_annotations *annotations; /* NULL without observers; never affects the run */
     uint64_t boots;                      /* so far */
     sim_options *options;                /* the cluster's, until it gets one of its own */
+    sim_extras *extras;                  /* NULL until it writes one */
+    uint64_t
+        silent_wakes; /* a hash of the times of wake-ups without an event, since it booted */
+    uint32_t hasty_wakes;    /* in a row: wake-ups that asked for the next one at once */
+    uint64_t resumable_term; /* in which it had voted for itself when it booted; or 0 */
 } sim_node;
 
 enum {

@@ -98,6 +98,23 @@ typedef struct sim_durable {
     uint64_t n;
 } sim_durable;
 
+/* Opaque bytes that an engine keeps with its vote, an entry or a snapshot.  They are exactly as
+ * durable as what they belong to. */
+typedef struct sim_extra {
+    const uint8_t *bytes;
+    uint32_t n; /* 0: none */
+} sim_extra;
+
+enum { SIM_MODES_MAX = 8, SIM_MODES_BYTES = 256 };
+
+/* What an engine gets before start().  The extras are valid until start() returns. */
+typedef struct sim_start_details {
+    uint32_t modes; /* bit i: sim_engine.modes[i] is on */
+    sim_extra vote_extra, snapshot_extra;
+    const sim_extra
+        *entry_extras; /* one for each of sim_durable.entries; NULL: all are empty */
+} sim_start_details;
+
 typedef enum sim_change {
     SIM_CHANGE_ADD_VOTER,
     SIM_CHANGE_ADD_LEARNER,
@@ -129,6 +146,9 @@ typedef enum sim_action_kind {
     SIM_DO_IGNORED,    /* observation: text says why the event changed nothing */
     SIM_DO_FAILED,     /* the engine is broken, and the run ends here: the first line of text
                         * says how, the others are for the report */
+    SIM_DO_WAKE,       /* call wake() when the node's clock shows min, in place of the earlier
+                        * request;       SIM_US_MAX: never */
+    SIM_DO_REPLACE_EXTRAS, /* of n entries from index on, as part of the write before it */
 } sim_action_kind;
 
 /* The `n` of a SIM_DO_FAILED, if the engine did not answer in time. */
@@ -155,7 +175,10 @@ typedef struct sim_action {
     uint64_t term;
     const char *text; /* static */
     uint64_t offset, total;
-    const uint8_t *bytes;
+    union {
+        const uint8_t *bytes;    /* HARD_STATE, SNAPSHOT_INSTALL, COMPACT: its extra */
+        const sim_extra *extras; /* APPEND, REPLACE_EXTRAS: one for each entry, or NULL */
+    };
     uint32_t n_bytes;
     sim_membership membership;
 } sim_action;
@@ -397,6 +420,20 @@ typedef struct sim_engine {
     void (*set_logging)(bool on);
     /* What was printed since the last time, or NULL.  Wavetank provides it for a plug-in. */
     const char *(*take_output)(size_t *bytes);
+    /* The time of the last SIM_DO_WAKE has come, or has passed.  Like a timer that expires by
+     * itself, this happens only while time flows. */
+    void (*wake)(void *self, sim_us now);
+    /* Called between create() and start(); it leaves no actions.  NULL: no extras are kept. */
+    void (*before_start)(void *self, const sim_start_details *details);
+    /* Other legal ways to use the library.  At most SIM_MODES_MAX words and a NULL, or NULL. */
+    const char *const *modes;
+    /* Within a term, a node with a higher id displaces a lower one, as a higher term does.  The
+     * saved vote names the highest node that the server has voted for or followed. */
+    bool leaders_ordered_by_node;
+    /* A follower saves the leader of its term as its vote, also after it voted for another. */
+    bool stores_leader_as_vote;
+    /* A leader that restarts may lead the same term again without an election. */
+    bool leader_resumes;
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -1,5 +1,6 @@
 /* engine_settings.c - see engine_settings.h. */
 #include "sim/engine_settings.h"
+#include "sim/engine_modes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -57,7 +58,9 @@ static bool test_condition(const char *setting, const sim_options *options, bool
     if (valid) {
         sim_options_get(options, name, &actual);
         sim_options_get(&other, name, &wanted);
-        *applies = (strcmp(actual.at, wanted.at) == 0) != negated;
+        const bool equal = strcmp(name, "modes") == 0 ? sim_modes_include(actual.at, wanted.at)
+                                                      : strcmp(actual.at, wanted.at) == 0;
+        *applies = equal != negated;
     }
     sim_text_free(&actual);
     sim_text_free(&wanted);

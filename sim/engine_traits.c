@@ -37,6 +37,14 @@ const sim_trait sim_traits[] = {
      .meaning =
          "With `lease_reads`, the library uses its lease for every read, so a clock fault "
          "excuses any stale read."},
+    {"leaders_ordered_by_node", SIM_TRAIT_DEVIATION, FLAG(leaders_ordered_by_node),
+     .meaning =
+         "Within a term, a later one of the cluster's nodes displaces an earlier one. See "
+         "[other designs](engines.md#other-designs-of-elections)."},
+    {"stores_leader_as_vote", SIM_TRAIT_DEVIATION, FLAG(stores_leader_as_vote),
+     .meaning = "A follower saves the leader of its term in place of its vote."},
+    {"leader_resumes", SIM_TRAIT_DEVIATION, FLAG(leader_resumes),
+     .meaning = "A leader that restarts may lead the same term again without an election."},
     {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
      .meaning = "Runs may differ, and are not compared."},
 

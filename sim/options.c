@@ -1,5 +1,6 @@
 /* options.c - the tunables: read, bounded, and written back as a scenario writes them. */
 #include "sim/options.h"
+#include "sim/engine_modes.h"
 #include <assert.h>
 #include <inttypes.h>
 #include <string.h>
@@ -12,6 +13,7 @@ typedef enum option_kind {
     PPM,
     TOGGLE,
     TOGGLE3,
+    WORDS,
     KINDS
 } option_kind;
 
@@ -65,6 +67,7 @@ static const sim_need needs[OPTIONS][SIM_AUTO + 1] = {
 #define KIND_PPM      "ratio"
 #define KIND_TOGGLE   "on|off"
 #define KIND_TOGGLE3  "on|off|auto"
+#define KIND_WORDS    "words"
 #define OPTION(field, kind, standard, value, lowest, highest, help)                            \
     {#field, KIND_##kind, standard, help},
 const sim_option_info sim_option_table[] = {SIM_OPTIONS(OPTION){NULL, NULL, NULL, NULL}};
@@ -83,6 +86,8 @@ static sim_range value_read(const sim_options *o, const option *at)
     const char *field = (const char *)o + at->offset;
     sim_range v = {0};
     sim_toggle toggle;
+    if (at->kind == WORDS)
+        return v;
     if (field_bytes(at) == sizeof toggle) {
         memcpy(&toggle, field, sizeof toggle);
         v.low = toggle;
@@ -160,6 +165,7 @@ static void put_number(sim_text *t, option_kind kind, uint64_t v)
     case TOGGLE3:
         sim_text_put(t, v == SIM_ON ? "on" : v == SIM_OFF ? "off" : "auto");
         break;
+    case WORDS:
     case KINDS:
         assert(false);
     }
@@ -218,6 +224,8 @@ const char *sim_options_set(sim_options *o, const char *name, const char *value,
     const option *at = option_named(name);
     if (!at)
         return no_such_option(name, out);
+    if (at->kind == WORDS)
+        return sim_modes_parse(value, o->modes);
     sim_range v = {0};
     if (!value_parse(at->kind, value, &v))
         return at->kind == RANGE && backwards(value, strlen(value))
@@ -263,6 +271,7 @@ const char *sim_option_is_shared(const char *name)
         [AT_sessions_max] = "sessions are replicated state, so all nodes must agree on it",
         [AT_session_ttl] = "sessions are replicated state, so all nodes must agree on it",
         [AT_settle_limit] = "it limits a command, not a node",
+        [AT_modes] = "all nodes use their library in the same way",
         [AT_advance_limit] = "it limits a command, not a node",
     };
     const option *at = option_named(name);
@@ -273,6 +282,10 @@ void sim_options_get(const sim_options *o, const char *name, sim_text *out)
 {
     const option *at = option_named(name);
     assert(at);
+    if (at->kind == WORDS) {
+        sim_text_put(out, o->modes);
+        return;
+    }
     const sim_range v = value_read(o, at);
     put_number(out, at->kind, v.low);
     if (at->kind == RANGE) {

@@ -19,7 +19,7 @@ typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
 
 /* field, kind, default as a scenario writes it, and as a value, lowest, highest, help.
  * Kinds: RANGE and DURATION in microseconds, COUNT, BYTES, PPM (a ratio in millionths),
- * TOGGLE (on, off), TOGGLE3 (on, off, auto). */
+ * TOGGLE (on, off), TOGGLE3 (on, off, auto), WORDS (engine_modes.h). */
 #define SIM_OPTIONS(X)                                                                         \
     X(election_timeout, RANGE, "150ms..300ms", SIM_SPAN(150000, 300000), 1, SIM_OPTION_US_MAX, \
       "how long a follower waits for a leader before it starts an election")                   \
@@ -68,7 +68,9 @@ typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
     X(settle_limit, COUNT, "100000", 100000, 1, UINT32_MAX,                                    \
       "maximum deliveries in one settle; more end the run with no progress")                   \
     X(advance_limit, COUNT, "100000000", 100000000, 1, UINT64_MAX,                             \
-      "maximum events in one advance or await; more end the run with no progress")
+      "maximum events in one advance or await; more end the run with no progress")             \
+    X(modes, WORDS, "\"\"", "", 0, 0,                                                          \
+      "the modes of a hosted engine that are on, such as \"ticks advance\"")
 
 #define SIM_OPTION_US_MAX (UINT64_C(1000000) * 3600 * 24 * 365)
 /* clang-format off */
@@ -83,6 +85,7 @@ typedef struct sim_options {
     uint64_t snapshot_chunk, snapshot_every, log_max, catch_up_rounds;
     uint64_t sessions_max, session_ttl;
     uint64_t settle_limit, advance_limit;
+    char modes[SIM_MODES_BYTES];
 } sim_options;
 
 typedef struct sim_option_info {
@@ -103,7 +106,7 @@ sim_need sim_option_needs(const sim_options *o, size_t row);
 sim_need sim_options_beyond(const sim_options *o, const sim_engine *e);
 /* Why all nodes must share this option; NULL if a node can have its own value. */
 const char *sim_option_is_shared(const char *name);
-/* The value in force, as a scenario would write it. */
+/* The value in force, as a scenario would write it, but without quotes. */
 void sim_options_get(const sim_options *o, const char *name, sim_text *out);
 
 /* Values as scenarios write them, shared with the language.  False: not of that form.

@@ -18,6 +18,7 @@
 #define SIM_OUTBOX_H
 #include "sim/engine.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -234,6 +235,29 @@ static inline void sim_outbox_stop_timer(sim_outbox *o, sim_timer timer)
     sim_outbox_add(o, SIM_DO_DISARM)->timer = (uint8_t)timer;
 }
 
+/* Asks for wake() at this time of the node's clock, in place of the earlier request.
+ * SIM_US_MAX cancels it. */
+static inline void sim_outbox_wake(sim_outbox *o, sim_us at)
+{
+    sim_outbox_add(o, SIM_DO_WAKE)->min = at;
+}
+
+/* Keeps bytes with the newest write of this call, which is a save, a compact or an install.
+ * They must stay valid until the next call.  The engine needs before_start(). */
+static inline void sim_outbox_extra(sim_outbox *o, const void *bytes, uint32_t n)
+{
+    assert(o->todo.writes && o->actions[o->todo.writes - 1].kind != SIM_DO_APPEND);
+    o->actions[o->todo.writes - 1].bytes = (const uint8_t *)bytes;
+    o->actions[o->todo.writes - 1].n_bytes = n;
+}
+
+/* The same after an append, with one extra for each of its entries. */
+static inline void sim_outbox_entry_extras(sim_outbox *o, const sim_extra *extras)
+{
+    assert(o->todo.writes && o->actions[o->todo.writes - 1].kind == SIM_DO_APPEND);
+    o->actions[o->todo.writes - 1].extras = extras;
+}
+
 /* A proposal has its place in the log. */
 static inline void sim_outbox_accept(sim_outbox *o, uint64_t ticket, uint64_t index,
                                      uint64_t term)
@@ -404,6 +428,12 @@ static inline sim_action *sim_outbox_insert(sim_outbox *o, uint32_t at, sim_acti
     return a;
 }
 
+/* Where leaders are ordered by node, a vote for a higher one acts like a higher term. */
+static inline bool sim_outbox_is_displaced(const sim_outbox *o)
+{
+    return o->config->engine->leaders_ordered_by_node && o->view.vote > o->config->id;
+}
+
 static inline const char *sim_outbox_why(const sim_outbox *o, sim_role role)
 {
     if (role == SIM_LEADER)
@@ -416,6 +446,8 @@ static inline const char *sim_outbox_why(const sim_outbox *o, sim_role role)
         return o->stands ? o->stands : "stands for election";
     if (o->view.term > o->term)
         return "heard a higher term";
+    if (sim_outbox_is_displaced(o))
+        return "heard a higher node of this term";
     /* A leader that resigns may still name itself as the leader. */
     return o->view.leader && o->view.role != SIM_LEADER ? "heard the leader of this term"
                                                         : "gave up";
@@ -495,7 +527,8 @@ static inline bool sim_outbox_is_of_log(sim_action_kind kind)
  * what is committed as soon as the log has it; term and vote stand before both. */
 static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, uint64_t commit)
 {
-    const bool led = o->view.role == SIM_LEADER && o->view.term == o->term;
+    const bool led =
+        o->view.role == SIM_LEADER && o->view.term == o->term && !sim_outbox_is_displaced(o);
     uint32_t i = o->placed, changes = 0; /* of the log that are still to come */
     o->view.leader = leader;
     for (uint32_t k = i; k < o->todo.n; k++)

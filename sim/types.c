@@ -12,6 +12,7 @@ static const char *const entry_kind_names[] = {SIM_ENTRY_KINDS(SIM_NAME)};
 static const char *const timer_names[] = {
     [SIM_TIMER_ELECTION] = "election",
     [SIM_TIMER_HEARTBEAT] = "heartbeat",
+    [SIM_TIMER_WAKE] = "wake",
 };
 
 const char *sim_role_name(sim_role role)
@@ -28,7 +29,7 @@ const char *sim_entry_kind_name(sim_entry_kind kind)
 
 const char *sim_timer_name(sim_timer timer)
 {
-    assert((unsigned)timer < SIM_TIMER_COUNT);
+    assert((unsigned)timer <= SIM_TIMER_WAKE);
     return timer_names[timer];
 }
 

@@ -58,7 +58,12 @@ typedef struct sim_entry_id { /* written "3@2": index 3, term 2 */
 typedef enum sim_role { SIM_ROLES(SIM_NAME) SIM_ROLE_COUNT } sim_role;
 #undef SIM_NAME
 
-typedef enum sim_timer { SIM_TIMER_ELECTION, SIM_TIMER_HEARTBEAT, SIM_TIMER_COUNT } sim_timer;
+typedef enum sim_timer {
+    SIM_TIMER_ELECTION,
+    SIM_TIMER_HEARTBEAT,
+    SIM_TIMER_COUNT,                 /* of those that an engine arms and a script fires */
+    SIM_TIMER_WAKE = SIM_TIMER_COUNT /* a wake-up, in events and for sim_deadline() */
+} sim_timer;
 
 #define SIM_ENTRY_KINDS(X)                                                                     \
     X(NOOP, "noop")                                                                            \

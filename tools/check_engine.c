@@ -19,6 +19,7 @@ typedef struct trial {
     sim *t;
     sim_error error; /* of the last thing that was tried */
     sim_text wrong;
+    const char *mode; /* that is on, or NULL */
     sim_view booted; /* of n1: its log may begin with the first configuration */
 } trial;
 
@@ -70,6 +71,8 @@ static bool boot(trial *a, const char *option)
     sim_options_default(&options);
     if (option)
         sim_options_set(&options, option, "on", NULL);
+    if (a->mode)
+        sim_options_set(&options, "modes", a->mode, NULL);
     const bool changes = a->engine->change;
     a->t = sim_new(&(sim_config){.nodes = changes ? 4 : 3,
                                  .seed = 1,
@@ -630,6 +633,22 @@ static bool try_time(trial *a)
     return by_chance(a, &digest);
 }
 
+/* A mode changes how the library is driven, so the trials that drive it most are repeated. */
+static bool try_modes(trial *a)
+{
+    static bool (*const repeated[])(trial * a) = {try_heartbeat, try_crash, try_time};
+    for (const char *const *mode = a->engine->modes; *mode; mode++)
+        for (size_t i = 0; i < sizeof repeated / sizeof *repeated; i++) {
+            sim_free(a->t);
+            a->mode = *mode;
+            if (!repeated[i](a)) {
+                sim_text_format(&a->wrong, " (in the mode %s)", *mode);
+                return false;
+            }
+        }
+    return true;
+}
+
 static bool try_again(trial *a)
 {
     static const char causes[] =
@@ -699,6 +718,7 @@ static const struct {
     {"applied", "each state machine gets every command once", try_applied, false, 0, 0},
     {"match", "n1 shows how far its followers are", try_match, false, OFFERED(match), 0},
     {"time", "14 seconds with crashes and partitions", try_time, false, 0, 0},
+    {"modes", "heartbeats, restarts and time in each mode", try_modes, false, 0, 0},
     {"deterministic", "the same runs again take the same course", try_again, false, 0, 0},
 };
 enum { TRIALS = sizeof trials / sizeof *trials, NAME_COLUMN = 8, SAYS_COLUMN = 26 };
@@ -712,6 +732,7 @@ static bool is_offered(const sim_engine *e, size_t i)
     return (!trials[i].function || function) && !(lacks & trials[i].lacks) &&
            (trials[i].try != try_slow_disk || !e->synchronous_writes) &&
            (trials[i].try != try_applied || e->can & SIM_CAN_APPLIED) &&
+           (trials[i].try != try_modes || (e->modes && *e->modes)) &&
            (trials[i].try != try_again || !e->unrepeatable);
 }
 

@@ -68,6 +68,7 @@ typedef struct trace_header {
     bool groups;            /* imported: each section is a Raft group of the same logs */
     const char *const *option_lines; /* "NAME=LINE" of each `option` for the whole cluster */
     uint32_t option_lines_n;
+    bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes; /* see sim_engine */
 } trace_header;
 
 /* The last line. */

@@ -136,8 +136,9 @@ void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim
     }
     for (const sim_option_info *option = sim_option_table; option->name; option++) {
         const char *value = lang_overridden(over, option->name, strlen(option->name));
+        const char *quote = strcmp(option->kind, "words") == 0 ? "\"" : "";
         if (value)
-            sim_text_format(out, "option %s %s\n", option->name, value);
+            sim_text_format(out, "option %s %s%s%s\n", option->name, quote, value, quote);
     }
     if (over->seed)
         sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);

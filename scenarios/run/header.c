@@ -2,6 +2,7 @@
 #include "scenarios/run/run.h"
 #include "sim/membership.h"
 
+#include <assert.h>
 #include <string.h>
 
 static const char *kept(sim_arena *arena, sim_text *text)
@@ -60,7 +61,8 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     }
     sim_text_free(&text);
     out->options = at;
-    out->options_n = n;
+    assert(strcmp(at[n - 1].name, "modes") == 0);
+    out->options_n = *options.modes ? n : n - 1;
 }
 
 static void header_option_lines(const scenario *s, sim_arena *arena, trace_header *out)
@@ -131,6 +133,9 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .engine = header_engine(config->engine, arena),
         .members_count = config->engine->members_count,
         .commits_with_half = config->engine->commits_with_half,
+        .leaders_ordered_by_node = config->engine->leaders_ordered_by_node,
+        .stores_leader_as_vote = config->engine->stores_leader_as_vote,
+        .leader_resumes = config->engine->leader_resumes,
         .unrepeatable = config->engine->unrepeatable,
         .app = config->app ? config->app->name : "counter",
         .nodes = config->names,

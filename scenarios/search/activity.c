@@ -41,7 +41,9 @@ void search_activity_follow(search_activity *a, const sim *cluster, const sim_ev
                        : strcmp(verb, "snapshot") == 0 ? ACTIVITY_SNAPSHOT
                                                        : 0;
     } else if (e->kind == SIM_EVENT_TIMER) {
-        a->about_votes = e->as.timer.timer == SIM_TIMER_ELECTION;
+        a->about_votes = e->as.timer.timer == SIM_TIMER_ELECTION ||
+                         (e->as.timer.timer == SIM_TIMER_WAKE &&
+                          sim_view_of(cluster, e->node)->role != SIM_LEADER);
     } else if (e->kind == SIM_EVENT_DELIVER) {
         const sim_message *m = e->as.message.message;
         a->about_votes = strstr(sim_engine_of(cluster)->types[m->type].name, "Vote") != NULL;

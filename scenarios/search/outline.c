@@ -273,7 +273,8 @@ static void observe_role(search_outliner *w, const sim_event *e)
             strncmp(last->text, name, strlen(name)) == 0 &&
             is(last->text + last->subject_len, "campaigns"))
             out->phrases_n--;
-        add_phrase(w, false, e->node, PARTS("is elected"));
+        add_phrase(w, false, e->node,
+                   PARTS(e->as.role.resumed ? "resumes as leader" : "is elected"));
         if (w->leader && w->leader != e->node)
             note_context(w, CONTEXT_NEW_LEADER, e->seq);
         w->leader = e->node;
@@ -287,7 +288,10 @@ static void observe_role(search_outliner *w, const sim_event *e)
 
 static void observe_timer(search_outliner *w, const sim_event *e)
 {
-    const bool is_heartbeat = e->as.timer.timer == SIM_TIMER_HEARTBEAT;
+    /* No command wakes a node, so the step is the timer that most likely does the same. */
+    const bool is_heartbeat = e->as.timer.timer == SIM_TIMER_WAKE
+                                  ? sim_view_of(w->cluster, e->node)->role == SIM_LEADER
+                                  : e->as.timer.timer == SIM_TIMER_HEARTBEAT;
     w->input.name = sim_timer_name(e->as.timer.timer);
     add_step(w, PARTS(is_heartbeat ? "heartbeat " : "timeout ", name_of(w, e->node)));
     if (is_heartbeat && is(w->verb, "heartbeat"))

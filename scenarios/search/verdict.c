@@ -134,7 +134,7 @@ static void note_skipped_timers(run_state *w, const sim_event *e)
 {
     const sim *t = w->cluster;
     for (sim_id id = 1; e->at > w->now && id <= (sim_id)sim_nodes(t); id++)
-        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+        for (sim_timer timer = 0; timer <= SIM_TIMER_WAKE; timer++)
             if (sim_deadline(t, id, timer) < e->at)
                 w->timer_skipped |= sim_one(id);
     if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)

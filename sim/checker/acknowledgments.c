@@ -18,6 +18,7 @@ void sim_check_forged_field(void *claim, const sim_field *field)
 void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim)
 {
     check_node *receiver = &c->at[to];
+    term = check_rank(c, term, (sim_id)c->nodes);
     const bool is_heartbeat = claim.first == claim.last + 1;
     const uint64_t up_to = is_heartbeat ? claim.last : UINT64_MAX;
     if (receiver->forged_term < receiver->term || receiver->forged_up_to < up_to)
@@ -62,9 +63,9 @@ static bool entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_
     if (!follower_term || !leader_term || follower_term == leader_term)
         return false;
     check_say_one(c, c->at[follower].log_seq, follower, index,
-                  "%s has %" PRIu64 "@%" PRIu64 " where its leader %s has %" PRIu64 "@%" PRIu64,
-                  check_name(c, follower), index, follower_term, check_name(c, leader), index,
-                  leader_term);
+                  "%s has %s where its leader %s has %s", check_name(c, follower),
+                  check_entry_name(c, index, follower_term), check_name(c, leader),
+                  check_entry_name(c, index, leader_term));
     return true;
 }
 

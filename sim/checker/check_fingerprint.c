@@ -24,7 +24,9 @@ static void fold_facts(uint64_t *hash, const sim_check *c, const check_facts *fa
         const check_fact *f = &facts->at[i];
         if (f->source && facts == &c->leaders)
             SIM_FOLD(hash, f->number, check_node_of(f->source),
-                     check_is_void(c, f->source, f->number));
+                     check_is_void(c, f->source, f->number),
+                     c->design.leader_resumes &&
+                         check_seq_of(f->source) < c->at[check_node_of(f->source)].start_seq);
         else if (f->source)
             SIM_FOLD(hash, f->number, f->a, facts == &c->reads);
     }
@@ -40,7 +42,8 @@ static void fold_node(uint64_t *hash, const check_node *n)
     for (size_t i = 0; i < n->runs_n; i++)
         SIM_FOLD(hash, n->runs[i].first, n->runs[i].term);
     for (size_t i = 0; i < n->truncations_n; i++)
-        SIM_FOLD(hash, n->truncations[i].write, n->truncations[i].from);
+        SIM_FOLD(hash, n->truncations[i].write, n->truncations[i].from,
+                 n->truncations[i].end.term);
 }
 
 uint64_t sim_check_fingerprint(const sim_check *c)

@@ -49,6 +49,12 @@ void sim_check_allow_half(sim_check *c, bool allowed)
     c->commits_with_half = allowed;
 }
 
+void sim_check_declare(sim_check *c, sim_check_design design)
+{
+    c->design = design;
+    c->unusual = design.leaders_ordered_by_node;
+}
+
 void sim_check_leave_out(sim_check *c, size_t invariant)
 {
     assert(invariant < INVARIANT_COUNT);
@@ -75,15 +81,23 @@ static bool rare_disk(sim_check *c, const sim_event *n)
     if ((strcmp(op, "damaged") == 0 && !n->as.disk.what) || /* else it will not start */
         (strcmp(op, "torn") == 0 && !n->as.disk.write))
         check_disk_damaged(&c->at[n->node]);
+    /* One that leaves some of its entries has done its truncation. */
+    if (strcmp(op, "torn") == 0 && n->as.disk.write && n->as.disk.n &&
+        !n->as.disk.snapshot.index)
+        sim_check_durable(c, n->node, n->as.disk.write, true, 0);
     return true;
 }
 
 /* A preset: it is on the disk already. */
 static bool preset_log(sim_check *c, const sim_event *n)
 {
-    return sim_check_append(c, n->seq, n->node, n->as.append.index, n->as.append.entries,
-                            n->as.append.n) &&
-           sim_check_durable(c, n->node, 0, true, n->state.durable);
+    check_node *node = &c->at[n->node];
+    const uint64_t rank = node->term;
+    node->term -= check_node_of_rank(c, rank); /* no leader wrote these entries */
+    const bool well = sim_check_append(c, n->seq, n->node, n->as.append.index,
+                                       n->as.append.entries, n->as.append.n);
+    node->term = rank;
+    return well && sim_check_durable(c, n->node, 0, true, n->state.durable);
 }
 
 bool sim_check_rare(sim_check *c, const sim_event *n)

@@ -48,6 +48,11 @@ typedef bool sim_config_reader(const void *self, const sim_entry *entry, sim_mem
 void sim_check_read_configs(sim_check *c, sim_config_reader *reader, const void *self);
 /* See sim_engine.commits_with_half. */
 void sim_check_allow_half(sim_check *c, bool allowed);
+typedef struct sim_check_design { /* see sim_engine */
+    bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes;
+} sim_check_design;
+/* Call it before the first event. */
+void sim_check_declare(sim_check *c, sim_check_design design);
 /* For recordings that lack events: this one of sim_invariants is not judged. */
 void sim_check_leave_out(sim_check *c, size_t invariant);
 /* No events of this kind come.  Without `disk` an entry counts as durable when it is in the

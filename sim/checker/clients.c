@@ -90,13 +90,13 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
     const bool there = p.index <= c->committed;
     const check_index *at = check_index_at(c, there ? p.index : c->committed);
     const check_source source = at ? at->committed : 0;
-    check_say_one(c, seq, node, p.index,
-                  "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
-                  check_name(c, node), label(c, 0, request), p.index, p.term);
+    check_say_one(c, seq, node, p.index, "%s acknowledged request %s as entry %s",
+                  check_name(c, node), label(c, 0, request),
+                  check_entry_name(c, p.index, p.term));
     if (there && source)
-        check_say_other(c, check_seq_of(source), p.index,
-                        "%s committed %" PRIu64 "@%" PRIu64 " there",
-                        check_name(c, check_node_of(source)), p.index, at->entry.term);
+        check_say_other(c, check_seq_of(source), p.index, "%s committed %s there",
+                        check_name(c, check_node_of(source)),
+                        check_entry_name(c, p.index, at->entry.term));
     else
         check_say_other(c, check_seq_of(source), c->committed,
                         "no node has committed more than index %" PRIu64, c->committed);
@@ -111,8 +111,9 @@ SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request,
 {
     check_say_one(c, check_seq_of(at->applied), 0, p.index,
                   "the session's request at index %" PRIu64 " was never applied", p.index);
-    check_say_other(c, seq, p.index, "%s acknowledged request %s as entry %" PRIu64 "@%" PRIu64,
-                    check_name(c, node), label(c, 0, request), p.index, p.term);
+    check_say_other(c, seq, p.index, "%s acknowledged request %s as entry %s",
+                    check_name(c, node), label(c, 0, request),
+                    check_entry_name(c, p.index, p.term));
     return check_violated(c, RULE_reply_without_effect);
 }
 
@@ -132,10 +133,10 @@ SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began
     const check_index *at = check_index_at(c, began->a);
     if (at && at->committed)
         check_say_one(c, check_seq_of(at->committed), check_node_of(at->committed), began->a,
-                      "%s had committed %" PRIu64 "@%" PRIu64
-                      " when request %s began to read at event %" PRIu64,
-                      check_name(c, check_node_of(at->committed)), began->a, at->entry.term,
-                      label(c, 0, began->number), check_seq_of(began->source));
+                      "%s had committed %s when request %s began to read at event %" PRIu64,
+                      check_name(c, check_node_of(at->committed)),
+                      check_entry_name(c, began->a, at->entry.term), label(c, 0, began->number),
+                      check_seq_of(began->source));
     else
         check_say_one(c, check_seq_of(began->source), 0, began->a,
                       "index %" PRIu64 " was committed when request %s began to read", began->a,
@@ -159,8 +160,11 @@ static bool read_is_answered(sim_check *c, sim_id node, uint64_t request, bool o
 bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t request, bool ok,
                         sim_entry_id at, uint64_t session)
 {
-    if (c->violated)
-        return true;
+    if (!SIM_LIKELY(!c->unusual)) {
+        if (c->violated)
+            return true;
+        at = check_rank_committed(c, &c->at[node], at);
+    }
     if (c->reads.at && !read_is_answered(c, node, request, ok, seq))
         return false;
     if (!ok || !at.index)

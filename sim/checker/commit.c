@@ -29,8 +29,8 @@ SIM_COLD static bool commits_differ(sim_check *c, sim_id node, uint64_t index, u
     const check_node *n = &c->at[node];
     const uint64_t low = check_first_lacking(c, n, index);
     check_say_committed(c, low);
-    check_say_other(c, seq, low, "%s committed another entry there, %" PRIu64 "@%" PRIu64,
-                    check_name(c, node), low, check_term_at(n, low));
+    check_say_other(c, seq, low, "%s committed another entry there, %s", check_name(c, node),
+                    check_entry_name(c, low, check_term_at(n, low)));
     return check_violated(c, RULE_commit_of_other_entry);
 }
 
@@ -53,10 +53,9 @@ SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, si
         return check_violated(c, RULE_commit_without_quorum);
     const sim_id differs = sim_next(differing, 0);
     check_say_other(c, c->at[differs].log_seq, index,
-                    "%s, without which %s has no majority, has another entry there, %" PRIu64
-                    "@%" PRIu64,
-                    check_name(c, differs), check_name(c, node), index,
-                    check_term_at(&c->at[differs], index));
+                    "%s, without which %s has no majority, has another entry there, %s",
+                    check_name(c, differs), check_name(c, node),
+                    check_entry_name(c, index, check_term_at(&c->at[differs], index)));
     return check_violated(c, RULE_commit_counts_other_entry);
 }
 
@@ -104,12 +103,11 @@ static inline bool leaders_have(sim_check *c, sim_id node, uint64_t index, uint6
         if (SIM_LIKELY(n->role != SIM_LEADER || n->role_term <= term) ||
             n->role_term != n->term || check_agrees(c, n, index))
             continue;
-        check_say_one(c, n->role_seq, (sim_id)i, index,
-                      "%s leads term %" PRIu64 " without %" PRIu64 "@%" PRIu64,
-                      check_name(c, (sim_id)i), n->term, index,
-                      check_term_at(&c->at[node], index));
+        check_say_one(c, n->role_seq, (sim_id)i, index, "%s leads term %" PRIu64 " without %s",
+                      check_name(c, (sim_id)i), check_term_of_rank(c, n->term),
+                      check_entry_name(c, index, check_term_at(&c->at[node], index)));
         check_say_other(c, seq, 0, "%s committed it in term %" PRIu64, check_name(c, node),
-                        term);
+                        check_term_of_rank(c, term));
         return check_violated(c, RULE_commit_behind_newer_leader);
     }
     return true;
@@ -223,16 +221,18 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     if (n->role != SIM_LEADER || n->role_term != n->term || !term || !lacking ||
         own_term_is_on_quorum(c, n) || was_safe_by_past_members(c, n, index))
         return true;
-    check_say_one(c, n->role_seq, 0, index,
-                  "a later leader can still overwrite %" PRIu64 "@%" PRIu64
-                  ": %s does not store it, and no majority stores an entry of term %" PRIu64
-                  ", which %s leads",
-                  index, term, check_name(c, sim_next(lacking, 0)), n->term,
-                  check_name(c, node));
-    check_say_other(c, seq, index,
-                    "%s committed %" PRIu64 "@%" PRIu64
-                    " by counting replicas, which thesis 3.6.2 forbids for an older term",
-                    check_name(c, node), index, term);
+    const bool ranked = c->design.leaders_ordered_by_node;
+    check_say_one(
+        c, n->role_seq, 0, index,
+        "a later leader can still overwrite %s: %s does not store it, and no majority "
+        "stores an entry of %s %" PRIu64 ", which %s leads",
+        check_entry_name(c, index, term), check_name(c, sim_next(lacking, 0)),
+        ranked ? "the present leader of term" : "term", check_term_of_rank(c, n->term),
+        check_name(c, node));
+    check_say_other(
+        c, seq, index,
+        "%s committed %s by counting replicas, which thesis 3.6.2 forbids for an older %s",
+        check_name(c, node), check_entry_name(c, index, term), ranked ? "leader" : "term");
     return check_violated_early(c, node, RULE_commit_of_older_term);
 }
 

@@ -78,10 +78,10 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     if (!m->outgoing)
         which = holders & ~of ? " voters" : "";
     const check_index *at = check_index_at(c, index);
-    check_say_other(c, seq, index,
-                    "%sentry %" PRIu64 "@%" PRIu64 " is durable %s%s; a quorum is %u of %u%s",
-                    why, index, at ? at->entry.term : 0, holders ? "only on " : "on no node",
-                    names, sim_quorum_size(of, c->commits_with_half), sim_count(of), which);
+    check_say_other(c, seq, index, "%sentry %s is durable %s%s; a quorum is %u of %u%s", why,
+                    check_entry_name(c, index, at ? at->entry.term : 0),
+                    holders ? "only on " : "on no node", names,
+                    sim_quorum_size(of, c->commits_with_half), sim_count(of), which);
 }
 
 /* ---- what a disk gives up --------------------------------------------------------------- */
@@ -110,6 +110,14 @@ bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq
     return high <= synced || still_held(c, node, high, seq);
 }
 
+void check_note_truncation(check_node *n, uint64_t from)
+{
+    if (!n->truncate_from)
+        n->truncated_end = (sim_entry_id){n->last, check_last_term(n)};
+    if (!n->truncate_from || from < n->truncate_from)
+        n->truncate_from = from;
+}
+
 void check_disk_damaged(check_node *n)
 {
     n->disk_damaged = true;
@@ -131,7 +139,8 @@ bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write
         if (n->truncations_n == n->truncations_capacity)
             n->truncations = sim_pool_grow(c->pool, n->truncations, &n->truncations_capacity,
                                            n->truncations_n + 1, sizeof *n->truncations);
-        n->truncations[n->truncations_n++] = (check_truncation){write, n->truncate_from};
+        n->truncations[n->truncations_n++] =
+            (check_truncation){write, n->truncate_from, n->truncated_end};
         n->truncate_from = 0;
     }
     return !n->config_changed || continued || check_uses_log_config(c, node, seq);

@@ -7,17 +7,18 @@
 bool check_term(sim_check *c, const sim_event *event)
 {
     check_node *n = &c->at[event->node];
-    const uint64_t term = event->as.term.to;
-    if (term < n->term) {
+    const uint64_t term = event->as.term.to, before = check_term_of_rank(c, n->term);
+    if (term < before) {
         check_say_one(c, check_seq_of(n->term_source), event->node, 0,
-                      "%s was in term %" PRIu64, check_name(c, event->node), n->term);
+                      "%s was in term %" PRIu64, check_name(c, event->node), before);
         check_say_other(c, event->seq, 0, "%s is in term %" PRIu64, check_name(c, event->node),
                         term);
         return check_violated(c, RULE_term_falls);
     }
-    if (term != n->term)
+    if (term != before) {
         n->voted = 0;
-    n->term = term;
+        n->term = check_rank(c, term, 0);
+    }
     n->term_source = check_source_of(event->seq, event->node);
     return true;
 }
@@ -33,12 +34,49 @@ static bool votes_twice(sim_check *c, sim_id node, uint64_t term, sim_id first,
     return check_violated(c, RULE_two_votes);
 }
 
+/* Where leaders are ordered by node, a vote raises the rank as a new term does.  did: what the
+ * node does for the candidate. */
+static bool raise_rank(sim_check *c, uint64_t seq, sim_id node, sim_id candidate,
+                       const char *did)
+{
+    check_node *n = &c->at[node];
+    const uint64_t term = check_term_of_rank(c, n->term);
+    const sim_id before = check_node_of_rank(c, n->term);
+    if (candidate < before) {
+        check_say_one(c, check_seq_of(n->voted_source), node, 0,
+                      "%s voted for %s in term %" PRIu64, check_name(c, node),
+                      check_name(c, before), term);
+        check_say_other(c, seq, 0, "%s %s the lower node %s in term %" PRIu64,
+                        check_name(c, node), did, check_name(c, candidate), term);
+        return check_violated(c, RULE_vote_falls);
+    }
+    if (candidate != n->voted)
+        n->voted_source = check_source_of(seq, node);
+    n->term = check_rank(c, term, candidate);
+    n->voted = candidate;
+    return true;
+}
+
+/* A vote for a node that is elected already cannot elect a second leader. */
+static bool is_stored_leader(sim_check *c, uint64_t term, sim_id candidate)
+{
+    if (!c->design.stores_leader_as_vote)
+        return false;
+    const check_fact *elected = check_facts_place(c, &c->leaders, term);
+    return elected->number == term && check_node_of(elected->source) == candidate &&
+           !check_is_void(c, elected->source, term);
+}
+
 /* A vote that is cleared and given again in the same term counts as well as one that changes
  * (thesis 3.4: each server votes for at most one candidate in a term). */
 bool check_vote(sim_check *c, uint64_t seq, sim_id node, sim_id candidate)
 {
     check_node *n = &c->at[node];
     if (!candidate || candidate == n->voted)
+        return true;
+    if (c->design.leaders_ordered_by_node)
+        return raise_rank(c, seq, node, candidate, "voted for");
+    if (candidate != node && is_stored_leader(c, n->term, candidate))
         return true;
     if (n->voted)
         return votes_twice(c, node, n->term, n->voted, n->voted_source, candidate, seq);
@@ -49,12 +87,26 @@ bool check_vote(sim_check *c, uint64_t seq, sim_id node, sim_id candidate)
 
 /* ---- leaders ----------------------------------------------------------------------------- */
 
-static bool is_only_leader(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
+/* It has led this term, and has restarted in it since. */
+static bool resumes(sim_check *c, sim_id node, uint64_t term)
 {
+    const check_node *n = &c->at[node];
+    if (!c->design.leader_resumes || n->start_term != term)
+        return false;
+    const check_fact *first = check_facts_place(c, &c->leaders, term);
+    return first->number == term && check_node_of(first->source) == node &&
+           check_seq_of(first->source) < n->start_seq;
+}
+
+static bool is_only_leader(sim_check *c, sim_id node, uint64_t term, uint64_t seq, bool resumed)
+{
+    const check_node *n = &c->at[node];
     check_fact *first = check_facts_place(c, &c->leaders, term);
     if (first->number > term)
         return true; /* the term was over long ago */
-    if (first->source && first->number == term && !check_is_void(c, first->source, term)) {
+    if (first->source && first->number == term && !check_is_void(c, first->source, term) &&
+        !resumed) {
+        term = check_term_of_rank(c, term);
         const sim_id leader = check_node_of(first->source);
         check_say_one(c, check_seq_of(first->source), leader, 0,
                       "%s became leader of term %" PRIu64, check_name(c, leader), term);
@@ -62,7 +114,7 @@ static bool is_only_leader(sim_check *c, sim_id node, uint64_t term, uint64_t se
                         check_name(c, node), term, leader == node ? " once more" : "");
         return check_violated(c, leader == node ? RULE_term_led_twice : RULE_two_leaders);
     }
-    *first = (check_fact){.number = term, .source = check_source_of(seq, node)};
+    *first = (check_fact){term, n->last, check_last_term(n), check_source_of(seq, node)};
     return true;
 }
 
@@ -78,25 +130,27 @@ static uint64_t committed_before(const sim_check *c, uint64_t term)
     return i ? c->commits[i].first - 1 : 0; /* 0: that was forgotten, or there was none */
 }
 
-static bool is_complete(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
+static bool is_complete(sim_check *c, sim_id node, uint64_t rank, uint64_t seq, bool resumed)
 {
     const check_node *n = &c->at[node];
-    const uint64_t index = committed_before(c, term);
+    /* A leader that resumes also needs what was committed in its own term. */
+    const uint64_t index = committed_before(c, rank + resumed);
     if (!index || check_agrees(c, n, index))
         return true;
     const uint64_t low = check_first_lacking(c, n, index);
-    const char *name = check_name(c, node);
+    const char *name = check_name(c, node), *did = resumed ? "resumed as" : "became";
+    const uint64_t term = check_term_of_rank(c, rank);
     check_say_committed(c, low);
     if (n->last < low)
         check_say_other(c, seq, n->last,
-                        "%s became leader of term %" PRIu64 " with a log that ends at %" PRIu64
-                        "@%" PRIu64,
-                        name, term, n->last, check_last_term(n));
+                        "%s %s leader of term %" PRIu64 " with a log that ends at %s", name,
+                        did, term, check_entry_name(c, n->last, check_last_term(n)));
     else
         check_say_other(c, seq, low,
-                        "%s became leader of term %" PRIu64 " with another entry there, "
-                        "%" PRIu64 "@%" PRIu64,
-                        name, term, low, check_term_at(n, low));
+                        "%s %s leader of term %" PRIu64 " with another entry there, %s", name,
+                        did, term, check_entry_name(c, low, check_term_at(n, low)));
+    if (resumed)
+        return check_violated(c, RULE_resumes_without_entry);
     return check_violated(c, n->last < low ? RULE_elected_with_short_log
                                            : RULE_elected_with_other_entry);
 }
@@ -105,21 +159,43 @@ bool check_role(sim_check *c, const sim_event *event)
 {
     check_node *n = &c->at[event->node];
     check_leadership_ends(c, n);
+    if (event->as.role.to == SIM_LEADER && c->design.leaders_ordered_by_node &&
+        !raise_rank(c, event->seq, event->node, event->node, "leads as"))
+        return false;
     n->role = event->as.role.to;
     n->role_term = n->term;
     n->role_seq = event->seq;
-    return n->role != SIM_LEADER || (is_only_leader(c, event->node, n->term, event->seq) &&
-                                     is_complete(c, event->node, n->term, event->seq));
+    if (n->role != SIM_LEADER)
+        return true;
+    const bool resumed = resumes(c, event->node, n->term);
+    return is_only_leader(c, event->node, n->term, event->seq, resumed) &&
+           is_complete(c, event->node, n->term, event->seq, resumed);
 }
 
 /* ---- what a node has sent to others (thesis 3.8)
  * ------------------------------------------------ */
 
-bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
-                     sim_claim claim)
+SIM_NOINLINE static bool report_vote(sim_check *c, uint64_t seq, sim_id node, uint64_t term,
+                                     sim_id candidate)
 {
     check_node *n = &c->at[node];
-    if (c->violated || claim.kind == SIM_CLAIM_FUTURE)
+    if (term < n->reported_vote_term || is_stored_leader(c, term, candidate))
+        return true;
+    if (term == n->reported_vote_term && n->reported_vote)
+        return n->reported_vote == candidate ||
+               votes_twice(c, node, term, n->reported_vote, n->reported_vote_source, candidate,
+                           seq);
+    n->reported_vote_term = term;
+    n->reported_vote = candidate;
+    n->reported_vote_source = check_source_of(seq, node);
+    return true;
+}
+
+SIM_INLINE bool judge_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
+                            sim_claim claim)
+{
+    check_node *n = &c->at[node];
+    if (claim.kind == SIM_CLAIM_FUTURE)
         return true;
     if (term > n->reported_term) {
         n->reported_term = term;
@@ -140,14 +216,19 @@ bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_
                           claim.last <= n->last) ||
                check_acknowledgment(c, seq, node, to, term, claim.last);
     }
-    if (claim.kind != SIM_CLAIM_VOTE || term < n->reported_vote_term)
-        return true;
-    if (term == n->reported_vote_term && n->reported_vote)
-        return n->reported_vote == claim.who ||
-               votes_twice(c, node, term, n->reported_vote, n->reported_vote_source, claim.who,
-                           seq);
-    n->reported_vote_term = term;
-    n->reported_vote = claim.who;
-    n->reported_vote_source = check_source_of(seq, node);
-    return true;
+    return claim.kind != SIM_CLAIM_VOTE || report_vote(c, seq, node, term, claim.who);
+}
+
+SIM_COLD static bool judge_unusual_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to,
+                                         uint64_t term, sim_claim claim)
+{
+    return c->violated || judge_claim(c, seq, node, to,
+                                      check_rank_of_message(c, node, to, term, claim), claim);
+}
+
+bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
+                     sim_claim claim)
+{
+    return c->unusual ? judge_unusual_claim(c, seq, node, to, term, claim)
+                      : judge_claim(c, seq, node, to, term, claim);
 }

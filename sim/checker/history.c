@@ -133,6 +133,6 @@ void check_say_committed(sim_check *c, uint64_t index)
         check_say_one(c, 0, 0, index, "index %" PRIu64 " was committed", index);
     else
         check_say_one(c, check_seq_of(at->committed), check_node_of(at->committed), index,
-                      "%s committed %" PRIu64 "@%" PRIu64,
-                      check_name(c, check_node_of(at->committed)), index, at->entry.term);
+                      "%s committed %s", check_name(c, check_node_of(at->committed)),
+                      check_entry_name(c, index, at->entry.term));
 }

@@ -4,6 +4,7 @@
  *   membership.c   who is a member
  *   history.c      what is known of each index, and how it is forgotten
  *   node_log.c     the log of each node
+ *   ranks.c        terms, where leaders are ordered by term and node
  *   disk.c         what is on disks, and whose make a majority
  *   acknowledgments.c  whether a follower has the entries that it acknowledges
  *   elections.c    terms, votes and leaders
@@ -93,6 +94,7 @@ typedef struct check_run { /* from this index on the entries have this term */
 
 typedef struct check_truncation { /* a truncation that the disk has not done yet */
     uint64_t write, from;
+    sim_entry_id end; /* of the log before it */
 } check_truncation;
 
 typedef struct check_config { /* an entry that says who is a member */
@@ -143,6 +145,7 @@ typedef struct check_node {
     uint64_t truncate_term; /* in which it truncated its log last */
     /* Up to this term, forged messages may have misled it about the log up to this index. */
     uint64_t forged_term, forged_up_to;
+    sim_entry_id truncated_end; /* of the log before truncate_from was set */
 } check_node;
 
 typedef struct check_past_membership { /* of the leader of a term */
@@ -150,6 +153,8 @@ typedef struct check_past_membership { /* of the leader of a term */
     uint64_t last; /* the highest index that it held while it used these members */
     sim_membership members;
 } check_past_membership;
+
+enum { CHECK_ENTRY_NAMES = 2 }; /* in one fact */
 
 struct sim_check {
     sim_pool *pool;
@@ -173,13 +178,15 @@ struct sim_check {
     check_config *configs;  /* of all logs, by index */
     size_t configs_capacity, configs_n;
     bool configs_forgotten;
-    check_facts leaders;  /* by term */
+    check_facts leaders; /* by term; a, b: the last entry of the leader's log at its election */
     check_facts sessions; /* a: the serial of its newest request with effect, b: its index */
     check_facts reads;    /* by request; a: what was committed when it began */
     uint64_t left_out;    /* invariants that are not judged, as bits */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
     bool commits_with_half;
+    bool unusual; /* violated, or with ranks: the frequent events test only this */
+    sim_check_design design;
     sim_config_reader *config_reader; /* or NULL */
     const void *config_reader_self;
     sim_request_namer *namer; /* or NULL */
@@ -192,6 +199,8 @@ struct sim_check {
     check_past_membership *past; /* the oldest first */
     size_t past_capacity, past_n;
     struct check_library *library; /* NULL until an engine needs it */
+    char entry_names[CHECK_ENTRY_NAMES][112]; /* while a fact is formatted */
+    uint32_t entry_names_used;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -208,6 +217,8 @@ SIM_COLD void check_say_one(sim_check *c, uint64_t seq, sim_id node, uint64_t in
                             const char *format, ...) __attribute__((format(printf, 5, 6)));
 SIM_COLD void check_say_other(sim_check *c, uint64_t seq, uint64_t index, const char *format,
                               ...) __attribute__((format(printf, 4, 5)));
+/* "3@2", or "3@2 of n1".  Valid for one fact. */
+SIM_COLD const char *check_entry_name(sim_check *c, uint64_t index, uint64_t rank);
 static inline const char *check_name(const sim_check *c, sim_id node)
 {
     return c->names[node];
@@ -309,6 +320,31 @@ static inline bool check_is_void(const sim_check *c, check_source source, uint64
     return n->start_term < term && check_seq_of(source) < n->start_seq;
 }
 
+/* ---- ranks.c ----------------------------------------------------------------------------- */
+
+/* Every term that the checker keeps is such a rank. */
+static inline uint64_t check_rank(const sim_check *c, uint64_t term, sim_id node)
+{
+    return c->design.leaders_ordered_by_node ? term * (c->nodes + 1) + node : term;
+}
+static inline uint64_t check_term_of_rank(const sim_check *c, uint64_t rank)
+{
+    return c->design.leaders_ordered_by_node ? rank / (c->nodes + 1) : rank;
+}
+static inline sim_id check_node_of_rank(const sim_check *c, uint64_t rank)
+{
+    return (sim_id)(c->design.leaders_ordered_by_node ? rank % (c->nodes + 1) : 0);
+}
+/* Of the entry that the node appends next. */
+uint64_t check_rank_of_appended(sim_check *c, sim_id node, const sim_entry *e);
+uint64_t check_rank_of_message(const sim_check *c, sim_id node, sim_id to, uint64_t term,
+                               sim_claim claim);
+/* An entry of an event with its rank.  Of several with that term, it is taken to be the
+ * committed one, the one in the node's log, or the last one on its disk after a crash. */
+sim_entry_id check_rank_committed(const sim_check *c, const check_node *n, sim_entry_id entry);
+sim_entry_id check_rank_logged(const sim_check *c, const check_node *n, sim_entry_id entry);
+sim_entry_id check_rank_on_disk(const sim_check *c, const check_node *n, sim_entry_id last);
+
 /* ---- disk.c ------------------------------------------------------------------------------ */
 
 /* Whether enough disks hold the committed entry at index; holders: those that do. */
@@ -321,6 +357,8 @@ SIM_COLD void check_say_holders(sim_check *c, sim_set holders, uint64_t index, u
                                 sim_id gave_up);
 /* The node's disk and log agree up to synced only, from now on. */
 bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq);
+/* The running step removes the node's entries from this index on. */
+void check_note_truncation(check_node *n, uint64_t from);
 /* An operator takes durable data away: the node goes on counting for what it held. */
 void check_disk_damaged(check_node *n);
 
@@ -352,6 +390,8 @@ uint64_t check_library_fingerprint(const sim_check *c);
 /* Of what stands in logs. */
 bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_entry *e,
                          uint64_t seq);
+/* The entry there was lost for good, and another takes its index and term. */
+void check_config_remove(sim_check *c, uint64_t index, uint64_t term);
 void check_config_commit(sim_check *c, const check_node *n, uint64_t before);
 void check_config_forget(sim_check *c);
 /* The log was truncated or replaced: its newest configuration may be another one. */

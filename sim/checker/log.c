@@ -10,16 +10,31 @@ SIM_COLD static bool logs_differ(sim_check *c, sim_id node, uint64_t index,
                                  const check_entry *first, const check_entry *mine)
 {
     const sim_id other = check_node_of(first->written);
-    check_say_one(c, check_seq_of(first->written), other, index,
-                  "%s wrote %" PRIu64 "@%" PRIu64 " to its log", check_name(c, other), index,
-                  first->term);
-    check_say_other(c, check_seq_of(mine->written), index,
-                    "%s wrote %" PRIu64 "@%" PRIu64 " %s", check_name(c, node), index,
-                    mine->term,
+    check_say_one(c, check_seq_of(first->written), other, index, "%s wrote %s to its log",
+                  check_name(c, other), check_entry_name(c, index, first->term));
+    check_say_other(c, check_seq_of(mine->written), index, "%s wrote %s %s",
+                    check_name(c, node), check_entry_name(c, index, mine->term),
                     first->checksum != mine->checksum ? "with different content"
                                                       : "after a different entry");
     return check_violated(c, first->checksum != mine->checksum ? RULE_entry_content_differs
                                                                : RULE_entry_prefix_differs);
+}
+
+/* A leader that resumes writes again where a crash took an entry that no other log has.  If a
+ * message still carries the old one, that is reported when a follower appends it. */
+static bool died_in_crash(const sim_check *c, sim_id node, uint64_t index, const check_entry *e)
+{
+    if (!c->design.leader_resumes || check_node_of(e->written) != node ||
+        check_seq_of(e->written) > c->at[node].start_seq ||
+        check_is_committed(c, (sim_entry_id){index, e->term}))
+        return false;
+    for (sim_id id = 1; id <= c->nodes; id++) {
+        const check_node *other = &c->at[id];
+        if (id != node && other->base < index && index <= other->last &&
+            check_term_at(other, index) == e->term)
+            return false;
+    }
+    return true;
 }
 
 SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, uint64_t index,
@@ -30,8 +45,11 @@ SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, u
         first = check_entry_add(c, at, mine->term);
     const bool same = first->checksum == mine->checksum && first->prev_term == mine->prev_term;
     if (first->written && !same &&
-        (at->committed || !check_is_void(c, first->written, mine->term)))
+        (at->committed || !check_is_void(c, first->written, mine->term)) &&
+        !died_in_crash(c, node, index, first))
         return logs_differ(c, node, index, first, mine);
+    if (first->written && !same)
+        check_config_remove(c, index, mine->term);
     if (!first->written || !same)
         *first = *mine;
     return true;
@@ -61,12 +79,10 @@ SIM_COLD static bool leaves_gap(sim_check *c, sim_id node, uint64_t first, uint6
     return check_violated(c, RULE_gap_in_log);
 }
 
-bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
-                      const sim_entry *entries, uint32_t n)
+SIM_INLINE bool append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                       const sim_entry *entries, uint32_t n, bool ranked)
 {
     check_node *me = &c->at[node];
-    if (c->violated)
-        return true;
     if (index > me->last + 1)
         return leaves_gap(c, node, index, seq);
     /* Writing over entries is cutting them off first. */
@@ -76,7 +92,7 @@ bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                         .written = check_source_of(seq, node)};
     me->log_seq = seq;
     for (uint32_t i = 0; i < n; i++) {
-        mine.term = entries[i].term;
+        mine.term = ranked ? check_rank_of_appended(c, node, &entries[i]) : entries[i].term;
         mine.checksum = entries[i].checksum;
         if (mine.term != mine.prev_term)
             check_log_add_run(c, me, me->last + 1, mine.term);
@@ -93,20 +109,33 @@ bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
     return true;
 }
 
+SIM_COLD static bool append_unusual(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                                    const sim_entry *entries, uint32_t n)
+{
+    return c->violated || append(c, seq, node, index, entries, n, true);
+}
+
+bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                      const sim_entry *entries, uint32_t n)
+{
+    return c->unusual ? append_unusual(c, seq, node, index, entries, n)
+                      : append(c, seq, node, index, entries, n, false);
+}
+
 /* The log that a node shows ends where its writes ended. */
 bool check_log_end(sim_check *c, const sim_event *event)
 {
     const check_node *n = &c->at[event->node];
-    const sim_entry_id shown = event->state.last;
-    if (!(event->state.changed & SIM_STATE_LAST) ||
-        (shown.index == n->last && shown.term == check_last_term(n)))
+    if (!(event->state.changed & SIM_STATE_LAST))
+        return true;
+    const sim_entry_id shown = check_rank_logged(c, n, event->state.last);
+    if (shown.index == n->last && shown.term == check_last_term(n))
         return true;
     const char *name = check_name(c, event->node);
-    check_say_one(c, n->log_seq, 0, n->last,
-                  "what %s wrote to its log ends at %" PRIu64 "@%" PRIu64, name, n->last,
-                  check_last_term(n));
-    check_say_other(c, event->seq, shown.index, "the log of %s ends at %" PRIu64 "@%" PRIu64,
-                    name, shown.index, shown.term);
+    check_say_one(c, n->log_seq, 0, n->last, "what %s wrote to its log ends at %s", name,
+                  check_entry_name(c, n->last, check_last_term(n)));
+    check_say_other(c, event->seq, shown.index, "the log of %s ends at %s", name,
+                    check_entry_name(c, shown.index, shown.term));
     return check_violated(c, RULE_log_differs_from_writes);
 }
 
@@ -116,9 +145,11 @@ bool check_log_end(sim_check *c, const sim_event *event)
 static bool truncates_committed(sim_check *c, sim_id node, uint64_t from, uint64_t seq)
 {
     const check_node *n = &c->at[node];
-    check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
-                  "%s had committed up to %" PRIu64 "@%" PRIu64, check_name(c, node), n->commit,
-                  check_term_at(n, n->commit > n->base ? n->commit : n->base));
+    check_say_one(
+        c, check_seq_of(n->commit_source), node, n->commit, "%s had committed up to %s",
+        check_name(c, node),
+        check_entry_name(c, n->commit,
+                         check_term_at(n, n->commit > n->base ? n->commit : n->base)));
     check_say_other(c, seq, from, "%s truncated its log from index %" PRIu64 " on",
                     check_name(c, node), from);
     return check_violated(c, RULE_truncates_committed);
@@ -128,7 +159,7 @@ static bool leader_truncates(sim_check *c, sim_id node, uint64_t from, uint64_t 
 {
     const check_node *n = &c->at[node];
     check_say_one(c, n->role_seq, node, 0, "%s leads term %" PRIu64, check_name(c, node),
-                  n->term);
+                  check_term_of_rank(c, n->term));
     check_say_other(c, seq, from, "%s truncated its own log from index %" PRIu64 " on",
                     check_name(c, node), from);
     return check_violated(c, RULE_leader_truncates);
@@ -146,8 +177,7 @@ bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from)
         return false;
     if (from <= n->base)
         from = n->base + 1; /* what a snapshot stands for cannot be cut off */
-    if (!n->truncate_from || from < n->truncate_from)
-        n->truncate_from = from;
+    check_note_truncation(n, from);
     n->truncate_term = n->term;
     /* What is gone from the log may stay on disk for a while; it is not counted on any more.  A
      * node that made up a quorum never truncates, so that costs nothing. */

@@ -92,12 +92,11 @@ static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
                       check_name(c, node), before->index, c->committed);
     else
         check_say_one(c, seq, node, before->index,
-                      "%s has a membership change, %" PRIu64 "@%" PRIu64
-                      ", which is not committed",
-                      check_name(c, node), before->index, before->term);
+                      "%s has a membership change, %s, which is not committed",
+                      check_name(c, node), check_entry_name(c, before->index, before->term));
     check_say_other(c, now->seq, now->index,
                     "%s, leading term %" PRIu64 ", began another change at index %" PRIu64,
-                    check_name(c, node), n->term, now->index);
+                    check_name(c, node), check_term_of_rank(c, n->term), now->index);
     return check_violated(c, before->index > c->committed ? RULE_change_before_commit
                                                           : RULE_change_after_stale_change);
 }
@@ -106,7 +105,7 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
                          uint64_t seq)
 {
     check_node *n = &c->at[node];
-    check_config now = {.index = index, .term = e->term, .seq = seq};
+    check_config now = {.index = index, .term = check_last_term(n), .seq = seq};
     const bool is_readable =
         c->config_reader
             ? c->config_reader(c->config_reader_self, e, &now.members)
@@ -119,7 +118,7 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
                                      : c->members_from_events;
     if (!is_one_change(c, node, &now))
         return false;
-    check_config *known = find(c, index, e->term);
+    check_config *known = find(c, index, now.term);
     if (known)
         now.committed = known->committed;
     else
@@ -128,6 +127,13 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
         check_membership_ends(c, n, index);
     set(c, n, &now);
     return true;
+}
+
+void check_config_remove(sim_check *c, uint64_t index, uint64_t term)
+{
+    check_config *gone = find(c, index, term);
+    if (gone)
+        memmove(gone, gone + 1, (size_t)(c->configs + --c->configs_n - gone) * sizeof *gone);
 }
 
 void check_config_commit(sim_check *c, const check_node *n, uint64_t before)

@@ -76,9 +76,8 @@ static bool holds_still(sim_check *c, sim_id node, uint64_t seq)
                   ", which is committed up to %" PRIu64,
                   check_name(c, node), check_name(c, n->reported_last_to), n->reported_last,
                   c->committed);
-    check_say_other(c, seq, n->last,
-                    "%s restarted with a log that ends at %" PRIu64 "@%" PRIu64,
-                    check_name(c, node), n->last, check_last_term(n));
+    check_say_other(c, seq, n->last, "%s restarted with a log that ends at %s",
+                    check_name(c, node), check_entry_name(c, n->last, check_last_term(n)));
     return check_violated(c, RULE_restart_loses_acknowledged);
 }
 
@@ -87,9 +86,22 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
     const check_node *n = &c->at[node];
     if (term >= n->reported_term)
         return true;
+    const uint64_t told = check_term_of_rank(c, n->reported_term);
+    const sim_id vote = check_node_of_rank(c, term);
+    if (told == check_term_of_rank(c, term)) {
+        check_say_one(c, check_seq_of(n->reported_term_source), node, 0,
+                      "%s told others that it supports %s in term %" PRIu64,
+                      check_name(c, node),
+                      check_name(c, check_node_of_rank(c, n->reported_term)), told);
+        check_say_other(c, seq, 0, "%s restarted in that term with %s%s", check_name(c, node),
+                        vote ? "its vote for the lower node " : "no vote",
+                        vote ? check_name(c, vote) : "");
+        return check_violated(c, RULE_restart_lowers_vote);
+    }
     check_say_one(c, check_seq_of(n->reported_term_source), node, 0,
-                  "%s told others of term %" PRIu64, check_name(c, node), n->reported_term);
-    check_say_other(c, seq, 0, "%s restarted in term %" PRIu64, check_name(c, node), term);
+                  "%s told others of term %" PRIu64, check_name(c, node), told);
+    check_say_other(c, seq, 0, "%s restarted in term %" PRIu64, check_name(c, node),
+                    check_term_of_rank(c, term));
     return check_violated(c, RULE_restart_loses_term);
 }
 
@@ -130,11 +142,15 @@ static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
 bool check_restart(sim_check *c, const sim_event *event)
 {
     const sim_id node = event->node;
-    const sim_state *s = &event->state;
-    const sim_entry_id snapshot =
-        s->changed & SIM_STATE_SNAPSHOT ? s->snapshot : (sim_entry_id){0};
-    const sim_entry_id last = s->last.index > snapshot.index ? s->last : snapshot;
     check_node *n = &c->at[node];
+    sim_state ranked = event->state;
+    ranked.term = check_rank(c, ranked.term, ranked.vote);
+    const sim_state *s = &ranked;
+    const sim_entry_id snapshot = s->changed & SIM_STATE_SNAPSHOT
+                                      ? check_rank_committed(c, n, s->snapshot)
+                                      : (sim_entry_id){0};
+    const sim_entry_id last =
+        s->last.index > snapshot.index ? check_rank_on_disk(c, n, s->last) : snapshot;
     if (event->as.lifecycle.how && strcmp(event->as.lifecycle.how, "wiped") == 0)
         check_disk_damaged(n);
     if (!starts_on_snapshot(c, node, snapshot, event->seq) ||
@@ -167,7 +183,7 @@ void sim_check_assume_past(sim_check *c, sim_event *event, uint64_t older, uint3
     check_node *n = &c->at[event->node];
     sim_state *s = &event->state;
     if (event->kind == SIM_EVENT_RESTART && !(s->changed & SIM_STATE_TERM))
-        s->term = n->reported_term;
+        s->term = check_term_of_rank(c, n->reported_term);
     if (event->kind == SIM_EVENT_APPLY && older && unknown & SIM_STATE_APPLIED)
         n->applied = event->as.apply.from - 1;
     if (event->kind == SIM_EVENT_SEND && event->as.message.claim.kind == SIM_CLAIM_HOLDS &&
@@ -183,7 +199,8 @@ void sim_check_assume_past(sim_check *c, sim_event *event, uint64_t older, uint3
     if (committed <= c->committed)
         return;
     /* It was committed in the node's term at the latest, so only later leaders must have it. */
-    const uint64_t term = s->term > n->term ? s->term : n->term;
+    const uint64_t shown = check_rank(c, s->term, (sim_id)c->nodes);
+    const uint64_t term = shown > n->term ? shown : n->term;
     if (!c->commits_n || c->commits[c->commits_n - 1].term < term) {
         if (c->commits_n == c->commits_capacity)
             c->commits = sim_pool_grow(c->pool, c->commits, &c->commits_capacity,

@@ -105,6 +105,10 @@
     X(unreadable_snapshot, APPLICATION, \
       "committed; the application of cannot read the snapshot of what is committed up to there") \
     X(other_learners, KNOWN_LEARNERS, "the log names other learners than the node uses") \
+    X(vote_falls, ELECTION_SAFETY, "voted for in term; supports a lower node in that term") \
+    X(restart_lowers_vote, ELECTION_SAFETY, \
+      "told others that it supports a node; restarted in that term with a lower vote") \
+    X(resumes_without_entry, LEADER_COMPLETENESS, "committed; resumed as leader without it") \
     /* From here on, the rules judge a library's reports (library.c). */ \
     X(library_applies_uncommitted, MONOTONIC_APPLIED, \
       "the library's state machine gets a command that is not committed") \

@@ -94,8 +94,8 @@ static void say_log_at(sim_check *c, sim_id node, uint64_t index)
         check_say_one(c, n->log_seq, 0, n->last, "the log of %s ended at index %" PRIu64,
                       check_name(c, node), n->last);
     else
-        check_say_one(c, n->log_seq, 0, index, "the log of %s has %" PRIu64 "@%" PRIu64,
-                      check_name(c, node), index, check_term_at(n, index));
+        check_say_one(c, n->log_seq, 0, index, "the log of %s has %s", check_name(c, node),
+                      check_entry_name(c, index, check_term_at(n, index)));
 }
 
 /* A snapshot of an entry that is not committed, or that the node's own log lacks. */
@@ -134,8 +134,8 @@ bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_sn
         check_say_one(c, at ? check_seq_of(at->committed) : 0, 0, c->committed,
                       "no node has committed more than index %" PRIu64, c->committed);
     }
-    check_say_other(c, seq, p.index, "%s %s %" PRIu64 "@%" PRIu64, check_name(c, node),
-                    uses[use].did, p.index, p.term);
+    check_say_other(c, seq, p.index, "%s %s %s", check_name(c, node), uses[use].did,
+                    check_entry_name(c, p.index, p.term));
     return check_violated(c, rule);
 }
 
@@ -148,10 +148,8 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
     if (p.index != n->applied) {
         check_say_one(c, check_seq_of(n->applied_source), node, n->applied,
                       "%s has applied up to index %" PRIu64, check_name(c, node), n->applied);
-        check_say_other(c, seq, p.index,
-                        "%s took a snapshot of this state but labeled it "
-                        "%" PRIu64 "@%" PRIu64,
-                        check_name(c, node), p.index, p.term);
+        check_say_other(c, seq, p.index, "%s took a snapshot of this state but labeled it %s",
+                        check_name(c, node), check_entry_name(c, p.index, p.term));
         return check_violated(c, RULE_snapshot_mislabeled);
     }
     if (p.index > n->base)
@@ -166,9 +164,8 @@ static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
     const check_node *n = &c->at[node];
     check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
                   "%s had committed up to index %" PRIu64, check_name(c, node), n->commit);
-    check_say_other(c, seq, p.index,
-                    "%s installed a snapshot up to %" PRIu64 "@%" PRIu64 " in its place",
-                    check_name(c, node), p.index, p.term);
+    check_say_other(c, seq, p.index, "%s installed a snapshot up to %s in its place",
+                    check_name(c, node), check_entry_name(c, p.index, p.term));
     return check_violated(c, RULE_snapshot_rolls_back);
 }
 
@@ -176,9 +173,8 @@ static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 static bool keeps_others(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
     say_log_at(c, node, p.index);
-    check_say_other(c, seq, p.index,
-                    "%s kept its entries after a snapshot up to %" PRIu64 "@%" PRIu64,
-                    check_name(c, node), p.index, p.term);
+    check_say_other(c, seq, p.index, "%s kept its entries after a snapshot up to %s",
+                    check_name(c, node), check_entry_name(c, p.index, p.term));
     return check_violated(c, c->at[node].last < p.index ? RULE_keeps_missing_tail
                                                         : RULE_keeps_conflicting_tail);
 }
@@ -201,8 +197,7 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
         same = n->last < p.index ? n->last : p.index;
         same = check_agrees_up_to(c, n, same < n->base ? same : n->base, same);
     }
-    if (!n->truncate_from || same + 1 < n->truncate_from)
-        n->truncate_from = same + 1;
+    check_note_truncation(n, same + 1);
     if (!check_lower_synced(c, node, same, seq))
         return false;
     if (!keeps_log && n->reported_last > p.index)
@@ -243,7 +238,8 @@ static bool unreadable(sim_check *c, const sim_event *event)
 bool check_snapshot(sim_check *c, const sim_event *event)
 {
     const char *op = event->as.snapshot.op;
-    const sim_entry_id p = event->as.snapshot.last;
+    const sim_entry_id p =
+        check_rank_committed(c, &c->at[event->node], event->as.snapshot.last);
     if (strcmp(op, "taken") == 0)
         return taken(c, event->node, p, event->seq);
     if (strcmp(op, "arrived") == 0)

@@ -43,7 +43,7 @@ bool check_violated(sim_check *c, check_rule rule)
     sim_check_finding_name(&c->finding, rule);
     if (c->left_out >> check_rules[rule].invariant & 1)
         return true;
-    c->violated = true;
+    c->violated = c->unusual = true;
     if (awaits_one(c) && c->deferred && c->deferred->invariant != c->finding.invariant)
         c->finding = *c->deferred;
     return false;
@@ -76,8 +76,18 @@ sim_id sim_check_raise_deferred(sim_check *c)
     if (c->violated || !c->deferred)
         return 0;
     c->finding = *c->deferred;
-    c->violated = true;
+    c->violated = c->unusual = true;
     return c->deferred_node;
+}
+
+const char *check_entry_name(sim_check *c, uint64_t index, uint64_t rank)
+{
+    char *text = c->entry_names[c->entry_names_used++ % CHECK_ENTRY_NAMES];
+    const sim_id leader = check_node_of_rank(c, rank);
+    snprintf(text, sizeof *c->entry_names, "%" PRIu64 "@%" PRIu64 "%s%.64s", index,
+             check_term_of_rank(c, rank), leader ? " of " : "",
+             leader ? check_name(c, leader) : "");
+    return text;
 }
 
 static void say(char *to, size_t bytes, uint64_t seq, const char *format, va_list args)

@@ -161,6 +161,12 @@ static void fold_time(hasher *h, const sim_node *n)
         if (a->armed)
             add_planned(h, a->deadline, a->seq, h->hash);
     }
+    const sim_node_timer *wake = &n->timers[SIM_TIMER_WAKE];
+    if (wake->armed || n->silent_wakes)
+        SIM_FOLD(&h->hash, wake->armed ? (uint64_t)wake->local : SIM_US_MAX, n->silent_wakes,
+                 n->hasty_wakes);
+    if (wake->armed)
+        add_planned(h, wake->deadline, wake->seq, h->hash);
     if (timers_matter && n->pending_vote.write)
         SIM_FOLD(&h->hash, n->pending_vote.write - n->disk.done,
                  (uint64_t)n->pending_vote.since, (uint64_t)n->pending_vote.timeout);
@@ -223,6 +229,8 @@ static void fold_node(hasher *h, const sim_node *n)
     if (n->snapshot_data != n->disk.snapshot_data)
         fold_snapshot(h, n->snapshot_data);
     fold_disk(h, &n->disk);
+    if (n->extras)
+        SIM_FOLD(&h->hash, sim_extras_fingerprint(n->extras, n->disk.done));
     fold_time(h, n);
     fold_queues(h, n);
 }

@@ -3,6 +3,7 @@
 #include "sim/choose.h"
 #include "sim/client/client.h"
 #include "sim/control/control.h"
+#include "sim/engine_modes.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -116,6 +117,8 @@ static bool run_scheduled(sim *t, const sim_scheduled *e, sim_limit *limit)
         return true;
     case SIM_SCHEDULED_CLIENT:
         return sim_client_due(t, e);
+    case SIM_SCHEDULED_WAKE: /* one without effect does not count toward the limit */
+        return sim_wake_due(t, e) && sim_input_wake(t, sim_node_at(t, (sim_id)e->who));
     }
     return false;
 }
@@ -259,7 +262,7 @@ static void make_nodes(sim *t)
         n->options = &t->options;
         n->lifecycle = SIM_CRASHED; /* until it boots */
         n->disk.pool = n->arriving.pool = t->pool;
-        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+        for (sim_timer timer = 0; timer <= SIM_TIMER_WAKE; timer++)
             n->timers[timer].queued_at = SIM_US_MAX;
         if (most)
             n->clock.ppm = (int64_t)sim_choose(t, SIM_CHOOSE_CLOCK_DRIFT, n->id, 0, 2 * most) -
@@ -372,6 +375,17 @@ static void emit_preset(sim *t, const sim_node *n)
     }
 }
 
+/* The run is then not applicable.  That is no mistake of the scenario, which may be meant for
+ * another engine. */
+SIM_COLD static void check_modes(sim *t)
+{
+    sim_text why = {0};
+    sim_text_format(&why, SIM_UNSUPPORTED "the engine '%s' cannot ", t->engine->name);
+    if (sim_modes_lacking(t->engine, t->options.modes, &why))
+        sim_engine_failed(t, 1, why.at, 0);
+    sim_text_free(&why);
+}
+
 static bool boot_all(sim *t, const sim_config *c, sim_error *error)
 {
     for (uint32_t i = 0; i < c->node_options_n; i++)
@@ -387,6 +401,8 @@ static bool boot_all(sim *t, const sim_config *c, sim_error *error)
         emit_preset(t, &t->node[id]);
         sim_input_start(t, &t->node[id], 0);
     }
+    if (*t->options.modes)
+        check_modes(t);
     if (!t->violation.invariant || t->failure || !c->presets_n ||
         check_rule_is_about_reports(check_rule_named(t->violation.rule)))
         return true; /* the first that moves it will be told */
@@ -452,6 +468,9 @@ sim *sim_new(const sim_config *c, sim_error *error)
     sim_check_members(t->check, t->engine->members_count);
     sim_check_read_configs(t->check, read_config, t->engine);
     sim_check_allow_half(t->check, t->engine->commits_with_half);
+    sim_check_declare(t->check, (sim_check_design){t->engine->leaders_ordered_by_node,
+                                                   t->engine->stores_leader_as_vote,
+                                                   t->engine->leader_resumes});
     sim_check_await(t->check, NULL);
     if (!boot_all(t, c, error)) {
         sim_free(t);

@@ -25,7 +25,8 @@ typedef enum sim_scheduled_kind {
     SIM_SCHEDULED_TIMER,
     SIM_SCHEDULED_DISK,
     SIM_SCHEDULED_CLIENT,
-    SIM_SCHEDULED_PERSISTED
+    SIM_SCHEDULED_PERSISTED,
+    SIM_SCHEDULED_WAKE
 } sim_scheduled_kind;
 
 typedef struct sim_scheduled {
@@ -33,7 +34,7 @@ typedef struct sim_scheduled {
     uint64_t seq;
     uint32_t kind; /* sim_scheduled_kind */
     uint32_t who;  /* MESSAGE: its slot; TIMER: node * SIM_TIMER_COUNT + timer; DISK,
-                    * PERSISTED: node; CLIENT: its place among the clients */
+                    * PERSISTED, WAKE: node; CLIENT: its place among the clients */
 } sim_scheduled;
 
 enum { SIM_SCHEDULE_NEAR = 32 };

@@ -15,8 +15,9 @@ typedef struct support {
 typedef struct sim_annotations {
     support *votes, *acks; /* by the supporter's id; the server supports itself, too */
     uint64_t *causes;
-    uint64_t led_term;   /* the last term in which it was elected */
-    sim_id transferring; /* as last reported */
+    uint64_t elected_term; /* the last one in which it was elected */
+    uint64_t led_term;     /* the same; 0 after a higher node of that term has displaced it */
+    sim_id transferring;   /* as last reported */
     sim_catch_up catch_up;
     sim_arena members; /* of its latest append */
 } sim_annotations;
@@ -130,12 +131,27 @@ static void add_members(sim *t, sim_arena *arena, sim_event *event)
     event->as.append.members = members;
 }
 
+const char sim_leader_resumes_text[] = "resumes its term after a restart";
+
+static bool is_stored_leader(const sim *t, const sim_event *vote)
+{
+    const sim_id id = vote->as.vote.candidate;
+    if (!t->engine->stores_leader_as_vote || !id || id == vote->node)
+        return false;
+    const sim_annotations *leader = sim_node_at(t, id)->annotations;
+    return leader && leader->elected_term && leader->elected_term == vote->as.vote.term;
+}
+
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node)
         return;
     sim_node *node = sim_node_at(t, event->node);
     sim_annotations *a = annotations_of(t, node);
+    if (event->kind == SIM_EVENT_VOTE)
+        event->as.vote.leads = is_stored_leader(t, event);
+    else if (event->kind == SIM_EVENT_ROLE)
+        event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
     if (event->kind == SIM_EVENT_SEND && t->engine->message_reason &&
         !event->as.message.forged) {
         event->as.message.why = t->engine->message_reason(event->as.message.message);
@@ -145,10 +161,12 @@ void sim_annotate(sim *t, sim_event *event)
         remember_message(t, a, event);
     } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {
         a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
+    } else if (event->kind == SIM_EVENT_VOTE && t->engine->leaders_ordered_by_node) {
+        a->led_term = 0;
     } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
         a->acks[node->id] = (support){event->seq, node->reported_term, event->state.durable};
     } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
-        a->led_term = node->reported_term;
+        a->elected_term = a->led_term = node->reported_term;
         event->as.role.causes = a->causes;
         event->as.role.causes_n = list_causes(t, node, a->votes, 0);
     } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == node->reported_term) {

@@ -192,6 +192,8 @@ static inline void sim_event_begin(sim_event *n, sim_event_kind kind, sim_id nod
 
 /* Adds the optional fields that only observers see (annotate.c). */
 void sim_annotate(sim *t, sim_event *event);
+/* The `why` of a role that is resumed. */
+extern const char sim_leader_resumes_text[];
 /* Annotates an event and shows it to the observers. */
 SIM_COLD void sim_notify_observers(sim *t, sim_event *n);
 

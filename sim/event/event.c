@@ -33,7 +33,7 @@ static const char *const roles[] = {SIM_ROLES(SIM_NAME) NULL};
 static const char *const observations[] = {SIM_OBSERVATIONS(SIM_NAME) NULL};
 static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
 #undef SIM_NAME
-static const char *const timers[] = {"election", "heartbeat", NULL};
+static const char *const timers[] = {"election", "heartbeat", "wake", NULL};
 static const char *const section_roles[] = {"section", "prepare", NULL};
 static const char *const disk_ops[] = {
     "submitted", "durable", "lost",     "failed", "torn", "notified", "discarded", "corrupt",
@@ -107,7 +107,7 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("latency", TEXT, command.latency, "link: the new range, or default", EXTRA),
         MAY("options", TEXT, command.options, "the options that its nodes get", EXTRA)),
     KIND(TIMER, timer, "A timer of the node fires.",
-        VALUE("timer", WORD, timer.timer, "which timer", .words = timers),
+        VALUE("timer", WORD, timer.timer, "which timer; wake: a wake-up that had an effect", .words = timers),
         MAY("ignored", TEXT, timer.ignored, "why it had no effect", EXPLAINS)),
     KIND(SEND, message, "A message leaves. The fields of its type follow `term`.",
         MESSAGE(),
@@ -133,13 +133,16 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         VALUE("to", WORD, role.to, "the new role", .words = roles),
         VALUE("why", TEXT, role.why, "the reason", .flags = SIM_VALUE_EXPLAINS | SIM_VALUE_IMPLIED),
         VALUE("causes", EVENTS, role.causes, "the event of each vote that elected this leader",
-              COUNT(role.causes_n), IF(role.causes_n), EXTRA)),
+              COUNT(role.causes_n), IF(role.causes_n), EXTRA),
+        MAY("resumed", YESNO, role.resumed, "it leads its term again after a restart", EXTRA)),
     KIND(TERM, term, "The node enters a term.",
         VALUE("from", NUMBER, term.from, "the previous term", IMPLIED),
         VALUE("to", NUMBER, term.to, "the new term")),
     KIND(VOTE, vote, "The node votes.",
         VALUE("candidate", NODE, vote.candidate, "the node that gets the vote"),
-        VALUE("term", NUMBER, vote.term, "the term of the vote", IMPLIED)),
+        VALUE("term", NUMBER, vote.term, "the term of the vote", IMPLIED),
+        MAY("leads", YESNO, vote.leads,
+            "that node is elected already, and is stored in place of a vote", EXTRA)),
     KIND(APPEND, append, "The node adds entries to its log.",
         VALUE("index", NUMBER, append.index, "the index of the first entry", IMPLIED),
         VALUE("entries", ENTRIES, append.entries, "the entries", COUNT(append.n)),

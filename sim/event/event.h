@@ -187,6 +187,7 @@ typedef union sim_event_data {
         const char *why;
         const uint64_t *causes; /* of a new leader: the seq of each vote of its quorum */
         uint32_t causes_n;
+        bool resumed; /* a leader, without an election (sim_engine.leader_resumes) */
     } role;
     struct {
         uint64_t from, to;
@@ -194,6 +195,7 @@ typedef union sim_event_data {
     struct {
         sim_id candidate;
         uint64_t term;
+        bool leads; /* the candidate is elected already (sim_engine.stores_leader_as_vote) */
     } vote;
     struct { /* APPEND: n entries from index on */
         uint64_t index;

@@ -234,6 +234,13 @@ void sim_input_timer(sim *t, sim_node *n, sim_timer timer, uint64_t cause)
         sim_requests_without_members(t, n, event.seq);
 }
 
+bool sim_input_wake(sim *t, sim_node *n)
+{
+    const bool had_effect = sim_wake_up(t, n);
+    run(t, n);
+    return had_effect;
+}
+
 const char *sim_input_campaign(sim *t, sim_node *n, bool anyway, uint64_t cause)
 {
     t->engine->campaign(n->engine, sim_clock_now(t, n), anyway);
@@ -353,6 +360,8 @@ void sim_input_request(sim *t, uint64_t id, sim_id node, uint64_t cause)
 void sim_input_start(sim *t, sim_node *n, uint64_t cause)
 {
     const sim_durable kept = sim_node_boot(t, n, cause);
+    if (t->engine->before_start)
+        sim_give_start_details(t, n);
     t->engine->start(n->engine, sim_clock_now(t, n), &kept);
     sim_carry_out(t, n, NULL, cause);
     run(t, n);

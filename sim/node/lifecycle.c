@@ -105,6 +105,7 @@ sim_durable sim_node_boot(sim *t, sim_node *n, uint64_t cause)
     n->reported_term = d->term;
     n->reported_vote = d->vote;
     n->reported_leader = 0;
+    n->resumable_term = d->vote == n->id ? d->term : 0;
     sim_durable kept = {.term = d->term, .vote = d->vote, .entries = d->log, .n = d->log_n};
     kept.commit = d->commit < sim_disk_last(d) ? d->commit : sim_disk_last(d);
     if (d->snapshot_data)
@@ -161,6 +162,14 @@ static void emit_lost(sim *t, sim_node *n, bool torn, uint64_t cause)
         sim_emit_disk(t, n->id, "lost", sim_disk_write(d, i), cause);
 }
 
+/* A torn write that leaves some of its entries has also written its vote (sim_disk_tear). */
+SIM_COLD static void lose_extras(const sim_node *n, bool torn)
+{
+    const sim_disk *d = &n->disk;
+    const sim_write *half = torn && d->done < d->submitted ? sim_disk_first(d) : NULL;
+    sim_extras_crash(n->extras, d->done + (half && half->n && !half->snapshot_data));
+}
+
 static void stop(sim *t, sim_node *n, const char *how, bool torn, bool disk, uint64_t cause)
 {
     assert(n->lifecycle != SIM_CRASHED);
@@ -172,6 +181,8 @@ static void stop(sim *t, sim_node *n, const char *how, bool torn, bool disk, uin
     if (torn)
         tear(t, n, seq);
     emit_lost(t, n, torn && n->disk.done < n->disk.submitted, seq);
+    if (n->extras)
+        lose_extras(n, torn);
     sim_disk_lose(&n->disk);
     sim_timers_clear(n);
     forget(t, n);
@@ -230,6 +241,8 @@ uint64_t sim_node_restart(sim *t, sim_node *n, bool wiped, uint64_t cause)
 {
     if (wiped) {
         sim_disk_wipe(&n->disk);
+        if (n->extras)
+            sim_extras_wipe(n->extras);
         sim_node_inspect_disk(t, n);
     }
     sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = cause};

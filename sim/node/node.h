@@ -27,6 +27,9 @@ void sim_timer_await_vote(sim *t, sim_node *n);
 void sim_timer_vote_sent(sim *t, sim_node *n);
 /* Its time has come; false: it was armed anew, or not at all. */
 bool sim_timer_due(sim *t, const sim_scheduled *e);
+/* at: by the node's clock; SIM_US_MAX cancels the wake-up. */
+void sim_wake_at(sim *t, sim_node *n, sim_us at, uint64_t cause);
+bool sim_wake_due(sim *t, const sim_scheduled *e);
 void sim_timers_schedule(sim *t, sim_node *n);
 void sim_timers_clear(sim_node *n);
 void sim_clock_change(sim *t, sim_node *n, int64_t skew, int64_t ppm);
@@ -241,6 +244,13 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq);
 /* Passes on the output of a call that has no actions. */
 void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq);
 
+/* ---- start_details.c --------------------------------------------------------------- */
+
+/* Keeps the extras of an action that was just carried out, with the running step's write. */
+void sim_keep_extras(sim *t, sim_node *n, const sim_action *a);
+/* Calls the engine's before_start(). */
+void sim_give_start_details(const sim *t, const sim_node *n);
+
 /* ---- lifecycle.c ------------------------------------------------------------------- */
 
 /* Makes an engine and an application; the engine is to start on what is returned. */
@@ -277,6 +287,11 @@ sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
  * Returns why nothing came of the call, or NULL. */
 const char *sim_carry_out(sim *t, sim_node *n, sim_event *wrap, uint64_t cause);
 
+/* ---- wake.c ------------------------------------------------------------------------ */
+
+/* Calls the engine's wake().  False: that had no effect, and no event shows it. */
+bool sim_wake_up(sim *t, sim_node *n);
+
 /* ---- inputs.c ---------------------------------------------------------------------- */
 
 /* Each of these reaches the engine, and ends when nothing is due at once for the node. */
@@ -286,6 +301,8 @@ void sim_input_message(sim *t, uint32_t slot);
 /* The same on a busy node, which gets another message next. */
 void sim_input_message_more(sim *t, uint32_t slot);
 void sim_input_timer(sim *t, sim_node *n, sim_timer timer, uint64_t cause);
+/* Returns as sim_wake_up(). */
+bool sim_input_wake(sim *t, sim_node *n);
 /* The first write that is not durable is now. */
 void sim_input_write(sim *t, sim_node *n);
 /* The node learns of the first durable write that it does not know of. */

@@ -283,6 +283,8 @@ SIM_INLINE void do_action(step *s, const sim_action *a)
         do_role(s, a);
         break;
     case SIM_DO_IGNORED: /* stands in the event of the call */
+    case SIM_DO_WAKE:    /* only hosted engines have these two */
+    case SIM_DO_REPLACE_EXTRAS:
         break;
     case SIM_DO_FAILED:
         s->t->hung |= !s->t->violation.invariant && a->n == SIM_FAILED_HUNG;
@@ -470,6 +472,21 @@ static void emit_term_of_leader(step *s, const sim_actions *todo, uint32_t at)
         emit_term(s, s->n->view.term);
 }
 
+static void wake_hosted(step *s, sim_us at)
+{
+    if (s->t->engine->wake)
+        sim_wake_at(s->t, s->n, at, s->cause);
+    else
+        sim_engine_failed(s->t, s->n->id, "the engine asks to be woken, but has no wake()",
+                          s->cause);
+}
+
+static bool resumes(const step *s, const sim_action *role)
+{
+    return s->t->engine->leader_resumes && role->from == SIM_FOLLOWER &&
+           s->n->view.term == s->n->resumable_term;
+}
+
 static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
 {
     sim_action a = todo->at[at];
@@ -481,8 +498,12 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
         save_hosted(s, todo, at);
         return;
     }
-    if (a.kind == SIM_DO_ROLE && a.to == SIM_LEADER)
+    if (a.kind == SIM_DO_WAKE)
+        wake_hosted(s, a.min);
+    if (a.kind == SIM_DO_ROLE && a.to == SIM_LEADER) {
         emit_term_of_leader(s, todo, at);
+        a.text = resumes(s, &a) ? sim_leader_resumes_text : a.text;
+    }
     if (a.kind == SIM_DO_DONE && s->postponed)
         commit_before_reply(s, todo, at);
     if (s->t->violation.invariant)
@@ -522,6 +543,8 @@ SIM_NOINLINE static void carry_out_hosted(sim *t, sim_node *n, sim_event *wrap, 
             end_writes(&s);
         if (i < todo->n && !t->violation.invariant)
             do_hosted_action(&s, todo, i);
+        if (i < todo->n && todo->writes && t->engine->before_start && !t->violation.invariant)
+            sim_keep_extras(t, n, &todo->at[i]);
     }
     emit_kept_leadership(&s, todo, term);
     if (t->violation.invariant)

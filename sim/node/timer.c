@@ -101,16 +101,72 @@ bool sim_timer_due(sim *t, const sim_scheduled *e)
     return timer != SIM_TIMER_ELECTION || !n->pending_vote.write;
 }
 
+/* ---- wake-ups ---------------------------------------------------------------------- */
+
+SIM_NOINLINE static void queue_wake(sim *t, sim_node *n)
+{
+    sim_node_timer *a = &n->timers[SIM_TIMER_WAKE];
+    if (!t->timed || !a->armed || n->lifecycle != SIM_UP || a->queued_at <= a->deadline)
+        return;
+    a->queued_at = a->deadline;
+    a->queued_seq = a->seq;
+    sim_schedule_push(&t->schedule, a->deadline, a->seq, SIM_SCHEDULED_WAKE, n->id);
+}
+
+/* An overdue wake-up takes its turn after what is planned for the present moment. */
+static void plan_wake(sim *t, sim_node *n)
+{
+    sim_node_timer *a = &n->timers[SIM_TIMER_WAKE];
+    const sim_us deadline = virtual_of(&n->clock, a->local);
+    a->deadline = deadline > t->now ? deadline : t->now;
+    a->seq = ++t->sequence;
+    queue_wake(t, n);
+}
+
+void sim_wake_at(sim *t, sim_node *n, sim_us at, uint64_t cause)
+{
+    sim_node_timer *a = &n->timers[SIM_TIMER_WAKE];
+    if (a->armed && (sim_us)a->local == at)
+        return;
+    a->armed = at <= sim_clock_now(t, n) + SIM_OPTION_US_MAX; /* so that no sum overflows */
+    if (!a->armed)
+        return;
+    a->local = (int64_t)at;
+    a->cause = cause;
+    plan_wake(t, n);
+}
+
+bool sim_wake_due(sim *t, const sim_scheduled *e)
+{
+    sim_node *n = sim_node_at(t, (sim_id)e->who);
+    sim_node_timer *a = &n->timers[SIM_TIMER_WAKE];
+    if (a->queued_at == SIM_US_MAX || a->queued_seq != e->seq)
+        return false;
+    a->queued_at = SIM_US_MAX;
+    if (!a->armed || n->lifecycle != SIM_UP || a->seq != e->seq) {
+        queue_wake(t, n);
+        return false;
+    }
+    if (t->now < e->at)
+        t->now = e->at;
+    return true;
+}
+
+/* ---- both -------------------------------------------------------------------------- */
+
 void sim_timers_schedule(sim *t, sim_node *n)
 {
     for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
         queue_timer(t, n, timer);
+    if (n->timers[SIM_TIMER_WAKE].armed)
+        queue_wake(t, n);
 }
 
 void sim_timers_clear(sim_node *n)
 {
-    for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+    for (sim_timer timer = 0; timer <= SIM_TIMER_WAKE; timer++)
         n->timers[timer].armed = false;
+    n->silent_wakes = n->hasty_wakes = 0;
     n->pending_vote.write = 0;
 }
 
@@ -128,4 +184,6 @@ void sim_clock_change(sim *t, sim_node *n, int64_t skew, int64_t ppm)
         a->seq = ++t->sequence;
         queue_timer(t, n, timer);
     }
+    if (n->timers[SIM_TIMER_WAKE].armed)
+        plan_wake(t, n);
 }

@@ -137,7 +137,7 @@ START_TEST(defaults_are_as_the_table_says)
     for (const sim_option_info *i = sim_option_table; i->name; i++) {
         sim_text t = {0};
         sim_options_get(&o, i->name, &t);
-        ck_assert_str_eq(t.at, i->standard);
+        ck_assert_str_eq(*t.at ? t.at : "\"\"", i->standard);
         ck_assert_uint_gt(strlen(i->help), 10);
         ck_assert_uint_gt(strlen(i->kind), 0);
         sim_text_free(&t);

@@ -15,7 +15,7 @@ from scripted import append, config, noop, play, save, step
 
 Trait = namedtuple("Trait", "key kind member value meaning")
 GREETINGS = [
-    "go/wavetank/run.go",
+    "../sdk/go/greeting.go",
     "java/wavetank/About.java",
     "python/wavetank.py",
     "../sdk/rust/src/about.rs",
@@ -83,6 +83,8 @@ def the_manual_follows_the_table(t):
 @test
 def every_template_can_declare_every_deviation(t):
     keys = [x.key for x in traits(t, "deviation")]
+    designs = ("leaders_ordered_by_node", "stores_leader_as_vote", "leader_resumes")
+    keys = [key for key in keys if key not in designs]
     for name in GREETINGS:
         source = Path(ROOT, "sim/engines/new", name).read_text(encoding="utf-8")
         missing = [key for key in keys if not re.search(rf'"{key}"|{key}: bool', source)]

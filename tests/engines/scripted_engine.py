@@ -31,7 +31,7 @@ def serve(script: dict[str, Any]) -> None:
             answer = {"do": [TIMER]}
         elif call["call"] == "snapshot":
             snapshots.append(call["data"])
-            answer = {"do": [{"do": "compact", "last": call["last"]}]}
+            answer = {"do": [{"do": "compact", "last": call["last"], "extra": "compacted"}]}
         elif call["call"] in ("timer", "propose", "change"):
             answer = next(answers)
             answer["do"].append(TIMER)

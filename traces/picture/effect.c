@@ -232,7 +232,8 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
     case SIM_EVENT_VOTE:
         if (e->as->vote.candidate)
             pieces_add(out, LOOK_PLAIN,
-                       words_join(a, "votes ", s->t->names[e->as->vote.candidate], NULL));
+                       words_join(a, e->as->vote.leads ? "follows " : "votes ",
+                                  s->t->names[e->as->vote.candidate], NULL));
         else
             pieces_add(out, LOOK_PLAIN, "forgets its vote");
         break;

@@ -381,6 +381,8 @@ static void describe_other_snapshot(harm *x)
 #define TWO_LEADERS "Two leaders of one term can accept different writes for the same index."
 #define NO_OVERLAP                                                                             \
     "Majorities need not overlap then, so two groups can each commit their own writes."
+#define DISPLACED_LEADER                                                                       \
+    "%n can help a displaced leader to commit writes that the higher leader replaces."
 #define TWO_CHANGES "%n appends %2 while %1 is not committed.\n" NO_OVERLAP
 #define FALSE_ACK                                                                              \
     "The leader can count %n for an entry that %n does not have, and acknowledge a write "     \
@@ -508,6 +510,9 @@ static const struct {
         {NULL, "%n cannot restore the state up to %c, so it cannot serve clients."},
     [RULE_other_learners] = {NULL, "No majority is affected, but as a leader %n would send its "
                                    "log to the wrong learners."},
+    [RULE_vote_falls] = {NULL, DISPLACED_LEADER},
+    [RULE_restart_lowers_vote] = {NULL, DISPLACED_LEADER},
+    [RULE_resumes_without_entry] = {NULL, "%n leads without %L." LEADER_LACKS},
     [RULE_library_applies_uncommitted] =
         {NULL, "%n applies index %j before it is committed.\nClients can see an effect that a "
                "new leader undoes."},

@@ -87,7 +87,7 @@ typedef struct wait_server_counts { /* the short arrays are indexed by trace_rpc
     sim_set asked[TRACE_RPC_COUNT];
     uint64_t agreements[TRACE_RPC_COUNT]; /* replies that count toward an election or commit */
     bool had_quorum[TRACE_RPC_COUNT];     /* of these, in one round */
-    uint64_t timers[SIM_TIMER_COUNT], elections, leaderships, commits;
+    uint64_t timers[SIM_TIMER_WAKE + 1], elections, leaderships, commits;
     uint64_t led_us, term_us,
         longest_term_us; /* as leader: in all; the latest term; the longest */
     bool campaigned, sends_at_heartbeats;

@@ -109,10 +109,12 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
                                        : call->request.end->as->message.ignored;
     const trace_value *offered = trace_own(m, "last", TRACE_TEXT);
     const bool pre_vote = m->rpc == TRACE_RPC_PRE_VOTE;
-    const sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
+    sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
     sim_entry_id last;
     if (offered && trace_parse_point(offered->text, &last) &&
-        wait_log_is_ahead(call->voter.last, last))
+        wait_log_is_ahead(call->voter.last, last) &&
+        /* else the entries' leaders decide, which a trace does not give */
+        !(q->t->header.leaders_ordered_by_node && call->voter.last.term == last.term))
         return verbs(q, "refuses, because its log is", "refuse, because their logs are",
                      wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
                                  wait_entry(q, call->voter.last), last.index, last.term,
@@ -129,10 +131,14 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     if (call->round && !m->term_unknown && m->head.term < call->voter.term)
         return verbs(q, "is", "are",
                      wait_format(q, " already in term %" PRIu64, call->voter.term));
+    if (q->t->header.leaders_ordered_by_node && vote < m->head.from)
+        vote = 0; /* that is no reason to refuse */
     if (vote == m->head.to)
         return verbs(q, "had voted for itself", "had voted for themselves", "");
+    const char *had =
+        q->t->header.stores_leader_as_vote ? "had voted for or followed " : "had voted for ";
     if (vote && vote != m->head.from)
-        return verbs(q, "had voted for ", "had voted for ", wait_name(q, vote));
+        return verbs(q, had, had, wait_name(q, vote));
     const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
     if (has_leader && call->voter.leader == m->head.to)
         return verbs(q, "refuses, because it leads", "refuse, because they lead", "");

@@ -83,6 +83,8 @@ static bool say_silent_leader(inquiry *q, sim_id id)
                             ~s->asked[TRACE_RPC_SNAPSHOT];
     if (!(members & ~sim_one(id)) || s->longest_term_us < 2 * q->counts->options.heartbeat)
         return false;
+    if (s->timers[SIM_TIMER_WAKE] && !unasked) /* its own clock times its heartbeats */
+        return false;
     if (!fired)
         wait_say(q, WAIT_COUNTED, "%s led for %s %s, and its heartbeat timer never fired%s",
                  wait_name(q, id), wait_time(q, s->led_us), since(q),

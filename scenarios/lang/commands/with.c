@@ -31,7 +31,7 @@ static const char *label_of(lang_parser *p, const char *setting, const char *val
         if (*value == '%' || *value == '/')
             sim_text_put(&label, *value == '%' ? "pct" : "in");
         else
-            sim_text_char(&label, *value);
+            sim_text_char(&label, (char)(*value == ' ' ? '+' : *value));
     }
     return lang_keep(p->arena, &label);
 }

@@ -2,6 +2,7 @@
  *
  * The actions stand in the order in which it asks for them; where among them its role and what
  * is committed belong, sim/outbox.h knows. */
+#include "sim/base/hash.h"
 #include "sim/base/ring.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
@@ -30,9 +31,27 @@ static sim_action *add_write(outside_node *n, sim_action_kind kind)
     return sim_outbox_add(&n->out, kind);
 }
 
+static void set_extra(sim_action *write, sim_extra extra)
+{
+    write->bytes = extra.bytes;
+    write->n_bytes = extra.n;
+}
+
+static void remember_saved_extra(outside_node *n, sim_extra extra)
+{
+    sim_text_clear(&n->saved_extra);
+    if (extra.n)
+        sim_text_add(&n->saved_extra, (const char *)extra.bytes, extra.n);
+}
+
 static void add_hard_state(outside_node *n)
 {
     sim_action *a = add_write(n, SIM_DO_HARD_STATE);
+    const sim_text *extra = &n->saved_extra;
+    if (extra->len) /* a later save of this answer changes the text */
+        set_extra(a,
+                  (sim_extra){(const uint8_t *)sim_arena_text(&n->step, extra->at, extra->len),
+                              (uint32_t)extra->len});
     a->term = n->saved_term;
     a->vote = n->saved_vote;
     a->index = n->saved_commit;
@@ -44,6 +63,7 @@ static void save(outside_node *n, const sim_json *a)
     n->saved_term = outside_number(n->child, a, "term");
     n->saved_vote = outside_name(n->child, sim_json_get(a, "vote"), n->cluster->names);
     n->saved_commit = outside_number(n->child, a, "commit");
+    remember_saved_extra(n, outside_extra(n->child, a));
     add_hard_state(n);
 }
 
@@ -59,21 +79,68 @@ static void set_last(outside_node *n, uint64_t index)
         n->out.view.last = (sim_entry_id){index, place(n, index)->term};
 }
 
-static void know_entry(outside_node *n, uint64_t index, const sim_entry *e)
+static void know_entry(outside_node *n, uint64_t index, const sim_entry *e, uint64_t extra)
 {
     *place(n, index) = (outside_place){
-        e->term, e->checksum, e->kind == SIM_ENTRY_CONFIG ? outside_entry_of(e) : NULL};
+        e->term, e->checksum, e->kind == SIM_ENTRY_CONFIG ? outside_entry_of(e) : NULL, extra};
 }
 
-static void append_entries(outside_node *n, uint64_t index, const sim_entry *e, uint32_t count)
+static uint64_t extra_hash(const sim_extra *extras, uint64_t i)
+{
+    return extras && extras[i].n ? sim_hash_bytes(1, extras[i].bytes, extras[i].n) : 0;
+}
+
+/* One for each entry of the list; NULL if all are empty. */
+static const sim_extra *read_extras(outside_node *n, const sim_json *list)
+{
+    sim_extra *extras = NULL;
+    uint32_t i = 0;
+    for (const sim_json *e = list->first; e; e = e->next, i++) {
+        const sim_extra extra = outside_extra(n->child, e);
+        if (extra.n && !extras)
+            extras = sim_arena_take(&n->step, list->n * sizeof *extras);
+        if (extras)
+            extras[i] = extra;
+    }
+    return extras;
+}
+
+/* Two leaders of one term may write equal entries, which only their extras tell apart. */
+static bool is_in_log(const outside_node *n, uint64_t index, const sim_entry *e, uint64_t extra)
+{
+    const outside_place *there = place(n, index);
+    return there->term == e->term && there->checksum == e->checksum &&
+           (there->extra == extra || !n->config.engine->leaders_ordered_by_node);
+}
+
+/* Entries that are written again stay in the log, but may get other extras. */
+static void replace_extras(outside_node *n, uint64_t index, const sim_extra *extras,
+                           uint32_t count)
+{
+    bool differ = false;
+    for (uint32_t i = 0; i < count; i++) {
+        differ |= place(n, index + i)->extra != extra_hash(extras, i);
+        place(n, index + i)->extra = extra_hash(extras, i);
+    }
+    if (!differ)
+        return;
+    sim_action *a = sim_outbox_add(&n->out, SIM_DO_REPLACE_EXTRAS);
+    a->index = index;
+    a->n = count;
+    a->extras = extras;
+}
+
+static void append_entries(outside_node *n, uint64_t index, const sim_entry *e,
+                           const sim_extra *extras, uint32_t count)
 {
     const uint64_t last = index + count - 1;
     n->log = sim_pool_grow(n->config.memory, n->log, &n->log_capacity,
                            last - n->out.view.snapshot.index, sizeof *n->log);
     begin_write(n, SIM_DO_APPEND);
     sim_outbox_append(&n->out, index, e, count);
+    sim_outbox_entry_extras(&n->out, extras);
     for (uint32_t i = 0; i < count; i++)
-        know_entry(n, index + i, &e[i]);
+        know_entry(n, index + i, &e[i], extra_hash(extras, i));
     for (uint32_t i = 0; i < count; i++) {
         if (e[i].kind == SIM_ENTRY_CONFIG && strcmp(n->call, "change") == 0)
             sim_outbox_accept(&n->out, n->ticket, index + i, e[i].term);
@@ -101,17 +168,21 @@ static void append(outside_node *n, const sim_json *a)
             is_behind ? last + 1 : n->out.view.first);
         return;
     }
-    for (; count && index <= last; e++, index++, count--) /* it stands there already */
-        if (place(n, index)->term != e->term || place(n, index)->checksum != e->checksum)
-            break;
+    const sim_extra *extras = read_extras(n, sim_json_get(a, "entries"));
+    uint32_t kept = 0;
+    while (kept < count && index + kept <= last &&
+           is_in_log(n, index + kept, &e[kept], extra_hash(extras, kept)))
+        kept++;
+    index += kept;
     if (index <= last) {
         add_write(n, SIM_DO_TRUNCATE)->index = index;
         set_last(n, index - 1);
     }
-    if (count)
-        append_entries(n, index, e, count);
+    if (kept < count)
+        append_entries(n, index, e + kept, extras ? extras + kept : NULL, count - kept);
     else if (!n->out.todo.writes)
         add_hard_state(n); /* the library waits for a write */
+    replace_extras(n, index - kept, extras, kept);
 }
 
 void outside_know_disk(outside_node *n, const sim_durable *disk)
@@ -123,11 +194,13 @@ void outside_know_disk(outside_node *n, const sim_durable *disk)
     n->saved_term = disk->term;
     n->saved_vote = disk->vote;
     n->saved_commit = disk->commit;
+    remember_saved_extra(n, n->details.vote_extra);
     sim_outbox_start(&n->out, &n->config, disk);
     n->log =
         sim_pool_grow(n->config.memory, n->log, &n->log_capacity, disk->n + 1, sizeof *n->log);
     for (uint64_t i = 0; i < disk->n; i++)
-        know_entry(n, n->out.view.first + i, &disk->entries[i]);
+        know_entry(n, n->out.view.first + i, &disk->entries[i],
+                   extra_hash(n->details.entry_extras, i));
 }
 
 /* ---- snapshots --------------------------------------------------------------------------- */
@@ -215,6 +288,7 @@ static void compact(outside_node *n, const sim_json *a)
     done->point = last;
     done->membership = members;
     done->keeps_log = true;
+    set_extra(done, outside_extra(n->child, a));
     drop_log(n, last, &members);
     outside_stand_on(n, n->given);
 }
@@ -236,6 +310,7 @@ static void install(outside_node *n, const sim_json *a)
     sim_action *done = add_write(n, SIM_DO_SNAPSHOT_INSTALL);
     done->point = last;
     done->membership = members;
+    set_extra(done, outside_extra(n->child, a));
     n->out.view.last = last; /* nothing is left of its log */
     n->out.view.snapshot = last;
     n->out.view.first = last.index + 1;
@@ -290,6 +365,14 @@ static void timer(outside_node *n, const sim_json *a)
             t->min, t->max);
 }
 
+static void wake(outside_node *n, const sim_json *a)
+{
+    const bool stop = outside_yes(n->child, a, "stop");
+    if (!stop && !sim_json_get(a, "at")->kind)
+        outside_child_blame(n->child, "asks to 'wake' without 'at' or 'stop'");
+    sim_outbox_wake(&n->out, stop ? SIM_US_MAX : outside_number(n->child, a, "at"));
+}
+
 static void ready(outside_node *n, const sim_json *a)
 {
     sim_action *r = sim_outbox_add(&n->out, SIM_DO_READ_READY);
@@ -320,6 +403,7 @@ static const struct {
     {"append", append, true, {"index", "entries"}},
     {"send", send, false, {0}},
     {"timer", timer, false, {0}},
+    {"wake", wake, false, {0}},
     {"install", install, true, {0}},
     {"compact", compact, false, {0}},
     {"ready", ready, false, {"ticket", "index"}},
@@ -482,8 +566,8 @@ static void read_answer(outside_node *n, const sim_json *a)
     }
     if (!same_members(&before, &now))
         note_result(n, n->out.members_index, &members);
-    n->out.stands =
-        strcmp(n->call, "timer") == 0 ? "election timeout" : "told to stand for election";
+    const bool by_time = strcmp(n->call, "timer") == 0 || strcmp(n->call, "wake") == 0;
+    n->out.stands = by_time ? "election timeout" : "told to stand for election";
     v->term = now.term;
     v->vote = now.vote;
     v->transferring_to = now.transferring_to;

@@ -158,6 +158,17 @@ static outside_entry *new_change(outside_node *n, const char *data, size_t len,
     return e;
 }
 
+/* Two leaders of one term, or one that resumes, can put different changes at one place. */
+static bool is_rival_change(outside_node *n, const outside_entry *e, const sim_json *members)
+{
+    const sim_engine *engine = n->config.engine;
+    if (!(engine->leaders_ordered_by_node || engine->leader_resumes) || !e->has_members ||
+        !members->kind)
+        return false;
+    const sim_membership given = outside_members(n->child, members, n->cluster->names);
+    return !sim_membership_equal(&given, &e->members);
+}
+
 /* What its first place was given holds for all logs: a later node may know less, or more. */
 static outside_entry *find_change(outside_node *n, const char *data, size_t len,
                                   const sim_json *members, sim_entry_id at)
@@ -165,7 +176,7 @@ static outside_entry *find_change(outside_node *n, const char *data, size_t len,
     outside_entry **first = &n->cluster->changes[at.index % OUTSIDE_BUCKETS];
     for (outside_entry *e = *first; e; e = e->next)
         if (e->at.index == at.index && e->at.term == at.term && e->data_n == len &&
-            memcmp(e->data, data, len) == 0)
+            memcmp(e->data, data, len) == 0 && !is_rival_change(n, e, members))
             return e;
     outside_entry *e = new_change(n, data, len, members);
     e->at = at;
@@ -217,13 +228,16 @@ const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uin
     return out;
 }
 
-void outside_put_entries(outside_cluster *c, const sim_entry *entries, uint64_t count)
+void outside_put_entries(outside_cluster *c, const sim_entry *entries, const sim_extra *extras,
+                         uint64_t count)
 {
     sim_text *to = &c->line;
     sim_text_char(to, '[');
     for (uint64_t i = 0; i < count; i++) {
         const sim_entry *e = &entries[i];
         outside_put_number(to, i ? ",{\"term\":" : "{\"term\":", e->term);
+        if (extras)
+            outside_put_extra(to, extras[i]);
         if (e->kind == SIM_ENTRY_NOOP && !e->data) { /* the library's own */
             sim_text_put(to, ",\"kind\":\"noop\"}");
             continue;

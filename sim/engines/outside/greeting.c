@@ -1,5 +1,6 @@
 /* greeting.c - what a program says of itself when it is greeted becomes an engine. */
 #include "sim/base/memory.h"
+#include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
 #include "sim/engine_traits.h"
 #include "sim/engines/outside/inner.h"
@@ -38,22 +39,32 @@ static void read_traits(outside_child *c, const sim_json *greeting, sim_engine *
     sim_text_free(&all);
 }
 
-static void read_settings(outside_child *c, const sim_json *greeting, sim_engine *out)
+/* NULL-terminated; NULL if the list is absent or wrong. */
+static const char *const *read_texts(outside_child *c, const sim_json *greeting,
+                                     const char *key)
 {
-    const sim_json *list = sim_json_get(greeting, "settings");
+    const sim_json *list = sim_json_get(greeting, key);
     if (!list->kind)
-        return;
+        return NULL;
     bool are_texts = list->kind == SIM_JSON_LIST;
     for (const sim_json *i = list->first; i; i = i->next)
         are_texts &= i->kind == SIM_JSON_TEXT;
     if (!are_texts) {
-        outside_child_blame(c, "greets with 'settings' that are no list of strings");
-        return;
+        outside_child_blame(c, "greets with '%s' that are no list of strings", key);
+        return NULL;
     }
-    const char **next = sim_alloc((list->n + 1) * sizeof *next);
-    out->settings = next;
+    const char **texts = sim_alloc((list->n + 1) * sizeof *texts), **next = texts;
     for (const sim_json *i = list->first; i; i = i->next)
         *next++ = strdup(i->text);
+    return texts;
+}
+
+static void read_settings(outside_child *c, const sim_json *greeting, sim_engine *out)
+{
+    out->settings = read_texts(c, greeting, "settings");
+    out->modes = read_texts(c, greeting, "modes");
+    if (sim_modes_check(out))
+        outside_child_blame(c, "greets, but %s", sim_modes_check(out));
     sim_text mistake = {0};
     if (!sim_engine_settings_check(out, &mistake))
         outside_child_blame(c, "greets, but %s", mistake.at);

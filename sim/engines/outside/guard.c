@@ -306,6 +306,13 @@ PASS_ON(app_failed, (void *self, sim_us now), now)
 PASS_ON(app_mended, (void *self, sim_us now), now)
 PASS_ON(receive_more, (void *self, sim_us now, const sim_message *m), now, m)
 PASS_ON(shutdown, (void *self, sim_us now), now)
+PASS_ON(wake, (void *self, sim_us now), now)
+
+static void watched_before_start(void *self, const sim_start_details *details)
+{
+    server *s = self;
+    WATCH(s, before_start, s->real->before_start(s->self, details));
+}
 
 static uint64_t watched_match(const void *self, sim_id follower)
 {
@@ -401,6 +408,8 @@ const sim_engine *outside_guard(const sim_engine *real)
     WRAP(reports);
     WRAP(receive_more);
     WRAP(shutdown);
+    WRAP(wake);
+    WRAP(before_start);
 #undef WRAP
     begin_to_watch();
     return e;

@@ -88,6 +88,7 @@ typedef struct outside_cluster {
 typedef struct outside_place {
     uint64_t term, checksum;
     const outside_entry *change; /* of the members; or NULL */
+    uint64_t extra;              /* a hash of it; 0: none */
 } outside_place;
 
 typedef struct outside_node {
@@ -115,6 +116,8 @@ typedef struct outside_node {
     bool changes_log; /* the write that the running answer adds to */
     uint64_t saved_term, saved_commit;
     sim_id saved_vote;
+    sim_text saved_extra;
+    sim_start_details details; /* of the call `start` */
     bool transfers; /* somebody waits for the end of that */
     sim_us now;
     sim_arena step; /* what its actions point to */
@@ -132,6 +135,7 @@ void outside_put_text(sim_text *to, const char *s, size_t len);
 void outside_put_yes(sim_text *to, const char *key, bool yes);
 void outside_put_number(sim_text *to, const char *key, uint64_t number);
 void outside_put_entry_id(sim_text *to, const char *key, sim_entry_id id);
+void outside_put_extra(sim_text *to, sim_extra extra); /* with its comma and key, if any */
 void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
                          const char *const *names);
 
@@ -140,6 +144,7 @@ uint64_t outside_number(outside_child *c, const sim_json *object, const char *ke
 bool outside_yes(outside_child *c, const sim_json *object, const char *key);
 const char *outside_text(outside_child *c, const sim_json *object, const char *key,
                          size_t *len);
+sim_extra outside_extra(outside_child *c, const sim_json *object);
 sim_entry_id outside_entry_id(outside_child *c, const sim_json *object, const char *key);
 sim_id outside_name(outside_child *c, const sim_json *name, const char *const *names);
 sim_membership outside_members(outside_child *c, const sim_json *members,
@@ -158,7 +163,8 @@ const outside_entry *outside_propose(outside_cluster *c, const sim_entry *e, uin
 const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
                                       uint32_t *count);
 /* The other way round. */
-void outside_put_entries(outside_cluster *c, const sim_entry *entries, uint64_t count);
+void outside_put_entries(outside_cluster *c, const sim_entry *entries, const sim_extra *extras,
+                         uint64_t count);
 static inline const outside_entry *outside_entry_of(const sim_entry *e)
 {
     return (const outside_entry *)(const void *)(e->data - offsetof(outside_entry, bytes));

@@ -171,3 +171,18 @@ size_t outside_word(const char *word, const char *const *words)
         i++;
     return i;
 }
+
+void outside_put_extra(sim_text *to, sim_extra extra)
+{
+    if (!extra.n)
+        return;
+    sim_text_put(to, ",\"extra\":");
+    outside_put_text(to, (const char *)extra.bytes, extra.n);
+}
+
+sim_extra outside_extra(outside_child *c, const sim_json *object)
+{
+    size_t len;
+    const char *text = outside_text(c, object, "extra", &len);
+    return (sim_extra){(const uint8_t *)text, (uint32_t)len};
+}

@@ -320,7 +320,7 @@ static void put_entries(outside_cluster *c, const message *m, const sim_entry *e
             known[i].term = entries[i].term;
         }
     }
-    outside_put_entries(c, known ? known : entries, n);
+    outside_put_entries(c, known ? known : entries, NULL, n);
     free(known);
 }
 

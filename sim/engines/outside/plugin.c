@@ -2,6 +2,7 @@
  *
  * It is loaded apart: what it calls is its own first, whatever this program or its libraries
  * call the same, and nothing of it is seen by anybody else. */
+#include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
@@ -150,6 +151,8 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
     if (lacks)
         return outside_fail(error, "sim/engine.h says which parts are required",
                             "%s: its engine has no '%s'", path, lacks);
+    if (sim_modes_check(e))
+        return outside_fail(error, NULL, "%s: %s", path, sim_modes_check(e));
     return check_types(path, e, error) && check_settings(path, e, error) ? outside_guard(e)
                                                                          : NULL;
 }

@@ -114,6 +114,12 @@ static void process_step_down(void *self, sim_us now)
     outside_ask(self);
 }
 
+static void process_wake(void *self, sim_us now)
+{
+    begin(self, now, "wake", 0);
+    outside_ask(self);
+}
+
 static void process_shutdown(void *self, sim_us now)
 {
     begin(self, now, "shutdown", 0);
@@ -304,7 +310,7 @@ static void *process_create(const sim_engine_config *config)
 {
     outside_node *n = sim_pool_alloc(config->memory, sizeof *n);
     n->config = *config;
-    n->step.pool = config->memory;
+    n->step.pool = n->saved_extra.pool = config->memory;
     n->cluster = cluster_of(config);
     n->child = n->cluster->child ? n->cluster->child : start_child(n->cluster->program);
     return n;
@@ -332,15 +338,17 @@ static void put_disk(outside_node *n, const sim_durable *disk)
     put_name(n, ",\"vote\":", disk->vote);
     if (disk->commit)
         outside_put_number(to, ",\"commit\":", disk->commit);
+    outside_put_extra(to, n->details.vote_extra);
     if (disk->snapshot.last.index) {
         sim_text_put(to, ",\"snapshot\":{");
         put_snapshot(n, disk->snapshot.last, &disk->snapshot.membership, disk->snapshot.bytes,
                      disk->snapshot.n);
+        outside_put_extra(to, n->details.snapshot_extra);
         outside_stand_on(n, n->given);
         sim_text_char(to, '}');
     }
     sim_text_put(to, ",\"entries\":");
-    outside_put_entries(n->cluster, disk->entries, disk->n);
+    outside_put_entries(n->cluster, disk->entries, n->details.entry_extras, disk->n);
     sim_text_char(to, '}');
 }
 
@@ -371,6 +379,19 @@ static void put_limits(const outside_node *n)
         sim_text_char(to, '}');
 }
 
+static void put_modes(const outside_node *n)
+{
+    const char *const *modes = n->config.engine->modes;
+    sim_text *to = &n->cluster->line;
+    if (!modes || !*modes)
+        return;
+    sim_text_put(to, ",\"modes\":[");
+    for (uint32_t i = 0, put = 0; modes[i]; i++)
+        if (n->details.modes >> i & 1)
+            sim_text_format(to, "%s\"%s\"", put++ ? "," : "", modes[i]);
+    sim_text_char(to, ']');
+}
+
 static void put_settings(outside_node *n)
 {
     const sim_engine_config *c = &n->config;
@@ -390,7 +411,13 @@ static void put_settings(outside_node *n)
     put_limits(n);
     if (is_logging)
         outside_put_yes(to, ",\"log\":", true);
+    put_modes(n);
     outside_put_number(to, ",\"seed\":", c->seed >> 11); /* 53 bits fit everywhere */
+}
+
+static void process_before_start(void *self, const sim_start_details *details)
+{
+    ((outside_node *)self)->details = *details;
 }
 
 static void process_start(void *self, sim_us now, const sim_durable *disk)
@@ -459,6 +486,8 @@ const sim_engine outside_process_functions = {
     .match = process_match,
     .reports = process_reports,
     .set_logging = process_set_logging,
+    .wake = process_wake,
+    .before_start = process_before_start,
 };
 
 bool outside_is_process(const sim_engine *engine)

@@ -1,0 +1,21 @@
+/* engine_modes.h - modes: other legal ways to use one library (docs/engines.md).
+ *
+ * A list of modes is a text with one blank between its words, as in sim_options.modes. */
+#ifndef SIM_ENGINE_MODES_H
+#define SIM_ENGINE_MODES_H
+#include "sim/base/text.h"
+#include "sim/engine.h"
+
+/* Writes the words of the text as a list, and zeros behind it.  Returns what is wrong with the
+ * text, or NULL; then out is unchanged. */
+const char *sim_modes_parse(const char *text, char out[SIM_MODES_BYTES]);
+/* What is wrong with the modes that an engine declares, or NULL. */
+const char *sim_modes_check(const sim_engine *e);
+/* Whether the list has every mode of wanted.  An empty wanted asks for an empty list. */
+bool sim_modes_include(const char *list, const char *wanted);
+/* Bit i is set if the list has e->modes[i]. */
+uint32_t sim_modes_on(const sim_engine *e, const char *list);
+/* True if the engine lacks a mode of the list; then why completes "the engine cannot". */
+bool sim_modes_lacking(const sim_engine *e, const char *list, sim_text *why);
+
+#endif

@@ -1,0 +1,41 @@
+/* start_details.c - what an engine gets back at its start besides sim_durable: the extras that
+ * it has written, and its modes. */
+#include "sim/engine_modes.h"
+#include "sim/node/node.h"
+
+/* The first extra that is not empty creates the store.  Until then all of them are empty. */
+static void put(sim *t, sim_node *n, sim_extra_owner owner, uint64_t index, sim_extra value)
+{
+    if (!n->extras && !value.n)
+        return;
+    if (!n->extras) {
+        n->extras = sim_pool_alloc(t->pool, sizeof *n->extras);
+        n->extras->pool = t->pool;
+        n->extras->base = n->disk.base;
+    }
+    /* No event shows it, but two runs that differ in it are different runs. */
+    t->digest = sim_hash_mix(t->digest, sim_extra_hash(value));
+    sim_extras_complete(n->extras, n->disk.done);
+    sim_extras_put(n->extras,
+                   (sim_pending_extra){sim_disk_last_number(&n->disk), owner, index, value});
+}
+
+void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
+{
+    const sim_extra own = {a->bytes, a->n_bytes};
+    if (a->kind == SIM_DO_HARD_STATE)
+        put(t, n, SIM_EXTRA_VOTE, 0, own);
+    else if (a->kind == SIM_DO_SNAPSHOT_INSTALL || a->kind == SIM_DO_COMPACT)
+        put(t, n, SIM_EXTRA_SNAPSHOT, a->point.index, own);
+    else if (a->kind == SIM_DO_APPEND || a->kind == SIM_DO_REPLACE_EXTRAS)
+        for (uint32_t i = 0; i < a->n && (a->extras || n->extras); i++)
+            put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});
+}
+
+void sim_give_start_details(const sim *t, const sim_node *n)
+{
+    sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes)};
+    if (n->extras)
+        sim_extras_read(n->extras, n->disk.base, n->disk.log_n, &details);
+    t->engine->before_start(n->engine, &details);
+}

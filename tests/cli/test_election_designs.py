@@ -1,0 +1,126 @@
+"""Each declared design of elections passes, is accused without its declaration, and hides no bug."""
+
+import json
+import shlex
+import sys
+
+from harness import ROOT, check, main, test
+
+ORDERED, STORES, RESUMES = "leaders_ordered_by_node", "stores_leader_as_vote", "leader_resumes"
+TRACE = "out/json/x.trace.jsonl"
+RIVALS = "cluster 3\ntimeout n1\ntimeout n3\n"
+# n1 leads term 1 and has entries that no other node has. Then n3 wins the same term.
+DISPLACED = (
+    RIVALS
+    + "hold n3 -> n2\nhold n3 -> n1\nhold n1 -> n3\nhold AppendEntries\nsettle\n"
+    + 'propose n1 "add 1" as first\nsettle\nrelease n3 -> n2\nsettle\nexpect n1 leader and n3 leader\n'
+)
+RELEASE = "release n3 -> n1\nrelease n1 -> n3\nrelease AppendEntries\nsettle\n"
+REBOOT = "crash n1\nrestart n1\n"
+
+
+def engine(variants):
+    script = f"{ROOT}/tests/engines/design_engine.py"
+    return ["--engine", shlex.join([sys.executable, "-S", script, *variants.split()])]
+
+
+def verdict(t, variants, text):
+    """The broken rule, or "passed", and the report. The stored trace must get the same verdict."""
+    result = t.wavetank("run", *engine(variants), t.scenario("x.scenario", text))
+    events = [json.loads(line) for line in t.lines(TRACE)]
+    rules = [e["rule"] for e in events if e.get("kind") == "violation"]
+    result.expect(len(rules))
+    t.wavetank("check", TRACE).expect(len(rules))
+    return [*rules, "passed"][0], result.out
+
+
+def expect(t, variants, text, rule, *phrases):
+    found, report = verdict(t, variants, text)
+    check(found == rule and all(p in " ".join(report.split()) for p in phrases), (found, report))
+
+
+def findings(t, variants, seeds):
+    result = t.wavetank("fuzz", *engine(variants), "--json", "-j", "1", "--seeds", seeds)
+    *found, summary = map(json.loads, result.out.splitlines())
+    check(summary["complete"], result.story())
+    return found
+
+
+@test
+def a_higher_node_displaces_the_leader_of_its_term(t):
+    text = DISPLACED + RELEASE + 'propose n3 "add 2"\nconverge\n'
+    text += "expect all term 1 commit 2 and first failed\n"
+    expect(t, ORDERED, text, "passed")
+    check("heard a higher node of this term" in t.read(TRACE), t.read(TRACE))
+    expect(t, f"{ORDERED} undeclared", text, "two_votes")
+
+
+@test
+def a_crash_brings_back_the_entry_of_the_displaced_leader(t):
+    text = DISPLACED + "hold disk n1\n" + RELEASE + REBOOT
+    text += 'release disk n1\npropose n3 "add 2"\nconverge\nexpect all commit 2\n'
+    expect(t, ORDERED, text, "passed")
+
+
+@test
+def bugs_of_ordered_leaders_are_found(t):
+    falls = "cluster 3\ntimeout n3\ntimeout n1\nsettle\n"
+    expect(t, ORDERED, falls, "passed")
+    expect(t, f"{ORDERED} votes_again", falls, "vote_falls", "voted for the lower node n1 in term 1")
+    mixed = DISPLACED + RELEASE
+    expect(t, f"{ORDERED} matches_by_term", mixed, "ack_of_other_entry", "1@1 of n1", "1@1 of n3")
+    lowers = DISPLACED + "crash n2\nrestart n2\n"
+    expect(t, ORDERED, lowers, "passed")
+    expect(t, f"{ORDERED} raises_unsaved", lowers, "restart_lowers_vote", "supports n3 in term 1")
+
+
+@test
+def a_follower_stores_its_leader(t):
+    text = RIVALS + "settle\nexpect n1 leader and n3 vote n1\ncrash n3\nrestart n3\nconverge\n"
+    expect(t, STORES, text, "passed")
+    stored = [line for line in t.lines(TRACE) if '"leads":"yes"' in line]
+    check(len(stored) == 1 and '"node":"n3"' in stored[0], stored)
+    shown = t.wavetank("replay", "--at", str(json.loads(stored[0])["seq"]), TRACE)
+    shown.expect(0, out="stores the leader n1 as its vote")
+    expect(t, f"{STORES} undeclared", text, "two_votes")
+
+
+@test
+def a_second_vote_after_the_stored_leader_is_found(t):
+    text = "cluster 5\ntimeout n1\ndeliver n1 -> n2\ndeliver n1 -> n3\ntimeout n4\ntimeout n5\n"
+    text += "hold n5 -> n4\nhold disk n4\nsettle\nrelease n5 -> n4\nsettle\n"
+    expect(t, STORES, text, "passed")
+    expect(t, f"{STORES} votes_again", text, "two_votes", "n4 voted for n4", "n4 voted for n5")
+
+
+@test
+def a_leader_resumes_its_term(t):
+    text = "cluster 3\nelect n1\n" + 2 * (REBOOT + 'propose n1 "add 1"\nconverge\n')
+    expect(t, RESUMES, text + "expect n1 leader term 1 commit 5\n", "passed")
+    check(t.read(TRACE).count('"why":"resumes its term after a restart"') == 2, t.read(TRACE))
+    expect(t, f"{RESUMES} undeclared", text, "term_led_twice")
+
+
+@test
+def bugs_of_a_resumed_leader_are_found(t):
+    loser = "cluster 3\ntimeout n1\nisolate n1\nelect n2\n" + REBOOT
+    expect(t, RESUMES, loser, "passed")
+    expect(t, f"{RESUMES} resumes_unelected", loser, "two_leaders")
+    loses = 'cluster 3\nelect n1\nhold disk n1\npropose n1 "add 1"\n'
+    early = f"{RESUMES} sends_unwritten"
+    expect(t, RESUMES, loses + "settle\n" + REBOOT, "passed")
+    expect(t, early, loses + "settle\n" + REBOOT, "resumes_without_entry", "resumed as leader")
+    expect(t, early, loses + "deliver n1 -> n2\n" + REBOOT, "entry_content_differs")
+    late = loses + "hold n1 -> n2\ndrop n1 -> n3\n" + REBOOT
+    expect(t, early, late, "passed")
+    expect(t, early, late + "release n1 -> n2\nsettle\n", "entry_content_differs")
+
+
+@test
+def random_runs_accuse_no_design(t):
+    for variants in (ORDERED, STORES, f"{ORDERED} {STORES} {RESUMES}"):
+        found = findings(t, variants, "1..10")
+        check(not found, found)
+
+
+main()
