@@ -6,11 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, THEME, WIDTH, SECTION, EVENTS, NODES, PREPARE, JAR, QUIET };
+enum { OUT, WIDTH, SECTION, EVENTS, NODES, PREPARE, JAR, QUIET };
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR", "where to write (default: out)"},
-    [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
     [WIDTH] = {"width", 0, "PIXELS",
                "picture width; wider if the text needs it (default: 900)"},
     [SECTION] = {"section", 0, "N", "draw only this section"},
@@ -163,22 +162,6 @@ static void draw_all(render *r, const cmd_args *args)
 
 /* ---- the command --------------------------------------------------------------------- */
 
-static bool read_theme(const char *name, trace_picture_theme *theme)
-{
-    static const char *const names[] = {[TRACE_PICTURE_AUTO] = "auto",
-                                        [TRACE_PICTURE_LIGHT] = "light",
-                                        [TRACE_PICTURE_DARK] = "dark"};
-    for (size_t i = 0; name && i < sizeof names / sizeof *names; i++) {
-        if (strcmp(name, names[i]) == 0) {
-            *theme = (trace_picture_theme)i;
-            return true;
-        }
-    }
-    if (name)
-        cmd_mistake("it is light, dark or auto", "--theme: there is no '%s'", name);
-    return !name;
-}
-
 /* "12..40"; one of the two may be missing. */
 static bool read_events(const char *text, uint64_t *first, uint64_t *last)
 {
@@ -201,8 +184,7 @@ static bool read_events(const char *text, uint64_t *first, uint64_t *last)
 static bool read_picture(const cmd_args *args, trace_picture_options *o)
 {
     uint64_t section = 0, width = 0;
-    if (!read_theme(args->value[THEME], &o->theme) ||
-        !read_events(args->value[EVENTS], &o->first, &o->last) ||
+    if (!read_events(args->value[EVENTS], &o->first, &o->last) ||
         (args->value[SECTION] &&
          !cmd_number("section", args->value[SECTION], 1, UINT32_MAX, &section)) ||
         (args->value[WIDTH] && !cmd_number("width", args->value[WIDTH], TRACE_PICTURE_WIDTH_MIN,
@@ -264,7 +246,7 @@ const cmd cmd_render = {
         "folders as with `run`.\n\n"
         "Sequence diagrams are editable text: plantuml/NAME_N.puml, and mermaid/NAME_N.mmd, "
         "which code hosting sites can display directly. --plantuml-svg puts an SVG beside "
-        "each .puml file, and starts PlantUML only once.",
+        "each .puml file, and one more for each further page. It starts PlantUML only once.",
     .examples =
         "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
         "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"

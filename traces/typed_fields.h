@@ -35,7 +35,7 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 
 /* ---- what every trace has only as text ---- */
 
-/* Of two commands, two notes or two violations. */
+/* Of two commands, two notes, two expectations or two violations. */
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 /* Whether a note of a log is the other note, followed by the library's error. */
 bool trace_note_adds_error(const trace_event *note, const trace_event *other);
@@ -47,6 +47,8 @@ sim_set trace_request_targets(const trace *t, const trace_event *request, sim_se
 const char *trace_read_query(const char *command, size_t *bytes);
 /* Why the run did not pass, if the footer blames this line of the scenario; else NULL. */
 const char *trace_failure_at_line(const trace *t, uint32_t line);
+/* The note with which the engine's failure ended the run, or NULL. */
+const trace_event *trace_engine_failure(const trace *t);
 /* The line of the scenario that sets the option, or 0. */
 uint32_t trace_option_line(const trace *t, const char *name);
 

@@ -18,12 +18,17 @@ HOSTILE = [
     "$x $$y$$ %date% %%{init: {}}%% %n &amp; &#65; #65; #lt; \\n \\\\ /' no comment '/",
     "end note", "end", "@enduml", "== a ruler ==", "* a list", "# a list", "|= a table |",
     "'a comment", "!include x", "; n1 ->> n2 : forged", "a : b", "note over n1 : x", "---", "...",
-    "participant n9", "ends in \\", "", " ", "\u20ac \u00e9 \U0001f30a \u2028 n1",
+    "``` $beside %version()", "participant n9", "ends in \\", "", " ", "\u20ac \u00e9 \U0001f30a \u2028 n1",
 ]
 
 
 def quoted(text):
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
+
+
+def long_scenario():
+    """Each round differs from the others, so none is folded."""
+    return "cluster 5\nelect n1\nisolate n5\n" + 'propose n1 "add 1"\nsettle\n' * 24
 
 
 def hostile_scenario():
@@ -60,24 +65,56 @@ def both_dialects(t, text, code, section):
     return t.read(f"out/plantuml/a_{section}.puml"), t.read(f"out/mermaid/a_{section}.mmd")
 
 
+def in_order(text, *parts):
+    at = 0
+    for part in parts:
+        at = text.find(part, at)
+        check(at >= 0, f"no {part!r} at its place in\n{text}")
+
+
 @test
 def they_show_standing_partitions_leaders_and_expectations(t):
-    for text in both_dialects(t, 'cluster 3\nsection "A"\nelect n1\nisolate n1\nsection "B"\n'
-                              "elect n2\nexpect n2 leader\ncrash n1\n", 0, 2):
-        places = [text.index(part) for part in (
-            "\nactivate n1", "still cut: n1 | n2 n3", "quorum: n2 n3\nactivate n2", "✓ n2 leader",
-            "crash\ndeactivate n1")]
-        check(places == sorted(places) and "●" not in text, text)
+    plantuml, mermaid = both_dialects(t, 'cluster 3\nsection "A"\nelect n1\nisolate n1\nsection "B"\n'
+                                      "elect n2\nexpect n2 leader\nheal\ncrash n1\n", 0, 2)
+    in_order(plantuml, 'leader T1" as n1 #8FDBA3', "__**1@1**__", "(1@1)", "group #FFF8F8 cut [n1 | n2 n3]",
+             " ms ...", "hnote over n2 #FFD970 : candidate T2", "n2 -[#7B3FB5]> n3 : RequestVote T2",
+             "#8FDBA3 : leader T2", "appends 2@2", "commits 1–2", "#E6F6EA : ✓ n2 leader",
+             "\nend\n== ", "healed  all", "crash", "__**2@2**__")
+    in_order(mermaid, "n1<br/>leader T1", "n1: 1@1<br/>n2: (1@1)", "\nrect ", "still cut  n1 | n2 n3",
+             " ms …", "candidate T2", "leader T2", "appends 2@2", "commits 1–2", "✓ n2 leader",
+             "\nend\n", "healed  all", "crash", "n2: 1@1 2@2")
+    check("●" not in mermaid and "gray" not in plantuml, "a run that passed has causes")
 
 
 @test
 def they_mark_the_causes_of_a_failure(t):
-    texts = both_dialects(t, "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\n"
-                          "deliver n2 -> n3\nsettle\n", 1, 1)
-    for text in texts:
-        check(text.count("①") == text.count("②") == 2 and ": ● RequestVote" in text, text)
-    pale = [line for line in texts[0].splitlines() if "-[#" in line]
-    check(pale and not any("●" in line for line in pale), texts[0])
+    plantuml, mermaid = both_dialects(t, "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\n"
+                                      "deliver n2 -> n3\nsettle\n", 1, 1)
+    for text in plantuml, mermaid:
+        check(text.count("①") == text.count("②") == 2 and "The harm" in text, text)
+    pale = ["#AAB6C3" in line for line in plantuml.splitlines() if " -[#" in line]
+    marked = ["●" in line for line in mermaid.splitlines() if re.search(" --?(>>|x) ", line)]
+    check(any(pale) and any(marked) and pale == [not x for x in marked], plantuml + mermaid)
+
+
+@test
+def a_repetition_is_one_loop(t):
+    start = 'cluster 3\npreset elected n1\nheartbeat n1\nsettle\nsection "A"\n'
+    for script, label in (
+        ("advance 520ms\n", "loop n1: 10 heartbeats, all acknowledged, every 50ms\n"),
+        ("repeat 6\nheartbeat n1\nsettle\nend\n", "loop once, then the same 5 times more, every 50ms\n"),
+    ):
+        for text in both_dialects(t, start + script, 0, 2):
+            in_order(text, label, "n2 : heartbeat T1", "n1 : ok match 1", "\nend\n")
+            check(text.count(": heartbeat T1") == 2, text)
+
+
+@test
+def a_message_that_outlives_its_senders_role_says_so(t):
+    for text in both_dialects(t, 'cluster 2\npreset elected n1\npropose n1 "add 1"\n'
+                              "step_down n1\nsettle\n", 0, 1):
+        in_order(text, "step_down n1", "follower T1", "AppendEntries T1 +2@1, sent earlier", "ok match 2")
+        check(text.count("sent earlier") == 1, text)
 
 
 @test
@@ -91,13 +128,19 @@ def plantuml_draws_them(t):
     if not os.path.exists(JAR) or not shutil.which("java"):
         raise Skipped("no PlantUML, or no java")
     t.write("scenarios/hostile.scenario", hostile_scenario())
-    t.wavetank("run", "--plantuml-svg", "scenarios/hostile.scenario",
+    t.scenario("scenarios/long.scenario", long_scenario())
+    t.wavetank("run", "--plantuml-svg", "scenarios/hostile.scenario", "scenarios/long.scenario",
                *a_section_of_each_kind()).expect(0)
     texts = [t.path(os.path.join(folder, name)) for folder, _, names in
              os.walk(t.path("out/plantuml")) for name in names if name.endswith(".puml")]
     check(len(texts) > 8, texts)
     for text in texts:
         check(os.path.exists(text[:-len("puml")] + "svg"), f"no picture of {text}")
+    pages = [xml.parse(t.path(f"out/plantuml/long_1{page}.svg")).getroot() for page in ("", "-2")]
+    for page in pages:
+        words = "".join(page.itertext())
+        check(float(page.get("viewBox").split()[3]) <= 4096, page.attrib)
+        check("leader T1" in words and "n1 n2 n3 n4 | n5" in words, words)
     picture = xml.parse(t.path("out/plantuml/hostile_1.svg"))
     shows_all([e.text or "" for e in picture.iter("{http://www.w3.org/2000/svg}text")], "PlantUML")
 

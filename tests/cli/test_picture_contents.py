@@ -86,7 +86,7 @@ def every_planted_bug_shows_both_facts_or_why_it_waits(t):
         check(facts == ["1", "2"] if "Violated" in drawn else "Why it waits" in drawn, name)
     says(t, "svg/bugs/leader_drops_0", "Before the first section", "elected by n1 n2")
     says(t, "svg/bugs/pre_vote_clears_vote_2", "from n2", "(section 1)")
-    says(t, "svg/bugs/prev_term_ignored_1", "prev 2@2", "writes 3@3")
+    says(t, "svg/bugs/prev_term_ignored_1", "prev 2@2", "appends 3@3")
     check(len(having(load(t, "svg/bugs/prev_term_ignored_1"), "proof")) == 3, "evidence")
     check(len(having(load(t, "logs/bugs/commit_old_term"), "proof")) == 1, "evidence in the strip")
     for name, cause in (
@@ -218,8 +218,8 @@ def slides_and_papers_have_large_text(t):
 
 @test
 def a_message_from_the_previous_page_names_its_sender(t):
-    run_text(t, "--for slide", "cluster 2\nelect n1\n")
-    says(t, "svg/a_1-2", "from n")
+    run_catalogue(t, "--for paper", "commands/twenty_commands_while_time_flows")
+    says(t, "svg/commands/twenty_commands_while_time_flows_2-2", "(from n")
 
 
 @test

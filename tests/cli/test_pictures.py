@@ -79,7 +79,7 @@ TOLD = {
     "elections/heartbeat_slower_than_the_timeout_3": ["T4", "elected by", "8 more elections, up to T12: commits 3–12"],
     "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 42 more × PreVote, refused by n2, no answer from n3"],
     "partitions/flapping_link_2": ["2 times more, with different answers (3 … 6): commits 4–7"],
-    "commands/twenty_commands_while_time_flows_2-2": ["24 more appends and answers: followers commit 2–13",
+    "commands/twenty_commands_while_time_flows_2-2": ["20 more appends and answers: followers commit 2–13",
                                                     "client told: 40"],
     "commands/sessions_expire_by_the_log_1": ["client told: 4", "client told ×6: 6 … 11"],
     "partitions/half_cut_with_pre_vote_alone_1": ["n1: 4 heartbeats, no answer from n2 n3"],
@@ -125,7 +125,7 @@ def a_command_that_cannot_be_carried_out_ends_the_picture(t):
     why = "line 4: no message n1 -> n2 is in flight"
     check("deliver n1 -> n2 The scenario ends here " + why in words_of(t.path("o/svg/a_1.svg")),
           words_of(t.path("o/svg/a_1.svg")))
-    check(f"note over n1, n3 : {why}" in t.read("o/mermaid/a_1.mmd"), t.read("o/mermaid/a_1.mmd"))
+    check(f"note over n1, n3 : The scenario ends here<br/>{why}" in t.read("o/mermaid/a_1.mmd"), t.read("o/mermaid/a_1.mmd"))
 
 
 @test

@@ -26,7 +26,8 @@ for f in "$@"; do
   case $f in
   *"$BROKEN") echo "Error line 3 in file: $f" >&2; exit 200 ;;
   *"$TORN") echo "<svg>half a pict" >"${f%.puml}.svg" ;;
-  *.puml) echo "<svg>a picture of $(grep -c . "$f") lines</svg>" >"${f%.puml}.svg" ;;
+  *.puml) echo "<svg>a picture of $(grep -c . "$f") lines</svg>" >"${f%.puml}.svg"
+    [ -z "$PAGES" ] || echo "<svg>a second page</svg>" >"${f%.puml}_001.svg" ;;
   esac
 done
 """
@@ -72,12 +73,15 @@ def an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):
     t.scenario("cut.scenario", "cluster 3\nelect n1\nsection \"n3 is cut off\"\n"
                "  partition n3 | n1 n2\n  heartbeat n1\n  settle\n  crash n2\n")
     t.wavetank("run", "--plantuml", "--mermaid", "cut.scenario").expect(0)
-    for name, cross, line in (("plantuml/cut_2.puml", "->x", "\\n"),
-                              ("mermaid/cut_2.mmd", "-x", "<br/>")):
+    for name, parts in (
+        ("plantuml/cut_2.puml", ["cut  n3 | n1 n2 ==\n", "n1 -[#0B5CAD]> n2 : heartbeat T1\n",
+                                 "n1 -[#C1121F]>x n3 : <color:#C1121F>heartbeat lost to n3: cut\n",
+                                 "n2 -[#0B5CAD]-> n1 : ok match 1\n", "over n2 #FFD7D3 : crash\n"]),
+        ("mermaid/cut_2.mmd", ["note over n1, n3 : cut  n3 | n1 n2\n", "n1 ->> n2 : heartbeat T1\n",
+                               "n1 -x n3 : heartbeat lost to n3: cut\n",
+                               "n2 -->> n1 : ok match 1\n", "note over n2 : crash\n"])):
         text = t.read("out/" + name)
-        for part in ("note over n1, n3 : cut n3 | n1 n2\n", "n1 ->> n2 : AppendEntries T1",
-                     f"n1 {cross} n3 : AppendEntries T1", f"{line}lost: cut\n",
-                     "n2 -->> n1 : AppendEntriesReply T1 ok", "note over n2 : crash\n"):
+        for part in parts:
             check(part in text, f"no {part!r} in\n{text}")
 
 
@@ -87,7 +91,7 @@ def a_diagram_begins_where_its_section_does(t):
     t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
     for name in "plantuml/a_1.puml", "mermaid/a_1.mmd":
         text = t.read("out/" + name)
-        check("leader, term 1" in text and "note over n2 : crash" in text, text)
+        check("leader T1" in text and " : crash\n" in text, text)
         check("RequestVote" not in text, f"the preset stands in the section:\n{text}")
 
 
@@ -104,6 +108,14 @@ def one_jvm_draws_all_texts(t):
                    "-jar " + t.path("plantuml.jar")):
         check(option in calls[0], f"no {option}: {calls}")
     check("a picture" in t.read("o/plantuml/deep/story_2.svg"), "no picture")
+
+
+@test
+def further_pages_of_plantuml_are_named_like_those_of_a_picture(t):
+    for pages, more in ("yes", ["story_1-2.svg", "story_2-2.svg"]), ("", []):
+        t.wavetank("render", "--plantuml-svg", "--out", "p", TRACE, env=prepare(t, PAGES=pages)).expect(0)
+        left = sorted(os.listdir(t.path("p/plantuml/deep")))
+        check(left == sorted(["story_1.puml", "story_1.svg", "story_2.puml", "story_2.svg", *more]), left)
 
 
 @test

@@ -117,9 +117,9 @@ def the_diagram_tells_it(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "--plantuml", "scenarios").expect(1)
     text = t.read("out/plantuml/votes_1.puml")
-    told = [line for line in text.splitlines() if "VIOLATION of Election Safety" in line]
-    check(len(told) == 1 and told[0].startswith("note over n1, n3 #FDECEA"), text)
-    check("(event 14)" in told[0] and "(event 22)" in told[0], told[0])
+    told = [line for line in text.splitlines() if "Violated: Election Safety" in line]
+    check(len(told) == 1 and told[0].startswith("rnote over n1, n3 #FFD7D3"), text)
+    check(text.count("① ") == text.count("② ") == 2 and "\\n② " in told[0], text)
 
 
 @test

@@ -188,7 +188,9 @@ static const struct {
                   .recognize = is_early_picture},
     [FILE_PNG] = {"PNG picture", .recognize = is_png},
     [FILE_PLANTUML] = {"PlantUML diagram",
-                       .patterns = {PLANTUML "ParticipantPadding 20\n",
+                       .patterns = {PLANTUML
+                                    "Shadowing false\nskinparam NoteBorderColor #AAB6C3\n",
+                                    PLANTUML "ParticipantPadding 20\n",
                                     PLANTUML "{\n  BackgroundColor #FFFFFF\n  Shadowing false\n"
                                              "  DefaultFontName \"DejaVu Sans\"\n"}},
     [FILE_PLANTUML_SVG] = {"PlantUML picture", .recognize = is_plantuml_svg},

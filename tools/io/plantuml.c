@@ -97,10 +97,25 @@ static int run_java(char **argv)
 
 enum { FILE_BYTES_MAX = 64 << 20 };
 
-static void picture_path(const char *text, sim_text *svg)
+/* PlantUML names the second page of a copy NAME_001.svg; in its place it is NAME-2.svg. */
+static void picture_path(const char *text, unsigned page, bool of_copy, sim_text *svg)
 {
-    sim_text_add(svg, text, strlen(text) - strlen("puml"));
-    sim_text_put(svg, "svg");
+    sim_text_clear(svg);
+    sim_text_add(svg, text, strlen(text) - strlen(".puml"));
+    if (page > 1 && of_copy)
+        sim_text_format(svg, "_%03u", page - 1);
+    else if (page > 1)
+        sim_text_format(svg, "-%u", page);
+    sim_text_put(svg, ".svg");
+}
+
+static bool has_page(const char *copy, unsigned page)
+{
+    sim_text svg = {0};
+    picture_path(copy, page, true, &svg);
+    const bool exists = files_exists(svg.at);
+    sim_text_free(&svg);
+    return exists;
 }
 
 /* PlantUML draws beside its input, whatever is there.  So it gets hidden copies of the texts.
@@ -127,8 +142,10 @@ static void remove_copies(const files_list *copies)
 {
     for (size_t i = 0; i < copies->n; i++) {
         sim_text svg = {0};
-        picture_path(copies->at[i], &svg);
-        unlink(svg.at);
+        unsigned page = 1;
+        do
+            picture_path(copies->at[i], page++, true, &svg);
+        while (unlink(svg.at) == 0);
         unlink(copies->at[i]);
         sim_text_free(&svg);
     }
@@ -136,12 +153,12 @@ static void remove_copies(const files_list *copies)
 
 /* Reads the picture of a copy and marks it.  PlantUML succeeds also when half of a picture
  * found no room. */
-static bool read_picture(const char *copy, sim_text *bytes)
+static bool read_picture(const char *copy, unsigned page, sim_text *bytes)
 {
     static const char end[] = "</svg>";
     files_error error;
     sim_text svg = {0};
-    picture_path(copy, &svg);
+    picture_path(copy, page, true, &svg);
     bool whole = files_read(svg.at, FILE_BYTES_MAX, bytes, &error);
     while (whole && bytes->len && strchr("\r\n", bytes->at[bytes->len - 1]))
         bytes->at[--bytes->len] = '\0';
@@ -158,11 +175,12 @@ static bool read_picture(const char *copy, sim_text *bytes)
 static int keep_pictures(const files_list *texts, const files_list *copies, files_list *written)
 {
     int code = CMD_OK;
-    for (size_t i = 0; i < texts->n && code != CMD_SYSTEM; i++) {
+    unsigned page = 1;
+    for (size_t i = 0; i < texts->n && code != CMD_SYSTEM;) {
         sim_text svg = {0}, bytes = {0};
         files_error error;
-        picture_path(texts->at[i], &svg);
-        if (!read_picture(copies->at[i], &bytes)) {
+        picture_path(texts->at[i], page, false, &svg);
+        if (!read_picture(copies->at[i], page, &bytes)) {
             cmd_message("PlantUML did not finish %s: %s", svg.at,
                         files_disk_is_full(texts->at[i]) ? strerror(ENOSPC)
                                                          : "what it said stands above");
@@ -174,6 +192,8 @@ static int keep_pictures(const files_list *texts, const files_list *copies, file
         }
         sim_text_free(&svg);
         sim_text_free(&bytes);
+        page = has_page(copies->at[i], page + 1) ? page + 1 : 1;
+        i += page == 1;
     }
     return code;
 }

@@ -107,19 +107,13 @@ static size_t folder_end(const pages_list *list, size_t from)
     return end;
 }
 
-/* Of the section that says most: the last one that has a picture. */
+/* The strip of logs stays legible when it is small, which a sequence diagram does not. */
 static bool find_picture(const maker *m, const pages_run *r, sim_text *file)
 {
     sim_text path = {0};
-    bool found = false;
-    for (size_t n = json_array_size(json_object_get(r->metadata, "sections")); n && !found;
-         n--) {
-        sim_text_clear(file);
-        sim_text_format(file, "svg/%s_%zu.svg", r->name, n);
-        sim_text_clear(&path);
-        files_join(&path, m->p->out, file->at);
-        found = files_exists(path.at);
-    }
+    sim_text_format(file, "logs/%s.svg", r->name);
+    files_join(&path, m->p->out, file->at);
+    const bool found = files_exists(path.at);
     sim_text_free(&path);
     return found;
 }

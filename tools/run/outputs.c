@@ -59,10 +59,11 @@ const cmd_option outputs_options[] = {
     {0},
 };
 
-enum { ALL, FOR };
+enum { ALL, FOR, THEME };
 const cmd_option outputs_picture_options[] = {
     [ALL] = {"all", 0, NULL, "do not fade the events that did not lead to the failure"},
     [FOR] = {"for", 0, "MEDIUM", "size pictures for a slide (16:9) or a paper (85 mm column)"},
+    [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
     {.more = outputs_options},
 };
 
@@ -94,6 +95,21 @@ static bool read_medium(const char *name, trace_picture_medium *medium)
     return *medium;
 }
 
+static bool read_theme(const char *name, trace_picture_theme *theme)
+{
+    static const char *const names[] = {[TRACE_PICTURE_AUTO] = "auto",
+                                        [TRACE_PICTURE_LIGHT] = "light",
+                                        [TRACE_PICTURE_DARK] = "dark"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (strcmp(name, names[i]) == 0) {
+            *theme = (trace_picture_theme)i;
+            return true;
+        }
+    }
+    cmd_mistake("it is light, dark or auto", "--theme: there is no '%s'", name);
+    return false;
+}
+
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
 {
     uint32_t i = 0;
@@ -106,8 +122,11 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
         if (row == &outputs_picture_options[FOR] &&
             !read_medium(args->value[i], &o->picture.medium))
             return false;
+        if (row == &outputs_picture_options[THEME] &&
+            !read_theme(args->value[i], &o->picture.theme))
+            return false;
     }
-    if (!o->n && (o->picture.all || o->picture.medium))
+    if (!o->n && (o->picture.all || o->picture.medium || o->picture.theme))
         outputs_want(o, &outputs_svg);
     return true;
 }

@@ -32,7 +32,8 @@ typedef struct outputs_export {
 } outputs_export;
 
 extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
-extern const cmd_option outputs_picture_options[]; /* --all and --for, then outputs_options */
+extern const cmd_option
+    outputs_picture_options[]; /* --all, --for, --theme, then outputs_options */
 extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };

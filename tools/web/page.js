@@ -255,7 +255,9 @@ function sayResult(run) {
     const held = heldLines(run).size;
     const counted =
         (held ? plural(held, 'expectation') + ' ✓, ' : '') + plural(events.words.length, 'event');
-    if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
+    const violates = run.traffic.some(row => row[1] === 'violation');
+    if (result === 'passed' && violates && !gap) say('violation reproduced', counted, 'warn');
+    else if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
     else if (result === 'cut short') say('stopped', `it did not end within ${events.words.length.toLocaleString('en')} events`, 'bad');
     else if (!result) say('recorded', counted, 'good');
     else if (gap && result === 'failed') say('not solved yet', why, 'warn');

@@ -23,6 +23,7 @@ void trace_rhythm_add(trace_rhythm *r, const trace_event *e)
     const uint64_t gap_us = r->count ? e->at_us - r->last->at_us : 0;
     r->shortest_us = r->count == 1 || gap_us < r->shortest_us ? gap_us : r->shortest_us;
     r->longest_us = gap_us > r->longest_us ? gap_us : r->longest_us;
+    r->second = r->count == 1 ? e : r->second;
     r->first = r->count++ ? r->first : e;
     r->last = e;
 }
@@ -679,6 +680,34 @@ static void group_exchanges(finder *f)
     }
 }
 
+static bool is_timed_heartbeat(const finder *f, const exchange *x)
+{
+    const trace_event *e = x->first;
+    if (e->kind != SIM_EVENT_TIMER || !x->requests ||
+        (e->cause && trace_command_is(&f->t->events[e->cause - 1], "heartbeat")))
+        return false;
+    return e->as->timer.timer == SIM_TIMER_HEARTBEAT ||
+           (e->as->timer.timer == SIM_TIMER_WAKE && !x->beyond_beating);
+}
+
+static void describe_rounds(finder *f)
+{
+    trace_cycles *out = f->out;
+    for (uint64_t i = 0; i < out->events_n; i++) {
+        if (!out->of[i] || !f->notes[i].exchange)
+            continue;
+        const exchange *x = &f->exchanges[f->notes[i].exchange - 1];
+        trace_cycle *c = &out->at[out->of[i] - 1];
+        if (c->kind != TRACE_CYCLE_RETRIES && c->kind != TRACE_CYCLE_LOOP) {
+            out->typical[i] = x->first == c->rounds.first;
+            continue;
+        }
+        const bool beats = is_timed_heartbeat(f, x);
+        c->heartbeats += beats && x->first->seq == out->first + i;
+        out->typical[i] = out->first + i < c->rounds.second->seq && !(beats && is_repeat(x));
+    }
+}
+
 void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cycles *out)
 {
     assert(range->first > 0 && range->last <= t->events_n);
@@ -694,6 +723,8 @@ void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cyc
         if (e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed)
             read_in_exchange(&f, e);
     group_exchanges(&f);
+    out->typical = sim_alloc((size_t)out->events_n * sizeof *out->typical);
+    describe_rounds(&f);
     free(f.notes);
     free(f.exchanges);
     free(f.seen.slots);
@@ -704,5 +735,6 @@ void trace_cycles_free(trace_cycles *c)
     free(c->at);
     free(c->series);
     free(c->of);
+    free(c->typical);
     *c = (trace_cycles){0};
 }

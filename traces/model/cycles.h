@@ -26,6 +26,7 @@ enum { TRACE_CYCLE_TYPES_MAX = 64 };
 typedef struct trace_rhythm { /* when something happened; zero: never */
     const trace_event *first, *last;
     uint64_t count;
+    const trace_event *second;
     uint64_t shortest_us, longest_us; /* between two occurrences */
 } trace_rhythm;
 
@@ -57,6 +58,7 @@ typedef struct trace_cycle {
 
     /* Of turns. */
     uint64_t elections, attempts;
+    uint64_t heartbeats; /* timers that sent one, other than those that the script fired */
     uint64_t commit_from, commit_to; /* 0: nothing was committed */
     const trace_event *first_response, *last_response;
     bool answers_differ; /* from those of the turn before */
@@ -78,6 +80,9 @@ typedef struct trace_cycles {
     const char *types[TRACE_CYCLE_TYPES_MAX];
     uint64_t first, events_n;
     uint32_t *of; /* by seq - first: 1 + the index of the event's cycle, or 0 */
+    /* By seq - first: the event stands for its cycle. These are the events of the first round,
+     * without the heartbeats in a turn that show nothing new. */
+    bool *typical;
 } trace_cycles;
 
 /* Takes time and memory linear in the range. The result points into the trace. */

@@ -306,9 +306,10 @@ static void find_end(const trace *t, trace_dependencies *d)
                              : trace_ends_stuck(t, &d->waiting);
     const bool stopped = t->complete && *trace_or_empty(t->footer.why);
     if (!d->end && !trace_is_recording(t))
-        stuck = stopped ? trace_why_waiting(t, t->events_n, &d->waiting)
-                        : t->complete && t->header.bugs_n &&
-                              trace_why_command_waits(t, "never", &d->waiting);
+        stuck = stopped
+                    ? !trace_engine_failure(t) && trace_why_waiting(t, t->events_n, &d->waiting)
+                    : t->complete && t->header.bugs_n &&
+                          trace_why_command_waits(t, "never", &d->waiting);
     if (!stuck)
         d->waiting.lines_n = 0;
     if (!d->end && (stuck || stopped))

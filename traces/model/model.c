@@ -7,6 +7,7 @@
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
 #include "traces/model/log.h"
+#include "traces/model/written.h"
 #include "traces/origin.h"
 
 #include <assert.h>
@@ -347,9 +348,9 @@ trace_model *trace_model_new(const trace *t)
             n->role = "unknown";
         m->now.stored[id - 1].vote = "";
     }
-    for (const trace_event *e = t->events; t->events_n && e < t->events + t->events_n &&
-                                           !t->imported &&
-                                           trace_opens(e->kind, e->unknown, e->delta);
+    for (const trace_event *e = t->events;
+         t->events_n && e < t->events + t->events_n && !t->imported &&
+         trace_opens(e->kind, e->unknown, e->delta);
          e++) {
         apply_state(t, &m->now.nodes[e->node_id - 1], e->delta);
         m->now.nodes[e->node_id - 1].changed = 0;
@@ -411,4 +412,21 @@ bool trace_model_entry(const trace_model *m, uint32_t node, uint64_t index, uint
     if (e && kind_and_text)
         *kind_and_text = e->kind_and_text;
     return e != NULL;
+}
+
+uint64_t trace_model_written(const trace_model *m, uint32_t node)
+{
+    assert(node < m->t->header.nodes_n);
+    const trace_node *n = &m->now.nodes[node];
+    const storage *s = &m->now.stored[node];
+    if (n->crashed || m->t->without_disks || n->unknown & SIM_STATE_DURABLE)
+        return UINT64_MAX;
+    for (uint64_t index = n->durable < s->log.last ? n->durable : s->log.last;; index--) {
+        const log_entry *kept = log_at(&m->entries, &s->disk, index);
+        const log_entry *own = log_at(&m->entries, &s->log, index);
+        if (!kept || !own ||
+            (kept->id.term == own->id.term &&
+             strcmp(kept->kind_and_text, own->kind_and_text) == 0))
+            return index;
+    }
 }

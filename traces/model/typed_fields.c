@@ -305,6 +305,21 @@ static uint32_t option_line_in_text(const char *at, const char *name)
     return 0;
 }
 
+const trace_event *trace_engine_failure(const trace *t)
+{
+    for (uint64_t i = t->events_n; t->complete && *trace_or_empty(t->footer.why) && i-- > 0;) {
+        const trace_event *e = &t->events[i];
+        if (e->kind == SIM_EVENT_COMMAND)
+            break;
+        /* The footer has the same text after its line number, but may be shorter. */
+        const char *why = trace_failure_at_line(t, e->line);
+        if (e->kind == SIM_EVENT_NOTE && e->node_id &&
+            starts_with(e->as->text.text, why ? why : t->footer.why))
+            return e;
+    }
+    return NULL;
+}
+
 uint32_t trace_option_line(const trace *t, const char *name)
 {
     const trace_header *h = &t->header;
@@ -320,6 +335,8 @@ uint32_t trace_option_line(const trace *t, const char *name)
 
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b)
 {
+    if (a->kind == SIM_EVENT_EXPECT)
+        return strcmp(a->as->expect.condition, b->as->expect.condition) == 0;
     if (a->kind == SIM_EVENT_VIOLATION)
         return strcmp(a->as->violation.one, b->as->violation.one) == 0 &&
                strcmp(a->as->violation.other, b->as->violation.other) == 0;

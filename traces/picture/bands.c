@@ -1,6 +1,5 @@
-/* bands.c - moments that go across all columns: folds, notes, failures and their reasons. */
+/* bands.c - moments that go across all columns: folds, expectations, notes and failures. */
 #include "traces/picture/page.h"
-#include "traces/typed_fields.h"
 
 static int32_t count_lines(const moment *m)
 {
@@ -20,7 +19,7 @@ static void add_paragraph(layout *l, moment *m, look as, const char *number, con
     sim_arena *a = &l->s->arena;
     const int32_t room = full_width(l) - 2 * BAND_PADDING - (number ? 14 * PX : 0);
     const int32_t size = piece_size(&(piece){.look = as}, l->small);
-    const int32_t lines_max = m->kind == MOMENT_WAITING ? 14 : 5;
+    const int32_t lines_max = m->kind == MOMENT_REASONS || m->kind == MOMENT_FAILURE ? 14 : 5;
     for (int32_t i = 1; i <= lines_max && *(text += strspn(text, " \n")); i++) {
         pieces p = {0};
         if (number)
@@ -32,69 +31,46 @@ static void add_paragraph(layout *l, moment *m, look as, const char *number, con
     }
 }
 
-/* A fact of a violation, with its section if that is another one. */
-static const char *fact_words(const excerpt *s, sim_arena *a, const trace_event *e, int fact)
+static bool is_list(const moment *m)
 {
-    const uint64_t seq = fact ? e->as->violation.other_seq : e->as->violation.one_seq;
-    const char *words = trace_violation_words(e, fact, a);
-    const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
-    if (section == s->section->section)
-        return words_join(a, words, seq >= s->first ? NULL : "  (earlier)", NULL);
-    return words_join(a, words, section ? "  (section " : "  (before section ",
-                      words_number(a, section ? section : 1), ")", NULL);
+    return m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
 }
 
-static void place_failure(layout *l, moment *m)
+/* The items share lines, and one is broken only if it is longer than a line. None is shortened.
+ */
+static void add_list(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
-    const trace_event *e = m->head.first;
-    if (m->reason) {
-        add_paragraph(l, m, LOOK_TROUBLE, NULL, "The scenario ends here");
-        add_paragraph(l, m, LOOK_PLAIN, NULL, m->reason);
-        return;
+    const int32_t room = full_width(l) - BAND_PADDING;
+    piece line = {m->text->look, 0, NULL};
+    const int32_t size = piece_size(&line, l->small);
+    int32_t lines = 0;
+    for (const paragraph *p = m->text; p; p = p->next) {
+        const char *both = line.text ? words_join(a, line.text, " · ", p->text, NULL) : NULL;
+        if (both && strlen(both) < WORDS_BYTES_MAX && words_width(both, size, false) <= room) {
+            line.text = both;
+            continue;
+        }
+        for (const char *rest = p->text; *rest;) {
+            if (line.text)
+                layout_add_label(l, m, 1, lines++, &line, 1);
+            line.text = words_whole_line(a, &rest, room, size);
+        }
     }
-    if (e->kind == SIM_EVENT_EXPECT) {
-        add_paragraph(l, m, LOOK_TROUBLE, NULL, "Expectation failed");
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Expected:  ", e->as->expect.condition, NULL));
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      words_join(a, "Actually:  ", e->as->expect.actual, NULL));
-        return;
-    }
-    add_paragraph(l, m, LOOK_TROUBLE, NULL,
-                  words_join(a, "Violated: ", e->as->violation.invariant, "  (",
-                             e->as->violation.cite, ")", NULL));
-    add_paragraph(l, m, LOOK_PLAIN, "1", fact_words(l->s, a, e, 0));
-    add_paragraph(l, m, LOOK_PLAIN, "2", fact_words(l->s, a, e, 1));
-}
-
-static void place_losses(layout *l, moment *m)
-{
-    excerpt *s = l->s;
-    for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
-        add_paragraph(l, m, LOOK_PLAIN, "!",
-                      loss_words(&s->arena, s->t, &s->focus.losses[i], true));
+    if (line.text)
+        layout_add_label(l, m, 1, lines, &line, 1);
 }
 
 int32_t band_place(layout *l, moment *m)
 {
     if (m->kind == MOMENT_LINKS)
-        return partition_change(l, NULL, m, 0) / LINE;
+        return (partition_change(l, NULL, m, 0) + LINE - 1) / LINE;
     if (m->kind == MOMENT_CLIENTS)
-        return (operations_draw(l, NULL, 0) + LINE - 1) / LINE;
-    if (m->kind == MOMENT_FAILURE)
-        place_failure(l, m);
-    else if (m->kind == MOMENT_NOTE)
-        add_paragraph(l, m, LOOK_PLAIN, NULL,
-                      m->reason ? m->reason : m->head.first->as->text.text);
-    else if (m->kind == MOMENT_FOLD)
-        add_paragraph(l, m, LOOK_DIM, NULL, fold_words(l->s, m));
-    else if (!m->waiting_from)
-        add_paragraph(l, m, LOOK_TROUBLE, NULL, "Why it waits");
-    if (m->kind == MOMENT_FAILURE)
-        place_losses(l, m);
-    for (uint32_t i = m->waiting_from; i < m->waiting_to; i++)
-        add_paragraph(l, m, LOOK_PLAIN, NULL, l->s->focus.waiting.lines[i].text);
+        return (operations_draw(l, NULL, m, 0) + LINE - 1) / LINE;
+    if (is_list(m))
+        add_list(l, m);
+    for (const paragraph *p = m->text; p && !is_list(m); p = p->next)
+        add_paragraph(l, m, p->look, p->number, p->text);
     return count_lines(m);
 }
 
@@ -115,6 +91,9 @@ static void draw_text(const layout *l, sim_text *o, const moment *m, int32_t y)
     if (fold) {
         svg_line(o, "ln", l->margin, y + 7 * PX, l->width - EDGE, y + 7 * PX);
         svg_rect(o, "bg ln", middle - width / 2, y, width, height + PX, 7 * PX);
+    } else if (is_list(m)) {
+        svg_rect(o, m->kind == MOMENT_PASSED ? "pass" : "bg ln", l->margin, y,
+                 length_min(width, full_width(l)), height + 2 * PX, 3 * PX);
     } else {
         svg_rect(o, note ? "note" : "bad", l->margin, y - 3 * PX,
                  length_min(full_width(l), note ? width + BAND_PADDING : INT32_MAX),
@@ -122,9 +101,10 @@ static void draw_text(const layout *l, sim_text *o, const moment *m, int32_t y)
     }
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
-            svg_pieces(o, fold ? middle : l->margin + BAND_PADDING,
-                       y + line->line * LINE + (fold ? 105 : 110),
-                       fold ? SVG_MIDDLE : SVG_START, line->at, line->n);
+            svg_pieces(
+                o, fold ? middle : l->margin + (is_list(m) ? BAND_PADDING / 2 : BAND_PADDING),
+                y + line->line * LINE + (fold ? 105 : 110), fold ? SVG_MIDDLE : SVG_START,
+                line->at, line->n);
 }
 
 void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y)
@@ -132,7 +112,7 @@ void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y)
     if (m->kind == MOMENT_LINKS)
         partition_change(l, o, m, y);
     else if (m->kind == MOMENT_CLIENTS)
-        operations_draw(l, o, y);
+        operations_draw(l, o, m, y);
     else
         draw_text(l, o, m, y);
 }

@@ -3,7 +3,7 @@
  * An effect keeps the event itself; words are made when they are placed, so that what is told
  * at once can be joined before. */
 #include "traces/origin.h"
-#include "traces/picture/excerpt.h"
+#include "traces/picture/entries.h"
 #include <string.h>
 
 void pieces_add(pieces *p, look l, const char *text)
@@ -111,14 +111,92 @@ static bool say_quorum(excerpt *s, const trace_event *e, const char *before, pie
     return quorum != 0;
 }
 
-static void say_written(sim_arena *a, const sim_event_data *as, pieces *out)
+const char *appends_words(excerpt *s, const effect *first, const effect *end)
 {
-    const uint32_t last = as->append.n - 1;
-    pieces_add(out, LOOK_PLAIN,
-               words_join(a, "writes ", words_number(a, as->append.index), "@",
-                          words_number(a, as->append.entries[0].term), last ? "…" : NULL,
-                          words_number(a, as->append.index + last), "@",
-                          words_number(a, as->append.entries[last].term), NULL));
+    entry_ranges ranges = {.prefix = ""};
+    for (const effect *x = first; x != end; x = x->next) {
+        const sim_event_data *as = x->e->as;
+        const uint32_t last = as->append.n - 1;
+        entry_ranges_add(
+            s, &ranges,
+            (named_entry){{as->append.index, as->append.entries[0].term}, as->append.texts[0]},
+            (named_entry){{as->append.index + last, as->append.entries[last].term},
+                          as->append.texts[last]},
+            x->term);
+    }
+    return words_join(&s->arena, "appends ", entry_ranges_words(s, &ranges), NULL);
+}
+
+/* The entries of the log before a crash that the disk does not have. */
+static const char *lost_entries(excerpt *s, const crash_states *crash)
+{
+    const log_link *newest = crash->before.log, *oldest = NULL, *kept = crash->after->log;
+    const uint64_t compacted = crash->before.snapshot.index;
+    for (const log_link *e = newest;
+         e && e->at.index > crash->before.written && e->at.index > compacted; e = e->before) {
+        while (kept && kept->at.index > e->at.index)
+            kept = kept->before;
+        if (kept && kept->at.index == e->at.index && kept->at.term == e->at.term &&
+            strcmp(kept->kind_and_text, e->kind_and_text) == 0)
+            break;
+        oldest = e;
+    }
+    entry_ranges ranges = {.prefix = ""};
+    if (oldest)
+        entry_ranges_add(s, &ranges, (named_entry){oldest->at, oldest->kind_and_text},
+                         (named_entry){newest->at, newest->kind_and_text}, 0);
+    return entry_ranges_words(s, &ranges);
+}
+
+/* "2@1, T2, its vote", or "" if the disk has it all. */
+static const char *crash_losses(excerpt *s, const crash_states *crash)
+{
+    const node_state *before = &crash->before, *after = crash->after;
+    const char *const parts[] = {
+        lost_entries(s, crash),
+        after->term < before->term ? term_words(&s->arena, before->term, false) : "",
+        *before->vote && (after->term < before->term || !*after->vote) ? "its vote" : "",
+        after->snapshot.index < before->snapshot.index ? "its snapshot" : ""};
+    const char *words = "";
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        if (*parts[i])
+            words = words_join(&s->arena, words, *words ? ", " : "", parts[i], NULL);
+    return words;
+}
+
+static void say_crash(excerpt *s, const effect *x, const char *how, pieces *out)
+{
+    sim_arena *a = &s->arena;
+    const char *lost = crash_losses(s, x->crash);
+    pieces_add(out, LOOK_TROUBLE,
+               strcmp(how, "shutdown") == 0
+                   ? how
+                   : words_join(a, "crash", *how ? ": " : "", how, NULL));
+    if (*lost)
+        pieces_add(out, LOOK_TROUBLE, words_join(a, "loses ", lost, " (not on disk)", NULL));
+}
+
+static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *out)
+{
+    const crash_states *crash = m->effects->crash;
+    if (!crash || !trace_disk_is(e, "lost") || !*crash_losses(s, crash))
+        pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
+                   disks[disk_row(e)].words);
+}
+
+static void say_commit(excerpt *s, const effect *x, pieces *out)
+{
+    sim_arena *a = &s->arena;
+    const uint64_t from = x->e->as->range.from, to = x->last->as->range.to;
+    if (x->e->unknown & SIM_STATE_COMMIT)
+        pieces_add(out, LOOK_COMMIT,
+                   words_join(a, "commits up to ", words_number(a, to), NULL));
+    else if (to < from)
+        pieces_add(out, LOOK_TROUBLE,
+                   words_join(a, "commit falls to ", words_number(a, to), NULL));
+    else
+        pieces_add(out, LOOK_COMMIT, words_join(a, "commits ", words_range(a, from, to), NULL));
+    say_quorum(s, x->last, "quorum ", out);
 }
 
 static void say_role(excerpt *s, const effect *x, pieces *out)
@@ -136,20 +214,34 @@ static void say_role(excerpt *s, const effect *x, pieces *out)
 enum { REMOVED_SHOWN = 6 };
 
 /* The entries that went, as boxes with their terms. */
-static void say_removed(sim_arena *a, const effect *x, pieces *out)
+static void say_removed(excerpt *s, const effect *x, pieces *out)
 {
+    sim_arena *a = &s->arena;
     const uint64_t from = x->e->as->truncate.index;
     const log_link *gone[LOG_SHOWN_MAX];
     uint32_t n = 0;
     for (const log_link *l = x->log; l && l->at.index >= from && n < LOG_SHOWN_MAX;
          l = l->before)
         gone[n++] = l;
+    const uint64_t count = x->e->as->truncate.n;
+    if (s->as_text || !n) { /* there are no boxes */
+        entry_ranges ranges = {.prefix = ""};
+        if (n && gone[n - 1]->at.index == from)
+            entry_ranges_add(s, &ranges,
+                             (named_entry){gone[n - 1]->at, gone[n - 1]->kind_and_text},
+                             (named_entry){gone[0]->at, gone[0]->kind_and_text}, 0);
+        const char *words = entry_ranges_words(s, &ranges);
+        pieces_add(out, LOOK_TROUBLE,
+                   *words ? words_join(a, "removes ", words, NULL)
+                          : words_join(a, "removes entries from ", words_number(a, from), " on",
+                                       NULL));
+        return;
+    }
     for (uint32_t i = 0; i < n && i < REMOVED_SHOWN; i++) {
         const uint64_t term = gone[n - 1 - i]->at.term;
         pieces_add(out, LOOK_ENTRY, words_number(a, term));
         out->at[out->n - 1].term = term;
     }
-    const uint64_t count = x->e->as->truncate.n;
     pieces_add(out, LOOK_TROUBLE,
                count > REMOVED_SHOWN
                    ? words_join(a, "… ", words_number(a, count), " removed", NULL)
@@ -164,10 +256,9 @@ static const char *times_words(sim_arena *a, uint32_t count)
 static void say_request(sim_arena *a, const effect *x, pieces *out)
 {
     const char *first = x->e->as->request.command, *last = x->last->as->request.command;
-    const bool several = x->count > 1 && strcmp(first, last) != 0;
     pieces_add(out, LOOK_CLIENT,
                words_join(a, "client asks", times_words(a, x->count), ": ", first,
-                          several ? " … " : NULL, last, NULL));
+                          x->differ ? " … " : NULL, last, NULL));
 }
 
 const char *answer_words(const trace_event *e)
@@ -211,7 +302,7 @@ const char *effect_detail(const trace_event *e)
     return e->kind == SIM_EVENT_REQUEST ? e->node : "";
 }
 
-void effect_words(excerpt *s, const effect *x, pieces *out)
+void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
 {
     sim_arena *a = &s->arena;
     const trace_event *e = x->e;
@@ -238,24 +329,18 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
             pieces_add(out, LOOK_PLAIN, "forgets its vote");
         break;
     case SIM_EVENT_COMMIT:
-        pieces_add(
-            out, LOOK_COMMIT,
-            e->unknown & SIM_STATE_COMMIT
-                ? words_join(a, "commits up to ", words_number(a, x->last->as->range.to), NULL)
-                : words_join(a, "commits ",
-                             words_range(a, e->as->range.from, x->last->as->range.to), NULL));
-        say_quorum(s, x->last, "quorum ", out);
+        say_commit(s, x, out);
         break;
-    case SIM_EVENT_APPEND: /* this and the next only as facts of a violation */
-        say_written(a, e->as, out);
+    case SIM_EVENT_APPEND:
+        pieces_add(out, LOOK_PLAIN, appends_words(s, x, x->next));
         break;
-    case SIM_EVENT_APPLY:
+    case SIM_EVENT_APPLY: /* only as a fact of a violation */
         pieces_add(out, LOOK_PLAIN,
                    words_join(a, "applies ", words_range(a, e->as->apply.from, e->as->apply.to),
                               NULL));
         break;
     case SIM_EVENT_TRUNCATE:
-        say_removed(a, x, out);
+        say_removed(s, x, out);
         break;
     case SIM_EVENT_REQUEST:
         say_request(a, x, out);
@@ -277,14 +362,10 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
                        " ", e->as->snapshot.op, NULL));
         break;
     case SIM_EVENT_DISK:
-        pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
-                   disks[disk_row(e)].words);
+        say_disk(s, m, e, out);
         break;
     case SIM_EVENT_CRASH:
-        pieces_add(out, LOOK_TROUBLE,
-                   strcmp(how, "shutdown") == 0
-                       ? how
-                       : words_join(a, "crash", *how ? ": " : "", how, NULL));
+        say_crash(s, x, how, out);
         break;
     case SIM_EVENT_RESTART:
         pieces_add(out, LOOK_STRONG, "restart");
@@ -313,6 +394,13 @@ void effect_words(excerpt *s, const effect *x, pieces *out)
         pieces_add(out, LOOK_DIM, words_join(a, "says ", s->t->names[trace_witness(e)], NULL));
 }
 
+bool moment_labels_loss(excerpt *s, const moment *m, uint32_t i)
+{
+    const crash_states *crash = m->effects ? m->effects->crash : NULL;
+    return m->losses >> i & 1 &&
+           !(crash && s->focus.losses[i].cause == TRACE_LOSS_CRASH && *crash_losses(s, crash));
+}
+
 const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, bool whole)
 {
     sim_text text = {0};
@@ -324,9 +412,20 @@ const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, boo
 
 /* ---- the same, and at once ------------------------------------------------------------- */
 
+static bool loses_nothing(const crash_states *crash)
+{
+    const node_state *before = &crash->before, *after = crash->after;
+    return (!before->log || before->log->at.index <= before->written) &&
+           before->term == after->term && strcmp(before->vote, after->vote) == 0 &&
+           before->snapshot.index == after->snapshot.index;
+}
+
 static bool effect_same(const effect *a, const effect *b)
 {
     if (a->e->kind != b->e->kind || a->count != b->count)
+        return false;
+    if (a->e->kind == SIM_EVENT_APPEND ||
+        (a->crash && !(loses_nothing(a->crash) && loses_nothing(b->crash))))
         return false;
     if (a->e->kind == SIM_EVENT_DISK)
         return disk_row(a->e) == disk_row(b->e);
@@ -362,7 +461,8 @@ bool effects_same(const effect *a, const effect *b)
 static bool are_results(const effect *x)
 {
     for (; x; x = x->next) {
-        if (x->e->kind != SIM_EVENT_COMMIT && x->e->kind != SIM_EVENT_RESPONSE)
+        if (x->e->kind == SIM_EVENT_COMMIT ? x->e->as->range.to < x->e->as->range.from
+                                           : x->e->kind != SIM_EVENT_RESPONSE)
             return false;
     }
     return true;

@@ -4,6 +4,8 @@
 #include "traces/picture/excerpt.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/harm.h"
+#include "traces/model/written.h"
 #include "traces/typed_fields.h"
 #include <stdlib.h>
 #include <string.h>
@@ -59,6 +61,14 @@ void moments_add(moment_list *list, moment *m)
     list->at[list->n++] = m;
 }
 
+void moment_add_text(excerpt *s, moment *m, look as, const char *number, const char *text)
+{
+    paragraph *p = sim_arena_take(&s->arena, sizeof *p);
+    *p = (paragraph){NULL, as, number, text};
+    *(m->text ? &m->text_last->next : &m->text) = p;
+    m->text_last = p;
+}
+
 /* ---- nodes ----------------------------------------------------------------------------- */
 
 static const log_link *push(excerpt *s, const log_link *before, sim_entry_id at,
@@ -107,6 +117,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     const trace_node *n = &trace_model_nodes(s->model, &count)[node - 1];
     node_state *now = &s->now[node];
     now->role = n->role;
+    now->vote = n->vote;
     now->term = n->term;
     now->commit = n->commit;
     now->snapshot = n->snapshot;
@@ -116,15 +127,29 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     now->outside = is_outside(&n->members, node);
     if (!e) /* the start */
         return;
+    now->seq = e->seq;
+    if (e->kind == SIM_EVENT_DISK || e->kind == SIM_EVENT_APPEND ||
+        e->kind == SIM_EVENT_CRASH || e->delta->changed & (SIM_STATE_DURABLE | SIM_STATE_LAST))
+        now->written = trace_model_written(s->model, node - 1U);
     if (e->kind == SIM_EVENT_APPEND)
         now->log = log_appended(s, now->log, e->as);
     else if (e->kind == SIM_EVENT_TRUNCATE)
         now->log = log_now(s, node - 1U, e->as->truncate.index - 1);
     else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-             e->delta->changed & SIM_STATE_SNAPSHOT)
+             trace_disk_is(e, "torn") || e->delta->changed & SIM_STATE_SNAPSHOT)
         now->log = log_now(s, node - 1U, n->last.index);
     if (e->kind == SIM_EVENT_CONFIG)
         now->config_index = e->as->config.index;
+}
+
+void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_t *cursor)
+{
+    for (; *cursor < s->silent_n && s->silent[*cursor].after.seq < seq; ++*cursor) {
+        const silent_change *change = &s->silent[*cursor];
+        node_state *n = &columns[s->column_of[change->node]];
+        if (n->seq < change->after.seq && n->log == change->after.log)
+            n->written = change->after.written;
+    }
 }
 
 /* ---- columns --------------------------------------------------------------------------- */
@@ -293,6 +318,7 @@ static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const tr
     m->at_us = e->at_us;
     m->count = 1;
     m->script = s->script;
+    m->names = s->names;
     s->script = s->script_last = NULL;
     moments_add(&s->moments, m);
     return m;
@@ -325,15 +351,38 @@ static void mark(const excerpt *s, uint64_t seq, uint32_t bit)
         m->marks |= bit;
 }
 
-/* A slide may not hold the whole explanation, so there each line is a band of its own. */
+/* A slide may not hold a whole explanation, so there each line is a band of its own. Returns
+ * the band, which is NULL before the first line. */
+static moment *say_reason(excerpt *s, moment *band, const trace_event *e, const char *heading,
+                          const char *line)
+{
+    const bool is_first = !band;
+    if (is_first || s->options.medium == TRACE_PICTURE_SLIDE)
+        band = new_moment(s, MOMENT_REASONS, EVERYWHERE, e);
+    if (is_first)
+        moment_add_text(s, band, LOOK_TROUBLE, NULL, heading);
+    moment_add_text(s, band, LOOK_PLAIN, NULL, line);
+    return band;
+}
+
 static void say_waiting(excerpt *s, const trace_event *e)
 {
-    const uint32_t n = s->focus.waiting.lines_n;
-    for (uint32_t i = 0; i < n;) {
-        moment *m = new_moment(s, MOMENT_WAITING, EVERYWHERE, e);
-        m->waiting_from = i;
-        m->waiting_to = i = s->options.medium == TRACE_PICTURE_SLIDE ? i + 1 : n;
+    moment *band = NULL;
+    for (uint32_t i = 0; i < s->focus.waiting.lines_n; i++)
+        band = say_reason(s, band, e, "Why it waits", s->focus.waiting.lines[i].text);
+}
+
+static void say_harm(excerpt *s, const trace_event *violation)
+{
+    sim_text harm = {0};
+    moment *band = NULL;
+    trace_harm(s->t, violation, &harm);
+    for (size_t at = 0, len; at < harm.len; at += len + 1) {
+        len = strcspn(harm.at + at, "\n");
+        band = say_reason(s, band, violation, "The harm",
+                          sim_arena_text(&s->arena, harm.at + at, len));
     }
+    sim_text_free(&harm);
 }
 
 static moment *read_failure(excerpt *s, const trace_event *e)
@@ -343,6 +392,9 @@ static moment *read_failure(excerpt *s, const trace_event *e)
         mark(s, e->as->violation.other_seq, 2);
     }
     moment *m = new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
+    if (e->kind == SIM_EVENT_VIOLATION && !s->has_harm)
+        say_harm(s, e);
+    s->has_harm |= e->kind == SIM_EVENT_VIOLATION;
     if (e->seq == s->focus.end)
         say_waiting(s, e);
     if (s->focus.facts[1] && trace_violation_seq(e, 1) == s->focus.facts[1] &&
@@ -361,16 +413,22 @@ static moment *read_links(excerpt *s, const trace_event *e)
 /* What says more than something before it takes the place of that. */
 static bool replaces(const trace_event *e, const trace_event *before)
 {
-    if (e->kind == SIM_EVENT_ROLE) /* it tells the term, too */
-        return before->kind == SIM_EVENT_TERM;
     return e->kind == before->kind &&
            (e->kind == SIM_EVENT_CONFIG ||
+            (trace_disk_is(e, "lost") && trace_disk_is(before, "lost")) ||
             (e->kind == SIM_EVENT_SNAPSHOT && !strcmp(before->as->snapshot.op, "arrived")));
 }
 
 static void add_effect(moment *m, const trace_event *e, const node_state *before,
                        const node_state *after, excerpt *s)
 {
+    for (effect *term = m->effects; term && e->kind == SIM_EVENT_ROLE; term = term->next) {
+        if (term->e->kind != SIM_EVENT_TERM)
+            continue;
+        /* A new role tells the term too, and comes before the vote in that term. */
+        *term = (effect){term->next, e, e, .count = 1, .term = after->term, .log = before->log};
+        return;
+    }
     effect **at = &m->effects;
     m->effects_last = NULL;
     while (*at) {
@@ -381,6 +439,11 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     }
     effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
+    if (e->kind == SIM_EVENT_CRASH) {
+        crash_states *states = sim_arena_take(&s->arena, sizeof *states);
+        *states = (crash_states){*before, &m->after};
+        x->crash = states;
+    }
     /* One that heard of the term becomes a follower. */
     if (e->kind == SIM_EVENT_TERM && strcmp(before->role, "candidate") == 0 &&
         m->head.first->kind != SIM_EVENT_DELIVER && !s->t->imported)
@@ -391,6 +454,14 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     else
         m->effects = x;
     m->effects_last = x;
+}
+
+static void add_append(excerpt *s, moment *m, const trace_event *e, const node_state *after)
+{
+    effect *x = sim_arena_take(&s->arena, sizeof *x);
+    *x = (effect){.e = e, .last = e, .count = 1, .term = after->term};
+    *(m->appends ? &m->appends_last->next : &m->appends) = x;
+    m->appends_last = x;
 }
 
 /* Bit 0: it is the first fact of the violation; bit 1: the second. */
@@ -434,10 +505,19 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
 {
     moment *cause = moments_of(&s->index, e->cause);
     moment *m = moments_find(&s->index, s->t, e, node);
-    const bool told = is_told(s, e, before);
+    const bool appends = e->kind == SIM_EVENT_APPEND && e->as->append.n;
+    /* In a run, an append without a cause is a preset. */
+    const bool told =
+        is_told(s, e, before) || (appends && !m && (e->cause || trace_is_recording(s->t)));
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
-        e->kind != SIM_EVENT_SEND)
+        e->kind != SIM_EVENT_SEND) {
+        if (before->written != s->now[node].written) {
+            s->silent =
+                sim_grow(s->silent, &s->silent_capacity, s->silent_n + 1, sizeof *s->silent);
+            s->silent[s->silent_n++] = (silent_change){node, s->now[node]};
+        }
         return cause;
+    }
     const bool waited = /* for a slow disk */
         !m && cause && e->kind == SIM_EVENT_SEND && !s->t->imported;
     if (!m) {
@@ -449,6 +529,8 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     }
     if (told || waited)
         add_effect(m, e, before, &s->now[node], s);
+    else if (appends)
+        add_append(s, m, e, &s->now[node]);
     message *x = e->kind == SIM_EVENT_DELIVER ? find_message(s, e) : NULL;
     if (x)
         arrive(s, x, m);
@@ -484,6 +566,24 @@ static void read_script(excerpt *s, const trace_event *e)
     s->script_last = l;
 }
 
+/* Names outlast their section. */
+static void read_name(excerpt *s, const trace_event *e)
+{
+    size_t at = 0;
+    while (at < NAMES_KEPT - 1 && s->lets[at] &&
+           strcmp(s->lets[at]->as->command.name, e->as->command.name) != 0)
+        at++;
+    for (; at > 0; at--)
+        s->lets[at] = s->lets[at - 1];
+    s->lets[0] = e;
+    s->names = NULL;
+    for (size_t i = 0; i < NAMES_KEPT && s->lets[i]; i++)
+        if (*trace_let_choice(s->lets[i]))
+            s->names = words_join(&s->kept, trace_or_empty(s->names), s->names ? ", " : "",
+                                  s->lets[i]->as->command.name, " = ",
+                                  trace_let_choice(s->lets[i]), NULL);
+}
+
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -494,7 +594,8 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_NOTE:
         if (s->t->imported && node)
             break;
-        return new_moment(s, MOMENT_NOTE, EVERYWHERE, e);
+        return new_moment(s, e == s->engine_failure ? MOMENT_FAILURE : MOMENT_NOTE, EVERYWHERE,
+                          e);
     case SIM_EVENT_PARTITION:
     case SIM_EVENT_HEAL:
         return read_links(s, e);
@@ -521,7 +622,8 @@ static void begin_view(excerpt *s, uint64_t first)
     sim_arena_clear(&s->arena);
     s->view++;
     s->first = first;
-    s->moments.n = 0;
+    s->moments.n = s->silent_n = 0;
+    s->names_at_start = s->names;
     s->script = s->script_last = NULL;
     s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
     memcpy(s->start, s->now, sizeof s->start);
@@ -543,6 +645,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
         copy_message(s, e);
     else if (e->kind == SIM_EVENT_HOLD)
         hold_message(s, e);
+    else if (e->kind == SIM_EVENT_COMMAND && e->as->command.name)
+        read_name(s, e);
     if (!shown && e->kind == SIM_EVENT_SEND)
         add_message(s, e->as->message.id, e, NULL);
     if (!shown)
@@ -588,13 +692,6 @@ static bool is_shown(const excerpt *s, const trace_event *section)
     return o->prepare || o->first || o->last || !is_preparation(section);
 }
 
-/* Behind all that was read. */
-static void say(excerpt *s, const char *text)
-{
-    const trace_event *last = &s->t->events[s->last - 1];
-    new_moment(s, MOMENT_NOTE, EVERYWHERE, last)->reason = text;
-}
-
 /* Of a command that could not do what it says only the footer tells. */
 static void say_failure(excerpt *s)
 {
@@ -628,10 +725,9 @@ bool excerpt_next(excerpt *s)
             say_failure(s);
         if (any && s->last == s->focus.end && !s->t->first_failure)
             say_waiting(s, &s->t->events[s->last - 1]);
-        if (any && !s->moments.n) /* a section that only looks at what is there */
-            say(s, "nothing moves here");
         if (any && !e && !s->t->complete && !trace_is_recording(s->t))
-            say(s, "the run was cut short here");
+            new_moment(s, MOMENT_NOTE, EVERYWHERE, &s->t->events[s->last - 1])->reason =
+                "the run was cut short here";
         if (any)
             return true;
     }
@@ -658,11 +754,13 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     s->model = trace_model_new(t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
-        s->now[i].role = "follower";
+        s->now[i] = (node_state){.role = "follower", .vote = ""};
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
         take_node(s, id, NULL);
     trace_dependencies_find(t, &s->focus);
+    entry_variants_find(t, &s->variants);
+    s->engine_failure = trace_engine_failure(t);
     find_columns(s);
 }
 
@@ -673,6 +771,8 @@ void excerpt_free(excerpt *s)
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);
     free(s->messages);
+    free(s->variants.at);
+    free(s->silent);
     free(s->index.of);
     free(s->moments.at);
 }

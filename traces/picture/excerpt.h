@@ -1,20 +1,23 @@
 /* excerpt.h - one section of a trace as moments: what one node did at once.
  *
- * The excerpt lives in its own arena until the section is drawn; what outlasts a section
- * (nodes, logs, messages that are on their way) lives as long as the excerpt. */
+ * These are the types of the diagram model; diagram.h is its entry. The excerpt lives in its
+ * own arena until the section is drawn; what outlasts a section (nodes, logs, messages that are
+ * on their way) lives as long as the excerpt. */
 #ifndef TRACES_PICTURE_EXCERPT_H
 #define TRACES_PICTURE_EXCERPT_H
+#include "traces/dependencies.h"
 #include "traces/model/moments.h"
 #include "traces/picture/cuts.h"
-#include "traces/dependencies.h"
 #include "traces/picture/picture.h"
+#include "traces/picture/variants.h"
 #include "traces/picture/words.h"
 
 enum {
     EVERYWHERE = -1,    /* a moment of no column: a line across the page */
     LOG_SHOWN_MAX = 64, /* entries of a log that a picture can show */
     CONFIGS_KEPT = 8,
-    MARK_LOSS = 4, /* the moment destroys something that the failure is about */
+    NAMES_KEPT = 64, /* that `let` has given */
+    MARK_LOSS = 4,   /* the moment destroys something that the failure is about */
 };
 
 /* ---- nodes ----------------------------------------------------------------------------- */
@@ -26,14 +29,21 @@ typedef struct log_link { /* an entry and all before it; never changed, so it ca
 } log_link;
 
 typedef struct node_state {
-    const char *role;
+    const char *role, *vote;
     uint64_t term, commit;
+    uint64_t written;      /* later entries of its log are not on disk */
+    uint64_t seq;          /* of its latest event */
     uint64_t config_index; /* of its latest CONFIG event */
     sim_entry_id snapshot;
     const log_link *log; /* its last entry; NULL: none */
     bool down, paused, term_unknown;
     bool outside; /* by its log it is no member */
 } node_state;
+
+typedef struct silent_change { /* a write that ended outside of all moments */
+    sim_id node;
+    node_state after;
+} silent_change;
 
 typedef struct excerpt_column { /* one node, or several that fare alike */
     sim_set nodes;
@@ -55,13 +65,19 @@ typedef struct message {
     bool waits; /* its receiver was paused */
 } message;
 
+typedef struct crash_states {
+    node_state before;
+    const node_state *after; /* with what a torn write has left */
+} crash_states;
+
 typedef struct effect { /* what a node did, to be said beside its lifeline */
     struct effect *next;
     const trace_event *e, *last; /* last: of several that are told at once */
     uint32_t count;
-    bool differ;         /* what the clients were told is not the same */
+    bool differ;         /* what the clients asked or were told is not the same */
     uint64_t term;       /* the node's, after it */
     const log_link *log; /* the node's, before it */
+    const struct crash_states *crash; /* of a CRASH */
     const char *again;   /* why a candidate stands once more, or NULL */
 } effect;
 
@@ -71,14 +87,24 @@ typedef struct script_line {
     uint32_t count; /* the same so many times */
 } script_line;
 
+typedef struct paragraph { /* of a band */
+    struct paragraph *next;
+    look look;
+    const char *number; /* stands before it: "1", "2" or "!"; or NULL */
+    const char *text;
+} paragraph;
+
 typedef enum moment_kind {
     MOMENT_NODE,    /* what a node did at once */
     MOMENT_LOSS,    /* a message dies, or stays on its way */
     MOMENT_FOLD,    /* what repeats itself, in one line across the page */
     MOMENT_LINKS,   /* they are cut, or healed */
-    MOMENT_FAILURE, /* a violation or a failed expectation; all from here on are bands */
+    MOMENT_PASSED,  /* expectations that held */
+    MOMENT_SETTING, /* lines of the script that no event shows, if there is no margin for them
+                     */
+    MOMENT_FAILURE, /* a violation or a failed expectation; all from here on are never pale */
     MOMENT_NOTE,    /* what the scenario says to its readers */
-    MOMENT_WAITING, /* why a stuck run waits */
+    MOMENT_REASONS, /* why a stuck run waits, or the harm of a violation */
     MOMENT_CLIENTS, /* the operations of a linearizability violation */
 } moment_kind;
 
@@ -100,6 +126,11 @@ typedef struct moment {
     message *received, *received_last;
     message *sent; /* newest first */
     effect *effects, *effects_last;
+    effect *appends, *appends_last; /* that are not among its effects */
+    paragraph *text, *text_last;    /* of a moment of no column */
+    const char *names;              /* that `let` has given by now: "old = n2"; or NULL */
+    uint64_t silence_us; /* before its row, if it is the first there and that is long */
+    bool typical;        /* it is folded, and part of the round that stands for its cycle */
     node_state after; /* of a NODE */
     uint32_t marks;   /* bits: the first, the second fact of a violation; MARK_LOSS */
     uint32_t count;   /* how often the same happened */
@@ -110,14 +141,15 @@ typedef struct moment {
     int32_t toward;   /* which side its message comes from, or leaves to: -1 left, 1 right */
     struct {          /* of a FOLD */
         fold_kind kind;
-        int32_t column; /* whose doing it is */
+        sim_id node;     /* that sends all its chunks, or 0 */
+        bool has_links;  /* links are cut or healed in it */
+        uint64_t rounds; /* of a CYCLE */
         uint32_t count;
         const char *label;             /* of a CYCLE */
         uint64_t first, last;          /* what was committed; 0: nothing */
         struct moment *all, *all_last; /* by next_folded */
     } fold;
-    const server_cuts *cuts;           /* of LINKS: the state from here on */
-    uint32_t waiting_from, waiting_to; /* of WAITING: its lines of the explanation */
+    const server_cuts *cuts; /* in force after it */
     bool led;                /* one of its events led to the failure, or the run did not fail */
     sim_set absent_senders;  /* of its messages that were sent on an earlier page */
     struct moment *shown_in; /* it was folded into this one */
@@ -138,6 +170,12 @@ typedef struct excerpt {
     sim_arena arena, kept; /* arena: of this section */
     trace_model *model;
     trace_dependencies focus;
+    entry_variants variants;
+    const trace_event *engine_failure;   /* or NULL */
+    bool has_harm;                       /* it is told for the first violation only */
+    bool as_text;                        /* for PlantUML or Mermaid */
+    const trace_event *lets[NAMES_KEPT]; /* the latest for each name, newest first */
+    const char *names, *names_at_start;  /* as in a moment */
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */
@@ -154,6 +192,8 @@ typedef struct excerpt {
     moment_index index;
     script_line *script, *script_last; /* waiting for their moment */
     moment_list moments;
+    silent_change *silent; /* by seq */
+    size_t silent_n, silent_capacity;
 } excerpt;
 
 /* Its number: 0 before the first section, 1 in a trace without sections. */
@@ -176,7 +216,18 @@ static inline moment *moment_shown_in(moment *m)
         m = m->shown_in;
     return m;
 }
+static inline void moment_take_appends(moment *to, const moment *from)
+{
+    if (!from->appends)
+        return;
+    *(to->appends ? &to->appends_last->next : &to->appends) = from->appends;
+    to->appends_last = from->appends_last;
+}
 void moments_add(moment_list *list, moment *m);
+void moment_add_text(excerpt *s, moment *m, look as, const char *number, const char *text);
+/* Brings the state of each column up to the writes that ended before event `seq`. *cursor is 0
+ * at the start of a section. */
+void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_t *cursor);
 
 /* Where a message goes on this picture. */
 static inline sim_id message_to(const message *m)
@@ -186,6 +237,12 @@ static inline sim_id message_to(const message *m)
 static inline sim_id message_from(const message *m)
 {
     return trace_envelope_of(m->send)->head.from;
+}
+
+/* Whether this message, of those that the moment received, led to the failure. */
+static inline bool message_led(const excerpt *s, const moment *m, const message *x)
+{
+    return m->led && trace_depends_on(&s->focus, x->send->seq);
 }
 
 static inline const char *excerpt_title(const excerpt *s)
@@ -198,8 +255,9 @@ static inline const char *excerpt_title(const excerpt *s)
 /* ---- folding, rows --------------------------------------------------------------------- */
 
 void excerpt_fold(excerpt *s);
-/* Gives each moment a row; what says the same as the last one of its node joins that. */
-int32_t excerpt_rows(excerpt *s);
+/* Gives each moment a row, and sorts them by it; what says the same as the last one of its node
+ * joins that. Returns the number of rows. */
+int32_t excerpt_rows(excerpt *s, moment_list *list);
 
 /* ---- words ----------------------------------------------------------------------------- */
 
@@ -220,7 +278,12 @@ bool effect_is_shown(const trace_event *e);
 const char *
 effect_detail(const trace_event *e);            /* the word that tells events of a kind apart */
 const char *answer_words(const trace_event *e); /* of a response */
-void effect_words(excerpt *s, const effect *x, pieces *out);
+/* Adds nothing if another effect of the moment says it all. */
+void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out);
+/* "appends 2@1…5@1" for a list of appends, up to `end`, which may be NULL. */
+const char *appends_words(excerpt *s, const effect *first, const effect *end);
+/* Whether focus.losses[i] happens in the moment, and no crash there says it already. */
+bool moment_labels_loss(excerpt *s, const moment *m, uint32_t i);
 /* Its label, or its whole sentence. */
 const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, bool whole);
 void effect_role(sim_arena *a, const node_state *n, pieces *out); /* its role and its term */
@@ -231,6 +294,8 @@ bool effects_join(moment *m, effect *more);
 
 /* The message of a moment: its name, and the one or two fields that matter. */
 void message_words(excerpt *s, const moment *m, pieces *out);
+/* Names the senders that are not on the page. */
+void message_senders(excerpt *s, const moment *m, pieces *out);
 /* Whether the two say the same, but for numbers; also of another term. */
 bool message_same(const trace_event *a, const trace_event *b);
 look message_look(const trace_event *send);

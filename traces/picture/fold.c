@@ -22,7 +22,7 @@ static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
     m->seq = like->seq;
     m->at_us = like->at_us;
     m->fold.kind = kind;
-    m->fold.column = like->column;
+    m->names = like->names;
     return m;
 }
 
@@ -52,6 +52,8 @@ static void put_into(moment *line, moment *m)
         return;
     m->shown_in = line;
     line->led |= m->led;
+    line->fold.has_links |= m->kind == MOMENT_LINKS;
+    line->cuts = m->kind == MOMENT_LINKS ? m->cuts : line->cuts;
     for (const effect *x = m->effects; x; x = x->next) {
         if (x->e->kind != SIM_EVENT_COMMIT)
             continue;
@@ -101,6 +103,8 @@ static void assign_cycles(const excerpt *s, const trace_cycles *cycles)
         const trace_cycle *cycle = trace_cycle_at(cycles, seq);
         if (m && (m->seq == seq || m->cycle))
             m->cycle = cycle ? (uint32_t)(cycle - cycles->at) + 1 : 0;
+        if (m && m->seq == seq)
+            m->typical = cycles->typical[seq - s->first];
     }
     /* A row of requests has counted the turns of its loop already. */
     bool *counted = sim_alloc((cycles->n + 1) * sizeof *counted);
@@ -118,6 +122,7 @@ static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycle
     moment *line = new_line(s, m, FOLD_CYCLE);
     trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1], &label);
     line->fold.label = words_join(&s->arena, label.at, NULL);
+    line->fold.rounds = cycles->at[m->cycle - 1].rounds.count;
     sim_text_free(&label);
     return line;
 }
@@ -197,7 +202,10 @@ static void fold_requests(excerpt *s, size_t i)
         m->shown_in = first;
         first->led |= m->led;
         first->marks |= m->marks;
+        first->effects->differ |= strcmp(first->effects->e->as->request.command,
+                                         m->effects->e->as->request.command) != 0;
         first->effects->last = m->effects->e;
+        moment_take_appends(first, m);
         first->effects->count++;
         first->after = m->after;
         add_script(first, m);
@@ -220,9 +228,16 @@ static void fold_chunks(excerpt *s, size_t i)
     if (end - i < CHUNKS_MIN)
         return;
     moment *line = new_line(s, at[i + 1], FOLD_CHUNKS);
-    for (size_t j = i + 1; j + 1 < end; j++)
+    sim_set senders = 0;
+    for (size_t j = i + 1; j + 1 < end; j++) {
+        if (message_is_answer(at[j]->received->send))
+            continue;
+        line->fold.count++;
+        senders |= message_from(at[j]->received) ? sim_one(message_from(at[j]->received)) : 0;
+    }
+    line->fold.node = sim_count(senders) == 1 ? sim_next(senders, 0) : 0;
+    for (size_t j = i + 1; line->fold.count && j + 1 < end; j++)
         put_into(line, at[j]);
-    line->fold.count = (uint32_t)(end - i) / 2 - 1;
 }
 
 static void fold_rows(excerpt *s, bool (*begins)(const moment *),
@@ -267,7 +282,7 @@ static void fold_traffic(excerpt *s)
         for (end = i; !at[i]->shown_in && end < s->moments.n &&
                       (at[end]->shown_in || is_traffic(at[end]));
              end++)
-            n += !at[end]->shown_in;
+            n += !at[end]->shown_in && at[end]->received;
         moment *line = n >= TRAFFIC_MIN ? new_line(s, at[i], FOLD_TRAFFIC) : NULL;
         for (size_t j = i; line && j < end; j++)
             put_into(line, at[j]);
@@ -296,6 +311,7 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->head.first = m->head.first;
         stub->seq = m->seq;
         stub->at_us = m->at_us;
+        stub->names = m->names;
         stub->in_flight = true;
         stub->led = trace_depends_on(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
@@ -350,8 +366,9 @@ const char *fold_words(excerpt *s, const moment *line)
     const char *count = words_number(a, line->fold.count);
     switch (line->fold.kind) {
     case FOLD_CHUNKS:
-        return words_join(a, s->t->names[s->columns[line->fold.column].first], ": ", count,
-                          " more chunks of the snapshot", NULL);
+        return words_join(a, s->t->names[line->fold.node], line->fold.node ? ": " : "", count,
+                          " more chunk", sim_plural(line->fold.count), " of the snapshot",
+                          NULL);
     case FOLD_TRAFFIC:
         return words_join(a, count, " more appends and answers",
                           line->fold.last ? ": followers commit " : NULL,

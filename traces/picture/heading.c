@@ -1,8 +1,9 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
 #include "traces/origin.h"
+#include "traces/picture/entries.h"
 #include "traces/picture/page.h"
 
-enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX };
+enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
 
 static const char *place_words(const page *p)
 {
@@ -15,7 +16,11 @@ static const char *place_words(const page *p)
     if (p->count > 1)
         number = words_join(a, "page ", words_number(a, p->number), " of ",
                             words_number(a, p->count), " · ", NULL);
-    return words_join(a, section, number, "events ",
+    const char *library = trace_library(s->t);
+    library =
+        *library ? words_join(a, words_cut(a, library, p->l->width / 4, 10, false), " · ", NULL)
+                 : "";
+    return words_join(a, library, section, number, "events ",
                       words_number(a, p->l->rows[p->from].first_seq), "–",
                       words_number(a, p->l->rows[p->to].first_seq - 1), NULL);
 }
@@ -68,6 +73,43 @@ static int32_t name_size(const layout *l)
     return NAME_PX;
 }
 
+static int32_t role_width(const pieces *role)
+{
+    return words_width(role->at[0].text, 10, true) + words_width(role->at[1].text, 10, false) +
+           11 * PX;
+}
+
+static bool fits_flat(const layout *l, int32_t column, const node_state *n)
+{
+    int32_t room;
+    pieces role = {0};
+    effect_role(&l->s->arena, n, &role);
+    const char *name = column_name(l, column, &room);
+    return words_width(name, NAME_PX, true) + 4 * PX + role_width(&role) <= room;
+}
+
+bool heading_can_be_flat(const layout *l)
+{
+    const excerpt *s = l->s;
+    bool fits = s->options.medium == TRACE_PICTURE_SLIDE;
+    for (int32_t i = 0; fits && i < s->columns_n; i++)
+        fits = fits_flat(l, i, &s->start[s->columns[i].first]);
+    for (size_t i = 0; fits && i < s->moments.n; i++) {
+        const moment *m = s->moments.at[i];
+        fits = m->kind != MOMENT_NODE || fits_flat(l, m->column, &m->after);
+        for (const moment *f = m->fold.all; fits && f; f = f->next_folded)
+            fits = f->kind != MOMENT_NODE || !f->effects || fits_flat(l, f->column, &f->after);
+    }
+    return fits;
+}
+
+static void draw_role(sim_text *o, const pieces *role, int32_t left, int32_t y)
+{
+    const int32_t box = words_width(role->at[0].text, 10, true) + 8 * PX;
+    svg_box(o, look_class(role->at[0].look), left, y, box, role->at[0].text);
+    svg_text(o, "d", left + box + 3 * PX, y + 95, SVG_START, role->at[1].text);
+}
+
 static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_state *n,
                       int32_t size_px)
 {
@@ -78,15 +120,21 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     const int32_t x = l->x[column_at], y = l->compact ? 42 * PX : 68 * PX;
     const int32_t role_y = y + (l->compact ? 4 : 6) * PX;
     const char *name = column_name(l, column_at, &room);
+    pieces role = {0};
+    effect_role(a, n, &role);
+    if (l->flat_heads) {
+        const int32_t width = words_width(name, NAME_PX, true),
+                      left = x - (width + 4 * PX + role_width(&role)) / 2;
+        svg_text(o, "n", left + width / 2, 41 * PX, SVG_MIDDLE, name);
+        draw_role(o, &role, left + width + 4 * PX, 31 * PX);
+        return;
+    }
     name = words_cut(a, name, room, size_px, true);
     svg_text(o, size_px == NAME_PX ? "n" : "b", x, y, SVG_MIDDLE, name);
     if (c->n > 1 && !l->compact)
         svg_text(o, "d", x + words_width(name, size_px, true) / 2 + 6 * PX, y, SVG_START,
                  words_join(a, "×", words_number(a, c->n), NULL));
-    pieces role = {0};
-    effect_role(a, n, &role);
-    const int32_t box = words_width(role.at[0].text, 10, true) + 8 * PX;
-    const int32_t left = x - (box + words_width(role.at[1].text, 10, false) + 3 * PX) / 2;
+    const int32_t left = x - role_width(&role) / 2;
     if (l->compact && 2 * (x - left) > l->lane - 2 * PX) { /* the lifeline shows the role */
         const char *term =
             words_cut(a, n->down ? "down" : role.at[1].text, l->lane - 4 * PX, 10, true);
@@ -94,8 +142,7 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
         svg_box(o, look_class(role.at[0].look), x - width / 2, role_y, width, term);
         return;
     }
-    svg_box(o, look_class(role.at[0].look), left, role_y, box, role.at[0].text);
-    svg_text(o, "d", left + box + 3 * PX, role_y + 95, SVG_START, role.at[1].text);
+    draw_role(o, &role, left, role_y);
 }
 
 static void draw_compact_title(page *p)
@@ -117,23 +164,29 @@ static bool has_logs(const layout *l, const node_state *states)
     return any;
 }
 
-/* A slide has room for the logs only once, at its foot. */
-static bool is_slide(const layout *l)
+static int32_t head_height(const layout *l)
 {
-    return l->s->options.medium == TRACE_PICTURE_SLIDE;
+    return l->flat_heads ? FLAT_HEAD : l->compact ? COMPACT_HEAD : HEAD;
 }
 
+/* A slide has room for the logs only once, at its foot. */
 int32_t heading_height(const layout *l, const node_state *first)
 {
-    return (l->compact ? COMPACT_HEAD : HEAD) + (!is_slide(l) && has_logs(l, first) ? LOGS : 0);
+    return head_height(l) + (!layout_is_slide(l) && has_logs(l, first) ? LOGS : 0);
+}
+
+int32_t heading_foot_space(const layout *l)
+{
+    return (layout_is_slide(l) ? 3 : l->compact ? 8 : 16) * PX;
 }
 
 int32_t heading_leaves(const layout *l, int32_t row)
 {
     if (!l->compact)
         return PAGE_HEIGHT_MAX;
-    return (is_slide(l) ? SLIDE_HEIGHT : PAPER_HEIGHT - LOGS) - COMPACT_HEAD - GAP - LOGS -
-           partition_caption(l, NULL, row, 0) - partition_standing(l, NULL, row, 0);
+    return (layout_is_slide(l) ? SLIDE_HEIGHT : PAPER_HEIGHT - LOGS) - head_height(l) -
+           heading_foot_space(l) - LOGS - partition_caption(l, NULL, row, 0) -
+           partition_standing(l, NULL, row, 0);
 }
 
 static void draw_logs(page *p, int32_t y, const node_state *states)
@@ -146,12 +199,14 @@ static void draw_logs(page *p, int32_t y, const node_state *states)
 
 static bool ends_with_logs(const page *p, const node_state *first)
 {
-    if (is_slide(p->l))
+    if (layout_is_slide(p->l))
         return has_logs(p->l, p->now) && p->end + LOGS <= SLIDE_HEIGHT;
     bool changed = p->has_failure && has_logs(p->l, p->now);
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
         changed |= first[i].log != p->now[i].log || first[i].commit != p->now[i].commit ||
-                   first[i].snapshot.index != p->now[i].snapshot.index;
+                   first[i].snapshot.index != p->now[i].snapshot.index ||
+                   (first[i].log && first[i].written < first[i].log->at.index &&
+                    first[i].written != p->now[i].written);
     return changed;
 }
 
@@ -160,6 +215,7 @@ static void draw_legend(page *p, int32_t y)
     const char *const lines[] = {
         p->legend & LOG_SHOWS_ENTRIES ? "underlined: committed" : NULL,
         p->legend & LOG_SHOWS_CONFIG ? "dark corner: members" : NULL,
+        p->legend & LOG_SHOWS_UNWRITTEN ? "dashed with *: not on disk" : NULL,
         p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
         p->shades_n ? "dashed: sides of a partition" : NULL,
         p->has_pale ? "pale: did not lead to the failure" : NULL,
@@ -180,12 +236,18 @@ void heading_draw(page *p, const node_state *first)
     const int32_t names_px = name_size(l);
     for (int32_t i = 0; i < l->s->columns_n; i++)
         draw_name(p, &p->sheet.body, i, &first[i], names_px);
-    if (!is_slide(l) && has_logs(l, first))
+    if (!layout_is_slide(l) && has_logs(l, first))
         draw_logs(p, heading_height(l, first) - LOGS + 4 * PX, first);
     const bool logs = ends_with_logs(p, first);
     if (logs)
         draw_logs(p, p->end + (l->compact ? 4 : 6) * PX, p->now);
     p->sheet.height = p->end + (logs ? LOGS : 0);
+    const char *variants = layout_is_slide(l) ? NULL : variants_words(l->s, p->now);
+    if (variants)
+        p->sheet.height +=
+            2 * PX + sheet_paragraph(&p->sheet.body, &l->s->arena,
+                                     (piece){LOOK_DIM, 0, variants}, l->margin,
+                                     p->sheet.height + 2 * PX, l->width - EDGE - l->margin, 6);
     if (!l->compact)
         draw_legend(p, p->end + (logs ? 18 * PX : 0));
 }

@@ -2,7 +2,6 @@
  *
  * A row becomes as high as it needs, so there is always a place, and no two labels overlap. */
 #include "traces/picture/page.h"
-#include "traces/typed_fields.h"
 #include <string.h>
 
 /* ---- columns --------------------------------------------------------------------------- */
@@ -41,7 +40,7 @@ static void find_compact_columns(layout *l)
 {
     l->compact = l->small = true;
     l->width = sheet_width(&(sheet){.options = &l->s->options}, 0);
-    l->margin = 16 * PX;
+    l->margin = EDGE;
     l->lane = (l->width - l->margin - EDGE) / l->s->columns_n;
     for (int32_t i = 0; i < l->s->columns_n; i++)
         l->x[i] = l->margin + l->lane / 2 + l->lane * i;
@@ -90,7 +89,7 @@ static void add_arrow(layout *l, moment *m, const message *x)
         a.x1 += 16 * PX * m->toward;
     a.x0 = here ? l->x[from] : a.x1 + layout_stub(l) * m->toward;
     layout_row *end = &l->rows[a.to];
-    a.led = m->led && trace_depends_on(&s->focus, x->send->seq);
+    a.led = message_led(s, m, x);
     if (merge_arrow(end, &a))
         return;
     arrow *kept = sim_arena_take(&l->s->arena, sizeof *kept), **last = &end->coming;
@@ -103,8 +102,9 @@ static void add_arrow(layout *l, moment *m, const message *x)
     kept->next_leaving = l->rows[a.from].leaving;
     l->rows[a.from].leaving = kept;
     l->rows[a.from + 1].through++;
-    if (a.to + 1 < l->rows_n)
-        l->rows[a.to + 1].through--;
+    l->rows[a.to + 1].through--;
+    l->rows[a.from + 1].replies += message_is_answer(x->send);
+    l->rows[a.to + 1].replies -= message_is_answer(x->send);
     add_crossings(l, kept);
 }
 
@@ -169,6 +169,7 @@ enum {
     COST_SHADE = 12,
     COST_BREAK = 12,
     COST_LIFELINE = 40,
+    COST_IDLE_LIFELINE = 4,
     COST_CUT = 1000,
     NO_OTHER_SIDE = 1000000,
 };
@@ -259,6 +260,16 @@ static bool crosses_shade(const layout *l, const moment *m, int32_t side, int32_
            !sim_has(cuts[l->s->columns[next].first].group, l->s->columns[m->column].first);
 }
 
+/* To save a line of a slide, a label may cross the next lifeline where nothing happens on that.
+ */
+static bool can_cross(const layout *l, const moment *m, int32_t side)
+{
+    for (const moment *other = l->rows[m->row].moments; other; other = other->next_in_row)
+        if (other->column == m->column + side)
+            return false;
+    return layout_is_slide(l);
+}
+
 static void try_side(layout *l, const moment *m, const pieces *p, int32_t side,
                      const int32_t *below, attempt *out)
 {
@@ -271,6 +282,12 @@ static void try_side(layout *l, const moment *m, const pieces *p, int32_t side,
         reach += l->lane;
         wrap(l, p, length_min(reach, edge) - BESIDE, &out->text);
         out->text.penalty += COST_LIFELINE;
+    }
+    if (out->text.lines > 1 && reach < edge && can_cross(l, m, side)) {
+        wrapped wider;
+        wrap(l, p, length_min(reach + l->lane / 2, edge) - BESIDE, &wider);
+        wider.penalty += COST_IDLE_LIFELINE;
+        out->text = wider.lines < out->text.lines && reach < l->lane ? wider : out->text;
     }
     const int32_t width = out->text.width;
     out->side = side;
@@ -312,6 +329,7 @@ static void place_message(layout *l, moment *m, int32_t *below)
     if (!m->received)
         return;
     message_words(l->s, m, &p);
+    message_senders(l->s, m, &p);
     place_label(l, m, &p, m->toward,
                 m->kind != MOMENT_LOSS ? COST_SIDE
                 : l->compact           ? COST_CUT / 2
@@ -328,8 +346,8 @@ static void place_effects(layout *l, moment *m, int32_t *below)
         pieces p = {0};
         for (const effect *x = m->effects; x; x = x->next) {
             const uint32_t before = p.n;
-            effect_words(l->s, x, &p);
-            if (look_is_box(p.at[before].look) != (boxes != 0)) {
+            effect_words(l->s, m, x, &p);
+            if (p.n == before || look_is_box(p.at[before].look) != (boxes != 0)) {
                 p.n = before;
                 continue;
             }
@@ -341,7 +359,7 @@ static void place_effects(layout *l, moment *m, int32_t *below)
         }
     }
     for (uint32_t i = 0; i < l->s->focus.losses_n; i++) {
-        if (!(m->losses >> i & 1))
+        if (!moment_labels_loss(l->s, m, i))
             continue;
         pieces p = {0};
         pieces_add(&p, LOOK_TROUBLE,
@@ -364,12 +382,6 @@ static void add_script_line(layout *l, moment *m, const char *text, const trace_
     const piece p = {LOOK_SCRIPT, 0, text};
     layout_add_label(l, m, 0, line, &p, 1)->script = e;
     take(l, r, line, 0, l->margin - 8 * PX);
-}
-
-static const char *script_words(sim_arena *a, const trace_event *e)
-{
-    const char *text = e->as->text.text, *nodes = trace_let_choice(e);
-    return *nodes ? words_join(a, text, " (", nodes, ")", NULL) : text;
 }
 
 static void place_script(layout *l, moment *m)
@@ -398,23 +410,6 @@ static void place_script(layout *l, moment *m)
     }
 }
 
-static void place_ticks(layout *l, moment *m, const script_line *ticks)
-{
-    enum { TICKS_MAX = 3 };
-    sim_arena *a = &l->s->arena;
-    uint32_t rest = 0;
-    for (const script_line *x = ticks; x; x = x->next)
-        rest++;
-    for (uint32_t n = 1; m && ticks && n <= (l->compact ? 1 : TICKS_MAX);
-         ticks = ticks->next, n++, rest--) {
-        const char *words = n == TICKS_MAX && rest > 1
-                                ? words_join(a, "✓ ", words_number(a, rest), " more", NULL)
-                                : words_join(a, "✓", l->compact ? NULL : " ",
-                                             ticks->e->as->expect.condition, NULL);
-        add_script_line(l, m, words_cut(a, words, SCRIPT_ROOM, 8, false), ticks->e);
-    }
-}
-
 /* ---- all together ---------------------------------------------------------------------- */
 
 static void fill_rows(layout *l)
@@ -429,35 +424,11 @@ static void fill_rows(layout *l)
             r->at_us = m->at_us;
         r->moments = r->moments ? r->moments : m;
         r->moments_last = m;
+        r->cuts = m->cuts;
         for (const message *x = m->received; x; x = x->next_received)
             add_arrow(l, m, x);
         add_arrows_into(l, m);
     }
-    const server_cuts *cuts = s->cuts;
-    for (layout_row *r = l->rows; r < l->rows + l->rows_n; r++)
-        r->cuts = cuts =
-            r->moments && r->moments->kind == MOMENT_LINKS ? r->moments->cuts : cuts;
-}
-
-/* A passed expectation belongs to the lowest row of the events before it. */
-static void add_ticks(layout *l)
-{
-    excerpt *s = l->s;
-    layout_row opening = {0};
-    int32_t row = -1;
-    size_t next = 0;
-    for (const trace_event *e = &s->t->events[s->first - 1]; e < s->t->events + s->last; e++) {
-        for (; next < s->moments.n && s->moments.at[next]->seq < e->seq; next++)
-            row = length_max(row, s->moments.at[next]->row);
-        if (e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed)
-            continue;
-        layout_row *r = row < 0 ? &opening : &l->rows[row];
-        script_line *tick = sim_arena_take(&s->arena, sizeof *tick);
-        tick->e = e;
-        *(r->ticks ? &r->ticks_last->next : &r->ticks) = tick;
-        r->ticks_last = tick;
-    }
-    l->opening_ticks = opening.ticks;
 }
 
 static void place_row(layout *l, layout_row *r)
@@ -471,7 +442,6 @@ static void place_row(layout *l, layout_row *r)
         for (uint32_t i = 0; m->column >= 0 && i < symbols; i++) /* on its lifeline */
             take(l, r, (int32_t)i, l->x[m->column] - 3 * PX, l->x[m->column] + 3 * PX);
     }
-    place_ticks(l, r->moments, r == l->rows ? l->opening_ticks : NULL);
     for (moment *m = r->moments; m; m = m->next_in_row) {
         if (m->kind != MOMENT_LOSS)
             place_script(l, m);
@@ -491,25 +461,20 @@ static void place_row(layout *l, layout_row *r)
         if (m->column >= 0)
             place_effects(l, m, below[m->column]);
     }
-    place_ticks(l, r->moments_last, r->ticks);
-    r->height = r->lines * LINE + 2 * PX;
+    const bool is_bare = !r->places && r->moments->column != EVERYWHERE; /* a timer, say */
+    r->height = is_bare && layout_is_slide(l) ? 5 * PX : r->lines * LINE + 2 * PX;
 }
 
-int32_t layout_break(layout *l, int32_t from, int32_t to)
+void layout_break(layout *l, int32_t from, int32_t to)
 {
-    int32_t added = 0;
-    for (int32_t i = from; i < to; i++) {
+    for (int32_t i = from; i < to && !layout_is_slide(l); i++) {
         for (const arrow *a = l->rows[i].leaving; a; a = a->next_leaving) {
             if (a->to < to || a->m->near || a->m->column < 0)
                 continue;
-            layout_row *r = &l->rows[a->to];
             a->m->absent_senders |= sim_one(message_from(a->x));
-            added -= r->height;
-            place_row(l, r);
-            added += r->height;
+            place_row(l, &l->rows[a->to]);
         }
     }
-    return added;
 }
 
 void layout_stack(layout *l)
@@ -517,21 +482,48 @@ void layout_stack(layout *l)
     int32_t y = 0;
     for (layout_row *r = l->rows; r < l->rows + l->rows_n; r++) {
         r->top = y + r->above;
-        y = r->top + r->height + GAP;
+        y = r->top + r->height;
     }
+}
+
+static bool has_frame(const layout_row *r)
+{
+    return r->moments->kind >= MOMENT_FAILURE;
+}
+
+/* A slide has only as much space between two rows as their arrows and frames need. */
+static void find_space(const layout *l, layout_row *r)
+{
+    const layout_row *before = r > l->rows ? r - 1 : r;
+    const bool silent = r->moments->silence_us != 0;
+    bool crosses = false;
+    for (const arrow *a = r->coming; a; a = a->next_coming)
+        crosses |= a->m->kind == MOMENT_LOSS;
+    if (!layout_is_slide(l)) {
+        const bool is_near = r->moments->kind == MOMENT_PASSED && !silent;
+        r->above = (is_near ? 10 : 20) * PX + (silent ? 16 * PX : 0);
+        r->lead = 12 * PX + (silent ? 16 * PX : 0);
+        return;
+    }
+    r->lead = (silent ? 16 : r->coming ? 12 : 5) * PX;
+    r->above = length_max(r->lead, crosses                             ? 16 * PX
+                                   : has_frame(r) || has_frame(before) ? 9 * PX
+                                                                       : 0);
+    r->above += silent && (has_frame(r) || has_frame(before)) ? 3 * PX : 0;
 }
 
 static void place_rows(layout *l)
 {
-    int32_t through = 0;
+    int32_t through = 0, replies = 0;
     uint64_t before_us = l->s->moments.n ? l->s->t->events[l->s->first - 1].at_us : 0;
     for (int32_t i = 0; i < l->rows_n; i++) {
         layout_row *r = &l->rows[i];
         r->before_us = before_us;
-        r->above = r->at_us - before_us >= SILENCE_US ? 16 * PX : 0;
+        find_space(l, r);
         place_row(l, r);
         before_us = r->at_us;
         r->through = through += r->through;
+        r->replies = replies += r->replies;
     }
     uint64_t first = l->s->last + 1;
     for (int32_t i = l->rows_n; i >= 0; i--) {
@@ -543,13 +535,12 @@ static void place_rows(layout *l)
 
 void layout_make(layout *l, excerpt *s)
 {
-    *l = (layout){.s = s, .rows_n = excerpt_rows(s)};
+    *l = (layout){.s = s, .rows_n = s->moments.at[s->moments.n - 1]->row + 1};
     l->rows = sim_arena_take(&s->arena, ((size_t)l->rows_n + 1) * sizeof *l->rows);
     if (s->options.medium)
         find_compact_columns(l);
     else
         find_columns(l);
     fill_rows(l);
-    add_ticks(l);
     place_rows(l);
 }

@@ -3,19 +3,17 @@
  * Heights are known when all labels have their lines; a page is a window on the rows. */
 #ifndef TRACES_PICTURE_LAYOUT_H
 #define TRACES_PICTURE_LAYOUT_H
-#include "traces/picture/excerpt.h"
+#include "traces/picture/diagram.h"
 #include <string.h>
 
 enum {
     MARGIN = 158 * PX, /* at the left: time and script */
     EDGE = 6 * PX,     /* at the right */
     LINE = 13 * PX,    /* a line of text */
-    GAP = 20 * PX,     /* between rows, for arrows */
     BESIDE = 9 * PX,   /* from a lifeline to its words */
     LOGS = 32 * PX,    /* the height of the row of logs */
     PAGE_HEIGHT_MAX = 1250 * PX,
     BAND_PADDING = 12 * PX,
-    SILENCE_US = 20000, /* a longer one is shown */
 };
 
 typedef struct label { /* one line of words beside a lifeline */
@@ -48,24 +46,25 @@ typedef struct crossing { /* an arrow runs through a row */
 
 typedef struct layout_row {
     int32_t top, height;
-    int32_t above; /* room for a silence before it */
+    int32_t above, lead; /* the space above it, after another row and at the top of a page */
     int32_t lines;
     uint64_t at_us, before_us;
-    const server_cuts *cuts;         /* in force after it */
-    script_line *ticks, *ticks_last; /* the expectations that passed after it */
+    const server_cuts *cuts; /* in force after it */
     moment *moments, *moments_last;
     arrow *leaving, *coming;
     occupied *places;
     crossing *crossings;
     int32_t through;    /* how many arrows pass between it and the row before */
+    int32_t replies;    /* among those */
+    int32_t room;       /* for the rows of a page that begins with it; 0: not known yet */
     uint64_t first_seq; /* the lowest of this row and all below it */
 } layout_row;
 
 typedef struct layout {
     excerpt *s;
     int32_t width, margin;
-    bool compact; /* for a slide or paper: one size of text, and only ticks in the margin */
-    script_line *opening_ticks; /* the expectations that passed before the first row */
+    bool compact;               /* for a slide or paper: one size of text, and no margin */
+    bool flat_heads;            /* a role stands beside its node's name, not below it */
     int32_t x[SIM_NODES_MAX];   /* of the lifelines */
     int32_t lane;               /* from one to the next */
     bool small;                 /* narrow columns have smaller letters */
@@ -73,11 +72,16 @@ typedef struct layout {
     int32_t rows_n;
 } layout;
 
+static inline bool layout_is_slide(const layout *l)
+{
+    return l->s->options.medium == TRACE_PICTURE_SLIDE;
+}
+
 void layout_make(layout *l, excerpt *s); /* lives in the excerpt's arena */
 int32_t layout_stub(const layout *l); /* how long an arrow is of which one end is not shown */
 /* Ends a page between the rows to - 1 and `to`. Messages that leave the page get their sender's
- * name where they arrive. Returns the height that this adds to later rows. */
-int32_t layout_break(layout *l, int32_t from, int32_t to);
+ * name where they arrive, which can make those rows higher. Not so on a slide. */
+void layout_break(layout *l, int32_t from, int32_t to);
 /* Sets the top of each row, after the last break. */
 void layout_stack(layout *l);
 

@@ -1,6 +1,7 @@
 /* log.c - a log as a row of boxes: each entry has its term, by number and by colour; what is
  * committed is in full colour and underlined; a dark corner marks a configuration, and "≤21" is
- * a snapshot of all up to there. */
+ * a snapshot of all up to there. An entry that is not on disk is dashed and has a star. */
+#include "traces/picture/entries.h"
 #include "traces/picture/page.h"
 #include <string.h>
 
@@ -13,17 +14,11 @@ enum {
     WIDE = 11 * PX,    /* a box for letters of the usual size */
     OF_MANY = 12 * PX, /* where not all have room anyway */
     CORNER = 5 * PX,
-    EVIDENCE_DEPTH = 1000, /* entries from the end of a log in which evidence is sought */
 };
 
 static int32_t tiny_px(const layout *l)
 {
     return l->compact ? 10 : 8;
-}
-
-static bool is_evidence(const layout *l, uint64_t index)
-{
-    return index == l->s->focus.evidence[0] || index == l->s->focus.evidence[1];
 }
 
 static uint32_t draw_evidence(sim_text *o, int32_t x, int32_t y, int32_t width)
@@ -60,77 +55,82 @@ static bool is_config(const log_link *e)
     return strncmp(e->kind_and_text, "config", strlen("config")) == 0;
 }
 
-static void draw_entry(sim_text *o, const layout *l, const log_link *e, bool committed,
-                       int32_t x, int32_t y, int32_t width)
+/* "2", "2b" or "2*" */
+static const char *box_words(sim_arena *a, const shown_entry *e)
+{
+    return words_join(a, words_number(a, e->link->at.term), e->letter, e->unwritten ? "*" : "",
+                      NULL);
+}
+
+static void draw_entry(sim_text *o, const layout *l, const shown_entry *entry, int32_t x,
+                       int32_t y, int32_t width)
 {
     sim_arena *a = &l->s->arena;
-    const char *term = words_number(a, e->at.term), *index = words_number(a, e->at.index);
+    const log_link *e = entry->link;
+    const char *words = box_words(a, entry);
     sim_text_put(o, "<g>");
-    svg_title(o, words_join(a, index, "@", term, " ", e->kind_and_text, NULL));
-    svg_rect(o, colour_of(a, e->at.term, committed ? NULL : " un"), x, y, width - PX, HEIGHT,
-             0);
+    svg_title(o, words_join(a, entry_name(l->s, (named_entry){e->at, e->kind_and_text}), " ",
+                            e->kind_and_text, entry->unwritten ? ", not on disk" : "", NULL));
+    svg_rect(o,
+             colour_of(a, entry_color(e->at.term, entry->letter),
+                       entry->unwritten   ? " mem"
+                       : entry->committed ? NULL
+                                          : " un"),
+             x, y, width - PX, HEIGHT, 0);
     if (is_config(e))
         svg_corner(o, "d", x, y, CORNER);
-    const bool fits = width > WIDE && words_width(term, 10, true) < width;
+    const bool fits = width > WIDE && words_width(words, 10, true) < width;
     svg_text(o,
              fits         ? "w"
              : l->compact ? ""
                           : "u",
-             x + (width - PX) / 2, y + 10 * PX, SVG_MIDDLE, term);
+             x + (width - PX) / 2, y + 10 * PX, SVG_MIDDLE, words);
     sim_text_put(o, "</g>");
 }
 
 /* Its last entries, as many as have room. */
 typedef struct shown {
-    const log_link *at[LOG_SHOWN_MAX]; /* newest first */
-    int32_t n, width;                  /* width: of a box */
-    bool dots;                         /* there are more */
-    bool later; /* newer entries are left out, so that the evidence is visible */
+    shown_log log;
+    int32_t width; /* of a box */
 } shown;
 
-static shown find_shown(const layout *l, const node_state *n, int32_t room)
+/* Selects the entries for boxes that are at least so wide. */
+static void fit_boxes(const layout *l, const node_state *n, int32_t room, int32_t least,
+                      shown *s)
+{
+    const uint64_t all = n->log->at.index - n->snapshot.index;
+    s->width = room / (int32_t)(all < LOG_SHOWN_MAX ? all : LOG_SHOWN_MAX);
+    s->width = length_max(length_max(length_min(s->width, BOX_MAX), BOX_MIN), least);
+    const bool dots = all > LOG_SHOWN_MAX || (int32_t)all * s->width > room;
+    s->width = dots && s->width < OF_MANY ? OF_MANY : s->width;
+    log_select(l->s, n, (room - (dots ? DOTS : 0)) / s->width, &s->log);
+}
+
+static void find_shown(const layout *l, const node_state *n, int32_t room, shown *s)
 {
     sim_arena *a = &l->s->arena;
-    shown s = {0};
-    const uint64_t upto = n->snapshot.index;
-    const uint64_t all = n->log && n->log->at.index > upto ? n->log->at.index - upto : 0;
-    if (!all)
-        return s;
-    const int32_t least =
-        words_width(words_number(a, n->log->at.term), tiny_px(l), false) + 3 * PX;
-    s.width = room / (int32_t)(all < LOG_SHOWN_MAX ? all : LOG_SHOWN_MAX);
-    s.width = s.width > BOX_MAX ? BOX_MAX : s.width < BOX_MIN ? BOX_MIN : s.width;
-    s.width = s.width < least ? least : s.width;
-    s.dots = all > LOG_SHOWN_MAX || (int32_t)all * s.width > room;
-    s.width = s.dots && s.width < OF_MANY ? OF_MANY : s.width;
-    const int32_t most = (room - (s.dots ? DOTS : 0)) / s.width;
-    const log_link *newest = n->log;
-    for (const log_link *e = newest;
-         e && e->at.index > upto && n->log->at.index - e->at.index < EVIDENCE_DEPTH && most > 1;
-         e = e->before) {
-        if (!is_evidence(l, e->at.index))
-            continue;
-        s.later = n->log->at.index - e->at.index >= (uint64_t)length_min(most, LOG_SHOWN_MAX);
-        newest = s.later ? e : newest;
-        break;
-    }
-    for (const log_link *e = newest;
-         e && e->at.index > upto && s.n < most - s.later && s.n < LOG_SHOWN_MAX; e = e->before)
-        s.at[s.n++] = e;
-    s.dots = (uint64_t)s.n < newest->at.index - upto;
-    return s;
+    s->width = s->log.n = s->log.earlier = s->log.later = 0;
+    if (!n->log || n->log->at.index <= n->snapshot.index)
+        return;
+    int32_t least = words_width(words_number(a, n->log->at.term), tiny_px(l), false) + 3 * PX;
+    fit_boxes(l, n, room, least, s);
+    for (const shown_entry *e = s->log.at; e < s->log.at + s->log.n; e++)
+        if (e->unwritten || *e->letter)
+            least = length_max(least, words_width(box_words(a, e), 10, true) + 3 * PX);
+    if (least > s->width)
+        fit_boxes(l, n, room, least, s);
 }
 
 /* The index below the first entry, and below the last one if both have room. */
 static void draw_indexes(sim_text *o, const layout *l, const shown *s, int32_t x, int32_t y)
 {
     sim_arena *a = &l->s->arena;
-    const char *first = words_number(a, s->at[s->n - 1]->at.index);
-    const char *last = words_number(a, s->at[0]->at.index);
-    const int32_t run = s->n * s->width - PX, below = y + (16 + tiny_px(l)) * PX;
+    const char *first = words_number(a, s->log.at[s->log.n - 1].link->at.index);
+    const char *last = words_number(a, s->log.at[0].link->at.index);
+    const int32_t run = s->log.n * s->width - PX, below = y + (16 + tiny_px(l)) * PX;
     const int32_t wide =
         words_width(first, tiny_px(l), false) + words_width(last, tiny_px(l), false);
-    if (s->n < 3 || wide + 4 * PX > run) {
+    if (s->log.n < 3 || wide + 4 * PX > run) {
         svg_text(o, l->compact ? "d" : "u d", x + s->width / 2, below, SVG_MIDDLE, first);
         return;
     }
@@ -146,11 +146,13 @@ uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, 
     const int32_t snapshot =
         upto ? words_width(upto_words(a, n), tiny_px(l), false) + 4 * PX : 0;
     const int32_t before = upto ? snapshot + BETWEEN : 0;
-    const shown s = find_shown(l, n, room - before);
-    uint32_t shows = upto || s.n ? LOG_SHOWS_ENTRIES : 0;
+    shown s;
+    find_shown(l, n, room - before, &s);
+    uint32_t shows = upto || s.log.n ? LOG_SHOWS_ENTRIES : 0;
     if (n->outside && !n->log && !upto)
         svg_text(o, "d", x, y + 10 * PX, SVG_MIDDLE, room > 76 * PX ? "not a member" : "–");
-    const int32_t left = x - (before + (s.dots + s.later) * DOTS + s.n * s.width) / 2;
+    const int32_t left =
+        x - (before + (s.log.earlier + s.log.later) * DOTS + s.log.n * s.width) / 2;
     int32_t at = left + before, committed = left + snapshot;
     if (upto)
         draw_snapshot(o, l, n, left, y, snapshot);
@@ -158,22 +160,23 @@ uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, 
         if (l->s->focus.evidence[i] - 1 < n->snapshot.index)
             shows |= draw_evidence(o, left, y, snapshot);
     }
-    if (s.dots)
+    if (s.log.earlier)
         svg_text(o, "d", at, y + 10 * PX, SVG_START, "…");
-    at += s.dots ? DOTS : 0;
-    if (s.n)
+    at += s.log.earlier ? DOTS : 0;
+    if (s.log.n)
         draw_indexes(o, l, &s, at, y);
-    for (int32_t i = s.n; i > 0; i--, at += s.width) {
-        const bool is_committed = s.at[i - 1]->at.index <= n->commit;
-        draw_entry(o, l, s.at[i - 1], is_committed, at, y, s.width);
-        shows |= is_config(s.at[i - 1]) ? LOG_SHOWS_CONFIG : 0;
-        if (is_evidence(l, s.at[i - 1]->at.index))
+    for (int32_t i = s.log.n; i > 0; i--, at += s.width) {
+        const shown_entry *e = &s.log.at[i - 1];
+        draw_entry(o, l, e, at, y, s.width);
+        shows |= (is_config(e->link) ? LOG_SHOWS_CONFIG : 0U) |
+                 (e->unwritten ? LOG_SHOWS_UNWRITTEN : 0U);
+        if (e->evidence)
             shows |= draw_evidence(o, at, y, s.width - PX);
-        committed = is_committed ? at + s.width - PX : committed;
+        committed = e->committed ? at + s.width - PX : committed;
     }
     if (committed > left)
         svg_line(o, "act", left, y + 15 * PX, committed, y + 15 * PX);
-    if (s.later)
+    if (s.log.later)
         svg_text(o, "d", at + PX, y + 10 * PX, SVG_START, "…");
     return shows;
 }

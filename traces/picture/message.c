@@ -1,5 +1,6 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
-#include "traces/picture/excerpt.h"
+#include "traces/model/rules.h"
+#include "traces/picture/entries.h"
 #include <string.h>
 
 bool message_is_answer(const trace_event *send)
@@ -43,41 +44,123 @@ bool message_same(const trace_event *a, const trace_event *b)
 
 /* ---- words ----------------------------------------------------------------------------- */
 
-/* An own field between two texts; "" if a recording omits it. */
-static const char *own_words(sim_arena *a, const trace_envelope *m, const char *before,
+enum { VALUES_MAX = 32 };
+
+typedef struct number_range {
+    uint64_t first, last;
+} number_range;
+
+typedef struct number_set {
+    number_range at[VALUES_MAX]; /* ascending, with gaps between them */
+    uint32_t n;
+    bool more; /* some had no room */
+} number_set;
+
+/* `step` is 1 for numbers, and 0 for ranges that exclude their end. */
+static void numbers_add(number_set *set, number_range added, uint64_t step)
+{
+    uint32_t from = 0, to;
+    while (from < set->n && set->at[from].last < added.first &&
+           added.first - set->at[from].last > step)
+        from++;
+    for (to = from; to < set->n &&
+                    (set->at[to].first <= added.last || set->at[to].first - added.last <= step);
+         to++) {
+        added.first = set->at[to].first < added.first ? set->at[to].first : added.first;
+        added.last = set->at[to].last > added.last ? set->at[to].last : added.last;
+    }
+    if (to == from && set->n == VALUES_MAX) {
+        set->more = true;
+        return;
+    }
+    memmove(set->at + from + 1, set->at + to, (set->n - to) * sizeof added);
+    set->n += 1 + from - to;
+    set->at[from] = added;
+}
+
+/* "0, 2–5" */
+static const char *numbers_words(sim_arena *a, const number_set *set, const char *unit)
+{
+    const char *words = "";
+    for (const number_range *r = set->at; r < set->at + set->n; r++)
+        words =
+            words_join(a, words, *words ? ", " : "", unit, words_number(a, r->first),
+                       r->last > r->first ? "–" : NULL, unit, words_number(a, r->last), NULL);
+    return set->more ? words_join(a, words, ", …", NULL) : words;
+}
+
+/* Every value that an own field has in the moment's messages, between two texts; "" if a
+ * recording omits the field. */
+static const char *own_words(sim_arena *a, const moment *m, const char *before,
                              const char *name, const char *after)
 {
-    const trace_value *text = trace_own(m, name, TRACE_TEXT),
-                      *number = trace_own(m, name, TRACE_NUMBER);
-    return text || number
-               ? words_join(a, before, text ? text->text : words_number(a, number->number),
-                            after, NULL)
-               : "";
+    number_set numbers = {.n = 0};
+    const char *texts[VALUES_MAX], *words = "";
+    uint32_t n = 0;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const trace_value *number = trace_own(trace_envelope_of(x->send), name, TRACE_NUMBER),
+                          *text = number
+                                      ? NULL
+                                      : trace_own(trace_envelope_of(x->send), name, TRACE_TEXT);
+        if (number)
+            numbers_add(&numbers, (number_range){number->number, number->number}, 1);
+        uint32_t i = 0;
+        while (text && i < n && strcmp(texts[i], text->text) != 0)
+            i++;
+        if (!text || i < n)
+            continue;
+        if (n == VALUES_MAX) {
+            words = words_join(a, words, ", …", NULL);
+            break;
+        }
+        words = words_join(a, words, n ? ", " : "", text->text, NULL);
+        texts[n++] = text->text;
+    }
+    words = numbers.n ? numbers_words(a, &numbers, "") : words;
+    return numbers.n || n ? words_join(a, before, words, after, NULL) : "";
 }
 
-/* "+2@1…5@1", from the first entry of the first message to the last of the last one. */
-static const char *entries_words(sim_arena *a, const trace_event *first,
-                                 const trace_event *last)
+/* Of `2@1 command "add 1"`. Its text is NULL if an engine's list has another form. */
+static named_entry entry_of(const char *text)
 {
-    const trace_value *from = message_entries(first), *to = message_entries(last);
-    if (!from || !to)
-        return "";
-    const char *one = from->texts[0], *other = to->texts[to->n - 1];
-    const size_t one_len = strcspn(one, " "), other_len = strcspn(other, " ");
-    const bool several = one_len != other_len || memcmp(one, other, one_len) != 0;
-    return words_join(a, " +", sim_arena_text(a, one, one_len), several ? "…" : NULL,
-                      sim_arena_text(a, other, other_len), NULL);
+    named_entry entry = {0};
+    const char *rest = trace_parse_point(text, &entry.id);
+    entry.kind_and_text = rest ? rest + (*rest == ' ') : NULL;
+    return entry;
 }
 
-static const char *chunk_words(sim_arena *a, const trace_envelope *m)
+/* " +2@1, +5@1…7@1" */
+static const char *entries_words(excerpt *s, const moment *m)
 {
-    const trace_value *offset = trace_own(m, "offset", TRACE_NUMBER),
-                      *bytes = trace_own(m, "bytes", TRACE_NUMBER);
+    entry_ranges ranges = {.prefix = "+"};
+    for (const message *x = m->received; x; x = x->next_received) {
+        const trace_value *entries = message_entries(x->send);
+        if (!entries)
+            continue;
+        const named_entry first = entry_of(entries->texts[0]),
+                          last = entry_of(entries->texts[entries->n - 1]);
+        if (first.kind_and_text && last.kind_and_text)
+            entry_ranges_add(s, &ranges, first, last, trace_envelope_of(x->send)->head.term);
+    }
+    const char *words = entry_ranges_words(s, &ranges);
+    return *words ? words_join(&s->arena, " ", words, NULL) : "";
+}
+
+static const char *chunk_words(sim_arena *a, const moment *m)
+{
+    number_set all = {.n = 0};
+    for (const message *x = m->received; x; x = x->next_received) {
+        const trace_value *offset =
+                              trace_own(trace_envelope_of(x->send), "offset", TRACE_NUMBER),
+                          *bytes = trace_own(trace_envelope_of(x->send), "bytes", TRACE_NUMBER);
+        if (offset && bytes)
+            numbers_add(&all, (number_range){offset->number, offset->number + bytes->number},
+                        0);
+    }
     const char *last = own_words(a, m, "", "last", "");
-    return !offset || !bytes ? last
-                             : words_join(a, last, " bytes ", words_number(a, offset->number),
-                                          "–", words_number(a, offset->number + bytes->number),
-                                          own_words(a, m, " of ", "total", ""), NULL);
+    return !all.n ? last
+                  : words_join(a, last, " bytes ", numbers_words(a, &all, ""),
+                               own_words(a, m, " of ", "total", ""), NULL);
 }
 
 static bool was_refused(const moment *m)
@@ -112,40 +195,40 @@ static const char *name_of(sim_arena *a, const trace_event *e)
 /* "T2", or "T2–T5" of several. */
 static const char *terms_words(sim_arena *a, const moment *m)
 {
-    uint64_t least = UINT64_MAX, most = 0;
+    number_set terms = {.n = 0};
     for (const message *x = m->received; x; x = x->next_received) {
-        const uint64_t term = trace_envelope_of(x->send)->head.term;
-        least = term < least ? term : least;
-        most = term > most ? term : most;
+        const trace_envelope *is = trace_envelope_of(x->send);
+        if (is->term_unknown)
+            return "T?";
+        numbers_add(&terms, (number_range){is->head.term, is->head.term}, 1);
     }
-    return words_join(a, "T", words_number(a, least), least == most ? NULL : "–T",
-                      words_number(a, most), NULL);
+    return numbers_words(a, &terms, "T");
 }
 
-static const char *fields_of(sim_arena *a, const moment *m, const trace_event *first,
-                             const trace_event *e)
+static const char *fields_of(excerpt *s, const moment *m)
 {
-    const trace_envelope *is = trace_envelope_of(e);
-    const char *term =
-        trace_envelope_of(first)->term_unknown || is->term_unknown ? "T?" : terms_words(a, m);
-    if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
-        return words_join(a, term, own_words(a, is, " last ", "last", ""), NULL);
-    if (is->rpc == TRACE_RPC_APPEND && !is->reply)
-        return words_join(
-            a, term, was_refused(m) || m->marks ? own_words(a, is, " prev ", "prev", "") : "",
-            entries_words(a, first, e),
-            m->marks ? own_words(a, is, " commit ", "commit", "") : "", NULL);
-    if (is->rpc == TRACE_RPC_APPEND && is->answer == TRACE_NO)
-        return words_join(a, term, own_words(a, is, " wants ", "conflict", ""), NULL);
-    if (is->rpc == TRACE_RPC_APPEND && trace_own(is, "match", TRACE_NUMBER))
-        return own_words(a, is, "match ", "match", "");
+    sim_arena *a = &s->arena;
+    const trace_envelope *is = trace_envelope_of(m->received_last->send);
+    if (is->rpc == TRACE_RPC_APPEND && is->reply && is->answer != TRACE_NO &&
+        trace_own(is, "match", TRACE_NUMBER))
+        return own_words(a, m, "match ", "match", "");
     if (is->rpc == TRACE_RPC_SNAPSHOT && !is->reply)
-        return chunk_words(a, is);
+        return chunk_words(a, m);
     if (is->rpc == TRACE_RPC_SNAPSHOT && is->answer) {
-        const char *bytes = own_words(a, is, "", "next", " bytes");
+        const char *bytes = own_words(a, m, "", "next", " bytes");
         return words_join(a, *bytes ? bytes : "? bytes",
                           is->answer == TRACE_YES ? ", done" : "", NULL);
     }
+    const char *term = terms_words(a, m);
+    if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
+        return words_join(a, term, own_words(a, m, " last ", "last", ""), NULL);
+    if (is->rpc == TRACE_RPC_APPEND && !is->reply)
+        return words_join(
+            a, term, was_refused(m) || m->marks ? own_words(a, m, " prev ", "prev", "") : "",
+            entries_words(s, m), m->marks ? own_words(a, m, " commit ", "commit", "") : "",
+            NULL);
+    if (is->rpc == TRACE_RPC_APPEND && is->answer == TRACE_NO)
+        return words_join(a, term, own_words(a, m, " wants ", "conflict", ""), NULL);
     return term;
 }
 
@@ -155,7 +238,7 @@ static const char *receivers(excerpt *s, const moment *m)
     sim_set told = 0;
     for (const message *x = m->received; x; x = x->next_received)
         told |= sim_one(message_to(x));
-    return words_join(&s->arena, "→ ", trace_servers_words(&s->arena, s->t, told), NULL);
+    return trace_servers_words(&s->arena, s->t, told);
 }
 
 typedef struct handling { /* what the network or the script did to some of them */
@@ -188,14 +271,19 @@ void message_words(excerpt *s, const moment *m, pieces *out)
     pieces_add(out, l, name);
     const char *reason = h.held && m->in_flight ? "" : m->reason;
     if (!lost)
-        pieces_add(out, LOOK_DIM, fields_of(a, m, first, last));
+        pieces_add(out, LOOK_DIM, fields_of(s, m));
+    else if (s->as_text && !m->in_flight) /* there is room for whole words */
+        pieces_add(out, LOOK_DIM,
+                   words_join(a, m->near ? "lost to " : "lost", m->near ? receivers(s, m) : "",
+                              ": ", reason, NULL));
     else if (m->near)
         pieces_add(out, LOOK_DIM,
-                   words_join(a, receivers(s, m), *reason ? " " : NULL, reason, NULL));
+                   words_join(a, "→ ", receivers(s, m), *reason ? " " : NULL, reason, NULL));
     else if (*reason)
         pieces_add(out, LOOK_DIM, reason);
     if (m->ignored)
-        pieces_add(out, LOOK_DIM, "ignored");
+        pieces_add(out, LOOK_DIM,
+                   s->as_text ? words_join(a, "ignored: ", m->ignored, NULL) : "ignored");
     if (h.held)
         pieces_add(out, LOOK_STRONG, !lost ? "was held" : m->in_flight ? "held" : "while held");
     if (h.delayed)
@@ -204,6 +292,11 @@ void message_words(excerpt *s, const moment *m, pieces *out)
         pieces_add(out, LOOK_STRONG, "duplicate");
     if (h.forged)
         pieces_add(out, LOOK_TROUBLE, "forged");
+}
+
+void message_senders(excerpt *s, const moment *m, pieces *out)
+{
+    sim_arena *a = &s->arena;
     sim_set senders = m->absent_senders;
     for (const message *x = m->received; x; x = x->next_received)
         senders |= !x->from && message_from(x) ? sim_one(message_from(x)) : 0;

@@ -16,6 +16,12 @@ static int32_t bottom_of(const page *p, int32_t row)
     return y_of(p, row) + p->l->rows[row].height;
 }
 
+/* Of the line for the silence before a row. */
+static int32_t silence_y(const page *p, int32_t row)
+{
+    return y_of(p, row) - (layout_is_slide(p->l) ? 9 : 15) * PX;
+}
+
 /* ---- lifelines ------------------------------------------------------------------------- */
 
 static const char *bar_of(const node_state *n)
@@ -78,9 +84,9 @@ static void draw_lifelines(page *p, sim_text *o)
         bars[i] = (bar){bar_of(&p->now[i]), p->start, 0};
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
-        if (r->above)
-            svg_line(o, "ln dot", 58 * PX, y_of(p, i) - 15 * PX, p->l->width - EDGE,
-                     y_of(p, i) - 15 * PX);
+        if (r->moments->silence_us)
+            svg_line(o, "ln dot", 58 * PX, silence_y(p, i), p->l->width - EDGE,
+                     silence_y(p, i));
         for (const moment *m = r->moments; m; m = m->next_in_row) {
             if (m->kind == MOMENT_NODE)
                 take_state(p, o, bars, m, i);
@@ -116,6 +122,7 @@ static bool is_lost(const moment *m)
 }
 
 /* Where the arrow runs on this page: of one that leaves it or comes from another, only the end.
+ * On a slide it comes from the top of its sender's lifeline, which saves a line for the name.
  */
 static stroke stroke_of(const page *p, const arrow *a)
 {
@@ -136,6 +143,8 @@ static stroke stroke_of(const page *p, const arrow *a)
             s.x1 = s.x0 + stroke_part(s.x1 - s.x0, p->end - s.y0, s.y1 - s.y0);
             s.y1 = p->end;
         }
+    } else if (!here && a->from >= 0 && layout_is_slide(p->l)) {
+        s.y0 = y_of(p, p->from) - p->l->rows[p->from].lead + PX;
     } else if (!here && a->from >= 0) {
         s.x0 = s.x1 - layout_stub(p->l) * toward;
     }
@@ -168,10 +177,34 @@ static void draw_line(const page *p, sim_text *o, const char *css, const stroke 
     svg_line(o, css, s->x1 - x, s->y1 - y, s->x1, s->y1);
 }
 
+/* Moves the end of a lost message sideways, so that its cross does not mark another arrow. */
+static void move_cross(const page *p, stroke *s)
+{
+    enum { CLEAR = 7 * PX, STEP = 5 * PX, NEAREST = 8 * PX };
+    const int32_t toward = s->x1 > s->x0 ? 1 : -1, reach = p->l->lane / 2;
+    const int32_t usual = s->x1, length = (usual - s->x0) * toward;
+    int32_t best = -1;
+    for (int32_t i = 0; i * STEP <= 2 * reach && best < CLEAR; i++) {
+        const int32_t back = (i % 2 ? 1 : -1) * ((i + 1) / 2) * STEP;
+        if (length - back < NEAREST || (back < 0 && length - back > reach))
+            continue;
+        const int32_t x = usual - back * toward;
+        int32_t least = CLEAR;
+        for (size_t k = p->first_arrow; k < p->first_lost && least > best; k++)
+            least = stroke_distance(&p->strokes[k], x, s->y1, least);
+        if (least > best) {
+            best = least;
+            s->x1 = x;
+        }
+    }
+}
+
 static void draw_arrow(page *p, sim_text *o, const arrow *a)
 {
-    const stroke s = stroke_of(p, a);
+    stroke s = stroke_of(p, a);
     const bool lost = is_lost(a->m), pale = excerpt_is_pale(p->l->s, a->led);
+    if (lost && a->to < p->to)
+        move_cross(p, &s);
     const char *css = lost ? "r" : a->m->ignored ? "i" : look_class(message_look(a->x->send));
     page_add_stroke(p, s.x0, s.y0, s.x1, s.y1);
     sim_text_put(o, "<g");
@@ -194,13 +227,15 @@ static void draw_arrow(page *p, sim_text *o, const arrow *a)
     sim_text_put(o, "</g>\n");
 }
 
-static void draw_arrows(page *p, sim_text *o)
+static void draw_arrows(page *p, sim_text *o, bool lost)
 {
     for (int32_t i = p->from; i < p->to; i++) {
-        for (const arrow *a = p->l->rows[i].coming; a; a = a->next_coming)
-            draw_arrow(p, o, a);
+        for (const arrow *a = p->l->rows[i].coming; a; a = a->next_coming) {
+            if (is_lost(a->m) == lost)
+                draw_arrow(p, o, a);
+        }
         for (const arrow *a = p->l->rows[i].leaving; a; a = a->next_leaving) {
-            if (a->to >= p->to)
+            if (a->to >= p->to && is_lost(a->m) == lost)
                 draw_arrow(p, o, a);
         }
     }
@@ -279,23 +314,17 @@ static void draw_label(const page *p, sim_text *o, const label *line, int32_t x,
         svg_pieces(o, at, y + 11 * PX, line->side > 0 ? SVG_START : SVG_END, words, n);
 }
 
-static void draw_script_line(const page *p, sim_text *o, const moment *m, const label *line,
-                             int32_t y)
+static void draw_script_line(const page *p, sim_text *o, const label *line, int32_t y)
 {
     const trace_event *e = line->script;
-    const bool tick = e->kind == SIM_EVENT_EXPECT;
     sim_text_put(o, "<g");
     svg_count(o, "data-line", e->line);
-    if (excerpt_is_pale(p->l->s, (tick && m->led) || !trace_line_is_idle(&p->l->s->focus, e->line)))
+    if (excerpt_is_pale(p->l->s, !trace_line_is_idle(&p->l->s->focus, e->line)))
         svg_attribute(o, "class", "pale");
     sim_text_char(o, '>');
-    if (p->l->compact || strstr(line->at->text, "…"))
-        svg_title(o, tick ? e->as->expect.condition : e->as->text.text);
-    svg_text(o,
-             !tick           ? "k"
-             : p->l->compact ? "tick"
-                             : "u tick",
-             p->l->compact ? 3 * PX : 52 * PX, y + 11 * PX, SVG_START, line->at->text);
+    if (strstr(line->at->text, "…"))
+        svg_title(o, e->as->text.text);
+    svg_text(o, "k", 52 * PX, y + 11 * PX, SVG_START, line->at->text);
     sim_text_put(o, "</g>");
 }
 
@@ -326,15 +355,14 @@ static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t r
         draw_origin(p->l->s, o, p->l->s->t->events[r->moments->seq - 1].origin, y + 11 * PX);
     else if (!p->l->compact && (r->at_us / 1000 != r->before_us / 1000 || row_at == p->from))
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, r->at_us / 1000));
-    const uint64_t ms = (r->at_us - r->before_us) / 1000;
-    if (!r->above)
+    if (!r->moments->silence_us)
         return;
-    const char *silence = words_join(a, "+", words_number(a, ms < 10000 ? ms : ms / 1000),
-                                     ms < 10000 ? " ms" : " s", NULL);
+    const char *silence = words_join(a, "+", silence_words(a, r->moments->silence_us), NULL);
+    const int32_t line = silence_y(p, row_at);
     if (p->l->compact)
-        svg_rect(o, "bg q", 6 * PX, y - 21 * PX, words_width(silence, 10, false) + 4 * PX, LINE,
-                 0);
-    svg_text(o, "d", 8 * PX, y - 11 * PX, SVG_START, silence);
+        svg_rect(o, "bg q", 6 * PX, line - 6 * PX, words_width(silence, 10, false) + 4 * PX,
+                 LINE, 0);
+    svg_text(o, "d", 8 * PX, line + 4 * PX, SVG_START, silence);
 }
 
 static void draw_marks(const page *p, sim_text *o, const moment *m, int32_t y)
@@ -376,9 +404,9 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     }
     for (const label *line = m->labels; line; line = line->next) {
         if (!line->side)
-            draw_script_line(p, o, m, line, y + line->line * LINE);
+            draw_script_line(p, o, line, y + line->line * LINE);
     }
-    const bool pale = excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);
+    const bool pale = moment_is_pale(s, m);
     p->has_pale |= pale;
     p->has_failure |= m->kind >= MOMENT_FAILURE && m->kind != MOMENT_NOTE;
     sim_text_put(o, pale ? "<g class=\"pale\">" : "");
@@ -413,13 +441,10 @@ void page_draw(page *p)
     p->has_pale = p->has_failure = false;
     p->legend = 0;
     p->start = heading_height(l, first) + partition_caption(l, NULL, p->from, 0);
-    p->end = p->start + partition_standing(l, NULL, p->from, 0) + 12 * PX;
-    if (p->from < p->to) {
-        p->shift = p->end - (l->rows[p->from].top - l->rows[p->from].above);
-        p->end = bottom_of(p, p->to - 1);
-    }
-    p->end += l->compact ? 8 * PX : 16 * PX;
-    if (l->s->options.medium == TRACE_PICTURE_SLIDE) /* the logs stay in place between slides */
+    p->shift = p->start + partition_standing(l, NULL, p->from, 0) + l->rows[p->from].lead -
+               l->rows[p->from].top;
+    p->end = bottom_of(p, p->to - 1) + heading_foot_space(l);
+    if (layout_is_slide(l)) /* the logs stay in place between slides */
         p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
 
     partition_draw_groups(p, o);
@@ -427,8 +452,12 @@ void page_draw(page *p)
     partition_caption(l, o, p->from, heading_height(l, first));
     partition_standing(l, o, p->from, p->start);
     sim_text_char(o, '\n');
-    draw_arrows(p, o);
+    p->first_arrow = p->strokes_n;
+    draw_arrows(p, o, false);
+    p->first_lost = p->strokes_n;
+    draw_arrows(p, o, true);
     draw_rows(p, o);
+    excerpt_catch_up(l->s, p->now, l->rows[p->to].first_seq, &p->silent_changes);
     for (int32_t i = 0; p->to == l->rows_n && i < l->s->columns_n; i++)
         p->now[i] = l->s->end[l->s->columns[i].first];
     heading_draw(p, first);

@@ -20,6 +20,8 @@ typedef struct page {
     int32_t shift;            /* from a row's top to its place on the page */
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
     size_t strokes_n, strokes_capacity, shades_n, shades_capacity;
+    size_t first_arrow, first_lost; /* among the strokes: those between are not lost */
+    size_t silent_changes;          /* the cursor of excerpt_catch_up() */
 } page;
 
 /* Draws it on p->sheet, and moves p->now on to its end. */
@@ -28,6 +30,8 @@ void page_draw(page *p);
 /* strokes.c */
 int32_t stroke_length(int32_t dx, int32_t dy);              /* at least 1 */
 int32_t stroke_part(int32_t whole, int32_t of, int32_t by); /* whole * of / by */
+/* From a point to the stroke, or `most` if that is less. */
+int32_t stroke_distance(const stroke *s, int32_t x, int32_t y, int32_t most);
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
 void page_draw_tip(sim_text *o, const char *css, const stroke *s);
 
@@ -36,6 +40,10 @@ int32_t heading_height(const layout *l, const node_state *first);
 void heading_draw(page *p, const node_state *first);
 /* The height that is left for rows on a page that begins with this row. */
 int32_t heading_leaves(const layout *l, int32_t row);
+/* Between the last row and the end of the lifelines. */
+int32_t heading_foot_space(const layout *l);
+/* Whether every role of the section has room beside its node's name. */
+bool heading_can_be_flat(const layout *l);
 
 /* bands.c: moments across all columns. band_place() returns the number of lines. */
 int32_t band_place(layout *l, moment *m);
@@ -43,16 +51,22 @@ void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y);
 
 /* The next four draw below y and return their height. With o == NULL they only measure. */
 
-/* The links that are cut before a row: in words, and on the lifelines. */
+/* The links that are cut before a row: in words, with the names that `let` has given, and on
+ * the lifelines. */
 int32_t partition_caption(const layout *l, sim_text *o, int32_t row, int32_t y);
 int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y);
 /* A MOMENT_LINKS and a MOMENT_CLIENTS. */
 int32_t partition_change(const layout *l, sim_text *o, const moment *m, int32_t y);
-int32_t operations_draw(const layout *l, sim_text *o, int32_t y);
+int32_t operations_draw(const layout *l, sim_text *o, const moment *m, int32_t y);
 
 void partition_draw_groups(page *p, sim_text *o);
 
-enum { LOG_SHOWS_ENTRIES = 1, LOG_SHOWS_CONFIG = 2, LOG_SHOWS_EVIDENCE = 4 };
+enum {
+    LOG_SHOWS_ENTRIES = 1,
+    LOG_SHOWS_CONFIG = 2,
+    LOG_SHOWS_EVIDENCE = 4,
+    LOG_SHOWS_UNWRITTEN = 8
+};
 /* A log as a row of boxes with terms, around x. Returns LOG_SHOWS_ bits. */
 uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, int32_t y);
 

@@ -111,42 +111,68 @@ static bool is_cut_inside(const layout *l, const server_cuts *cuts, const sim_se
     return true;
 }
 
-/* Returns the height. The caption also names the cuts that get no arrow. */
+enum { CUT_LINES_MAX = 8, SLIDE_PITCH = 9 * PX };
+
+/* Arrows that do not meet share a line. Returns the height. The caption also names the cuts
+ * that get no arrow. */
 static int32_t draw_cut_arrows(const layout *l, sim_text *o, const server_cuts *cuts,
                                const sim_set *changed, int32_t y)
 {
-    const int32_t n = l->s->columns_n,
-                  lines_max = l->s->options.medium == TRACE_PICTURE_SLIDE ? 2 : 8;
-    int32_t lines = 0;
+    const int32_t n = l->s->columns_n;
+    const int32_t pitch = layout_is_slide(l) ? SLIDE_PITCH : LINE;
+    int32_t ends[CUT_LINES_MAX] = {0},
+            lines = 0; /* ends: the last column that a line reaches */
     for (int32_t i = 0; cuts && i < n; i++)
-        for (int32_t k = i + 1; k < n && lines < lines_max; k++) {
+        for (int32_t k = i + 1; k < n; k++) {
             const bool forth = is_cut_inside(l, cuts, changed, i, k),
                        back = is_cut_inside(l, cuts, changed, k, i);
-            const int32_t at = y + lines * LINE + 7 * PX;
-            lines += forth || back;
-            if (!o || !(forth || back))
+            int32_t line = 0;
+            while (line < CUT_LINES_MAX && ends[line] > i)
+                line++;
+            if (line == CUT_LINES_MAX || !(forth || back))
+                continue;
+            ends[line] = k;
+            lines = length_max(lines, line + 1);
+            const int32_t at = y + line * pitch + pitch / 2 + PX / 2;
+            if (!o)
                 continue;
             svg_line(o, "r y", l->x[i], at, l->x[k], at);
-            svg_cross(o, l->x[i] + l->lane / 2, at, 9 * PX);
+            svg_cross(o, l->x[i] + l->lane / 2, at, length_min(9 * PX, pitch - 2 * PX));
             if (forth)
                 page_draw_tip(o, "r", &(stroke){l->x[i], at, l->x[k] - 7 * PX, at});
             if (back)
                 page_draw_tip(o, "r", &(stroke){l->x[k], at, l->x[i] + 7 * PX, at});
         }
-    return lines * LINE;
+    return lines * pitch;
+}
+
+/* A further slide of a section does without the words, if frames and arrows show every cut. */
+static bool needs_words(const layout *l, int32_t row)
+{
+    return !layout_is_slide(l) || !row || l->s->columns_n != (int32_t)l->s->t->header.nodes_n ||
+           draw_cut_arrows(l, NULL, cuts_before(l, row), NULL, 0) >=
+               CUT_LINES_MAX * SLIDE_PITCH;
+}
+
+static int32_t draw_caption(const layout *l, sim_text *o, piece words, int32_t y)
+{
+    const int32_t room = (l->width - EDGE - l->margin) * 10 / piece_size(&words, l->small);
+    return sheet_paragraph(o, &l->s->arena, words, l->margin, y, room, 3) + 2 * PX;
 }
 
 int32_t partition_caption(const layout *l, sim_text *o, int32_t row, int32_t y)
 {
-    const server_cuts *cuts = cuts_before(l, row);
-    if (!cuts)
-        return 0;
     sim_arena *a = &l->s->arena;
-    const piece words = {
-        LOOK_TROUBLE, 0,
-        words_join(a, "still cut  ", trace_cuts_words(a, l->s->t, cuts), NULL)};
-    const int32_t room = (l->width - EDGE - l->margin) * 10 / piece_size(&words, l->small);
-    return sheet_paragraph(o, a, words, l->margin, y, room, 3) + 2 * PX;
+    const server_cuts *cuts = cuts_before(l, row);
+    const char *names = row ? l->rows[row].moments->names : l->s->names_at_start;
+    int32_t height = names ? draw_caption(l, o, (piece){LOOK_SCRIPT, 0, names}, y) : 0;
+    if (cuts && needs_words(l, row))
+        height += draw_caption(
+            l, o,
+            (piece){LOOK_TROUBLE, 0,
+                    words_join(a, "still cut  ", trace_cuts_words(a, l->s->t, cuts), NULL)},
+            y + height);
+    return height;
 }
 
 int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y)
@@ -155,29 +181,10 @@ int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y)
     return names + draw_cut_arrows(l, o, cuts_before(l, row), NULL, y + names);
 }
 
-/* "n1 ↔ n2" */
-static const char *links_words(sim_arena *a, const char *links)
+static void draw_change_words(const layout *l, sim_text *o, const moment *m, int32_t y)
 {
-    const char *words = "";
-    for (const char *at; (at = strstr(links, "->")); links = at + 2) {
-        const bool both = at > links && at[-1] == '<';
-        const char *before = sim_arena_text(a, links, (size_t)(at - links) - both);
-        words = words_join(a, words, before, both ? "↔" : "→", NULL);
-    }
-    return words_join(a, words, links, NULL);
-}
-
-static void draw_change_words(const layout *l, sim_text *o, const moment *m, bool cut,
-                              int32_t y)
-{
-    sim_arena *a = &l->s->arena;
     const char *words =
-        words_join(a, cut ? "cut  " : "healed  ",
-                   names_short(l->s, links_words(a, m->head.first->as->links.text)), NULL);
-    if (!cut && m->cuts)
-        words =
-            words_join(a, words, "; still cut  ", trace_cuts_words(a, l->s->t, m->cuts), NULL);
-    words = words_cut(a, words, l->width - EDGE - l->margin - 20 * PX, 11, true);
+        words_cut(&l->s->arena, m->text->text, l->width - EDGE - l->margin - 20 * PX, 11, true);
     const int32_t width = words_width(words, 11, true),
                   last = l->x[l->s->columns_n - 1] - BESIDE;
     int32_t x = l->width - EDGE - width - 8 * PX;
@@ -185,7 +192,7 @@ static void draw_change_words(const layout *l, sim_text *o, const moment *m, boo
         x = last - width; /* beside a lifeline, not on it */
     svg_rect(o, has_frames(l, m->cuts) ? "in q" : "bg q", x - 3 * PX, y, width + 6 * PX, LINE,
              0);
-    svg_text(o, cut ? "r" : "g", x, y + 10 * PX, SVG_START, words);
+    svg_text(o, look_class(m->text->look), x, y + 10 * PX, SVG_START, words);
 }
 
 int32_t partition_change(const layout *l, sim_text *o, const moment *m, int32_t y)
@@ -197,6 +204,6 @@ int32_t partition_change(const layout *l, sim_text *o, const moment *m, int32_t 
     if (o && (!cut || (!arrows && !has_frames(l, m->cuts))))
         svg_line(o, cut ? "r y" : "g y", l->margin, y - 4 * PX, l->width - EDGE, y - 4 * PX);
     if (o)
-        draw_change_words(l, o, m, cut, y);
+        draw_change_words(l, o, m, y);
     return text + arrows;
 }

@@ -1,42 +1,61 @@
-/* picture.c - each section as a picture; a long one goes on on further pages, cut where the
- * fewest arrows pass. */
+/* picture.c - each section as a picture; a long one continues on further pages, which begin
+ * between exchanges where that is possible. */
 #include "traces/picture/picture.h"
 #include "sim/base/memory.h"
 #include "traces/picture/page.h"
 #include <stdlib.h>
 
-/* With the gap below each row. */
-static int64_t height_of(const layout *l, int32_t from, int32_t to)
+enum {
+    HORIZON = 160, /* rows that are considered to choose the next break */
+    COST_PAGE = 100,
+    COST_REQUEST = 40, /* of a break that a request crosses */
+    COST_REPLY = 170,  /* a slide more is better than a reply on two of them */
+    COST_ORPHAN = 70,  /* expectations apart from what they are about */
+    COST_RUNNING = 8,  /* no silence and no line of the script comes after the break */
+    COST_EMPTY = 24,   /* of an empty page; it makes pages equally full */
+};
+
+static int32_t break_cost(const layout *l, int32_t row)
 {
-    int64_t height = 0;
-    for (int32_t i = from; i < to; i++)
-        height += l->rows[i].above + l->rows[i].height + GAP;
-    return height;
+    const layout_row *r = &l->rows[row];
+    if (row == l->rows_n)
+        return 0;
+    int32_t cost = r->replies ? COST_REPLY : r->through ? COST_REQUEST : 0;
+    cost += r->moments->kind == MOMENT_PASSED ? COST_ORPHAN : 0;
+    cost += r->moments->silence_us || r->moments->script ? 0 : COST_RUNNING;
+    /* A tall page holds many exchanges, so there a good break is never worth another page. */
+    return layout_is_slide(l) ? cost : cost / 4;
 }
 
-enum { CROSSED_COST = 100 * PX, SILENCE_GAIN = 100 * PX };
-
-/* The row behind this page.  What is left is shared out among as few pages as can be; near
- * the end of its share a page ends where few arrows pass, by choice before a silence. */
-static int32_t next_page(const layout *l, int32_t from, int64_t left)
+static int32_t room_from(layout *l, int32_t row)
 {
-    const int64_t room = heading_leaves(l, from) + GAP;
-    if (left <= room)
-        return l->rows_n;
-    const int64_t share = left / ((left + room - 1) / room);
-    int64_t height = 0, least = INT64_MAX;
-    int32_t best = from + 1;
-    for (int32_t i = from + 1; i < l->rows_n && (height += height_of(l, i - 1, i)) <= room;
-         i++) {
-        const int64_t over = height - share;
-        const int64_t cost = over < -share / 3
-                                 ? INT32_MAX - over
-                                 : (over > 0 ? over : -over) +
-                                       (int64_t)l->rows[i].through * CROSSED_COST -
-                                       (l->rows[i].above ? SILENCE_GAIN : 0);
-        if (cost < least) {
-            best = i;
-            least = cost;
+    if (!l->rows[row].room)
+        l->rows[row].room = length_max(heading_leaves(l, row), 1);
+    return l->rows[row].room;
+}
+
+/* The row after the page that begins with `from`: the first of the breaks that together cost
+ * least. A break can make later rows higher, so the others are chosen again. */
+static int32_t next_page(layout *l, int32_t from)
+{
+    const int32_t end = length_min(l->rows_n, from + HORIZON);
+    int32_t costs[HORIZON + 1], best = end; /* by row - from: of all pages from there on */
+    costs[end - from] = 0;
+    for (int32_t first = end - 1; first >= from; first--) {
+        const int32_t room = room_from(l, first);
+        int32_t height = l->rows[first].lead - l->rows[first].above;
+        costs[first - from] = INT32_MAX;
+        for (int32_t to = first + 1; to <= end; to++) {
+            height += l->rows[to - 1].above + l->rows[to - 1].height;
+            if (height > room && to > first + 1)
+                break;
+            const int64_t spare = length_max(room - height, 0);
+            const int32_t cost = COST_PAGE + break_cost(l, to) + costs[to - from] +
+                                 (int32_t)(COST_EMPTY * spare * spare / room / room);
+            if (cost <= costs[first - from]) {
+                costs[first - from] = cost;
+                best = to;
+            }
         }
     }
     return best;
@@ -45,11 +64,10 @@ static int32_t next_page(const layout *l, int32_t from, int64_t left)
 /* Stores the row after each page, and returns the number of pages. */
 static uint32_t find_pages(layout *l, int32_t *ends)
 {
-    int64_t left = height_of(l, 0, l->rows_n);
     uint32_t n = 0;
-    for (int32_t from = 0; !n || from < l->rows_n; from = ends[n++]) {
-        ends[n] = next_page(l, from, left);
-        left += layout_break(l, from, ends[n]) - height_of(l, from, ends[n]);
+    for (int32_t from = 0; from < l->rows_n; from = ends[n++]) {
+        ends[n] = next_page(l, from);
+        layout_break(l, from, ends[n]);
     }
     layout_stack(l);
     return n;
@@ -67,8 +85,8 @@ static bool draw_section(excerpt *s, trace_files files)
 {
     layout l;
     node_state now[SIM_NODES_MAX];
-    excerpt_fold(s);
     layout_make(&l, s);
+    l.flat_heads = heading_can_be_flat(&l);
     for (int32_t i = 0; i < s->columns_n; i++)
         now[i] = s->start[s->columns[i].first];
     sim_arena *a = &s->arena;
@@ -98,7 +116,7 @@ bool trace_export_pictures(const trace *t, const trace_picture_options *options,
     excerpt *s = sim_alloc(sizeof *s);
     excerpt_start(s, t, options);
     bool good = true;
-    while (good && excerpt_next(s))
+    while (good && diagram_next(s))
         good = draw_section(s, files);
     excerpt_free(s);
     free(s);

@@ -7,11 +7,18 @@
  * its lifeline; arrows end at the top of the row and leave at its bottom, so that a label is
  * never crossed by its own arrows.
  *
- *     excerpt.c    events become moments          words.c    looks and widths of texts
- *     fold.c     what repeats itself, once      message.c  a message in words
- *     rows.c     each moment gets a row         effect.c   what a node did, in words
- *     labels.c   each label gets its place      svg.c      elements; style.c  their one style
- *     page.c     rows become pixels             picture.c  sections, and long ones in pages
+ * The model (diagram.h), which PlantUML and Mermaid share:
+ *
+ *     excerpt.c  events become moments       message.c    a message in words
+ *     fold.c     what repeats itself, once   effect.c     what a node did, in words
+ *     rows.c     each moment gets a row      band_text.c  failures, folds and links in words
+ *     diagram.c  joins these steps           entries.c    entries and logs; variants.c
+ *
+ * Its SVG:
+ *
+ *     labels.c   each label gets its place   words.c      looks and widths of texts
+ *     page.c     rows become pixels          svg.c        elements; style.c  their one style
+ *     picture.c  sections, and long ones in pages
  *
  * Parts of a page have their own files: heading.c, log.c, bands.c, partition.c, operations.c.
  * strip.c and timeline.c draw a whole run.
@@ -66,6 +73,13 @@ bool trace_export_pictures(const trace *t, const trace_picture_options *options,
 bool trace_export_logs(const trace *t, const trace_picture_options *options, trace_files files);
 bool trace_export_timeline(const trace *t, const trace_picture_options *options,
                            trace_files files);
+
+/* The engine's name and version, "etcd 3.7.0"; "" for the built-in one. */
+static inline const char *trace_library(const trace *t)
+{
+    const char *engine = trace_or_empty(t->header.engine);
+    return strcmp(engine, "native") == 0 ? "" : engine;
+}
 
 /* The style that all pictures share. */
 void trace_picture_style(trace_picture_theme theme, sim_text *out);

@@ -52,6 +52,7 @@ static void take_over(moment *to, moment *m)
             to->received = m->received;
         to->received_last = m->received_last;
     }
+    moment_take_appends(to, m);
     to->marks |= m->marks;
     to->led |= m->led;
     to->count++;
@@ -117,14 +118,28 @@ static int32_t below_causes(const moment *m, int32_t row)
     return row;
 }
 
-int32_t excerpt_rows(excerpt *s)
+static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
+{
+    size_t *places = sim_arena_take(&s->arena, ((size_t)rows_n + 1) * sizeof *places);
+    moment **unsorted = sim_arena_take(&s->arena, (list->n + 1) * sizeof *unsorted);
+    for (size_t i = 0; i < list->n; i++) {
+        unsorted[i] = list->at[i];
+        places[list->at[i]->row + 1]++;
+    }
+    for (int32_t row = 0; row < rows_n; row++)
+        places[row + 1] += places[row];
+    for (size_t i = 0; i < list->n; i++)
+        list->at[places[unsorted[i]->row]++] = unsorted[i];
+}
+
+int32_t excerpt_rows(excerpt *s, moment_list *list)
 {
     moment *last[SIM_NODES_MAX][LANES] = {{0}};
     int32_t top = 0, bottom = -1;
     uint64_t ms = UINT64_MAX;
     size_t kept = 0;
-    for (size_t i = 0; i < s->moments.n; i++) {
-        moment *m = s->moments.at[i];
+    for (size_t i = 0; i < list->n; i++) {
+        moment *m = list->at[i];
         find_side(s, m);
         if (m->script || m->column < 0 || m->at_us / 1000 != ms)
             top = bottom + 1;
@@ -140,10 +155,11 @@ int32_t excerpt_rows(excerpt *s)
         m->row = before && before->row >= row ? before->row + 1 : row;
         if (lane)
             *lane = m;
-        s->moments.at[kept++] = m;
+        list->at[kept++] = m;
         bottom = m->row > bottom ? m->row : bottom;
         top = m->column < 0 ? m->row + 1 : top;
     }
-    s->moments.n = kept;
+    list->n = kept;
+    sort_by_row(s, list, bottom + 1);
     return bottom + 1;
 }

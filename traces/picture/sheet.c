@@ -56,7 +56,12 @@ int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int3
 
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
 {
-    const int32_t room = s->width - 2 * SHEET_EDGE;
+    int32_t room = s->width - 2 * SHEET_EDGE;
+    const char *library = words_cut(a, trace_library(s->t), room / 3, 10, false);
+    if (*library) {
+        svg_text(&s->body, "d", s->width - SHEET_EDGE, 15 * PX, SVG_END, library);
+        room -= words_width(library, 10, false) + SHEET_EDGE;
+    }
     if (words_width(title, 16, true) > room)
         return 8 * PX + sheet_paragraph(&s->body, a, (piece){LOOK_STRONG, 0, title}, SHEET_EDGE,
                                         5 * PX, room, 2);

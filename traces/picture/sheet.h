@@ -30,7 +30,8 @@ typedef struct sheet {
 int32_t sheet_width(const sheet *s, int32_t usual);
 /* The height at which a page ends; INT32_MAX on a screen. */
 int32_t sheet_height_max(const sheet *s);
-/* Draws a title of one or two lines at the top. Returns its lower edge. */
+/* Draws a title of one or two lines at the top, and a hosted library's name beside it.
+ * Returns its lower edge. */
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title);
 /* Draws at most lines_max lines of 10 pixels below y; `out` may be NULL. Returns their height.
  */

@@ -3,6 +3,7 @@
  * A panel is the column of one section. Panels that do not fit side by side continue below. */
 #include "sim/base/memory.h"
 #include "traces/dependencies.h"
+#include "traces/model/written.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/excerpt.h"
 #include "traces/picture/sheet.h"
@@ -33,13 +34,14 @@ typedef struct strip {
     sheet sheet;
     sim_arena arena;
     trace_dependencies focus;
+    entry_variants variants;
     trace_model *now, *before;
     panel *panels;
     size_t panels_n, capacity;
     int32_t left; /* of the first panel; the servers' names are before it */
     int32_t y;    /* the next free place on the page; 0 on an empty page */
     uint32_t pages;
-    bool snapshots; /* the legend has to explain them */
+    bool snapshots, unwritten; /* the legend has to explain them */
 } strip;
 
 static const trace_node *server_of(const trace_model *model, sim_id id)
@@ -98,6 +100,7 @@ static void measure_panel(strip *s, panel *p)
 {
     const sim_set servers = sheet_servers(&s->sheet);
     uint64_t last = 0, term = 0, compacted = UINT64_MAX;
+    bool unwritten = false;
     int32_t status = 0;
     for (sim_id id = 0; (id = sim_next(servers, id));) {
         const trace_node *n = server_of(s->now, id);
@@ -108,8 +111,13 @@ static void measure_panel(strip *s, panel *p)
         status = length_max(status,
                             length_max(piece_width(&role, true), piece_width(&in_term, true)));
         s->snapshots |= n->snapshot.index > 0;
+        unwritten |= n->last.index > n->snapshot.index &&
+                     n->last.index > trace_model_written(s->now, id - 1U);
     }
-    p->box = 6 * PX + length_max(words_width(term_words(s, term), 10, true),
+    s->unwritten |= unwritten;
+    const char *widest = words_join(&s->arena, term_words(s, term), s->variants.n ? "b" : "",
+                                    unwritten ? "*" : "", NULL);
+    p->box = 6 * PX + length_max(words_width(widest, 10, true),
                                  words_width(words_number(&s->arena, last), 10, false));
     const int32_t room = s->sheet.width - s->left - SHEET_EDGE - status - 2 * PADDING;
     for (int i = 0; i < 2 && *p->failure; i++)
@@ -190,18 +198,23 @@ static void draw_entry(strip *s, const panel *p, sim_id id, uint64_t index, int3
     sim_text *o = &s->sheet.body;
     sim_arena *a = &s->arena;
     uint64_t term, old_term;
-    const char *text;
+    const char *text, *old_text;
     if (!trace_model_entry(s->now, id - 1U, index, &term, &text)) { /* a recording omits it */
         draw_box(s, "?", 0, " un", x, y, p->box, 0);
         return;
     }
-    const bool is_new = trace_model_entry(s->before, id - 1U, index, &old_term, NULL)
-                            ? old_term != term
+    const bool is_new = trace_model_entry(s->before, id - 1U, index, &old_term, &old_text)
+                            ? old_term != term || strcmp(old_text, text) != 0
                             : index > server_of(s->before, id)->last.index;
+    const char *letter = entry_variant_letter(&s->variants, (sim_entry_id){index, term}, text);
+    const bool unwritten = index > trace_model_written(s->now, id - 1U);
     sim_text_put(o, "<g>");
     svg_title(
         o, words_join(a, words_number(a, index), "@", words_number(a, term), " ", text, NULL));
-    draw_box(s, term_words(s, term), term, is_new ? " new" : "", x, y, p->box, 0);
+    draw_box(s, words_join(a, term_words(s, term), letter, unwritten ? "*" : "", NULL),
+             entry_color(term, letter),
+             words_join(a, unwritten ? " mem" : "", is_new ? " new" : "", NULL), x, y, p->box,
+             0);
     if (strncmp(text, "config", strlen("config")) == 0)
         svg_corner(o, "d", x, y, 5 * PX);
     sim_text_put(o, "</g>");
@@ -295,7 +308,8 @@ static int32_t draw_legend(strip *s, sim_text *out)
 {
     const char *words = words_join(
         &s->arena, "T2: term 2 · thick frame: new · underlined: committed",
-        s->snapshots ? " · round: snapshot" : "",
+        s->snapshots ? " · round: snapshot" : "", s->unwritten ? " · *: not on disk" : "",
+        s->variants.n ? " · a, b: different commands" : "",
         s->focus.evidence[0] || s->focus.evidence[1] ? " · framed index: evidence" : "", NULL);
     return PADDING + sheet_paragraph(out, &s->arena, (piece){LOOK_DIM, 0, words}, SHEET_EDGE,
                                      s->y, s->sheet.width - 2 * SHEET_EDGE, 3);
@@ -380,6 +394,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
         .now = trace_model_new(t),
         .before = trace_model_new(t)};
     trace_dependencies_find(t, &s.focus);
+    entry_variants_find(t, &s.variants);
     s.sheet.width = sheet_width(&s.sheet, STRIP_WIDTH);
     s.left = SHEET_EDGE + sheet_names_width(&s.sheet) + PADDING;
     find_panels(&s);
@@ -398,5 +413,6 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
     trace_model_free(s.before);
     sim_arena_free(&s.arena);
     free(s.panels);
+    free(s.variants.at);
     return good;
 }

@@ -27,6 +27,18 @@ int32_t stroke_part(int32_t whole, int32_t of, int32_t by)
     return (int32_t)((int64_t)whole * of / by);
 }
 
+int32_t stroke_distance(const stroke *s, int32_t x, int32_t y, int32_t most)
+{
+    if (y + most < length_min(s->y0, s->y1) || y - most > length_max(s->y0, s->y1) ||
+        x + most < length_min(s->x0, s->x1) || x - most > length_max(s->x0, s->x1))
+        return most;
+    const int64_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, whole = dx * dx + dy * dy + 1;
+    int64_t along = (x - s->x0) * dx + (y - s->y0) * dy;
+    along = along < 0 ? 0 : along > whole ? whole : along;
+    return length_min(most, stroke_length(s->x0 + (int32_t)(dx * along / whole) - x,
+                                          s->y0 + (int32_t)(dy * along / whole) - y));
+}
+
 void page_draw_tip(sim_text *o, const char *css, const stroke *s)
 {
     const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);

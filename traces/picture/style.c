@@ -24,8 +24,9 @@ static const char shapes[] =
     ".ln{stroke-width:1}.dot{stroke-dasharray:1 4}"
     ".cut{stroke-width:1;stroke-dasharray:6 4}"
     ".e{stroke-width:.8}.un{fill-opacity:.35}" /* an entry of a log; not committed */
-    ".new{stroke-width:1.8}.proof{fill:none;stroke-width:1.6}" /* an entry: new; evidence */
-    ".halt{stroke-width:.8;stroke-dasharray:2 2}"              /* a stopped server */
+    ".mem{fill-opacity:0;stroke-width:1.2;stroke-dasharray:2 1.5}" /* not on disk */
+    ".new{stroke-width:1.8}.proof{fill:none;stroke-width:1.6}"     /* an entry: new; evidence */
+    ".halt{stroke-width:.8;stroke-dasharray:2 2}"                  /* a stopped server */
     ".rim,.area{stroke-width:.6}"          /* in a timeline: a role; the commit index */
     ".half{opacity:.55}.pale{opacity:.33}" /* pale: it did not lead to the failure */
     ".gone{stroke-width:1.6}";             /* removed from a log */
@@ -39,7 +40,7 @@ static const char light[] =
     ".s{fill:#8a5300}path.s{stroke:#8a5300}.c{fill:#0a6e74}.g{fill:#1a7f37}"
     "path.g{stroke:#1a7f37}.r{fill:#c1121f}path.r,.gone{stroke:#c1121f}.ring{fill:#c1121f}"
     ".cut,.bad{fill:#fff1f0;stroke:#c1121f}.cut,.in{fill:#f6f8fa}"
-    ".tick{fill:#1a7f37}.note{fill:#fff8d6;stroke:#c9a400}"
+    ".tick{fill:#116329}.pass{fill:#e6f6ea}.note{fill:#fff8d6;stroke:#c9a400}"
     ".new{stroke:#1f2328}.head{fill:#e5f6e9;stroke:#1a7f37}.proof{stroke:#c1121f}"
     ".halt{fill:#fff;stroke:#c1121f}.rim{stroke:#59636e}.area{stroke:#0b5cad}"
     ".t0{fill:#e6e9ed}.t1{fill:#cfe5ff}.t2{fill:#ffdcc2}.t3{fill:#d3f2c4}"
@@ -54,7 +55,7 @@ static const char dark[] =
     ".s{fill:#e0a458}path.s{stroke:#e0a458}.c{fill:#56c8cf}.g{fill:#56d364}"
     "path.g{stroke:#56d364}.r{fill:#ff7b72}path.r,.gone{stroke:#ff7b72}.ring{fill:#da3633}"
     ".cut,.bad{fill:#2a1618;stroke:#ff7b72}.cut,.in{fill:#161b22}"
-    ".tick{fill:#56d364}.pale{opacity:.42}.note{fill:#2b2611;stroke:#8a7420}"
+    ".tick{fill:#56d364}.pass{fill:#12261a}.pale{opacity:.42}.note{fill:#2b2611;stroke:#8a7420}"
     ".new{stroke:#e6edf3}.head{fill:#12261a;stroke:#56d364}.proof{stroke:#ff7b72}"
     ".halt{fill:#0d1117;stroke:#ff7b72}.rim{stroke:#9198a1}.area{stroke:#6cb6ff}"
     ".t0{fill:#30363d}.t1{fill:#16406e}.t2{fill:#71380f}.t3{fill:#24541f}"

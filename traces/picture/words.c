@@ -19,7 +19,7 @@ static const struct {
     [LOOK_TROUBLE] = {"r", true, false},       [LOOK_FOLLOWER] = {"pf", true, true},
     [LOOK_PRE_CANDIDATE] = {"pp", true, true}, [LOOK_CANDIDATE] = {"pc", true, true},
     [LOOK_LEADER] = {"pl", true, true},        [LOOK_LEARNER] = {"pe", true, true},
-    [LOOK_ENTRY] = {"e gone", true, true},
+    [LOOK_ENTRY] = {"e gone", true, true},     [LOOK_PASSED] = {"k tick", false, true},
 };
 
 const char *look_class(look l)
@@ -221,6 +221,21 @@ const char *words_line(sim_arena *a, const char **text, int32_t room, int32_t si
     }
     *text = end;
     return words_cut(a, sim_arena_text(a, from, (size_t)(end - from)), room, size_px, strong);
+}
+
+const char *words_whole_line(sim_arena *a, const char **text, int32_t room, int32_t size_px)
+{
+    const char *from = *text, *end = from, *blank = NULL;
+    int64_t em = 0;
+    for (const char *at = from; *at; end = at) {
+        blank = *at == ' ' && at - from > (ptrdiff_t)strlen("✓") ? at : blank;
+        em += advance(words_next(&at)) * (int64_t)size_px * 10;
+        if (em > room * INT64_C(100) && end > from)
+            break;
+    }
+    end = *end && blank ? blank : end;
+    *text = end + strspn(end, " ");
+    return sim_arena_text(a, from, (size_t)(end - from));
 }
 
 /* ---- pieces ---------------------------------------------------------------------------- */

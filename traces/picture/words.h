@@ -31,6 +31,7 @@ typedef enum look {
     LOOK_CLIENT,
     LOOK_COMMIT,
     LOOK_TROUBLE,
+    LOOK_PASSED,   /* an expectation */
     LOOK_FOLLOWER, /* from here on in a box */
     LOOK_PRE_CANDIDATE,
     LOOK_CANDIDATE,
@@ -73,6 +74,9 @@ const char *words_cut(sim_arena *a, const char *text, int32_t room, int32_t size
  * NULL at the end. */
 const char *words_line(sim_arena *a, const char **text, int32_t room, int32_t size_px,
                        bool strong);
+
+/* The same for plain text of which nothing may be left out: a long word is broken. */
+const char *words_whole_line(sim_arena *a, const char **text, int32_t room, int32_t size_px);
 
 /* With what keeps it from the next.  small: in narrow columns. */
 int32_t piece_width(const piece *p, bool small);

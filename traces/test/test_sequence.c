@@ -1,9 +1,11 @@
 /* test_sequence.c - sequence diagrams as text: every kind of event, what people write shown
  * letter by letter, and sections that are long. */
 #include "tests/suite.h"
+#include "traces/mermaid.h"
 #include "traces/test/story.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The diagrams of a trace, one after the other, each behind a line with its suffix. */
@@ -123,7 +125,7 @@ START_TEST(text_is_shown_letter_by_letter)
 {
     char line[256];
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        (void)snprintf(line, sizeof line, "note over n1, n2 : %s\n", texts[i].plantuml);
+        (void)snprintf(line, sizeof line, "note over n1, n2 #FFF8D6 : %s\n", texts[i].plantuml);
         const char *page = drawn(trace_export_plantuml, said(texts[i].text, plain_nodes, 2));
         ck_assert_msg(strstr(page, line) != NULL, "no '%s' in\n%s", line, page);
         (void)snprintf(line, sizeof line, "note over n1, n2 : %s\n", texts[i].mermaid);
@@ -140,7 +142,7 @@ START_TEST(long_text_is_broken_and_ends)
         text[i] = i % 10 ? 'x' : ' ';
     text[sizeof text - 1] = '\0';
     const char *page = drawn(trace_export_plantuml, said(text, plain_nodes, 1));
-    const char *note = strstr(page, "note over n1 : ");
+    const char *note = strstr(page, "note over n1 #FFF8D6 : ");
     ck_assert_ptr_nonnull(note);
     ck_assert_ptr_nonnull(strstr(note, " xxxxxxxxx\\nxxxxxxxxx "));
     ck_assert_ptr_nonnull(strstr(note, "…\n@enduml"));
@@ -152,11 +154,11 @@ START_TEST(a_node_has_a_name_that_no_parser_takes_for_a_word)
 {
     static const char *const nodes[] = {"end", "s2", "a/b"};
     const char *page = drawn(trace_export_plantuml, said("x", nodes, 3));
-    ck_assert_ptr_nonnull(strstr(page, "participant node_1 as \"end\"\n"
-                                       "participant s2 as \"s2\"\n"
-                                       "participant node_3 as \"a<U+002F>b\"\n"
-                                       "title x\n"
-                                       "note over node_1, node_3 : x\n"));
+    ck_assert_ptr_nonnull(
+        strstr(page, "participant \"<b>end\\nfollower T0\" as node_1 #DDE3EA\n"
+                     "participant \"<b>s2\\nfollower T0\" as s2 #DDE3EA\n"
+                     "participant \"<b>a<U+002F>b\\nfollower T0\" as node_3 #DDE3EA\n\n"
+                     "note over node_1, node_3 #FFF8D6 : x\n"));
 }
 END_TEST
 
@@ -170,45 +172,58 @@ static uint32_t times(const char *text, const char *part)
     return n;
 }
 
-/* n heartbeats (without entries, nothing follows) and two messages that matter. */
-static trace *heartbeats(uint64_t n)
+/* A message each millisecond, of a kind that no cycle can stand for. */
+static trace *forged_messages(uint64_t n)
 {
-    static const toy_message beat = {.head = {TOY_TELL, 1, 2, .term = 1}, .ok = true};
     static const toy_message vote = {.head = {TOY_ASK, 2, 1, .term = 1}};
-    memory_sink m = {0};
-    trace_writer *w = trace_writer_new(memory_sink_of(&m), &toy_engine, &story_header);
-    teller t = {.to = trace_writer_observer(w)};
-    for (uint64_t id = 1; id <= n + 2; id++) {
-        const toy_message *message = id <= n ? &beat : &vote;
-        tell_send(&t, id, message);
-        tell_moved(&t, SIM_EVENT_DELIVER, id, message);
+    trace_recorder *r = trace_recorder_new(&toy_engine, &story_header, TRACE_TYPED);
+    teller t = {.to = trace_recorder_observer(r)};
+    for (uint64_t id = 1; id <= n; id++) {
+        t.at += 1000;
+        tell(&t, SIM_EVENT_SEND, 2,
+             (sim_event){.as.message = {id, &vote.head, .forged = true}});
+        tell_moved(&t, SIM_EVENT_DELIVER, id, &vote);
     }
-    ck_assert(trace_writer_finish(w, "passed", "", 1));
-    trace_writer_free(w);
-    trace *read = story_read(&m.text);
-    sim_text_free(&m.text);
-    return read;
+    tell(&t, SIM_EVENT_NOTE, 0, (sim_event){.as.text.text = "the last word"});
+    return trace_recorder_finish(r, "passed", "", 1);
 }
 
-START_TEST(a_long_section_leaves_out_heartbeats_that_change_nothing)
+START_TEST(mermaid_leaves_out_the_middle_of_what_it_would_refuse)
 {
-    const char *page = drawn(trace_export_mermaid, heartbeats(20));
-    ck_assert_uint_eq(times(page, "->> "), 22);
-    ck_assert_ptr_null(strstr(page, "left out"));
-    page = drawn(trace_export_mermaid, heartbeats(200));
-    ck_assert_uint_eq(times(page, "->> "), 2);
-    ck_assert_ptr_nonnull(strstr(page, "left out: 200 heartbeats"));
+    const char *page = drawn(trace_export_mermaid, forged_messages(5000));
+    const char *gap = strstr(page, " arrows and notes are left out");
+    ck_assert_ptr_nonnull(gap);
+    while (gap[-1] != ' ')
+        gap--;
+    ck_assert_uint_eq(strtoul(gap, NULL, 10) + times(page, "->> "), 5000);
+    ck_assert_ptr_nonnull(strstr(gap, "the last word"));
+    ck_assert_uint_gt(strlen(page), 40000);
+    ck_assert_uint_lt(strlen(page), 50000);
 }
 END_TEST
 
-START_TEST(a_diagram_ends_before_mermaid_refuses_it)
+START_TEST(plantuml_continues_on_further_pages)
 {
-    sim_text s = story_long(5000);
-    const char *page = drawn(trace_export_mermaid, story_read(&s));
-    sim_text_free(&s);
-    ck_assert_ptr_nonnull(strstr(page, "the section goes on"));
-    ck_assert_uint_gt(strlen(page), 40000);
-    ck_assert_uint_lt(strlen(page), 50000);
+    const char *page = drawn(trace_export_plantuml, forged_messages(500));
+    ck_assert_uint_eq(times(page, " n1 : Ask"), 500);
+    ck_assert_uint_eq(times(page, "\nnewpage"), 4);
+}
+END_TEST
+
+START_TEST(one_section_is_written_to_a_buffer)
+{
+    const char *all = drawn(trace_export_mermaid, story());
+    trace *t = story();
+    static const uint32_t asked[] = {1, 2, 0}; /* the failure is in the third */
+    sim_text text = {0};
+    for (uint32_t i = 0; i < 3; i++) {
+        sim_text_format(&text, "# %u\n", i + 1);
+        ck_assert(trace_mermaid_section(t, asked[i], &text));
+    }
+    ck_assert(!trace_mermaid_section(t, 4, &text));
+    ck_assert_str_eq(text.at, all);
+    sim_text_free(&text);
+    trace_free(t);
 }
 END_TEST
 
@@ -221,7 +236,7 @@ START_TEST(a_run_that_was_cut_short_says_so)
     ck_assert_ptr_nonnull(t);
     const char *page = drawn(trace_export_plantuml, t);
     ck_assert_uint_eq(times(page, "the run was cut short here"), 1);
-    ck_assert_ptr_nonnull(strstr(page, "cut short here\n@enduml\n"));
+    ck_assert_ptr_null(strstr(strstr(page, "cut short here\n"), "@startuml"));
 }
 END_TEST
 
@@ -247,8 +262,9 @@ int main(void)
     tcase_add_test(tcase, text_is_shown_letter_by_letter);
     tcase_add_test(tcase, long_text_is_broken_and_ends);
     tcase_add_test(tcase, a_node_has_a_name_that_no_parser_takes_for_a_word);
-    tcase_add_test(tcase, a_long_section_leaves_out_heartbeats_that_change_nothing);
-    tcase_add_test(tcase, a_diagram_ends_before_mermaid_refuses_it);
+    tcase_add_test(tcase, mermaid_leaves_out_the_middle_of_what_it_would_refuse);
+    tcase_add_test(tcase, plantuml_continues_on_further_pages);
+    tcase_add_test(tcase, one_section_is_written_to_a_buffer);
     tcase_add_test(tcase, a_run_that_was_cut_short_says_so);
     tcase_add_test(tcase, a_failing_disk_is_told);
     suite_add_tcase(suite, tcase);

@@ -136,4 +136,7 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
     if (cycle->kind != TRACE_CYCLE_RETRIES ||
         cycle->elections + cycle->attempts == cycle->rounds.count)
         trace_rhythm_words(&cycle->rounds, out);
+    if (cycle->heartbeats)
+        sim_text_format(out, "; includes %" PRIu64 " heartbeat%s", cycle->heartbeats,
+                        sim_plural(cycle->heartbeats));
 }

@@ -1,0 +1,37 @@
+/* markup.h - what the writers of PlantUML and Mermaid share: plain text within markup, the
+ * names of participants, logs, and the loop over the sections. */
+#ifndef TRACES_EXPORT_MARKUP_H
+#define TRACES_EXPORT_MARKUP_H
+#include "traces/export/statements.h"
+
+typedef struct markup {
+    const char *line_break;
+    const char *marks; /* characters that it would not show as they are */
+    void (*put_mark)(sim_text *out, unsigned char c);
+    const char *committed[2], *evidence[2]; /* before and after such an entry */
+} markup;
+
+/* Writes any text so that it is shown letter by letter. `style` is markup for the start of each
+ * line; `more_marks` are characters that would end the statement. */
+void markup_text(const markup *is, const char *text, const char *style, const char *more_marks,
+                 sim_text *out);
+/* The identifier of a column. */
+void markup_participant(const excerpt *s, int32_t column, sim_text *out);
+/* "n1, n5": the first and the last one. */
+void markup_all_participants(const excerpt *s, sim_text *out);
+
+enum { MARKUP_ENTRIES = 1, MARKUP_UNWRITTEN = 2, MARKUP_SNAPSHOT = 4, MARKUP_EVIDENCE = 8 };
+/* "≤3 4@1 (5@1) (6@2)*", with a line break after each `per_line` entries. Returns MARKUP_ bits.
+ */
+uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
+                    sim_text *out);
+
+/* Writes the section that diagram_next() has built. */
+typedef void markup_writer(excerpt *s, sim_text *out);
+/* One file for each section. */
+bool markup_export(const trace *t, markup_writer *write, trace_files files);
+/* Appends one section, or for 0 that of trace_failing_seq(). False if there is no such section.
+ */
+bool markup_section(const trace *t, markup_writer *write, uint32_t section, sim_text *out);
+
+#endif

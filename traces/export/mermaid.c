@@ -1,0 +1,278 @@
+/* mermaid.c - writes the statements of a diagram as Mermaid.
+ *
+ * Mermaid has no color for an arrow or a note. A note gets a shaded rectangle, which is
+ * translucent to suit light and dark pages, and a dot marks what led to a failure. */
+#include "traces/mermaid.h"
+
+#include "traces/export/markup.h"
+
+#include <stdlib.h>
+
+enum {
+    /* Mermaid draws no text of more than 50,000 characters. A longer diagram keeps its two
+       ends. */
+    HEAD_BYTES = 26000,
+    TAIL_BYTES = 18000,
+    LANE_COLUMNS = 24, /* a note across lifelines does not grow with its text */
+    BAND_COLUMNS_MIN = 30,
+    BAND_COLUMNS_MAX = 96,
+};
+
+#define RED   "193, 18, 31"
+#define GREEN "45, 164, 78"
+#define GRAY  "140, 149, 159"
+
+static void put_mark(sim_text *out, unsigned char c)
+{
+    sim_text_format(out, "#%u;", c);
+}
+
+static const markup mermaid = {
+    .line_break = "<br/>",
+    .marks = "<:#;&\\`",
+    .put_mark = put_mark,
+    .committed = {"", ""},
+    .evidence = {"", ""},
+};
+
+typedef struct writer {
+    excerpt *s;
+    sim_text *out;
+    statements all;
+    const char *frame; /* that is open */
+    bool in_loop;
+    uint32_t legend; /* MARKUP_ bits */
+} writer;
+
+static void begin_line(writer *w, const char *keyword)
+{
+    sim_text_put(w->out, w->frame ? "  " : "");
+    sim_text_put(w->out, w->in_loop ? "  " : "");
+    sim_text_put(w->out, keyword);
+}
+
+static void put_label(writer *w, const statement *x)
+{
+    const bool can_lead =
+        x->kind == STATEMENT_ARROW || x->kind == STATEMENT_NOTE || x->kind == STATEMENT_LINKS;
+    sim_text_put(w->out, can_lead && w->all.has_pale && !x->pale ? "● " : "");
+    markup_text(&mermaid, x->text, "", "", w->out);
+    sim_text_char(w->out, '\n');
+}
+
+static void begin_note(writer *w, const char *indent, int32_t column)
+{
+    begin_line(w, indent);
+    sim_text_put(w->out, "note over ");
+    if (column == EVERYWHERE)
+        markup_all_participants(w->s, w->out);
+    else
+        markup_participant(w->s, column, w->out);
+    sim_text_put(w->out, " : ");
+}
+
+/* NULL: none. */
+static const char *shade_of(const statement *x)
+{
+    static const char *const shades[LOOK_COUNT] = {[LOOK_TROUBLE] = RED ", 0.45",
+                                                   [LOOK_PASSED] = GREEN ", 0.2",
+                                                   [LOOK_LEADER] = GREEN ", 0.6",
+                                                   [LOOK_CANDIDATE] = "232, 164, 0, 0.6",
+                                                   [LOOK_PRE_CANDIDATE] = "232, 164, 0, 0.6",
+                                                   [LOOK_FOLLOWER] = GRAY ", 0.4",
+                                                   [LOOK_LEARNER] = GRAY ", 0.4"};
+    if (x->pale)
+        return NULL;
+    return x->kind == STATEMENT_LINKS ? GRAY ", 0.4" : shades[x->look];
+}
+
+static void put_note(writer *w, const statement *x)
+{
+    const char *shade = shade_of(x);
+    if (shade) {
+        begin_line(w, "rect rgba(");
+        sim_text_put(w->out, shade);
+        sim_text_put(w->out, ")\n");
+    }
+    begin_note(w, shade ? "  " : "", x->kind == STATEMENT_NOTE ? x->to : EVERYWHERE);
+    sim_text_put(w->out, x->kind == STATEMENT_SILENCE ? "… " : "");
+    if (x->kind == STATEMENT_SILENCE) {
+        sim_text_put(w->out, x->text);
+        sim_text_put(w->out, " …\n");
+    } else {
+        put_label(w, x);
+    }
+    if (shade)
+        begin_line(w, "end\n");
+}
+
+/* Notes cannot stand side by side, so all logs share one. */
+static void put_logs(writer *w, const statement *x)
+{
+    if (!statement_has_entries(w->s, x))
+        return;
+    begin_note(w, "", EVERYWHERE);
+    for (int32_t i = 0; i < w->s->columns_n; i++) {
+        sim_text_put(w->out, i ? "<br/>" : "");
+        markup_text(&mermaid,
+                    words_join(&w->s->arena, statements_column_name(w->s, i), ": ", NULL), "",
+                    "", w->out);
+        w->legend |=
+            markup_log(&mermaid, w->s, &x->logs[i], w->s->columns_n < 3 ? 4 : 8, w->out);
+    }
+    sim_text_char(w->out, '\n');
+}
+
+static void put_arrow(writer *w, const statement *x)
+{
+    begin_line(w, "");
+    markup_participant(w->s, x->from, w->out);
+    sim_text_put(w->out, x->reply ? " --" : " -");
+    sim_text_put(w->out, x->lost ? "x " : ">> ");
+    markup_participant(w->s, x->to, w->out);
+    sim_text_put(w->out, " : ");
+    put_label(w, x);
+}
+
+static void set_frame(writer *w, const char *frame, bool is_announced)
+{
+    if (frame == w->frame)
+        return;
+    sim_text_put(w->out, w->frame ? "end\n" : "");
+    sim_text_put(w->out, frame ? "rect rgba(" RED ", 0.07)\n" : "");
+    w->frame = frame;
+    if (!frame || is_announced)
+        return;
+    begin_note(w, "", EVERYWHERE);
+    sim_text_put(w->out, "still cut  ");
+    markup_text(&mermaid, frame, "", "", w->out);
+    sim_text_char(w->out, '\n');
+}
+
+static void put_statement(writer *w, const statement *x)
+{
+    set_frame(w, x->frame, x > w->all.at && x[-1].kind == STATEMENT_LINKS);
+    if (x->kind == STATEMENT_ARROW) {
+        put_arrow(w, x);
+    } else if (x->kind == STATEMENT_LOGS) {
+        put_logs(w, x);
+    } else if (x->kind == STATEMENT_LOOP) {
+        begin_line(w, "loop ");
+        put_label(w, x);
+        w->in_loop = true;
+    } else if (x->kind == STATEMENT_LOOP_END) {
+        w->in_loop = false;
+        begin_line(w, "end\n");
+    } else {
+        put_note(w, x);
+    }
+}
+
+/* The first statement from `first` on after which the rest fits TAIL_BYTES, and that is in no
+ * loop. */
+static size_t find_tail(const writer *w, size_t first)
+{
+    sim_text text = {0};
+    writer trial = *w;
+    trial.out = &text;
+    size_t tail = w->all.n;
+    bool in_loop = false;
+    for (size_t i = w->all.n; i-- > first;) {
+        const statement *x = &w->all.at[i];
+        put_statement(&trial, x);
+        if (text.len > TAIL_BYTES)
+            break;
+        in_loop = x->kind == STATEMENT_LOOP_END || (in_loop && x->kind != STATEMENT_LOOP);
+        tail = in_loop ? tail : i;
+    }
+    sim_text_free(&text);
+    return tail;
+}
+
+static void put_statements(writer *w, size_t start)
+{
+    size_t i = 0;
+    writer fitting = *w; /* before the statement or loop that is being written */
+    size_t fitting_i = 0, fitting_len = w->out->len;
+    while (i < w->all.n && w->out->len - start <= HEAD_BYTES) {
+        put_statement(w, &w->all.at[i++]);
+        if (w->in_loop || w->out->len - start > HEAD_BYTES)
+            continue;
+        fitting = *w;
+        fitting_i = i;
+        fitting_len = w->out->len;
+    }
+    *w = fitting;
+    i = fitting_i;
+    w->out->len = fitting_len;
+    w->out->at[fitting_len] = '\0';
+    const size_t tail = find_tail(w, i);
+    if (tail > i) {
+        set_frame(w, NULL, false);
+        begin_note(w, "", EVERYWHERE);
+        sim_text_format(
+            w->out, "%zu arrows and notes are left out,<br/>because Mermaid draws no more\n",
+            tail - i);
+    }
+    for (i = tail; i < w->all.n; i++)
+        put_statement(w, &w->all.at[i]);
+    set_frame(w, NULL, false);
+}
+
+static void put_legend(writer *w)
+{
+    const char *const parts[] = {
+        w->legend & MARKUP_ENTRIES ? "2@1 committed, (2@1) not" : NULL,
+        w->legend & MARKUP_UNWRITTEN ? "(2@1)* not on disk" : NULL,
+        w->legend & MARKUP_SNAPSHOT ? "≤2@1 snapshot" : NULL,
+        w->all.has_loops ? "a loop shows its first round" : NULL,
+        w->all.has_pale ? "● led to the failure" : NULL,
+    };
+    size_t n = 0;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (!parts[i])
+            continue;
+        if (!n++)
+            begin_note(w, "", EVERYWHERE);
+        else
+            sim_text_put(w->out, w->s->columns_n < 4 ? "<br/>" : " · ");
+        sim_text_put(w->out, parts[i]);
+    }
+    sim_text_put(w->out, n ? "\n" : "");
+}
+
+static void write_section(excerpt *s, sim_text *out)
+{
+    writer w = {.s = s, .out = out};
+    const size_t start = out->len;
+    const size_t columns = (size_t)length_min(
+        length_max((s->columns_n - 1) * LANE_COLUMNS + 6, BAND_COLUMNS_MIN), BAND_COLUMNS_MAX);
+    statements_make(s, (statement_limits){.band_columns = columns}, &w.all);
+    sim_text_put(out,
+                 "%%{init: {\"sequence\": {\"mirrorActors\": false}}}%%\nsequenceDiagram\n");
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        sim_text_put(out, "participant ");
+        markup_participant(s, i, out);
+        sim_text_put(out, " as ");
+        markup_text(&mermaid, statements_column_name(s, i), "", "", out);
+        sim_text_put(out, "<br/>");
+        sim_text_put(out, statements_role(s, &w.all.at[0].logs[i]));
+        sim_text_char(out, '\n');
+    }
+    begin_note(&w, "", EVERYWHERE); /* a title would be cut off */
+    markup_text(&mermaid, statements_title(s, columns), "", "", out);
+    sim_text_char(out, '\n');
+    put_statements(&w, start);
+    put_legend(&w);
+    free(w.all.at);
+}
+
+bool trace_export_mermaid(const trace *t, trace_files files)
+{
+    return markup_export(t, write_section, files);
+}
+
+bool trace_mermaid_section(const trace *t, uint32_t section, sim_text *out)
+{
+    return markup_section(t, write_section, section, out);
+}

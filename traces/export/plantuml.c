@@ -1,0 +1,255 @@
+/* plantuml.c - writes the statements of a diagram as PlantUML, in the syntax that
+ * version 1.2020.2 and current versions share. */
+#include "traces/export/markup.h"
+
+#include <stdlib.h>
+
+enum {
+    /* PlantUML cuts a picture off at 4,096 pixels. The rest is for titles, names, logs and
+       legend. */
+    PAGE_PX = 3550,
+    BAND_COLUMNS = 64,
+    BAND_COLUMNS_WIDE = 96, /* from five lifelines on */
+};
+
+#define RED  "#C1121F"
+#define GRAY "#8C959F"
+
+static void put_mark(sim_text *out, unsigned char c)
+{
+    sim_text_format(out, "<U+%04X>", c);
+}
+
+static const markup plantuml = {
+    .line_break = "\\n",
+    .marks = "<>~\\%$&/",
+    .put_mark = put_mark,
+    .committed = {"__**", "**__"},
+    .evidence = {"<color:" RED ">", "</color>"},
+};
+
+/* As in the light style of the SVG. */
+static const char *const arrow_colors[LOOK_COUNT] = {
+    [LOOK_VOTE] = "#7B3FB5", [LOOK_APPEND] = "#0B5CAD", [LOOK_SNAPSHOT] = "#8A5300",
+    [LOOK_TROUBLE] = RED,    [LOOK_IGNORED] = GRAY,
+};
+static const char *const fills[LOOK_COUNT] = {
+    [LOOK_PLAIN] = "#F3F6FA",   [LOOK_SNAPSHOT] = "#FBEBD3",      [LOOK_CLIENT] = "#DDF4F5",
+    [LOOK_COMMIT] = "#E6F6EA",  [LOOK_TROUBLE] = "#FFD7D3",       [LOOK_FOLLOWER] = "#DDE3EA",
+    [LOOK_LEARNER] = "#DDE3EA", [LOOK_PRE_CANDIDATE] = "#FFD970", [LOOK_CANDIDATE] = "#FFD970",
+    [LOOK_LEADER] = "#8FDBA3",
+};
+
+/* Version 1.2026.10 draws a warning for the old way to set notes side by side. Those up
+ * to 1.2026.6 ignore the new way. A version is text, so 10 is below 9, and its length has to
+ * tell. */
+static const char beside_definition[] =
+    "' $beside sets a note beside the one before it.\n"
+    "!if %version() < \"1.2026\" || (%version() < \"1.2026.9\" && %strlen(%version()) == 8)\n"
+    "  !$beside = \"/\"\n"
+    "!else\n"
+    "  !$beside = \"&\"\n"
+    "!endif\n\n";
+
+typedef struct writer {
+    excerpt *s;
+    sim_text *out;
+    statements all;
+    uint32_t legend; /* MARKUP_ bits */
+} writer;
+
+static void put_label(writer *w, const statement *x, const char *style, const char *more_marks)
+{
+    markup_text(&plantuml, x->text, x->pale ? "<color:" GRAY ">" : style, more_marks, w->out);
+}
+
+static const char *role_fill(const node_state *n)
+{
+    return fills[n->down ? LOOK_TROUBLE : look_of_role(n->role)];
+}
+
+/* Every page repeats the participants, so with several pages the roles stand with the logs. */
+static void put_participants(writer *w)
+{
+    for (int32_t i = 0; i < w->s->columns_n; i++) {
+        const node_state *n = &w->all.at[0].logs[i];
+        sim_text_put(w->out, "participant \"");
+        markup_text(&plantuml, statements_column_name(w->s, i), "<b>", "\"", w->out);
+        if (!w->all.has_pages) {
+            sim_text_put(w->out, "\\n");
+            sim_text_put(w->out, statements_role(w->s, n));
+        }
+        sim_text_put(w->out, "\" as ");
+        markup_participant(w->s, i, w->out);
+        sim_text_char(w->out, ' ');
+        sim_text_put(w->out, w->all.has_pages ? "#FFFFFF" : role_fill(n));
+        sim_text_char(w->out, '\n');
+    }
+}
+
+static void begin_note(writer *w, bool beside, const char *shape, int32_t column,
+                       const char *fill)
+{
+    sim_text_put(w->out, beside ? "$beside " : "");
+    sim_text_put(w->out, shape);
+    sim_text_put(w->out, " over ");
+    if (column == EVERYWHERE)
+        markup_all_participants(w->s, w->out);
+    else
+        markup_participant(w->s, column, w->out);
+    sim_text_char(w->out, ' ');
+    sim_text_put(w->out, fill);
+    sim_text_put(w->out, " : ");
+}
+
+static void put_logs(writer *w, const statement *x)
+{
+    const bool with_roles =
+        w->all.has_pages && (x == w->all.at || x[-1].kind == STATEMENT_PAGE);
+    for (int32_t i = 0; with_roles && i < w->s->columns_n; i++) {
+        begin_note(w, i > 0, "hnote", i, role_fill(&x->logs[i]));
+        sim_text_put(w->out, statements_role(w->s, &x->logs[i]));
+        sim_text_char(w->out, '\n');
+    }
+    for (int32_t i = 0; statement_has_entries(w->s, x) && i < w->s->columns_n; i++) {
+        begin_note(w, i > 0, "rnote", i, "#FFFFFF");
+        w->legend |= markup_log(&plantuml, w->s, &x->logs[i], 4, w->out);
+        sim_text_char(w->out, '\n');
+    }
+}
+
+static void put_arrow(writer *w, const statement *x)
+{
+    markup_participant(w->s, x->from, w->out);
+    sim_text_put(w->out, " -[");
+    sim_text_put(w->out, x->pale ? "#AAB6C3" : arrow_colors[x->look]);
+    sim_text_put(w->out, x->reply ? "]->" : "]>");
+    sim_text_put(w->out, x->lost ? "x " : " ");
+    markup_participant(w->s, x->to, w->out);
+    sim_text_put(w->out, " : ");
+    put_label(w, x, x->lost ? "<color:" RED ">" : "", "");
+}
+
+static void put_band(writer *w, const statement *x)
+{
+    static const char *const band_fills[] = {
+        [MOMENT_FOLD] = "#FFFFFF",    [MOMENT_PASSED] = "#E6F6EA", [MOMENT_SETTING] = "#F3F6FA",
+        [MOMENT_FAILURE] = "#FFD7D3", [MOMENT_NOTE] = "#FFF8D6",   [MOMENT_REASONS] = "#FDECEA",
+        [MOMENT_CLIENTS] = "#DDF4F5"};
+    const bool has_heading = look_is_strong(x->look);
+    begin_note(w, false, x->band == MOMENT_NOTE || x->band == MOMENT_PASSED ? "note" : "rnote",
+               EVERYWHERE, band_fills[x->band]);
+    sim_text_put(w->out, !has_heading              ? ""
+                         : x->look == LOOK_TROUBLE ? "<b><color:" RED ">"
+                                                   : "<b>");
+    put_label(w, x, "", "");
+}
+
+static void put_statement(writer *w, const statement *x)
+{
+    sim_text *out = w->out;
+    switch (x->kind) {
+    case STATEMENT_ARROW:
+        put_arrow(w, x);
+        break;
+    case STATEMENT_NOTE:
+        begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->to,
+                   x->pale ? "#FFFFFF" : fills[x->look]);
+        put_label(w, x, "", "");
+        break;
+    case STATEMENT_BAND:
+        put_band(w, x);
+        break;
+    case STATEMENT_SILENCE:
+        sim_text_put(out, "... ");
+        sim_text_put(out, x->text);
+        sim_text_put(out, " ...");
+        break;
+    case STATEMENT_LINKS:
+        sim_text_put(out, "== ");
+        put_label(w, x, x->look == LOOK_TROUBLE ? "<color:" RED ">" : "<color:#1A7F37>", "");
+        sim_text_put(out, " ==");
+        break;
+    case STATEMENT_LOOP:
+        sim_text_put(out, "loop ");
+        put_label(w, x, "", "[]");
+        break;
+    case STATEMENT_LOOP_END:
+        sim_text_put(out, "end");
+        break;
+    case STATEMENT_PAGE:
+        sim_text_put(out, "newpage continued");
+        break;
+    case STATEMENT_LOGS:
+        put_logs(w, x);
+        return;
+    }
+    sim_text_char(out, '\n');
+}
+
+static void put_statements(writer *w)
+{
+    const char *frame = NULL;
+    bool in_loop = false;
+    for (const statement *x = w->all.at; x < w->all.at + w->all.n; x++) {
+        sim_text_put(w->out, frame && x->frame != frame ? "end\n" : "");
+        if (x->frame && x->frame != frame) {
+            sim_text_put(w->out, "group #FFF8F8 cut [");
+            markup_text(&plantuml, x->frame, "", "[]", w->out);
+            sim_text_put(w->out, "]\n");
+        }
+        frame = x->frame;
+        in_loop &= x->kind != STATEMENT_LOOP_END;
+        sim_text_put(w->out, frame ? "  " : "");
+        sim_text_put(w->out, in_loop ? "  " : "");
+        in_loop |= x->kind == STATEMENT_LOOP;
+        put_statement(w, x);
+    }
+}
+
+static void put_legend(writer *w)
+{
+    const char *const parts[] = {
+        w->legend & MARKUP_ENTRIES ? "__**2@1**__ committed · (2@1) not committed" : NULL,
+        w->legend & MARKUP_UNWRITTEN ? "(2@1)* not on disk" : NULL,
+        w->legend & MARKUP_SNAPSHOT ? "≤2@1 snapshot" : NULL,
+        w->legend & MARKUP_EVIDENCE ? "red entry: evidence" : NULL,
+        w->all.has_loops ? "a loop shows its first round" : NULL,
+        w->all.has_pale ? "gray: did not lead to the failure" : NULL,
+    };
+    size_t n = 0;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (!parts[i])
+            continue;
+        sim_text_put(w->out, !n ? "caption \\n" : n % 2 ? " · " : "\\n");
+        sim_text_put(w->out, parts[i]);
+        n++;
+    }
+    sim_text_put(w->out, n ? "\n" : "");
+}
+
+static void write_section(excerpt *s, sim_text *out)
+{
+    writer w = {.s = s, .out = out};
+    const size_t columns = s->columns_n < 5 ? BAND_COLUMNS : BAND_COLUMNS_WIDE;
+    statements_make(s, (statement_limits){columns, PAGE_PX}, &w.all);
+    sim_text_put(out,
+                 "@startuml\nhide footbox\nskinparam Shadowing false\n"
+                 "skinparam NoteBorderColor #AAB6C3\nskinparam ParticipantBorderColor #59636E\n"
+                 "skinparam SequenceLifeLineBorderColor #59636E\nskinparam MinClassWidth 100\n"
+                 "title ");
+    markup_text(&plantuml, statements_title(s, columns), "", "", out);
+    sim_text_put(out, "\n\n");
+    sim_text_put(out, beside_definition);
+    put_participants(&w);
+    sim_text_char(out, '\n');
+    put_statements(&w);
+    put_legend(&w);
+    sim_text_put(out, "@enduml\n");
+    free(w.all.at);
+}
+
+bool trace_export_plantuml(const trace *t, trace_files files)
+{
+    return markup_export(t, write_section, files);
+}

@@ -1,0 +1,545 @@
+/* statements.c - see statements.h. */
+#include "traces/export/statements.h"
+
+#include "sim/base/memory.h"
+#include "traces/picture/entries.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    NOTE_COLUMNS = 26, /* for pieces that share a line; one piece may have a few more */
+    ARROW_COLUMNS = 44,
+    ROUND_MAX = 40, /* statements; a loop with more is only named */
+};
+
+typedef struct builder {
+    excerpt *s;
+    statement_limits limits;
+    statements *out;
+    node_state now[SIM_NODES_MAX]; /* by column */
+    const char *frame;
+    sim_text text; /* of the next statement */
+} builder;
+
+/* ---- text ---- */
+
+/* Breaks lines at blanks. A word of more than two lines is broken too. */
+static const char *wrapped(sim_arena *a, const char *text, size_t columns)
+{
+    const size_t len = strlen(text);
+    char *out = sim_arena_take(a, len + (len / columns) + 2), *at = out, *blank = NULL;
+    size_t used = 0, at_blank = 0;
+    for (; *text; text++) {
+        const bool begins_letter = ((unsigned char)*text & 0xC0) != 0x80;
+        if (begins_letter && used >= columns && blank && *text != '\n') {
+            *blank = '\n';
+            blank = NULL;
+            used -= at_blank;
+        } else if (begins_letter && used >= 2 * columns && *text != '\n') {
+            *at++ = '\n';
+            used = 0;
+        }
+        used = *text == '\n' ? 0 : used + begins_letter;
+        if (*text == '\n' || (*text == ' ' && used > 2)) {
+            blank = used ? at : NULL;
+            at_blank = used;
+        }
+        *at++ = *text;
+    }
+    return out;
+}
+
+static void begin_line(builder *b)
+{
+    sim_text_put(&b->text, b->text.len ? "\n" : "");
+}
+
+/* "leader T2, elected by n1 n2". The second piece follows a blank if the first is a name. A
+ * piece that does not fit `columns` begins a new line. */
+static void put_pieces(builder *b, const pieces *p, bool named, size_t columns)
+{
+    size_t used = 0;
+    for (uint32_t i = 0; i < p->n; i++) {
+        size_t len = strlen(p->at[i].text);
+        while (len && p->at[i].text[len - 1] == ' ')
+            len--;
+        const size_t width = sim_text_columns(p->at[i].text, len);
+        const bool joins = (i == 1 && named) || p->at[0].look == LOOK_PLAIN,
+                   fits = joins || used + 2 + width <= columns;
+        sim_text_put(&b->text, !i || !len ? "" : joins ? " " : fits ? ", " : "\n");
+        sim_text_add(&b->text, p->at[i].text, len);
+        used = (i && fits ? used + 2 : 0) + width;
+    }
+}
+
+/* Gives it the text that was collected. */
+static void add(builder *b, statement made, size_t columns)
+{
+    statements *out = b->out;
+    made.text = wrapped(&b->s->arena, trace_or_empty(b->text.at), columns);
+    made.frame = b->frame;
+    sim_text_clear(&b->text);
+    out->has_pale |= made.pale;
+    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
+    out->at[out->n++] = made;
+}
+
+/* Moves the last statement before the one at `place`. */
+static void move_last(statements *all, size_t place)
+{
+    assert(place < all->n);
+    const statement last = all->at[all->n - 1];
+    memmove(all->at + place + 1, all->at + place, (all->n - 1 - place) * sizeof last);
+    all->at[place] = last;
+}
+
+const char *statements_title(excerpt *s, size_t columns)
+{
+    sim_arena *a = &s->arena;
+    const trace_header *h = &s->t->header;
+    const char *section = excerpt_title(s), *library = trace_library(s->t);
+    sim_text text = {0};
+    sim_text_put(&text, *h->title ? words_join(a, h->title, NULL) : "A run");
+    if (*section && strcmp(section, h->title) != 0)
+        sim_text_put(&text, words_join(a, "\n", section, NULL));
+    if (*library)
+        sim_text_put(&text, words_join(a, "\n", library, NULL));
+    for (uint32_t i = 0; i < h->bugs_n; i++)
+        sim_text_put(&text, words_join(a, i ? " " : "\nplanted: ", h->bugs[i], NULL));
+    const char *title = wrapped(a, text.at, columns);
+    sim_text_free(&text);
+    return title;
+}
+
+const char *statements_column_name(excerpt *s, int32_t column)
+{
+    const excerpt_column *c = &s->columns[column];
+    return words_join(&s->arena, s->t->names[c->first], c->n > 1 ? "…" : NULL,
+                      s->t->names[c->last], " ×", words_number(&s->arena, c->n), NULL);
+}
+
+const char *statements_role(excerpt *s, const node_state *n)
+{
+    pieces role = {0};
+    effect_role(&s->arena, n, &role);
+    return words_join(&s->arena, role.at[0].text, " ", role.at[1].text,
+                      n->paused ? ", paused" : "", NULL);
+}
+
+/* ---- arrows ---- */
+
+static int32_t sender_column(const excerpt *s, const message *x)
+{
+    const int32_t column = s->column_of[message_from(x)];
+    return column >= 0 ? column : s->column_of[message_to(x)];
+}
+
+/* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
+static bool is_outdated(const builder *b, const message *x)
+{
+    const int32_t column = b->s->column_of[message_from(x)];
+    if (x->forged || column < 0 || b->s->columns[column].n > 1)
+        return false;
+    const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
+    return !then || now->down != then->down || now->term != then->term ||
+           strcmp(now->role, then->role) != 0;
+}
+
+/* One arrow for all messages of the moment that come from this column. */
+static void add_arrow(builder *b, const moment *m, int32_t from)
+{
+    excerpt *s = b->s;
+    moment part = *m;
+    bool led = false, outdated = true;
+    part.received = NULL;
+    part.count = 0;
+    for (const message *x = m->received; x; x = x->next_received) {
+        if (sender_column(s, x) != from)
+            continue;
+        message *copy = sim_arena_take(&s->arena, sizeof *copy);
+        *copy = *x;
+        copy->next_received = NULL;
+        *(part.received ? &part.received_last->next_received : &part.received) = copy;
+        part.received_last = copy;
+        part.count++;
+        led |= message_led(s, m, x);
+        outdated &= is_outdated(b, x);
+    }
+    assert(part.received);
+    pieces label = {0};
+    message_words(s, &part, &label);
+    if (outdated && !m->near)
+        pieces_add(&label, LOOK_DIM, "sent earlier");
+    put_pieces(b, &label, true, ARROW_COLUMNS);
+    add(b,
+        (statement){.kind = STATEMENT_ARROW,
+                    .look = label.at[0].look,
+                    .pale = excerpt_is_pale(s, led),
+                    .from = from,
+                    .to = s->column_of[message_to(part.received)],
+                    .reply = message_is_answer(part.received->send),
+                    .lost = m->kind == MOMENT_LOSS},
+        ARROW_COLUMNS);
+}
+
+static void add_arrows(builder *b, const moment *m)
+{
+    sim_set done = 0; /* columns, from 1 */
+    for (const message *x = m->received; x && !m->in_flight; x = x->next_received) {
+        const int32_t from = sender_column(b->s, x);
+        if (!sim_has(done, (sim_id)(from + 1)))
+            add_arrow(b, m, from);
+        done |= sim_one((sim_id)(from + 1));
+    }
+}
+
+/* ---- notes ---- */
+
+/* A note has the color of the most important thing that it says. */
+static int importance(look l)
+{
+    if (l == LOOK_TROUBLE || look_is_box(l))
+        return l == LOOK_TROUBLE ? 4 : 3;
+    return l == LOOK_COMMIT ? 2 : l == LOOK_CLIENT || l == LOOK_SNAPSHOT;
+}
+
+static void add_look(statement *note, look l)
+{
+    note->role |= look_is_box(l);
+    note->look = importance(l) > importance(note->look) ? l : note->look;
+}
+
+/* Says the appends before event `seq`, and returns the others. */
+static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
+{
+    const effect *end = first;
+    while (end && end->e->seq < seq)
+        end = end->next;
+    if (end != first) {
+        begin_line(b);
+        sim_text_put(&b->text, appends_words(b->s, first, end));
+    }
+    return end;
+}
+
+static void put_effects(builder *b, const moment *m, statement *note)
+{
+    excerpt *s = b->s;
+    const bool shared = s->columns[m->column].n > 1; /* then all its nodes append the same */
+    const effect *appends = m->appends;
+    for (const effect *x = m->effects, *before = NULL; x; before = x, x = x->next) {
+        pieces p = {0};
+        appends = put_appends(
+            b, appends, shared && x->e->kind == SIM_EVENT_COMMIT ? UINT64_MAX : x->e->seq);
+        effect_words(s, m, x, &p);
+        if (!p.n)
+            continue;
+        if (before && before->e->kind == SIM_EVENT_TERM && x->e->kind == SIM_EVENT_VOTE)
+            sim_text_put(&b->text, ", ");
+        else
+            begin_line(b);
+        put_pieces(b, &p, look_is_box(p.at[0].look), NOTE_COLUMNS);
+        add_look(note, p.at[0].look);
+    }
+    put_appends(b, appends, UINT64_MAX);
+    for (uint32_t i = 0; i < s->focus.losses_n; i++) {
+        if (!moment_labels_loss(s, m, i))
+            continue;
+        begin_line(b);
+        sim_text_put(&b->text, loss_words(&s->arena, s->t, &s->focus.losses[i], false));
+    }
+}
+
+static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
+
+static void add_note(builder *b, const moment *m, size_t row_start)
+{
+    statement note = {.kind = STATEMENT_NOTE, .to = m->column, .pale = moment_is_pale(b->s, m)};
+    if (m->in_flight) {
+        pieces label = {0};
+        message_words(b->s, m, &label);
+        put_pieces(b, &label, true, NOTE_COLUMNS);
+    } else if (m->kind == MOMENT_NODE) {
+        put_effects(b, m, &note);
+    }
+    if (m->marks) {
+        const char *words =
+            sim_arena_text(&b->s->arena, trace_or_empty(b->text.at), b->text.len);
+        sim_text_clear(&b->text);
+        sim_text_put(&b->text, fact_signs[m->marks & 3]);
+        sim_text_put(&b->text, words);
+        add_look(&note, LOOK_TROUBLE);
+    }
+    if (!b->text.len)
+        return;
+    const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
+    note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;
+    add(b, note, NOTE_COLUMNS + 8);
+}
+
+/* ---- bands ---- */
+
+static void add_band(builder *b, const moment *m)
+{
+    const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
+    size_t used = 0; /* of the line */
+    for (const paragraph *p = m->text; p; p = p->next) {
+        const size_t columns = sim_text_columns(p->text, strlen(p->text));
+        const bool shares_line =
+            is_list && used && used + 3 + columns <= b->limits.band_columns;
+        sim_text_put(&b->text, shares_line ? " · " : p == m->text ? "" : "\n");
+        used = shares_line ? used + 3 + columns : columns;
+        if (p->number && *p->number != '!')
+            sim_text_put(&b->text, fact_signs[*p->number - '0']);
+        sim_text_put(&b->text, is_list || m->kind == MOMENT_REASONS
+                                   ? p->text
+                                   : words_join(&b->s->arena, p->text, NULL));
+    }
+    add(b,
+        (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
+                    .look = m->text->look,
+                    .pale = moment_is_pale(b->s, m),
+                    .band = m->kind},
+        b->limits.band_columns);
+}
+
+static void add_remark(builder *b, const char *text)
+{
+    sim_text_put(&b->text, text);
+    add(b, (statement){.kind = STATEMENT_BAND, .look = LOOK_SCRIPT, .band = MOMENT_SETTING},
+        b->limits.band_columns);
+}
+
+static const node_state *copy_logs(builder *b)
+{
+    const size_t bytes = (size_t)b->s->columns_n * sizeof *b->now;
+    return memcpy(sim_arena_take(&b->s->arena, bytes), b->now, bytes);
+}
+
+/* `nodes` is by id. */
+static void add_logs(builder *b, const node_state *nodes)
+{
+    for (int32_t i = 0; i < b->s->columns_n; i++)
+        b->now[i] = nodes[b->s->columns[i].first];
+    add(b, (statement){.kind = STATEMENT_LOGS, .logs = copy_logs(b)}, 1);
+}
+
+/* ---- rows ---- */
+
+static void take_state(builder *b, const moment *m)
+{
+    if (m->kind == MOMENT_NODE)
+        b->now[m->column] = m->after;
+}
+
+/* Returns the position after the row that begins at `first`. */
+static size_t add_row(builder *b, const moment_list *all, size_t first)
+{
+    const size_t start = b->out->n;
+    size_t end = first;
+    while (end < all->n && all->at[end]->row == all->at[first]->row)
+        add_arrows(b, all->at[end++]);
+    for (int32_t column = 0; column < b->s->columns_n; column++) {
+        for (size_t i = first; i < end; i++) {
+            if (all->at[i]->column != column)
+                continue;
+            add_note(b, all->at[i], start);
+            take_state(b, all->at[i]);
+        }
+    }
+    if (all->at[first]->column == EVERYWHERE)
+        add_band(b, all->at[first]);
+    return end;
+}
+
+/* ---- loops ---- */
+
+static bool is_same(const statement *a, const statement *b)
+{
+    return a->kind == b->kind && a->from == b->from && a->to == b->to &&
+           strcmp(a->text, b->text) == 0;
+}
+
+/* Whether the statements before `round` end with the same ones as from there on. *first and
+ * *end are then their positions. */
+static bool find_example(const statements *all, size_t round, size_t *first, size_t *end)
+{
+    const size_t n = all->n - round;
+    *end = round;
+    while (*end && (all->at[*end - 1].kind == STATEMENT_SILENCE ||
+                    (all->at[*end - 1].kind == STATEMENT_BAND &&
+                     all->at[*end - 1].band == MOMENT_PASSED)))
+        --*end;
+    if (*end < n)
+        return false;
+    *first = *end - n;
+    for (size_t i = 0; i < n; i++)
+        if (!is_same(&all->at[*first + i], &all->at[round + i]) ||
+            all->at[*first + i].frame != all->at[round].frame)
+            return false;
+    return true;
+}
+
+/* A loop holds the first of the rounds that it counts. If the round before says the same, the
+ * loop goes around that one, so that it is drawn once; only then the result is false. */
+static bool add_fold(builder *b, moment *fold)
+{
+    statements *out = b->out;
+    size_t first = out->n, example, example_end;
+    moment_list round = fold->fold.rounds > 1 ? diagram_round(b->s, fold) : (moment_list){0};
+    for (size_t i = 0; i < round.n && out->n - first <= ROUND_MAX;)
+        i = add_row(b, &round, i);
+    free(round.at);
+    if (out->n == first || out->n - first > ROUND_MAX) {
+        out->n = first;
+        add_band(b, fold);
+        return true;
+    }
+    size_t end = out->n;
+    bool pale = moment_is_pale(b->s, fold);
+    const bool has_example = find_example(out, first, &example, &example_end);
+    if (has_example) {
+        out->n = first - (out->at[first - 1].kind == STATEMENT_SILENCE);
+        first = example;
+        end = example_end;
+        for (size_t i = first; i < end; i++)
+            pale &= out->at[i].pale;
+        sim_text_put(&b->text, "once, then ");
+    }
+    sim_text_put(&b->text, fold->text->text);
+    add(b,
+        (statement){
+            .kind = STATEMENT_LOOP, .pale = pale, .logs_before = out->at[first].logs_before},
+        b->limits.band_columns);
+    for (size_t i = first; i < end; i++)
+        out->at[i].logs_before = NULL;
+    move_last(out, first);
+    add(b, (statement){.kind = STATEMENT_LOOP_END}, 1);
+    move_last(out, end + 1);
+    out->has_loops = true;
+    return !has_example;
+}
+
+/* ---- pages ---- */
+
+/* At least what both old and current versions of PlantUML need, in pixels. */
+static int32_t height_of(const statements *all, size_t first, size_t end)
+{
+    int32_t sum = 0, row = 0;
+    for (size_t i = first; i < end; i++) {
+        const statement *x = &all->at[i];
+        int32_t height = x->kind == STATEMENT_ARROW && x->from != x->to ? 31
+                         : x->kind == STATEMENT_NOTE                    ? 40
+                                                                        : 48;
+        for (const char *at = x->text; (at = strchr(at, '\n')); at++)
+            height += 17;
+        height += x->frame && (!i || x[-1].frame != x->frame) ? 50 : 0;
+        sum += x->beside ? length_max(height - row, 0) : height;
+        row = x->beside ? length_max(row, height) : height;
+    }
+    return sum;
+}
+
+/* The first statement of the next page. A page ends before a silence if that leaves it at least
+ * half full, else before a row. */
+static size_t end_of_page(const statements *all, size_t first, int32_t page_px)
+{
+    size_t row = 0, silence = 0, measured = first;
+    int32_t height = 0;
+    for (size_t i = first + 1; i <= all->n; i++) {
+        if (i < all->n && !all->at[i].logs_before)
+            continue;
+        height += height_of(all, measured, i);
+        measured = i;
+        if (height > page_px && row)
+            return silence ? silence : row;
+        row = i;
+        silence = i < all->n && all->at[i].kind == STATEMENT_SILENCE && height > page_px / 2
+                      ? i
+                      : silence;
+    }
+    return all->n;
+}
+
+static void add_pages(builder *b)
+{
+    statements *out = b->out;
+    for (size_t at = 0; (at = end_of_page(out, at, b->limits.page_px)) < out->n; at += 2) {
+        const node_state *logs = out->at[at].logs_before;
+        add(b, (statement){.kind = STATEMENT_PAGE}, 1);
+        move_last(out, at);
+        add(b, (statement){.kind = STATEMENT_LOGS, .logs = logs}, 1);
+        move_last(out, at + 1);
+        out->has_pages = true;
+    }
+}
+
+/* ---- a section ---- */
+
+static const char *frame_of(builder *b, const server_cuts *cuts)
+{
+    return cuts ? wrapped(&b->s->arena, trace_cuts_words(&b->s->arena, b->s->t, cuts),
+                          b->limits.band_columns)
+                : NULL;
+}
+
+/* Adds the row that begins with moment `first`, and returns the position after it. */
+static size_t add_step(builder *b, size_t first)
+{
+    excerpt *s = b->s;
+    moment *m = s->moments.at[first];
+    const bool changes_links = m->kind == MOMENT_LINKS || m->fold.has_links;
+    const node_state *logs = b->limits.page_px ? copy_logs(b) : NULL;
+    const size_t start = b->out->n;
+    size_t end = first + 1;
+    b->frame = changes_links ? NULL : b->frame;
+    if (changes_links && !first && s->cuts) /* their frame would be empty */
+        add_remark(b, words_join(&s->arena, "still cut  ",
+                                 trace_cuts_words(&s->arena, s->t, s->cuts), NULL));
+    if (m->silence_us) {
+        sim_text_put(&b->text, silence_words(&s->arena, m->silence_us));
+        add(b, (statement){.kind = STATEMENT_SILENCE}, NOTE_COLUMNS);
+    }
+    bool is_own = true; /* the statements from `start` on */
+    if (m->kind == MOMENT_FOLD)
+        is_own = add_fold(b, m);
+    else
+        end = add_row(b, &s->moments, first);
+    if (is_own && start < b->out->n)
+        b->out->at[start].logs_before = logs;
+    for (const moment *folded = m->fold.all; folded; folded = folded->next_folded)
+        take_state(b, folded);
+    b->frame = changes_links ? frame_of(b, m->cuts) : b->frame;
+    return end;
+}
+
+void statements_make(excerpt *s, statement_limits limits, statements *out)
+{
+    *out = (statements){.at = out->at, .capacity = out->capacity};
+    builder *b = sim_alloc(sizeof *b);
+    *b = (builder){.s = s, .limits = limits, .out = out};
+    add_logs(b, s->start);
+    if (s->names_at_start)
+        add_remark(b, s->names_at_start);
+    b->frame = frame_of(b, s->cuts);
+    for (size_t i = 0, changes = 0; i < s->moments.n; i = add_step(b, i))
+        excerpt_catch_up(s, b->now, s->moments.at[i]->seq, &changes);
+    b->frame = NULL;
+    add_logs(b, s->end);
+    const char *variants = variants_words(s, b->now);
+    if (variants)
+        add_remark(b, variants);
+    if (limits.page_px)
+        add_pages(b);
+    sim_text_free(&b->text);
+    free(b);
+}
+
+bool statement_has_entries(const excerpt *s, const statement *logs)
+{
+    for (int32_t i = 0; i < s->columns_n; i++)
+        if (logs->logs[i].log || logs->logs[i].snapshot.index)
+            return true;
+    return false;
+}

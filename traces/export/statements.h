@@ -1,0 +1,62 @@
+/* statements.h - a section of the diagram model (picture/diagram.h) as a list of statements, in
+ * the order in which PlantUML and Mermaid want them.
+ *
+ * An SVG has slanted arrows, and moments side by side. These formats have one thing after
+ * another, so a message stands where it arrives, and a row of the model becomes its arrows and
+ * then its notes. Texts are plain, with a newline where a line ends; markup.h escapes them. */
+#ifndef TRACES_EXPORT_STATEMENTS_H
+#define TRACES_EXPORT_STATEMENTS_H
+#include "traces/picture/diagram.h"
+
+typedef enum statement_kind {
+    STATEMENT_ARROW,
+    STATEMENT_NOTE, /* on one lifeline */
+    STATEMENT_BAND, /* across all of them */
+    STATEMENT_SILENCE,
+    STATEMENT_LINKS, /* they are cut or healed */
+    STATEMENT_LOOP,
+    STATEMENT_LOOP_END,
+    STATEMENT_LOGS,
+    STATEMENT_PAGE, /* a new one begins */
+} statement_kind;
+
+typedef struct statement {
+    statement_kind kind;
+    const char *text;
+    const char *frame; /* the cut links, if it stands in their frame; else NULL */
+    look look;
+    bool pale;
+    int32_t from, to;              /* columns; a note has only `to` */
+    bool reply, lost;              /* of an arrow */
+    bool role;                     /* a note that tells of a new role */
+    bool beside;                   /* a note that can stand beside the one before it */
+    moment_kind band;              /* of a band */
+    const node_state *logs;        /* by column */
+    const node_state *logs_before; /* NULL: no page can begin with it */
+} statement;
+
+typedef struct statement_limits {
+    size_t band_columns; /* characters in a line of a band */
+    int32_t page_px;     /* the height of a page, as PlantUML draws it; 0: there are no pages */
+} statement_limits;
+
+typedef struct statements {
+    statement *at; /* the owner frees it; all that it points to is in the excerpt's arena */
+    size_t n, capacity;
+    bool has_pages, has_loops, has_pale;
+} statements;
+
+/* For the section that diagram_next() has built. */
+void statements_make(excerpt *s, statement_limits limits, statements *out);
+
+/* Whether any log of a STATEMENT_LOGS has an entry or a snapshot. */
+bool statement_has_entries(const excerpt *s, const statement *logs);
+
+/* The titles of the run and of the section, the library and the planted bugs, a line each. */
+const char *statements_title(excerpt *s, size_t columns);
+/* "n1", or "n2…n32 ×31" */
+const char *statements_column_name(excerpt *s, int32_t column);
+/* "leader T2", "follower T1, paused" */
+const char *statements_role(excerpt *s, const node_state *n);
+
+#endif

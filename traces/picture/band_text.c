@@ -1,0 +1,142 @@
+/* band_text.c - see band_text.h. */
+#include "traces/picture/band_text.h"
+
+#include "traces/typed_fields.h"
+
+/* ---- operations of clients ---- */
+
+static const trace_event *request_of(const trace *t, const trace_event *response)
+{
+    for (const trace_event *e = response;
+         e && response->kind == SIM_EVENT_RESPONSE && e > t->events;)
+        if ((--e)->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
+            return e;
+    return NULL;
+}
+
+static const trace_event *response_to(const trace_event *request, const trace_event *last)
+{
+    for (const trace_event *e = request; e <= last; e++)
+        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.id == request->as->request.id)
+            return e;
+    return NULL;
+}
+
+int32_t operations_find(const excerpt *s, operation *out)
+{
+    const trace *t = s->t;
+    const trace_event *last = &t->events[s->focus.facts[1] - 1], *written = NULL;
+    for (const trace_event *e = t->events; e < last; e++)
+        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.point.index == s->focus.evidence[0])
+            written = e;
+    const trace_event *read = request_of(t, last), *write = request_of(t, written);
+    int32_t n = 0, others = OPERATIONS_MAX - 2;
+    for (const trace_event *e = last; e > t->events;) {
+        if ((--e)->kind != SIM_EVENT_REQUEST || (e != read && e != write && others-- <= 0))
+            continue;
+        memmove(out + 1, out, (size_t)n++ * sizeof *out);
+        out[0] = (operation){e, response_to(e, last)};
+    }
+    return n;
+}
+
+static void add_operations(excerpt *s, moment *m)
+{
+    sim_arena *a = &s->arena;
+    operation all[OPERATIONS_MAX];
+    const int32_t n = operations_find(s, all);
+    moment_add_text(s, m, LOOK_STRONG, NULL, "Client operations over time");
+    for (int32_t i = 0; i < n; i++) {
+        const trace_event *begin = all[i].request, *end = all[i].response;
+        const char *name = trace_or_empty(begin->as->request.name);
+        moment_add_text(
+            s, m, end && end->seq == s->focus.facts[1] ? LOOK_TROUBLE : LOOK_CLIENT, NULL,
+            words_join(a, name, *name ? ": " : "", begin->as->request.command, " → ",
+                       end ? answer_words(end) : "no answer yet", "  (", begin->node, ", ",
+                       words_range(a, begin->at_us / 1000, (end ? end : begin)->at_us / 1000),
+                       " ms)", NULL));
+    }
+}
+
+/* ---- failures ---- */
+
+/* A fact of a violation, with its section if that is another one. */
+static const char *fact_words(const excerpt *s, sim_arena *a, const trace_event *e, int fact)
+{
+    const uint64_t seq = fact ? e->as->violation.other_seq : e->as->violation.one_seq;
+    const char *words = trace_violation_words(e, fact, a);
+    const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
+    if (section == s->section->section)
+        return words_join(a, words, seq >= s->first ? NULL : "  (earlier)", NULL);
+    return words_join(a, words, section ? "  (section " : "  (before section ",
+                      words_number(a, section ? section : 1), ")", NULL);
+}
+
+static void add_failure(excerpt *s, moment *m)
+{
+    sim_arena *a = &s->arena;
+    const trace_event *e = m->head.first;
+    if (m->reason) {
+        moment_add_text(s, m, LOOK_TROUBLE, NULL, "The scenario ends here");
+        moment_add_text(s, m, LOOK_PLAIN, NULL, m->reason);
+    } else if (e->kind == SIM_EVENT_NOTE) {
+        moment_add_text(s, m, LOOK_TROUBLE, NULL,
+                        words_join(a, "The engine failed on ", e->node, NULL));
+        moment_add_text(s, m, LOOK_PLAIN, NULL, e->as->text.text);
+    } else if (e->kind == SIM_EVENT_EXPECT) {
+        moment_add_text(s, m, LOOK_TROUBLE, NULL, "Expectation failed");
+        moment_add_text(s, m, LOOK_PLAIN, NULL,
+                        words_join(a, "Expected:  ", e->as->expect.condition, NULL));
+        moment_add_text(s, m, LOOK_PLAIN, NULL,
+                        words_join(a, "Actually:  ", e->as->expect.actual, NULL));
+    } else {
+        moment_add_text(s, m, LOOK_TROUBLE, NULL,
+                        words_join(a, "Violated: ", e->as->violation.invariant, "  (",
+                                   e->as->violation.cite, ")", NULL));
+        moment_add_text(s, m, LOOK_PLAIN, "1", fact_words(s, a, e, 0));
+        moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, a, e, 1));
+    }
+    for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
+        moment_add_text(s, m, LOOK_PLAIN, "!", loss_words(a, s->t, &s->focus.losses[i], true));
+}
+
+/* ---- links ---- */
+
+/* "n1 ↔ n2" */
+static const char *links_words(sim_arena *a, const char *links)
+{
+    const char *words = "";
+    for (const char *at; (at = strstr(links, "->")); links = at + 2) {
+        const bool both = at > links && at[-1] == '<';
+        const char *before = sim_arena_text(a, links, (size_t)(at - links) - both);
+        words = words_join(a, words, before, both ? "↔" : "→", NULL);
+    }
+    return words_join(a, words, links, NULL);
+}
+
+static void add_links(excerpt *s, moment *m)
+{
+    sim_arena *a = &s->arena;
+    const bool cut = m->head.first->kind == SIM_EVENT_PARTITION;
+    const char *words =
+        words_join(a, cut ? "cut  " : "healed  ",
+                   names_short(s, links_words(a, m->head.first->as->links.text)), NULL);
+    if (!cut && m->cuts)
+        words = words_join(a, words, "; still cut  ", trace_cuts_words(a, s->t, m->cuts), NULL);
+    moment_add_text(s, m, cut ? LOOK_TROUBLE : LOOK_COMMIT, NULL, words);
+}
+
+void band_add_text(excerpt *s, moment *m)
+{
+    if (m->kind == MOMENT_LINKS)
+        add_links(s, m);
+    else if (m->kind == MOMENT_CLIENTS)
+        add_operations(s, m);
+    else if (m->kind == MOMENT_FAILURE)
+        add_failure(s, m);
+    else if (m->kind == MOMENT_FOLD)
+        moment_add_text(s, m, LOOK_DIM, NULL, fold_words(s, m));
+    else
+        moment_add_text(s, m, LOOK_PLAIN, NULL,
+                        m->reason ? m->reason : m->head.first->as->text.text);
+}

@@ -1,0 +1,185 @@
+/* diagram.c - see diagram.h. It joins the steps, and adds what stands between the moments:
+ * passed expectations, settings and silences. */
+#include "traces/picture/diagram.h"
+
+#include "traces/picture/band_text.h"
+#include "traces/typed_fields.h"
+
+#include <stdlib.h>
+
+enum {
+    BAND_BYTES = 200, /* a longer list continues in another band, so that each fits a slide */
+    REPEATS_SOUGHT = 256, /* lines among which a repeated one is found */
+};
+
+const char *silence_words(sim_arena *a, uint64_t us)
+{
+    const uint64_t ms = us / 1000;
+    return words_join(a, words_number(a, ms < 10000 ? ms : ms / 1000),
+                      ms < 10000 ? " ms" : " s", NULL);
+}
+
+const char *script_words(sim_arena *a, const trace_event *e)
+{
+    const char *text = e->as->text.text, *nodes = trace_let_choice(e);
+    return *nodes ? words_join(a, text, " (", nodes, ")", NULL) : text;
+}
+
+/* ---- passed expectations and settings ---- */
+
+/* A command whose effect no moment shows, or shows without its cause. */
+static bool is_setting(const trace_event *e)
+{
+    static const char *const verbs[] = {"skew", "drift", "step_down", "campaign"};
+    if (e->kind != SIM_EVENT_COMMAND)
+        return false;
+    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
+        if (trace_command_is(e, verbs[i]))
+            return true;
+    return *trace_let_choice(e) || e->as->text.op || e->as->command.loss ||
+           e->as->command.latency || e->as->command.options;
+}
+
+/* A folded loop passes the same lines many times. Each is listed once, with its count. */
+static void count_line(excerpt *s, script_line **list, script_line **last, const trace_event *e)
+{
+    script_line *same = *list;
+    for (int i = 0; same && i < REPEATS_SOUGHT; same = same->next, i++) {
+        if (same->e->kind == e->kind && trace_texts_are_equal(same->e, e) &&
+            strcmp(trace_let_choice(same->e), trace_let_choice(e)) == 0) {
+            same->count++;
+            return;
+        }
+    }
+    script_line *line = sim_arena_take(&s->arena, sizeof *line);
+    *line = (script_line){NULL, e, 1};
+    *(*list ? &(*last)->next : list) = line;
+    *last = line;
+}
+
+static moment *add_band(excerpt *s, moment_list *out, moment_kind kind, const trace_event *e)
+{
+    moment *m = sim_arena_take(&s->arena, sizeof *m);
+    *m = (moment){
+        .kind = kind, .column = EVERYWHERE, .seq = e->seq, .at_us = e->at_us, .count = 1};
+    m->head.first = e;
+    m->names = out->n ? out->at[out->n - 1]->names : s->names_at_start;
+    moments_add(out, m);
+    return m;
+}
+
+static const char *line_words(sim_arena *a, const script_line *line)
+{
+    sim_text text = {0}; /* words_join() would shorten a long condition */
+    if (line->e->kind == SIM_EVENT_EXPECT) {
+        sim_text_put(&text, "✓ ");
+        sim_text_put(&text, line->e->as->expect.condition);
+    } else {
+        sim_text_put(&text, script_words(a, line->e));
+    }
+    if (line->count > 1) {
+        sim_text_put(&text, " ×");
+        sim_text_u64(&text, line->count);
+    }
+    const char *words = sim_arena_text(a, text.at, text.len);
+    sim_text_free(&text);
+    return words;
+}
+
+/* Adds the bands for the events from `first` to `last`. */
+static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t last)
+{
+    const bool has_margin = !s->as_text && !s->options.medium;
+    script_line *lines = NULL, *end = NULL;
+    for (uint64_t seq = first; seq <= last; seq++) {
+        const trace_event *e = &s->t->events[seq - 1];
+        if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed : !has_margin && is_setting(e))
+            count_line(s, &lines, &end, e);
+    }
+    moment *band = NULL;
+    for (size_t bytes = 0; lines; lines = lines->next) {
+        const bool passed = lines->e->kind == SIM_EVENT_EXPECT;
+        const moment_kind kind = passed ? MOMENT_PASSED : MOMENT_SETTING;
+        const char *words = line_words(&s->arena, lines);
+        if (!band || band->kind != kind || bytes + strlen(words) > BAND_BYTES) {
+            band = add_band(s, out, kind, lines->e);
+            bytes = 0;
+        }
+        bytes += strlen(words);
+        band->led |= passed || !trace_line_is_idle(&s->focus, lines->e->line);
+        moment_add_text(s, band, passed ? LOOK_PASSED : LOOK_SCRIPT, NULL, words);
+    }
+}
+
+static void add_all_lines(excerpt *s)
+{
+    moment_list out = {0};
+    uint64_t next = s->first;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        if (m->seq >= next) {
+            add_lines(s, &out, next, m->seq);
+            next = m->seq + 1;
+        }
+        moments_add(&out, m);
+    }
+    add_lines(s, &out, next, s->last);
+    if (!out.n)
+        add_band(s, &out, MOMENT_NOTE, &s->t->events[s->last - 1])->reason =
+            "nothing moves here";
+    free(s->moments.at);
+    s->moments = out;
+}
+
+/* ---- the whole ---- */
+
+/* The time that a fold covers is no silence. */
+static void add_cuts_and_silences(excerpt *s)
+{
+    const server_cuts *cuts = s->cuts;
+    uint64_t until_us = s->t->events[s->first - 1].at_us;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        m->cuts = cuts = m->kind == MOMENT_LINKS || m->fold.has_links ? m->cuts : cuts;
+        const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
+        if (begins_row && m->at_us > until_us && m->at_us - until_us >= SILENCE_US)
+            m->silence_us = m->at_us - until_us;
+        const uint64_t end_us = m->fold.all ? m->fold.all_last->at_us : m->at_us;
+        until_us = end_us > until_us ? end_us : until_us;
+    }
+}
+
+static void add_texts(excerpt *s, const moment_list *list)
+{
+    for (size_t i = 0; i < list->n; i++)
+        if (list->at[i]->column == EVERYWHERE && !list->at[i]->text)
+            band_add_text(s, list->at[i]);
+}
+
+bool diagram_next(excerpt *s)
+{
+    if (!excerpt_next(s))
+        return false;
+    excerpt_fold(s);
+    add_all_lines(s);
+    excerpt_rows(s, &s->moments);
+    add_cuts_and_silences(s);
+    add_texts(s, &s->moments);
+    return true;
+}
+
+moment_list diagram_round(excerpt *s, moment *fold)
+{
+    moment_list round = {0};
+    for (moment *m = fold->fold.all; m && fold->fold.kind == FOLD_CYCLE; m = m->next_folded) {
+        if (!m->typical)
+            continue;
+        m->shown_in = NULL; /* for now, so that its messages begin at its own row */
+        moments_add(&round, m);
+    }
+    excerpt_rows(s, &round);
+    add_texts(s, &round);
+    for (size_t i = 0; i < round.n; i++)
+        round.at[i]->shown_in = fold;
+    return round;
+}

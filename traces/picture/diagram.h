@@ -1,0 +1,32 @@
+/* diagram.h - the model of a sequence diagram, which SVG, PlantUML and Mermaid all write.
+ *
+ *     excerpt_start(s, t, options);
+ *     while (diagram_next(s))
+ *         ... s->moments, in the order of their rows ...
+ *     excerpt_free(s);
+ *
+ * The model decides what a diagram says: its moments and their labels, what is folded, which
+ * links are cut, the logs, and what is pale. A writer decides only where that stands and how it
+ * looks. It does not read the trace's events. */
+#ifndef TRACES_PICTURE_DIAGRAM_H
+#define TRACES_PICTURE_DIAGRAM_H
+#include "traces/picture/excerpt.h"
+
+enum { SILENCE_US = 20000 }; /* a longer one is shown */
+
+/* Builds the next section that is to be drawn, with at least one moment. False: there is none.
+ */
+bool diagram_next(excerpt *s);
+/* The round that stands for a folded cycle, in the order of its rows. The caller frees `at`. */
+moment_list diagram_round(excerpt *s, moment *fold);
+/* "50 ms", "59 s" */
+const char *silence_words(sim_arena *a, uint64_t us);
+/* A line of the script, with the nodes that a `let` has chosen. */
+const char *script_words(sim_arena *a, const trace_event *e);
+
+static inline bool moment_is_pale(const excerpt *s, const moment *m)
+{
+    return excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);
+}
+
+#endif
