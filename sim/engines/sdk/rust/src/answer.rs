@@ -1,5 +1,5 @@
 //! The answer to a call, which is written straight into its line.
-use super::value::{put, put_list, Base64, Data, HEX_DIGITS};
+use super::value::{put, put_list, same_name, Base64, Data, Hex};
 use super::{After, Entry, EntryId, EntryRef, Json, Members, Message, Snapshot, Timer, Value};
 
 /// Stands for the state machine's state. Nodes that have applied the same index must have the same
@@ -44,7 +44,7 @@ impl Tracked<u64> {
 impl Tracked<String> {
     #[inline]
     fn set(&mut self, text: &str) {
-        if self.value.as_deref() != Some(text) {
+        if !matches!(&self.value, Some(value) if same_name(value, text)) {
             text.clone_into(self.value.get_or_insert_with(String::new));
             self.changed = true;
         }
@@ -350,18 +350,13 @@ impl Answer {
 pub struct Values<'a>(&'a mut Vec<u8>);
 
 impl Values<'_> {
-    /// Inserts a field before the action's closing brace.
-    #[inline(always)]
-    fn insert(self, field: impl FnOnce(&mut Vec<u8>)) -> Self {
-        self.0.pop();
-        field(self.0);
-        self.0.push(b'}');
-        self
-    }
-
+    /// Inserts `key` and the value before the action's closing brace.
     #[inline(always)]
     fn add(self, key: &str, value: impl Value) -> Self {
-        self.insert(|out| put(out, key, value))
+        self.0.pop();
+        put(self.0, key, value);
+        self.0.push(b'}');
+        self
     }
 
     fn add_state(mut self, index: u64, data: &[u8], digest: Digest) {
@@ -372,11 +367,7 @@ impl Values<'_> {
         match digest {
             Digest::None => self,
             Digest::Text(text) => self.add(",\"digest\":", text),
-            Digest::Hash(hash) => self.insert(|out| {
-                out.extend_from_slice(b",\"digest\":\"");
-                out.extend((0..16).rev().map(|i| HEX_DIGITS[(hash >> (4 * i) & 15) as usize]));
-                out.push(b'"');
-            }),
+            Digest::Hash(hash) => self.add(",\"digest\":", Hex(hash)),
         };
     }
 
@@ -384,10 +375,7 @@ impl Values<'_> {
     /// refusal, for the trace.
     #[inline(always)]
     pub fn with(self, name: &str, value: impl Value) -> Self {
-        self.insert(|out| {
-            put(out, ",", name);
-            put(out, ":", value);
-        })
+        self.add(",", name).add(":", value)
     }
 
     /// Adds a value of the kind `entries`.
@@ -397,10 +385,11 @@ impl Values<'_> {
         name: &str,
         entries: impl IntoIterator<Item = EntryRef<'a>>,
     ) -> Self {
-        self.insert(|out| {
-            put(out, ",", name);
-            out.push(b':');
-            put_list(out, entries);
-        })
+        let named = self.add(",", name);
+        named.0.pop();
+        named.0.push(b':');
+        put_list(named.0, entries);
+        named.0.push(b'}');
+        named
     }
 }

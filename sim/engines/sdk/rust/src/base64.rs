@@ -20,9 +20,10 @@ pub fn encode(bytes: &[u8], out: &mut Vec<u8>) {
         [DIGITS[bits >> 18], DIGITS[bits >> 12 & 63], DIGITS[bits >> 6 & 63], DIGITS[bits & 63]]
     };
     let triples = bytes.chunks_exact(3);
-    let rest = triples.remainder();
-    for triple in triples {
-        out.extend_from_slice(&digits(triple[0], triple[1], triple[2]));
+    let (rest, start) = (triples.remainder(), out.len());
+    out.resize(start + 4 * triples.len(), 0);
+    for (four, triple) in out[start..].chunks_exact_mut(4).zip(triples) {
+        four.copy_from_slice(&digits(triple[0], triple[1], triple[2]));
     }
     if let Some(&first) = rest.first() {
         let mut last = digits(first, rest.get(1).copied().unwrap_or(0), 0);

@@ -19,29 +19,65 @@ pub struct Call<'a> {
     pub writes: u64,
     pub ticket: u64,
     /// All other fields.
-    rest: Vec<(String, Json)>,
+    rest: Vec<(Cow<'a, str>, Json)>,
 }
 
 impl<'a> Call<'a> {
+    #[inline]
     pub fn read(line: &'a str) -> Self {
         let mut call = Call { line, ..Call::default() };
-        Reader::new(line).fields(|reader, name| match name {
-            "call" => call.name = reader.text(),
-            "node" => call.node = reader.text(),
-            "now" => call.now = reader.number(),
-            "from" => call.from = reader.text(),
-            "type" => call.kind = reader.text(),
-            "raw" => call.raw = Some(reader.text()),
-            // The values of a message without `raw` may have any of the names below.
-            _ if call.name == "receive" => call.rest.push((name.into(), reader.value())),
-            "timer" => call.timer = reader.text(),
-            "data" => call.data = reader.text(),
-            "last" => call.last = json::entry_id(&reader.text()),
-            "writes" => call.writes = reader.number(),
-            "ticket" => call.ticket = reader.number(),
-            _ => call.rest.push((name.into(), reader.value())),
-        });
+        let mut reader = Reader::new(line);
+        reader.open();
+        call.read_usual_start(&mut reader);
+        while let Some(name) = reader.name() {
+            call.read_field(name, &mut reader);
+        }
         call
+    }
+
+    /// Wavetank writes these fields in this order, which saves reading and looking up their names.
+    #[inline(always)]
+    fn read_usual_start(&mut self, reader: &mut Reader<'a>) {
+        if reader.skip_exactly("\"call\":") {
+            self.name = reader.text();
+        }
+        if reader.skip_exactly(",\"node\":") {
+            self.node = reader.text();
+        }
+        if reader.skip_exactly(",\"now\":") {
+            self.now = reader.number();
+        }
+        if reader.skip_exactly(",\"from\":") {
+            self.from = reader.text();
+        }
+        if reader.skip_exactly(",\"type\":") {
+            self.kind = reader.text();
+        }
+        if reader.skip_exactly(",\"raw\":") {
+            self.raw = Some(reader.text());
+        }
+    }
+
+    fn read_field(&mut self, name: Cow<'a, str>, reader: &mut Reader<'a>) {
+        match &*name {
+            "call" => self.name = reader.text(),
+            "node" => self.node = reader.text(),
+            "now" => self.now = reader.number(),
+            "from" => self.from = reader.text(),
+            "type" => self.kind = reader.text(),
+            "raw" => self.raw = Some(reader.text()),
+            // The values of a message without `raw` may have any of the names below.
+            _ if self.name == "receive" => self.rest.push((name, reader.value())),
+            "timer" => self.timer = reader.text(),
+            "data" => self.data = reader.text(),
+            "last" => self.last = json::entry_id(&reader.text()),
+            "writes" => self.writes = reader.number(),
+            "ticket" => self.ticket = reader.number(),
+            _ => {
+                self.rest.reserve(if self.rest.is_empty() { 16 } else { 0 }); // enough for `start`
+                self.rest.push((name, reader.value()));
+            }
+        }
     }
 
     /// A field that the struct does not have.

@@ -1,5 +1,6 @@
 //! Passes each call to the server of its node.
 use super::call::Call;
+use super::value::same_name;
 use super::{current, About, Answer, Done, Server, Snapshot, Timer};
 
 struct Running<S> {
@@ -52,7 +53,7 @@ impl<S: Server> Engine<S> {
         if call.name == "start" {
             self.start(call);
         }
-        let node = self.nodes.iter_mut().find(|node| node.name == call.node);
+        let node = self.nodes.iter_mut().find(|node| same_name(&node.name, &call.node));
         let Running { server, answer, logs, .. } = node.expect("a node that has started");
         current::set_logs(*logs);
         answer.begin();

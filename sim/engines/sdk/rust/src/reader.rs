@@ -44,23 +44,40 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads an object. `field` gets each name, and must read its value.
+    /// Skips exactly these bytes, if they come next.
+    #[inline(always)]
+    pub fn skip_exactly(&mut self, bytes: &str) -> bool {
+        let found = self.text.as_bytes()[self.at..].starts_with(bytes.as_bytes());
+        self.at += if found { bytes.len() } else { 0 };
+        found
+    }
+
+    /// Reads the brace that opens an object.
     #[inline]
-    pub fn fields(&mut self, mut field: impl FnMut(&mut Self, &str)) {
+    pub fn open(&mut self) {
         self.expect(b'{');
-        while !self.skip(b'}') {
-            self.skip(b',');
-            let name = self.text();
-            self.expect(b':');
-            field(self, &name);
+    }
+
+    /// The name of the object's next field, whose value follows. None: the object has ended.
+    #[inline(always)]
+    pub fn name(&mut self) -> Option<Cow<'a, str>> {
+        if self.skip(b'}') {
+            return None;
         }
+        self.skip(b',');
+        let name = self.text();
+        self.expect(b':');
+        Some(name)
     }
 
     pub fn value(&mut self) -> Json {
         match self.peek() {
             b'{' => {
                 let mut fields = Vec::new();
-                self.fields(|reader, name| fields.push((name.to_string(), reader.value())));
+                self.open();
+                while let Some(name) = self.name() {
+                    fields.push((name.into_owned(), self.value()));
+                }
                 Json::Object(fields)
             }
             b'[' => {

@@ -1,6 +1,6 @@
 //! Connects an engine to Wavetank: by standard input and output, or as a shared library.
 use super::panics::{self, dup2};
-use super::{About, Engine, Server};
+use super::{logs, About, Engine, Server};
 
 use std::cell::Cell;
 use std::fs::File;
@@ -26,7 +26,9 @@ impl<S: Server> Answering for Engine<S> {
             let engine = engine;
             engine.answer(line)
         }));
-        let _ = io::stdout().flush(); // a part of a line belongs to this call too
+        if logs() {
+            let _ = io::stdout().flush(); // a part of a line belongs to this call too
+        }
         answer.unwrap_or_else(|_| panics::fail(""))
     }
 }
@@ -88,7 +90,11 @@ pub unsafe fn answer_in_process(
             std::process::exit(101); // as the program does
         }
     }
-    let line = std::str::from_utf8(std::slice::from_raw_parts(call, length));
+    let bytes = std::slice::from_raw_parts(call, length);
+    let line = match bytes.is_ascii() {
+        true => Ok(std::str::from_utf8_unchecked(bytes)), // the quicker check
+        false => std::str::from_utf8(bytes),
+    };
     let answer = match (HOST.with(Cell::get), line) {
         (Host::Loaded(mut engine), Ok(line)) => engine.as_mut().answer_or_fail(line),
         (_, Ok(_)) => exit_with("main() has returned without calling wavetank::run()"),

@@ -14,6 +14,22 @@ pub fn put(out: &mut Vec<u8>, before: &str, value: impl Value) {
     value.put(out);
 }
 
+/// Names and numbers have a few bytes, for which a call of `memcpy` costs more than the copy.
+#[inline(always)]
+fn put_short(out: &mut Vec<u8>, bytes: &[u8]) {
+    match *bytes {
+        [a, b] => out.extend_from_slice(&[a, b]),
+        [a, b, c] => out.extend_from_slice(&[a, b, c]),
+        _ => out.extend_from_slice(bytes),
+    }
+}
+
+/// Like `==`, without a call of `memcmp`.
+#[inline(always)]
+pub fn same_name(a: &str, b: &str) -> bool {
+    a.len() == b.len() && a.bytes().zip(b.bytes()).all(|(a, b)| a == b)
+}
+
 #[inline]
 fn put_digits(out: &mut Vec<u8>, number: u64) {
     if number < 10 {
@@ -25,10 +41,10 @@ fn put_digits(out: &mut Vec<u8>, number: u64) {
         digits[first] = b'0' + (rest % 10) as u8;
         rest /= 10;
     }
-    out.extend_from_slice(&digits[first..]);
+    put_short(out, &digits[first..]);
 }
 
-pub const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
+const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 
 #[cold]
 fn put_escaped(out: &mut Vec<u8>, text: &str) {
@@ -74,7 +90,7 @@ impl Value for str {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(b'"');
         if self.bytes().all(|byte| byte >= b' ' && byte != b'"' && byte != b'\\') {
-            out.extend_from_slice(self.as_bytes());
+            put_short(out, self.as_bytes());
         } else {
             put_escaped(out, self);
         }
@@ -165,6 +181,19 @@ pub fn put_list(out: &mut Vec<u8>, items: impl IntoIterator<Item = impl Value>) 
     out.push(b']');
 }
 
+/// A hash, as a text of 16 digits.
+pub struct Hex(pub u64);
+
+impl Value for Hex {
+    fn put(&self, out: &mut Vec<u8>) {
+        let mut text = [b'"'; 18];
+        for (i, digit) in text[1..17].iter_mut().enumerate() {
+            *digit = HEX_DIGITS[(self.0 >> (60 - 4 * i) & 15) as usize];
+        }
+        out.extend_from_slice(&text);
+    }
+}
+
 /// Any bytes.
 pub struct Base64<'a>(pub &'a [u8]);
 
@@ -182,6 +211,7 @@ impl Value for Base64<'_> {
 pub struct Data<'a>(pub &'a [u8]);
 
 impl Value for Data<'_> {
+    #[inline]
     fn put(&self, out: &mut Vec<u8>) {
         match std::str::from_utf8(self.0) {
             Ok(text) => text.put(out),
