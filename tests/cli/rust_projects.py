@@ -37,8 +37,17 @@ fn panic_if_wanted() {
     }
 }
 """
+# Each fault changes one line of the library.
 PLANTED = {
-    "        let complete = ": "if self.id == 2 { panic_if_wanted(); }\n        let complete = ",
+    "let complete = ": "if self.id == 2 { panic_if_wanted(); } let complete = ",
+    "self.applied += 1;": """self.applied += 1;
+        if fault("skips") && self.applied == 2 { continue; }""",
+    "self.ready.apply.push(Apply::Entry(": """
+        if fault("twice") { self.ready.apply.push(Apply::Entry(self.applied, data.clone())); }
+        self.ready.apply.push(Apply::Entry(""",
+    "Apply::Snapshot(snapshot.clone())": """Apply::Snapshot(Snapshot {
+        data: if fault("restores") { &self.snapshot } else { &snapshot }.data.clone(),
+        ..snapshot })""",
 }
 
 
@@ -51,6 +60,7 @@ def cargo(folder, *args, code=0, offline=True, **variables):
     require_cargo()
     env = {**os.environ, "CARGO_HOME": str(SCRATCH / "cargo"), "WAVETANK": PROGRAM, **variables}
     env.pop("CARGO_TARGET_DIR", None)
+    env.update(CARGO_INCREMENTAL="0", CARGO_PROFILE_DEV_DEBUG="1")  # for the shortest build
     command = ["cargo", *["--offline"] * offline, *args]
     done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
     check(done.returncode == code, f"{command}: {done.returncode}\n{done.stdout}{done.stderr}")

@@ -1,23 +1,30 @@
 //! The glue between Wavetank and a Raft library.  Edit this for yours.
 //!
 //! It runs as it stands, with the tiny library in raft.rs; README.md says how.
+mod machine;
 mod raft;
 
-use raft::{Body, Raft, Role};
+use machine::Machine;
+use raft::{Apply, Body, Raft, Role};
 use wavetank::{object, About, Answer, Done, EntryId, Json, Kind, Node, Timer};
 
 struct Server {
     node: Node,
     raft: Raft,
+    machine: Machine,
+    /// In this call, a snapshot has replaced the log up to here.
+    compacted: Option<EntryId>,
 }
 
 impl wavetank::Server for Server {
     fn new(node: Node) -> Server {
+        let disk = &node.disk;
         let voters = node.members.voters.iter().map(|name| node.id(name)).collect();
-        let log = node.disk.entries.iter().cloned().map(from_entry).collect();
-        let raft =
-            Raft::new(node.id(&node.name), voters, node.disk.term, node.id(&node.disk.vote), log);
-        Server { node, raft }
+        let snapshot = disk.snapshot.as_ref().map(|kept| join(kept, &node.extra().snapshot));
+        let log = disk.entries.iter().cloned().map(from_entry).collect();
+        let (id, vote) = (node.id(&node.name), node.id(&disk.vote));
+        let raft = Raft::new(id, voters, disk.term, vote, snapshot.unwrap_or_default(), log);
+        Server { node, raft, machine: Machine::default(), compacted: None }
     }
 
     // ---- what happens to the node: hand it to the library ----
@@ -55,6 +62,13 @@ impl wavetank::Server for Server {
         Ok(())
     }
 
+    fn snapshot(&mut self, snapshot: wavetank::Snapshot) -> Done {
+        let state = self.machine.snapshot(snapshot.last.index);
+        self.raft.compact(join(&snapshot, &state));
+        self.compacted = Some(snapshot.last);
+        Ok(())
+    }
+
     // ---- what the library wants then: tell Wavetank ----
 
     fn answer(&mut self, answer: &mut Answer) {
@@ -67,11 +81,25 @@ impl wavetank::Server for Server {
             Role::Leader => "leader",
         };
         answer.state(role, raft.term, name(raft.vote), name(raft.leader), raft.commit);
+        if raft.role == Role::Leader {
+            answer.matches(raft.matching.iter().map(|(&id, &index)| (name(id), index)));
+        }
         if ready.save_state {
             answer.save(raft.term, name(raft.vote));
         }
+        if let Some(last) = self.compacted.take() {
+            answer.compact(last);
+            answer.extra(split(&raft.snapshot).0);
+        }
+        if ready.save_snapshot {
+            let (state, data) = split(&raft.snapshot);
+            let last = EntryId { index: raft.snapshot.index, term: raft.snapshot.term };
+            let members = self.node.members.clone();
+            answer.install(wavetank::Snapshot { last, data: data.into(), members });
+            answer.extra(state);
+        }
         if ready.save_from > 0 {
-            answer.append(ready.save_from, to_entries(&raft.log[ready.save_from as usize..]));
+            answer.append(ready.save_from, to_entries(raft.entries_from(ready.save_from)));
         }
         for message in ready.messages {
             let (kind, values) = values_of(&message);
@@ -84,12 +112,35 @@ impl wavetank::Server for Server {
                 ..Default::default()
             });
         }
+        for step in ready.apply {
+            match step {
+                Apply::Entry(index, command) => {
+                    self.machine.apply(index, &command);
+                    answer.applied(index, &command, self.machine.digest());
+                }
+                Apply::Snapshot(snapshot) => {
+                    let (state, data) = split(&snapshot);
+                    self.machine.restore(snapshot.index, state);
+                    answer.restored(snapshot.index, data, self.machine.digest());
+                }
+            }
+        }
         if ready.restart_timer {
             let leads = raft.role == Role::Leader;
             answer.stop_timer(if leads { Timer::Election } else { Timer::Heartbeat });
             answer.start_timer(if leads { Timer::Heartbeat } else { Timer::Election });
         }
     }
+}
+
+/// The library's snapshot holds the eight bytes of our state machine, then the data of Wavetank's.
+fn join(snapshot: &wavetank::Snapshot, state: &[u8]) -> raft::Snapshot {
+    let EntryId { index, term } = snapshot.last;
+    raft::Snapshot { index, term, data: [state, &snapshot.data].concat() }
+}
+
+fn split(snapshot: &raft::Snapshot) -> (&[u8], &[u8]) {
+    snapshot.data.split_at(snapshot.data.len().min(8))
 }
 
 fn from_entry(entry: wavetank::Entry) -> raft::Entry {
@@ -108,6 +159,7 @@ const MESSAGES: wavetank::Messages = &[
     ("RequestVoteReply", &[("granted", "yesno")]),
     ("AppendEntries", &[("prev", "entry"), ("commit", "number"), ("entries", "entries")]),
     ("AppendEntriesReply", &[("ok", "yesno"), ("match", "number")]),
+    ("InstallSnapshot", &[("last", "entry")]),
 ];
 
 fn values_of(message: &raft::Message) -> (&'static str, Json) {
@@ -125,6 +177,9 @@ fn values_of(message: &raft::Message) -> (&'static str, Json) {
         Body::AppendEntriesReply { ok, index } => {
             ("AppendEntriesReply", object([("ok", (*ok).into()), ("match", (*index).into())]))
         }
+        Body::InstallSnapshot(snapshot) => {
+            ("InstallSnapshot", object([("last", at(&snapshot.index, &snapshot.term))]))
+        }
     }
 }
 
@@ -133,8 +188,11 @@ pub fn main() {
         name: "my_raft",
         version: "0.1",
         messages: MESSAGES,
-        can: &["campaign"],
-        reset: true, // remove this if your Raft keeps state in global variables
+        can: &["campaign", "snapshot", "applied", "match"],
+        sometimes: &["a follower replaces entries"],
+        // Remove these two if your Raft keeps state in global variables.
+        reset: true,
+        independent_nodes: true,
         ..About::default()
     });
 }

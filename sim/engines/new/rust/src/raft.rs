@@ -1,7 +1,7 @@
-//! A tiny Raft to begin with: elections and replication (Ongaro's thesis, chapter 3).
+//! A tiny Raft to begin with: elections, replication and snapshots (Ongaro's thesis, 3 and 5.1).
 //!
 //! Put your own library in its place.  This one knows no network, no disk and no clock: after each
-//! call the caller saves, sends and waits as `take_ready` says.  Nodes are numbers; 0 is nobody.
+//! call the caller saves, sends, applies and waits as `take_ready` says.  Nodes are numbers; 0 is nobody.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,6 +17,21 @@ pub struct Entry {
     pub term: u64,
     /// empty: the leader's own, at the start of its term
     pub data: Vec<u8>,
+}
+
+/// The state machine's state, in place of the log up to the entry `index`.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Snapshot {
+    pub index: u64,
+    pub term: u64,
+    pub data: Vec<u8>,
+}
+
+/// A step of the state machine.
+pub enum Apply {
+    /// the index and the data of a committed entry
+    Entry(u64, Vec<u8>),
+    Snapshot(Snapshot),
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -41,6 +56,8 @@ pub enum Body {
         ok: bool,
         index: u64,
     },
+    /// in one piece; its answer is an AppendEntriesReply
+    InstallSnapshot(Snapshot),
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -66,6 +83,10 @@ impl Message {
                 }
             }
             Body::AppendEntriesReply { ok, index } => all.extend([3, *ok as u64, *index]),
+            Body::InstallSnapshot(Snapshot { index, term, data }) => {
+                all.extend([4, *index, *term]);
+                all.extend(data.iter().map(|&byte| byte as u64));
+            }
         }
         all.iter().flat_map(|number| number.to_le_bytes()).collect()
     }
@@ -88,7 +109,12 @@ impl Message {
                 }
                 Body::AppendEntries { index, term, commit, entries }
             }
-            _ => Body::AppendEntriesReply { ok: all.next()? == 1, index: all.next()? },
+            3 => Body::AppendEntriesReply { ok: all.next()? == 1, index: all.next()? },
+            _ => {
+                let (index, term) = (all.next()?, all.next()?);
+                let data = all.map(|byte| byte as u8).collect();
+                Body::InstallSnapshot(Snapshot { index, term, data })
+            }
         };
         Some(Message { from, to, term, body })
     }
@@ -99,10 +125,13 @@ impl Message {
 pub struct Ready {
     /// term and vote
     pub save_state: bool,
+    /// the snapshot, in place of the whole log
+    pub save_snapshot: bool,
     /// the log from this index on; 0: nothing new
     pub save_from: u64,
     /// once all that is saved
     pub messages: Vec<Message>,
+    pub apply: Vec<Apply>,
     /// as a leader the one for heartbeats, else the one for elections
     pub restart_timer: bool,
 }
@@ -113,39 +142,60 @@ pub struct Raft {
     pub vote: u64,
     pub leader: u64,
     pub commit: u64,
-    /// entry 1 stands at index 1
-    pub log: Vec<Entry>,
+    /// with index 0, there is none
+    pub snapshot: Snapshot,
+    /// as a leader, up to where each voter's log agrees
+    pub matching: BTreeMap<u64, u64>,
+    /// the entries after the snapshot
+    log: Vec<Entry>,
+    applied: u64,
     id: u64,
     voters: Vec<u64>,
     saved: u64,
     votes: BTreeSet<u64>,
     next: BTreeMap<u64, u64>,
-    matching: BTreeMap<u64, u64>,
     ready: Ready,
 }
 
 impl Raft {
-    pub fn new(id: u64, voters: Vec<u64>, term: u64, vote: u64, entries: Vec<Entry>) -> Raft {
-        let mut log = vec![Entry::default()];
-        log.extend(entries);
-        Raft {
+    pub fn new(
+        id: u64,
+        voters: Vec<u64>,
+        term: u64,
+        vote: u64,
+        snapshot: Snapshot,
+        log: Vec<Entry>,
+    ) -> Raft {
+        let mut raft = Raft {
             role: Role::Follower,
             term,
             vote,
             leader: 0,
             commit: 0,
-            saved: log.len() as u64 - 1,
+            snapshot: Snapshot::default(),
+            matching: BTreeMap::new(),
+            applied: 0,
+            saved: snapshot.index + log.len() as u64,
             log,
             id,
             voters,
             votes: BTreeSet::new(),
             next: BTreeMap::new(),
-            matching: BTreeMap::new(),
             ready: Ready { restart_timer: true, ..Ready::default() },
+        };
+        if snapshot.index > 0 {
+            raft.restore(snapshot);
         }
+        raft
     }
 
     pub fn take_ready(&mut self) -> Ready {
+        wavetank::always("the commit index is within the log", self.commit <= self.last());
+        while self.applied < self.commit {
+            self.applied += 1;
+            let data = self.entries_from(self.applied)[0].data.clone();
+            self.ready.apply.push(Apply::Entry(self.applied, data));
+        }
         std::mem::take(&mut self.ready)
     }
 
@@ -154,11 +204,19 @@ impl Raft {
     }
 
     fn last(&self) -> u64 {
-        self.log.len() as u64 - 1
+        self.snapshot.index + self.log.len() as u64
+    }
+
+    /// `index` lies after the snapshot.
+    pub fn entries_from(&self, index: u64) -> &[Entry] {
+        &self.log[(index - self.snapshot.index - 1) as usize..]
     }
 
     fn term_at(&self, index: u64) -> Option<u64> {
-        self.log.get(index as usize).map(|entry| entry.term)
+        match index.checked_sub(self.snapshot.index)? {
+            0 => Some(self.snapshot.term),
+            count => self.log.get(count as usize - 1).map(|entry| entry.term),
+        }
     }
 
     fn others(&self) -> Vec<u64> {
@@ -172,7 +230,10 @@ impl Raft {
     }
 
     fn append(&mut self, index: u64, entries: &[Entry]) {
-        self.log.truncate(index as usize);
+        if index <= self.last() {
+            wavetank::sometimes("a follower replaces entries");
+        }
+        self.log.truncate((index - self.snapshot.index - 1) as usize);
         self.log.extend_from_slice(entries);
         self.saved = self.saved.min(index - 1);
         let from = self.ready.save_from;
@@ -189,7 +250,7 @@ impl Raft {
         self.enter(self.term + 1, Role::Candidate, self.id);
         self.votes = BTreeSet::from([self.id]);
         self.ready.restart_timer = true;
-        let (index, term) = (self.last(), self.log[self.last() as usize].term);
+        let (index, term) = (self.last(), self.term_at(self.last()).unwrap_or(0));
         for to in self.others() {
             self.send(to, Body::RequestVote { index, term });
         }
@@ -242,16 +303,27 @@ impl Raft {
 
     fn replicate_to(&mut self, to: u64) {
         let index = self.next[&to] - 1;
+        let term = match self.term_at(index) {
+            Some(term) => term,
+            None => return self.send_snapshot(to),
+        };
         self.next.insert(to, self.last() + 1);
-        let term = self.log[index as usize].term;
-        let entries = self.log[index as usize + 1..].to_vec();
+        let entries = self.entries_from(index + 1).to_vec();
         self.send(to, Body::AppendEntries { index, term, commit: self.commit, entries });
     }
 
-    fn on_append_entries(&mut self, from: u64, index: u64, term: u64, commit: u64, new: &[Entry]) {
+    fn follow(&mut self, leader: u64) {
         self.role = Role::Follower;
-        self.leader = from;
+        self.leader = leader;
         self.ready.restart_timer = true;
+    }
+
+    fn on_append_entries(&mut self, from: u64, index: u64, term: u64, commit: u64, new: &[Entry]) {
+        self.follow(from);
+        if index < self.snapshot.index {
+            let index = self.snapshot.index; // it is committed, so the leader's log agrees
+            return self.send(from, Body::AppendEntriesReply { ok: true, index });
+        }
         if self.term_at(index) != Some(term) {
             let index = self.last().min(index - 1);
             return self.send(from, Body::AppendEntriesReply { ok: false, index });
@@ -272,6 +344,9 @@ impl Raft {
             self.matching.insert(from, matching);
             self.next.insert(from, self.next[&from].max(matching + 1));
             self.count_matches();
+            if self.next[&from] <= self.last() {
+                self.replicate_to(from); // the entries after a snapshot
+            }
         } else {
             self.next.insert(from, index + 1);
             self.replicate_to(from);
@@ -288,6 +363,39 @@ impl Raft {
         }
     }
 
+    // ---- snapshots ----
+
+    /// The state machine's state after an applied entry replaces the log up to there.
+    pub fn compact(&mut self, snapshot: Snapshot) {
+        self.log.drain(..(snapshot.index - self.snapshot.index) as usize);
+        self.snapshot = snapshot;
+    }
+
+    fn send_snapshot(&mut self, to: u64) {
+        self.next.insert(to, self.snapshot.index + 1);
+        self.send(to, Body::InstallSnapshot(self.snapshot.clone()));
+    }
+
+    fn on_install_snapshot(&mut self, from: u64, snapshot: Snapshot) {
+        self.follow(from);
+        let index = snapshot.index;
+        // A log that has the snapshot's last entry stays: it may hold acknowledged entries after it.
+        if index > self.commit && self.term_at(index) != Some(snapshot.term) {
+            self.log.clear();
+            self.saved = 0;
+            self.ready.save_snapshot = true;
+            self.restore(snapshot);
+        }
+        self.commit = self.commit.max(index);
+        self.send(from, Body::AppendEntriesReply { ok: true, index });
+    }
+
+    fn restore(&mut self, snapshot: Snapshot) {
+        (self.commit, self.applied) = (snapshot.index, snapshot.index);
+        self.ready.apply.push(Apply::Snapshot(snapshot.clone()));
+        self.snapshot = snapshot;
+    }
+
     // ---- what reaches it ----
 
     pub fn receive(&mut self, message: Message) {
@@ -299,12 +407,13 @@ impl Raft {
             Body::RequestVote { index, term: last } => {
                 self.on_request_vote(from, term, index, last)
             }
-            Body::AppendEntries { .. } if term < self.term => {
+            Body::AppendEntries { .. } | Body::InstallSnapshot(_) if term < self.term => {
                 self.send(from, Body::AppendEntriesReply { ok: false, index: 0 })
             }
             Body::AppendEntries { index, term, commit, entries } => {
                 self.on_append_entries(from, index, term, commit, &entries)
             }
+            Body::InstallSnapshot(snapshot) => self.on_install_snapshot(from, snapshot),
             _ if term < self.term => {}
             Body::RequestVoteReply { granted } => {
                 self.votes.extend(granted.then_some(from));
