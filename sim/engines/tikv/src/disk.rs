@@ -1,8 +1,11 @@
 //! What a node has on its disk, as the library wants to read it.
+use crate::machine::snapshot_data;
 use crate::members::ids;
+use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot, SnapshotMetadata};
 use raft::util::limit_size;
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
+use std::cell::RefCell;
 use wavetank::{Kind, Node};
 
 #[derive(Default)]
@@ -13,22 +16,55 @@ pub struct Disk {
     pub entries: Vec<Entry>,
     /// by all that was applied
     pub members: ConfState,
+    /// Only the newest entry is cached.  The others are fetched if the library can wait for them.
+    pub is_slow: bool,
+    fetching: RefCell<Vec<GetEntriesContext>>,
 }
 
 impl Disk {
-    pub fn new(node: &Node) -> Disk {
-        let kept = &node.disk;
+    /// Also returns how many of the entries a durable state machine has applied.
+    pub fn new(node: &Node) -> (Disk, usize) {
+        let (kept, extra) = (&node.disk, node.extra());
         let mut disk = Disk { members: ids(node, &node.members), ..Default::default() };
         if let Some(snapshot) = &kept.snapshot {
             disk.members = ids(node, &snapshot.members);
-            disk.snapshot = to_library(node, snapshot.clone());
+            disk.snapshot = to_library(node, snapshot, &extra.snapshot);
         }
         let first = disk.base().index + 1;
         disk.entries = (first..).zip(&kept.entries).map(|(index, e)| entry(index, e)).collect();
         let commit = kept.commit.max(disk.base().index);
         disk.hard =
             HardState { term: kept.term, vote: node.id(&kept.vote), commit, ..Default::default() };
-        disk
+        let applied_entries = disk.load_applied_state(&extra.state).unwrap_or(0);
+        (disk, applied_entries)
+    }
+
+    /// What a durable state machine stores with term and vote.
+    pub fn applied_state(&self, applied: u64) -> Vec<u8> {
+        let members = self.members.write_to_bytes().expect("the members");
+        [&applied.to_le_bytes(), &members[..]].concat()
+    }
+
+    /// None: there is no such state, the snapshot is newer, or the disk has lost its entries.
+    fn load_applied_state(&mut self, state: &[u8]) -> Option<usize> {
+        let (applied, members) = state.split_first_chunk()?;
+        let applied = u64::from_le_bytes(*applied);
+        let count = applied.checked_sub(self.base().index + 1)? as usize + 1;
+        if applied > self.hard.commit || count > self.entries.len() {
+            return None;
+        }
+        self.members = ConfState::parse_from_bytes(members).expect("the saved members");
+        Some(count)
+    }
+
+    pub fn is_fetching(&self) -> bool {
+        !self.fetching.borrow().is_empty()
+    }
+
+    /// Returns the waiting requests.  All entries are at hand until `is_slow` is set again.
+    pub fn finish_fetching(&mut self) -> Vec<GetEntriesContext> {
+        self.is_slow = false;
+        self.fetching.take()
     }
 
     /// What the log begins behind.
@@ -36,10 +72,10 @@ impl Disk {
         self.snapshot.get_metadata()
     }
 
-    pub fn append(&mut self, entries: &[Entry]) {
+    pub fn append(&mut self, entries: Vec<Entry>) {
         let kept = entries[0].index - self.base().index - 1;
         self.entries.truncate(kept as usize);
-        self.entries.extend_from_slice(entries);
+        self.entries.extend(entries);
     }
 
     /// The application was saved: its state stands for the log up to there.
@@ -62,8 +98,9 @@ impl Disk {
     }
 }
 
-pub fn to_library(node: &Node, from: wavetank::Snapshot) -> Snapshot {
-    let mut snapshot = Snapshot { data: from.data.into(), ..Default::default() };
+pub fn to_library(node: &Node, from: &wavetank::Snapshot, hash: &[u8]) -> Snapshot {
+    let data = snapshot_data(hash, &from.data).into();
+    let mut snapshot = Snapshot { data, ..Default::default() };
     let about = snapshot.mut_metadata();
     (about.index, about.term) = (from.last.index, from.last.term);
     about.set_conf_state(ids(node, &from.members));
@@ -89,8 +126,12 @@ impl Storage for Disk {
         low: u64,
         high: u64,
         most: impl Into<Option<u64>>,
-        _: GetEntriesContext,
+        context: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
+        if self.is_slow && context.can_async() && self.place(low)? + 1 < self.entries.len() {
+            self.fetching.borrow_mut().push(context);
+            return Err(Error::Store(StorageError::LogTemporarilyUnavailable));
+        }
         let mut entries = self.entries[self.place(low)?..self.place(high)?].to_vec();
         limit_size(&mut entries, most.into());
         Ok(entries)

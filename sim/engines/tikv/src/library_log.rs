@@ -6,21 +6,23 @@ use std::fs::{create_dir_all, File};
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::Mutex;
-use wavetank::now;
+use wavetank::{logs, now};
 
 /// These stay open, so a restarted server appends and a new process starts with empty files.
 static FILES: Mutex<BTreeMap<String, File>> = Mutex::new(BTreeMap::new());
 
-/// Returns a logger that writes to NODE.log in the folder named by WAVETANK_ENGINE_LOGS, with
-/// the node's clock. Without that variable, it writes nothing.
+/// Returns a logger that writes to standard error if the run keeps that.  It also writes to
+/// NODE.log in the folder named by WAVETANK_ENGINE_LOGS, with the node's clock.
 pub fn logger(node: &str) -> Logger {
-    let Some(folder) = std::env::var_os("WAVETANK_ENGINE_LOGS").filter(|x| !x.is_empty()) else {
+    let folder = std::env::var_os("WAVETANK_ENGINE_LOGS").filter(|x| !x.is_empty());
+    if let Some(folder) = &folder {
+        FILES.lock().expect("one thread").entry(node.into()).or_insert_with(|| {
+            create_dir_all(folder).expect("the folder for the logs");
+            File::create(Path::new(folder).join(format!("{node}.log"))).expect("a new log")
+        });
+    } else if !logs() {
         return Logger::root(slog::Discard, slog::o!());
-    };
-    FILES.lock().expect("one thread").entry(node.into()).or_insert_with(|| {
-        create_dir_all(&folder).expect("the folder for the logs");
-        File::create(Path::new(&folder).join(format!("{node}.log"))).expect("a new log")
-    });
+    }
     Logger::root(NodeLog(node.into()), slog::o!())
 }
 
@@ -35,12 +37,16 @@ impl Drain for NodeLog {
             return Ok(());
         }
         let (level, module) = (record.level().as_str(), record.module());
-        let mut line = Line(format!("[{} {level:<5} {module}] {}", date(now()), record.msg()));
+        let mut line = Line(record.msg().to_string());
         context.serialize(record, &mut line).expect("text");
         record.kv().serialize(record, &mut line).expect("text");
-        line.0.push('\n');
-        let files = FILES.lock().expect("one thread");
-        (&files[&self.0]).write_all(line.0.as_bytes()).expect("room for the log");
+        if logs() {
+            let _ = std::io::stderr().write_all(format!("{level} {}\n", line.0).as_bytes());
+        }
+        if let Some(mut file) = FILES.lock().expect("one thread").get(&self.0) {
+            let dated = format!("[{} {level:<5} {module}] {}\n", date(now()), line.0);
+            file.write_all(dated.as_bytes()).expect("room for the log");
+        }
         Ok(())
     }
 }

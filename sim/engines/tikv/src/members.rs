@@ -5,7 +5,7 @@ use raft::eraftpb::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, Entry,
 };
 use raft::StateRole;
-use wavetank::{Answer, Done, Members, Node};
+use wavetank::{Done, Members, Node};
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 
 fn numbers(node: &Node, names: &[String]) -> Vec<u64> {
@@ -108,14 +108,12 @@ impl Server {
         has * 10 >= raft.raft_log.last_index() * 9
     }
 
-    pub fn apply_change(&mut self, answer: &mut Answer, entry: &Entry) {
+    pub fn apply_change(&mut self, entry: &Entry) {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change of members");
         let now = self.raft.apply_conf_change(&change).expect("a change that can be made");
         if !now.auto_leave {
             // else the library goes on by itself
-            if let Some(ticket) = self.change.take() {
-                answer.done(ticket);
-            }
+            self.finished_change = self.finished_change.or(self.change.take());
         }
         // The library would lead on; TiKV removes the whole server.
         let raft = &mut self.raft.raft;
@@ -124,5 +122,6 @@ impl Server {
             raft.become_follower(raft.term, 0);
         }
         self.raft.mut_store().members = now;
+        self.members_changed = true;
     }
 }

@@ -1,8 +1,9 @@
 //! What people see of a message.  The library's own bytes travel beside that.
 use crate::members::names;
-use protobuf::Message as _;
+use crate::Server;
+use protobuf::{CodedOutputStream, Message as _};
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
-use wavetank::{object, After, EntryId, Json, Kind, Node};
+use wavetank::{After, Answer, EntryId, EntryRef, Kind};
 
 pub const TYPES: wavetank::Messages = &[
     ("RequestVote", &[("last", "entry")]),
@@ -21,55 +22,51 @@ pub const TYPES: wavetank::Messages = &[
 pub const ALIASES: &[(&str, &str)] =
     &[("Heartbeat", "AppendEntries"), ("HeartbeatReply", "AppendEntriesReply")];
 
-pub fn to_entries(entries: &[Entry]) -> Vec<wavetank::Entry> {
+pub fn entry_refs(entries: &[Entry]) -> impl Iterator<Item = EntryRef<'_>> {
     let kind = |e: &Entry| match e.entry_type {
         EntryType::EntryNormal if e.data.is_empty() => Kind::Noop,
         EntryType::EntryNormal => Kind::Command,
         _ => Kind::Config,
     };
-    entries.iter().map(|e| wavetank::Entry::new(e.term, kind(e), e.data.to_vec())).collect()
+    entries.iter().map(move |e| EntryRef::new(e.term, kind(e), &e.data))
 }
 
-fn values_of(node: &Node, m: &Message) -> (&'static str, Json) {
-    let last = || EntryId { index: m.index, term: m.log_term }.into();
-    let yes = || (!m.reject).into();
-    match m.get_msg_type() {
-        MessageType::MsgRequestVote => ("RequestVote", object([("last", last())])),
-        MessageType::MsgRequestVoteResponse => ("RequestVoteReply", object([("granted", yes())])),
-        MessageType::MsgRequestPreVote => ("PreVote", object([("last", last())])),
-        MessageType::MsgRequestPreVoteResponse => ("PreVoteReply", object([("granted", yes())])),
-        MessageType::MsgAppend => {
-            let entries = to_entries(&m.entries).into();
-            let values = [("prev", last()), ("commit", m.commit.into()), ("entries", entries)];
-            ("AppendEntries", object(values))
-        }
-        MessageType::MsgAppendResponse => {
-            ("AppendEntriesReply", object([("ok", yes()), ("match", m.index.into())]))
-        }
-        MessageType::MsgSnapshot => {
-            let about = m.get_snapshot().get_metadata();
-            let last = EntryId { index: about.index, term: about.term };
-            let config = names(node, about.get_conf_state());
-            ("InstallSnapshot", object([("last", last.into()), ("config", config.into())]))
-        }
-        MessageType::MsgHeartbeat => ("Heartbeat", object([("commit", m.commit.into())])),
-        MessageType::MsgHeartbeatResponse => ("HeartbeatReply", object([("ok", yes())])),
-        MessageType::MsgTimeoutNow => ("TimeoutNow", object([])),
-        MessageType::MsgReadIndex => ("ReadIndex", object([])),
-        MessageType::MsgReadIndexResp => ("ReadIndexReply", object([("index", m.index.into())])),
-        other => panic!("{other:?} is not sent here"),
-    }
-}
-
-pub fn to_message(node: &Node, message: &Message, after: After) -> wavetank::Message {
-    let (kind, values) = values_of(node, message);
-    wavetank::Message {
-        to: node.name_of(message.to).into(),
-        kind: kind.into(),
-        term: message.term,
-        raw: message.write_to_bytes().expect("a message"),
-        values,
-        after,
-        ..Default::default()
+impl Server {
+    pub fn send(&mut self, answer: &mut Answer, m: &Message, after: After) {
+        self.buffer.resize(m.compute_size() as usize, 0);
+        let mut stream = CodedOutputStream::bytes(&mut self.buffer);
+        m.write_to_with_cached_sizes(&mut stream).expect("room for the message");
+        drop(stream);
+        let (to, raw) = (self.node.name_of(m.to), &self.buffer);
+        let send = move |kind| {
+            let answer = answer; // so that the result may outlive the closure
+            answer.send_raw(to, kind, m.term, after, raw)
+        };
+        let (last, yes) = (EntryId { index: m.index, term: m.log_term }, !m.reject);
+        match m.get_msg_type() {
+            MessageType::MsgRequestVote => send("RequestVote").with("last", last),
+            MessageType::MsgRequestVoteResponse => send("RequestVoteReply").with("granted", yes),
+            MessageType::MsgRequestPreVote => send("PreVote").with("last", last),
+            MessageType::MsgRequestPreVoteResponse => send("PreVoteReply").with("granted", yes),
+            MessageType::MsgAppend => send("AppendEntries")
+                .with("prev", last)
+                .with("commit", m.commit)
+                .with_entries("entries", entry_refs(&m.entries)),
+            MessageType::MsgAppendResponse => {
+                send("AppendEntriesReply").with("ok", yes).with("match", m.index)
+            }
+            MessageType::MsgSnapshot => {
+                let about = m.get_snapshot().get_metadata();
+                send("InstallSnapshot")
+                    .with("last", EntryId { index: about.index, term: about.term })
+                    .with("config", names(&self.node, about.get_conf_state()))
+            }
+            MessageType::MsgHeartbeat => send("Heartbeat").with("commit", m.commit),
+            MessageType::MsgHeartbeatResponse => send("HeartbeatReply").with("ok", yes),
+            MessageType::MsgTimeoutNow => send("TimeoutNow"),
+            MessageType::MsgReadIndex => send("ReadIndex"),
+            MessageType::MsgReadIndexResp => send("ReadIndexReply").with("index", m.index),
+            other => panic!("{other:?} is not sent here"),
+        };
     }
 }
