@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"maps"
 
 	"engine/raft"
 	"wavetank"
@@ -13,18 +14,26 @@ func main() {
 	wavetank.Run(wavetank.About{
 		Name: "my_raft", Version: "0.1",
 		Reset: true, // remove this if your Raft keeps state in global variables
+		// Remove this, too: it says that the nodes share no state at all.
+		IndependentNodes: true,
+		Can:              []string{"applied"}, // state_machine.go reports the apply path
 		// What readers of traces and pictures see of a message.
 		Messages: []wavetank.MessageType{
 			{Name: "RequestVote", Values: "last entry"},
 			{Name: "RequestVoteReply", Values: "granted yesno"},
 			{Name: "AppendEntries", Values: "prev entry, commit number, entries entries"},
 			{Name: "AppendEntriesReply", Values: "ok yesno, match number"},
+			{Name: "InstallSnapshot", Values: "last entry"},
 		},
 	}, start)
 }
 
 // A server is one node that runs.
-type server struct{ raft *raft.Raft }
+type server struct {
+	node    *wavetank.Node
+	raft    *raft.Raft
+	machine *stateMachine
+}
 
 // The node starts, for the first time or after a crash, with what its disk holds.
 func start(n *wavetank.Node) *server {
@@ -38,7 +47,12 @@ func start(n *wavetank.Node) *server {
 			peers = append(peers, name)
 		}
 	}
-	return &server{raft.New(n.Name, peers, n.Disk.Term, n.Disk.Vote, log)}
+	var snapshot raft.Snapshot
+	if s := n.Disk.Snapshot; s != nil {
+		snapshot = raft.Snapshot{Last: raft.ID(s.Last), Data: wavetank.JoinSnapshot(s.Data, string(s.Extra))}
+	}
+	machine := newStateMachine(n)
+	return &server{n, raft.New(n.Name, peers, n.Disk.Term, n.Disk.Vote, snapshot, log, machine), machine}
 }
 
 func (s *server) Receive(m *wavetank.Message) error {
@@ -71,6 +85,15 @@ func (s *server) Propose(data []byte) error {
 	return nil
 }
 
+// Wavetank decides when to take a snapshot. Its data must return unchanged in Install and Restored.
+func (s *server) Snapshot(taken *wavetank.Snapshot) error {
+	digest := s.machine.history[taken.Last.Index]
+	s.raft.Compact(raft.Snapshot{Last: raft.ID(taken.Last), Data: wavetank.JoinSnapshot(taken.Data, digest)})
+	s.node.Answer.CompactExtra(taken.Last, []byte(digest))
+	maps.DeleteFunc(s.machine.history, func(index uint64, _ string) bool { return index < taken.Last.Index })
+	return nil
+}
+
 // After each of these: what the library wants, and how it stands.
 func (s *server) Answer(a *wavetank.Answer) {
 	r := s.raft
@@ -78,8 +101,13 @@ func (s *server) Answer(a *wavetank.Answer) {
 	if todo.Save {
 		a.Save(r.Term, r.Vote)
 	}
+	if todo.Install {
+		data, digest := wavetank.SplitSnapshot(r.Snapshot.Data)
+		a.Install(&wavetank.Snapshot{Last: wavetank.EntryID(r.Snapshot.Last), Members: s.node.Members,
+			Data: data, Extra: []byte(digest)})
+	}
 	if todo.From > 0 {
-		a.Append(todo.From, entries(r.Log[todo.From-1:])...)
+		a.Append(todo.From, entries(r.EntriesAfter(todo.From-1))...)
 	}
 	for _, m := range todo.Messages {
 		raw, _ := json.Marshal(m)
@@ -104,7 +132,7 @@ func (s *server) Answer(a *wavetank.Answer) {
 
 func values(m raft.Message) []any {
 	switch m.Type {
-	case "RequestVote":
+	case "RequestVote", "InstallSnapshot":
 		return []any{wavetank.EntryID(m.Last)}
 	case "RequestVoteReply":
 		return []any{m.Yes}

@@ -1,7 +1,9 @@
 package wavetank
 
 import (
+	"bytes"
 	"hash/fnv"
+	"slices"
 	"strconv"
 )
 
@@ -22,4 +24,20 @@ func NextDigest(digest string, command []byte) string {
 	hash.Write([]byte{' '})
 	hash.Write(command)
 	return strconv.FormatUint(hash.Sum64(), 16)
+}
+
+// JoinSnapshot returns the bytes for a library's snapshot: the Data of a [Snapshot], and the
+// digest of the state machine at its last entry.
+func JoinSnapshot(data []byte, digest string) []byte {
+	return slices.Concat([]byte(digest), []byte{'\n'}, data)
+}
+
+// SplitSnapshot reverses [JoinSnapshot]. For other bytes, even for none, it returns data that
+// [Answer.Restored] reports as a wrong snapshot.
+func SplitSnapshot(joined []byte) (data []byte, digest string) {
+	first, data, _ := bytes.Cut(joined, []byte{'\n'})
+	if len(data) == 0 {
+		return strconv.AppendQuote(nil, string(joined)), ""
+	}
+	return data, string(first)
 }

@@ -16,7 +16,7 @@ import (
 type reader struct {
 	line  []byte
 	at    int
-	words map[string]string // see word
+	words [256]string // a cache, by a hash of the text
 }
 
 func (r *reader) fail(wanted string) {
@@ -85,18 +85,17 @@ func (r *reader) escapedText() []byte {
 	return []byte(text)
 }
 
-// word reads a text from a small set, such as a node's name, and allocates each only once.
+// word reads a text from a small set, such as a node's name. It rarely allocates.
 func (r *reader) word() string {
 	text := r.text()
-	word, known := r.words[string(text)]
-	if !known {
-		if r.words == nil {
-			r.words = map[string]string{}
-		}
-		word = string(text)
-		r.words[word] = word
+	if len(text) == 0 {
+		return ""
 	}
-	return word
+	cached := &r.words[7*text[0]+31*byte(len(text))+text[len(text)-1]]
+	if *cached != string(text) {
+		*cached = string(text)
+	}
+	return *cached
 }
 
 func (r *reader) wordList() []string {

@@ -20,7 +20,9 @@ var serve = serveStandardStreams
 // Run answers the simulator's calls until it has no more. start creates the server of a node that
 // starts; the server may keep the Node.
 func Run[S Server](about About, start func(*Node) S) {
-	debug.SetGCPercent(400)
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
 	r := newRunner(about, start)
 	serve(r.answerOrExit)
 }

@@ -1,7 +1,7 @@
-// Package raft is a small Raft: it elects and replicates, and no more. Put yours in its place.
+// Package raft is a small Raft: it elects, replicates, applies and takes snapshots. Put yours in its place.
 //
-// It has no clock, no disk and no network. Whoever uses it calls Timeout, Heartbeat, Receive,
-// Propose and Written, and then takes what is to be done from Ready.
+// It has no clock, no disk and no network. Its user calls Timeout, Heartbeat, Receive,
+// Propose, Written and Compact, and then takes what is to be done from Ready.
 package raft
 
 type Entry struct {
@@ -11,20 +11,34 @@ type Entry struct {
 
 type ID struct{ Index, Term uint64 } // of an entry
 
+// Snapshot is the state machine after the entry Last.
+type Snapshot struct {
+	Last ID
+	Data []byte
+}
+
+// StateMachine gets each committed entry once, or a snapshot in place of the first ones.
+type StateMachine interface {
+	Apply(entry ID, command []byte)
+	Restore(s Snapshot)
+}
+
 type Message struct {
-	Type     string // RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply
+	Type     string // RequestVote, AppendEntries, their replies, or InstallSnapshot
 	From, To string
 	Term     uint64
 	Last     ID   // RequestVote: the end of the log; AppendEntries: the entry before Entries
 	Yes      bool // a reply: the vote is granted, the entries are there
 	Entries  []Entry
 	Index    uint64 // AppendEntries: committed; its reply: how far the logs agree, or may agree
+	Data     []byte // InstallSnapshot: the snapshot that ends at Last
 }
 
-// Ready is what is to be done, in this order: write the state, write the entries, and send the
-// messages when both are durable; AppendEntries need not wait for the entries.
+// Ready is what is to be done, in this order: write the state, the snapshot and the entries, and
+// send the messages when all are durable; AppendEntries need not wait for the entries.
 type Ready struct {
 	Save         bool   // Term and Vote have changed
+	Install      bool   // Snapshot has replaced the whole log
 	From         uint64 // the log has changed from this index on; 0: it has not
 	ResetTimeout bool   // wait anew for a leader; a leader: for the next heartbeat
 	Messages     []Message
@@ -36,9 +50,12 @@ type Raft struct {
 	Term         uint64
 	Vote, Leader string
 	Role         string // follower, candidate, leader
-	Log          []Entry
+	Snapshot     Snapshot
+	Log          []Entry // after the snapshot
 	Commit       uint64
 
+	machine StateMachine
+	applied uint64
 	writing int    // that so many writes are durable is not known yet
 	durable uint64 // of the own log
 	votes   map[string]bool
@@ -47,27 +64,57 @@ type Raft struct {
 	ready   Ready
 }
 
-func New(name string, peers []string, term uint64, vote string, log []Entry) *Raft {
-	return &Raft{Name: name, Peers: peers, Term: term, Vote: vote, Log: log, Role: "follower",
-		durable: uint64(len(log)), ready: Ready{ResetTimeout: true}}
+func New(name string, peers []string, term uint64, vote string, snapshot Snapshot, log []Entry,
+	machine StateMachine) *Raft {
+	r := &Raft{Name: name, Peers: peers, Term: term, Vote: vote, Log: log, Role: "follower",
+		machine: machine, ready: Ready{ResetTimeout: true}}
+	if snapshot.Last.Index > 0 {
+		r.restore(snapshot)
+	}
+	r.durable = r.last().Index
+	return r
 }
 
 func (r *Raft) Ready() Ready {
 	out := r.ready
 	r.ready = Ready{}
-	if out.Save || out.From > 0 {
+	if out.Save || out.Install || out.From > 0 {
 		r.writing++
 	}
 	return out
 }
 
-func (r *Raft) last() ID { return r.at(uint64(len(r.Log))) }
+func (r *Raft) last() ID { return r.at(r.Snapshot.Last.Index + uint64(len(r.Log))) }
 
+// at returns the zero ID for an index outside the log.
 func (r *Raft) at(index uint64) ID {
-	if index == 0 || index > uint64(len(r.Log)) {
+	base := r.Snapshot.Last
+	if index == base.Index {
+		return base
+	} else if index < base.Index || index > base.Index+uint64(len(r.Log)) {
 		return ID{}
 	}
-	return ID{index, r.Log[index-1].Term}
+	return ID{index, r.Log[index-base.Index-1].Term}
+}
+
+// EntriesAfter needs an index from the snapshot's last to the log's last.
+func (r *Raft) EntriesAfter(index uint64) []Entry { return r.Log[index-r.Snapshot.Last.Index:] }
+
+// Compact replaces applied entries with a snapshot of them.
+func (r *Raft) Compact(s Snapshot) { r.Log, r.Snapshot = r.EntriesAfter(s.Last.Index), s }
+
+func (r *Raft) restore(s Snapshot) {
+	r.Snapshot, r.Commit, r.applied = s, s.Last.Index, s.Last.Index
+	r.machine.Restore(s)
+}
+
+func (r *Raft) commit(index uint64) {
+	r.Commit = max(r.Commit, index)
+	for r.applied < r.Commit {
+		command := r.EntriesAfter(r.applied)[0].Data
+		r.applied++
+		r.machine.Apply(r.at(r.applied), command)
+	}
 }
 
 func (r *Raft) majority(yes int) bool { return yes > (len(r.Peers)+1)/2 }
@@ -146,7 +193,7 @@ func (r *Raft) Receive(m Message) {
 			r.votes[m.From] = true
 			r.count()
 		}
-	case "AppendEntries":
+	case "AppendEntries", "InstallSnapshot":
 		r.append(m)
 	case "AppendEntriesReply":
 		if r.Role != "leader" || m.Term != r.Term {
@@ -158,7 +205,7 @@ func (r *Raft) Receive(m Message) {
 			r.next[m.From] = r.match[m.From] + 1
 		}
 		r.count()
-		if r.next[m.From] <= uint64(len(r.Log)) {
+		if r.next[m.From] <= r.last().Index {
 			r.replicate(m.From)
 		}
 	}
@@ -171,9 +218,18 @@ func (r *Raft) append(m Message) {
 	}
 	r.follow(m.Term, m.From)
 	r.ready.ResetTimeout = true
-	if m.Last.Index > 0 && r.at(m.Last.Index) != m.Last {
+	if base := r.Snapshot.Last.Index; m.Last.Index < base { // committed, so the leader has it, too
+		r.send(Message{Type: "AppendEntriesReply", To: m.From, Yes: true, Index: base})
+		return
+	}
+	// If the log has a snapshot's last entry, the snapshot is like an empty AppendEntries.
+	if m.Type == "InstallSnapshot" && r.at(m.Last.Index) != m.Last {
+		r.Log, r.durable, r.ready.Install = nil, min(r.durable, r.Commit), true
+		r.restore(Snapshot{m.Last, m.Data})
+	}
+	if r.at(m.Last.Index) != m.Last {
 		r.send(Message{Type: "AppendEntriesReply", To: m.From,
-			Index: min(m.Last.Index-1, uint64(len(r.Log)))})
+			Index: min(m.Last.Index-1, r.last().Index)})
 		return
 	}
 	agree := m.Last.Index
@@ -182,16 +238,16 @@ func (r *Raft) append(m Message) {
 		if r.at(agree).Term == e.Term {
 			continue
 		}
-		r.Log = r.Log[:agree-1]
+		r.Log = r.Log[:agree-1-r.Snapshot.Last.Index]
 		r.grow(e)
 	}
-	r.Commit = max(r.Commit, min(m.Index, agree))
+	r.commit(min(m.Index, agree))
 	r.send(Message{Type: "AppendEntriesReply", To: m.From, Yes: true, Index: agree})
 }
 
 func (r *Raft) grow(e Entry) {
 	r.Log = append(r.Log, e)
-	last := uint64(len(r.Log))
+	last := r.last().Index
 	r.durable = min(r.durable, last-1)
 	if r.ready.From == 0 || last < r.ready.From {
 		r.ready.From = last
@@ -200,8 +256,12 @@ func (r *Raft) grow(e Entry) {
 
 func (r *Raft) replicate(to string) {
 	prev := r.next[to] - 1
+	if s := r.Snapshot; prev < s.Last.Index {
+		r.send(Message{Type: "InstallSnapshot", To: to, Last: s.Last, Index: r.Commit, Data: s.Data})
+		return
+	}
 	r.send(Message{Type: "AppendEntries", To: to, Last: r.at(prev), Index: r.Commit,
-		Entries: append([]Entry(nil), r.Log[prev:]...)})
+		Entries: append([]Entry(nil), r.EntriesAfter(prev)...)})
 }
 
 func (r *Raft) sendToAll() {
@@ -218,7 +278,7 @@ func (r *Raft) count() {
 		r.Role, r.Leader, r.ready.ResetTimeout = "leader", r.Name, true
 		r.match, r.next = map[string]uint64{}, map[string]uint64{}
 		for _, peer := range r.Peers {
-			r.next[peer] = uint64(len(r.Log)) + 1
+			r.next[peer] = r.last().Index + 1
 		}
 		r.grow(Entry{Term: r.Term}) // without it, older entries would not be committed
 		r.sendToAll()
@@ -226,7 +286,7 @@ func (r *Raft) count() {
 	if r.Role != "leader" {
 		return
 	}
-	for index := uint64(len(r.Log)); index > r.Commit && r.Log[index-1].Term == r.Term; index-- {
+	for index := r.last().Index; index > r.Commit && r.at(index).Term == r.Term; index-- {
 		have := 0
 		if r.durable >= index {
 			have++
@@ -237,7 +297,7 @@ func (r *Raft) count() {
 			}
 		}
 		if r.majority(have) {
-			r.Commit = index
+			r.commit(index)
 			return
 		}
 	}

@@ -1,0 +1,117 @@
+"""The Go binding and its template. long_go.py has the cases that need slow builds."""
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from go_projects import BINDING, go, replace, template
+from harness import ROOT, check, main, test
+
+RAFT = "mine/raft/raft.go"
+APPLY = "r.machine.Apply(r.at(r.applied), command)"
+BREAKS = {
+    "library_applies_twice": (APPLY, f"{APPLY}; {APPLY}"),
+    "library_skips_command": (APPLY, f"if r.applied != 2 {{ {APPLY} }}"),
+    "library_restores_other_snapshot": (
+        "r.machine.Restore(s)",
+        "r.machine.Restore(Snapshot{Last: s.Last})",
+    ),
+}
+SNAPSHOT = """cluster 3
+elect n1
+isolate n3
+propose n1 "add 1"
+propose n1 "add 2"
+settle
+snapshot n1
+heal
+await n3 state "3" within 1s
+expect n3 snapshot 3@1
+crash n1 n3
+restart n1 n3
+request anna "add 4"
+await all state "7" within 5s
+"""
+
+
+def results(output):
+    return {name: word for word, name in re.findall(r"--- (\w+): TestRaft/(\S+)", output)}
+
+
+@test
+def its_own_tests_pass(t):
+    check("ok " in go(t, BINDING, "test", "-vet=off", "-count=1"), "no test has run")
+
+
+@test
+def scenarios_are_subtests_and_measure_the_library(t):
+    mine = template(t)
+    t.scenario("mine/scenarios/deep/snapshot.scenario", SNAPSHOT)
+    t.scenario("mine/found/transfer.scenario", "cluster 3\nelect n1\ntransfer n1 -> n2\n")
+    out = go(t, mine, "test", "-vet=off", "-v", "-coverpkg=./raft", WAVETANK_SEEDS="5")
+    passing = dict.fromkeys(["first", "scenarios/deep/snapshot", "search"], "PASS")
+    check(results(out) == passing | {"found/transfer": "SKIP"}, out)
+    check(float(re.search(r"coverage: ([\d.]+)%", out)[1]) > 80, out)
+    check(not t.exists("mine/out"), "a test has written into the user's folder")
+
+
+@test
+def a_finding_is_saved_and_fails_until_the_repair(t):
+    mine, rule, broken = template(t), "yes > (len(r.Peers)+1)/2", "yes > 0"
+
+    def run(*args, code, **env):
+        done = subprocess.run(
+            [t.path("mine/engine.test"), "-test.v", *args],
+            cwd=t.path(mine),
+            env=t.environment(**{"WAVETANK_SEEDS": "3", **env}),
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        check(done.returncode == code, done.stdout + done.stderr)
+        return done.stdout
+
+    replace(t, RAFT, rule, broken)
+    go(t, mine, "test", "-vet=off", "-c")
+    out = run("-test.run=TestRaft/search", code=1)
+    saved = [f"found/{path.stem}" for path in Path(t.path("mine/found")).iterdir()]
+    check(results(out) == {"search": "FAIL"} and saved and saved[0] in out, out)
+    check("--engine ./engine found/" in out, out)
+    out = run("-test.run=TestRaft/found", code=1)
+    check(results(out) == dict.fromkeys(saved, "FAIL") and "violat" in out, out)
+    out = run("-test.run=TestRaft/first", code=1, WAVETANK=None, PATH=t.folder)
+    check("put wavetank on the PATH" in out, out)
+    check("must be a number" in run("-test.run=/search", code=1, WAVETANK_SEEDS="1..9"), "seeds")
+    replace(t, RAFT, broken, rule)
+    go(t, mine, "test", "-vet=off", "-c")
+    check(results(run(code=0)) == dict.fromkeys(["first", "search", *saved], "PASS"), "repaired")
+
+
+@test
+def three_breaks_of_the_apply_path_are_safety_causes(t):
+    mine, engines = template(t), []
+    t.scenario("snapshot.scenario", SNAPSHOT)
+    for rule, (old, new) in BREAKS.items():
+        replace(t, RAFT, old, new)
+        go(t, mine, "build", "-ldflags=-w", "-o", t.path(rule))
+        replace(t, RAFT, new, old)
+        engines.append(t.path(rule))
+    options = ["--json", "--seeds", "none", "--scenarios", "snapshot.scenario"]
+    report = json.loads(t.wavetank("conformance", *options, *engines).expect(1).out)
+    for words, result in zip(["again", "without the command", "unknown data"], report["engines"]):
+        [cause] = result["causes"]
+        check(cause["class"] == "safety" and words in json.dumps(cause), cause)
+
+
+@test
+def an_adapter_of_a_released_template_builds_with_this_binding(t):
+    shutil.copytree(Path(ROOT, "tests/compat/frozen/5853071/new/my_go"), t.path("old"))
+    shutil.rmtree(t.path("old/wavetank"))
+    shutil.copytree(BINDING, t.path("old/wavetank"), ignore=shutil.ignore_patterns("go.mod"))
+    go(t, "old", "build", "-ldflags=-w", "-o", "engine")
+    t.wavetank("run", "--engine", "old/engine", "old/first.scenario").expect(0, out="1 passed")
+
+
+main()
