@@ -10,7 +10,8 @@ EXPLANATIONS = [
     ("deadlocks", FIRST, ["deadlock: GetState never returns", "misbehave (planted_faults.go:31)"]),
     ("loops", FIRST, ["endless loop at planted_faults.go:33"]),
     ("calls_nothing", FIRST, ['Call("Raft.Missing") names no RPC handler']),
-    ("skips", FIRST, ["out of order", "index 2 follows 0"]),
+    ("skips", FIRST, ["CommandIndex on applyCh counts up by one"]),
+    ("skips_command", "two.scenario", ["monotonic applied", "without the command at index 2"]),
     ("forgets_term", VOTE, ["monotonic term"]),
     ("drops_snapshot", SNAPSHOTS, ["the persister has lost its snapshot"]),
 ]
@@ -34,6 +35,7 @@ def contents(folder):
 
 
 def check_faults_and_habits(t, engine):
+    t.scenario("two.scenario", 'cluster 3\nelect n1\npropose n1 "add 1"\npropose n1 "add 2"\nadvance 1s\n')
     for fault, scenario, texts in EXPLANATIONS:
         done = t.wavetank("run", "--engine", engine, scenario, env={"FAULT": fault}).expect(1)
         check(all(text in done.out + done.err for text in texts), f"{fault}: {done.story()}")

@@ -22,7 +22,7 @@ func main() {
 		wavetank.Run(wavetank.About{
 			Name: "hashicorp", Version: libraryVersion(), Messages: messageTypes, Reset: true,
 			Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
-				"batch_max", "pipeline_max"},
+				"batch_max", "pipeline_max", "applied"},
 			AlwaysGuardsLeader: true, AlwaysChecksQuorum: true,
 			SynchronousWrites: true, OrderedLinks: true, Settings: settings,
 		}, func(n *wavetank.Node) *server { return start(newBubble(t), n) })
@@ -79,6 +79,7 @@ var settings = []string{
 
 func start(b bubble, n *wavetank.Node) *server {
 	s := &server{bubble: b, node: n, store: loadStore(n)}
+	s.app = application{store: s.store, digest: wavetank.InitialDigest}
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(n.Name)
 	config.Logger = s.log.open(n)

@@ -46,7 +46,7 @@ func loadStore(n *wavetank.Node) *store {
 	if disk.Snapshot != nil || slices.Contains(n.Members.Voters, n.Name) {
 		// The configuration index 0 would mean that there is no configuration.
 		s.snapshot = s.newSnapshot(base.Last, toConfiguration(base.Members), max(base.Last.Index, 1))
-		s.snapshot.Write(base.Data)
+		s.snapshot.Write(wavetank.JoinSnapshot(base.Data, string(base.Extra)))
 	}
 	must(memory.StoreLogs(toLogs(disk.Entries, base.Last.Index+1)))
 	return s
@@ -150,12 +150,13 @@ func (s *snapshot) Cancel() error { return nil }
 func (s *snapshot) Close() error {
 	s.store.snapshot = s
 	answer, last := s.store.node.Answer, entryID(s.meta.Index, s.meta.Term)
+	data, digest := wavetank.SplitSnapshot(s.Bytes())
 	if s.store.compacting {
-		answer.Compact(last)
+		answer.CompactExtra(last, []byte(digest))
 		return nil
 	}
 	answer.Install(&wavetank.Snapshot{Last: last, Members: toMembers(s.meta.Configuration),
-		Data: s.Bytes()})
+		Data: data, Extra: []byte(digest)})
 	// Install empties the simulator's log, but the library keeps the entries after the snapshot.
 	var kept []*raft.Log
 	for index := last.Index + 1; ; index++ {

@@ -53,6 +53,10 @@ func boot(node *wavetank.Node, d *disk) *server {
 		s.snapshot = &wavetank.Snapshot{}
 	}
 	s.lastIndex, s.delivered, s.commit = int(s.snapshot.Last.Index), s.snapshot.Last.Index, d.base.Index
+	s.digest, s.digests = wavetank.InitialDigest, map[uint64]string{}
+	if s.snapshot.Last.Index > 0 { // the lab's service reads the persister's snapshot itself
+		s.applied = []application{{index: s.lastIndex, snapshot: s.snapshot}}
+	}
 	s.Pass(0)
 	parameter := makeRaft.Type().In
 	ends := reflect.Zero(parameter(0))

@@ -48,7 +48,8 @@ func Run[Raft any](described shape.Solution, raftConstructor, persisterConstruct
 	}
 	os.Stdout = hooks.Answers
 	about := wavetank.About{Name: solution.Name, Version: solution.Parts(), Messages: messageTypes,
-		NoNoop: solution.Replicates, SynchronousWrites: true, Unrepeatable: solution.Unrepeatable}
+		Can: []string{"applied"}, NoNoop: solution.Replicates,
+		SynchronousWrites: true, Unrepeatable: solution.Unrepeatable}
 	if solution.Snapshots {
 		wavetank.Run(about, func(n *wavetank.Node) snapshotter { return snapshotter{start(n)} })
 	} else {
@@ -207,7 +208,7 @@ func (s *server) Answer(a *wavetank.Answer) {
 	if !s.hasTrouble() {
 		s.reportTermAndVote(a)
 		s.reportLog(a)
-		s.checkApplied()
+		s.reportApplied(a)
 	}
 	if s.reportTrouble(a) {
 		return

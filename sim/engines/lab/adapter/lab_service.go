@@ -15,6 +15,8 @@ type service struct {
 	lastIndex int           // the last CommandIndex, which need not count the solution's no-ops
 	delivered uint64        // the same entry's index in the log
 	commit    uint64
+	digest    string             // of the commands so far; a snapshot has it as Extra
+	digests   map[uint64]string  // by index in the log
 	snapshot  *wavetank.Snapshot // where the solution's log starts
 	saved     *wavetank.Snapshot // in the persister, at the last answer
 	offered   *wavetank.Snapshot // given to Snapshot in this call
@@ -58,8 +60,13 @@ func (s *server) applySnapshot(term, index int, data []byte) {
 	if len(data) == 0 && index <= 0 {
 		return
 	} else if known == nil || known.Last.Index != uint64(index) {
-		s.fail("applyCh delivers a snapshot that does not match its SnapshotIndex\n"+
-			"SnapshotIndex is %d, and the data is %q", index, data)
+		// The simulator objects to this. Without a term, it does not count as committed.
+		wrong := &wavetank.Snapshot{Last: wavetank.EntryID{Index: uint64(max(index, 1))},
+			Data: fmt.Appendf(nil, "%q", data)}
+		if known != nil {
+			wrong.Data = known.Data
+		}
+		s.applied = append(s.applied, application{index: index, snapshot: wrong})
 		return
 	}
 	// The skeletons of 2021 and 2022 let the service confirm a snapshot.
@@ -77,7 +84,7 @@ func (s *server) applySnapshot(term, index int, data []byte) {
 func (a application) logIndex() uint64 {
 	if a.snapshot != nil {
 		return a.snapshot.Last.Index
-	} else if a.command != nil {
+	} else if a.command != nil && a.command.index > 0 {
 		return a.command.index
 	}
 	return uint64(max(a.index, 0))
@@ -90,25 +97,44 @@ func (s *server) appliedIndex() uint64 {
 	return s.applied[len(s.applied)-1].logIndex()
 }
 
-// checkApplied checks the promises of applyCh that a commit index cannot express.
-func (s *server) checkApplied() {
+// reportApplied passes on what has arrived on applyCh, for the simulator to judge.
+func (s *server) reportApplied(a *wavetank.Answer) {
 	for _, next := range s.applied {
 		index := next.logIndex()
 		switch {
 		case next.snapshot != nil:
+			s.digest = string(next.snapshot.Extra)
+			a.Restored(index, next.snapshot.Data, s.digest)
 		case next == application{}: // the dummy entry
 			continue
-		case next.index != s.lastIndex+1:
-			s.fail("applyCh delivers commands out of order\nindex %d follows %d", next.index, s.lastIndex)
-		case next.command != nil && next.command.promised != next.index:
-			s.fail("applyCh delivers a command at another index than Start returned\n"+
-				"CommandIndex is %d, and Start returned %d", next.index, next.command.promised)
-		case index > s.disk.base.Index && s.disk.entryAt(index).command != next.command:
-			s.fail("applyCh delivers a command that is not in the log\nits index is %d", next.index)
+		default:
+			s.checkCommandIndex(next)
+			var text []byte
+			if next.command.isProposal() {
+				text = []byte(next.command.text)
+				s.digest = wavetank.NextDigest(s.digest, text)
+			}
+			a.Applied(wavetank.EntryID{Index: index}, text, s.digest)
 		}
-		s.lastIndex, s.delivered, s.commit = next.index, index, max(s.commit, index)
+		s.digests[index] = s.digest
+		s.lastIndex, s.delivered = next.index, index
+		if next.snapshot == nil || next.snapshot.Last.Term > 0 {
+			s.commit = max(s.commit, index)
+		}
 	}
 	s.applied, s.disk.commit = nil, s.commit
+}
+
+// checkCommandIndex asserts what the lab demands beyond the simulator, for which an entry without a
+// client's command may be missing. The simulator's own rules are judged first.
+func (s *server) checkCommandIndex(next application) {
+	wavetank.Always("CommandIndex on applyCh counts up by one", next.index == s.lastIndex+1,
+		"index ", next.index, " follows ", s.lastIndex)
+	if next.command != nil {
+		wavetank.Always("CommandIndex on applyCh is the index that Start returned",
+			next.index == next.command.promised,
+			"CommandIndex is ", next.index, ", and Start returned ", next.command.promised)
+	}
 }
 
 // snapshotter is a server of a solution that has part 3D.
@@ -122,6 +148,7 @@ func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 		return errors.New("the solution's CommandIndex differs from its log index")
 	}
 	data := fmt.Sprintf("%s up to %v", taken.Data, taken.Last)
+	taken.Extra = []byte(s.digests[taken.Last.Index])
 	// Snapshots are compared by address, so equal ones must share it.
 	if known := snapshots[data]; known != nil {
 		*known = *taken // an earlier run may have had other members

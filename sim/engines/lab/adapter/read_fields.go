@@ -66,6 +66,9 @@ type command struct {
 	isFiller bool   // stands for a no-op on a prepared disk, because the lab has no empty entries
 }
 
+// isProposal reports whether the simulator knows the entry as a command. c may be nil.
+func (c *command) isProposal() bool { return c != nil && !c.isFiller }
+
 var commands = map[string]*command{}
 
 // commandIn returns the proposal that a value holds, or nil.
@@ -113,7 +116,7 @@ func forSimulator(entries []entry) []wavetank.Entry {
 	converted := make([]wavetank.Entry, len(entries))
 	for i, e := range entries {
 		converted[i] = wavetank.Entry{Term: e.term, Kind: wavetank.Noop}
-		if e.command != nil && !e.command.isFiller {
+		if e.command.isProposal() {
 			converted[i] = wavetank.Entry{Term: e.term, Data: []byte(e.command.text)}
 		}
 	}

@@ -149,7 +149,7 @@ func (r *Raft) poll(applyCh chan raftapi.ApplyMsg) {
 			r.applied = r.Base
 			applyCh <- raftapi.ApplyMsg{SnapshotValid: true, SnapshotIndex: r.Base, Snapshot: r.Image}
 		} else if r.applied < r.commit {
-			if r.applied++; fault != "skips" || r.applied > 1 {
+			if r.applied++; fault != map[int]string{1: "skips", 2: "skips_command"}[r.applied] || fault == "" {
 				applyCh <- raftapi.ApplyMsg{CommandValid: true, CommandIndex: r.applied,
 					Command: r.Log[r.applied-r.Base].Command.(string)}
 			}
