@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+from pathlib import Path
 
 from harness import ROOT, Skipped, check, main, test
 from hosted_library import READY_CASES, check_cases, check_found, check_version, pass_list
@@ -53,6 +54,62 @@ def etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t):
     check(differ.returncode == 0, differ.stdout)
 
 
+# They expect a second write, or a reaction, while the first write is not durable.
+NEEDS_ASYNCHRONOUS_WRITES = {
+    "leader_hears_late_of_its_disk", "reply_waits_for_its_own_entry", "torn_tail",
+    "sole_voter_hears_late_of_its_disk", "receiver_hears_late_that_it_is_there"}
+
+
+@test
+def the_catalogue_also_passes_with_advance(t):
+    engine = build()
+    paths = [path for path in pass_list(t, engine, "sim/engines/etcd/passes.txt")
+             if Path(path).stem not in NEEDS_ASYNCHRONOUS_WRITES]
+    t.wavetank("run", "--no-trace", "--option", "modes=advance", "--engine", engine, *paths).expect(
+        0, out=" 0 failed", not_out="not applicable")
+
+
+@test
+def each_mode_uses_the_library_in_its_way(t):
+    removal = "preset elected n1; reconfigure n2; settle"
+    check_cases(t, build(), {
+        "removed_leader_answers_a_stale_read": f"""
+            cluster 2; {removal}; timeout n2; read n1 "get"; expect violation "linearizable" """,
+        "removed_leader_is_restarted": f"""
+            cluster 2; {removal}; expect n1 leader; await n1 follower within 250ms""",
+        "step_down_on_removal": f"""
+            cluster 2; option modes "step_down_on_removal"; {removal}; expect n1 follower""",
+        "advance": """
+            cluster 3; option modes "advance"; hold disk n1; timeout n1; settle
+            expect n2 term 0; release disk n1; settle; expect n1 leader
+            hold disk n1; propose n1 "add 1"; remove n3 as third
+            remove n2 as fourth; release disk n1; settle; expect third ok
+            expect fourth refused change_in_progress""",
+        "ticks": """
+            cluster 3; option modes "ticks"; never leader within 130ms; await leader within 2s
+            expect not event timer timer election; advance 1s; expect all term 1""",
+        "ticks_and_commands": """
+            cluster 3; option modes "ticks"; timeout n2; settle; expect n2 leader; heartbeat n2
+            expect message n2 -> n1 AppendEntries; advance 1s; expect n2 leader term 1""",
+        "applied_on_disk": """
+            cluster 3; option modes "applied_on_disk"; preset elected n1; remove n3; settle
+            propose n1 "add 1"; settle; propose n1 "add 2"; settle; crash n2; restart n2
+            expect n2 config n1 n2 state "3"; snapshot n2; expect n2 snapshot 4@1""",
+        "transport_reports": """
+            cluster 3; option modes "transport_reports"; preset elected n1; isolate n3
+            propose n1 "add 1"; settle; snapshot n1; heal; hold InstallSnapshot; advance 140ms
+            expect sent n1 -> n3 InstallSnapshot 1 times; advance 150ms
+            expect sent n1 -> n3 InstallSnapshot 2 times""",
+        "quotas": """
+            cluster 3; option modes "quotas"; preset elected n1; repeat 12; propose n1 "add 1"; end
+            propose n1 "add 1" as late; expect late refused log_full; settle
+            propose n1 "add 1" as next; settle; expect next ok""",
+        "conf_change_v2": """
+            cluster 3; option modes "conf_change_v2"; preset elected n1; remove n3 as gone; settle
+            expect gone ok and n1 config n1 n2 last 2""",
+    })
+
+
 @test
 def what_was_found_in_etcd_is_found_again(t):
     check_found(t, build(), "etcd", {})
@@ -67,7 +124,19 @@ def it_reports_the_version_of_the_module(t):
 
 @test
 def the_adapter_keeps_the_librarys_contract(t):
-    check_cases(t, build(), READY_CASES)
+    # A follower answers the append that brings the commit index, so only a leader leaves it unsaved.
+    unsaved = """
+        cluster 3; preset elected n1; crash n1; restart n1; expect n1 commit 0; elect n2; settle
+        shutdown n2; restart n2; expect n2 commit 2"""
+    reply_waits = """
+        cluster 3; preset elected n1; propose n1 "add 1"; deliver n1 -> n2; hold disk n2
+        section "only the commit index is new"; settle; expect n2 commit 2
+        expect not sent n2 -> n1 AppendEntriesReply; release disk n2
+        expect sent n2 -> n1 AppendEntriesReply 1 times"""
+    own = {"shutdown_saves_the_commit_index": unsaved, "reply_waits": reply_waits}
+    own["removed_server_does_not_campaign"] = READY_CASES["removed_server_does_not_campaign"].replace(
+        "tolerant", 'tolerant; option modes "step_down_on_removal"')
+    check_cases(t, build(), READY_CASES | own)
 
 
 @test

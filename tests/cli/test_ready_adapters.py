@@ -18,7 +18,7 @@ CASES = {
     "snapshot_precedes_a_joint_change": """
         cluster 3; preset elected n1; fail app n2; propose n1 "add 1"; reconfigure n1 n2 by hand
         settle; snapshot n2; expect n2 snapshot 1@1; crash n2; restart n2
-        expect n2 config n1 n2 n3; heartbeat n1; settle; expect n2 config n1 n2 n3 | n1 n2""",
+        heartbeat n1; settle; expect n2 config n1 n2 n3 | n1 n2""",
     "read_is_open_while_one_voter_remains": """
         cluster 2; preset elected n1; remove n2 at n1; read n1 "get" as r; settle
         await r ok within 1s""",

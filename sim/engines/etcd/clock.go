@@ -8,114 +8,134 @@ import (
 	"wavetank"
 
 	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// The library counts ticks. It is told of the time that has passed before each call, so that it
-// knows how long it has not heard a leader; what runs out is decided by the simulator's timers.
-//
-// Whether a call began the library's election timeout anew is not guessed: its own counter says so.
-// Idle time is added to that counter directly, because Tick would fire the library's own timers.
-// A call takes a tick at least, else that could not be seen where time stands still.
-const (
-	ticksPerElection = 1000
-	// On a leader's own tick only: its heartbeats follow the simulator's timer as well. More than
-	// one, so that it can look for its quorum without one.
-	ticksPerHeartbeat = 10
-)
-
-type clock struct {
-	tick, at       time.Duration
-	elapsed, limit reflect.Value // ticks since the timeout began; when it runs out
-	beat           reflect.Value // ticks since the last heartbeat
-	before         int64         // elapsed as the call began
-	leads, armed   bool
-	beats          bool // the heartbeat timer runs
+// A clock turns the simulator's time and timers into the library's ticks.
+type clock interface {
+	timeouts() (electionTicks, heartbeatTicks int)
+	attach(*raft.RawNode)
+	pass(now time.Duration) // before each call
+	received(*pb.Message)   // after the library has got it
+	expire(wavetank.Timer)
+	schedule(*wavetank.Answer) // at each answer
 }
 
-func newClock(n *wavetank.Node, rn *raft.RawNode) clock {
+// counters point into the library, which has no function that tells when a timeout began.
+type counters struct {
+	elapsed, limit *int // ticks since the election timeout began; when it expires
+	beat           *int // ticks since the last heartbeat
+}
+
+func (c *counters) attach(rn *raft.RawNode) {
 	inner := reflect.ValueOf(rn).Elem().FieldByName("raft")
-	counter := func(name string) reflect.Value {
+	counter := func(name string) *int {
 		if inner.Kind() == reflect.Pointer {
-			if field := inner.Elem().FieldByName(name); field.CanInt() {
-				return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
+			if field := inner.Elem().FieldByName(name); field.Kind() == reflect.Int {
+				return (*int)(unsafe.Pointer(field.UnsafeAddr()))
 			}
 		}
 		panic("this version of " + module + " has no counter raft." + name +
 			": clock.go must learn its new name")
 	}
-	return clock{tick: max(n.ElectionMin/ticksPerElection, 1), at: n.Now(),
-		elapsed: counter("electionElapsed"), limit: counter("randomizedElectionTimeout"),
+	*c = counters{elapsed: counter("electionElapsed"), limit: counter("randomizedElectionTimeout"),
 		beat: counter("heartbeatElapsed")}
 }
 
-// Pass hears the time before every call.
-func (s *server) Pass(now time.Duration) {
-	s.noteRestart() // a busy server has not answered its previous message
-	ticks := int64((now - s.at) / s.tick)
-	s.at += time.Duration(ticks) * s.tick
-	if ticks < 0 { // the clock was set back
-		s.at = now
+// idle counts ticks without acting on them, like TickQuiesced. A leader checks its quorum at the
+// end of an election timeout, and does not get beyond that without the check.
+func (c *counters) idle(ticks, electionTicks int, leads bool) {
+	if leads {
+		ticks = min(ticks, electionTicks-1-*c.elapsed)
 	}
-	s.idle(min(max(ticks, 1), 2*ticksPerElection)) // longer makes no difference
-	s.before = s.elapsed.Int()
+	*c.elapsed += max(ticks, 0)
+}
+
+// A timerClock lets the simulator's timers decide what expires. The library is told of the time
+// that has passed, so that it knows how long it has not heard a leader.
+//
+// A call takes at least one tick. Otherwise a reset of the counter would not show while time stands
+// still.
+type timerClock struct {
+	counters
+	s            *server
+	tick, at     time.Duration
+	before       int  // elapsed as the call began
+	leads, armed bool // when the election timer was started; it runs
+	beats        bool // the heartbeat timer runs
+}
+
+const (
+	ticksPerElection = 1000
+	// More than one, so that a leader can check its quorum without sending a heartbeat.
+	ticksPerHeartbeat = 10
+)
+
+func newTimerClock(s *server) *timerClock {
+	return &timerClock{s: s, tick: max(s.node.ElectionMin/ticksPerElection, 1), at: s.node.Now()}
+}
+
+func (c *timerClock) timeouts() (int, int) { return ticksPerElection, ticksPerHeartbeat }
+
+func (c *timerClock) received(*pb.Message) {}
+
+func (c *timerClock) pass(now time.Duration) {
+	c.noteRestart() // a busy server has not answered its previous message
+	ticks := (now - c.at) / c.tick
+	c.at += ticks * c.tick
+	if ticks < 0 { // the clock was set back
+		c.at = now
+	}
+	// More than two timeouts make no difference.
+	c.idle(int(min(max(ticks, 1), 2*ticksPerElection)), ticksPerElection, c.leads)
+	c.before = *c.elapsed
 }
 
 // noteRestart asks for a new election timer if the library has reset its counter.
-func (s *server) noteRestart() {
-	s.armed = s.armed && s.elapsed.Int() >= s.before
-	s.before = 0
+func (c *timerClock) noteRestart() {
+	c.armed = c.armed && *c.elapsed >= c.before
+	c.before = 0
 }
 
-// idle lets time pass in which nothing runs out. A leader looks for its quorum at the end of an
-// election timeout, and never gets beyond that without.
-func (s *server) idle(ticks int64) {
-	if s.leads {
-		ticks = min(ticks, ticksPerElection-1-s.elapsed.Int())
-	}
-	s.elapsed.SetInt(s.elapsed.Int() + max(ticks, 0))
-}
-
-func (s *server) Timer(t wavetank.Timer) error {
-	if t == wavetank.Election {
-		s.runOut()
-		s.raft.Tick()
-		return nil
-	}
-	s.beats = false
-	s.raft.Tick()
-	for s.beat.Int() != 0 {
-		s.raft.Tick()
-	}
-	return nil
-}
-
-// runOut lets time pass until the next tick is the one that the library waits for. It has drawn its
-// timeout with dice of its own; the simulator has drawn, too, and so those never matter.
-func (s *server) runOut() {
-	limit := s.limit.Int()
-	if s.leads {
-		limit = ticksPerElection // then it looks whether it still has a quorum
-	}
-	s.idle(limit - 1 - s.elapsed.Int())
-	s.armed = false
-}
-
-func (s *server) timers(a *wavetank.Answer, leads bool) {
-	if leads && !s.beats {
-		a.StartTimer(wavetank.Heartbeat)
-	} else if !leads && s.beats {
-		a.StopTimer(wavetank.Heartbeat)
-	}
-	s.beats = leads
-	s.noteRestart()
-	again := !s.armed || leads != s.leads
-	s.leads, s.armed = leads, true
-	if !again {
+func (c *timerClock) expire(t wavetank.Timer) {
+	if t == wavetank.Heartbeat {
+		c.beats = false
+		tickUntilReset(c.beat, c.s.raft.Tick, ticksPerHeartbeat)
 		return
 	}
-	if leads {
-		a.StartTimer(wavetank.Election, s.node.ElectionMin, s.node.ElectionMin)
-	} else {
+	// The simulator has drawn the timeout, so skip to the tick that the library has drawn.
+	limit := *c.limit
+	if c.leads {
+		limit = ticksPerElection // the check of its quorum
+	}
+	c.idle(limit-1-*c.elapsed, ticksPerElection, c.leads)
+	c.armed = false
+	c.s.raft.Tick()
+}
+
+// tickUntilReset gives up after the ticks within which a correct library resets the counter.
+func tickUntilReset(counter *int, tick func(), ticksMax int) {
+	for range ticksMax {
+		if tick(); *counter == 0 {
+			return
+		}
+	}
+}
+
+func (c *timerClock) schedule(a *wavetank.Answer) {
+	leads := c.s.leads
+	if leads && !c.beats {
+		a.StartTimer(wavetank.Heartbeat)
+	} else if !leads && c.beats {
+		a.StopTimer(wavetank.Heartbeat)
+	}
+	c.beats = leads
+	c.noteRestart()
+	again := !c.armed || leads != c.leads
+	c.leads, c.armed = leads, true
+	if again && leads {
+		a.StartTimer(wavetank.Election, c.s.node.ElectionMin, c.s.node.ElectionMin)
+	} else if again {
 		a.StartTimer(wavetank.Election)
 	}
 }

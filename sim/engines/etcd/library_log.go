@@ -18,11 +18,13 @@ var logEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // logFiles stay open, so a restarted server appends and a new process starts with empty files.
 var logFiles = map[string]*os.File{}
 
-// newLogger returns the library's default logger. It writes to NODE.log in the folder named by
-// WAVETANK_ENGINE_LOGS. Without that variable, only fatal errors are printed.
+// newLogger returns the library's default logger. It writes to standard error if the run keeps
+// that, and to NODE.log in the folder named by WAVETANK_ENGINE_LOGS. Fatal errors are always printed.
 func newLogger(n *wavetank.Node) raft.Logger {
 	folder := os.Getenv("WAVETANK_ENGINE_LOGS")
-	if folder == "" {
+	if folder == "" && n.Log {
+		return &raft.DefaultLogger{Logger: n.Logger()}
+	} else if folder == "" {
 		return quiet{&raft.DefaultLogger{Logger: log.New(os.Stderr, "", 0)}}
 	}
 	if logFiles[n.Name] == nil {
@@ -41,6 +43,9 @@ func (d datedLog) Write(line []byte) (int, error) {
 	date := logEpoch.Add(d.node.Now()).Format("2006/01/02 15:04:05.000000")
 	_, err := fmt.Fprintf(logFiles[d.node.Name], "raft%s %s", date, line)
 	must(err) // package log would drop the error
+	if d.node.Log {
+		return os.Stderr.Write(line)
+	}
 	return len(line), nil
 }
 

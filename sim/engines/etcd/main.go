@@ -1,15 +1,11 @@
-// etcd's Raft library, unmodified, in Wavetank's simulator.
+// Command etcd runs go.etcd.io/raft, unmodified, in Wavetank's simulator.
 //
-// Each node is a RawNode with asynchronous storage writes: the library hands out what is to be
-// written as messages to a storage thread and hears of it by their responses. That is how the
-// simulator's disks work, too.
+// Each node is a RawNode. The modes in config.go select among the legal ways to use one.
 package main
 
 import (
 	"encoding/binary"
-	"math"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"wavetank"
@@ -33,33 +29,35 @@ func version() string {
 }
 
 func main() {
+	useSeededRandomness()
 	wavetank.Run(wavetank.About{
-		Name: "etcd", Version: version(), MembersCount: "applied", Reset: true, LeasesAllReads: true,
+		Name: "etcd", Version: version(), MembersCount: "applied", LeasesAllReads: true,
+		Reset: true, IndependentNodes: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
-			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy"},
-		Messages: messageTypes, Settings: settings,
+			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy", "follower_reads",
+			"applied", "match"},
+		Messages: messageTypes, Modes: modes, Settings: settings,
 	}, start)
 }
 
 type server struct {
-	node *wavetank.Node
-	raft *raft.RawNode
-	disk *raft.MemoryStorage
-	clock
+	node    *wavetank.Node
+	id      uint64
+	raft    *raft.RawNode
+	disk    *raft.MemoryStorage
+	machine stateMachine
+	clock   clock
+	random  seededReader
+	readyLoop
+	reports *transportReports // nil unless that mode is on
 
-	// Term, vote and commit index: as the library has them, and as they were written last.
-	hard, saved hardState
-
-	// What the library hears when a write is durable, the oldest first. One answer is one write,
-	// however often the library was asked for work meanwhile.
-	writes  [][]*pb.Message
-	writing bool
-
-	prev    []*uint64 // of each message received since the last answer; shown in a reply
 	reads   []read
-	applied uint64
-	configs []config // the newest last; those before the newest snapshot are forgotten
-	change  uint64   // the ticket of the one that is under way; 0: none is
+	changes []proposedChange // that no Ready has shown yet
+	change  uint64           // the ticket of the one that is under way; 0: none is
+
+	leads     bool          // at the last answer
+	removed   bool          // it leads, but is no voter
+	removedAt time.Duration // since when
 }
 
 // read is an open read, with the term and the time of its last submission.
@@ -68,83 +66,48 @@ type read struct {
 	at           time.Duration
 }
 
-type hardState struct{ term, vote, commit uint64 }
-
-// batchBytes is the most that one message brings. The library takes 0 for one entry each, and no
-// more than may be on its way.
-func batchBytes(n *wavetank.Node) uint64 {
-	most := uint64(math.MaxUint64)
-	for _, limit := range []string{"batch_bytes_max", "inflight_bytes_max"} {
-		if n.Limits[limit] > 0 {
-			most = min(most, n.Limits[limit])
-		}
-	}
-	return most
-}
-
-// settings lists the fields of start's raft.Config that are not zero, which is their default.
-var settings = []string{
-	"AsyncStorageWrites=true",
-	"PreVote=true if pre_vote=on",
-	"CheckQuorum=true if check_quorum=on",
-	"CheckQuorum=true if lease_reads=on",
-	"ReadOnlyOption=ReadOnlyLeaseBased if lease_reads=on",
-	"StepDownOnRemoval=true",
-	"DisableProposalForwarding=true",
-	"MaxSizePerMsg={batch_bytes_max} (0: unlimited; at most MaxInflightBytes) if inflight_bytes_max!=0",
-	"MaxSizePerMsg=unlimited if batch_bytes_max=0",
-	"MaxSizePerMsg={batch_bytes_max}",
-	"MaxInflightMsgs={pipeline_max}",
-	"MaxInflightBytes={inflight_bytes_max} if inflight_bytes_max!=0",
-	"election timeout={election_timeout}",
-	"heartbeat={heartbeat}",
-}
-
 func start(n *wavetank.Node) *server {
-	s := &server{node: n, disk: raft.NewMemoryStorage()}
+	s := &server{node: n, id: n.ID(n.Name), disk: raft.NewMemoryStorage()}
+	s.synchronous = n.Mode(modeAdvance)
+	s.random.Seed(n.Seed, 0)
+	currentRandom = &s.random
+	s.clock = newTimerClock(s)
+	if n.Mode(modeTicks) {
+		s.clock = newTickClock(s)
+	}
+	if n.Mode(modeTransportReports) {
+		s.reports = newTransportReports(s)
+	}
 	s.load()
-	reads := raft.ReadOnlySafe
-	if n.LeaseReads { // then the library has no others
-		reads = raft.ReadOnlyLeaseBased
-	}
-	rn, err := raft.NewRawNode(&raft.Config{
-		ID: n.ID(n.Name), Storage: storage{s.disk, s}, Applied: s.applied,
-		Logger:       newLogger(n),
-		ElectionTick: ticksPerElection, HeartbeatTick: ticksPerHeartbeat,
-		AsyncStorageWrites: true, MaxSizePerMsg: batchBytes(n),
-		MaxInflightMsgs:  int(n.Limits["pipeline_max"]),
-		MaxInflightBytes: n.Limits["inflight_bytes_max"],
-		PreVote:          n.PreVote, CheckQuorum: n.CheckQuorum || n.LeaseReads, ReadOnlyOption: reads,
-		DisableProposalForwarding: true, StepDownOnRemoval: true,
-	})
-	if err != nil {
-		panic(err)
-	}
-	s.raft = rn
-	s.clock = newClock(n, rn)
+	s.newRawNode()
 	return s
 }
 
-// What the disk kept becomes the library's storage.
+// load fills the library's storage and the state machine from the disk.
 func (s *server) load() {
 	d := &s.node.Disk
-	members := s.node.Members
-	snapshot := &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: new(uint64), Term: new(uint64)}}
+	base := wavetank.Snapshot{Members: s.node.Members}
 	if d.Snapshot != nil {
-		members = d.Snapshot.Members
-		snapshot.Data = d.Snapshot.Data
-		snapshot.Metadata.Index = &d.Snapshot.Last.Index
-		snapshot.Metadata.Term = &d.Snapshot.Last.Term
+		base = *d.Snapshot
 	}
-	snapshot.Metadata.ConfState = s.confState(&members)
-	s.applied = snapshot.Metadata.GetIndex()
-	s.configs = []config{{s.applied, snapshot.Metadata.ConfState}}
+	snapshot := &pb.Snapshot{Data: wavetank.JoinSnapshot(base.Data, string(base.Extra)),
+		Metadata: &pb.SnapshotMetadata{Index: &base.Last.Index, Term: &base.Last.Term,
+			ConfState: s.confState(&base.Members)}}
 	must(s.disk.ApplySnapshot(snapshot))
-	must(s.disk.Append(toLibrary(d.Entries, s.applied+1)))
-	s.saved = hardState{d.Term, s.node.ID(d.Vote), max(d.Commit, s.applied)}
+	must(s.disk.Append(toLibrary(d.Entries, base.Last.Index+1)))
+	s.saved = hardState{d.Term, s.node.ID(d.Vote), max(d.Commit, base.Last.Index)}
 	s.hard = s.saved
-	must(s.disk.SetHardState(&pb.HardState{Term: &s.hard.term, Vote: &s.hard.vote,
-		Commit: &s.hard.commit}))
+	s.loadStateMachine(snapshot)
+}
+
+// newRawNode starts the library from its storage, after the entries that are applied.
+func (s *server) newRawNode() {
+	must(s.disk.SetHardState(&pb.HardState{Term: new(s.hard.term), Vote: new(s.hard.vote),
+		Commit: new(s.hard.commit)}))
+	var err error
+	s.raft, err = raft.NewRawNode(s.libraryConfig())
+	must(err)
+	s.clock.attach(s.raft)
 }
 
 func must(err error) {
@@ -155,17 +118,42 @@ func must(err error) {
 
 /* ---- what happens to the node ---- */
 
+// Pass precedes every call but start.
+func (s *server) Pass(now time.Duration) {
+	currentRandom = &s.random
+	s.clock.pass(now)
+}
+
+func (s *server) Timer(t wavetank.Timer) error {
+	s.clock.expire(t)
+	s.restartIfRemoved()
+	return nil
+}
+
+func (s *server) Wake() error {
+	s.clock.(*tickClock).wake()
+	s.restartIfRemoved()
+	return nil
+}
+
+// restartIfRemoved ends the leadership of a server that is no voter any more. Without
+// StepDownOnRemoval, the library leaves that to its application. etcd's server stops such a member
+// after a delay; here it restarts after an election timeout, because a scenario may add it again.
+func (s *server) restartIfRemoved() {
+	if s.removed && len(s.writes) == 0 && (s.node.Now()-s.removedAt).Abs() >= s.node.ElectionMin {
+		s.newRawNode()
+	}
+}
+
 func (s *server) Receive(m *wavetank.Message) error {
 	in := s.received(m)
 	s.prev = append(s.prev, in.Index)
-	return s.raft.Step(in)
-}
-
-func (s *server) Written(wavetank.EntryID) error {
-	told := s.writes[0]
-	s.writes = s.writes[1:]
-	s.tell(told)
-	return nil
+	err := s.raft.Step(in)
+	s.clock.received(in)
+	if s.reports != nil {
+		s.reports.received(in)
+	}
+	return err
 }
 
 func (s *server) Propose(data []byte) error {
@@ -187,7 +175,7 @@ func (s *server) Transfer(to string) error {
 	if to == "" {
 		id = s.furthest()
 	}
-	if id == s.node.ID(s.node.Name) || !s.configs[len(s.configs)-1].votes(id) {
+	if id == s.id || !s.config().votes(id) {
 		return wavetank.UnknownNode
 	}
 	s.raft.TransferLeader(id)
@@ -216,20 +204,6 @@ func (s *server) submitReads() {
 			s.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, r.ticket))
 		}
 	}
-}
-
-func (s *server) Snapshot(snap *wavetank.Snapshot) error {
-	i := len(s.configs) - 1
-	for s.configs[i].index > snap.Last.Index {
-		i--
-	}
-	s.configs = s.configs[i:]
-	if _, err := s.disk.CreateSnapshot(snap.Last.Index, s.configs[0].state, snap.Data); err != nil {
-		return err
-	}
-	must(s.disk.Compact(snap.Last.Index))
-	s.node.Answer.Compact(snap.Last)
-	return nil
 }
 
 // Shutdown saves a commit index that was waiting for the next write.
@@ -263,7 +237,7 @@ func (s *server) refusal() error {
 func (s *server) furthest() (best uint64) {
 	match := uint64(0)
 	s.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
-		if id != s.node.ID(s.node.Name) && !p.IsLearner && (best == 0 || p.Match > match) {
+		if id != s.id && !p.IsLearner && (best == 0 || p.Match > match) {
 			best, match = id, p.Match
 		}
 	})
@@ -274,121 +248,35 @@ func (s *server) furthest() (best uint64) {
 
 func (s *server) Answer(a *wavetank.Answer) {
 	s.submitReads()
-	s.work(a)
-	s.writing, s.prev = false, nil
-	status := s.raft.BasicStatus()
-	newest := &s.configs[len(s.configs)-1]
-	members := s.members(newest.state)
+	s.handleReady(a)
+	status, config := s.raft.BasicStatus(), s.config()
 	role := roles[status.RaftState]
-	if role == wavetank.Follower && newest.learns(status.ID) {
+	if role == wavetank.Follower && config.learns(s.id) {
 		role = wavetank.Learner
 	}
 	a.State(wavetank.State{Role: role, Term: status.GetTerm(), Vote: s.node.NameOf(status.GetVote()),
-		Leader: s.node.NameOf(status.Lead), Commit: s.applied, Members: &members,
+		Leader: s.node.NameOf(status.Lead), Commit: s.machine.newest().index, Members: &config.members,
 		Transferring: s.node.NameOf(status.LeadTransferee)})
-	if role != wavetank.Leader {
+	s.leads = role == wavetank.Leader
+	if s.leads {
+		s.reportMatch(a)
+	} else {
 		s.change = 0
 	}
-	s.timers(a, role == wavetank.Leader)
+	if removed := s.leads && !config.hasVote(s.id); removed != s.removed {
+		s.removed, s.removedAt = removed, s.node.Now()
+	}
+	s.clock.schedule(a)
 }
 
-var roles = map[raft.StateType]wavetank.Role{raft.StateFollower: wavetank.Follower,
+func (s *server) reportMatch(a *wavetank.Answer) {
+	s.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
+		if id != s.id {
+			a.Match(s.node.NameOf(id), p.Match)
+		}
+	})
+}
+
+var roles = [...]wavetank.Role{raft.StateFollower: wavetank.Follower,
 	raft.StatePreCandidate: wavetank.PreCandidate, raft.StateCandidate: wavetank.Candidate,
 	raft.StateLeader: wavetank.Leader}
-
-func (s *server) work(a *wavetank.Answer) {
-	for s.raft.HasReady() {
-		ready := s.raft.Ready()
-		for _, m := range ready.Messages { // first: so the trace has an entry before it is sent
-			if m.GetTo() == raft.LocalAppendThread {
-				s.write(a, m)
-			}
-		}
-		for _, m := range ready.Messages {
-			switch m.GetTo() {
-			case raft.LocalAppendThread:
-			case raft.LocalApplyThread:
-				s.apply(a, m)
-			default:
-				a.Send(s.sent(m, wavetank.Nothing))
-				if m.GetType() == pb.MsgSnap { // it has left in one piece
-					s.raft.ReportSnapshot(m.GetTo(), raft.SnapshotFinish)
-				}
-			}
-		}
-		for _, r := range ready.ReadStates {
-			ticket := binary.BigEndian.Uint64(r.RequestCtx)
-			s.reads = slices.DeleteFunc(s.reads, func(open read) bool { return open.ticket == ticket })
-			a.Ready(ticket, r.Index)
-		}
-	}
-}
-
-func (s *server) write(a *wavetank.Answer, m *pb.Message) {
-	if m.Term != nil {
-		s.hard = hardState{m.GetTerm(), m.GetVote(), m.GetCommit()}
-	}
-	voted := s.hard.term != s.saved.term || s.hard.vote != s.saved.vote
-	if voted || len(m.Entries) > 0 || m.Snapshot != nil { // a new commit index alone can wait
-		if !s.writing {
-			s.writes = append(s.writes, nil)
-		}
-		s.writing = true
-		s.save(a)
-	}
-	if m.Snapshot != nil {
-		must(s.disk.ApplySnapshot(m.Snapshot))
-		s.install(a, m.Snapshot)
-	}
-	if len(m.Entries) > 0 {
-		must(s.disk.Append(m.Entries))
-		a.Append(m.Entries[0].GetIndex(), s.fromLibrary(m.Entries)...)
-	}
-	var own []*pb.Message
-	for _, r := range m.Responses {
-		if r.GetTo() == s.node.ID(s.node.Name) {
-			own = append(own, r)
-		} else {
-			a.Send(s.sent(r, wavetank.Writes))
-		}
-	}
-	if last := len(s.writes) - 1; last >= 0 {
-		s.writes[last] = append(s.writes[last], own...)
-	} else {
-		s.tell(own)
-	}
-}
-
-func (s *server) save(a *wavetank.Answer) {
-	if s.hard != s.saved {
-		s.saved = s.hard
-		a.SaveCommit(s.hard.term, s.node.NameOf(s.hard.vote), s.hard.commit)
-	}
-}
-
-func (s *server) install(a *wavetank.Answer, snap *pb.Snapshot) {
-	meta := snap.Metadata
-	s.applied = meta.GetIndex()
-	s.configs = []config{{s.applied, meta.ConfState}}
-	a.Install(&wavetank.Snapshot{Last: wavetank.EntryID{Index: meta.GetIndex(), Term: meta.GetTerm()},
-		Members: s.members(meta.ConfState), Data: snap.Data})
-}
-
-// The application is the simulator's: it applies what State says is committed. The library hears
-// at once that this is done.
-func (s *server) apply(a *wavetank.Answer, m *pb.Message) {
-	for _, e := range m.Entries {
-		s.applied = e.GetIndex()
-		if e.GetType() != pb.EntryNormal {
-			s.applyChange(a, e)
-		}
-	}
-	s.tell(m.Responses)
-}
-
-// The library refuses what comes too late for it, and that is no fault.
-func (s *server) tell(responses []*pb.Message) {
-	for _, m := range responses {
-		_ = s.raft.Step(m)
-	}
-}

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"bytes"
 	"encoding/binary"
-	"math"
 	"slices"
 
 	"wavetank"
@@ -15,10 +15,20 @@ import (
 
 type progress = tracker.Progress
 
-// Who is a member once index is applied.
+// A config is one membership, in the library's form and in the simulator's.
 type config struct {
-	index uint64
-	state *pb.ConfState
+	state   *pb.ConfState
+	members wavetank.Members
+}
+
+func (s *server) newConfig(state *pb.ConfState) *config { return &config{state, s.members(state)} }
+
+// config returns the membership that is in force.
+func (s *server) config() *config { return s.machine.newest().config }
+
+// hasVote also counts the old voters of a joint configuration.
+func (c *config) hasVote(id uint64) bool {
+	return c.votes(id) || slices.Contains(c.state.VotersOutgoing, id)
 }
 
 func (c *config) votes(id uint64) bool {
@@ -37,10 +47,16 @@ type storage struct {
 	s *server
 }
 
+// InitialState must return the membership at Config.Applied, which may be after the snapshot.
+func (d storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
+	hard, _, err := d.MemoryStorage.InitialState()
+	return hard, d.s.config().state, err
+}
+
 func (d storage) Snapshot() (*pb.Snapshot, error) {
 	snapshot, err := d.MemoryStorage.Snapshot()
 	then := config{state: snapshot.GetMetadata().GetConfState()}
-	now := d.s.configs[len(d.s.configs)-1].state
+	now := d.s.config().state
 	for _, id := range slices.Concat(now.Voters, now.Learners) {
 		if !then.votes(id) && !then.learns(id) {
 			return nil, raft.ErrSnapshotTemporarilyUnavailable
@@ -91,10 +107,14 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 	if why := s.notLeading(); why != nil {
 		return why
 	}
-	now := &s.configs[len(s.configs)-1]
+	now := s.config()
 	who := s.node.ID(c.Who)
 	context := binary.BigEndian.AppendUint64(nil, ticket)
 	one := func(t pb.ConfChangeType) pb.ConfChangeI {
+		if s.node.Mode(modeChangeV2) {
+			return &pb.ConfChangeV2{Context: context,
+				Changes: []*pb.ConfChangeSingle{{Type: t.Enum(), NodeId: &who}}}
+		}
 		return &pb.ConfChange{Type: t.Enum(), NodeId: &who, Context: context}
 	}
 	var change pb.ConfChangeI
@@ -147,22 +167,36 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 	if s.raft.ProposeConfChange(change) != nil {
 		return s.refusal()
 	}
-	// Where another change is under way, the library appends an empty entry and says nothing.
-	s.work(s.node.Answer)
-	last, _ := s.disk.LastIndex()
-	entries, _ := s.disk.Entries(last, last+1, math.MaxUint64)
-	if entries[0].GetType() == pb.EntryNormal {
-		return wavetank.ChangeInProgress
-	}
-	s.change = ticket
+	s.changes = append(s.changes, proposedChange{ticket, s.raft.BasicStatus().GetTerm()})
 	return nil
+}
+
+type proposedChange struct{ ticket, term uint64 }
+
+// findChanges looks for the proposed changes in the entries of the next Ready. If another change is
+// under way, the library has appended an empty entry instead, without an error.
+func (s *server) findChanges(a *wavetank.Answer, entries []*pb.Entry) {
+	for _, proposed := range s.changes {
+		context := binary.BigEndian.AppendUint64(nil, proposed.ticket)
+		isProposed := func(e *pb.Entry) bool {
+			return e.GetType() != pb.EntryNormal && bytes.Equal(changeIn(e).AsV2().Context, context)
+		}
+		if proposed.term != s.hard.term {
+			continue // a later leader may have replaced the entry, or may still commit it
+		} else if slices.ContainsFunc(entries, isProposed) {
+			s.change = proposed.ticket
+		} else {
+			a.Refuse(proposed.ticket, wavetank.ChangeInProgress)
+		}
+	}
+	s.changes = nil
 }
 
 // A learner is promoted when it has nine tenths of the leader's log.
 func (s *server) isReady(learner uint64) bool {
 	match := map[uint64]uint64{}
 	s.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) { match[id] = p.Match })
-	return match[learner]*10 >= match[s.node.ID(s.node.Name)]*9
+	return match[learner]*10 >= match[s.id]*9
 }
 
 func (s *server) reconfigure(now *pb.ConfState, to *wavetank.Members, context []byte) *pb.ConfChangeV2 {
@@ -188,16 +222,20 @@ func (s *server) reconfigure(now *pb.ConfState, to *wavetank.Members, context []
 	return change
 }
 
-func (s *server) applyChange(a *wavetank.Answer, e *pb.Entry) {
+func changeIn(e *pb.Entry) pb.ConfChangeI {
 	var change pb.ConfChangeI = &pb.ConfChangeV2{}
 	if e.GetType() == pb.EntryConfChange {
 		change = &pb.ConfChange{}
 	}
 	must(proto.Unmarshal(e.Data, change.(proto.Message)))
-	now := s.raft.ApplyConfChange(change)
-	s.configs = append(s.configs, config{e.GetIndex(), now})
+	return change
+}
+
+func (s *server) applyChange(a *wavetank.Answer, e *pb.Entry) *config {
+	now := s.raft.ApplyConfChange(changeIn(e))
 	if s.change != 0 && !now.GetAutoLeave() { // else the library goes on by itself
 		a.Done(s.change)
 		s.change = 0
 	}
+	return s.newConfig(now)
 }

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"encoding/binary"
+	"slices"
 
 	"wavetank"
 
+	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 )
@@ -33,52 +36,54 @@ var names = map[pb.MessageType]string{
 	pb.MsgReadIndex: "ReadIndex", pb.MsgReadIndexResp: "ReadIndexReply",
 }
 
-func (s *server) sent(m *pb.Message, after wavetank.After) wavetank.Message {
-	raw, err := proto.Marshal(m)
+// send reuses its buffers, because Answer keeps nothing.
+func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
+	var err error
+	rawBuffer, err = proto.MarshalOptions{}.MarshalAppend(rawBuffer[:0], m)
 	must(err)
-	term := m.GetTerm()
-	if term == 0 { // the library sends some without
-		term = s.hard.term
-	}
-	return wavetank.Message{To: s.node.NameOf(m.GetTo()), Type: names[m.GetType()], Term: term,
-		Raw: raw, Values: s.values(m), After: after}
-}
-
-func (s *server) values(m *pb.Message) []any {
+	var values []any
 	at := wavetank.EntryID{Index: m.GetIndex(), Term: m.GetLogTerm()}
 	switch m.GetType() {
 	case pb.MsgVote, pb.MsgPreVote:
-		return []any{at}
+		values = []any{at}
 	case pb.MsgVoteResp, pb.MsgPreVoteResp:
-		return []any{!m.GetReject()}
+		values = []any{!m.GetReject()}
 	case pb.MsgApp:
-		return []any{at, m.GetCommit(), s.fromLibrary(m.Entries)}
+		values = []any{at, m.GetCommit(), fromLibrary(m.Entries)}
 	case pb.MsgHeartbeat:
-		return []any{nil, m.GetCommit(), nil}
+		values = []any{nil, m.GetCommit(), nil}
 	case pb.MsgHeartbeatResp:
-		return []any{true, nil, nil, nil}
+		values = []any{true, nil, nil, nil}
 	case pb.MsgAppResp:
-		if m.GetReject() {
-			return []any{false, m.GetIndex(), nil,
-				wavetank.EntryID{Index: m.GetRejectHint(), Term: m.GetLogTerm()}}
-		}
 		// Without an index it says only that the leader's term is over.
-		var prev any
-		if len(s.prev) == 1 && s.prev[0] != nil {
-			prev = *s.prev[0]
+		values = []any{m.Index != nil, nil, m.GetIndex(), nil}
+		if m.GetReject() {
+			values = []any{false, m.GetIndex(), nil,
+				wavetank.EntryID{Index: m.GetRejectHint(), Term: m.GetLogTerm()}}
+		} else if len(s.prev) == 1 && s.prev[0] != nil {
+			values = []any{m.Index != nil, *s.prev[0], m.GetIndex(), nil}
 		}
-		return []any{m.Index != nil, prev, m.GetIndex(), nil}
 	case pb.MsgSnap:
-		meta := m.Snapshot.Metadata
-		return []any{wavetank.EntryID{Index: meta.GetIndex(), Term: meta.GetTerm()},
-			s.members(meta.ConfState)}
+		values = []any{lastOf(m.Snapshot), s.members(m.Snapshot.Metadata.ConfState)}
 	case pb.MsgReadIndex:
-		return []any{binary.BigEndian.Uint64(m.Entries[0].Data)}
+		values = []any{binary.BigEndian.Uint64(m.Entries[0].Data)}
 	case pb.MsgReadIndexResp:
-		return []any{binary.BigEndian.Uint64(m.Entries[0].Data), m.GetIndex()}
+		values = []any{binary.BigEndian.Uint64(m.Entries[0].Data), m.GetIndex()}
 	}
-	return nil
+	a.Send(wavetank.Message{To: s.node.NameOf(m.GetTo()), Type: names[m.GetType()],
+		Term: cmp.Or(m.GetTerm(), s.hard.term), // the library sends some without
+		Raw:  rawBuffer, Values: values, After: after})
+	if s.reports != nil {
+		s.reports.sent(m)
+	} else if m.GetType() == pb.MsgSnap { // it has left in one piece
+		s.raft.ReportSnapshot(m.GetTo(), raft.SnapshotFinish)
+	}
 }
+
+var (
+	rawBuffer   []byte
+	entryBuffer []wavetank.Entry
+)
 
 func (s *server) received(m *wavetank.Message) *pb.Message {
 	out := &pb.Message{}
@@ -132,8 +137,10 @@ func (s *server) forge(out *pb.Message, m *wavetank.Message) {
 
 /* ---- entries: of a change of members, the first byte says which of the library's two forms ---- */
 
-func (s *server) fromLibrary(entries []*pb.Entry) []wavetank.Entry {
-	out := make([]wavetank.Entry, len(entries))
+// fromLibrary returns a slice that is valid until its next call.
+func fromLibrary(entries []*pb.Entry) []wavetank.Entry {
+	entryBuffer = slices.Grow(entryBuffer[:0], len(entries))
+	out := entryBuffer[:len(entries)]
 	for i, e := range entries {
 		out[i] = wavetank.Entry{Term: e.GetTerm(), Data: e.Data}
 		if e.GetType() != pb.EntryNormal {

@@ -1,0 +1,117 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"wavetank"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// A stateMachine keeps a running hash of the commands; the simulator's own application executes
+// them. It has the state after each entry since the last snapshot, because the simulator may ask
+// for a snapshot of an earlier one. It is never empty.
+type stateMachine []appliedState
+
+type appliedState struct {
+	index  uint64
+	digest string
+	config *config
+}
+
+func (m stateMachine) newest() *appliedState { return &m[len(m)-1] }
+
+func (s *server) apply(a *wavetank.Answer, entries []*pb.Entry) {
+	for _, e := range entries {
+		next := *s.machine.newest()
+		next.index = e.GetIndex()
+		if e.GetType() != pb.EntryNormal {
+			next.config = s.applyChange(a, e)
+		} else if len(e.Data) > 0 {
+			next.digest = wavetank.NextDigest(next.digest, e.Data)
+			a.Applied(wavetank.EntryID{Index: next.index, Term: e.GetTerm()}, e.Data, next.digest)
+		}
+		s.machine = append(s.machine, next)
+	}
+}
+
+/* ---- snapshots ---- */
+
+func lastOf(snapshot *pb.Snapshot) wavetank.EntryID {
+	return wavetank.EntryID{Index: snapshot.Metadata.GetIndex(), Term: snapshot.Metadata.GetTerm()}
+}
+
+func (s *server) Snapshot(taken *wavetank.Snapshot) error {
+	index := taken.Last.Index
+	i := slices.IndexFunc(s.machine, func(state appliedState) bool { return state.index == index })
+	if i < 0 {
+		return errors.New("the application on disk is already beyond this entry")
+	} else if index > s.raft.BasicStatus().Applied { // Compact forbids that
+		return errors.New("the library does not know yet that this entry is applied")
+	}
+	s.machine = s.machine[i:]
+	state := s.machine[0]
+	data := wavetank.JoinSnapshot(taken.Data, state.digest)
+	if _, err := s.disk.CreateSnapshot(index, state.config.state, data); err != nil {
+		return err
+	}
+	must(s.disk.Compact(index))
+	s.node.Answer.CompactExtra(taken.Last, []byte(state.digest))
+	return nil
+}
+
+func (s *server) install(a *wavetank.Answer, snapshot *pb.Snapshot) {
+	data, digest := wavetank.SplitSnapshot(snapshot.Data)
+	a.Install(&wavetank.Snapshot{Last: lastOf(snapshot), Members: s.members(snapshot.Metadata.ConfState),
+		Data: data, Extra: []byte(digest)})
+	s.restore(snapshot)
+}
+
+func (s *server) restore(snapshot *pb.Snapshot) {
+	data, digest := wavetank.SplitSnapshot(snapshot.Data)
+	index := snapshot.Metadata.GetIndex()
+	s.machine = stateMachine{{index, digest, s.newConfig(snapshot.Metadata.ConfState)}}
+	s.node.Answer.Restored(index, data, digest)
+}
+
+/* ---- the mode applied_on_disk ---- */
+
+// A durableState is stored with term and vote. A restarted server continues from there, and tells
+// the library so with Config.Applied.
+type durableState struct {
+	Index   uint64
+	Digest  string
+	Members wavetank.Members
+}
+
+func (s *server) durableState() []byte {
+	if !s.node.Mode(modeAppliedOnDisk) {
+		return nil
+	}
+	state := s.machine.newest()
+	text, err := json.Marshal(durableState{state.index, state.digest, state.config.members})
+	must(err)
+	return text
+}
+
+// loadStateMachine uses the durable state if it lies within the log, which a damaged disk may have
+// shortened. Otherwise it begins at the snapshot, whose index may be 0.
+func (s *server) loadStateMachine(snapshot *pb.Snapshot) {
+	var kept durableState
+	if extra := s.node.Disk.Extra; len(extra) > 0 {
+		must(json.Unmarshal(extra, &kept))
+	}
+	base := snapshot.Metadata.GetIndex()
+	last := base + uint64(len(s.node.Disk.Entries))
+	switch {
+	case kept.Index > base && kept.Index <= min(last, s.hard.commit):
+		s.machine = stateMachine{{kept.Index, kept.Digest, s.newConfig(s.confState(&kept.Members))}}
+		s.node.Answer.Restored(kept.Index, nil, kept.Digest)
+	case base > 0:
+		s.restore(snapshot)
+	default:
+		s.machine = stateMachine{{0, wavetank.InitialDigest, s.newConfig(snapshot.Metadata.ConfState)}}
+	}
+}

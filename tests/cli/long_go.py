@@ -1,0 +1,154 @@
+"""The Go binding and adapters, in cases that need slow builds. tests/long/go-engines runs them."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from go_projects import BINDING, SHARED, copy_module, go, replace, template
+from harness import ROOT, check, main, test
+
+ETCD, HASHICORP = Path(ROOT, "sim/engines/etcd"), Path(ROOT, "sim/engines/hashicorp")
+FAILURES = """switch os.Getenv("FAULT") {
+    case "panic": panic("no such vote")
+    case "goroutine": go func() { panic("no such vote") }(); time.Sleep(time.Hour)
+    case "exit": os.Exit(3)
+    case "hang": time.Sleep(time.Hour)
+    }
+"""
+
+
+def causes(t, engine, *options):
+    result = t.wavetank("conformance", "--json", *options, engine)
+    return json.loads(result.out)["engines"][0]["causes"]
+
+
+def files_below(folder):
+    paths = sorted(path for path in Path(folder).rglob("*") if path.is_file())
+    check(paths, f"{folder} is empty")
+    return {path.relative_to(folder): path.read_bytes() for path in paths}
+
+
+@test
+def the_module_is_usable_from_a_local_git_url(t):
+    shutil.copytree(BINDING, t.path("clone/sim/engines/sdk/go"))
+    t.write("gitconfig", "[user]\nname = test\nemail = test@wavetank.invalid\n")
+    env = {"GIT_CONFIG_GLOBAL": t.path("gitconfig"), "GOMODCACHE": t.path("modules")}
+    mine = template(t)
+    shutil.rmtree(t.path("mine/wavetank"))
+    readme = (BINDING / "README.md").read_text(encoding="utf-8")
+    commands = re.search(r"^    git config.*?go mod tidy$", readme, re.M | re.S)[0]
+    commands = commands.replace("URL", f"file://{t.path('clone')}")
+    script = [
+        "cd clone; git init -q; git add .; git commit -qm binding",
+        f"commit=$(git rev-parse HEAD); cd ../{mine}",
+        commands.replace("COMMIT", "$commit"),
+        "go build",
+    ]
+    flags = {"GOFLAGS": "-buildvcs=false -modcacherw", "GIT_ALLOW_PROTOCOL": "file"}
+    subprocess.run(
+        ["sh", "-ec", "\n".join(script)],
+        cwd=t.folder,
+        env=t.environment(**env, **flags),
+        check=True,
+    )
+    t.wavetank("run", "--engine", "mine/engine", "mine/first.scenario").expect(0)
+
+
+@test
+def gos_test_cache_notices_scenarios_and_seeds(t):
+    mine = template(t)
+
+    def is_cached(seeds="2", code=0):
+        for number, path in enumerate(sorted(Path(t.path(mine)).rglob("*"))):
+            if path.stat().st_mtime > 10**9:  # Go caches no result that read a fresh file
+                os.utime(path, (0, 10**6 + number))
+        out = go(t, mine, "test", "./...", code=code, WAVETANK_SEEDS=seeds)
+        return "(cached)" in out
+
+    t.write("mine/scenarios/part.txt", "elect n1\n")
+    t.scenario("mine/scenarios/a.scenario", 'cluster 3\ninclude "part.txt"\n')
+    check([is_cached(), is_cached(), is_cached("3")] == [False, True, False], "seeds")
+    t.write("mine/scenarios/part.txt", "expect n1 leader\n")
+    check(not is_cached(code=1), "an included file")
+    t.write("mine/scenarios/part.txt", "elect n1\n")
+    check([is_cached(), is_cached()][1], "it is cached again")
+    t.scenario("mine/found/b.scenario", "cluster 3\nexpect n1 leader\n")
+    check(not is_cached(code=1), "a new scenario")
+
+
+@test
+def a_shared_library_fails_like_the_program(t):
+    mine, vote = template(t), "\t\tlast := r.last()\n"
+    replace(t, "mine/raft/raft.go", vote, FAILURES + vote)
+    replace(t, "mine/raft/raft.go", "\npackage raft\n", '\npackage raft\nimport ("os"; "time")\n')
+    go(t, mine, "build", "-o", "../engine")
+    go(t, mine, "build", *SHARED, "-o", "../engine.so")
+    for fault, texts in {
+        "panic": ["ended with code 1", 'n2 failed at the call "receive": no such vote', "raft.go:"],
+        "goroutine": ["ended with code 2", "panic: no such vote", "raft.go:"],
+        "exit": ["ended with code 3"],
+        "hang": ["has not answered for 1 s"],
+    }.items():
+        reports, findings = [], []
+        for engine in ("./engine", "./engine.so"):
+            options, env = ["--engine", engine, "--engine-timeout", "1"], {"FAULT": fault}
+            run = t.wavetank("run", "--no-trace", *options, "mine/first.scenario", env=env)
+            run.expect(1, out=texts)
+            # The runtime prints a goroutine's stack with its number and with code offsets.
+            varying = r"\.so\b|\d+\.\d+ s|goroutine \d+.*|\+0x\w+"
+            reports.append(re.sub(varying, "", run.out))
+            found = t.path(f"found-{fault}-{engine[2:]}")
+            t.wavetank("fuzz", *options, "--seeds", "1..1", "--found", found, env=env).expect(1)
+            findings.append(list(files_below(found)))
+        check(reports[0] == reports[1], "\n".join(reports))
+        check(findings[0] == findings[1], findings)
+
+
+@test
+def etcd_has_the_same_traces_and_findings_as_a_shared_library(t):
+    outputs = []
+    for name, options in (("etcd", []), ("etcd.so", SHARED)):
+        go(t, ETCD, "build", *options, "-o", t.path(name), GOPROXY=os.environ.get("GOPROXY"))
+        engine, out = ["--engine", t.path(name)], t.path(f"out-{name}")
+        t.wavetank("run", "--out", out, *engine, f"{ROOT}/scenarios/snapshots", str(ETCD / "found"))
+        t.wavetank("fuzz", "--seeds", "1..500", "--found", f"{out}/found", *engine).expect(1)
+        outputs.append(files_below(out))
+    check(outputs[0].keys() == outputs[1].keys(), outputs[0].keys() ^ outputs[1].keys())
+    different = [path for path in outputs[0] if outputs[0][path] != outputs[1][path]]
+    check(not different, different)
+
+
+@test
+def the_mode_ticks_notices_wrong_timeouts_of_etcd(t):
+    modfile = copy_module(t, ETCD, "go.etcd.io/raft/v3")
+    rule = "return r.electionElapsed >= r.randomizedElectionTimeout"
+    t.scenario("elects.scenario", 'cluster 3\noption modes "ticks"\nawait leader within 5s\n')
+    for broken, text in (("true", "only after ElectionTick ticks"), ("false", "await leader")):
+        replace(t, "library/raft.go", rule, f"return {broken} // changed")
+        go(t, ETCD, "build", modfile, "-o", t.path("etcd"))
+        replace(t, "library/raft.go", f"return {broken} // changed", rule)
+        t.wavetank("run", "--engine", "./etcd", "elects.scenario").expect(1, out=text)
+
+
+@test
+def three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
+    modfile = copy_module(t, HASHICORP, "github.com/hashicorp/raft")
+    apply, restore = "resp = r.fsm.Apply(req.log)", "fsm.Restore(crc)"
+    catalogue = [f"--scenarios={ROOT}/scenarios/{name}" for name in ("commands", "snapshots")]
+    for old, new, words in (
+        (apply, f"r.fsm.Apply(req.log); {apply}", "again"),
+        (apply, f"if req.log.Index != 3 {{ {apply} }}", "without the command at index 3"),
+        (restore, "fsm.Restore(io.NopCloser(io.LimitReader(crc, 0)))", "unknown data"),
+    ):
+        replace(t, "library/fsm.go", old, new)
+        build = [HASHICORP / "deterministic_build", t.path("hashicorp")]
+        subprocess.run(build, env=t.environment(GOFLAGS=modfile), check=True)
+        replace(t, "library/fsm.go", new, old)
+        found = causes(t, "./hashicorp", "--seeds", "none", *catalogue)
+        check(any(c["class"] == "safety" and words in json.dumps(c) for c in found), found)
+
+
+main()
