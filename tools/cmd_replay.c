@@ -7,6 +7,7 @@
 #include "tools/replay/compare.h"
 #include "tools/replay/debugger.h"
 #include "tools/ticker.h"
+#include "traces/library_text.h"
 #include "traces/origin.h"
 #include <inttypes.h>
 #include <string.h>
@@ -174,6 +175,19 @@ static int run_again(const subject *s)
 
 /* ---- looking --------------------------------------------------------------------------- */
 
+/* The report of a failure is about steps.  Any event has its own lines in full. */
+static void add_library_text(const trace *t, uint64_t seq, sim_text *out)
+{
+    const trace_event *e = &t->events[seq - 1];
+    if (trace_is_failure(e) || (seq == t->events_n && t->complete && *t->footer.why))
+        trace_guilty_output(t, e, cmd_colour(stdout), out);
+    if (!e->library)
+        return;
+    sim_text_format(
+        out, "\nWhat the library printed (|) and reported (=) in event %" PRIu64 "\n", seq);
+    trace_library_lines(e, "  ", TRACE_ALL_LINES, out);
+}
+
 static int show_moment(const subject *s, uint64_t seq, bool hide_bug)
 {
     sim_text out = {0};
@@ -183,6 +197,8 @@ static int show_moment(const subject *s, uint64_t seq, bool hide_bug)
         trace_planted_bugs(h, &out);
     if (seq)
         trace_failure_report(s->trace, &s->trace->events[seq - 1], cmd_colour(stdout), &out);
+    if (seq)
+        add_library_text(s->trace, seq, &out);
     if (seq && s->trace->events[seq - 1].origin) {
         sim_text_put(&out, "recorded at ");
         trace_origin_quote(s->trace, s->trace->events[seq - 1].origin, &out);

@@ -40,6 +40,7 @@ typedef struct trace_loss {
 } trace_loss;
 
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
+enum { TRACE_VIOLATION_STEPS = 14, TRACE_EXPECTATION_STEPS = 6 }; /* that a report shows */
 
 typedef struct trace_dependencies {
     /* By seq: how far the event is from the failure, or TRACE_UNRELATED. NULL if nothing failed

@@ -141,6 +141,12 @@ enum { /* the values of a node that a recording may leave open */
            SIM_STATE_RAFT & ~(SIM_STATE_LEADER | SIM_STATE_CONFIG | SIM_STATE_SNAPSHOT)
 };
 
+/* What a hosted library printed and reported during an event: lines of plain text, or NULL.  It
+ * is for people, and no comparison of runs looks at it. */
+typedef struct trace_library_text {
+    const char *output, *reports;
+} trace_library_text;
+
 typedef struct trace_event {
     uint64_t seq, at_us, cause;
     uint32_t section, line;
@@ -157,6 +163,7 @@ typedef struct trace_event {
     const sim_event_data *as;
     const sim_state *delta;     /* never NULL; unchanged values are zero */
     const trace_origin *origin; /* or NULL */
+    const trace_library_text *library; /* or NULL */
 } trace_event;
 
 typedef struct trace_record { /* an event on its way into a trace */
@@ -165,6 +172,7 @@ typedef struct trace_record { /* an event on its way into a trace */
     trace_origin origin;
     uint32_t file_line;
     uint16_t unknown;
+    trace_library_text library;
 } trace_record;
 
 typedef struct trace_error {

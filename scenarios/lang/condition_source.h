@@ -44,6 +44,8 @@ typedef struct scenario_source {
     /* Optional: the SIM_STATE_ bits that a recording leaves open.  Neither a condition on such
      * a value nor its negation holds. */
     uint32_t (*unknown)(void *self, sim_id node);
+    /* Optional: as sim_library_unapplied(), for `all applied equal`. */
+    uint64_t (*unapplied)(void *self, sim_id node);
 } scenario_source;
 
 /* What a query is about.  Everything that it points to must outlive the query. */

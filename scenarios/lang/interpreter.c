@@ -174,6 +174,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.seeds_by_event = o->seeds_by_event;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
+        config.library_observer = o->library_observer;
         config.bugs = bugs = all_bugs(s, o);
     }
     sim *t = !o || scenario_override_options(o, &config.options, &error)

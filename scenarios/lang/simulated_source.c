@@ -11,6 +11,11 @@ static sim_lifecycle lifecycle(void *cluster, sim_id node)
     return sim_lifecycle_of(cluster, node);
 }
 
+static uint64_t unapplied(void *cluster, sim_id node)
+{
+    return sim_library_unapplied(cluster, node);
+}
+
 static uint64_t applied(void *cluster, sim_id node)
 {
     return sim_applied(cluster, node);
@@ -81,6 +86,7 @@ const scenario_source lang_simulated_source = {
     .view = view,
     .lifecycle = lifecycle,
     .applied = applied,
+    .unapplied = unapplied,
     .durable = durable,
     .entry = entry,
     .queue_length = queue_length,

@@ -3,6 +3,8 @@
 
 #include "scenarios/run/annotated_text.h"
 #include "sim/base/memory.h"
+#include "traces/library_log.h"
+#include "traces/library_text.h"
 #include "traces/waiting.h"
 
 #include <assert.h>
@@ -18,7 +20,16 @@ typedef struct observers {
     trace_recorder *recorder;
     sim_observer *at;
     uint32_t n;
+    trace_library_log *library; /* NULL: its text is not kept */
+    trace_sink sinks[2];        /* of the writer; either may be zero */
 } observers;
+
+static bool write_to_both(void *self, const char *bytes, size_t len)
+{
+    const trace_sink *sinks = self;
+    return (!sinks[1].write || sinks[1].write(sinks[1].self, bytes, len)) &&
+           (!sinks[0].write || sinks[0].write(sinks[0].self, bytes, len));
+}
 
 static void add_observers(const scenario *s, const run_options *o, observers *l)
 {
@@ -26,11 +37,19 @@ static void add_observers(const scenario *s, const run_options *o, observers *l)
     trace_header header;
     run_header(s, o, &arena, &header);
     const sim_engine *engine = scenario_config(s)->engine;
-    *l = (observers){.at = sim_alloc((o->over.observers_n + 2) * sizeof *l->at)};
+    *l = (observers){.at = sim_alloc((o->over.observers_n + 3) * sizeof *l->at)};
     for (; l->n < o->over.observers_n; l->n++)
         l->at[l->n] = o->over.observers[l->n];
-    if (o->write.write) {
-        l->writer = trace_writer_new(o->write, engine, &header);
+    l->sinks[0] = o->write;
+    l->sinks[1] = o->write_for_comparison;
+    if ((engine->take_output || engine->reports) &&
+        (o->write.write || o->record != TRACE_SECTIONS || o->library_logs)) {
+        l->library = trace_library_log_new(o->write);
+        l->at[l->n++] = trace_library_log_clock(l->library);
+        l->sinks[0] = o->write.write ? trace_library_log_sink(l->library) : o->write;
+    }
+    if (l->sinks[0].write || l->sinks[1].write) {
+        l->writer = trace_writer_new((trace_sink){write_to_both, l->sinks}, engine, &header);
         l->at[l->n++] = trace_writer_observer(l->writer);
     }
     l->recorder = trace_recorder_new(engine, &header, o->record);
@@ -38,7 +57,7 @@ static void add_observers(const scenario *s, const run_options *o, observers *l)
     sim_arena_free(&arena);
 }
 
-static void finish(observers *l, uint64_t digest, run *out)
+static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
 {
     sim_text why = {0};
     const bool is_whole = out->outcome.result != SCENARIO_STOPPED;
@@ -50,6 +69,9 @@ static void finish(observers *l, uint64_t digest, run *out)
                                 : trace_writer_flush(l->writer);
     out->trace = trace_recorder_finish(l->recorder, result, why.at, digest);
     l->recorder = NULL;
+    if (l->library)
+        out->written &=
+            trace_library_log_finish(l->library, detail == TRACE_SECTIONS ? NULL : out->trace);
     sim_text_free(&why);
 }
 
@@ -64,17 +86,20 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
     scenario_overrides over = o->over;
     over.observers = l.at;
     over.observers_n = l.n;
+    if (l.library)
+        over.library_observer = trace_library_log_observer(l.library);
     sim *cluster = scenario_cluster(s, &over, mistakes);
     if (cluster) {
         sim_violation_await(cluster, o->awaited);
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
-        finish(&l, sim_digest(cluster), out);
+        finish(&l, o->record, sim_digest(cluster), out);
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS)
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
     }
     trace_recorder_free(l.recorder);
     trace_writer_free(l.writer);
+    trace_library_log_free(l.library);
     free(l.at);
     return cluster != NULL;
 }
@@ -120,6 +145,7 @@ static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
     const sim_event_data as = {.expect = {r->outcome.expected, r->outcome.actual, false}};
     const trace_event asked = {.seq = seq, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
     trace_failure_report(r->trace, &asked, colour, out);
+    trace_guilty_output(r->trace, &asked, colour, out);
 }
 
 uint64_t run_failing_seq(const run *r)
@@ -176,8 +202,10 @@ void run_report(const run *r, bool colour, sim_text *out)
         add_ending(r, colour, out);
     else if (q->failures_n > 1)
         sim_text_format(out, "\nThe rest of this report is about line %u.\n", q->line);
-    if (q->details)
-        sim_text_format(out, "\n%s", q->details);
+    if (q->details) {
+        sim_text_char(out, '\n');
+        sim_text_plain(out, q->details, strlen(q->details));
+    }
     const uint64_t seq = run_failing_seq(r);
     annotated_lines_before(r, seq, colour, out);
     if (q->expected && q->actual)
@@ -186,5 +214,7 @@ void run_report(const run *r, bool colour, sim_text *out)
         trace_failure_report(r->trace, &r->trace->events[seq - 1], colour, out);
     else if (!q->details)
         explain_elect(r, colour, out);
+    if (seq && !(q->expected && q->actual))
+        trace_guilty_output(r->trace, &r->trace->events[seq - 1], colour, out);
     trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
 }

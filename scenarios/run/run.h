@@ -28,6 +28,9 @@ typedef struct run_options {
     trace_detail record;         /* how much of it is kept in memory; zero: its sections */
     const volatile bool *stop;   /* ends the run when it becomes true; or NULL */
     const char *awaited;         /* an invariant for sim_violation_await(), or NULL */
+    /* A hosted library logs if the trace is written or recorded whole, or if this is set. */
+    bool library_logs;
+    trace_sink write_for_comparison; /* like `write`, without the library's text */
 } run_options;                   /* zero-initialised: the scenario as it stands */
 
 typedef struct run {

@@ -103,7 +103,8 @@ static bool has_caught_up(void *self)
     const sim_set members =
         v ? v->voters | v->outgoing | v->learners : sim_first_nodes(sim_nodes(t));
     for (sim_id id = 0; (id = sim_next(members, id));)
-        if (sim_applied(t, id) != sim_applied(t, sim_next(members, 0)))
+        if (sim_applied(t, id) != sim_applied(t, sim_next(members, 0)) ||
+            sim_library_unapplied(t, id))
             return false;
     return true;
 }

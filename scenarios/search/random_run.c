@@ -141,6 +141,7 @@ search_result search_run_seed(const search_space *space, uint64_t seed,
     run->endless = g.player.error.no_progress;
     run->events = sim_seq(t);
     run->digest = sim_digest(t);
+    run->library_reached = sim_library_reached(t);
     sim_free(t);
     scenario_free(opening);
     return result;

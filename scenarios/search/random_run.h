@@ -30,7 +30,8 @@ enum { SEARCH_MOVES_MAX = 1000 };
  * engine kills the process. */
 typedef struct search_run {
     uint64_t seed, events, digest;
-    size_t start_bytes; /* how much of its starting scenario it uses */
+    uint64_t library_reached; /* see sim_library_reached() */
+    size_t start_bytes;       /* how much of its starting scenario it uses */
     uint32_t nodes, voters;
     bool learners;    /* the other nodes are learners, not spares */
     uint32_t options; /* a bit for each row of the table of options */

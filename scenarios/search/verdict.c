@@ -246,9 +246,28 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
     search_append_line(v->cause, v->message);
 }
 
+/* Whether the members have caught up, except for a library's own state machine. */
+static bool only_a_state_machine_lags(const run_state *w)
+{
+    const sim *t = w->cluster;
+    const sim_id leader = search_newest_leader(t);
+    if (w->probes.move.verb != MOVE_PROBE_CATCH_UP || !leader)
+        return false;
+    const sim_view *v = sim_view_of(t, leader);
+    bool lags = false;
+    for (sim_id id = 0; (id = sim_next(v->voters | v->outgoing | v->learners, id));) {
+        if (sim_applied(t, id) != sim_applied(t, leader))
+            return false;
+        lags |= sim_library_unapplied(t, id) != 0;
+    }
+    return lags;
+}
+
 static void describe_stuck(const run_state *w, const char *symptom, search_verdict *v)
 {
-    const char *blocker = search_blocker(&w->traffic, w->cluster, w->probes.move.verb);
+    const char *blocker = only_a_state_machine_lags(w)
+                              ? "the library's state machine never gets a committed command"
+                              : search_blocker(&w->traffic, w->cluster, w->probes.move.verb);
     search_begin_verdict(v, VERDICT_STUCK, "no progress", "");
     search_append_wording(v->cause, blocker ? blocker : symptom, "", NULL);
     const bool has_leaders = blocker == search_leaders_keep_changing;

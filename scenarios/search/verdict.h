@@ -71,6 +71,7 @@ typedef struct search_verdict {
     uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
     /* Of a failure: the library's name, version and settings.  Empty for the built-in core. */
     char library[SEARCH_CAUSE_BYTES];
+    bool judges_apply_path; /* for `conformance`, when an engine has started */
 } search_verdict;
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);

@@ -170,7 +170,8 @@ def a_plug_in_that_breaks_ends_its_own_scenario(t):
                         f'    fputs("its last words\\n", stderr);\n    {trouble}\n')
         r = t.wavetank("run", "-j1", "--engine-timeout", "1", "--engine", plug_in, "a.scenario",
                        "b.scenario")
-        r.expect(1, out=["1 passed, 1 failed", "The engine printed\nits last words\n"] + told)
+        words = "The engine printed\n" if name == "ends" else 'to n1: add 1\n      | '
+        r.expect(1, out=["1 passed, 1 failed", words + "its last words\n"] + told)
 
 
 @test

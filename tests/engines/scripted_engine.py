@@ -3,6 +3,7 @@
 The file has additions to the `greeting`, and `answers`. Each timeout, proposal and change takes
 the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
 A number as the data of `restored` is the position of a snapshot among all so far.
+An answer's `prints` is a list of texts and counts for standard error, in Latin-1.
 """
 
 import json
@@ -35,6 +36,9 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] in ("timer", "propose", "change"):
             answer = next(answers)
             answer["do"].append(TIMER)
+            for text, count in answer.pop("prints", []):
+                sys.stderr.buffer.write(text.encode("latin-1") * count)
+                sys.stderr.flush()
             for action in answer["do"]:
                 if action["do"] == "install":
                     action["data"] = snapshots[-1]

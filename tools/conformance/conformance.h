@@ -54,6 +54,7 @@ typedef struct conformance_engine {
     size_t causes_n, causes_capacity;
     bool finished;
     lab_result lab;
+    bool judges_apply_path; /* the engine reports it, or it is Wavetank's own */
 } conformance_engine;
 
 typedef struct conformance_scenario {

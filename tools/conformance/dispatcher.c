@@ -151,6 +151,7 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
         search_append_line(got->result.library, e->library.at);
     if (q->phase == TASK_START) {
         record_start(d->c, e, got);
+        e->judges_apply_path = got->result.judges_apply_path;
     } else if (q->phase == TASK_RUN) {
         e->runs[index].result = got->result;
         take_text(&e->runs[index].script, got->text);

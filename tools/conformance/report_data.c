@@ -66,6 +66,7 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
                                "version", json_text(e->version.at), "safe", (int)n.safe,
                                "as_expected", (int)n.of[VERDICT_PASSED], "not_applicable",
                                (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
+    json_object_set_new(object, "apply_path_judged", json_boolean(e->judges_apply_path));
     if (e->lab.is_lab)
         json_object_set_new(object, "parts", json_parts(&e->lab));
     return object;

@@ -352,6 +352,8 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         sim_text_put(&x->text, engine->name);
         search_name_library(&x->result, engine, NULL);
         sim_text_put(&x->extra, version ? version : "");
+        x->result.judges_apply_path =
+            engine == &sim_engine_native || (engine->can & SIM_CAN_APPLIED) != 0;
     } else if (task->kind == TASK_SHRINK) {
         shrink_script(x, text);
     } else if (task->kind == TASK_REPLAY) {

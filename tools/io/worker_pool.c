@@ -1,6 +1,7 @@
 /* worker_pool.c - starts, watches and ends worker processes (see worker_pool.h). */
 #include "tools/io/worker_pool.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/output.h"
@@ -34,6 +35,7 @@ enum {
 typedef struct shared_state {
     outside_watch watch;
     atomic_bool has_output;     /* the parent holds output of the worker */
+    atomic_bool has_new_output; /* of which the worker has no copy */
     volatile bool uses_library; /* its task has called a line library directly */
 } shared_state;
 
@@ -139,14 +141,16 @@ void pool_reply(const pool_message *reply)
         _exit(CMD_SYSTEM);
 }
 
-void pool_take_output(sim_text *out)
+static void ask_for_output(bool only_new, sim_text *out)
 {
     fflush(stdout);
     /* The parent sets the flag before it empties the pipe, so this order misses nothing. */
     struct pollfd unread = {.fd = parent.output, .events = POLLIN};
-    if (!parent.shared || (poll(&unread, 1, 0) == 0 && !parent.shared->has_output))
+    if (!parent.shared ||
+        (poll(&unread, 1, 0) == 0 &&
+         !(only_new ? parent.shared->has_new_output : parent.shared->has_output)))
         return;
-    pool_message answer = {.about_output = true};
+    pool_message answer = {.about_output = true, .only_new = only_new};
     pool_reply(&answer);
     if (!receive_message(parent.channel, &answer))
         _exit(CMD_SYSTEM);
@@ -158,6 +162,16 @@ void pool_take_output(sim_text *out)
 bool pool_failure_vanished(void)
 {
     return parent.repeats_task && outside_failures() == 0; /* it is the worker's first task */
+}
+
+void pool_take_output(sim_text *out)
+{
+    ask_for_output(false, out);
+}
+
+static void copy_new_output(sim_text *out)
+{
+    ask_for_output(true, out);
 }
 
 /* A worker must not keep another one's pipes open, or that one would not see them close. */
@@ -197,6 +211,7 @@ static _Noreturn void serve(const process *p, int channel, int output)
     close(output);
     setvbuf(stdout, NULL, _IOLBF, 0);
     outside_guard_share(&p->shared->watch);
+    outside_capture_use(copy_new_output);
     signal(SIGTTIN,
            SIG_IGN); /* in its own group, reading the terminal would look like a hang */
     if (client->interactive) {
@@ -378,8 +393,9 @@ static void receive(process *p)
     if (!receive_message(p->channel, &m)) {
         lose(p, false);
     } else if (m.about_output) {
-        outside_output_take(&p->output, &m.texts[0]);
-        p->shared->has_output = false;
+        (m.only_new ? outside_output_copy_new : outside_output_take)(&p->output, &m.texts[0]);
+        p->shared->has_output = p->output.kept.len > 0;
+        p->shared->has_new_output = false;
         send_message(p->channel, &m);
     } else {
         p->worker.busy = m.more;
@@ -394,6 +410,7 @@ static void attend(process *p, const struct pollfd files[2], uint64_t tick_us)
 {
     if (files[1].revents) {
         p->shared->has_output = true;
+        p->shared->has_new_output = true;
         outside_output_read(&p->output);
     }
     /* A process that a plug-in has started can keep the channel of a dead worker open. */

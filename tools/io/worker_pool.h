@@ -30,6 +30,7 @@ typedef struct pool_message {
     sim_text texts[POOL_TEXTS];
     bool more;         /* of a reply: the task goes on */
     bool about_output; /* the pool's own, for pool_take_output() */
+    bool only_new;     /* with that: a copy of what was printed since the last such message */
     bool is_repeated;  /* of a task: a line library ended the worker that had it first */
 } pool_message;
 

@@ -7,11 +7,14 @@
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
 #include "traces/harm.h"
+#include "traces/library_text.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { LIBRARY_ROWS = 4 }; /* on a screen, of an event's output, and of its reports */
 
 static const char *dim(const debugger *s)
 {
@@ -223,6 +226,7 @@ static void add_current(const debugger *s, int columns, sim_text *out)
         trace_harm(s->trace, e, &lines);
     }
     add_wrapped(lines.at, trace_is_failure(e) ? columns : INT32_MAX, out);
+    trace_library_lines(e, "  ", columns == INT32_MAX ? TRACE_ALL_LINES : LIBRARY_ROWS, out);
     add_cause(s, columns, out);
     sim_text_free(&lines);
 }
@@ -256,6 +260,16 @@ static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
     return added;
 }
 
+/* Continues an event's line with the beginning of its output, as far as there is room. */
+static void add_first_output(const debugger *s, const trace_event *e, sim_text *out)
+{
+    if (!e->library || !e->library->output)
+        return;
+    out->len--; /* the newline */
+    sim_text_format(out, "  %s| %.*s%s\n", dim(s), (int)strcspn(e->library->output, "\n"),
+                    e->library->output, plain(s));
+}
+
 /* Events around the current one, which is marked. So are its causes. */
 static void add_around(const debugger *s, int rows, int columns, sim_text *out)
 {
@@ -272,6 +286,7 @@ static void add_around(const debugger *s, int rows, int columns, sim_text *out)
         else
             sim_text_put(out, is_cause[i - from] ? "* " : "  ");
         add_event(s, i, columns - 2, out);
+        add_first_output(s, &s->trace->events[i - 1], out);
     }
     free(is_cause);
 }

@@ -41,7 +41,7 @@ static void add_output(const run_settings *s, const sim_text *printed, run_resul
     const bool reported = s->foreign && r->code != CMD_OK && !s->annotate;
     if (reported && printed->len)
         sim_text_put(&r->report, "\nThe engine printed\n");
-    sim_text_add(reported ? &r->report : &r->mistakes, printed->at, printed->len);
+    sim_text_plain(reported ? &r->report : &r->mistakes, printed->at, printed->len);
 }
 
 static void work(void *self, pool_message *task)

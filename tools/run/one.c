@@ -157,24 +157,6 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
 
 /* ---- one run -------------------------------------------------------------------------- */
 
-/* Where the trace goes as the run goes: to its file, and into memory when a golden one is to be
- * compared with it. */
-typedef struct tee {
-    files_stream *file; /* NULL: no file */
-    sim_text *kept;     /* NULL: not kept */
-} tee;
-
-static bool tee_write(void *self, const char *bytes, size_t len)
-{
-    const tee *both = self;
-    if (both->kept)
-        sim_text_add(both->kept, bytes, len);
-    if (!both->file)
-        return true;
-    trace_sink sink = files_stream_sink(both->file);
-    return sink.write(sink.self, bytes, len);
-}
-
 static void say_outcome(const run *ran, run_result *out)
 {
     static const struct {
@@ -238,7 +220,8 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     }
     scenario_diagnostics mistakes = {0};
     run again;
-    options.write = (trace_sink){0};
+    options.library_logs = options.write.write != NULL; /* so that it gets the same calls */
+    options.write = options.write_for_comparison = (trace_sink){0};
     options.record = whole ? TRACE_TYPED : options.record;
     pool_take_output(&out->printed);
     const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
@@ -258,6 +241,8 @@ static void report(const run_settings *s, const load_name *name, const run *ran,
                    run_result *out)
 {
     run_report(ran, s->colour, &out->report);
+    pool_take_output(NULL); /* the report shows the part that matters */
+    sim_text_clear(&out->printed);
     add_commands(s, name, out->trace.len > 0 ? out->trace.at : NULL, run_failing_seq(ran),
                  &out->report);
 }
@@ -321,10 +306,11 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
     files_stream file = {0};
     sim_text bytes = {0};
     sim_arena arena = {0};
-    tee both = {s->out ? &file : NULL, s->golden ? &bytes : NULL};
     run_options options = {.over = s->over, .stop = &cmd_interrupted};
-    if (s->out || s->golden)
-        options.write = (trace_sink){tee_write, &both};
+    if (s->out)
+        options.write = files_stream_sink(&file);
+    if (s->golden)
+        options.write_for_comparison = trace_text_sink(&bytes);
     load_run_names(l, name, &arena, &options);
     if (scenario_config(l->scenario)->engine->unrepeatable)
         options.record = TRACE_TYPED;

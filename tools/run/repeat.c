@@ -8,7 +8,8 @@ enum { TRIES = 8 };
 static bool run_whole(const load *l, run_options options, run *ran, sim_text *bytes)
 {
     scenario_diagnostics mistakes = {0};
-    options.write = trace_text_sink(bytes);
+    options.write = (trace_sink){0};
+    options.write_for_comparison = trace_text_sink(bytes);
     options.record = TRACE_TYPED;
     sim_text_clear(bytes);
     return run_scenario(l->scenario, &options, &mistakes, ran);

@@ -20,6 +20,7 @@ typedef struct campaign_totals {
     uint64_t cut_short, excused; /* runs that ended early, and are no findings */
     uint32_t reached;            /* situations */
     uint64_t documented;         /* runs that ended in what the library documents */
+    uint64_t library_reached;    /* a bit for each of campaign.sometimes */
 } campaign_totals;
 
 typedef struct campaign {
@@ -35,6 +36,8 @@ typedef struct campaign {
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
     uint32_t situations; /* that the engine supports */
+    char sometimes[SIM_SOMETIMES_MAX][SIM_LIBRARY_NAME_BYTES + 1]; /* the library's own */
+    uint32_t sometimes_n;
 
     /* What came of it. */
     finding_list findings;

@@ -39,6 +39,8 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     }
     c->space.bugs = c->bugs;
     c->situations = search_situations_of(used);
+    for (const char *const *name = used->sometimes; name && *name; name++)
+        snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
     sim_text_put(&c->subject, "");
     repeat_option(args, engine, "engine", &c->subject);
     repeat_option(args, engine + 2, "engine-timeout", &c->subject);

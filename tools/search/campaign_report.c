@@ -120,7 +120,13 @@ static void print_summary(const campaign *c)
             separator = ", ";
         }
     }
-    printf("%s%s\n", text.at, never_reached(c) ? "" : " none");
+    for (uint32_t i = 0; i < c->sometimes_n; i++) {
+        if (!(c->totals.library_reached >> i & 1)) {
+            sim_text_format(&text, "%s\"%s\"", separator, c->sometimes[i]);
+            separator = ", ";
+        }
+    }
+    printf("%s%s\n", text.at, *separator == ',' ? "" : " none");
     sim_text_free(&text);
 }
 
@@ -172,6 +178,9 @@ static void print_json(const campaign *c, size_t seen)
     for (uint32_t bit = 0; search_situation_name(bit); bit++)
         if (never_reached(c) >> bit & 1)
             json_array_append_new(unreached, json_string(search_situation_name(bit)));
+    for (uint32_t i = 0; i < c->sometimes_n; i++)
+        if (!(c->totals.library_reached >> i & 1))
+            json_array_append_new(unreached, json_string(c->sometimes[i]));
     for (uint64_t i = 0; c->merged && i < c->shards; i++)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));

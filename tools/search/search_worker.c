@@ -141,6 +141,7 @@ static search_result run_seed(const campaign *c, worker_slot *slot, uint64_t see
         search_run_seed(&c->space, seed, observed ? &observer : NULL, &slot->run);
     totals->commands += slot->run.moves_n;
     totals->events += slot->run.events;
+    totals->library_reached |= slot->run.library_reached;
     totals->reached = coverage.reached;
     if (search_is_finding(result))
         report_failure(c, slot, false);

@@ -1,6 +1,7 @@
 /* shard_record.c - stores the result of one shard as JSON, and merges such records. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/engine_settings.h"
 #include "tools/io/files.h"
 #include "tools/search/search_worker.h"
 
@@ -25,6 +26,7 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
     sum->excused += part->excused;
     sum->documented += part->documented;
     sum->reached |= part->reached;
+    sum->library_reached |= part->library_reached;
 }
 
 /* ---- writing ----------------------------------------------------------------------------- */
@@ -65,6 +67,16 @@ static json_t *pack_finding(const finding *f)
     return json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
                      f->known ? f->path.at : "", "runs", (json_int_t)f->runs, "examples_max",
                      (int)f->examples_max, "examples", examples);
+}
+
+/* Whether each of the library's situations was reached, by name. */
+static json_t *pack_sometimes(const campaign *c)
+{
+    json_t *all = json_object();
+    for (uint32_t i = 0; i < c->sometimes_n; i++)
+        json_object_set_new(all, c->sometimes[i],
+                            json_boolean(c->totals.library_reached >> i & 1));
+    return all;
 }
 
 static void record_path(const campaign *c, sim_text *out)
@@ -108,6 +120,8 @@ int campaign_write_record(const campaign *c)
         json_object_set_new(record, "excused", json_integer((json_int_t)t->excused));
     if (t->documented)
         json_object_set_new(record, "documented", json_integer((json_int_t)t->documented));
+    if (c->sometimes_n)
+        json_object_set_new(record, "sometimes", pack_sometimes(c));
     char *text = json_dumps(record, JSON_INDENT(1));
     record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
@@ -212,6 +226,22 @@ static bool merge_finding(campaign *c, json_t *stored)
     return f->examples_n > 0;
 }
 
+static bool merge_sometimes(campaign *c, json_t *all)
+{
+    for (void *at = json_object_iter(all); at; at = json_object_iter_next(all, at)) {
+        const char *name = json_object_iter_key(at);
+        uint32_t i = 0;
+        while (i < c->sometimes_n && strcmp(c->sometimes[i], name) != 0)
+            i++;
+        if (i == SIM_SOMETIMES_MAX || !sim_library_name_is_valid(name))
+            return false;
+        if (i == c->sometimes_n)
+            snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", name);
+        c->totals.library_reached |= (uint64_t)json_is_true(json_object_iter_value(at)) << i;
+    }
+    return true;
+}
+
 static int damaged(const char *path)
 {
     return cmd_mistake("run that shard again", "fuzz: %s is not a valid shard record", path);
@@ -254,7 +284,9 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         &(campaign_totals){
             (uint64_t)runs, (uint64_t)commands, (uint64_t)events, (uint64_t)cut_short,
             (uint64_t)json_integer_value(json_object_get(record, "excused")), (uint32_t)reached,
-            (uint64_t)json_integer_value(json_object_get(record, "documented"))});
+            (uint64_t)json_integer_value(json_object_get(record, "documented")), 0});
+    if (!merge_sometimes(c, json_object_get(record, "sometimes")))
+        return damaged(path);
     for (size_t i = 0; i < json_array_size(findings); i++)
         if (!merge_finding(c, json_array_get(findings, i)))
             return damaged(path);

@@ -115,7 +115,7 @@ function clearRun() {
     stopPlaying();
     shown = null;
     layPictures([]);
-    for (const name of ['ring', 'logs', 'nodes', 'now', 'position', 'list']) $(name).replaceChildren();
+    for (const name of ['ring', 'logs', 'nodes', 'now', 'position', 'list', 'library']) $(name).replaceChildren();
 }
 function showRun(run, fromStart) {
     const hadMore = $('main').scrollTop;
@@ -189,6 +189,8 @@ function showMoment() {
     $('now').title = text;
     $('origin').hidden = !origins;
     $('origin').textContent = origins?.[at - 1] ?? '';
+    $('library').hidden = !shown.library;
+    $('library').textContent = shown.library?.[at] ?? '';
     $('now').className = weight[at - 1] === FAILURE ? 'failed' : '';
     $('to_cause').setAttribute('aria-disabled', !cause[at - 1]); // a line of the scenario has none
     showNodes();
@@ -282,6 +284,8 @@ function makeRow(seq) {
     row.style.top = placeOf(listed, x => x, seq) * ROW + 'px';
     row.setAttribute('role', 'option');
     row.append(make('i', '', seq), make('b', '', nodeOf(seq)), make('span', '', shown.events.words[seq - 1]));
+    const printed = shown.library?.[seq];
+    if (printed?.startsWith('|')) row.lastChild.append(make('small', '', printed.split('\n', 1)[0]));
     row.onclick = () => go(seq, true);
     rows.set(seq, row);
     return row;

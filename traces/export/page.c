@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "traces/dependencies.h"
 #include "traces/harm.h"
+#include "traces/library_text.h"
 #include "traces/origin.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
@@ -206,6 +207,26 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     trace_out_put(o, "]},");
     sim_text_free(&words);
     trace_dependencies_free(&d);
+}
+
+/* An object with the library's lines, by seq. Absent if no event has any. */
+static void put_library(trace_out *o, const trace *t)
+{
+    sim_text lines = {0};
+    bool any = false;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        if (!e->library)
+            continue;
+        sim_text_clear(&lines);
+        trace_library_lines(e, "", TRACE_ALL_LINES, &lines);
+        trace_out_put(o, any ? ",\"" : "\"library\":{\"");
+        trace_out_u64(o, e->seq);
+        trace_out_put(o, "\":");
+        trace_out_json_text(o, lines.at);
+        any = true;
+    }
+    trace_out_put(o, any ? "}," : "");
+    sim_text_free(&lines);
 }
 
 /* ---- nodes ---------------------------------------------------------------------------- */
@@ -455,6 +476,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     put_harm(o, t);
     put_traffic(o, t);
     put_events(o, t, moments);
+    put_library(o, t);
     put_nodes(o, t);
     trace_out_put(o, "\"format\":1}");
     free(moments);

@@ -375,6 +375,7 @@ bool trace_record_header(trace_reader *p, sim_json *line)
         file->len = strlen(file->text);
     }
     trace_set_header(p->t, &h);
+    p->is_hosted = !p->t->foreign && strcmp(trace_or_empty(h.engine), "native") != 0;
     return true;
 }
 
@@ -481,6 +482,8 @@ bool trace_record_event(trace_reader *p, sim_json *line, trace_record *record)
     e->section = UINT32_MAX;
     if (!read_rows(p, line, trace_common_rows, record, NULL, &given) ||
         !trace_record_kind(p, line, &e->kind))
+        return false;
+    if (p->is_hosted && !read_rows(p, line, trace_library_rows, record, NULL, &given))
         return false;
     if (e->section == UINT32_MAX)
         e->section = p->section + (e->kind == SIM_EVENT_SECTION);

@@ -30,6 +30,7 @@ struct trace_reader {
     uint64_t
         unknown_lines; /* with unknown fields; only the first ones are searched for typos */
     bool failed;
+    bool is_hosted;    /* its events can have trace_library_rows */
     bool jansson_only; /* for the test that compares the two parsers */
     trace_footer counts;
     uint32_t section;

@@ -176,6 +176,23 @@ static const trace_origin *keep_origin(trace *t, const trace_origin *from)
     return share(t, &kept, sizeof kept, false);
 }
 
+/* A trace that is read may come from anywhere, so its text is made plain once more. */
+static const char *keep_plain(trace *t, const char *s)
+{
+    if (!s || !*s)
+        return NULL;
+    sim_text *text = &t->index->text;
+    sim_text_clear(text);
+    sim_text_plain(text, s, strlen(s));
+    return copy(t, text->at, text->len);
+}
+
+void trace_set_library_text(trace *t, trace_event *e, trace_library_text text)
+{
+    const trace_library_text kept = {keep_plain(t, text.output), keep_plain(t, text.reports)};
+    e->library = kept.output || kept.reports ? copy(t, &kept, sizeof kept) : NULL;
+}
+
 static void keep_event(trace *t, const trace_record *record)
 {
     static const sim_state unchanged;
@@ -218,6 +235,8 @@ static void keep_event(trace *t, const trace_record *record)
         .delta =
             kept.state.changed ? share(t, &kept.state, sizeof kept.state, false) : &unchanged,
         .origin = keep_origin(t, &record->origin)};
+    if (record->library.output || record->library.reports)
+        trace_set_library_text(t, &t->events[t->events_n - 1], record->library);
     if (trace_is_failure(&t->events[t->events_n - 1]) &&
         (!t->first_failure || from->seq < t->first_failure))
         t->first_failure = from->seq;

@@ -11,6 +11,8 @@ void trace_set_header(trace *t, const trace_header *header);
 /* Registers the event's message and derives the typed form of its links and members.
  * With keep, a deep copy is appended to the events. */
 void trace_add(trace *t, trace_record *record, bool keep);
+/* Copies the text into the trace. */
+void trace_set_library_text(trace *t, trace_event *e, trace_library_text text);
 /* Inserts an event at its seq and renumbers those after it. */
 void trace_insert(trace *t, trace_record *record);
 const trace_envelope *trace_find_envelope(const trace *t, uint64_t id); /* NULL: never sent */

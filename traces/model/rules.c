@@ -86,6 +86,12 @@ const sim_event_value trace_common_rows[] = {
     ROW("term_known", WORD, origin.term_unknown, "no: the node may be in a term that it has not logged",
         .words = yes_first, IF(origin.term_unknown), LOGGED),
     {0}};
+const sim_event_value trace_library_rows[] = {
+    ROW("library_output", TEXT, library.output, "what a hosted library printed during the event",
+        IF(library.output)),
+    ROW("library_reports", TEXT, library.reports, "what it applied, restored or asserted then",
+        IF(library.reports)),
+    {0}};
 /* clang-format on */
 
 const char *trace_result_word(const char *result)

@@ -8,6 +8,8 @@
  * part of a trace_record that all kinds share (without kind and state). */
 extern const sim_event_value trace_header_rows[], trace_source_rows[], trace_footer_rows[],
     trace_common_rows[];
+/* More rows of a trace_record, which only the run of a hosted engine has. */
+extern const sim_event_value trace_library_rows[];
 /* The request of each trace_rpc, such as "RequestVote", and its reply's yes-or-no field. */
 extern const char *const trace_rpc_names[TRACE_RPC_COUNT],
     *const trace_rpc_answers[TRACE_RPC_COUNT];

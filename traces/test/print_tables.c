@@ -40,10 +40,13 @@ int main(void)
         json_object_set_new(kinds, sim_event_kind_name(kind),
                             json_pack("{ss so}", "meaning", sim_event_table[kind].meaning,
                                       "rows", rows_of(sim_event_values(kind))));
-    json_t *all = json_pack("{so so so so so so}", "header", rows_of(trace_header_rows),
-                            "source", rows_of(trace_source_rows), "footer",
-                            rows_of(trace_footer_rows), "common", rows_of(trace_common_rows),
-                            "state", rows_of(sim_state_values), "kinds", kinds);
+    json_t *common = rows_of(trace_common_rows), *library = rows_of(trace_library_rows);
+    json_array_extend(common, library);
+    json_decref(library);
+    json_t *all =
+        json_pack("{so so so so so so}", "header", rows_of(trace_header_rows), "source",
+                  rows_of(trace_source_rows), "footer", rows_of(trace_footer_rows), "common",
+                  common, "state", rows_of(sim_state_values), "kinds", kinds);
     const int failed = json_dumpf(all, stdout, 0);
     json_decref(all);
     return failed != 0;

@@ -10,8 +10,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { VIOLATION_STEPS_MAX = 14, EXPECTATION_STEPS_MAX = 6 };
-
 static const char *promise_of(const char *invariant)
 {
     for (const sim_invariant_info *i = sim_invariants; i->name; i++)
@@ -88,7 +86,7 @@ void trace_violation_report(const trace *t, const trace_event *violation, bool c
     add_losses(t, &d, colour, out);
     if (d.distance) {
         add_heading("How it came to this", colour, out);
-        trace_steps_print(t, &d, VIOLATION_STEPS_MAX, colour, out);
+        trace_steps_print(t, &d, TRACE_VIOLATION_STEPS, colour, out);
     }
     trace_dependencies_free(&d);
 }
@@ -109,7 +107,7 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
     add_losses(t, &d, colour, out);
     add_heading("How it came to this", colour, out);
     sim_text_format(out, "  %s\n", e->as->expect.actual);
-    trace_steps_print(t, &d, EXPECTATION_STEPS_MAX, colour, out);
+    trace_steps_print(t, &d, TRACE_EXPECTATION_STEPS, colour, out);
     add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);
 }

@@ -498,13 +498,18 @@ static bool parse_equal(lang_parser *p, lang_predicate *out)
     return lang_need_word(p, "applied") && lang_need_word(p, "equal");
 }
 
+static uint64_t unapplied(const lang_run *r, sim_id node)
+{
+    return r->source->unapplied ? r->source->unapplied(r->self, node) : 0;
+}
+
 static bool applied_equal(lang_run *r, const lang_predicate *t)
 {
     (void)t;
     const sim_set all = lang_members(r);
     const sim_id first = sim_next(all, 0);
     for (sim_id id = 0; (id = sim_next(all, id));)
-        if (is_crashed(r, id) ||
+        if (is_crashed(r, id) || unapplied(r, id) ||
             r->source->applied(r->self, id) != r->source->applied(r->self, first) ||
             (r->source->app_hash &&
              r->source->app_hash(r->self, id) != r->source->app_hash(r->self, first)))
@@ -526,6 +531,9 @@ static void show_applied_equal(lang_run *r, const lang_predicate *t, sim_text *o
             sim_text_put(out, "crashed");
         else
             sim_text_format(out, "applied %" PRIu64, r->source->applied(r->self, id));
+        if (unapplied(r, id))
+            sim_text_format(out, " (its library's state machine lacks %" PRIu64 ")",
+                            unapplied(r, id));
     }
 }
 
@@ -621,7 +629,8 @@ const scenario_command_info lang_node_conditions[] = {
      .text =
          "`all applied equal` holds when no member is crashed, and all have the same applied "
          "index and application state. The members are those in the configuration of the "
-         "leader with the highest term; without a leader, all nodes.",
+         "leader with the highest term; without a leader, all nodes. If the engine reports its "
+         "apply path, each library must also have applied all commands that it has committed.",
      .example = "cluster 3\nelect n1\nexpect n1 applied 1\nexpect not all applied equal\n"
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
      .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,

@@ -4,6 +4,7 @@
  * is committed belong, sim/outbox.h knows. */
 #include "sim/base/hash.h"
 #include "sim/base/ring.h"
+#include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
 #include "sim/options.h"
@@ -653,6 +654,8 @@ void outside_ask(outside_node *n)
     const sim_json *answer = n->cluster->remembers
                                  ? outside_ask_remembering(n)
                                  : outside_ask_line(n->child, &n->cluster->line, &n->step);
+    if (n->cluster->logs)
+        outside_child_new_errors(n->child, outside_capture_text());
     const char *unsupported = answer ? outside_text(n->child, answer, "unsupported", NULL) : "";
     if (*unsupported) {
         add_unsupported(n, unsupported);

@@ -238,6 +238,15 @@ void outside_child_errors(outside_child *c, size_t most, sim_text *out)
     free(text);
 }
 
+void outside_child_new_errors(outside_child *c, sim_text *out)
+{
+    sim_text text = {0};
+    outside_output_copy_new(&c->errors, &text);
+    if (out && text.len)
+        sim_text_add(out, text.at, keep_text(text.at, text.len));
+    sim_text_free(&text);
+}
+
 static void add_errors(outside_child *c, sim_text *out)
 {
     sim_text errors = {0};

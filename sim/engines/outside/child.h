@@ -49,5 +49,7 @@ const char *outside_child_trouble(outside_child *c);
 
 /* The last lines of its standard error, at most so many bytes. */
 void outside_child_errors(outside_child *c, size_t most, sim_text *out);
+/* All of its standard error since the last call of this function.  NULL discards it. */
+void outside_child_new_errors(outside_child *c, sim_text *out);
 
 #endif

@@ -7,6 +7,7 @@
 #include "sim/base/hints.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/backtrace.h"
+#include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/outside.h"
 #include <pthread.h>
 #include <setjmp.h>
@@ -39,6 +40,7 @@ typedef struct server {
     const sim_library_report *reports; /* the same */
     uint32_t reports_n;
     bool broken;
+    bool logs; /* its run keeps what it prints */
     bool fell; /* in a call: its memory is in disorder */
     sim_action last_word;
     sim_actions last_words;
@@ -262,8 +264,12 @@ static void forget_messages(const server *s)
     do {                                                                                       \
         if ((s)->broken)                                                                       \
             break;                                                                             \
+        if ((s)->logs)                                                                         \
+            outside_capture_begin();                                                           \
         const int fault = _setjmp(way_out);                                                    \
         if (fault) {                                                                           \
+            if ((s)->logs)                                                                     \
+                outside_capture_end();                                                         \
             fell(s, fault);                                                                    \
             break;                                                                             \
         }                                                                                      \
@@ -273,6 +279,8 @@ static void forget_messages(const server *s)
         watch->state = OUTSIDE_CALLING;                                                        \
         __VA_ARGS__;                                                                           \
         watch->state = OUTSIDE_IDLE;                                                           \
+        if ((s)->logs)                                                                         \
+            outside_capture_end();                                                             \
     } while (0)
 
 /* Passes on what it was given, and looks at once what came of it. */
@@ -359,6 +367,9 @@ static void *watched_create(const sim_engine_config *config)
     if (!servers++)
         set_clock(1);
     caller = pthread_self();
+    s->logs = outside_capture_is_on();
+    if (s->real->set_logging)
+        WATCH(s, set_logging, s->real->set_logging(s->logs));
     WATCH(s, create, s->self = s->real->create(config));
     return s;
 }
@@ -388,6 +399,8 @@ const sim_engine *outside_guard(const sim_engine *real)
     e->free = watched_free;
     e->outbox = watched_outbox;
     e->inspect = watched_inspect;
+    e->set_logging = outside_capture_set;
+    e->take_output = outside_capture_take;
 #define WRAP(name) e->name = real->name ? watched_##name : NULL
     WRAP(start);
     WRAP(receive);

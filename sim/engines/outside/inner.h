@@ -78,6 +78,7 @@ typedef struct outside_cluster {
     outside_snapshot *snapshots[OUTSIDE_BUCKETS]; /* by hash */
     const char *kept[OUTSIDE_BUCKETS];            /* texts, by hash */
     sim_text line;                                /* the call that is written */
+    bool logs; /* the run keeps the program's standard error */
     bool remembers;                               /* answers may come from remembered.c */
     bool is_in_engine; /* then: the engine has seen a call of this run */
 } outside_cluster;

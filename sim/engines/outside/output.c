@@ -48,17 +48,32 @@ void outside_output_read(outside_output *output)
     }
 }
 
+static void copy_from(const outside_output *output, uint64_t position, sim_text *out)
+{
+    const uint64_t end = output->dropped + output->kept.len;
+    uint64_t first = position > output->dropped ? position : output->dropped;
+    if (end - first > OUTSIDE_OUTPUT_BYTES)
+        first = end - OUTSIDE_OUTPUT_BYTES;
+    if (first > position)
+        sim_text_format(out, "(%" PRIu64 " earlier byte%s left out)\n", first - position,
+                        sim_plural(first - position));
+    if (first < end)
+        sim_text_add(out, output->kept.at + (first - output->dropped), (size_t)(end - first));
+}
+
 void outside_output_take(outside_output *output, sim_text *out)
 {
     outside_output_read(output);
-    keep_end(output);
-    if (output->dropped)
-        sim_text_format(out, "(%" PRIu64 " earlier byte%s left out)\n", output->dropped,
-                        sim_plural(output->dropped));
-    if (output->kept.len)
-        sim_text_add(out, output->kept.at, output->kept.len);
+    copy_from(output, 0, out);
     sim_text_free(&output->kept);
-    output->dropped = 0;
+    output->dropped = output->copied = 0;
+}
+
+void outside_output_copy_new(outside_output *output, sim_text *out)
+{
+    outside_output_read(output);
+    copy_from(output, output->copied, out);
+    output->copied = output->dropped + output->kept.len;
 }
 
 void outside_output_close(outside_output *output)

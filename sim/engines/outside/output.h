@@ -12,6 +12,7 @@ typedef struct outside_output {
     int pipe;         /* to poll; -1 after all writers have closed it */
     sim_text kept;    /* at least the last OUTSIDE_OUTPUT_BYTES, and about twice that at most */
     uint64_t dropped; /* bytes before those */
+    uint64_t copied;  /* by outside_output_copy_new(), counted like `dropped` */
 } outside_output;
 
 /* Returns the descriptor to which the engine writes, which the caller closes; or -1. */
@@ -20,6 +21,8 @@ int outside_output_open(outside_output *output);
 void outside_output_read(outside_output *output);
 /* Moves the last OUTSIDE_OUTPUT_BYTES to `out`, after a line that counts the bytes before. */
 void outside_output_take(outside_output *output, sim_text *out);
+/* The same for the bytes that came since this was last called.  They stay for a later take. */
+void outside_output_copy_new(outside_output *output, sim_text *out);
 void outside_output_close(outside_output *output);
 
 #endif

@@ -2,6 +2,7 @@
  * (docs/engine_protocol.md). */
 #include "sim/base/memory.h"
 #include "sim/base/ring.h"
+#include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/os/os.h"
@@ -9,14 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-/* Whether the run of the node that is created next keeps the library's output. */
-static bool is_logging;
-
-static void process_set_logging(bool on)
-{
-    is_logging = on;
-}
 
 /* ---- calls ------------------------------------------------------------------------------- */
 
@@ -265,8 +258,8 @@ static void release_child(const outside_program *p, outside_child *c, bool is_un
 static outside_child *start_child(const outside_program *p)
 {
     /* Only a process has a standard error of its own. */
-    const bool loads =
-        p->library && p->resets && idle.wanted && !is_logging && line_library_is_allowed();
+    const bool loads = p->library && p->resets && idle.wanted && !outside_capture_is_on() &&
+                       line_library_is_allowed();
     if (idle.child && p->library && outside_child_is_loaded(idle.child) != loads)
         end_idle_child();
     if (idle.child && idle.program == p) {
@@ -290,7 +283,8 @@ static outside_cluster *cluster_of(const sim_engine_config *config)
     c->names = config->names;
     c->arena = config->arena;
     c->pool = config->pool;
-    c->remembers = !is_logging && outside_remembers(c->program); /* output is not remembered */
+    c->logs = outside_capture_is_on();
+    c->remembers = !c->logs && outside_remembers(c->program); /* output is not remembered */
     if (!c->program->for_each)
         c->child = start_child(c->program);
     return c;
@@ -313,6 +307,8 @@ static void *process_create(const sim_engine_config *config)
     n->step.pool = n->saved_extra.pool = config->memory;
     n->cluster = cluster_of(config);
     n->child = n->cluster->child ? n->cluster->child : start_child(n->cluster->program);
+    if (n->cluster->logs) /* that is from its greeting, or from an earlier run */
+        outside_child_new_errors(n->child, NULL);
     return n;
 }
 
@@ -326,6 +322,8 @@ static void process_free(void *self)
         sim_text *to = begin(n, n->now, "stop", 0);
         sim_text_put(to, "}\n");
         ask_to_clean_up(n->child, "stop", to->at);
+        if (n->cluster->logs)
+            outside_child_new_errors(n->child, outside_capture_text());
     }
     sim_text_free(&n->skipped);
     sim_outbox_free(&n->out);
@@ -409,7 +407,7 @@ static void put_settings(outside_node *n)
     if (!(c->engine->lacks & SIM_LACKS_GUARD))
         outside_put_yes(to, ",\"disruption_guard\":", c->disruption_guard);
     put_limits(n);
-    if (is_logging)
+    if (n->cluster->logs)
         outside_put_yes(to, ",\"log\":", true);
     put_modes(n);
     outside_put_number(to, ",\"seed\":", c->seed >> 11); /* 53 bits fit everywhere */
@@ -485,9 +483,10 @@ const sim_engine outside_process_functions = {
     .shutdown = process_shutdown,
     .match = process_match,
     .reports = process_reports,
-    .set_logging = process_set_logging,
     .wake = process_wake,
     .before_start = process_before_start,
+    .set_logging = outside_capture_set,
+    .take_output = outside_capture_take,
 };
 
 bool outside_is_process(const sim_engine *engine)

@@ -1,0 +1,127 @@
+/* library_text.c - see traces/library_text.h. */
+#include "traces/library_text.h"
+#include "sim/base/memory.h"
+#include "sim/checker/rules.h"
+#include "traces/dependencies.h"
+
+#include <stdlib.h>
+
+enum { LINES_OF_AN_EVENT = 16, LAST_EVENTS = 4 };
+
+/* ---- one event --------------------------------------------------------------------------- */
+
+static const char *next_line(const char *line)
+{
+    const size_t len = strcspn(line, "\n");
+    return line + len + (line[len] == '\n');
+}
+
+static void put_lines(const char *text, const char *margin, char sign, uint32_t lines_max,
+                      sim_text *out)
+{
+    uint32_t n = 0;
+    for (const char *line = text; line && *line; line = next_line(line))
+        n++;
+    const uint32_t hidden = n > lines_max ? n - lines_max + 1 : 0;
+    const uint32_t first_hidden = lines_max / 2;
+    const char *line = text;
+    for (uint32_t i = 0; i < n; i++, line = next_line(line)) {
+        const int len = (int)strcspn(line, "\n");
+        if (i < first_hidden || i >= first_hidden + hidden)
+            sim_text_format(out, "%s%c%s%.*s\n", margin, sign, len ? " " : "", len, line);
+        else if (i == first_hidden)
+            sim_text_format(out, "%s(%u more lines; `replay --at` shows them)\n", margin,
+                            hidden);
+    }
+}
+
+void trace_library_lines(const trace_event *e, const char *margin, uint32_t lines_max,
+                         sim_text *out)
+{
+    if (!e->library)
+        return;
+    put_lines(e->library->output, margin, '|', lines_max, out);
+    put_lines(e->library->reports, margin, '=', lines_max, out);
+}
+
+/* ---- a failure --------------------------------------------------------------------------- */
+
+/* Each of these two sets `chosen`, by seq. */
+static bool choose_guilty(const trace *t, const trace_event *failure, bool *chosen)
+{
+    const bool violates = failure->kind == SIM_EVENT_VIOLATION;
+    if (!trace_is_failure(failure))
+        return false;
+    trace_dependencies d;
+    trace_dependencies_of(t, failure, &d);
+    uint64_t steps[TRACE_VIOLATION_STEPS];
+    uint64_t further;
+    const uint32_t n = trace_nearest_steps(
+        t, &d, steps, violates ? TRACE_VIOLATION_STEPS : TRACE_EXPECTATION_STEPS, &further);
+    for (uint32_t i = 0; i < n; i++) {
+        const uint64_t cause = t->events[steps[i] - 1].cause;
+        chosen[cause] |= cause && t->events[cause - 1].kind == SIM_EVENT_COMMAND;
+        for (uint64_t seq = steps[i]; seq && seq <= failure->seq; seq = d.next[seq])
+            chosen[seq] = true;
+    }
+    /* A fact without an event comes from the first boots, whose text is at event 1. */
+    for (int fact = 0; violates && fact < 2; fact++)
+        chosen[trace_violation_seq(failure, fact)] = true;
+    chosen[1] |= violates && !failure->cause;
+    trace_dependencies_free(&d);
+    return n > 0 || violates;
+}
+
+/* An engine's failure is a note of its node. */
+static void choose_last(const trace *t, const trace_event *failure, bool *chosen)
+{
+    const sim_id node = failure->kind == SIM_EVENT_NOTE ? failure->node_id : 0;
+    uint32_t n = 0;
+    for (uint64_t seq = failure->seq; seq > 0 && n < LAST_EVENTS; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        chosen[seq] =
+            e->library && e->library->output && (!node || !e->node_id || e->node_id == node);
+        n += chosen[seq];
+    }
+}
+
+static bool has_library_text(const trace *t)
+{
+    for (uint64_t i = 0; i < t->events_n; i++)
+        if (t->events[i].library)
+            return true;
+    return false;
+}
+
+void trace_guilty_output(const trace *t, const trace_event *failure, bool colour, sim_text *out)
+{
+    if (!has_library_text(t))
+        return;
+    failure = failure ? failure : &t->events[trace_failing_seq(t) - 1];
+    bool *chosen = sim_alloc((size_t)t->events_n + 1);
+    const bool has_steps = choose_guilty(t, failure, chosen);
+    if (!has_steps)
+        choose_last(t, failure, chosen);
+    const bool shows_reports =
+        failure->kind == SIM_EVENT_VIOLATION &&
+        check_rule_is_about_reports(check_rule_named(failure->as->violation.rule));
+    const char *heading = !has_steps ? "What the library printed last"
+                          : shows_reports
+                              ? "What the library printed (|) and reported (=) in these steps"
+                              : "What the library printed in these steps";
+    for (const trace_event *e = t->events; e < t->events + failure->seq; e++) {
+        if (!chosen[e->seq] || !e->library || !(e->library->output || shows_reports))
+            continue;
+        if (heading)
+            sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
+                            colour ? "\033[0m" : "");
+        heading = NULL;
+        sim_text_put(out, "  ");
+        trace_event_line(t, e, colour, out);
+        sim_text_char(out, '\n');
+        put_lines(e->library->output, "      ", '|', LINES_OF_AN_EVENT, out);
+        if (shows_reports)
+            put_lines(e->library->reports, "      ", '=', LINES_OF_AN_EVENT, out);
+    }
+    free(chosen);
+}
