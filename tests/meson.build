@@ -46,7 +46,7 @@ long_ones = {'test_starting_points': 20, 'test_lab': 20, 'test_bad_input': 10, '
   'test_fuzz': 10, 'test_page': 10, 'test_microraft': 10, 'test_test_runner': 10}
 # tools/test does not repeat these with sanitizers.  They mostly run other programs, or repeat the
 # same code of Wavetank hundreds of times.
-once = ['test_election_designs',
+once = ['test_apply_path', 'test_election_designs',
   'test_causes', 'test_check_repeatable', 'test_engine_variants', 'test_library_contract',
   'test_etcd', 'test_go_binding',
   'test_guilty_steps', 'test_lab', 'test_lab_habits', 'test_lab_report', 'test_leader_states',

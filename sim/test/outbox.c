@@ -143,6 +143,24 @@ START_TEST(numbers_stand_for_entries)
 }
 END_TEST
 
+START_TEST(a_truncation_a_read_and_a_change_have_calls)
+{
+    const sim_entry entries[] = {{.term = 1}, {.term = 2}, {.term = 2}};
+    world w;
+    begin(&w, &(sim_durable){.term = 2, .entries = entries, .n = 3});
+    sim_outbox_truncate(&w.out, (sim_entry_id){3, 2}); /* nothing follows it */
+    sim_outbox_truncate(&w.out, (sim_entry_id){1, 1});
+    sim_outbox_ready(&w.out, 7, 1);
+    sim_outbox_done(&w.out, 8);
+    expect(&w, (const sim_action_kind[]){SIM_DO_TRUNCATE, SIM_DO_READ_READY, SIM_DO_DONE}, 3,
+           1);
+    const sim_action *a = w.out.actions;
+    ck_assert(a[0].index == 2 && w.out.view.last.index == 1 && w.out.view.last.term == 1);
+    ck_assert(a[1].ticket == 7 && a[1].index == 1 && a[2].ticket == 8);
+    end(&w);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("sim outbox");
@@ -153,6 +171,7 @@ int main(void)
     tcase_add_test(tc, entries_take_the_place_of_others);
     tcase_add_test(tc, messages_may_wait_for_the_vote_alone);
     tcase_add_test(tc, numbers_stand_for_entries);
+    tcase_add_test(tc, a_truncation_a_read_and_a_change_have_calls);
     suite_add_tcase(suite, tc);
     return suite_main(suite);
 }

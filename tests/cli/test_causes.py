@@ -131,7 +131,7 @@ def a_long_exchange_that_ends_does_not_circle(t):
 
 def two_crashes(t, flags):
     """Returns the findings of a plug-in with two crashes, of which the first is known."""
-    first = (ON_APPEND, "if (r->last == 4) abort();")
+    first = (ON_APPEND, "if (r->last == 4 && r->term < 3) abort();")
     second = (ON_VOTE, "if (r->term == 3) abort();")
     engine = plugin(t, "mine", flags, first=first)
     fuzz(t, "--engine", engine, "--seeds", "1..30", "--found", "accepted")

@@ -86,7 +86,7 @@ def a_report_has_the_output_of_the_guilty_steps(t):
         shown = section(run(t, commands).expect(1).out, "What the library printed in these steps")
         check("election timer\n      | timer of n1" in shown and "of n2" not in shown, shown)
     shown = section(run(t, "timeout n1; timeout n3").expect(1).out, "What the library printed last")
-    check("| it gives up" in shown and "timer of n1" not in shown, shown)
+    check(re.search(r"n3  election timer\n.*timer of n3.*\n +\| it gives up", shown), shown)
 
 
 @test

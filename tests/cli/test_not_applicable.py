@@ -31,11 +31,12 @@ NEEDS = {  # what is said of a scenario that has this line behind an election, o
 
 
 def engine(t):
-    """The Raft that `wavetank new --engine c` begins with: it elects and replicates."""
+    """The Raft that `wavetank new --engine c` begins with, but without snapshots."""
     source = f"{ROOT}/sim/engines/new/c"
+    t.write("my_raft.c", t.read(f"{source}/my_raft.c").replace(".snapshot = take_snapshot,", ""))
     built = t.path("my_raft.so")
     subprocess.run(["cc", "-std=c17", f"-I{ROOT}", "-shared", "-fPIC", "-o", built,
-                    f"{source}/my_raft.c", f"{source}/raft.c"], check=True)
+                    f"-I{source}", t.path("my_raft.c"), f"{source}/raft.c"], check=True)
     return built
 
 

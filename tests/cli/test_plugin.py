@@ -181,7 +181,7 @@ def what_a_plug_in_leaves_wrongly_is_told(t):
             ("again", begin, "    raft_receive(",
              "sends what it has sent before, in receive() of n1: does that call sim_outbox_begin()?"),
             ("typeless", "(uint8_t)m->type", "(uint8_t)(m->type + 9)",
-             "sends a message of type 9 in timer() of n1, and its table has 4 types"),
+             "sends a message of type 9 in timer() of n1, and its table has 5 types"),
             ("lost", "(sim_id)m->to", "(sim_id)99",
              "sends a RequestVote to node 99 in timer() of n1: there are 1 to 3"),
             ("small", "sizeof *out + m->n * sizeof(sim_entry)", "sizeof *out - 1",

@@ -201,7 +201,7 @@ def only_the_end_of_a_plugins_output_is_kept(t):
     )
     all_four = commands(t, plugin(t, flood), 500)
     shown = t.wavetank(*all_four["run"]).expect(1, out=["earlier bytes left out", "last words"])
-    check(1 << 20 < len(shown.out) < (1 << 20) + 20_000, len(shown.out))
+    check(len(shown.out) < 20_000, len(shown.out))
     finding = json.loads(t.wavetank(*all_four["shrink"], "--json").expect(1).out)
     check("last words" in finding["cause"], finding)
 

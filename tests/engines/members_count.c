@@ -173,6 +173,7 @@ static void propose_changing(void *self, sim_us now, uint64_t ticket, const sim_
 
 static const sim_actions *outbox_changing(void *self)
 {
+    ((changing *)self)->own->out.reports_n = 0;
     return outbox(((changing *)self)->own);
 }
 
@@ -196,6 +197,10 @@ static sim_engine engine_of(sim_members_count count)
     e.change = change;
     e.outbox = outbox_changing;
     e.inspect = inspect_changing;
+    e.snapshot = NULL; /* the members are read from the whole log */
+    e.before_start = NULL;
+    e.reports = NULL;
+    e.can = 0;
     return e;
 }
 

@@ -72,15 +72,14 @@ static bool choose_guilty(const trace *t, const trace_event *failure, bool *chos
     return n > 0 || violates;
 }
 
-/* An engine's failure is a note of its node. */
+/* Those of all nodes, because they may share a process. */
 static void choose_last(const trace *t, const trace_event *failure, bool *chosen)
 {
-    const sim_id node = failure->kind == SIM_EVENT_NOTE ? failure->node_id : 0;
     uint32_t n = 0;
     for (uint64_t seq = failure->seq; seq > 0 && n < LAST_EVENTS; seq--) {
         const trace_event *e = &t->events[seq - 1];
         chosen[seq] =
-            e->library && e->library->output && (!node || !e->node_id || e->node_id == node);
+            e->library && e->library->output;
         n += chosen[seq];
     }
 }

@@ -118,6 +118,20 @@ static void end(server *s)
 
 /* ---- life ------------------------------------------------------------------------------- */
 
+static bool is_logging;
+
+static void craft_set_logging(bool on)
+{
+    is_logging = on;
+}
+
+static void print_trace(struct raft_tracer *tracer, const char *file, int line,
+                        const char *text)
+{
+    (void)tracer;
+    fprintf(stderr, "%s:%d %s\n", file, line, text);
+}
+
 static void *craft_create(const sim_engine_config *c)
 {
     server *s = calloc(1, sizeof *s);
@@ -131,6 +145,7 @@ static void *craft_create(const sim_engine_config *c)
                              .random = io_random,
                              .start = io_start};
     s->fsm = (struct raft_fsm){.version = 1, .data = s};
+    s->tracer = (struct raft_tracer){.enabled = is_logging, .emit = print_trace};
     craft_storage(&s->io, &s->fsm);
     return s;
 }
@@ -161,6 +176,13 @@ static const char *const settings[] = {
     NULL,
 };
 
+static void craft_before_start(void *self, const sim_start_details *details)
+{
+    server *s = self;
+    if (details->snapshot_extra.n == sizeof s->kept_state)
+        memcpy(&s->kept_state, details->snapshot_extra.bytes, sizeof s->kept_state);
+}
+
 static void craft_start(void *self, sim_us now, const sim_durable *disk)
 {
     server *s = begin(self, now);
@@ -170,6 +192,7 @@ static void craft_start(void *self, sim_us now, const sim_durable *disk)
     sim_outbox_start(&s->out, &s->config, disk);
     s->out.in_parallel = true;
     if (raft_init(r, &s->io, &s->fsm, s->config.id, s->config.names[s->config.id]) == 0) {
+        r->tracer = &s->tracer;
         raft_set_snapshot_threshold(r, 1);
         raft_set_snapshot_trailing(r, 0);
         raft_set_election_timeout(r, (unsigned)s->config.election_min);
@@ -271,6 +294,8 @@ static void craft_snapshot(void *self, sim_us now, uint64_t index, const uint8_t
         s->kept = (sim_snapshot){.last = {index, s->putting->term - 1}, .bytes = bytes, .n = n};
         craft_members_out(&s->putting->configuration, &s->kept.membership);
         sim_outbox_compact(&s->out, s->kept.last, &s->kept.membership);
+        s->kept_state = s->put_state;
+        sim_outbox_extra(&s->out, &s->kept_state, sizeof s->kept_state);
         craft_snapshot_saved(s, 0);
     }
     end(s);
@@ -281,6 +306,7 @@ static void craft_installed(void *self, sim_us now, sim_entry_id last, const uin
 {
     server *s = begin(self, now);
     s->kept = (sim_snapshot){.last = last, .bytes = bytes, .n = n};
+    s->kept_state = s->put_state;
     if (s->put) {
         craft_members_out(&s->putting->configuration, &s->kept.membership);
         craft_snapshot_saved(s, 0);
@@ -338,11 +364,8 @@ static void read_done(struct raft_barrier *request, int status)
     craft_give_up_snapshot(r->server);
     if (status)
         refuse(r->server, r->ticket, status);
-    else {
-        sim_action *a = sim_outbox_add(&r->server->out, SIM_DO_READ_READY);
-        a->ticket = r->ticket;
-        a->index = request->index - 1;
-    }
+    else
+        sim_outbox_ready(&r->server->out, r->ticket, request->index - 1);
     raft_free(r);
 }
 
@@ -368,7 +391,7 @@ static void transfer_done(struct raft_transfer *request)
     const char *address;
     raft_leader(&s->raft, &leader, &address);
     if (leader == request->id)
-        sim_outbox_add(&s->out, SIM_DO_DONE);
+        sim_outbox_done(&s->out, 0);
     else
         sim_outbox_refuse(&s->out, 0, "timeout", 0);
     raft_free(request);
@@ -507,6 +530,11 @@ static const sim_actions *craft_outbox(void *self)
     return sim_outbox_todo(&((server *)self)->out);
 }
 
+static const sim_library_report *craft_reports(void *self, uint32_t *n)
+{
+    return sim_outbox_reports(&((server *)self)->out, n);
+}
+
 static void craft_inspect(const void *self, sim_view *out)
 {
     *out = ((const server *)self)->out.view;
@@ -541,7 +569,10 @@ const sim_engine wavetank_engine = {
     .app_failed = craft_app_failed,
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
-    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES,
+    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_APPLIED,
     .settings = settings,
+    .reports = craft_reports,
+    .set_logging = craft_set_logging,
+    .before_start = craft_before_start,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

@@ -3,7 +3,8 @@
  * C-Raft 0.15 (Debian's libraft-dev) is a library with callbacks, a heap and a clock of its
  * own, none of which knows of the simulator.  Its log begins with 1@1, the first configuration,
  * where the simulator's is empty: every index and term of the library is one higher.  The bytes
- * of its commands are the simulator's own sim_entry.
+ * of its commands are the simulator's own sim_entry.  Its state machine is a running hash of
+ * them, which stands before the simulator's bytes in each snapshot.
  *
  *     entries.c    its heap, members and entries      storage.c    log and snapshots
  *     messages.c   messages, both ways                craft.c      one call to a server */
@@ -33,6 +34,7 @@ typedef struct message {
     sim_membership members;
     uint64_t members_index;
     const char *members_text;
+    uint64_t state; /* INSTALL: of the state machine; it is no field of the trace */
     uint32_t n, bytes_n;
     bool yes, transfer;
     sim_entry entries[];
@@ -66,6 +68,8 @@ typedef struct server {
     struct raft raft;
     struct raft_io io;
     struct raft_fsm fsm;
+    struct raft_tracer tracer;
+    uint64_t state; /* of the state machine */
     raft_io_tick_cb tick;
     raft_io_recv_cb receive;
     sim_engine_config config;
@@ -86,6 +90,7 @@ typedef struct server {
     struct raft_io_snapshot_put *put; /* it waits until its snapshot is saved */
     const struct raft_snapshot *putting;
     sim_snapshot kept; /* the newest snapshot, as the cluster has it */
+    uint64_t kept_state, put_state; /* in `kept`, and in the snapshot that was put last */
     change change;
     const struct config *last_config;
     sim_entry *entries; /* on their way out */
@@ -133,6 +138,9 @@ struct raft_entry *craft_entries_in(const sim_entry *entries, size_t n,
 
 void craft_storage(struct raft_io *io, struct raft_fsm *fsm); /* its functions */
 struct raft_snapshot *craft_new_snapshot(server *s);
+/* A snapshot's data in the library, and its two parts. */
+struct raft_buffer craft_pack(uint64_t state, const void *bytes, size_t n);
+sim_extra craft_unpack(const struct raft_buffer *data, uint64_t *state);
 /* The library has a snapshot of its own that waits to be saved. */
 bool craft_has_snapshot(const server *s);
 void craft_give_up_snapshot(server *s);

@@ -80,13 +80,16 @@ static void send_append(server *s, const struct raft_message *m)
 static void send_snapshot(server *s, const struct raft_message *m)
 {
     const struct raft_install_snapshot *a = &m->install_snapshot;
-    message *out = new_message(s, INSTALL, m, a->term, a->data.len);
+    uint64_t state;
+    const sim_extra rest = craft_unpack(&a->data, &state);
+    message *out = new_message(s, INSTALL, m, a->term, rest.n);
+    out->state = state;
     out->point = (sim_entry_id){a->last_index - 1, a->last_term - 1};
     out->members_index = less(a->conf_index);
     craft_members_out(&a->conf, &out->members);
     out->members_text = craft_config_now(s, &a->conf)->text;
-    out->bytes_n = (uint32_t)a->data.len;
-    memcpy(out->entries, a->data.base, a->data.len);
+    out->bytes_n = rest.n;
+    memcpy(out->entries, rest.bytes, rest.n);
 }
 
 int craft_send(struct raft_io *io, struct raft_io_send *request, const struct raft_message *m,
@@ -144,11 +147,12 @@ static void receive_snapshot(server *s, const message *in, struct raft_message *
 {
     struct raft_install_snapshot *a = &m->install_snapshot;
     m->type = RAFT_IO_INSTALL_SNAPSHOT;
-    *a = (struct raft_install_snapshot){.term = in->head.term + 1,
-                                        .last_index = in->point.index + 1,
-                                        .last_term = in->point.term + 1,
-                                        .conf_index = in->members_index + 1,
-                                        .data = craft_copy(in->entries, in->bytes_n)};
+    *a =
+        (struct raft_install_snapshot){.term = in->head.term + 1,
+                                       .last_index = in->point.index + 1,
+                                       .last_term = in->point.term + 1,
+                                       .conf_index = in->members_index + 1,
+                                       .data = craft_pack(in->state, in->entries, in->bytes_n)};
     craft_members_in(&in->members, s->config.names, &a->conf);
 }
 

@@ -3,6 +3,21 @@
 
 /* ---- its own state ------------------------------------------- */
 
+struct raft_buffer craft_pack(uint64_t state, const void *bytes, size_t n)
+{
+    char *data = memcpy(raft_malloc(sizeof state + n), &state, sizeof state);
+    if (n)
+        memcpy(data + sizeof state, bytes, n);
+    return (struct raft_buffer){data, sizeof state + n};
+}
+
+sim_extra craft_unpack(const struct raft_buffer *data, uint64_t *state)
+{
+    memcpy(state, data->base, sizeof *state);
+    return (sim_extra){(const uint8_t *)data->base + sizeof *state,
+                       (uint32_t)(data->len - sizeof *state)};
+}
+
 struct raft_snapshot *craft_new_snapshot(server *s)
 {
     struct raft_snapshot *out = raft_calloc(1, sizeof *out);
@@ -11,7 +26,7 @@ struct raft_snapshot *craft_new_snapshot(server *s)
     craft_members_in(&s->kept.membership, s->config.names, &out->configuration);
     out->configuration_index = out->index;
     out->bufs = raft_malloc(sizeof *out->bufs);
-    out->bufs[0] = craft_copy(s->kept.bytes, s->kept.n);
+    out->bufs[0] = craft_pack(s->kept_state, s->kept.bytes, s->kept.n);
     out->n_bufs = 1;
     return out;
 }
@@ -150,27 +165,36 @@ void craft_give_up_snapshot(server *s)
         craft_snapshot_saved(s, RAFT_CANCELED);
 }
 
+/* The library passes no index.  It is the one after last_applied, which is ours plus 1. */
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *bytes, void **result)
 {
-    (void)bytes;
-    craft_give_up_snapshot(fsm->data);
+    server *s = fsm->data;
+    sim_entry entry;
+    memcpy(&entry, bytes->base, sizeof entry);
+    if (entry.kind != SIM_ENTRY_NOOP) /* after a restart, the substitute no-op is a barrier */
+        s->state = s->state * 1000003 + entry.checksum;
+    sim_outbox_applied(&s->out, s->raft.last_applied, &entry);
+    sim_outbox_digest(&s->out, s->state);
+    craft_give_up_snapshot(s);
     *result = NULL;
     return 0;
 }
 
-/* The cluster has the application's state. */
+/* The cluster's bytes join it in craft_new_snapshot(). */
 static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsigned *n)
 {
-    (void)fsm;
     *bytes = raft_malloc(sizeof **bytes);
-    **bytes = craft_copy("", 0);
+    **bytes = craft_pack(((server *)fsm->data)->state, NULL, 0);
     *n = 1;
     return 0;
 }
 
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *bytes)
 {
-    (void)fsm;
+    server *s = fsm->data;
+    const sim_extra rest = craft_unpack(bytes, &s->state);
+    sim_outbox_restored(&s->out, s->kept.last.index, rest.bytes, rest.n);
+    sim_outbox_digest(&s->out, s->state);
     raft_free(bytes->base);
     return 0;
 }
@@ -184,12 +208,14 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
     request->cb = done;
     s->put = request;
     s->putting = snapshot;
+    const sim_extra rest = craft_unpack(snapshot->bufs, &s->put_state);
     if (craft_has_snapshot(s))
         return 0;
     sim_membership members;
     craft_members_out(&snapshot->configuration, &members);
     sim_outbox_install(&s->out, (sim_entry_id){snapshot->index - 1, snapshot->term - 1},
-                       &members, snapshot->bufs[0].base, (uint32_t)snapshot->bufs[0].len);
+                       &members, rest.bytes, rest.n);
+    sim_outbox_extra(&s->out, &s->put_state, sizeof s->put_state);
     s->next = snapshot->index + 1;
     return 0;
 }

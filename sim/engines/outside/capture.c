@@ -134,6 +134,7 @@ static void start_collector(void)
     outside_output output;
     int ends[2];
     collector.was_started = true;
+    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* keeps the order of the two streams */
     collector.has_output = os_shared_memory(sizeof *collector.has_output);
     if (!collector.has_output || socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0)
         return;

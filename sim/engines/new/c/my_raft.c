@@ -14,8 +14,8 @@ typedef struct message {
     sim_entry_id point;
     uint64_t index;
     bool yes;
-    uint32_t n;
-    sim_entry entries[];
+    uint32_t n, bytes;
+    sim_entry entries[]; /* or the bytes of a snapshot */
 } message;
 
 static const sim_message_value
@@ -28,12 +28,16 @@ static const sim_message_value
                 {0}},
     appended[] = {{"ok", SIM_VALUE_YESNO, false, offsetof(message, yes), 0},
                   {"match", SIM_VALUE_NUMBER, false, offsetof(message, index), 0},
-                  {0}};
+                  {0}},
+    sent_snapshot[] = {{"last", SIM_VALUE_POINT, false, offsetof(message, point), 0},
+                       {"bytes", SIM_VALUE_BYTES, false, offsetof(message, bytes), 0},
+                       {0}};
 static const sim_message_type types[] = {
     [RAFT_VOTE] = {"RequestVote", vote, sizeof(message)},
     [RAFT_VOTED] = {"RequestVoteReply", voted, sizeof(message)},
     [RAFT_APPEND] = {"AppendEntries", append, sizeof(message)},
     [RAFT_APPENDED] = {"AppendEntriesReply", appended, sizeof(message)},
+    [RAFT_SNAPSHOT] = {"InstallSnapshot", sent_snapshot, sizeof(message)},
 };
 
 /* ---- a server ------------------------------------------------------------------------------
@@ -46,6 +50,8 @@ typedef struct server {
     sim_entry *to;    /* entries on their way to the cluster */
     raft_entry *from; /* and from there */
     uint32_t to_capacity, from_capacity;
+    uint64_t state;  /* the state machine: a running hash of the commands */
+    uint64_t stored; /* the state in the snapshot on the disk */
 } server;
 
 /* The library sees bytes: the cluster's whole entry, which it gives back as it is. */
@@ -72,6 +78,22 @@ static const raft_entry *from_cluster(server *s, const sim_entry *entries, uint3
     return s->from;
 }
 
+/* The library's snapshots have our own state, and then that of Wavetank's application. */
+typedef struct image {
+    uint64_t state;
+    uint8_t bytes[];
+} image;
+
+static raft_snapshot new_snapshot(sim_entry_id last, uint64_t state, const uint8_t *bytes,
+                                  uint64_t n)
+{
+    image *data = malloc(sizeof *data + n);
+    data->state = state;
+    if (n)
+        memcpy(data->bytes, bytes, n);
+    return (raft_snapshot){last.index, last.term, data, sizeof *data + n};
+}
+
 /* ---- what the library asks for
  * ----------------------------------------------------------------- */
 
@@ -91,13 +113,18 @@ static void send(void *program, const raft_message *m)
 {
     server *s = program;
     message *out = sim_outbox_send(&s->out, (uint8_t)m->type, (sim_id)m->to, m->term,
-                                   sizeof *out + m->n * sizeof(sim_entry));
+                                   sizeof *out + m->n * sizeof(sim_entry) + m->snapshot.bytes);
     out->point = (sim_entry_id){m->index, m->index_term};
     out->index = m->type == RAFT_APPEND ? m->commit : m->index;
     out->yes = m->yes;
     out->n = m->n;
     if (m->n)
         memcpy(out->entries, to_cluster(s, m->entries, m->n), m->n * sizeof(sim_entry));
+    if (m->type == RAFT_SNAPSHOT) {
+        out->point = (sim_entry_id){m->snapshot.index, m->snapshot.term};
+        out->bytes = (uint32_t)m->snapshot.bytes;
+        memcpy(out->entries, m->snapshot.data, out->bytes);
+    }
 }
 
 static void wait_for_leader(void *program)
@@ -107,7 +134,46 @@ static void wait_for_leader(void *program)
                      s->config.election_max);
 }
 
-static const raft_io io = {save, append_entries, send, wait_for_leader};
+/* Wavetank's disk keeps its application's bytes, and our state as the snapshot's extra. */
+static void store_state(server *s, uint64_t state)
+{
+    s->stored = state;
+    sim_outbox_extra(&s->out, &s->stored, sizeof s->stored);
+}
+
+static void install(void *program, const raft_snapshot *snapshot)
+{
+    server *s = program;
+    const image *data = snapshot->data;
+    sim_outbox_install(&s->out, (sim_entry_id){snapshot->index, snapshot->term},
+                       &s->config.first, data->bytes,
+                       (uint32_t)(snapshot->bytes - sizeof *data));
+    store_state(s, data->state);
+}
+
+/* The state machine reports all that it gets, so that Wavetank judges the apply path. */
+static void apply(void *program, uint64_t index, const raft_entry *entry)
+{
+    server *s = program;
+    const sim_entry *command = entry->data;
+    if (command)
+        s->state = s->state * 1000003 + command->checksum;
+    sim_outbox_applied(&s->out, index, command);
+    sim_outbox_digest(&s->out, s->state);
+}
+
+static void restore_state(void *program, const raft_snapshot *snapshot)
+{
+    server *s = program;
+    const image *data = snapshot->data;
+    s->state = data->state;
+    sim_outbox_restored(&s->out, snapshot->index, data->bytes,
+                        (uint32_t)(snapshot->bytes - sizeof *data));
+    sim_outbox_digest(&s->out, s->state);
+}
+
+static const raft_io io = {save,    append_entries, send,         wait_for_leader,
+                           install, apply,          restore_state};
 
 /* ---- what the cluster calls
  * ---------------------------------------------------------------------- */
@@ -147,13 +213,23 @@ static void end(server *s)
     sim_outbox_end(&s->out, role, (sim_id)s->raft->leader, s->raft->commit);
 }
 
+static void before_start(void *self, const sim_start_details *details)
+{
+    server *s = self;
+    if (details->snapshot_extra.n == sizeof s->stored)
+        memcpy(&s->stored, details->snapshot_extra.bytes, sizeof s->stored);
+}
+
 static void start(void *self, sim_us now, const sim_durable *disk)
 {
     server *s = self;
     (void)now;
     sim_outbox_start(&s->out, &s->config, disk);
-    raft_start(s->raft, disk->term, disk->vote,
+    const raft_snapshot kept =
+        new_snapshot(disk->snapshot.last, s->stored, disk->snapshot.bytes, disk->snapshot.n);
+    raft_start(s->raft, disk->term, disk->vote, &kept,
                from_cluster(s, disk->entries, (uint32_t)disk->n), disk->n);
+    free((void *)kept.data);
     end(s);
 }
 
@@ -163,17 +239,19 @@ static void receive(void *self, sim_us now, const sim_message *head)
     const message *m = (const message *)head;
     (void)now;
     sim_outbox_begin(&s->out);
-    raft_receive(s->raft, &(raft_message){.type = (raft_message_type)head->type,
-                                          .from = head->from,
-                                          .to = head->to,
-                                          .term = head->term,
-                                          .index = head->type == RAFT_APPENDED ? m->index
-                                                                               : m->point.index,
-                                          .index_term = m->point.term,
-                                          .commit = m->index,
-                                          .yes = m->yes,
-                                          .entries = from_cluster(s, m->entries, m->n),
-                                          .n = m->n});
+    raft_receive(
+        s->raft,
+        &(raft_message){.type = (raft_message_type)head->type,
+                        .from = head->from,
+                        .to = head->to,
+                        .term = head->term,
+                        .index = head->type == RAFT_APPENDED ? m->index : m->point.index,
+                        .index_term = m->point.term,
+                        .commit = m->index,
+                        .yes = m->yes,
+                        .entries = from_cluster(s, m->entries, m->n),
+                        .n = m->n,
+                        .snapshot = {m->point.index, m->point.term, m->entries, m->bytes}});
     end(s);
 }
 
@@ -213,6 +291,37 @@ static void propose(void *self, sim_us now, uint64_t ticket, const sim_entry *en
     end(s);
 }
 
+/* Our state machine can only save its present state, so it declines any other index. */
+static void take_snapshot(void *self, sim_us now, uint64_t index, const uint8_t *bytes,
+                          uint64_t n)
+{
+    server *s = self;
+    (void)now;
+    sim_outbox_begin(&s->out);
+    if (index != s->raft->applied || index <= s->raft->snapshot.index)
+        return;
+    const sim_entry_id last = {index, s->raft->log[index].term};
+    const raft_snapshot taken = new_snapshot(last, s->state, bytes, n);
+    raft_compact(s->raft, taken.data, taken.bytes);
+    free((void *)taken.data);
+    sim_outbox_compact(&s->out, last, &s->config.first);
+    store_state(s, s->state);
+    end(s);
+}
+
+/* The library waits only for persisted(), which follows. */
+static void installed(void *self, sim_us now, sim_entry_id last, const uint8_t *bytes,
+                      uint64_t n)
+{
+    (void)now, (void)last, (void)bytes, (void)n;
+    sim_outbox_begin(&((server *)self)->out);
+}
+
+static const sim_library_report *reports(void *self, uint32_t *n)
+{
+    return sim_outbox_reports(&((server *)self)->out, n);
+}
+
 static const sim_actions *outbox(void *self)
 {
     return sim_outbox_todo(&((server *)self)->out);
@@ -240,5 +349,10 @@ const sim_engine wavetank_engine = {
     .propose = propose,
     .outbox = outbox,
     .inspect = inspect,
+    .before_start = before_start,
+    .snapshot = take_snapshot,
+    .installed = installed,
+    .can = SIM_CAN_APPLIED,
+    .reports = reports,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

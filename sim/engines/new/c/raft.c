@@ -32,6 +32,51 @@ static uint64_t term_at(const raft *r, uint64_t index)
     return index ? r->log[index].term : 0;
 }
 
+/* ---- snapshots and the state machine ------------------------------------------------------
+ */
+
+/* If the log does not reach the snapshot, it gets empty entries up to there. */
+static void keep_snapshot(raft *r, const raft_snapshot *s)
+{
+    for (uint64_t i = 1; i <= s->index; i++) {
+        if (i > r->last)
+            put(r, i, &(raft_entry){0});
+        free((void *)r->log[i].data);
+        r->log[i] = (raft_entry){.term = s->term};
+    }
+    free((void *)r->snapshot.data);
+    r->snapshot = *s;
+    r->snapshot.data = memcpy(malloc(s->bytes + 1), s->data, s->bytes);
+}
+
+static void restore(raft *r, const raft_snapshot *s)
+{
+    while (r->last)
+        free((void *)r->log[r->last--].data);
+    keep_snapshot(r, s);
+    r->io->restore(r->program, &r->snapshot);
+    r->commit = r->applied = s->index;
+}
+
+static void apply_committed(raft *r)
+{
+    while (r->applied < r->commit && r->applied < r->last) {
+        r->applied++;
+        r->io->apply(r->program, r->applied, &r->log[r->applied]);
+    }
+}
+
+void raft_compact(raft *r, const void *data, size_t bytes)
+{
+    keep_snapshot(r, &(raft_snapshot){r->applied, term_at(r, r->applied), data, bytes});
+}
+
+/* Entries in the snapshot are committed, so they agree with those of every leader. */
+static bool has_entry(const raft *r, uint64_t index, uint64_t term)
+{
+    return index < r->snapshot.index || (index <= r->last && term_at(r, index) == term);
+}
+
 /* ---- what it sends --------------------------------------------------------------------- */
 
 static void send(raft *r, raft_message m)
@@ -44,6 +89,10 @@ static void send(raft *r, raft_message m)
 static void replicate(raft *r, int to)
 {
     const uint64_t next = r->next[to];
+    if (next <= r->snapshot.index) {
+        send(r, (raft_message){.type = RAFT_SNAPSHOT, .to = to, .snapshot = r->snapshot});
+        return;
+    }
     send(r, (raft_message){.type = RAFT_APPEND,
                            .to = to,
                            .index = next - 1,
@@ -137,11 +186,10 @@ static void on_append(raft *r, const raft_message *m)
         r->role = RAFT_FOLLOWER;
         r->leader = m->from;
         r->io->wait(r->program);
-        yes = m->index <= r->last && term_at(r, m->index) == m->index_term;
+        yes = has_entry(r, m->index, m->index_term);
     }
     uint32_t known = 0;
-    while (yes && known < m->n && m->index + known < r->last &&
-           r->log[m->index + 1 + known].term == m->entries[known].term)
+    while (yes && known < m->n && has_entry(r, m->index + 1 + known, m->entries[known].term))
         known++;
     if (yes && known < m->n)
         append(r, m->index + 1 + known, m->entries + known, m->n - known);
@@ -149,6 +197,22 @@ static void on_append(raft *r, const raft_message *m)
     if (r->commit < m->commit && r->commit < agreed)
         r->commit = m->commit < agreed ? m->commit : agreed;
     send(r, (raft_message){.type = RAFT_APPENDED, .to = m->from, .yes = yes, .index = agreed});
+}
+
+/* After the snapshot, if it is needed, this is an append without entries. */
+static void on_snapshot(raft *r, const raft_message *m)
+{
+    const raft_snapshot *s = &m->snapshot;
+    if (m->term == r->term && !has_entry(r, s->index, s->term)) {
+        r->io->install(r->program, s);
+        r->durable = 0;
+        restore(r, s);
+    }
+    on_append(r, &(raft_message){.from = m->from,
+                                 .term = m->term,
+                                 .index = s->index,
+                                 .index_term = s->term,
+                                 .commit = s->index});
 }
 
 static void on_appended(raft *r, const raft_message *m)
@@ -190,7 +254,11 @@ void raft_receive(raft *r, const raft_message *m)
     case RAFT_APPENDED:
         on_appended(r, m);
         break;
+    case RAFT_SNAPSHOT:
+        on_snapshot(r, m);
+        break;
     }
+    apply_committed(r);
 }
 
 void raft_written(raft *r, uint64_t index, uint64_t term)
@@ -199,6 +267,7 @@ void raft_written(raft *r, uint64_t index, uint64_t term)
         r->durable = index;
     if (r->role == RAFT_LEADER)
         count_copies(r);
+    apply_committed(r);
 }
 
 uint64_t raft_propose(raft *r, const void *data, size_t bytes)
@@ -223,13 +292,16 @@ raft *raft_new(int id, const int *servers, int n, const raft_io *io, void *progr
     return r;
 }
 
-void raft_start(raft *r, uint64_t term, int vote, const raft_entry *log, uint64_t n)
+void raft_start(raft *r, uint64_t term, int vote, const raft_snapshot *snapshot,
+                const raft_entry *log, uint64_t n)
 {
     r->term = term;
     r->vote = vote;
+    if (snapshot->index)
+        restore(r, snapshot);
     for (uint64_t i = 0; i < n; i++)
-        put(r, i + 1, &log[i]);
-    r->durable = n;
+        put(r, snapshot->index + i + 1, &log[i]);
+    r->durable = r->last;
     r->io->wait(r->program);
 }
 
@@ -237,6 +309,7 @@ void raft_free(raft *r)
 {
     while (r->last)
         free((void *)r->log[r->last--].data);
+    free((void *)r->snapshot.data);
     free(r->log);
     free(r);
 }
