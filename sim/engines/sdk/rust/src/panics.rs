@@ -27,14 +27,13 @@ pub fn end_engine_at_panic() {
         let place = info.location().map_or(String::new(), |place| short_path(&place.to_string()));
         let message = payload.downcast_ref::<String>().map(String::as_str);
         let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
-        // std::backtrace needs Rust 1.65, so the stack is taken from the default hook.
-        std::env::set_var("RUST_BACKTRACE", "1");
-        let printed = capture_stderr(|| default_hook(info)).unwrap_or_default();
+        // Naming the frames takes as long as many runs, and a search replays what it reports.
+        let printed = if current::logs() { backtrace(|| default_hook(info)) } else { None };
         fail(&format!(
             "\nthread '{}' panicked at {place}:\n{}\n{}",
             name.unwrap_or("<unnamed>"),
             message.unwrap_or("Box<dyn Any>"),
-            stack(&printed),
+            stack(&printed.unwrap_or_default()),
         ))
     }));
 }
@@ -45,6 +44,12 @@ pub fn fail(report: &str) -> ! {
     let _ =
         io::stderr().write_all(format!("{report}{node} failed at the call '{call}'\n").as_bytes());
     std::process::exit(1)
+}
+
+/// std::backtrace needs Rust 1.65, so the stack is taken from the default hook.
+fn backtrace(default_hook: impl FnOnce()) -> Option<String> {
+    std::env::set_var("RUST_BACKTRACE", "1");
+    capture_stderr(default_hook).ok()
 }
 
 fn capture_stderr(print: impl FnOnce()) -> io::Result<String> {
