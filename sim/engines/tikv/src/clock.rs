@@ -41,7 +41,7 @@ impl Ticks {
         let min = node.election.0.div_ceil(length_us).max(HEARTBEAT_TICKS + 1);
         // Rounding must leave a choice, or split votes would repeat forever.
         let max = node.election.1.div_ceil(length_us).max(min + 2);
-        let next_at = now() + 1 + node.seed % length_us; // the nodes do not tick together
+        let next_at = now() + 1 + Random::new(node).below(length_us); // each has its own phase
         Ticks { length_us, next_at, timeouts: min..max, timeout: min, drawn_for: None }
     }
 

@@ -66,7 +66,7 @@ impl wavetank::Server for Server {
         Server {
             raft: RawNode::new(&config, disk, &logger).expect("a good configuration"),
             clock: Clock::new(&node, modes.ticks),
-            random: Random(node.seed),
+            random: Random::new(&node),
             node,
             modes,
             machine,

@@ -93,9 +93,14 @@ pub fn config(node: &Node, modes: Modes, applied: u64) -> Config {
 }
 
 /// SplitMix64, for the adapter's own decisions.
-pub struct Random(pub u64);
+pub struct Random(u64);
 
 impl Random {
+    /// Two nodes with one seed would tick together and split every vote, so the ID counts too.
+    pub fn new(node: &Node) -> Random {
+        Random(node.seed ^ node.id(&node.name) << 56)
+    }
+
     pub fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
