@@ -5,6 +5,7 @@
 #include "tools/io/worker_pool.h"
 #include "tools/outside.h"
 #include "tools/run/annotations.h"
+#include "tools/run/finding_report.h"
 #include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 #include "tools/run/watch.h"
@@ -29,6 +30,7 @@ enum {
     OPTION,
     KEEP_GOING,
     ANNOTATE,
+    REPORT,
     WATCH,
     JUNIT,
     JUNIT_STRICT,
@@ -65,6 +67,8 @@ static const cmd_option options[] = {
     [KEEP_GOING] = {"keep-going", 'k', NULL,
                     "continue after a failed expectation, and report all of them"},
     [ANNOTATE] = {"annotate", 0, NULL, "print the scenario with the effect of each line"},
+    [REPORT] = {"report", 0, NULL, "write report/NAME.md, for a library's issue tracker",
+                .makes = &outputs_report},
     [WATCH] = {"watch", 'w', NULL, "run again when a scenario or an included file changes"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
     [JUNIT_STRICT] = {"junit-strict", 0, NULL,

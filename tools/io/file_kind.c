@@ -54,16 +54,28 @@ static file_head first_line(file_head head)
 #define FORMAT "\"format\":\"wavetank-trace/" DIGITS "\""
 #define XML    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
 
-static bool is_unchanged_scenario(file_head head)
+static bool ends_with_checksum(file_head head, const char *before, const char *after)
 {
-    char line[sizeof FILE_CHECKSUM_LINE + 17];
-    const size_t line_len = sizeof line - 1;
+    enum { CHECKSUM_DIGITS = 16 };
+    char line[sizeof FILE_CHECKSUM_COMMENT + CHECKSUM_DIGITS + sizeof " -->"];
+    const size_t line_len = strlen(before) + CHECKSUM_DIGITS + strlen(after);
+    assert(line_len < sizeof line);
     if (!head.is_whole || head.len < line_len)
         return false;
     const size_t text_len = head.len - line_len;
-    (void)snprintf(line, sizeof line, FILE_CHECKSUM_LINE "%016" PRIx64 "\n",
-                   sim_hash_bytes(0, head.at, text_len));
+    (void)snprintf(line, sizeof line, "%s%016" PRIx64 "%s", before,
+                   sim_hash_bytes(0, head.at, text_len), after);
     return memcmp(head.at + text_len, line, line_len) == 0;
+}
+
+static bool is_unchanged_scenario(file_head head)
+{
+    return ends_with_checksum(head, FILE_CHECKSUM_LINE, "\n");
+}
+
+static bool is_unchanged_report(file_head head)
+{
+    return ends_with_checksum(head, FILE_CHECKSUM_COMMENT, " -->\n");
 }
 
 /* A recording must not have "source" in its header.  A full disk can leave a header
@@ -165,6 +177,7 @@ static const struct {
 } kinds[FILE_KINDS] = {
     [FILE_TEMPLATE] = {.name = "file"},
     [FILE_SCENARIO] = {"scenario", .recognize = is_unchanged_scenario},
+    [FILE_REPORT] = {"unedited report", .recognize = is_unchanged_report},
     [FILE_TRACE] = {"trace", .recognize = is_trace},
     [FILE_IMPORTED] = {"imported recording",
                        .patterns = {"{" FORMAT ",\"nodes\":[" ANY "],\"logs\":[" ANY

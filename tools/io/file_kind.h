@@ -31,6 +31,7 @@ typedef enum file_kind {
     FILE_RST,
     FILE_DOCS_KEYS,
     FILE_ENGINE_LOG,
+    FILE_REPORT, /* recognized only while its checksum holds */
     FILE_KINDS,
 } file_kind;
 
@@ -41,6 +42,9 @@ typedef enum file_kind {
 
 /* The last line of a scenario: this text, 16 hex digits and a newline. */
 #define FILE_CHECKSUM_LINE "# Once you edit this file, wavetank will not replace it. Checksum: "
+/* The last line of a report: this text, 16 hex digits, " -->" and a newline. */
+#define FILE_CHECKSUM_COMMENT                                                                  \
+    "<!-- Once you edit this file, wavetank will not replace it. Checksum: "
 
 typedef struct file_head {
     const char *at; /* the first bytes of a file, followed by a NUL */

@@ -67,6 +67,9 @@ void run_result_files(const run_result *r, outputs *all);
 void run_result_unfinished(run_result *r);
 const char *run_verdict_name(run_verdict v); /* "passed", "failed", "no progress", … */
 
+/* Appends the options that a command needs to make the same run, each after a blank. */
+void run_put_settings(const run_settings *s, sim_text *out);
+
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
 void run_one(const run_settings *s, const load_name *name, run_result *out);
 run_loaded_fn run_loaded; /* one ordinary run */

@@ -2,6 +2,7 @@
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
 #include "tools/run/annotations.h"
+#include "tools/run/finding_report.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
 #include <assert.h>
@@ -121,6 +122,25 @@ static void add_command(const char *what, const char *command, const char *path,
     sim_text_format(out, "%s\n", after);
 }
 
+void run_put_settings(const run_settings *s, sim_text *out)
+{
+    const scenario_overrides *over = &s->over;
+    if (over->seed)
+        sim_text_format(out, " --seed %" PRIu64, *over->seed);
+    for (uint32_t i = 0; i < over->bugs_n; i++) {
+        sim_text_put(out, " --bug ");
+        cmd_shell_word(over->bugs[i], out);
+    }
+    for (uint32_t i = 0; i < over->options_n; i++) {
+        sim_text_put(out, " --option ");
+        cmd_shell_word(over->options[i], out);
+    }
+    if (over->keep_going)
+        sim_text_put(out, " --keep-going");
+    if (s->foreign)
+        sim_text_put(out, s->foreign);
+}
+
 /* A trace holds all that its run was given; a scenario has to be given it again. */
 static void add_commands(const run_settings *s, const load_name *name, const char *trace_path,
                          uint64_t seq, sim_text *out)
@@ -129,20 +149,8 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
     const char *path = trace_path ? trace_path : name->path.at;
     sim_text again = {0}, at = {0};
     sim_text_put(&again, "");
-    if (!trace_path && over->seed)
-        sim_text_format(&again, " --seed %" PRIu64, *over->seed);
-    for (uint32_t i = 0; !trace_path && i < over->bugs_n; i++) {
-        sim_text_put(&again, " --bug ");
-        cmd_shell_word(over->bugs[i], &again);
-    }
-    for (uint32_t i = 0; !trace_path && i < over->options_n; i++) {
-        sim_text_put(&again, " --option ");
-        cmd_shell_word(over->options[i], &again);
-    }
-    if (!trace_path && over->keep_going)
-        sim_text_put(&again, " --keep-going");
-    if (!trace_path && s->foreign)
-        sim_text_put(&again, s->foreign);
+    if (!trace_path)
+        run_put_settings(s, &again);
     sim_text_format(&at, "%s --at %" PRIu64, again.at, seq);
     sim_text_format(out, "\n%sWhat next%s\n", s->colour ? "\033[1m" : "",
                     s->colour ? "\033[0m" : "");
@@ -247,17 +255,20 @@ static void report(const run_settings *s, const load_name *name, const run *ran,
                  &out->report);
 }
 
-static bool write_outputs(const run_settings *s, const load_name *name, const trace *t,
-                          bool is_whole, run_result *out, files_error *error)
+static bool write_outputs(const run_settings *s, const load_name *name, const load *l,
+                          const run *ran, bool is_whole, run_result *out, files_error *error)
 {
+    const trace *t = ran->trace;
     files_list written = {0};
     outputs_remove(s->out, name->short_name.at, is_whole ? s->outputs : &(outputs){0});
     bool good =
         outputs_write(s->out, name->short_name.at, t, &outputs_metadata, &written, error);
     files_list_free(&written); /* it is there always: nobody asks where */
     for (uint32_t i = 0; good && is_whole && i < s->outputs->n; i++) {
-        good = outputs_write_with(s->out, name->short_name.at, t, s->outputs->wanted[i],
-                                  &s->outputs->picture, &written, error);
+        good = s->outputs->wanted[i] == &outputs_report
+                   ? finding_report_write(s, l->scenario, name, ran, &written, error)
+                   : outputs_write_with(s->out, name->short_name.at, t, s->outputs->wanted[i],
+                                        &s->outputs->picture, &written, error);
         for (size_t k = 0; k < written.n; k++) {
             sim_text_char(&out->files, (char)('A' + i));
             sim_text_add(&out->files, written.at[k], strlen(written.at[k]) + 1);
@@ -284,7 +295,7 @@ static void after_run(const run_settings *s, const load_name *name, const load *
         report(s, name, ran, out);
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
-    if (s->out && !write_outputs(s, name, ran->trace, is_whole, out, &error))
+    if (s->out && !write_outputs(s, name, l, ran, is_whole, out, &error))
         run_result_write_failed(out, name, &error);
     else if (s->golden)
         compare(s, name, bytes, out);

@@ -1,0 +1,275 @@
+/* finding_report.c - writes a run as Markdown for an issue tracker (see finding_report.h). */
+#include "tools/run/finding_report.h"
+#include "scenarios/search/story.h"
+#include "sim/base/hash.h"
+#include "sim/engine_settings.h"
+#include "tools/run/machine_paths.h"
+#include "traces/harm.h"
+#include "traces/library_text.h"
+#include "traces/mermaid.h"
+#include "traces/waiting.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <string.h>
+
+const outputs_export outputs_report = {"report", ".md", FILE_REPORT, .typed = true};
+
+typedef struct report {
+    const run_settings *settings;
+    const scenario *scenario;
+    const run *ran;
+    const trace_event *failure; /* NULL: the trace has none */
+    sim_text commands;          /* the scenario without its comments and titles */
+    sim_text piece;             /* what is added next */
+    sim_text out;
+} report;
+
+/* ---- Markdown ---------------------------------------------------------------------------- */
+
+/* Moves the piece to `to`, without paths and control characters. */
+static void take_piece(report *r, sim_text *to)
+{
+    sim_text plain = {0};
+    sim_text_put(&plain, "");
+    sim_text_plain(&plain, r->piece.at, r->piece.len);
+    machine_paths_remove(plain.at, "…/", r->commands.at, to);
+    sim_text_free(&plain);
+    sim_text_clear(&r->piece);
+}
+
+/* Adds the piece as one line of plain text.  A tracker would take "@name" for a mention and
+ * "#1" for an issue, even behind a backslash. */
+static void add_line(report *r, const char *before)
+{
+    sim_text text = {0};
+    take_piece(r, &text);
+    sim_text_put(&r->out, before);
+    for (const char *at = text.at; *at; at++) {
+        const bool follows_word = at > text.at && isalnum((unsigned char)at[-1]);
+        if (strchr("\\`*[]<>&~|$", *at) || (*at == '_' && !follows_word))
+            sim_text_char(&r->out, '\\');
+        sim_text_add(&r->out, *at == '\n' ? " " : at, 1);
+        if (*at == '#' || (*at == '@' && !follows_word))
+            sim_text_put(&r->out, "&#8203;");
+    }
+    sim_text_put(&r->out, "\n\n");
+    sim_text_free(&text);
+}
+
+static void add_fence(size_t length, const char *language, sim_text *out)
+{
+    while (length--)
+        sim_text_char(out, '`');
+    sim_text_format(out, "%s\n", language);
+}
+
+static void add_code(const char *language, const char *text, sim_text *out)
+{
+    size_t fence = 3;
+    for (const char *at = text; (at = strchr(at, '`')); at += strspn(at, "`"))
+        fence = strspn(at, "`") < fence ? fence : strspn(at, "`") + 1;
+    text += strspn(text, "\n");
+    add_fence(fence, language, out);
+    sim_text_format(out, "%s%s", text, files_ends_in(text, "\n") ? "" : "\n");
+    add_fence(fence, "", out);
+    sim_text_char(out, '\n');
+}
+
+static void add_block(report *r, const char *language)
+{
+    sim_text text = {0};
+    take_piece(r, &text);
+    add_code(language, text.at, &r->out);
+    sim_text_free(&text);
+}
+
+/* ---- the harm ---------------------------------------------------------------------------- */
+
+static bool begins_with_name(const trace *t, const char *sentence)
+{
+    const size_t length = strcspn(sentence, " ',");
+    for (uint32_t i = 0; i < t->header.nodes_n; i++)
+        if (strlen(t->header.nodes[i]) == length &&
+            !strncmp(t->header.nodes[i], sentence, length))
+            return true;
+    return strncmp(sentence, "Raft ", 5) == 0 || isupper((unsigned char)sentence[1]);
+}
+
+/* Joins sentences, one on each line, with semicolons. */
+static void put_one_sentence(const trace *t, const char *lines, sim_text *out)
+{
+    for (const char *at = lines; *at;) {
+        const size_t length = strcspn(at, "\n"), start = out->len;
+        const char *next = at + length + (at[length] == '\n');
+        sim_text_add(out, at, length - (length && at[length - 1] == '.'));
+        if (at > lines && length && !begins_with_name(t, at))
+            out->at[start] = (char)tolower((unsigned char)*at);
+        sim_text_put(out, *next ? "; " : ".");
+        at = next;
+    }
+}
+
+static void put_harm(report *r)
+{
+    const scenario_outcome *outcome = &r->ran->outcome;
+    const trace *t = r->ran->trace;
+    sim_text lines = {0};
+    if (r->failure && r->failure->kind == SIM_EVENT_VIOLATION) {
+        trace_harm(t, r->failure, &lines);
+        if (!lines.len)
+            sim_text_format(&lines, "%s is violated", r->failure->as->violation.invariant);
+    } else if (outcome->not_applicable) {
+        sim_text_format(&lines, "Unknown, because %s", outcome->where.text);
+    } else if (outcome->engine_failed) {
+        sim_text_format(&lines, "A server fails: %s", outcome->where.text);
+    } else if (outcome->expected && outcome->actual) {
+        sim_text_format(&lines, "Line %u expects %s, but finds %s", outcome->line,
+                        outcome->expected, outcome->actual);
+    } else if (outcome->result != SCENARIO_PASSED) {
+        sim_text_format(&lines, "The run ends at line %u: %s", outcome->line,
+                        outcome->where.text);
+    } else {
+        sim_text_put(&lines, "Wavetank judged none: no invariant is violated, and the library "
+                             "does what the scenario's expectations describe");
+    }
+    put_one_sentence(t, lines.at, &r->piece);
+    sim_text_free(&lines);
+}
+
+/* ---- the parts --------------------------------------------------------------------------- */
+
+static void add_summary(report *r)
+{
+    const sim_config *config = scenario_config(r->scenario);
+    const trace_header *header = &r->ran->trace->header;
+    sim_options options = config->options;
+    sim_error checked_before;
+    scenario_override_options(&r->settings->over, &options, &checked_before);
+    sim_text_put(&r->piece, header->title);
+    add_line(r, "# ");
+    if (config->engine == &sim_engine_native)
+        sim_text_put(&r->piece, "Wavetank's built-in Raft " TRACE_PROGRAM_VERSION);
+    else
+        sim_engine_describe(config->engine, &options, &r->piece);
+    for (uint32_t i = 0; i < header->bugs_n; i++)
+        sim_text_format(&r->piece, ", with the planted bug %s", header->bugs[i]);
+    add_line(r, "**Library:** ");
+    put_harm(r);
+    add_line(r, "**Harm:** ");
+}
+
+static void add_evidence(report *r)
+{
+    const run *ran = r->ran;
+    trace_waiting why;
+    if (ran->outcome.details)
+        sim_text_put(&r->piece, ran->outcome.details);
+    else if (r->failure)
+        trace_failure_report(ran->trace, r->failure, false, &r->piece);
+    else if (trace_why_waiting(ran->trace, ran->trace->events_n, &why) && !why.unknown)
+        trace_waiting_print(&why, false, &r->piece);
+    if (!r->piece.len)
+        return;
+    sim_text_put(&r->out, r->failure || ran->outcome.details ? "## Evidence\n\n"
+                                                             : "## The end of the run\n\n");
+    add_block(r, "text");
+}
+
+static void add_diagram(report *r)
+{
+    if (!trace_mermaid_section(r->ran->trace, 0, &r->piece))
+        return;
+    sim_text_format(&r->out, "## Messages of the %s\n\n",
+                    r->failure ? "section that fails" : "last section");
+    add_block(r, "mermaid");
+}
+
+static void add_library_log(report *r)
+{
+    if (scenario_config(r->scenario)->engine == &sim_engine_native)
+        return;
+    sim_text_put(&r->out, "## The library's log\n\n");
+    trace_guilty_output(r->ran->trace, r->failure, false, &r->piece);
+    if (r->piece.len)
+        add_block(r, "text");
+    else
+        sim_text_put(&r->out, "The library printed nothing at these steps.\n\n");
+}
+
+/* One file must be enough, so includes and combinations are expanded. */
+static void add_scenario(report *r, const char *file)
+{
+    uint32_t files_n;
+    const scenario_file *files = scenario_files(r->scenario, &files_n);
+    const bool is_expanded = files_n > 1 || scenario_combinations_n(r->scenario);
+    sim_text_format(&r->out, "## Reproduce\n\nSave this as `%s`%s.\n\n", file,
+                    is_expanded ? " (the line numbers above are those before expansion)" : "");
+    if (is_expanded) {
+        search_flatten_with_titles(r->scenario, false, &r->piece);
+    } else {
+        const char *checksum = strstr(files->text, FILE_CHECKSUM_LINE);
+        const bool is_last = checksum && !checksum[strcspn(checksum, "\n") + 1];
+        sim_text_add(&r->piece, files->text,
+                     is_last ? (size_t)(checksum - files->text) : files->len);
+    }
+    add_block(r, "text");
+}
+
+static void add_command(report *r, const char *file)
+{
+    sim_text typed = {0}, command = {0};
+    sim_text_put(&typed, "wavetank run");
+    run_put_settings(r->settings, &typed);
+    sim_text_format(&typed, " %s", file);
+    machine_paths_remove_from_command(typed.at, &command);
+    sim_text_format(&r->out, "Run it with Wavetank " TRACE_PROGRAM_VERSION ". The run %s.\n\n",
+                    r->ran->outcome.result == SCENARIO_PASSED
+                        ? "passes while the library behaves as the scenario expects"
+                        : "fails as described above");
+    add_code("sh", command.at, &r->out);
+    sim_text_free(&typed);
+    sim_text_free(&command);
+}
+
+/* The last part of the name, in characters that need no quotes. */
+static void put_file_name(const char *name, sim_text *out)
+{
+    const char *slash = strrchr(name, '/');
+    for (const char *at = slash ? slash + 1 : name; *at; at++)
+        sim_text_add(out, isalnum((unsigned char)*at) || (*at == '-' && out->len) ? at : "_",
+                     1);
+    sim_text_put(out, ".scenario");
+}
+
+bool finding_report_write(const run_settings *s, const scenario *parsed, const load_name *name,
+                          const run *ran, files_list *written, files_error *error)
+{
+    const uint64_t seq = run_failing_seq(ran);
+    const trace_event *last = seq ? &ran->trace->events[seq - 1] : NULL;
+    report r = {s, parsed, ran, .failure = last && trace_is_failure(last) ? last : NULL};
+    sim_text file = {0}, path = {0};
+    sim_text_put(&r.commands, "");
+    sim_text_put(&r.piece, "");
+    scenario_flatten(parsed, &r.commands);
+    put_file_name(name->short_name.at, &file);
+    add_summary(&r);
+    add_scenario(&r, file.at);
+    add_command(&r, file.at);
+    add_diagram(&r);
+    add_evidence(&r);
+    add_library_log(&r);
+    sim_text_format(&r.out, FILE_CHECKSUM_COMMENT "%016" PRIx64 " -->\n",
+                    sim_hash_bytes(0, r.out.at, r.out.len));
+    outputs_path(s->out, outputs_report.kind, name->short_name.at, outputs_report.ending,
+                 &path);
+    const bool good = files_write(path.at, FILE_REPORT, r.out.at, r.out.len, error);
+    if (good)
+        files_list_add(written, path.at);
+    sim_text_free(&r.commands);
+    sim_text_free(&r.piece);
+    sim_text_free(&r.out);
+    sim_text_free(&file);
+    sim_text_free(&path);
+    return good;
+}

@@ -1,0 +1,14 @@
+/* finding_report.h - `run --report`: a run as Markdown for a library's issue tracker. */
+#ifndef TOOLS_RUN_FINDING_REPORT_H
+#define TOOLS_RUN_FINDING_REPORT_H
+#include "tools/run/jobs.h"
+
+/* It needs the scenario and the command line, so outputs_write() cannot make it. */
+extern const outputs_export outputs_report;
+
+/* Writes OUT/report/NAME.md of a run that was recorded whole, and adds the path to `written`.
+ */
+bool finding_report_write(const run_settings *s, const scenario *parsed, const load_name *name,
+                          const run *ran, files_list *written, files_error *error);
+
+#endif
