@@ -34,7 +34,8 @@ def files_below(folder):
 @test
 def the_module_is_usable_from_a_local_git_url(t):
     shutil.copytree(BINDING, t.path("clone/sim/engines/sdk/go"))
-    t.write("gitconfig", "[user]\nname = test\nemail = test@wavetank.invalid\n")
+    only_files = '[protocol]\nallow = never\n[protocol "file"]\nallow = always\n'
+    t.write("gitconfig", f"[user]\nname = test\nemail = test@wavetank.invalid\n{only_files}")
     env = {"GIT_CONFIG_GLOBAL": t.path("gitconfig"), "GOMODCACHE": t.path("modules")}
     mine = template(t)
     shutil.rmtree(t.path("mine/wavetank"))
@@ -47,11 +48,10 @@ def the_module_is_usable_from_a_local_git_url(t):
         commands.replace("COMMIT", "$commit"),
         "go build",
     ]
-    flags = {"GOFLAGS": "-buildvcs=false -modcacherw", "GIT_ALLOW_PROTOCOL": "file"}
     subprocess.run(
         ["sh", "-ec", "\n".join(script)],
         cwd=t.folder,
-        env=t.environment(**env, **flags),
+        env=t.environment(**env, GOFLAGS="-buildvcs=false -modcacherw"),
         check=True,
     )
     t.wavetank("run", "--engine", "mine/engine", "mine/first.scenario").expect(0)
@@ -68,12 +68,12 @@ def gos_test_cache_notices_scenarios_and_seeds(t):
         out = go(t, mine, "test", "./...", code=code, WAVETANK_SEEDS=seeds)
         return "(cached)" in out
 
-    t.write("mine/scenarios/part.txt", "elect n1\n")
-    t.scenario("mine/scenarios/a.scenario", 'cluster 3\ninclude "part.txt"\n')
+    t.write("mine/scenarios/part.txt", "define act\nelect n1\nend\n")
+    t.scenario("mine/scenarios/a.scenario", 'cluster 3\ninclude "part.txt"\nact\n')
     check([is_cached(), is_cached(), is_cached("3")] == [False, True, False], "seeds")
-    t.write("mine/scenarios/part.txt", "expect n1 leader\n")
+    t.write("mine/scenarios/part.txt", "define act\nexpect n1 leader\nend\n")
     check(not is_cached(code=1), "an included file")
-    t.write("mine/scenarios/part.txt", "elect n1\n")
+    t.write("mine/scenarios/part.txt", "define act\nelect n1\nend\n")
     check([is_cached(), is_cached()][1], "it is cached again")
     t.scenario("mine/found/b.scenario", "cluster 3\nexpect n1 leader\n")
     check(not is_cached(code=1), "a new scenario")
@@ -101,7 +101,7 @@ def a_shared_library_fails_like_the_program(t):
             varying = r"\.so\b|\d+\.\d+ s|goroutine \d+.*|\+0x\w+"
             reports.append(re.sub(varying, "", run.out))
             found = t.path(f"found-{fault}-{engine[2:]}")
-            t.wavetank("fuzz", *options, "--seeds", "1..1", "--found", found, env=env).expect(1)
+            t.wavetank("fuzz", *options, "--seeds", "1..10", "--found", found, env=env).expect(1)
             findings.append(list(files_below(found)))
         check(reports[0] == reports[1], "\n".join(reports))
         check(findings[0] == findings[1], findings)
