@@ -83,6 +83,7 @@ if is_one
     override_options: fast_options, c_args: counts + ['-fprofile-generate', '-Wno-maybe-uninitialized'])
   rehearse = executable('rehearse', 'bench/rehearse.c', 'bench/clusters.c',
     'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
+    'scenarios/search/goals.c', 'scenarios/search/majority.c', 'scenarios/search/probes.c',
     'scenarios/search/tactics.c',
     include_directories: root, link_with: counted, link_args: '-fprofile-generate')
   rehearsal = custom_target('rehearsal', output: 'rehearsal.h', capture: true,

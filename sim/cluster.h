@@ -153,6 +153,7 @@ typedef struct sim_node {
         silent_wakes; /* a hash of the times of wake-ups without an event, since it booted */
     uint32_t hasty_wakes;    /* in a row: wake-ups that asked for the next one at once */
     uint64_t resumable_term; /* in which it had voted for itself when it booted; or 0 */
+    sim_us role_since;                   /* the time of the last of its role_changes */
 } sim_node;
 
 enum {
@@ -279,6 +280,7 @@ struct sim {
     const char **names;   /* by id; a NULL behind the last */
     uint64_t seed;
     sim_set removed;     /* by a leader's membership, at any time */
+    bool asked_to_leave_by_hand; /* at any time */
     bool seeds_by_event; /* see sim_config */
     const volatile bool *stop;
     sim_arena arena;

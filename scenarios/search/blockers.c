@@ -4,6 +4,7 @@
 #include <string.h>
 
 const char search_leaders_keep_changing[] = "leaders keep changing";
+static const char higher_term[] = "a member stays in a higher term than the leader";
 
 static void count_entries(void *entries, const sim_field *field)
 {
@@ -96,15 +97,15 @@ static const char *replication_blocker(const struct search_node_traffic *node, s
     return "the leader sends nothing to a member that lacks entries";
 }
 
-/* The members that the leader can reach, or only its voters. */
+/* The members with which the leader can exchange messages, or only its voters. */
 static sim_set reachable_members(const sim *t, sim_id leader, bool only_voters)
 {
     const sim_view *l = sim_view_of(t, leader);
     sim_set members = l->voters | l->outgoing | (only_voters ? 0 : l->learners);
+    const sim_set neighbors = search_neighbors(t, leader);
     members &= sim_first_nodes(sim_nodes(t));
     for (sim_id id = 0; (id = sim_next(members, id));)
-        if (sim_lifecycle_of(t, id) != SIM_UP ||
-            (id != leader && !sim_reachable(t, leader, id)))
+        if (sim_lifecycle_of(t, id) != SIM_UP || !sim_has(neighbors, id))
             members &= ~sim_one(id);
     return members;
 }
@@ -158,7 +159,7 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
     for (sim_id id = 0; (id = sim_next(members, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (v->term > l->term)
-            return "a member stays in a higher term than the leader";
+            return higher_term;
         /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
         sim_entry own, leaders;
         const bool differs = sim_entry_of(t, id, wanted, &own) &&
@@ -184,15 +185,39 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
     return l->transferring_to ? "a leadership transfer never ends" : NULL;
 }
 
-const char *search_blocker(const search_traffic *traffic, const sim *cluster, search_verb probe)
+/* Without a write, a leader needs only heartbeats to make itself known. */
+static const char *following_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
+                                     sim_id member, sim_us since)
 {
-    if (probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER)
+    const struct search_node_traffic *node = &traffic->nodes[member];
+    if (sim_view_of(t, member)->term > sim_view_of(t, leader)->term)
+        return higher_term;
+    return node->heartbeat <= since && node->entries <= since && node->snapshot <= since
+               ? "the leader sends nothing to a member"
+               : NULL;
+}
+
+const char *search_blocker(const search_traffic *traffic, const sim *cluster,
+                           const search_wait *wait)
+{
+    const search_verb probe = wait->probe.verb;
+    if (probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER ||
+        probe >= MOVE_PROBE_HANDOVER || search_wait_is_refused(cluster, wait))
         return NULL;
-    const sim_us since = sim_now(cluster) - search_probe_time(probe) / 2;
-    const sim_id leader = search_newest_leader(cluster);
+    const search_majority majority = search_majority_of(cluster);
+    const sim_id leader = majority.present ? search_leader_among(cluster, majority.present)
+                                           : search_newest_leader(cluster);
+    const bool is_brief = wait->leader_time && wait->within < SEARCH_MINUTE &&
+                          search_leader_is_overdue(cluster, wait);
+    const sim_us since = sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
     if (traffic->elected > since)
         return search_leaders_keep_changing;
-    return leader
-               ? leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since)
-               : election_blocker(traffic, since);
+    if (!leader)
+        return election_blocker(traffic, since);
+    if (majority.has_cuts && !search_hears_quorum(cluster, leader))
+        return "a leader that hears no quorum stays in office";
+    if (probe == MOVE_PROBE_FOLLOW)
+        return following_blocker(traffic, cluster, leader, sim_next(wait->probe.nodes, 0),
+                                 since);
+    return leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since);
 }

@@ -6,7 +6,7 @@
  */
 #ifndef SCENARIOS_SEARCH_BLOCKERS_H
 #define SCENARIOS_SEARCH_BLOCKERS_H
-#include "scenarios/search/moves.h"
+#include "scenarios/search/probes.h"
 
 /* When each thing last happened; 0: never.  Start with all zero. */
 typedef struct search_traffic {
@@ -25,6 +25,6 @@ extern const char search_leaders_keep_changing[];
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
 /* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
 const char *search_blocker(const search_traffic *traffic, const sim *cluster,
-                           search_verb probe);
+                           const search_wait *wait);
 
 #endif

@@ -3,19 +3,9 @@
  * The generator and the shrinker both obey these rules, so neither can blame a correct engine.
  */
 #include "scenarios/search/moves.h"
+#include "sim/outstanding.h"
 
-#include <string.h>
-
-sim_id search_newest_leader(const sim *cluster)
-{
-    sim_id leader = 0;
-    for (sim_id id = (sim_id)sim_nodes(cluster); id; id--) {
-        const sim_view *v = sim_view_of(cluster, id);
-        if (v->role == SIM_LEADER && (!leader || v->term > sim_view_of(cluster, leader)->term))
-            leader = id;
-    }
-    return leader;
-}
+#include <assert.h>
 
 /* ---- options of single nodes ------------------------------------------------------------- */
 
@@ -44,92 +34,7 @@ bool search_timing_is_equal(const sim *t)
     return true;
 }
 
-/* NULL if the nodes differ.  That is a standing fault: a node with a short timeout, for
- * example, can depose every leader. */
-static const sim_options *common_options(const sim *t)
-{
-    const sim_options *first = sim_node_options_of(t, 1);
-    for (sim_id id = 2; id <= (sim_id)sim_nodes(t); id++) {
-        const sim_options *o = sim_node_options_of(t, id);
-        if (o != first && memcmp(o, first, sizeof *o) != 0)
-            return NULL;
-    }
-    return first;
-}
-
-/* ---- healed clusters --------------------------------------------------------------------- */
-
-/* The nodes that are neither crashed nor isolated. */
-static sim_set present_nodes(const sim *t)
-{
-    const uint32_t nodes = sim_nodes(t);
-    sim_set present = 0;
-    for (sim_id id = 1; id <= nodes; id++) {
-        bool linked = nodes == 1;
-        for (sim_id other = 1; other <= nodes && !linked; other++)
-            linked =
-                other != id && (sim_reachable(t, id, other) || sim_reachable(t, other, id));
-        if (linked && sim_lifecycle_of(t, id) != SIM_CRASHED)
-            present |= sim_one(id);
-    }
-    return present;
-}
-
-bool search_is_healthy(const sim *t, sim_id id)
-{
-    return sim_lifecycle_of(t, id) == SIM_UP && !sim_disk_is_held(t, id) &&
-           !sim_persisted_is_held(t, id) && sim_disk_mode_of(t, id) == SIM_DISK_OK &&
-           !sim_app_is_failing(t, id) && !sim_noop_is_held(t, id);
-}
-
-/* For an election.  A node that knows no membership yet demands nothing. */
-static bool is_quorum(sim_set nodes, const sim_view *v)
-{
-    return !v->voters || sim_is_quorum(nodes, v->voters, v->outgoing, false);
-}
-
-/* During a membership change, the only nodes with the newest entries may not be voters.  Then
- * no present node can win an election. */
-static bool can_elect(const sim *t, sim_set present)
-{
-    for (sim_id id = 0; (id = sim_next(present, id));) {
-        const sim_view *v = sim_view_of(t, id);
-        sim_set supporters = 0;
-        for (sim_id other = 0; (other = sim_next(present, other));) {
-            const sim_entry_id last = sim_view_of(t, other)->last;
-            if (last.term < v->last.term ||
-                (last.term == v->last.term && last.index <= v->last.index))
-                supporters |= sim_one(other);
-        }
-        if (sim_has(v->voters | v->outgoing, id) && is_quorum(supporters, v))
-            return true;
-    }
-    return false;
-}
-
-bool search_is_healed(const sim *cluster)
-{
-    const sim_set present = present_nodes(cluster);
-    for (sim_id id = 0; (id = sim_next(present, id));) {
-        if (!search_is_healthy(cluster, id))
-            return false;
-        for (sim_id other = 0; (other = sim_next(present & ~sim_one(id), other));)
-            if (!sim_reachable(cluster, id, other) || sim_is_held(cluster, id, other) ||
-                sim_link_is_degraded(cluster, id, other))
-                return false;
-    }
-    for (sim_id id = 1; id <= (sim_id)sim_nodes(cluster); id++)
-        if (!is_quorum(present, sim_view_of(cluster, id)))
-            return false;
-    return common_options(cluster) && can_elect(cluster, present);
-}
-
 /* ---- probes ------------------------------------------------------------------------------ */
-
-static sim_us hop_time(const sim_options *o)
-{
-    return o->latency.high + o->disk_latency.high + o->persisted_latency.high;
-}
 
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */
@@ -137,13 +42,12 @@ static bool options_allow_progress(const sim_options *o)
 {
     const sim_range timeout = o->election_timeout;
     return timeout.high <= SEARCH_SECOND && timeout.high >= timeout.low + timeout.low / 2 &&
-           hop_time(o) + o->heartbeat < timeout.low && !o->log_max;
+           search_hop_time(o) + o->heartbeat < timeout.low && !o->log_max;
 }
 
 /* All present nodes agree with this leader, so none is about to depose it. */
-static bool is_undisputed(const sim *t, sim_id leader)
+static bool is_undisputed(const sim *t, sim_id leader, sim_set present)
 {
-    const sim_set present = present_nodes(t);
     const sim_view *l = sim_view_of(t, leader);
     for (sim_id id = 0; (id = sim_next(present, id));) {
         const sim_view *v = sim_view_of(t, id);
@@ -158,32 +62,31 @@ static bool is_undisputed(const sim *t, sim_id leader)
 
 /* A transfer has one election timeout.  It must succeed only if the target lacks few entries,
  * messages are fast, and no other election is about to start. */
-static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target)
+static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target, sim_set present)
 {
     const sim_options *o = sim_node_options_of(t, leader);
     const sim_view *l = sim_view_of(t, leader);
-    const sim_set peers = l->voters & present_nodes(t) & ~sim_one(leader);
+    const sim_set peers = l->voters & present & ~sim_one(leader);
     for (sim_id id = 0; (id = sim_next(peers, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (sim_deadline(t, id, SIM_TIMER_ELECTION) <
-                sim_now(t) + o->heartbeat + 4 * hop_time(o) ||
+                sim_now(t) + o->heartbeat + 4 * search_hop_time(o) ||
             v->last.term != l->term || v->last.index + 1 < l->last.index ||
             v->last.index < l->snapshot.index)
             return false;
     }
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
-        if (queued.delayed || queued.sent + hop_time(o) < sim_now(t) ||
+        if (queued.delayed || queued.sent + search_hop_time(o) < sim_now(t) ||
             queued.due > queued.sent + o->latency.high)
             return false;
     return sim_has(peers, target) &&
            sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) && !o->snapshot_every &&
-           o->heartbeat + 12 * hop_time(o) < o->election_timeout.low;
+           o->heartbeat + 12 * search_hop_time(o) < o->election_timeout.low;
 }
 
-/* An engine that limits the catch-up of a new voter must give up on an absent one.  Any other
- * engine may wait for it indefinitely. */
-static bool limits_catch_up(const sim *t)
+/* Any other engine may wait for an absent new voter indefinitely. */
+bool search_limits_catch_up(const sim *t)
 {
     return !sim_engine_cannot(sim_engine_of(t), SIM_NEEDS_CATCH_UP_ROUNDS);
 }
@@ -200,94 +103,126 @@ static bool has_blocked_link(const sim *t)
     return false;
 }
 
+/* No voter of these starts an election before the next heartbeat has come, and some hops more.
+ */
+static bool timers_are_far(const sim *t, sim_id leader, sim_set nodes, uint32_t hops)
+{
+    const sim_options *o = sim_node_options_of(t, leader);
+    const sim_us time = o->heartbeat + hops * search_hop_time(o);
+    nodes &= sim_view_of(t, leader)->voters & ~sim_one(leader);
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (sim_deadline(t, id, SIM_TIMER_ELECTION) < sim_now(t) + time)
+            return false;
+    const sim_us beat = sim_deadline(t, leader, SIM_TIMER_HEARTBEAT);
+    return time < o->election_timeout.low && /* and no clock was set back */
+           (beat <= sim_now(t) + o->heartbeat * 5 / 4 || beat == SIM_US_MAX);
+}
+
+/* The leader has finished all its work, so it has no reason to refuse a valid request. */
+static bool is_idle(const sim *t, sim_id leader, sim_set present)
+{
+    if (!leader || sim_queue_length(t) || !is_undisputed(t, leader, present))
+        return false;
+    const sim_view *l = sim_view_of(t, leader);
+    for (sim_id id = 0; (id = sim_next(present, id));) {
+        const sim_view *v = sim_view_of(t, id);
+        if (v->term > l->term || sim_disk_is_busy(t, id) ||
+            (sim_has(search_members(l), id) &&
+             (v->last.index != l->last.index || v->last.term != l->term)))
+            return false;
+    }
+    return sim_applied(t, leader) == l->last.index && !sim_change_is_open(t, leader) &&
+           timers_are_far(t, leader, present, 2);
+}
+
+/* A leader that removes itself may never learn the result, so that is not demanded. */
+static bool change_is_valid(const sim *t, const search_move *m, sim_set present)
+{
+    const sim_view *l = sim_view_of(t, m->node);
+    const bool has_rounds = sim_node_options_of(t, m->node)->catch_up_rounds >= 10;
+    if (m->verb == MOVE_PROBE_RECONFIGURE) /* the events do not show which voters it names */
+        return has_rounds && present == sim_first_nodes(sim_nodes(t));
+    if (m->verb == MOVE_PROBE_DEMOTE || m->verb == MOVE_PROBE_REMOVE)
+        return m->other != m->node &&
+               sim_has(m->verb == MOVE_PROBE_DEMOTE ? l->voters : search_members(l),
+                       m->other) &&
+               sim_has_quorum_of(present, l->voters & ~sim_one(m->other), false);
+    return has_rounds && sim_has(present, m->other) &&
+           sim_has(m->verb == MOVE_PROBE_PROMOTE ? l->learners : ~search_members(l), m->other);
+}
+
+/* A leader that exchanges heartbeats with a quorum keeps its office, whatever the others do
+ * (thesis 4.2.3 and 9.6).  `joining`: the nodes that will hear it, or that it will hear. */
+static bool must_stay(const sim *t, sim_id leader, sim_set joining)
+{
+    const sim_set neighbors = search_neighbors(t, leader);
+    for (sim_id id = 0; (id = sim_next(joining, id));) {
+        if (sim_lifecycle_of(t, id) == SIM_CRASHED)
+            joining &= ~sim_one(id);
+        else if (sim_view_of(t, id)->term > sim_view_of(t, leader)->term)
+            return false;
+    }
+    return is_idle(t, leader, neighbors & joining) && is_undisputed(t, leader, joining) &&
+           sim_has_quorum_of(neighbors, sim_view_of(t, leader)->voters, false) &&
+           timers_are_far(t, leader, neighbors, 6);
+}
+
+static bool must_leave_joint(const sim *t, sim_id leader)
+{
+    const sim_view *l = leader ? sim_view_of(t, leader) : NULL;
+    return l && l->outgoing && l->config_index <= l->commit && !sim_asked_to_leave_by_hand(t);
+}
+
+/* For a cluster in which no link among the present nodes is cut. */
+static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set present)
+{
+    const search_verb verb = m->verb;
+    const sim_id leader = search_leader_among(t, present);
+    if (verb == MOVE_PROBE_FOLLOW)
+        return m->nodes && !(m->nodes & ~present);
+    if (verb == MOVE_PROBE_CATCH_UP)
+        return leader && !(search_members(sim_view_of(t, leader)) & ~present);
+    if (verb == MOVE_PROBE_LEAVE_JOINT)
+        return must_leave_joint(t, leader);
+    if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT)
+        return is_idle(t, leader, present) && !sim_transfer_is_open(t, m->node) &&
+               sim_has(present & search_members(sim_view_of(t, leader)), m->node);
+    if (!is_undisputed(t, m->node, present))
+        return false;
+    if (verb == MOVE_PROBE_READ)
+        return true;
+    if (verb == MOVE_PROBE_ADD)
+        return search_limits_catch_up(t) || sim_has(present, m->other);
+    if (verb == MOVE_PROBE_TRANSFER)
+        return transfer_must_succeed(t, m->node, m->other, present);
+    if (!is_idle(t, leader, present))
+        return false;
+    if (search_is_change_probe(verb))
+        return change_is_valid(t, m, present);
+    assert(verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER);
+    return sim_has(present & sim_view_of(t, leader)->voters & ~sim_one(leader), m->other) &&
+           timers_are_far(t, leader, present, 6);
+}
+
 static bool probe_is_fair(const sim *t, const search_move *m)
 {
-    const sim_options *o = common_options(t);
+    const sim_options *o = search_common_options(t);
     if (!o || !options_allow_progress(o))
         return false;
     if (m->verb == MOVE_PROBE_RESIGN)
         return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
-               search_is_healthy(t, m->node) && !sim_has(present_nodes(t), m->node) &&
-               sim_view_of(t, m->node)->voters &&
-               !sim_has_quorum_of(sim_one(m->node), sim_view_of(t, m->node)->voters,
-                                  sim_engine_of(t)->commits_with_half);
-    if (!search_is_healed(t) || has_blocked_link(t))
+               search_is_healthy(t, m->node) && !search_hears_quorum(t, m->node);
+    const search_majority majority = search_majority_of(t);
+    if (!majority.present || has_blocked_link(t))
         return false;
     if (m->verb == MOVE_PROBE_WRITE) /* its session must not expire */
         return o->sessions_max >= 100 && !o->session_ttl;
-    if (m->verb == MOVE_PROBE_CATCH_UP) {
-        const sim_id leader = search_newest_leader(t);
-        return leader && present_nodes(t) == sim_first_nodes(sim_nodes(t));
-    }
-    if (!is_undisputed(t, m->node))
-        return false;
-    if (m->verb == MOVE_PROBE_ADD)
-        return limits_catch_up(t) || sim_has(present_nodes(t), m->other);
-    return m->verb == MOVE_PROBE_READ || transfer_must_succeed(t, m->node, m->other);
-}
-
-/* While a new server catches up, the pending change is not yet visible in the log.  Other
- * libraries may also abort a transfer, for example after a lost message (thesis 3.10). */
-static bool may_abort_transfer(const sim *t, uint64_t id)
-{
-    sim_request request;
-    return sim_request_of(t, id, &request) && request.answer &&
-           (sim_engine_of(t) != &sim_engine_native ||
-            strcmp(request.answer, "change_in_progress") == 0);
-}
-
-/* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
- * waits until the application takes a newer snapshot. */
-static bool awaits_newer_snapshot(const sim *t)
-{
-    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
-        const sim_view *v = sim_view_of(t, id);
-        const sim_set members = (v->voters | v->outgoing | v->learners) & present_nodes(t);
-        for (sim_id other = 0; (other = sim_next(members, other));)
-            if (sim_view_of(t, other)->commit < v->snapshot.index &&
-                v->snapshot.index < v->config_index)
-                return true;
-    }
-    return false;
-}
-
-/* A clock that a starting scenario has set far back still holds up its node's timers. */
-static bool has_delayed_timer(const sim *t)
-{
-    const sim_us latest = sim_now(t) + 2 * sim_node_options_of(t, 1)->election_timeout.high;
-    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
-        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
-            if (sim_deadline(t, id, timer) > latest && sim_deadline(t, id, timer) != SIM_US_MAX)
-                return true;
-    return false;
-}
-
-const char *search_stuck_reason(const sim *cluster, const search_move *probe, uint64_t term,
-                                uint64_t request)
-{
-    const sim_view *v = probe->node ? sim_view_of(cluster, probe->node) : NULL;
-    const bool still_leads = v && v->role == SIM_LEADER && v->term == term;
-    const bool has_leader = search_newest_leader(cluster);
-    if (awaits_newer_snapshot(cluster) || has_delayed_timer(cluster))
-        return NULL;
-    if (probe->verb == MOVE_PROBE_RESIGN)
-        return probe_is_fair(cluster, probe) ? "an isolated leader does not step down" : NULL;
-    /* A pending membership change may have made an absent node necessary in the meantime. */
-    const bool healed = search_is_healed(cluster);
-    if (probe->verb == MOVE_PROBE_ADD)
-        return still_leads && (healed || limits_catch_up(cluster))
-                   ? "a membership change is never answered"
-                   : NULL;
-    if (!healed)
-        return NULL;
-    if (probe->verb == MOVE_PROBE_READ)
-        return still_leads ? "a read is never answered" : NULL;
-    if (probe->verb == MOVE_PROBE_TRANSFER)
-        return may_abort_transfer(cluster, request) ? NULL : "a leadership transfer fails";
-    if (!has_leader)
-        return "no leader is elected";
-    return probe->verb == MOVE_PROBE_WRITE ? "a write is never answered"
-                                           : "a member never catches up";
+    if (m->verb == MOVE_PROBE_STAY)
+        return must_stay(t, m->node, majority.present);
+    if (m->verb == MOVE_PROBE_REJOIN)
+        return search_tolerates_cuts(t) && sim_has(majority.present, m->node) &&
+               must_stay(t, m->node, sim_first_nodes(sim_nodes(t)));
+    return !majority.has_cuts && healed_probe_is_fair(t, m, majority.present);
 }
 
 /* ---- faults ------------------------------------------------------------------------------ */

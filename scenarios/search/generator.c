@@ -11,6 +11,7 @@ void search_draw_mix(search_generator *g, bool timed, bool degraded)
     enum { ESSENTIAL = 4, FAVORITE = 60 };
     const sim *t = g->player.cluster;
     const sim_engine *engine = sim_engine_of(t);
+    const bool all_are_open = search_one_in(g, 2); /* a long tactic needs many verbs */
     uint32_t sum = 0;
     for (uint32_t verb = 0; verb < MOVE_COUNT; verb++) {
         g->cumulative[verb] = sum;
@@ -23,9 +24,10 @@ void search_draw_mix(search_generator *g, bool timed, bool degraded)
             ((verb != MOVE_HOLD_NOOP && verb != MOVE_RELEASE_NOOP) ||
              engine->lacks & SIM_LACKS_NO_OP) &&
             (verb != MOVE_LEASE_READ || sim_options_of(t)->lease_reads == SIM_ON);
+        g->supported[verb] = supported;
         /* Half of the verbs that are not drawn at random are still open to tactics. */
         const uint32_t share = usual && usual < ESSENTIAL ? dice % 4 : 3;
-        g->allowed[verb] = supported && (share || verb <= MOVE_DROP_ALL);
+        g->allowed[verb] = supported && (share || all_are_open || verb <= MOVE_DROP_ALL);
         if (supported && usual && share >= 2)
             sum += (usual << (dice / 4 % 4)) + (dice / 16 < 3 ? FAVORITE : 0);
         g->cumulative[verb] = sum;
@@ -35,10 +37,20 @@ void search_draw_mix(search_generator *g, bool timed, bool degraded)
 /* The run would end there as not applicable. */
 static bool adds_stopped_server(const sim *t, const search_move *m)
 {
-    if (m->verb == MOVE_ADD || m->verb == MOVE_ADD_LEARNER || m->verb == MOVE_PROBE_ADD)
+    if (m->verb == MOVE_ADD || m->verb == MOVE_ADD_LEARNER || m->verb == MOVE_PROBE_ADD ||
+        m->verb == MOVE_PROBE_JOIN || m->verb == MOVE_PROBE_JOIN_LEARNER)
         return sim_adds_stopped(t, m->node, sim_one(m->other));
-    return (m->verb == MOVE_RECONFIGURE || m->verb == MOVE_ENTER_JOINT) &&
+    return (m->verb == MOVE_RECONFIGURE || m->verb == MOVE_ENTER_JOINT ||
+            m->verb == MOVE_PROBE_RECONFIGURE) &&
            sim_adds_stopped(t, m->node, m->nodes);
+}
+
+/* With equal commands, two different entries of one index and term would look the same. */
+static void make_write_distinct(search_generator *g, search_move *m)
+{
+    static const uint8_t digits[] = {0, 0, 0, 6, 12, 24, 60, 150};
+    m->value = (uint16_t)(g->run->moves_n + 2);
+    m->digits = g->mixes_sizes ? digits[search_below(g, sizeof digits)] : 0;
 }
 
 bool search_add(search_generator *g, search_move move)
@@ -46,8 +58,17 @@ bool search_add(search_generator *g, search_move move)
     search_run *run = g->run;
     if (g->over || !g->allowed[move.verb] || adds_stopped_server(g->player.cluster, &move))
         return false;
+    const sim *t = g->player.cluster;
+    if (move.verb == MOVE_PROPOSE || move.verb == MOVE_REQUEST ||
+        move.verb == MOVE_PROBE_BUSY_HANDOVER)
+        make_write_distinct(g, &move);
+    else if (search_is_probe(move.verb) && search_wait_is_variable(move.verb))
+        move.amount = (int64_t)search_choose_wait(t, &move, g->patience);
     run->moves[run->moves_n++] = move;
     const bool played = search_play(&g->player, &move);
+    /* An `await` that times out would fail the scenario.  This does the same, and goes on. */
+    if (move.verb == MOVE_AWAIT_VICTORY && sim_view_of(t, move.node)->role != SIM_LEADER)
+        run->moves[run->moves_n - 1].verb = MOVE_ADVANCE;
     g->over = sim_violation(g->player.cluster) || g->player.timed_out ||
               g->player.error.no_progress || run->moves_n == SEARCH_MOVES_MAX;
     g->slow_disk |= move.verb == MOVE_SLOW_DISK;

@@ -1,9 +1,10 @@
-/* generator.h - draws moves and plays them, for random_run.c and tactics.c.
+/* generator.h - draws moves and plays them, for random_run.c, the tactics and goals.c.
  *
  * Draw at most one random number per expression: C leaves the order of arguments and
  * initializers open, and a seed must give the same run with every compiler. */
 #ifndef SCENARIOS_SEARCH_GENERATOR_H
 #define SCENARIOS_SEARCH_GENERATOR_H
+#include "scenarios/search/probes.h"
 #include "scenarios/search/random_run.h"
 #include "sim/base/random.h"
 
@@ -18,6 +19,9 @@ typedef struct search_generator {
     uint32_t noise;                  /* random moves per 64 moves of a tactic */
     search_verb favorite_work;       /* what tactics ask of a leader, besides proposals */
     bool slow_disk;                  /* a disk was slow, and may still be busy */
+    bool supported[MOVE_COUNT];      /* the verbs that the engine and the options permit */
+    bool mixes_sizes;                /* some writes are long */
+    search_patience patience;        /* of its probes */
 } search_generator;
 
 static inline uint32_t search_below(search_generator *g, uint64_t n)
@@ -44,6 +48,8 @@ bool search_add_verb(search_generator *g, search_verb verb, sim_id node, sim_id 
 /* The same with a verb drawn by weight. */
 void search_add_random(search_generator *g);
 
+/* Heals all faults, perhaps adds some that last, and plays probes (goals.c). */
+void search_demand_goals(search_generator *g);
 /* Plays a whole run: faults and requests, then healing and probes (tactics.c). */
 void search_generate(search_generator *g);
 

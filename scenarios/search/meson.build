@@ -4,14 +4,14 @@ search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c'
   'crash_cause.c', 'failure_words.c', 'outline.c', 'story.c',
   'fairness.c', 'flat_text.c', 'generator.c', 'move_text.c',
   'moves.c', 'probe_matcher.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c',
-  'verdict.c',
+  'goals.c', 'majority.c', 'probes.c', 'verdict.c',
   include_directories: root, link_with: scenario_lib, override_options: fast_options)
 search_dep = declare_dependency(link_with: search_lib, include_directories: root)
 
 if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'fairness', 'shrinker', 'stopped_servers'] + (planted_bugs ? ['verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
   endforeach

@@ -1,5 +1,5 @@
 /* move_text.c - writes moves as scenario text. */
-#include "scenarios/search/moves.h"
+#include "scenarios/search/probes.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -12,15 +12,24 @@ static void write_node(const sim_config *config, sim_id id, sim_text *out)
         sim_text_format(out, "n%u", id);
 }
 
+static void write_nodes(const sim_config *config, sim_set nodes, sim_text *out)
+{
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        write_node(config, id, out);
+        sim_text_put(out, sim_next(nodes, id) ? " " : "");
+    }
+}
+
 static void write_value(char placeholder, const search_move *m, const sim_config *config,
                         sim_text *out)
 {
+    char write[SEARCH_WRITE_BYTES];
     switch (placeholder) {
     case 's':
-        for (sim_id id = 0; (id = sim_next(m->nodes, id));) {
-            write_node(config, id, out);
-            sim_text_put(out, sim_next(m->nodes, id) ? " " : "");
-        }
+        write_nodes(config, m->nodes, out);
+        break;
+    case 'j':
+        write_nodes(config, m->outgoing, out);
         break;
     case 'm':
         write_node(config, m->node, out);
@@ -31,6 +40,9 @@ static void write_value(char placeholder, const search_move *m, const sim_config
         break;
     case 't':
         sim_text_us(out, (sim_us)m->amount);
+        break;
+    case 'b':
+        sim_text_us(out, search_probe_time(m));
         break;
     case 'e':
         search_write_range(m->timeout, out);
@@ -43,7 +55,8 @@ static void write_value(char placeholder, const search_move *m, const sim_config
         sim_text_char(out, (char)('a' + m->client));
         break;
     case 'w':
-        sim_text_format(out, "\"%s\"", search_workload_of(config->app)->write);
+        sim_text_format(out, "\"%s\"",
+                        search_write_of(search_workload_of(config->app), m, write));
         break;
     case 'q':
         sim_text_format(out, "\"%s\"", search_workload_of(config->app)->query);

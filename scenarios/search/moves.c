@@ -1,7 +1,6 @@
 /* moves.c - plays a move exactly as the interpreter would run its text. */
-#include "scenarios/search/moves.h"
+#include "scenarios/search/probes.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,14 +12,30 @@ const search_verb_info search_verbs[MOVE_COUNT] = {SEARCH_MOVES(ROW)};
 const search_workload *search_workload_of(const sim_app *app)
 {
     static const search_workload all[] = {
-        {"counter", "add 1", "get"},      {"kv", "append k v", "get k"},
-        {"bank", "open a", "total"},      {"lock", "acquire l a", "owner l"},
-        {"queue", "put t m", "length t"},
+        {"counter", "add 1", "get", "add "},
+        {"kv", "append k v", "get k", "append k v"},
+        {"bank", "open a", "total", "open a"},
+        {"lock", "acquire l a", "owner l", "acquire l a"},
+        {"queue", "put t m", "length t", "put t m"},
     };
     for (size_t i = 0; app && i < sizeof all / sizeof *all; i++)
         if (strcmp(all[i].app, app->name) == 0)
             return &all[i];
     return all;
+}
+
+const char *search_write_of(const search_workload *workload, const search_move *move,
+                            char buffer[SEARCH_WRITE_BYTES])
+{
+    if (!move->value)
+        return workload->write;
+    char *start = buffer + SEARCH_WRITE_BYTES - 1;
+    *start = '\0';
+    for (unsigned left = move->value, n = 0; left || n < move->digits; left /= 10, n++)
+        *--start = (char)('0' + left % 10);
+    for (size_t n = strlen(workload->stem); n; n--)
+        *--start = workload->stem[n - 1];
+    return start;
 }
 
 void search_write_range(sim_range range, sim_text *out)
@@ -32,15 +47,17 @@ void search_write_range(sim_range range, sim_text *out)
 
 /* ---- requests ---------------------------------------------------------------------------- */
 
-static uint64_t propose(search_player *p, sim_id node)
+static uint64_t propose(search_player *p, const search_move *m)
 {
-    const char *write = p->workload->write;
-    return sim_propose(p->cluster, node, write, strlen(write), NULL, NULL);
+    char buffer[SEARCH_WRITE_BYTES];
+    const char *write = search_write_of(p->workload, m, buffer);
+    return sim_propose(p->cluster, m->node, write, strlen(write), NULL, NULL);
 }
 
-static uint64_t request(search_player *p, int letter)
+static uint64_t request(search_player *p, const search_move *m, int letter)
 {
-    const char *write = p->workload->write;
+    char buffer[SEARCH_WRITE_BYTES];
+    const char *write = search_write_of(p->workload, m, buffer);
     char client[] = "client_?";
     client[sizeof client - 2] = (char)letter;
     return sim_session_request(p->cluster, client, write, strlen(write), 0, "write", NULL);
@@ -65,24 +82,8 @@ static uint64_t change(sim *t, const search_move *m, sim_change what)
 typedef struct goal {
     const sim *cluster;
     sim_id node;
-    uint64_t request;
+    const search_wait *wait;
 } goal;
-
-static sim_status status_of(const goal *g)
-{
-    sim_request found;
-    return sim_request_of(g->cluster, g->request, &found) ? found.status : SIM_STATUS_PENDING;
-}
-
-static bool is_ok(void *self)
-{
-    return status_of(self) == SIM_STATUS_OK;
-}
-
-static bool is_answered(void *self)
-{
-    return status_of(self) != SIM_STATUS_PENDING;
-}
 
 static bool leads(void *self)
 {
@@ -90,23 +91,10 @@ static bool leads(void *self)
     return sim_view_of(g->cluster, g->node)->role == SIM_LEADER;
 }
 
-static bool has_resigned(void *self)
+static bool wait_is_over(void *self)
 {
-    return !leads(self);
-}
-
-static bool has_caught_up(void *self)
-{
-    const sim *t = ((const goal *)self)->cluster;
-    const sim_id leader = search_newest_leader(t);
-    const sim_view *v = leader ? sim_view_of(t, leader) : NULL;
-    const sim_set members =
-        v ? v->voters | v->outgoing | v->learners : sim_first_nodes(sim_nodes(t));
-    for (sim_id id = 0; (id = sim_next(members, id));)
-        if (sim_applied(t, id) != sim_applied(t, sim_next(members, 0)) ||
-            sim_library_unapplied(t, id))
-            return false;
-    return true;
+    const goal *g = self;
+    return search_wait_is_over(g->cluster, g->wait);
 }
 
 static bool settle(search_player *p, const search_move *m, sim_until_fn *until)
@@ -117,42 +105,74 @@ static bool settle(search_player *p, const search_move *m, sim_until_fn *until)
     return sim_steps(p->cluster) > before;
 }
 
-static uint64_t transfer_under_load(search_player *p, const search_move *m)
+static bool await_victory(search_player *p, const search_move *m)
 {
+    goal g = {.cluster = p->cluster, .node = m->node};
+    if (leads(&g))
+        return false;
+    sim_await(p->cluster, (sim_us)m->amount, leads, &g, &p->error);
+    return true;
+}
+
+/* ---- probes ------------------------------------------------------------------------------ */
+
+static uint64_t transfer_probe(search_player *p, const search_move *m)
+{
+    if (m->verb == MOVE_PROBE_BUSY_HANDOVER)
+        propose(p, m);
     const uint64_t id = sim_transfer(p->cluster, m->node, m->other, NULL, NULL);
-    for (int i = 0; i < SEARCH_LOAD_ROUNDS; i++) {
-        propose(p, m->node);
+    for (int i = 0; m->verb == MOVE_PROBE_TRANSFER && i < SEARCH_LOAD_ROUNDS; i++) {
+        propose(p, m);
         sim_advance(p->cluster, SEARCH_LOAD_US, &p->error);
     }
     return id;
 }
 
-sim_us search_probe_time(search_verb probe)
+/* Returns 0 if the probe makes no request. */
+static uint64_t make_request(search_player *p, const search_move *m)
 {
-    static const sim_us seconds[MOVE_COUNT] = {
-        [MOVE_PROBE_WRITE] = 60, [MOVE_PROBE_CATCH_UP] = 60, [MOVE_PROBE_READ] = 5,
-        [MOVE_PROBE_ADD] = 60,   [MOVE_PROBE_TRANSFER] = 1,  [MOVE_PROBE_RESIGN] = 5};
-    assert(search_is_probe(probe));
-    return seconds[probe] * SEARCH_SECOND;
+    static const sim_change changes[MOVE_COUNT] = {
+        [MOVE_PROBE_ADD] = SIM_CHANGE_ADD_VOTER,
+        [MOVE_PROBE_JOIN] = SIM_CHANGE_ADD_VOTER,
+        [MOVE_PROBE_JOIN_LEARNER] = SIM_CHANGE_ADD_LEARNER,
+        [MOVE_PROBE_PROMOTE] = SIM_CHANGE_PROMOTE,
+        [MOVE_PROBE_DEMOTE] = SIM_CHANGE_DEMOTE,
+        [MOVE_PROBE_REMOVE] = SIM_CHANGE_REMOVE,
+        [MOVE_PROBE_RECONFIGURE] = SIM_CHANGE_RECONFIGURE,
+    };
+    const sim_need need = search_verbs[m->verb].need;
+    if (m->verb == MOVE_PROBE_WRITE)
+        return request(p, m, 'z');
+    if (m->verb == MOVE_PROBE_ADD || search_is_change_probe(m->verb))
+        return change(p->cluster, m, changes[m->verb]);
+    if (need == SIM_NEEDS_READ)
+        return query(p, m->node, SIM_READ_INDEX);
+    return need == SIM_NEEDS_TRANSFER ? transfer_probe(p, m) : 0;
 }
 
-static bool probe(search_player *p, const search_move *m, sim_until_fn *until)
+static bool is_met(search_player *p, const search_wait *wait)
 {
     sim *t = p->cluster;
-    const uint64_t term = m->node ? sim_view_of(t, m->node)->term : 0;
-    goal g = {.cluster = t, .node = m->node};
-    if (m->verb == MOVE_PROBE_WRITE)
-        g.request = request(p, 'z');
-    else if (m->verb == MOVE_PROBE_READ)
-        g.request = query(p, m->node, SIM_READ_INDEX);
-    else if (m->verb == MOVE_PROBE_ADD)
-        g.request = change(t, m, SIM_CHANGE_ADD_VOTER);
-    else if (m->verb == MOVE_PROBE_TRANSFER)
-        g.request = transfer_under_load(p, m);
-    if (!sim_await(t, search_probe_time(m->verb), until, &g, &p->error) &&
-        !p->error.no_progress) {
+    const search_verb verb = wait->probe.verb;
+    goal g = {.cluster = t, .wait = wait};
+    const bool came = sim_await(t, wait->within, wait_is_over, &g, &p->error);
+    if (verb != MOVE_PROBE_STAY && verb != MOVE_PROBE_REJOIN)
+        return came && !search_wait_is_refused(t, wait);
+    if (came || verb == MOVE_PROBE_STAY || p->error.no_progress)
+        return !came;
+    sim_heal(t);
+    return !sim_await(t, SEARCH_REJOIN_US, wait_is_over, &g, &p->error);
+}
+
+static bool probe(search_player *p, const search_move *m)
+{
+    search_wait wait = search_wait_begin(p->cluster, m);
+    wait.request = make_request(p, m);
+    if (!is_met(p, &wait) && !p->error.no_progress && !sim_violation(p->cluster)) {
+        const search_stall stall = search_stall_of(p->cluster, &wait);
         p->timed_out = true;
-        p->stuck = search_stuck_reason(t, m, term, g.request) != NULL;
+        p->stuck = stall.symptom != NULL;
+        p->needs_more_time = stall.needs_more_time;
     }
     return true;
 }
@@ -247,12 +267,15 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_SETTLE:
     case MOVE_SETTLE_ONLY: return settle(p, m, NULL);
     case MOVE_COLLECT_VOTES: return settle(p, m, leads);
+    case MOVE_AWAIT_VICTORY: return await_victory(p, m);
     case MOVE_ADVANCE: return sim_advance(t, (sim_us)m->amount, &p->error);
     case MOVE_DELIVER: return sim_deliver(t, &message, NULL);
     case MOVE_DROP: return sim_drop_message(t, &message, false, NULL);
     case MOVE_DROP_ALL: return sim_drop_message(t, &message, true, NULL);
     case MOVE_BUSY: return sim_busy(t, node, NULL);
     case MOVE_DUPLICATE: return sim_duplicate(t, &message, false, NULL);
+    case MOVE_DUPLICATE_LINK: return sim_duplicate(t, &message, true, NULL);
+    case MOVE_HOLD_TYPE: return sim_hold_messages(t, &message, false, NULL);
     case MOVE_REORDER: return sim_reorder(t, node, other, NULL);
     case MOVE_DELAY: return sim_delay(t, &message, false, (sim_us)m->amount, NULL);
     case MOVE_HOLD: return sim_hold(t, node, other, false, NULL);
@@ -287,8 +310,8 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_INJECT: return inject(t, m);
     case MOVE_CAMPAIGN: sim_campaign(t, node, NULL); return true; /* a refusal is a call, too */
     case MOVE_STEP_DOWN: return sim_step_down(t, node, NULL);
-    case MOVE_PROPOSE: return propose(p, node);
-    case MOVE_REQUEST: *latest = request(p, 'a' + m->client); return true;
+    case MOVE_PROPOSE: return propose(p, m);
+    case MOVE_REQUEST: *latest = request(p, m, 'a' + m->client); return true;
     case MOVE_RETRY: return *latest && sim_retry(t, *latest, node, NULL);
     case MOVE_READ: return query(p, node, SIM_READ_INDEX);
     case MOVE_LEASE_READ: return query(p, node, SIM_READ_LEASE);
@@ -309,12 +332,13 @@ static bool dispatch(search_player *p, const search_move *m)
         return true;
     case MOVE_REPAIR_LINK: return repair_link(t, m);
     case MOVE_SET_TIMEOUT: return restart_with_timeout(t, m);
-    case MOVE_PROBE_WRITE: return probe(p, m, is_ok);
-    case MOVE_PROBE_CATCH_UP: return probe(p, m, has_caught_up);
-    case MOVE_PROBE_READ:
-    case MOVE_PROBE_ADD: return probe(p, m, is_answered);
-    case MOVE_PROBE_TRANSFER: return probe(p, m, is_ok);
-    case MOVE_PROBE_RESIGN: return probe(p, m, has_resigned);
+    case MOVE_PROBE_WRITE: case MOVE_PROBE_CATCH_UP: case MOVE_PROBE_READ: case MOVE_PROBE_ADD:
+    case MOVE_PROBE_TRANSFER: case MOVE_PROBE_RESIGN: case MOVE_PROBE_FOLLOW:
+    case MOVE_PROBE_LEAVE_JOINT: case MOVE_PROBE_ANSWER: case MOVE_PROBE_REDIRECT:
+    case MOVE_PROBE_JOIN: case MOVE_PROBE_JOIN_LEARNER: case MOVE_PROBE_PROMOTE:
+    case MOVE_PROBE_DEMOTE: case MOVE_PROBE_REMOVE: case MOVE_PROBE_RECONFIGURE:
+    case MOVE_PROBE_HANDOVER: case MOVE_PROBE_BUSY_HANDOVER: case MOVE_PROBE_STAY:
+    case MOVE_PROBE_REJOIN: return probe(p, m);
     case MOVE_COUNT: break;
     }
     return false;

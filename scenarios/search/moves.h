@@ -2,9 +2,10 @@
  *
  * A move is a scenario command in typed form.  The search plays moves directly on the
  * simulator, and turns them into text only when a run fails.  A probe is a move that demands
- * progress from a cluster whose faults are healed. */
+ * what Raft promises in the current state, such as progress once the faults are healed. */
 #ifndef SCENARIOS_SEARCH_MOVES_H
 #define SCENARIOS_SEARCH_MOVES_H
+#include "scenarios/search/majority.h"
 #include "sim/quorum.h"
 #include "sim/sim.h"
 
@@ -14,19 +15,23 @@
  *   %n node          %l node, usually a leader   %i the same node again   %s set of nodes
  *   %o another node  %a any second node          %m message in flight     %t duration
  *   %c client        %w write command            %q query                 %d clock rate
- *   %r loss rate     %e range of timeouts
+ *   %r loss rate     %e range of timeouts        %b how long a probe waits
+ *   %j the old voters of a joint configuration
  *   %p an entry ID of the leader's log, and its commit index */
 /* clang-format off */
 #define SEARCH_MOVES(X) \
     X(SETTLE, "settle", NOTHING, 6, 0) \
     X(SETTLE_ONLY, "settle only %s", NOTHING, 3, 0) \
     X(COLLECT_VOTES, "settle only %s until %n leader", NOTHING, 0, 0) \
+    X(AWAIT_VICTORY, "await %n leader within %t", NOTHING, 0, 0) \
     X(ADVANCE, "advance %t", NOTHING, 2, 40) \
     X(DELIVER, "deliver %m", NOTHING, 30, 0) \
     X(DROP, "drop %m", NOTHING, 3, 3) \
     X(DROP_ALL, "drop all", NOTHING, 1, 0) \
     X(BUSY, "busy %n", NOTHING, 3, 2) \
     X(DUPLICATE, "duplicate %m", UNORDERED, 3, 3) \
+    X(DUPLICATE_LINK, "duplicate all %n -> %o", UNORDERED, 0, 0) \
+    X(HOLD_TYPE, "hold %m", UNORDERED, 0, 0) \
     X(REORDER, "reorder %n -> %o", UNORDERED, 1, 1) \
     X(DELAY, "delay %m %t", NOTHING, 1, 3) \
     X(HOLD, "hold %n -> %o", NOTHING, 3, 2) \
@@ -82,16 +87,36 @@
     X(REPAIR_LINK, "link %n -> %o ok", NOTHING, 4, 4) \
     X(SET_TIMEOUT, "restart %n with election_timeout %e", NOTHING, 1, 3) \
     X(PROBE_WRITE, "request client_z %w as probe\n" \
-      "await probe ok within 1min", NOTHING, 0, 0) \
-    X(PROBE_CATCH_UP, "await all applied equal within 1min", NOTHING, 0, 0) \
+      "await probe ok within %b", NOTHING, 0, 0) \
+    X(PROBE_CATCH_UP, "await all applied equal within %b", NOTHING, 0, 0) \
     X(PROBE_READ, "read %l %q as probe\n" \
       "await not probe pending within 5s", READ, 0, 0) \
     X(PROBE_ADD, "add %a at %l as probe\n" \
-      "await not probe pending within 1min", CHANGE, 0, 0) \
+      "await not probe pending within %b", CHANGE, 0, 0) \
     X(PROBE_TRANSFER, "transfer %l -> %o as probe\n" \
       "repeat 50\n  propose %i %w\n  advance 4ms\nend\n" \
       "await probe ok within 1s", TRANSFER, 0, 0) \
-    X(PROBE_RESIGN, "await not %l leader within 5s", CHECK_QUORUM, 0, 0)
+    X(PROBE_RESIGN, "await not %l leader within 5s", CHECK_QUORUM, 0, 0) \
+    X(PROBE_FOLLOW, "await %s follows leader within %b", NOTHING, 0, 0) \
+    X(PROBE_LEAVE_JOINT, "await not leader config %j | %s within %b", JOINT, 0, 0) \
+    X(PROBE_ANSWER, "read %n %q as probe\n" \
+      "await not probe pending within 5s\nexpect probe ok", READ, 0, 0) \
+    X(PROBE_REDIRECT, "read %n %q as probe\n" \
+      "await not probe pending within 5s\nexpect probe ok or probe redirect", READ, 0, 0) \
+    X(PROBE_JOIN, "add %a at %l" SEARCH_SUCCEEDS, CHANGE, 0, 0) \
+    X(PROBE_JOIN_LEARNER, "add %a learner at %l" SEARCH_SUCCEEDS, LEARNERS, 0, 0) \
+    X(PROBE_PROMOTE, "promote %a at %l" SEARCH_SUCCEEDS, LEARNERS, 0, 0) \
+    X(PROBE_DEMOTE, "demote %a at %l" SEARCH_SUCCEEDS, DEMOTE, 0, 0) \
+    X(PROBE_REMOVE, "remove %a at %l" SEARCH_SUCCEEDS, CHANGE, 0, 0) \
+    X(PROBE_RECONFIGURE, "reconfigure %s at %l" SEARCH_SUCCEEDS, JOINT, 0, 0) \
+    X(PROBE_HANDOVER, "transfer %l -> %o as probe\n" \
+      "await %o leader within 5s", TRANSFER, 0, 0) \
+    X(PROBE_BUSY_HANDOVER, "propose %l %w\ntransfer %i -> %o as probe\n" \
+      "await %o leader within 5s", TRANSFER, 0, 0) \
+    X(PROBE_STAY, "never not %l leader within 700ms", NOTHING, 0, 0) \
+    X(PROBE_REJOIN, "never not %l leader within 700ms\nheal\n" \
+      "never not %i leader within 200ms", PRE_VOTE, 0, 0)
+#define SEARCH_SUCCEEDS " as probe\nawait not probe pending within %b\nexpect probe ok"
 /* clang-format on */
 
 #define SEARCH_NAME(name, text, need, by_hand, timed) MOVE_##name,
@@ -106,6 +131,8 @@ typedef struct search_verb_info {
 extern const search_verb_info search_verbs[MOVE_COUNT];
 
 enum { SEARCH_CLIENTS = 3, SEARCH_MS = 1000, SEARCH_SECOND = 1000000 };
+enum { SEARCH_MINUTE = 60 * SEARCH_SECOND, SEARCH_WRITE_BYTES = 288 };
+enum { SEARCH_REJOIN_US = 200000 };                      /* as in the text of PROBE_REJOIN */
 enum { SEARCH_LOAD_ROUNDS = 50, SEARCH_LOAD_US = 4000 }; /* as in the text of PROBE_TRANSFER */
 
 typedef struct search_move {
@@ -117,6 +144,9 @@ typedef struct search_move {
     sim_set nodes;
     sim_entry_id entry;
     sim_range timeout;
+    sim_set outgoing;
+    uint16_t value; /* makes its write distinct; 0: the workload's plain write */
+    uint8_t digits; /* of `value` at least, so that writes differ in size */
 } search_move;
 
 /* These faults last until they are repaired, and impair a cluster without stopping it. */
@@ -130,16 +160,23 @@ static inline bool search_is_probe(search_verb verb)
     return verb >= MOVE_PROBE_WRITE;
 }
 
+/* These probes demand that a valid membership change succeeds. */
+static inline bool search_is_change_probe(search_verb verb)
+{
+    return verb >= MOVE_PROBE_JOIN && verb <= MOVE_PROBE_RECONFIGURE;
+}
+
 /* ---- moves.c ----------------------------------------------------------------------------- */
 
 /* What clients send to an application. */
 typedef struct search_workload {
     const char *app, *write, *query;
+    const char *stem; /* with a number after it, this is a write too */
 } search_workload;
 const search_workload *search_workload_of(const sim_app *app);
-
-/* How long a probe waits, as in its text. */
-sim_us search_probe_time(search_verb probe);
+/* Returns the move's write command, which may be in `buffer`. */
+const char *search_write_of(const search_workload *workload, const search_move *move,
+                            char buffer[SEARCH_WRITE_BYTES]);
 
 /* A cluster on which moves are played. */
 typedef struct search_player {
@@ -148,6 +185,7 @@ typedef struct search_player {
     uint64_t requests[SEARCH_CLIENTS]; /* each client's latest, or 0 */
     bool timed_out;                    /* a probe did */
     bool stuck;                        /* and the cluster had no right to wait */
+    bool needs_more_time;              /* or its wait was too short to tell */
     sim_error error;                   /* no_progress: a move passed an event limit */
 } search_player;
 
@@ -165,19 +203,10 @@ void search_move_write(const search_move *move, const sim_config *config, sim_te
 /* Whether a correct Raft must survive this fault, or satisfy this probe, in the current state.
  */
 bool search_is_fair(const sim *cluster, const search_move *move);
-/* Call this after a fair probe has timed out.  `term` is that of probe->node when the probe
- * began, and `request` is the probe's request, if it has one.  Returns what is wrong, or NULL
- * if the cluster has a right to wait. */
-const char *search_stuck_reason(const sim *cluster, const search_move *probe, uint64_t term,
-                                uint64_t request);
-/* Whether no fault is left, apart from a minority that is crashed or isolated. */
-bool search_is_healed(const sim *cluster);
-/* Whether the node runs, and has no fault of its disk or application. */
-bool search_is_healthy(const sim *t, sim_id id);
 bool search_uses_leases(const sim *t); /* on any node */
 /* Whether all nodes agree in the options on which a lease relies. */
 bool search_timing_is_equal(const sim *t);
-/* Returns the running leader with the highest term, or 0. */
-sim_id search_newest_leader(const sim *cluster);
+/* Whether the engine gives up on a new voter that does not catch up. */
+bool search_limits_catch_up(const sim *t);
 
 #endif

@@ -8,87 +8,205 @@ static bool is(const char *word, const char *other)
     return word && strcmp(word, other) == 0;
 }
 
-/* The probe that the command begins; not a probe if it begins none. */
-static search_move probe_begun_by(const sim_event *e)
+static bool is_fair(const sim *t, search_verb verb, sim_id node, sim_id other)
 {
-    const char *verb = is(e->as.command.request, "probe") ? e->as.command.verb : "";
+    return search_is_fair(t, &(search_move){.verb = verb, .node = node, .other = other});
+}
+
+/* ---- requests ---------------------------------------------------------------------------- */
+
+static search_verb read_probe(const sim *t, sim_id node)
+{
+    const bool answers = sim_view_of(t, node)->role == SIM_LEADER ||
+                         sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS;
+    const search_verb verb = answers ? MOVE_PROBE_ANSWER : MOVE_PROBE_REDIRECT;
+    return is_fair(t, verb, node, 0) ? verb : MOVE_PROBE_READ;
+}
+
+/* The probe that the command begins, if that is fair; not a probe if it begins none. */
+static search_move probe_begun_by(const sim *t, const sim_event *e)
+{
+    static const struct {
+        const char *command;
+        search_verb verb;
+    } changes[] = {
+        {"add", MOVE_PROBE_JOIN}, /* equally fair for a learner */
+        {"add", MOVE_PROBE_ADD},
+        {"promote", MOVE_PROBE_PROMOTE},
+        {"demote", MOVE_PROBE_DEMOTE},
+        {"remove", MOVE_PROBE_REMOVE},
+        {"reconfigure", MOVE_PROBE_RECONFIGURE},
+    };
+    const char *verb = e->as.command.verb;
     const sim_id node = e->as.command.node;
     const sim_id other = e->as.command.other;
-    if (is(verb, "request"))
+    if (is(verb, "request") && is_fair(t, MOVE_PROBE_WRITE, 0, 0))
         return (search_move){.verb = MOVE_PROBE_WRITE};
-    if (is(verb, "read") && node)
-        return (search_move){.verb = MOVE_PROBE_READ, .node = node};
-    if (is(verb, "add") && other)
-        return (search_move){.verb = MOVE_PROBE_ADD, .node = other, .other = node};
-    if (is(verb, "transfer") && other)
-        return (search_move){.verb = MOVE_PROBE_TRANSFER, .node = node, .other = other};
+    if (is(verb, "read") && node && is_fair(t, read_probe(t, node), node, 0))
+        return (search_move){.verb = read_probe(t, node), .node = node};
+    for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++)
+        if (is(verb, changes[i].command) && is_fair(t, changes[i].verb, other, node))
+            return (search_move){.verb = changes[i].verb, .node = other, .other = node};
     return (search_move){0};
+}
+
+/* Which probe a transfer is shows only at its wait, by the load in between. */
+static void begin_transfer(search_probe_matcher *m, const sim *t, sim_id node, sim_id other)
+{
+    const bool follows_write = m->proposed_to == node && sim_has(m->successors, other);
+    search_move move = {.verb = MOVE_PROBE_TRANSFER, .node = node, .other = other};
+    *m = (search_probe_matcher){.wait = search_wait_begin(t, &move)};
+    m->wait.probe.verb = search_is_fair(t, &move) ? move.verb : MOVE_SETTLE;
+    m->without_load = follows_write                                  ? MOVE_PROBE_BUSY_HANDOVER
+                      : is_fair(t, MOVE_PROBE_HANDOVER, node, other) ? MOVE_PROBE_HANDOVER
+                                                                     : MOVE_SETTLE;
+}
+
+static void note_proposal(search_probe_matcher *m, const sim *t, sim_id node)
+{
+    m->proposed_to = node;
+    for (sim_id id = 1; node && !sim_queue_length(t) && id <= (sim_id)sim_nodes(t); id++)
+        m->successors |= is_fair(t, MOVE_PROBE_BUSY_HANDOVER, node, id) ? sim_one(id) : 0;
 }
 
 /* A transfer must succeed under a steady load: proposals and short waits in turn. */
 static bool continues_load(const search_probe_matcher *m, const sim_event *e)
 {
-    if (m->move.verb != MOVE_PROBE_TRANSFER)
+    if (m->wait.probe.verb != MOVE_PROBE_TRANSFER)
         return false;
     if (m->load % 2)
         return is(e->as.command.verb, "advance") && e->as.command.duration == SEARCH_LOAD_US;
-    return is(e->as.command.verb, "propose") && e->as.command.node == m->move.node;
+    return is(e->as.command.verb, "propose") && e->as.command.node == m->wait.probe.node;
 }
 
-static void begin_wait(search_probe_matcher *m, const sim *t, const sim_event *e)
+/* ---- waits ------------------------------------------------------------------------------- */
+
+static void begin_await(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
-    if (m->move.verb == MOVE_PROBE_TRANSFER && m->load != 2 * SEARCH_LOAD_ROUNDS)
-        m->move = (search_move){0};
-    m->within = e->as.command.duration;
-    m->began = e->at;
+    search_move *probe = &m->wait.probe;
+    if (m->without_load && !m->load)
+        probe->verb = m->without_load;
+    else if (probe->verb == MOVE_PROBE_TRANSFER && m->load != 2 * SEARCH_LOAD_ROUNDS)
+        *probe = (search_move){0};
     m->line = e->line;
-    m->must_catch_up = search_is_fair(t, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(t)), id));)
-        if (search_is_fair(t, &(search_move){.verb = MOVE_PROBE_RESIGN, .node = id}))
-            m->must_resign |= sim_one(id);
+    m->plain = search_wait_begin(t, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
+    m->wait.began = e->at;
+    m->wait.within = m->plain.within = e->as.command.duration;
+    m->must_catch_up = is_fair(t, MOVE_PROBE_CATCH_UP, 0, 0);
+    const sim_set present = search_majority_of(t).present;
+    if (search_is_fair(t, &(search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = present}))
+        m->must_follow = present;
+    if (is_fair(t, MOVE_PROBE_LEAVE_JOINT, 0, 0)) {
+        const sim_view *l = sim_view_of(t, search_leader_among(t, present));
+        m->joint = (search_move){
+            .verb = MOVE_PROBE_LEAVE_JOINT, .nodes = l->voters, .outgoing = l->outgoing};
+    }
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        m->must_resign |= is_fair(t, MOVE_PROBE_RESIGN, id, 0) ? sim_one(id) : 0;
+}
+
+static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *e)
+{
+    const sim_id leader = search_newest_leader(t);
+    const bool has_rejoined = leader && !m->line && m->must_stay_at_heal == leader;
+    *m = (search_probe_matcher){.line = e->line};
+    if (has_rejoined || (leader && is_fair(t, MOVE_PROBE_STAY, leader, 0)))
+        m->must_stay = leader;
+    if (leader && is_fair(t, MOVE_PROBE_REJOIN, leader, 0))
+        m->must_stay_at_heal = leader;
 }
 
 static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
-    if (m->within)
-        *m = (search_probe_matcher){0};
-    if (is(e->as.command.verb, "await") && e->as.command.duration) {
-        begin_wait(m, t, e);
+    const char *verb = e->as.command.verb;
+    const bool is_probe = is(e->as.command.request, "probe");
+    if (is(verb, "never")) {
+        begin_never(m, t, e);
+        return;
+    }
+    if (m->line || m->must_stay_at_heal)
+        *m = (search_probe_matcher){.must_stay_at_heal =
+                                        is(verb, "heal") ? m->must_stay_at_heal : 0};
+    if (is(verb, "await") && e->as.command.duration) {
+        begin_await(m, t, e);
     } else if (continues_load(m, e)) {
         m->load++;
-    } else {
-        const search_move move = probe_begun_by(e);
-        *m = (search_probe_matcher){.term = move.node ? sim_view_of(t, move.node)->term : 0};
-        if (search_is_probe(move.verb) && search_is_fair(t, &move))
-            m->move = move;
+    } else if (is_probe && is(verb, "transfer") && e->as.command.other) {
+        begin_transfer(m, t, e->as.command.node, e->as.command.other);
+    } else if (!m->must_stay_at_heal) {
+        const search_move move = is_probe ? probe_begun_by(t, e) : (search_move){0};
+        *m = (search_probe_matcher){0};
+        if (search_is_probe(move.verb))
+            m->wait = search_wait_begin(t, &move);
+        else if (is(verb, "propose"))
+            note_proposal(m, t, e->as.command.node);
     }
 }
 
-/* A read or a membership change needs any answer.  A write or a transfer must succeed. */
+/* ---- failures ---------------------------------------------------------------------------- */
+
+/* Whether the failed part is what the probe's request has to lead to. */
 static bool request_has_failed(const search_probe_matcher *m, const sim *t,
-                               sim_condition_part part)
+                               sim_condition_part part, sim_id node)
 {
-    sim_request request;
-    const bool must_succeed =
-        m->move.verb == MOVE_PROBE_WRITE || m->move.verb == MOVE_PROBE_TRANSFER;
-    return is(part.found, "pending") ||
-           (must_succeed && is(part.wanted, "ok") && sim_request_of(t, m->request, &request) &&
-            request.status != SIM_STATUS_OK);
+    const search_verb verb = m->wait.probe.verb;
+    if (!search_is_probe(verb) || search_wait_is_over(t, &m->wait))
+        return false;
+    if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
+        return is(part.subject, "leader") && is(part.found, "differs") &&
+               node == m->wait.probe.other;
+    return is(part.subject, "pending") && is(part.about, "probe") &&
+           (is(part.found, "pending") || is(part.wanted, "ok"));
 }
 
-static void observe_failure(search_probe_matcher *m, const sim *t, sim_condition_part part)
+/* The probe without a request whose `await` has this failed part; or not a probe. */
+static search_move plain_probe_of(const search_probe_matcher *m, const sim *t,
+                                  sim_condition_part part, sim_id node)
 {
+    const sim_id leader = search_newest_leader(t);
+    const bool differs = is(part.found, "differs");
+    if (is(part.subject, "applied") && is(part.wanted, "equal") && differs && m->must_catch_up)
+        return (search_move){.verb = MOVE_PROBE_CATCH_UP};
+    if (is(part.subject, "leader") && is(part.found, "holds") && sim_has(m->must_resign, node))
+        return (search_move){.verb = MOVE_PROBE_RESIGN, .node = node};
+    if (is(part.subject, "follows") && differs && sim_has(m->must_follow, node) &&
+        is(part.wanted, leader ? sim_name(t, leader) : ""))
+        return (search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = sim_one(node)};
+    if (is(part.subject, "config") && is(part.found, "holds") && node == leader)
+        return m->joint;
+    return (search_move){0};
+}
+
+static void observe_timeout(search_probe_matcher *m, const sim *t, sim_condition_part part,
+                            sim_id node)
+{
+    const search_move plain = plain_probe_of(m, t, part, node);
+    if (!request_has_failed(m, t, part, node)) {
+        if (!search_is_probe(plain.verb))
+            return;
+        m->wait = m->plain;
+        m->wait.probe = plain;
+    }
+    m->failed = search_wait_is_variable(m->wait.probe.verb) ||
+                m->wait.within == search_probe_time(&m->wait.probe);
+}
+
+static void observe_failure(search_probe_matcher *m, const sim *t, const sim_event *e)
+{
+    const sim_condition_part part = {*e->as.expect.subjects, *e->as.expect.about,
+                                     *e->as.expect.wanted, *e->as.expect.found};
     const sim_id node = sim_node_named(t, part.about, strlen(part.about));
-    if (is(part.subject, "applied") && is(part.wanted, "equal") && is(part.found, "differs") &&
-        m->must_catch_up)
-        m->move = (search_move){.verb = MOVE_PROBE_CATCH_UP};
-    else if (is(part.subject, "leader") && is(part.found, "holds") &&
-             sim_has(m->must_resign, node))
-        m->move = (search_move){.verb = MOVE_PROBE_RESIGN, .node = node};
-    else if (!is(part.subject, "pending") || !is(part.about, "probe") ||
-             !request_has_failed(m, t, part))
-        return;
-    m->failed = search_is_probe(m->move.verb) && m->within == search_probe_time(m->move.verb);
+    if (e->line != m->line) { /* an `expect` after the wait */
+        m->failed |= is(part.subject, "pending") && is(part.about, "probe") &&
+                     is(part.wanted, "ok") && search_wait_is_refused(t, &m->wait);
+    } else if (m->must_stay) {
+        m->wait.probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
+        m->failed = is(part.subject, "leader") && search_wait_is_over(t, &m->wait) &&
+                    !is(part.found, "holds");
+    } else if (m->wait.within && e->as.expect.subjects_n == 1 &&
+               e->at >= m->wait.began + m->wait.within) {
+        observe_timeout(m, t, part, node);
+    }
 }
 
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e)
@@ -96,17 +214,17 @@ void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim
     if (e->kind == SIM_EVENT_COMMAND) {
         observe_command(m, cluster, e);
     } else if (e->kind == SIM_EVENT_REQUEST && is(e->as.request.name, "probe")) {
-        m->request = e->as.request.id;
-    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed &&
-               e->as.expect.subjects_n == 1 && e->line == m->line &&
-               e->at >= m->began + m->within) { /* not an `expect` after it */
-        observe_failure(m, cluster,
-                        (sim_condition_part){*e->as.expect.subjects, *e->as.expect.about,
-                                             *e->as.expect.wanted, *e->as.expect.found});
+        m->wait.request = e->as.request.id;
+        /* A lease may have run out, which the command's event does not show. */
+        sim_request request;
+        if (sim_request_of(cluster, m->wait.request, &request) && request.lease)
+            m->wait.probe = (search_move){0};
+    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed && m->line) {
+        observe_failure(m, cluster, e);
     }
 }
 
-const char *search_probe_stuck_reason(const search_probe_matcher *m, const sim *cluster)
+const search_symptom *search_probe_symptom(const search_probe_matcher *m, const sim *cluster)
 {
-    return m->failed ? search_stuck_reason(cluster, &m->move, m->term, m->request) : NULL;
+    return m->failed ? search_stall_of(cluster, &m->wait).symptom : NULL;
 }

@@ -11,26 +11,76 @@ enum { SETTLE_LIMIT = 5000, ADVANCE_LIMIT = 200000 };
 /* The simulator draws from this stream only for a node, and the generator only for none. */
 enum { GENERATOR_STREAM = SIM_CHOOSE_LOSS };
 
+enum { VALUES_MAX = 6 };
+
+/* A limit of 1 takes other paths than one that a few entries reach, so both are drawn. */
 static const struct {
-    const char *name, *value;
+    const char *name;
     uint32_t one_in; /* runs */
     sim_need need;
+    const char *values[VALUES_MAX];
 } options[] = {
-    {"pre_vote", "on", 4, SIM_NEEDS_PRE_VOTE},
-    {"check_quorum", "on", 4, SIM_NEEDS_CHECK_QUORUM},
-    {"lease_reads", "on", 4, SIM_NEEDS_LEASE_READ},
-    {"batch_max", "1", 3, SIM_NEEDS_BATCH_MAX},
-    {"batch_bytes_max", "1", 8, SIM_NEEDS_BATCH_BYTES_MAX},
-    {"pipeline_max", "1", 5, SIM_NEEDS_PIPELINE_MAX},
-    {"snapshot_chunk", "20", 3, SIM_NEEDS_SNAPSHOT_CHUNK},
-    {"snapshot_every", "3", 5, SIM_NEEDS_SNAPSHOT},
-    {"sessions_max", "1", 10, SIM_NEEDS_NOTHING},
-    {"clock_drift", "5%", 10, SIM_NEEDS_NOTHING},
-    {"latency", "1ms..40ms", 4, SIM_NEEDS_NOTHING},
-    {"disk_latency", "0ms..25ms", 4, SIM_NEEDS_NOTHING},
-    {"persisted_latency", "0ms..20ms", 5, SIM_NEEDS_NOTHING},
+    {"pre_vote", 6, SIM_NEEDS_PRE_VOTE, {"on"}},
+    {"check_quorum", 6, SIM_NEEDS_CHECK_QUORUM, {"on"}},
+    {"lease_reads", 4, SIM_NEEDS_LEASE_READ, {"on"}},
+    {"disruption_guard", 16, SIM_NEEDS_GUARD, {"on"}},
+    {"batch_max", 3, SIM_NEEDS_BATCH_MAX, {"1", "1", "1", "2", "3", "5"}},
+    {"batch_bytes_max", 4, SIM_NEEDS_BATCH_BYTES_MAX, {"1", "1", "24", "48", "100", "0"}},
+    {"pipeline_max", 4, SIM_NEEDS_PIPELINE_MAX, {"1", "1", "2", "3", "4"}},
+    {"inflight_bytes_max", 6, SIM_NEEDS_INFLIGHT_BYTES_MAX, {"1", "24", "48", "100", "250"}},
+    {"snapshot_chunk", 3, SIM_NEEDS_SNAPSHOT_CHUNK, {"20", "20", "20", "33", "64"}},
+    {"snapshot_every", 5, SIM_NEEDS_SNAPSHOT, {"3", "3", "3", "2", "5", "9"}},
+    {"log_max", 24, SIM_NEEDS_LOG_MAX, {"3", "6", "12"}},
+    {"catch_up_rounds", 16, SIM_NEEDS_CATCH_UP_ROUNDS, {"1", "2", "4"}},
+    {"sessions_max", 12, SIM_NEEDS_NOTHING, {"1", "1", "2"}},
+    {"session_ttl", 32, SIM_NEEDS_NOTHING, {"2", "5"}},
+    {"clock_drift", 10, SIM_NEEDS_NOTHING, {"5%"}},
+    {"latency", 4, SIM_NEEDS_NOTHING, {"1ms..40ms", "1ms..40ms", "0ms..12ms"}},
+    {"disk_latency", 4, SIM_NEEDS_NOTHING, {"0ms..25ms", "0ms..25ms", "2ms..8ms"}},
+    {"persisted_latency", 5, SIM_NEEDS_NOTHING, {"0ms..20ms", "0ms..20ms", "0ms..5ms"}},
 };
 enum { OPTIONS = sizeof options / sizeof *options };
+enum { PAIRED_OPTIONS = 2 }; /* pre-vote and check-quorum promise more together */
+_Static_assert((int)OPTIONS <= SEARCH_OPTIONS_MAX, "search_run has room for each option");
+
+static void draw_options(search_generator *g, sim_config *config)
+{
+    const bool has_pair = search_one_in(g, 6);
+    for (uint32_t i = 0; i < OPTIONS; i++) {
+        const bool is_drawn =
+            search_one_in(g, options[i].one_in) || (has_pair && i < PAIRED_OPTIONS);
+        if (!is_drawn || sim_engine_cannot(config->engine, options[i].need))
+            continue;
+        uint32_t values_n = 1;
+        while (values_n < VALUES_MAX && options[i].values[values_n])
+            values_n++;
+        const uint32_t value = search_below(g, values_n);
+        g->run->options[i] = (uint8_t)(value + 1);
+        sim_options_set(&config->options, options[i].name, options[i].values[value], NULL);
+    }
+}
+
+static void write_modes(const sim_engine *engine, uint32_t modes, sim_text *out)
+{
+    for (uint32_t i = 0; modes >> i; i++)
+        if (modes >> i & 1)
+            sim_text_format(out, "%s%s", engine->modes[i], modes >> i > 1 ? " " : "");
+}
+
+/* A third of the runs use the library in its default way. */
+static void draw_modes(search_generator *g, sim_config *config)
+{
+    const sim_engine *engine = config->engine;
+    if (!engine->modes || search_one_in(g, 3))
+        return;
+    for (uint32_t i = 0; engine->modes[i]; i++)
+        g->run->modes |= (uint32_t)search_one_in(g, 2) << i;
+    sim_text list = {0};
+    write_modes(engine, g->run->modes, &list);
+    if (list.len)
+        sim_options_set(&config->options, "modes", list.at, NULL);
+    sim_text_free(&list);
+}
 
 static sim_config draw_config(search_generator *g)
 {
@@ -38,11 +88,11 @@ static sim_config draw_config(search_generator *g)
     search_run *run = g->run;
     sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
     run->nodes = run->voters = sizes[search_below(g, sizeof sizes)];
-    if (run->voters < 5 && search_one_in(g, 3) &&
+    if (run->voters < 5 && search_one_in(g, run->voters == 1 ? 2 : 3) &&
         !sim_engine_cannot(config.engine, SIM_NEEDS_CHANGE)) {
         run->nodes += 1 + search_below(g, 2);
         run->learners =
-            search_one_in(g, 3) && !sim_engine_cannot(config.engine, SIM_NEEDS_LEARNERS);
+            search_one_in(g, 2) && !sim_engine_cannot(config.engine, SIM_NEEDS_LEARNERS);
     }
     config.nodes = run->nodes;
     *(run->learners ? &config.learners : &config.spares) =
@@ -50,13 +100,8 @@ static sim_config draw_config(search_generator *g)
     sim_options_default(&config.options);
     config.options.settle_limit = SETTLE_LIMIT;
     config.options.advance_limit = ADVANCE_LIMIT;
-    for (uint32_t i = 0; i < OPTIONS; i++) {
-        if (search_one_in(g, options[i].one_in) &&
-            !sim_engine_cannot(config.engine, options[i].need)) {
-            run->options |= 1U << i;
-            sim_options_set(&config.options, options[i].name, options[i].value, NULL);
-        }
-    }
+    draw_options(g, &config);
+    draw_modes(g, &config);
     return config;
 }
 
@@ -67,8 +112,14 @@ static void write_config(const search_run *run, sim_text *out)
         sim_text_format(out, "%s n%" PRIu32 "\n", run->learners ? "learner" : "spare", id);
     sim_text_format(out, "seed %" PRIu64 "\n", run->seed);
     for (uint32_t i = 0; i < OPTIONS; i++)
-        if (run->options >> i & 1)
-            sim_text_format(out, "option %s %s\n", options[i].name, options[i].value);
+        if (run->options[i])
+            sim_text_format(out, "option %s %s\n", options[i].name,
+                            options[i].values[run->options[i] - 1]);
+    if (run->modes) {
+        sim_text_put(out, "option modes \"");
+        write_modes(sim_engine_used(), run->modes, out);
+        sim_text_put(out, "\"\n");
+    }
     if (run->endless)
         sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n", SETTLE_LIMIT,
                         ADVANCE_LIMIT);
@@ -110,12 +161,15 @@ static search_result result_of(const search_player *p)
     return p->stuck || p->error.no_progress ? VERDICT_STUCK : VERDICT_PASSED;
 }
 
-search_result search_run_seed(const search_space *space, uint64_t seed,
-                              const sim_observer *observer, search_run *run)
+static search_result play(const search_space *space, uint64_t seed,
+                          const sim_observer *observer, search_patience patience,
+                          search_run *run)
 {
     memset(run, 0, offsetof(search_run, moves));
     run->seed = seed;
-    search_generator g = {.run = run, .random = sim_random_stream(seed, GENERATOR_STREAM, 0)};
+    search_generator g = {.run = run,
+                          .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
+                          .patience = patience};
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;
@@ -139,12 +193,25 @@ search_result search_run_seed(const search_space *space, uint64_t seed,
         search_generate(&g);
     const search_result result = result_of(&g.player);
     run->endless = g.player.error.no_progress;
+    run->was_repeated = patience != PATIENCE_FOR_LEADER;
+    run->needs_more_time = g.player.needs_more_time;
     run->events = sim_seq(t);
     run->digest = sim_digest(t);
     run->library_reached = sim_library_reached(t);
     sim_free(t);
     scenario_free(opening);
     return result;
+}
+
+/* A longer wait changes nothing before the shorter one's end, so this is the same run again. */
+search_result search_run_seed(const search_space *space, uint64_t seed,
+                              const sim_observer *observer, search_run *run)
+{
+    search_result result = play(space, seed, observer, PATIENCE_FOR_LEADER, run);
+    if (!run->needs_more_time)
+        return result;
+    result = play(space, seed, NULL, PATIENCE_FOR_ELECTIONS, run);
+    return run->needs_more_time ? play(space, seed, NULL, PATIENCE_FULL, run) : result;
 }
 
 void search_run_write(const search_space *space, const search_run *run, sim_text *out)

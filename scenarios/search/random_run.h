@@ -24,7 +24,7 @@ typedef struct search_space {
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
 } search_space;
 
-enum { SEARCH_MOVES_MAX = 1000 };
+enum { SEARCH_MOVES_MAX = 1000, SEARCH_OPTIONS_MAX = 24 };
 
 /* Plain data.  A move is stored before it is played, so the record is complete even if the
  * engine kills the process. */
@@ -33,15 +33,19 @@ typedef struct search_run {
     uint64_t library_reached; /* see sim_library_reached() */
     size_t start_bytes;       /* how much of its starting scenario it uses */
     uint32_t nodes, voters;
-    bool learners;    /* the other nodes are learners, not spares */
-    uint32_t options; /* a bit for each row of the table of options */
-    bool endless;     /* a command passed its limit of events */
+    bool learners; /* the other nodes are learners, not spares */
+    /* For each row of the table of options, which of its values counting from 1, or 0. */
+    uint8_t options[SEARCH_OPTIONS_MAX];
+    uint32_t modes;       /* a bit for each mode of the engine */
+    bool endless;         /* a command passed its limit of events */
+    bool needs_more_time; /* a probe did, so the run is played again with longer waits */
+    bool was_repeated;    /* for that reason */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
 } search_run;
 
-/* Generates and plays the run of a seed.  `observer` may be NULL.  search_judge() has the last
- * word on a finding. */
+/* Generates and plays the run of a seed.  `observer` may be NULL; it does not see the end of a
+ * wait that had to be made longer.  search_judge() has the last word on a finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
 /* Appends the run as a tolerant scenario. */

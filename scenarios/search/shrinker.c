@@ -6,6 +6,7 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/story.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -311,8 +312,29 @@ static void reduce_rounds(shrinker *s, size_t at)
     }
 }
 
+static bool try_fewer_modes(shrinker *s, const char *line)
+{
+    const char *first = strchr(line, '"') + 1;
+    for (const char *word = first;; word++) {
+        const char *end = word + strcspn(word, " \"");
+        if (word == first && *end != ' ') /* another pass removes the whole line */
+            return false;
+        splice(s, word - (word != first), end + (word == first), "");
+        if (try_candidate(s))
+            return true;
+        if (*end != ' ')
+            return false;
+        word = end;
+    }
+}
+
 static void simplify_lines(shrinker *s)
 {
+    static const char modes[] = "option modes \"";
+    for (size_t i = 0; i < s->setup_n; i++)
+        while (strncmp(s->lines.at[i], modes, strlen(modes)) == 0 &&
+               try_fewer_modes(s, s->lines.at[i]))
+            continue;
     for (size_t i = s->setup_n; i < s->lines.n; i++) {
         if (search_line_is(s->lines.at[i], "repeat"))
             reduce_rounds(s, i);
@@ -336,7 +358,8 @@ static void simplify_lines(shrinker *s)
 static void renumber_line(const char *line, unsigned gone, sim_text *out)
 {
     const size_t start = out->len;
-    const bool has_list = search_line_is(line, "settle partition reconfigure link option");
+    const bool has_list =
+        search_line_is(line, "settle partition reconfigure link option await");
     for (const char *at = line; *at != '\n';) {
         char *end = NULL;
         const unsigned long id = strncmp(at, " n", 2) == 0 ? strtoul(at + 2, &end, 10) : 0;
@@ -501,6 +524,46 @@ static void spend_less_time(shrinker *s)
     }
 }
 
+/* Short waits make the trials cheap.  The result gets a minute if it is stuck for that long,
+ * so that it says "never" and leaves a repaired engine ample time. */
+static void lengthen_last_wait(shrinker *s)
+{
+    if (!s->verdict.may_wait_longer)
+        return;
+    const char *line = s->lines.at[s->verdict.line - 1];
+    const char *limit = strstr(line, " within ");
+    assert(limit);
+    splice(s, limit, strchr(limit, '\n'), " within 1min");
+    s->events_max = 0;
+    adopt_below(s, s->cost + 1);
+}
+
+/* ---- plain writes ------------------------------------------------------------------------ */
+
+/* The search makes all writes distinct, and some long.  Most findings need neither. */
+static void simplify_writes(shrinker *s)
+{
+    static const char stem[] = " \"add ";
+    unsigned distinct = 2;
+    for (size_t i = s->setup_n; !s->job->keeps_titles && i < s->lines.n; i++) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            const char *write = strstr(s->lines.at[i], stem);
+            if (!write || write >= s->lines.at[i + 1] ||
+                !search_line_is(s->lines.at[i], "propose request"))
+                break;
+            const char *digits = write + strlen(stem);
+            const size_t len = strspn(digits, "0123456789");
+            if (len == 1 && *digits == '1')
+                break;
+            char number[LINE_BYTES];
+            (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
+            splice(s, digits, digits + len, number);
+            if (try_same_cost(s))
+                break;
+        }
+    }
+}
+
 /* ---- titles ------------------------------------------------------------------------------ */
 
 /* A title that the search gave is made anew.  Up to 0.2.0, that was the name of the verdict. */
@@ -577,6 +640,8 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         }
         end = run_passes(&s);
         spend_less_time(&s);
+        s.effort = s.spent + job->effort / TIME_EFFORT_SHARE;
+        simplify_writes(&s);
         spell_out_failing_preset(&s);
         const char *line = strstr(s.best.at, tolerant);
         if (line &&
@@ -584,6 +649,7 @@ search_shrink_end search_shrink(const search_shrink_job *job)
             splice(&s, line, line + strlen(tolerant), "\n");
             adopt_below(&s, s.cost + 1);
         }
+        lengthen_last_wait(&s);
         outline_lost_run(&s);
     }
     free(s.lines.at);

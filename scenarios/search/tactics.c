@@ -3,138 +3,9 @@
  * Independent random moves rarely elect several leaders in a row or leave logs that diverge.  A
  * tactic is a short random sequence that aims at such a state.  Each seed chooses a subset of
  * the tactics, and mixes random moves into them. */
-#include "scenarios/search/generator.h"
+#include "scenarios/search/steps.h"
 
-#define COUNT(array) (sizeof(array) / sizeof *(array))
-
-static const sim_view *view(const search_generator *g, sim_id id)
-{
-    return sim_view_of(g->player.cluster, id);
-}
-
-static bool step(search_generator *g, search_verb verb, sim_id node, sim_id other)
-{
-    if (g->noise && search_below(g, 64) < g->noise)
-        search_add_random(g);
-    return search_add_verb(g, verb, node, other);
-}
-
-static bool maybe(search_generator *g, uint32_t one_in, search_verb verb, sim_id node,
-                  sim_id other)
-{
-    return search_one_in(g, one_in) && step(g, verb, node, other);
-}
-
-static sim_id another_node(search_generator *g, sim_id id)
-{
-    return (sim_id)((id + search_below(g, g->nodes - 1U)) % g->nodes + 1);
-}
-
-/* The node itself and just enough random voters for a majority. */
-static sim_set bare_majority(search_generator *g, sim_id id)
-{
-    const sim_set voters = view(g, id)->voters & sim_first_nodes(g->nodes);
-    sim_set chosen = sim_one(id);
-    while (voters && !sim_has_quorum_of(chosen, voters, false))
-        chosen |= sim_one(search_any_node(g)) & voters;
-    return chosen;
-}
-
-static void settle_among(search_generator *g, sim_set nodes)
-{
-    search_add(g, (search_move){.verb = MOVE_SETTLE_ONLY, .nodes = nodes});
-}
-
-/* Stops at the moment of victory, before the new leader's first messages arrive. */
-static bool elect(search_generator *g, sim_id id, sim_set voters)
-{
-    maybe(g, 2, MOVE_HOLD_NOOP, id, 0);
-    for (int tries = 0; tries < 3 && view(g, id)->role != SIM_LEADER; tries++) {
-        if (!step(g, MOVE_TIMEOUT, id, 0))
-            return false;
-        search_add(g, (search_move){.verb = MOVE_COLLECT_VOTES, .node = id, .nodes = voters});
-    }
-    return view(g, id)->role == SIM_LEADER;
-}
-
-/* Returns the current leader, or a node that has just tried to become one. */
-static sim_id find_leader(search_generator *g)
-{
-    sim_id id = search_newest_leader(g->player.cluster);
-    if (!id) {
-        id = search_any_node(g);
-        step(g, MOVE_TIMEOUT, id, 0);
-        step(g, MOVE_SETTLE, 0, 0);
-    }
-    return id;
-}
-
-static void reboot(search_generator *g, sim_id id)
-{
-    if (maybe(g, 4, MOVE_TORN_CRASH, id, 0) || maybe(g, 6, MOVE_SHUTDOWN, id, 0) ||
-        step(g, MOVE_CRASH, id, 0))
-        step(g, MOVE_RESTART, id, 0);
-}
-
-/* Delivers a few messages back and forth on one link. */
-static void exchange(search_generator *g, sim_id a, sim_id b)
-{
-    for (uint32_t rounds = 1 + search_below(g, 4); rounds; rounds--) {
-        maybe(g, 12, MOVE_DUPLICATE, a, b);
-        maybe(g, 12, MOVE_DROP, a, b);
-        if (!maybe(g, 8, MOVE_BUSY, b, 0))
-            step(g, MOVE_DELIVER, a, b);
-        maybe(g, 12, MOVE_DUPLICATE, b, a);
-        step(g, MOVE_DELIVER, b, a);
-    }
-}
-
-static void give_work(search_generator *g, sim_id leader)
-{
-    for (uint32_t n = search_below(g, 4); n; n--)
-        step(g, search_one_in(g, 2) ? g->favorite_work : MOVE_PROPOSE, leader, 0);
-}
-
-static void on_links_to(search_generator *g, search_verb verb, sim_id to)
-{
-    for (sim_id id = 1; id <= g->nodes; id++)
-        search_add_verb(g, verb, id, to);
-}
-
-static void restore_timeout(search_generator *g, sim_id id)
-{
-    const sim_range usual = sim_options_of(g->player.cluster)->election_timeout;
-    const sim_range own = sim_node_options_of(g->player.cluster, id)->election_timeout;
-    if (own.low != usual.low || own.high != usual.high)
-        search_add(g, (search_move){.verb = MOVE_SET_TIMEOUT, .node = id, .timeout = usual});
-}
-
-/* Undoes only the faults that are there. */
-static void heal_all(search_generator *g)
-{
-    const sim *t = g->player.cluster;
-    search_add_verb(g, MOVE_HEAL, 0, 0);
-    for (sim_id id = 1; id <= g->nodes; id++) {
-        if (sim_disk_mode_of(t, id) != SIM_DISK_OK)
-            search_add_verb(g, MOVE_MEND_DISK, id, 0);
-        if (sim_app_is_failing(t, id))
-            search_add_verb(g, MOVE_MEND_APP, id, 0);
-        if (sim_lifecycle_of(t, id) != SIM_UP && !search_add_verb(g, MOVE_RESTART, id, 0))
-            search_add_verb(g, MOVE_RESUME, id, 0);
-        if (sim_disk_is_held(t, id))
-            search_add_verb(g, MOVE_RELEASE_DISK, id, 0);
-        if (sim_persisted_is_held(t, id))
-            search_add_verb(g, MOVE_RELEASE_PERSISTED, id, 0);
-        if (sim_noop_is_held(t, id))
-            search_add_verb(g, MOVE_RELEASE_NOOP, id, 0);
-        for (sim_id other = 1; other <= g->nodes; other++)
-            if (other != id && sim_is_held(t, id, other))
-                search_add_verb(g, MOVE_RELEASE, id, other);
-        restore_timeout(g, id);
-    }
-}
-
-/* ---- tactics ----------------------------------------------------------------------------- */
+/* ---- elections and replication ----------------------------------------------------------- */
 
 static void random_moves(search_generator *g)
 {
@@ -222,7 +93,11 @@ static void deposed_leader(search_generator *g)
     step(g, MOVE_SETTLE, 0, 0);
     const bool transfers = maybe(g, 4, MOVE_TRANSFER, old, next);
     step(g, MOVE_DELIVER, old, next);
-    if (!hears_late)
+    const sim_set non_voters = all_nodes(g) & ~view(g, old)->voters;
+    if (!hears_late && non_voters && search_one_in(g, 2))
+        search_add(g,
+                   (search_move){.verb = MOVE_PARTITION, .nodes = non_voters | sim_one(old)});
+    else if (!hears_late)
         step(g, MOVE_ISOLATE, old, 0);
     if (search_one_in(g, 3))
         reboot(g, another_node(g, old));
@@ -270,7 +145,7 @@ static void busy_server(search_generator *g)
 
 static void calm(search_generator *g)
 {
-    heal_all(g);
+    search_heal_all(g);
     step(g, MOVE_HEARTBEAT, find_leader(g), 0);
     step(g, MOVE_SETTLE, 0, 0);
 }
@@ -296,87 +171,383 @@ static void expiring_lease(search_generator *g)
     step(g, MOVE_LEASE_READ, old, 0);
 }
 
-/* ---- the end of a run -------------------------------------------------------------------- */
-
-/* Moves a clock to just before a 32-bit count of microseconds or milliseconds overflows. */
-static void approach_overflow(search_generator *g, sim_id id)
+/* A deposed leader keeps a long tail of its own.  It agrees with its successor about an old
+ * entry, and then misses a series of appends except for the last one. */
+static void lost_batch(search_generator *g)
 {
-    int64_t limit = INT64_C(1) << (31 + search_below(g, 2));
-    limit *= search_one_in(g, 2) ? SEARCH_MS : 1;
-    const int64_t ms =
-        (limit - (int64_t)sim_now(g->player.cluster)) / SEARCH_MS - search_below(g, 300);
-    if (ms > 0)
-        search_add(
-            g, (search_move){.verb = MOVE_SKEW_FORWARD, .node = id, .amount = ms * SEARCH_MS});
+    const sim_id old = find_leader(g);
+    const sim_id next = another_node(g, old);
+    step(g, MOVE_ISOLATE, old, 0);
+    propose_several(g, old, 4);
+    if (!elect(g, next, all_nodes(g) & ~sim_one(old)))
+        return;
+    step(g, MOVE_DROP_ALL, 0, 0);
+    step(g, MOVE_HEAL, 0, 0);
+    if (!step(g, MOVE_INJECT, next, old))
+        step(g, MOVE_HEARTBEAT, next, 0);
+    exchange(g, next, old);
+    propose_several(g, next, 6);
+    step(g, MOVE_DROP_ALL, 0, 0);
+    step(g, MOVE_PROPOSE, next, 0);
+    exchange(g, next, old);
 }
 
-/* Heals all faults, perhaps takes one node away, and demands progress. */
-static void probe_progress(search_generator *g)
+/* A node wins while its disk stalls, works, crashes, and stands for election again. */
+static void forgotten_term(search_generator *g)
 {
-    g->noise = 0;
-    heal_all(g);
-    if (!maybe(g, 4, MOVE_CRASH, 0, 0))
-        maybe(g, 4, MOVE_ISOLATE, 0, 0);
-    if (search_one_in(g, 8)) {
-        search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = SEARCH_SECOND / 2});
-        step(g, MOVE_PROBE_READ, 0, 0);
+    const sim_id id = search_any_node(g);
+    const sim_set most = all_nodes(g) & ~sim_one(search_any_node(g));
+    step(g, MOVE_HOLD_DISK, id, 0);
+    if (elect(g, id, all_nodes(g)))
+        step(g, MOVE_PROPOSE, id, 0);
+    settle_among(g, most | sim_one(id));
+    if (step(g, MOVE_CRASH, id, 0)) {
+        maybe(g, 2, MOVE_DROP_ALL, 0, 0);
+        step(g, MOVE_RELEASE_DISK, id, 0);
+        step(g, MOVE_RESTART, id, 0);
     }
-    if (!step(g, MOVE_PROBE_WRITE, 0, 0))
-        step(g, MOVE_SETTLE, 0, 0);
-    maybe(g, 2, MOVE_PROBE_CATCH_UP, 0, 0);
-    const sim_id leader = search_newest_leader(g->player.cluster);
-    if (!leader || !search_one_in(g, 3))
-        return;
-    if (search_one_in(g, 4))
-        approach_overflow(g, leader);
-    const sim_id other = another_node(g, leader);
+    if (elect(g, id, all_nodes(g)))
+        step(g, MOVE_PROPOSE, id, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+}
+
+/* A transfer begins while another node campaigns, and their messages arrive in any order. */
+static void contested_transfer(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id target = another_node(g, leader);
+    const sim_id rival = another_node(g, target);
+    step(g, search_one_in(g, 2) ? MOVE_HEARTBEAT : MOVE_PROPOSE, leader, 0);
+    if (!step(g, MOVE_CAMPAIGN, rival, 0))
+        step(g, MOVE_TIMEOUT, rival, 0);
+    step(g, MOVE_TRANSFER, leader, target);
+    for (int left = 10; left && step(g, MOVE_DELIVER, 0, 0);)
+        left--;
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
+/* A node restarts, and gets a read as soon as it leads, before it has committed anything. */
+static void read_after_restart(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id id = search_one_in(g, 3) ? search_any_node(g) : leader;
+    step(g, MOVE_PROPOSE, leader, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    reboot(g, id);
     if (search_one_in(g, 2)) {
-        maybe(g, 2, MOVE_ISOLATE, other, 0);
-        step(g, MOVE_PROBE_ADD, leader, other);
-    } else if (search_one_in(g, 2) && !g->slow_disk) {
-        maybe(g, 2, MOVE_PROPOSE, leader, 0);
-        maybe(g, 2, MOVE_DROP, leader, other);
-        step(g, MOVE_PROBE_TRANSFER, leader, other);
-    } else if (step(g, MOVE_ISOLATE, leader, 0)) {
-        step(g, MOVE_PROBE_RESIGN, leader, 0);
+        elect(g, id, all_nodes(g));
+    } else if (step(g, MOVE_TIMEOUT, id, 0)) { /* by hand, its first entry is durable at once */
+        search_add(g, (search_move){.verb = MOVE_AWAIT_VICTORY, .node = id, .amount = 100000});
+    }
+    step(g, MOVE_READ, id, 0);
+    maybe(g, 2, MOVE_READ, 0, 0);
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
+static void let_time_flow(search_generator *g, uint32_t most_ms)
+{
+    const int64_t ms = most_ms / 4 + search_below(g, most_ms - most_ms / 4);
+    search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = ms * SEARCH_MS});
+}
+
+/* A fault lasts for an election timeout or more, and only the library's own timers react. */
+static void timed_outage(search_generator *g)
+{
+    static const search_verb faults[][2] = {
+        {MOVE_ISOLATE, MOVE_HEAL},
+        {MOVE_CUT, MOVE_HEAL},
+        {MOVE_CRASH, MOVE_RESTART},
+        {MOVE_PAUSE, MOVE_RESUME},
+    };
+    const search_verb *fault = faults[search_below(g, COUNT(faults))];
+    const sim_id leader = find_leader(g);
+    const sim_id id = search_one_in(g, 3) ? search_any_node(g) : leader;
+    give_work(g, leader);
+    step(g, fault[0], id, 0);
+    let_time_flow(g, 500);
+    give_work(g, find_leader(g));
+    maybe(g, 2, MOVE_READ, leader, 0);
+    step(g, fault[1], id, 0);
+    let_time_flow(g, 100);
+}
+
+/* ---- old messages ------------------------------------------------------------------------ */
+
+static uint32_t count_on_link(const search_generator *g, sim_id from, sim_id to)
+{
+    uint32_t n = 0;
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(g->player.cluster, &cursor, &queued);)
+        n += queued.message->from == from && queued.message->to == to && !queued.held;
+    return n;
+}
+
+static void deliver_on_link(search_generator *g, sim_id from, sim_id to, uint32_t n)
+{
+    while (n && step(g, MOVE_DELIVER, from, to))
+        n--;
+}
+
+/* Lets the node exchange messages with the others.  Some of those to it stay in the network,
+ * or copies of them do. */
+static void keep_messages_for(search_generator *g, sim_id id, search_verb hold)
+{
+    for (int round = 0; round < 2; round++) {
+        for (sim_id other = 1; other <= g->nodes; other++) {
+            const uint32_t n = count_on_link(g, other, id);
+            const bool keeps = n && !search_one_in(g, 3);
+            if (!keeps || maybe(g, 2, MOVE_DUPLICATE_LINK, other, id))
+                deliver_on_link(g, other, id, n);
+            if (keeps && !step(g, hold, other, id))
+                step(g, MOVE_HOLD, other, id);
+        }
+        for (sim_id other = 1; other <= g->nodes; other++)
+            deliver_on_link(g, id, other, count_on_link(g, id, other));
+    }
+}
+
+/* Requests and replies outlast a change of leader.  Their receiver has not noticed the change,
+ * or follows the new leader, or leads again. */
+static void old_messages(search_generator *g)
+{
+    const sim_id old = find_leader(g);
+    const sim_id id = search_one_in(g, 4) ? another_node(g, old) : old;
+    const sim_id next = another_node(g, old);
+    const bool notices = id != old || search_one_in(g, 3);
+    const bool reads = maybe(g, 2, MOVE_READ, 0, 0);
+    if (!reads && !maybe(g, 3, MOVE_HEARTBEAT, old, 0))
+        step(g, search_one_in(g, 2) ? g->favorite_work : MOVE_PROPOSE, old, 0);
+    keep_messages_for(g, id, notices ? MOVE_HOLD_TYPE : MOVE_HOLD);
+    if (!notices)
+        on_links_to(g, MOVE_HOLD, old);
+    else if (search_one_in(g, 4))
+        reboot(g, id);
+    if (elect(g, next, all_nodes(g)))
+        maybe(g, 2, MOVE_PROPOSE, next, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    if (notices && search_one_in(g, 2) && elect(g, id, all_nodes(g)))
+        give_work(g, id);
+    step(g, reads || search_one_in(g, 2) ? MOVE_READ : MOVE_PROPOSE, id, 0);
+    on_links_to(g, MOVE_RELEASE, id);
+    for (uint32_t left = 2 * g->nodes; left; left--)
+        step(g, MOVE_DELIVER, another_node(g, id), id);
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
+/* ---- snapshots --------------------------------------------------------------------------- */
+
+/* The follower's snapshot comes, perhaps while its disk stalls.  Then its reply to the next
+ * entries is lost, or it times out or restarts. */
+static void catch_up_roughly(search_generator *g, sim_id leader, sim_id follower)
+{
+    const search_verb stall = search_one_in(g, 2) ? MOVE_HOLD_DISK : MOVE_HOLD_PERSISTED;
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    if (search_one_in(g, 3)) {
+        exchange(g, leader, follower);
+        step(g, stall, follower, 0);
+    }
+    step(g, MOVE_SETTLE, 0, 0);
+    if (search_one_in(g, 2)) {
+        step(g, search_one_in(g, 2) ? g->favorite_work : MOVE_PROPOSE, leader, 0);
+        deliver_on_link(g, leader, follower, 1);
+        step(g, MOVE_DROP, follower, leader);
+    } else if (!maybe(g, 2, MOVE_TIMEOUT, follower, 0) && search_one_in(g, 2)) {
+        reboot(g, follower);
+    }
+    step(g, stall == MOVE_HOLD_DISK ? MOVE_RELEASE_DISK : MOVE_RELEASE_PERSISTED, follower, 0);
+}
+
+/* A snapshot reaches a former leader whose own entries go beyond it (thesis 5.1). */
+static void snapshot_over_tail(search_generator *g)
+{
+    const sim_id old = find_leader(g);
+    const sim_id next = another_node(g, old);
+    step(g, MOVE_ISOLATE, old, 0);
+    propose_several(g, old, 3);
+    propose_several(g, old, 3);
+    if (!elect(g, next, all_nodes(g) & ~sim_one(old)))
+        return;
+    maybe(g, 2, MOVE_PROPOSE, next, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_SNAPSHOT, next, 0);
+    maybe(g, 2, MOVE_PROPOSE, next, 0);
+    step(g, MOVE_HEAL, 0, 0);
+    catch_up_roughly(g, next, old);
+}
+
+/* A follower compacts entries that its leader sends again, because its replies were lost.  A
+ * leader that sends each entry only once needs a copy of its message for that. */
+static void append_into_snapshot(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id follower = another_node(g, leader);
+    const sim_us heartbeat = sim_options_of(g->player.cluster)->heartbeat;
+    step(g, MOVE_CUT, follower, leader);
+    propose_several(g, leader, 2);
+    const uint32_t originals = count_on_link(g, leader, follower);
+    if (maybe(g, 2, MOVE_DUPLICATE_LINK, leader, follower)) {
+        deliver_on_link(g, leader, follower, originals);
+        search_add(g, (search_move){.verb = MOVE_DELAY,
+                                    .node = leader,
+                                    .other = follower,
+                                    .amount = (int64_t)heartbeat + SEARCH_MS});
+    }
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_SNAPSHOT, follower, 0);
+    step(g, MOVE_HEAL, 0, 0);
+    propose_several(g, leader, 2);
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    settle_among(g, bare_majority(g, leader) | sim_one(follower));
+}
+
+/* ---- membership -------------------------------------------------------------------------- */
+
+static void change_members(search_generator *g, sim_id leader)
+{
+    const sim_id who = search_any_node(g);
+    if (!maybe(g, 4, MOVE_RECONFIGURE, leader, 0))
+        step(g, change_for(g, leader, who), leader, who);
+}
+
+/* A change reaches only some servers before a transfer, restarts or an election interrupt it.
+ * The next leader may begin another, and the first may come back. */
+static void interrupted_change(search_generator *g)
+{
+    const sim_id old = find_leader(g);
+    maybe(g, 4, MOVE_SNAPSHOT, old, 0);
+    change_members(g, old);
+    if (search_one_in(g, 2))
+        exchange(g, old, another_node(g, old));
+    if (maybe(g, 4, MOVE_TRANSFER, old, 0)) {
+        settle_among(g, bare_majority(g, old));
+        maybe(g, 2, MOVE_DROP_ALL, 0, 0);
+        return;
+    }
+    step(g, MOVE_DROP_ALL, 0, 0);
+    for (sim_id id = search_one_in(g, 2) ? g->nodes : 0; id; id--)
+        reboot(g, id);
+    const sim_id next = search_any_node(g);
+    if (elect(g, next, bare_majority(g, next))) {
+        if (search_one_in(g, 2))
+            change_members(g, next);
+        maybe(g, 2, MOVE_PROPOSE, next, 0);
+        settle_among(g, (sim_random_next(&g->random) & all_nodes(g)) | sim_one(next));
+    }
+    if (maybe(g, 2, MOVE_DROP_ALL, 0, 0))
+        elect(g, old, bare_majority(g, old));
+}
+
+/* The cluster loses voters, perhaps down to one.  All servers, also the removed ones, get
+ * reads.
+ */
+static void shrinking_cluster(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    sim_set voters = view(g, leader)->voters & all_nodes(g);
+    if (sim_count(voters) < 2)
+        return;
+    const sim_id last = one_of(g, voters);
+    const search_move at_once = {
+        .verb = MOVE_RECONFIGURE, .node = leader, .nodes = sim_one(last)};
+    if (search_one_in(g, 4) && search_add(g, at_once))
+        voters = 0;
+    for (voters &= ~sim_one(last); voters && !search_one_in(g, 8);) {
+        const sim_id who =
+            voters == sim_one(leader) ? leader : one_of(g, voters & ~sim_one(leader));
+        step(g, MOVE_SETTLE, 0, 0);
+        step(g, change_for(g, leader, who), leader, who);
+        voters &= ~sim_one(who);
+    }
+    if (search_one_in(g, 3)) {
+        deliver_on_link(g, leader, last, 1);
+        step(g, MOVE_HOLD_DISK, last, 0);
+        step(g, MOVE_PROPOSE, leader, 0);
+    }
+    step(g, MOVE_SETTLE, 0, 0);
+    if (search_one_in(g, 3))
+        reboot(g, search_any_node(g));
+    if (elect(g, last, all_nodes(g)))
+        maybe(g, 2, MOVE_PROPOSE, last, 0);
+    step(g, MOVE_RELEASE_DISK, last, 0);
+    for (sim_id id = 1; id <= g->nodes; id++)
+        step(g, MOVE_READ, id, 0);
+    if (search_one_in(g, 2))
+        read_after_restart(g);
+}
+
+/* ---- a whole run ------------------------------------------------------------------------- */
+
+typedef void tactic(search_generator *g);
+
+static tactic *draw_tactic(search_generator *g)
+{
+    static const struct {
+        tactic *play;
+        uint8_t weight;
+        search_verb needs;
+    } tactics[] = {
+        {random_moves, 6, MOVE_SETTLE},
+        {short_reign, 6, MOVE_SETTLE},
+        {lagging_follower, 4, MOVE_SETTLE},
+        {contested_election, 2, MOVE_SETTLE},
+        {old_heartbeat, 2, MOVE_SETTLE},
+        {deposed_leader, 3, MOVE_SETTLE},
+        {slow_storage, 2, MOVE_SETTLE},
+        {calm, 2, MOVE_SETTLE},
+        {busy_server, 2, MOVE_SETTLE},
+        {lost_batch, 1, MOVE_SETTLE},
+        {timed_outage, 1, MOVE_SETTLE},
+        {old_messages, 2, MOVE_SETTLE},
+        {forgotten_term, 1, MOVE_HOLD_DISK},
+        {contested_transfer, 1, MOVE_TRANSFER},
+        {read_after_restart, 1, MOVE_READ},
+        {snapshot_over_tail, 2, MOVE_SNAPSHOT},
+        {append_into_snapshot, 2, MOVE_SNAPSHOT},
+        {interrupted_change, 2, MOVE_REMOVE},
+        {shrinking_cluster, 1, MOVE_REMOVE},
+    };
+    enum { WEIGHT_MAX = 6 };
+    for (;;) {
+        const uint32_t i = search_below(g, COUNT(tactics));
+        if (search_below(g, WEIGHT_MAX) < tactics[i].weight && g->allowed[tactics[i].needs])
+            return tactics[i].play;
     }
 }
 
 void search_generate(search_generator *g)
 {
-    typedef void tactic(search_generator *);
-    static tactic *const tactics[] = {
-        random_moves,  random_moves,   random_moves,     short_reign,
-        short_reign,   short_reign,    lagging_follower, contested_election,
-        old_heartbeat, deposed_leader, lagging_follower, slow_storage,
-        calm,          busy_server,
-    };
     static const search_verb work[] = {
         MOVE_PROPOSE, MOVE_PROPOSE,     MOVE_REMOVE,   MOVE_REMOVE, MOVE_ADD,
         MOVE_DEMOTE,  MOVE_RECONFIGURE, MOVE_SNAPSHOT, MOVE_READ,   MOVE_REQUEST,
     };
     static const search_verb degradations[] = {MOVE_LOSSY_LINK, MOVE_LOSSY_NODE, MOVE_SLOW_LINK,
                                                MOVE_SET_TIMEOUT};
+    const sim_options *options = sim_options_of(g->player.cluster);
     /* Lossy links would thwart the tactics of every run, so only some seeds have such faults.
-     * Time flows in more of those, because latencies and timeouts need that. */
+     * Time flows in more of those, because latencies and timeouts need that.  The same holds
+     * for modes, in which a library may count its own ticks. */
     const bool degraded = sim_hash_final(g->run->seed) % 4 == 0;
-    const bool timed = search_one_in(g, degraded ? 2 : 5);
+    const bool timed = search_one_in(g, degraded || *options->modes ? 2 : 5);
     search_draw_mix(g, timed, degraded);
     g->favorite_work = work[search_below(g, COUNT(work))];
-    if (sim_options_of(g->player.cluster)->lease_reads == SIM_ON && g->run->seed % 4 == 1)
+    g->mixes_sizes = search_one_in(g, 4) || options->inflight_bytes_max ||
+                     options->batch_bytes_max < SEARCH_WRITE_BYTES;
+    if (options->lease_reads == SIM_ON && g->run->seed % 4 == 1)
         expiring_lease(g);
     if (search_one_in(g, 2) && !g->run->start_bytes)
         calm(g);
     for (uint32_t left = degraded ? search_below(g, 4) : 0; left; left--)
         search_add_verb(g, degradations[search_below(g, COUNT(degradations))], 0, 0);
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
-    tactic *chosen[4] = {random_moves};
+    tactic *chosen[4] = {*options->modes && search_one_in(g, 2) ? timed_outage : random_moves};
     const uint32_t chosen_n = 1 + search_below(g, COUNT(chosen));
     for (uint32_t i = timed; i < chosen_n; i++)
-        chosen[i] = tactics[search_below(g, COUNT(tactics))];
-    for (uint32_t left = 3 + search_below(g, 2U << search_below(g, 4)); left && !g->over;
+        chosen[i] = draw_tactic(g);
+    for (uint32_t left = 2 + search_below(g, 2U << search_below(g, 4)); left && !g->over;
          left--)
         chosen[search_below(g, chosen_n)](g);
-    probe_progress(g);
+    search_demand_goals(g);
     search_add(g, (search_move){.verb = MOVE_SETTLE}); /* shows messages that still circle */
 }

@@ -35,6 +35,7 @@ typedef struct run_state {
         uint64_t restarted,
             heard; /* the latest restart, and message from a leader, as events */
         sim_us heard_at;
+        sim_set heard_since_read; /* the senders of its messages since its latest read */
     } nodes[SIM_NODES_MAX + 1];
 } run_state;
 
@@ -114,7 +115,11 @@ static void note_deviation(run_state *w)
 static void follow_node(run_state *w, const sim_event *e)
 {
     struct node_history *node = &w->nodes[e->node];
-    if (e->kind == SIM_EVENT_RESTART) {
+    if (e->kind == SIM_EVENT_DELIVER)
+        node->heard_since_read |= sim_one(e->as.message.message->from);
+    if (e->kind == SIM_EVENT_REQUEST && e->as.request.linearizable) {
+        node->heard_since_read = 0;
+    } else if (e->kind == SIM_EVENT_RESTART) {
         node->restarted = e->seq;
     } else if (e->kind == SIM_EVENT_DELIVER &&
                sim_view_of(w->cluster, e->as.message.message->from)->role == SIM_LEADER) {
@@ -211,13 +216,38 @@ static search_excuse lease_excuse(const run_state *w)
     return sim_options_of(w->cluster)->clock_drift ? EXCUSE_CLOCK : w->lease_excuse;
 }
 
+/* Libraries have separate code for these cases, and each can be wrong on its own. */
+static const char *stale_read_circumstance(const run_state *w)
+{
+    const sim_id id = w->culprit;
+    const sim_view *v = sim_view_of(w->cluster, id);
+    const sim_set voters = v->voters | v->outgoing;
+    const sim_set heard = w->nodes[id].heard_since_read;
+    if (v->role != SIM_LEADER || !voters)
+        return "";
+    if (!sim_has(voters, id))
+        return ", at a leader that is no voter";
+    if (voters == sim_one(id))
+        return ", at a sole voter";
+    return heard & v->learners && !sim_is_quorum(heard | sim_one(id), v->voters, v->outgoing,
+                                                 sim_engine_of(w->cluster)->commits_with_half)
+               ? ", after a learner's reply"
+               : "";
+}
+
 /* Different bugs can lead to the same two facts.  A node that contradicts itself across a
  * restart has lost state, for example, while one that does so without has a logic error. */
 static const char *circumstance(const run_state *w, const sim_violation_info *violation)
 {
     const sim_id id = w->culprit;
     if (is_about_leases(w, violation))
-        return w->forgot_lease ? ", with a lease forgotten in a restart" : ", with leases";
+        return w->forgot_lease ? ", with a lease forgotten in a restart"
+               : id && sim_view_of(w->cluster, id)->transferring_to
+                   ? ", with a lease during a transfer"
+                   : ", with leases";
+    if (id && strcmp(violation->rule, check_rules[RULE_stale_read].id) == 0 &&
+        *stale_read_circumstance(w))
+        return stale_read_circumstance(w);
     return id && violation->one_node == id && violation->one_seq &&
                    violation->one_seq < w->nodes[id].restarted
                ? ", after a restart"
@@ -251,7 +281,7 @@ static bool only_a_state_machine_lags(const run_state *w)
 {
     const sim *t = w->cluster;
     const sim_id leader = search_newest_leader(t);
-    if (w->probes.move.verb != MOVE_PROBE_CATCH_UP || !leader)
+    if (w->probes.wait.probe.verb != MOVE_PROBE_CATCH_UP || !leader)
         return false;
     const sim_view *v = sim_view_of(t, leader);
     bool lags = false;
@@ -263,17 +293,51 @@ static bool only_a_state_machine_lags(const run_state *w)
     return lags;
 }
 
-static void describe_stuck(const run_state *w, const char *symptom, search_verdict *v)
+/* Only the wait goes on, so that a recovery that is merely slow gets its own cause. */
+static bool recovers_later(run_state *w)
 {
+    const search_wait wait = w->probes.wait;
+    const bool recovers = search_wait_longer(w->cluster, &wait);
+    w->verdict->events = sim_seq(w->cluster);
+    return recovers;
+}
+
+static void describe_stuck(run_state *w, const search_symptom *symptom, search_verdict *v)
+{
+    const sim *t = w->cluster;
+    const search_wait *wait = &w->probes.wait;
     const char *blocker = only_a_state_machine_lags(w)
                               ? "the library's state machine never gets a committed command"
-                              : search_blocker(&w->traffic, w->cluster, w->probes.move.verb);
-    search_begin_verdict(v, VERDICT_STUCK, "no progress", "");
-    search_append_wording(v->cause, blocker ? blocker : symptom, "", NULL);
-    const bool has_leaders = blocker == search_leaders_keep_changing;
-    search_append_line(v->message, has_leaders ? "no leader lasts" : symptom);
-    search_append_line(v->message, blocker ? ": " : "");
-    search_append_line(v->message, blocker ? blocker : "");
+                              : search_blocker(&w->traffic, t, wait);
+    const bool is_brief = symptom->late && wait->within < SEARCH_MINUTE;
+    const bool has_cuts =
+        wait->probe.verb == MOVE_PROBE_WRITE && search_majority_of(t).has_cuts;
+    const bool is_slow = is_brief && recovers_later(w);
+    search_begin_verdict(v, VERDICT_STUCK, is_slow ? "slow recovery" : symptom->title,
+                         has_cuts ? ", while some links are cut" : "");
+    search_append_wording(v->cause, blocker ? blocker : symptom->text, "", NULL);
+    v->may_wait_longer = is_brief && !is_slow;
+    sim_text text = {0};
+    sim_text_put(&text, blocker == search_leaders_keep_changing ? "no leader lasts"
+                        : is_brief                              ? symptom->late
+                                                                : symptom->text);
+    if (is_brief) {
+        sim_text_put(&text,
+                     blocker == search_leaders_keep_changing ? " for the first " : " within ");
+        sim_text_us(&text, wait->within);
+    }
+    if (is_slow) {
+        sim_text_put(&text, ", and recovery takes ");
+        sim_text_us(&text, (sim_now(t) - wait->began) / SEARCH_MS * SEARCH_MS);
+    }
+    sim_request request;
+    if (search_wait_is_refused(t, wait) && !is_brief &&
+        sim_request_of(t, wait->request, &request))
+        sim_text_format(&text, " with %s", request.answer);
+    if (blocker)
+        sim_text_format(&text, ": %s", blocker);
+    search_append_line(v->message, text.at);
+    sim_text_free(&text);
 }
 
 static void describe(run_state *w, const scenario_outcome *outcome)
@@ -281,8 +345,8 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     const sim *t = w->cluster;
     search_verdict *v = w->verdict;
     const sim_violation_info *violation = sim_violation(t);
-    const char *stuck =
-        outcome->ending == SCENARIO_FAILED ? search_probe_stuck_reason(&w->probes, t) : NULL;
+    const search_symptom *stuck =
+        outcome->ending == SCENARIO_FAILED ? search_probe_symptom(&w->probes, t) : NULL;
     v->events = sim_seq(t);
     v->digest = sim_digest(t);
     v->activity = search_activity_end(&w->activity, t);

@@ -72,6 +72,7 @@ typedef struct search_verdict {
     /* Of a failure: the library's name, version and settings.  Empty for the built-in core. */
     char library[SEARCH_CAUSE_BYTES];
     bool judges_apply_path; /* for `conformance`, when an engine has started */
+    bool may_wait_longer;   /* VERDICT_STUCK: its `await` allows less than a minute */
 } search_verdict;
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);

@@ -55,6 +55,7 @@ uint64_t sim_change_members(sim *t, sim_id node, sim_change what, sim_id who,
     if (what == SIM_CHANGE_RECONFIGURE) {
         assert(wanted);
         args.wanted = *wanted;
+        t->asked_to_leave_by_hand |= wanted->manual_leave;
         sim_text_char(&shown, ' ');
         sim_membership_put(wanted, t->names, &shown);
         sim_text_put(&shown, wanted->manual_leave ? " by hand" : "");

@@ -1,6 +1,8 @@
 /* inspect.c - what can be seen of a cluster without moving it. */
+#include "sim/base/ring.h"
 #include "sim/checker/checker.h"
 #include "sim/node/node.h"
+#include "sim/outstanding.h"
 
 #include <assert.h>
 #include <string.h>
@@ -247,4 +249,38 @@ bool sim_selects(const sim *t, const sim_filter *f, uint64_t id, const sim_messa
 bool sim_reachable(const sim *t, sim_id from, sim_id to)
 {
     return !sim_network_is_cut(&t->network, from, to);
+}
+
+/* ---- outstanding.h ----------------------------------------------------------------- */
+
+sim_us sim_role_since(const sim *t, sim_id node)
+{
+    return node_of(t, node)->role_since;
+}
+
+sim_us sim_disk_idle_at(const sim *t, sim_id node)
+{
+    return sim_disk_is_busy(t, node) ? node_of(t, node)->disk.last_due : 0;
+}
+
+bool sim_change_is_open(const sim *t, sim_id node)
+{
+    const sim_in_progress_ring *ring = &node_of(t, node)->in_progress;
+    for (uint64_t i = ring->first; i < ring->last; i++) {
+        const uint64_t id = SIM_RING_AT(ring, i)->id;
+        if (sim_request_is_pending(t, id) &&
+            sim_request_record(t, id)->kind == SIM_REQUEST_CHANGE)
+            return true;
+    }
+    return false;
+}
+
+bool sim_transfer_is_open(const sim *t, sim_id node)
+{
+    return node_of(t, node)->transfer != 0;
+}
+
+bool sim_asked_to_leave_by_hand(const sim *t)
+{
+    return t->asked_to_leave_by_hand;
 }

@@ -137,7 +137,8 @@ def two_crashes(t, flags):
     fuzz(t, "--engine", engine, "--seeds", "1..30", "--found", "accepted")
     shutil.rmtree(t.path("mine"))
     engine = plugin(t, "mine", flags, first=first, second=second)
-    return engine, fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")[0]
+    findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..30", "--known", "accepted")
+    return engine, sorted(findings, key=lambda finding: finding["known"])
 
 
 @test
@@ -259,7 +260,7 @@ def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
     script += "transfer n1 -> n2\ndeliver n1 -> n2\nisolate n1\nsettle\n{}"
     script += 'read n1 "get" lease\n'
     bug = ("--bug", "lease_survives_transfer")
-    fair = [("safety", "linearizable, with leases")]
+    fair = [("safety", "linearizable, with a lease during a transfer")]
     check(causes(t, "native", script.format("", ""), *bug) == fair, "no timer is skipped")
     found = causes(t, "native", script.format("timeout n3\nsettle\n", ""), *bug)
     check(found == fair, f"the timer was skipped before it led: {found}")

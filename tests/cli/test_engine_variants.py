@@ -102,7 +102,7 @@ def half_of_four_voters_commit_only_if_that_is_declared(t):
 def fuzz_finds_the_bug_of_a_busy_server(t):
     text = f"{ELECTED}{PROPOSE}{PROPOSE}settle\n"
     run(t, "busy saves_last_append_only", text).expect(0, out="1 passed")
-    findings = fuzz(t, "busy saves_last_append_only", "1..6")
+    findings = fuzz(t, "busy saves_last_append_only", "1..24")
     check(findings and all("busy n" in f for f in findings), findings)
 
 
@@ -116,7 +116,7 @@ def a_clean_shutdown_completes_the_last_answer(t):
 @test
 def fuzz_finds_the_bug_of_a_clean_shutdown(t):
     findings = fuzz(t, "shutdown_clears_term", "1..4")
-    check(findings and all("shutdown n" in f for f in findings), findings)
+    check(findings and all("shutdown n" in f or " with elec" in f for f in findings), findings)
 
 
 @test

@@ -27,7 +27,7 @@ def a_clock_fault_excuses_only_a_read_that_needs_it(t):
     for setup, fault in (("option clock_drift 5%\n", ""), ("", "skew n3 +1ms\n")):
         text = script.format(setup, transfer, fault)
         found = causes(t, text, "--bug", "lease_survives_transfer")
-        check(found == [("safety", "linearizable, with leases")], (text, found))
+        check(found == [("safety", "linearizable, with a lease during a transfer")], (text, found))
     found = causes(t, script.format("", "", "skew n2 +150ms\nskew n3 +150ms\ncampaign n2\n"))
     check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
 

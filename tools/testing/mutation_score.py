@@ -56,11 +56,11 @@ PARTS = [
     Part(
         "scenarios/search/verdict.c scenarios/search/fairness.c scenarios/search/blockers.c "
         "scenarios/search/circling.c scenarios/search/crash_cause.c "
-        "scenarios/search/probe_matcher.c",
+        "scenarios/search/probe_matcher.c scenarios/search/probes.c scenarios/search/majority.c",
         "verdicts",
         "search verdicts,search fairness,search blockers,search stopped_servers,"
         "wavetank verdicts,wavetank causes:stack_trace",
-        "random search,search spellings,wavetank causes",
+        "random search,search goals,search spellings,wavetank causes",
     ),
     Part("tools/conformance/classify.c", "verdicts", "wavetank verdicts", "wavetank conformance"),
     Part("scenarios/search/shrinker.c", "shrinker", "search shrinker", "wavetank shrink"),

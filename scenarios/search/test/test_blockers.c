@@ -79,7 +79,8 @@ static void play(fixture *f, const char *text)
 
 static void assert_blocker(fixture *f, search_verb probe, const char *wanted)
 {
-    const char *blocker = search_blocker(&f->traffic, f->cluster, probe);
+    const search_wait wait = search_wait_begin(f->cluster, &(search_move){.verb = probe});
+    const char *blocker = search_blocker(&f->traffic, f->cluster, &wait);
     ck_assert_str_eq(blocker ? blocker : "", wanted);
     sim_free(f->cluster);
     scenario_free(f->script);
@@ -114,7 +115,7 @@ START_TEST(only_recent_messages_describe_a_member_that_lags)
 {
     fixture f;
     play(&f, ELECTED "hold n1 -> n3\n" WRITE WAIT);
-    const sim_us middle = sim_now(f.cluster) - search_probe_time(MOVE_PROBE_CATCH_UP) / 2;
+    const sim_us middle = sim_now(f.cluster) - SEARCH_MINUTE / 2;
     const struct times at = laggards[_i].traffic;
     f.traffic.nodes[3] = (struct search_node_traffic){.heartbeat = middle + at.heartbeat,
                                                       .entries = middle + at.entries,

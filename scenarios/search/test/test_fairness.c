@@ -1,7 +1,7 @@
 /* test_fairness.c - when a cluster may wait.  Each excuse has a case that it covers, and the
  * nearest case that it must not cover. */
 #include "scenarios/lang/scenario.h"
-#include "scenarios/search/moves.h"
+#include "scenarios/search/probes.h"
 #include "tests/suite.h"
 
 #include <string.h>
@@ -10,6 +10,8 @@
 #define ELECTED      "cluster 3\npreset elected n1\n"
 #define SPARE        "cluster 3\nspare n4\npreset elected n1\n"
 #define WRITE        "propose n1 \"add 1\"\nsettle\n"
+#define TOLERANT(n)                                                                            \
+    "cluster " n "\noption pre_vote on\noption check_quorum on\npreset elected n1\n"
 
 typedef struct fixture {
     scenario *script;
@@ -36,6 +38,15 @@ static void fixture_free(fixture f)
     scenario_free(f.script);
 }
 
+/* After the whole wait of a probe that began in term 1. */
+static const char *stuck_reason(const sim *t, search_verb verb, sim_id node)
+{
+    search_wait wait = search_wait_begin(t, &(search_move){.verb = verb, .node = node});
+    wait.term = 1;
+    const search_symptom *symptom = search_stall_of(t, &wait).symptom;
+    return symptom ? symptom->text : NULL;
+}
+
 static const struct {
     const char *name, *text;
     bool may_wait;
@@ -52,6 +63,13 @@ static const struct {
     {"a minority is down", ELECTED "crash n3\n", false},
     {"a minority is isolated", ELECTED "isolate n3\n", false},
     {"a link is cut", ELECTED "cut n1 -> n3\n", true},
+    {"a link is cut, with pre-vote and check-quorum", TOLERANT("3") "cut n1 -> n3\n", false},
+    {"no quorum has intact links", TOLERANT("3") "cut n1 -> n3 n2\ncut n2 -> n3\n", true},
+    {"two of five are apart", "cluster 5\npreset elected n1\npartition n1 n2 | others\n",
+     false},
+    {"two of four are apart", "cluster 4\npreset elected n1\npartition n1 n2 | others\n", true},
+    {"removed servers are down", ELECTED "remove n3\nsettle\nremove n2\nsettle\ncrash n2 n3\n",
+     false},
     {"a link is held", ELECTED "hold n1 -> n3\n", true},
     {"a disk is held", ELECTED "hold disk n3\n", true},
     {"a node is paused", ELECTED "pause n3\n", true},
@@ -65,8 +83,7 @@ static const struct {
 START_TEST(a_stall_is_excused_only_for_a_reason)
 {
     const fixture f = play(stalls[_i].text);
-    const char *reason =
-        search_stuck_reason(f.cluster, &(search_move){.verb = MOVE_PROBE_WRITE}, 0, 0);
+    const char *reason = stuck_reason(f.cluster, MOVE_PROBE_WRITE, 0);
     ck_assert_msg((reason == NULL) == stalls[_i].may_wait, "%s", stalls[_i].name);
     fixture_free(f);
 }
@@ -126,6 +143,49 @@ static const struct {
     {SET("check_quorum on") "isolate n1\npause n1\n", MOVE_PROBE_RESIGN, false},
     {SET("check_quorum on"), MOVE_PROBE_RESIGN, false},
     {ELECTED "isolate n1\n", MOVE_PROBE_RESIGN, false},
+    {SET("check_quorum on") "cut n2 n3 -> n1\n", MOVE_PROBE_RESIGN, true},
+    {SET("check_quorum on") "cut n2 -> n1\n", MOVE_PROBE_RESIGN, false},
+    {TOLERANT("3") "cut n2 n3 -> n1\n", MOVE_PROBE_WRITE, true},
+    {TOLERANT("3") "cut n2 n3 -> n1\n", MOVE_PROBE_CATCH_UP, false},
+    {SET("pre_vote on") "cut n2 n3 -> n1\n", MOVE_PROBE_WRITE, false},
+    {SET("check_quorum on") "cut n2 n3 -> n1\n", MOVE_PROBE_WRITE, false},
+    {SET("pre_vote on\noption check_quorum on\noption disruption_guard off") "cut n1 -> n3\n",
+     MOVE_PROBE_WRITE, false},
+    {ELECTED, MOVE_PROBE_ANSWER, true},
+    {ELECTED "propose n1 \"add 1\"\n", MOVE_PROBE_ANSWER, false},
+    {ELECTED "propose n1 \"add 1\"\ndrop all\n", MOVE_PROBE_ANSWER, false},
+    {SET("latency 50ms"), MOVE_PROBE_ANSWER, false},
+    {ELECTED, MOVE_PROBE_REMOVE, true},
+    {ELECTED "crash n3\n", MOVE_PROBE_REMOVE, true},
+    {ELECTED "crash n2\n", MOVE_PROBE_REMOVE, false},
+    {SPARE "isolate n4\nadd n4\nsettle\n", MOVE_PROBE_REMOVE, false},
+    {ELECTED, MOVE_PROBE_DEMOTE, true},
+    {ELECTED, MOVE_PROBE_JOIN, false},
+    {ELECTED, MOVE_PROBE_PROMOTE, false},
+    {"cluster 2\nspare n3\npreset elected n1\n", MOVE_PROBE_JOIN, true},
+    {"cluster 2\nspare n3\npreset elected n1\ncrash n3\n", MOVE_PROBE_JOIN, false},
+    {"cluster 2\nspare n3\noption catch_up_rounds 1\npreset elected n1\n", MOVE_PROBE_JOIN,
+     false},
+    {"cluster 2\nlearner n3\npreset elected n1\n", MOVE_PROBE_PROMOTE, true},
+    {"cluster 2\nlearner n3\npreset elected n1\n", MOVE_PROBE_DEMOTE, false},
+    {"cluster 2\nlearner n3\npreset elected n1\n", MOVE_PROBE_HANDOVER, false},
+    {ELECTED, MOVE_PROBE_RECONFIGURE, true},
+    {ELECTED "crash n2\n", MOVE_PROBE_RECONFIGURE, false},
+    {ELECTED, MOVE_PROBE_HANDOVER, true},
+    {ELECTED "isolate n3\n" WRITE "heal\n", MOVE_PROBE_HANDOVER, false},
+    {ELECTED "link n1 -> n3 loss 1%\n", MOVE_PROBE_HANDOVER, false},
+    {SET("latency 20ms"), MOVE_PROBE_HANDOVER, false},
+    {ELECTED, MOVE_PROBE_STAY, true},
+    {ELECTED "cut n1 -> n3\n", MOVE_PROBE_STAY, false},
+    {ELECTED "skew n1 -1s\n", MOVE_PROBE_STAY, false},
+    {ELECTED "skew n2 +300ms\n", MOVE_PROBE_STAY, false},
+    {TOLERANT("3") "cut n1 -> n3\n", MOVE_PROBE_STAY, true},
+    {TOLERANT("3") "cut n1 -> n2 n3\n", MOVE_PROBE_STAY, false},
+    {TOLERANT("3") "isolate n3\n", MOVE_PROBE_REJOIN, true},
+    {ELECTED "isolate n3\n", MOVE_PROBE_REJOIN, false},
+    {ELECTED, MOVE_PROBE_LEAVE_JOINT, false},
+    {ELECTED "reconfigure n1 n2 by hand\nsettle\n", MOVE_PROBE_LEAVE_JOINT, false},
+    {ELECTED "reconfigure n1 n2\n", MOVE_PROBE_LEAVE_JOINT, false},
     {ELECTED, MOVE_TORN_CRASH, false},
     {ELECTED "hold disk n1\n" WRITE, MOVE_TORN_CRASH, true},
     {ELECTED, MOVE_DRIFT, true},
@@ -169,8 +229,7 @@ static const struct {
 START_TEST(each_probe_has_its_reason)
 {
     const fixture f = play(reasons[_i].text);
-    const search_move probe = {.verb = reasons[_i].probe, .node = 1};
-    const char *reason = search_stuck_reason(f.cluster, &probe, 1, 0);
+    const char *reason = stuck_reason(f.cluster, reasons[_i].probe, 1);
     ck_assert_str_eq(reason ? reason : "", reasons[_i].reason);
     fixture_free(f);
 }

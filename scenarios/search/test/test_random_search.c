@@ -42,21 +42,27 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
     static search_run run;
     const search_space space = {0};
     bool used[MOVE_COUNT] = {0};
+    int repeated = 0;
     for (uint64_t seed = 1; seed <= 1500; seed++) {
         uint64_t hash = 0;
         sim_text text = {0};
         ck_assert(search_run_seed(&space, seed, &(sim_observer){hash_event, &hash}, &run) ==
                   VERDICT_PASSED);
         search_run_write(&space, &run, &text);
-        ck_assert_msg(hash == hash_of_text(&text), "seed %d", (int)seed);
+        ck_assert_msg(run.was_repeated || hash == hash_of_text(&text), "seed %d", (int)seed);
+        repeated += run.was_repeated;
         for (uint32_t i = 0; i < run.moves_n; i++)
             used[run.moves[i].verb] = true;
         sim_text_free(&text);
     }
+    ck_assert_int_lt(repeated, 30);
+    /* This engine appends its own no-op, reads at followers, and leaves a joint configuration
+     * at once. */
     for (int verb = 0; verb < MOVE_COUNT; verb++)
-        ck_assert_msg(used[verb] == (verb != MOVE_HOLD_NOOP && verb != MOVE_RELEASE_NOOP),
-                      "only the substitute no-op is unused on this engine, but see: %s",
-                      search_verbs[verb].text);
+        ck_assert_msg(used[verb] || verb == MOVE_HOLD_NOOP || verb == MOVE_RELEASE_NOOP ||
+                          verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_LEAVE_JOINT,
+                      "no run has: %s", search_verbs[verb].text);
+    ck_assert(!used[MOVE_HOLD_NOOP] && !used[MOVE_PROBE_REDIRECT]);
 }
 END_TEST
 

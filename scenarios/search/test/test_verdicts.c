@@ -115,7 +115,9 @@ static const char *const causes[][2] = {
      "Committed stays: committed; too few disks hold it"},
     {STALE_READ(""), "linearizable" READ_FACTS},
     {STALE_READ(" as balance"), "linearizable" READ_FACTS},
-    {STALE_LEASE("", ""), "linearizable, with leases" READ_FACTS},
+    {STALE_LEASE("", ""), "linearizable, with a lease during a transfer" READ_FACTS},
+    {EARLY_VOTE("skew n2 +150ms\nskew n3 +150ms\ncampaign n2\n"),
+     "linearizable, with leases" READ_FACTS},
 };
 
 START_TEST(a_cause_has_the_rule_and_its_circumstance_only)
@@ -147,7 +149,8 @@ static const struct {
     search_result result;
 } waits[] = {
     {NO_CATCH_UP "await all applied equal within 1min\n", VERDICT_STUCK},
-    {NO_CATCH_UP "await all applied equal within 9s\n", VERDICT_UNMET},
+    {NO_CATCH_UP "await all applied equal within 9s\n", VERDICT_STUCK},
+    {NO_CATCH_UP "await all applied equal within 3s\n", VERDICT_UNMET},
     {NO_CATCH_UP "await logs equal within 1min\n", VERDICT_UNMET},
     {NO_READ "probe\nawait not probe pending within 5s\n", VERDICT_STUCK},
     {NO_READ "probe\nawait not probe pending within 4s\n", VERDICT_UNMET},

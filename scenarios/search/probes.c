@@ -1,0 +1,405 @@
+/* probes.c - see probes.h. */
+#include "scenarios/search/probes.h"
+#include "sim/outstanding.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* docs/fuzzing.md states these bounds. */
+enum {
+    LEADER_TIMEOUTS = 10,
+    ELECTION_TIMEOUTS = 50,
+    TIMEOUT_MIN_US = 300000, /* libraries have pauses of their own, whatever the option says */
+    LONGER_STEPS = 1500,
+};
+
+static sim_us longer(sim_us a, sim_us b)
+{
+    return a > b ? a : b;
+}
+
+static sim_us timeout_of(const sim *t)
+{
+    return longer(sim_node_options_of(t, 1)->election_timeout.high, TIMEOUT_MIN_US);
+}
+
+/* ---- bounds ------------------------------------------------------------------------------ */
+
+/* The last deadline of any timer. */
+static sim_us latest_timer(const sim *t)
+{
+    sim_us latest = sim_now(t);
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+            if (sim_deadline(t, id, timer) != SIM_US_MAX)
+                latest = longer(latest, sim_deadline(t, id, timer));
+    return latest;
+}
+
+/* How long healed faults still have an effect: on timers, messages and disks. */
+static sim_us backlog(const sim *t)
+{
+    sim_us end = longer(latest_timer(t), sim_now(t) + timeout_of(t)) - timeout_of(t);
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
+        end = longer(end, queued.due);
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        end = longer(end, sim_disk_idle_at(t, id));
+    return end - sim_now(t);
+}
+
+/* A simple leader needs a heartbeat and two round trips for each entry, one to find that the
+ * follower lacks it and one to send it. */
+static sim_us leader_time(const sim *t, const search_move *probe)
+{
+    enum { SNAPSHOT_BYTES = 400, SNAPSHOT_BYTES_PER_ENTRY = 20 };
+    if (probe->verb == MOVE_PROBE_ADD && !sim_has(search_majority_of(t).present, probe->other))
+        return SEARCH_MINUTE; /* each library decides when it gives up on an absent server */
+    const sim_options *o = sim_node_options_of(t, 1);
+    uint64_t entries = 0;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        entries = longer(entries, sim_view_of(t, id)->last.index);
+    const uint64_t chunks =
+        (SNAPSHOT_BYTES + SNAPSHOT_BYTES_PER_ENTRY * entries) / o->snapshot_chunk;
+    /* A client may ask each node twice before it asks the leader (sim/client/session.c). */
+    const uint64_t attempts = probe->verb == MOVE_PROBE_WRITE ? 2 * sim_nodes(t) + 2 : 0;
+    return (LEADER_TIMEOUTS + attempts) * timeout_of(t) + backlog(t) +
+           (entries + chunks) * (o->heartbeat + 4 * search_hop_time(o));
+}
+
+/* Votes rarely split, and no server with an outdated membership disrupts them (thesis 4.2.3).
+ */
+static bool elections_are_quick(const sim *t)
+{
+    const sim_options *o = sim_node_options_of(t, 1);
+    const sim_view *first = NULL;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
+        const sim_view *v = sim_view_of(t, id);
+        if (sim_lifecycle_of(t, id) == SIM_CRASHED || !sim_has(v->voters | v->outgoing, id))
+            continue;
+        first = first ? first : v;
+        if (v->voters != first->voters || v->outgoing != first->outgoing)
+            return false;
+    }
+    return 10 * search_hop_time(o) <= o->election_timeout.high - o->election_timeout.low;
+}
+
+bool search_wait_is_variable(search_verb probe)
+{
+    return probe == MOVE_PROBE_WRITE || probe == MOVE_PROBE_CATCH_UP ||
+           probe == MOVE_PROBE_FOLLOW || probe == MOVE_PROBE_LEAVE_JOINT ||
+           probe == MOVE_PROBE_ADD || search_is_change_probe(probe);
+}
+
+sim_us search_probe_time(const search_move *probe)
+{
+    enum { STAY_US = 700000 };
+    const search_verb verb = probe->verb;
+    assert(search_is_probe(verb));
+    if (search_wait_is_variable(verb))
+        return probe->amount ? (sim_us)probe->amount : SEARCH_MINUTE;
+    if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)
+        return STAY_US;
+    return verb == MOVE_PROBE_TRANSFER ? SEARCH_SECOND : 5 * SEARCH_SECOND;
+}
+
+sim_us search_choose_wait(const sim *t, const search_move *probe, search_patience patience)
+{
+    sim_us wait = SEARCH_MINUTE;
+    if (patience == PATIENCE_FOR_LEADER) /* an election or two may come first */
+        wait = leader_time(t, probe) + 2 * timeout_of(t);
+    else if (patience == PATIENCE_FOR_ELECTIONS && elections_are_quick(t))
+        wait = leader_time(t, probe) + ELECTION_TIMEOUTS * timeout_of(t);
+    return wait < SEARCH_MINUTE ? (wait / SEARCH_SECOND + 1) * SEARCH_SECOND : SEARCH_MINUTE;
+}
+
+/* ---- waiting ----------------------------------------------------------------------------- */
+
+static uint64_t all_role_changes(const sim *t)
+{
+    uint64_t sum = 0;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        sum += sim_role_changes(t, id);
+    return sum;
+}
+
+search_wait search_wait_begin(const sim *t, const search_move *probe)
+{
+    const bool is_variable = search_wait_is_variable(probe->verb);
+    return (search_wait){.probe = *probe,
+                         .term = probe->node ? sim_view_of(t, probe->node)->term : 0,
+                         .role_changes = all_role_changes(t),
+                         .began = sim_now(t),
+                         .within = search_probe_time(probe),
+                         .leader_time = is_variable ? leader_time(t, probe) : 0,
+                         .quick_elections = is_variable && elections_are_quick(t)};
+}
+
+static sim_request request_of(const sim *t, const search_wait *wait)
+{
+    sim_request found;
+    return sim_request_of(t, wait->request, &found)
+               ? found
+               : (sim_request){.status = SIM_STATUS_PENDING};
+}
+
+static bool leads(const sim *t, sim_id id)
+{
+    return sim_view_of(t, id)->role == SIM_LEADER;
+}
+
+static bool has_caught_up(const sim *t)
+{
+    const sim_id leader = search_newest_leader(t);
+    const sim_set members =
+        leader ? search_members(sim_view_of(t, leader)) : sim_first_nodes(sim_nodes(t));
+    for (sim_id id = 0; (id = sim_next(members, id));)
+        if (sim_lifecycle_of(t, id) == SIM_CRASHED || sim_library_unapplied(t, id) ||
+            sim_applied(t, id) != sim_applied(t, sim_next(members, 0)))
+            return false;
+    return true;
+}
+
+/* Those of the nodes that neither are this leader nor follow it. */
+static sim_set not_following(const sim *t, sim_set nodes, sim_id leader)
+{
+    for (sim_id id = 0; leader && (id = sim_next(nodes, id));)
+        if (id == leader || (!leads(t, id) && sim_view_of(t, id)->leader == leader &&
+                             sim_lifecycle_of(t, id) != SIM_CRASHED))
+            nodes &= ~sim_one(id);
+    return nodes;
+}
+
+static bool is_joint(const sim *t, sim_id leader, const search_move *m)
+{
+    return leader && sim_view_of(t, leader)->voters == m->nodes &&
+           sim_view_of(t, leader)->outgoing == m->outgoing;
+}
+
+bool search_wait_is_over(const sim *t, const search_wait *wait)
+{
+    const search_move *m = &wait->probe;
+    if (m->verb == MOVE_PROBE_WRITE || m->verb == MOVE_PROBE_TRANSFER)
+        return request_of(t, wait).status == SIM_STATUS_OK;
+    if (m->verb == MOVE_PROBE_CATCH_UP)
+        return has_caught_up(t);
+    if (m->verb == MOVE_PROBE_FOLLOW)
+        return !not_following(t, m->nodes, search_newest_leader(t));
+    if (m->verb == MOVE_PROBE_LEAVE_JOINT)
+        return !is_joint(t, search_newest_leader(t), m);
+    if (m->verb == MOVE_PROBE_HANDOVER || m->verb == MOVE_PROBE_BUSY_HANDOVER)
+        return leads(t, m->other);
+    if (!wait->request) /* it resigns, or is deposed */
+        return !leads(t, m->node);
+    return request_of(t, wait).status != SIM_STATUS_PENDING;
+}
+
+bool search_wait_is_refused(const sim *t, const search_wait *wait)
+{
+    const search_verb verb = wait->probe.verb;
+    if (verb != MOVE_PROBE_ANSWER && verb != MOVE_PROBE_REDIRECT &&
+        !search_is_change_probe(verb))
+        return false;
+    const sim_status status = request_of(t, wait).status;
+    return status != SIM_STATUS_PENDING && status != SIM_STATUS_OK &&
+           (status != SIM_STATUS_REDIRECT || verb != MOVE_PROBE_REDIRECT);
+}
+
+typedef struct longer_wait {
+    const sim *cluster;
+    const search_wait *wait;
+    uint64_t last_step;
+} longer_wait;
+
+static bool longer_wait_ends(void *self)
+{
+    const longer_wait *w = self;
+    return sim_steps(w->cluster) >= w->last_step || search_wait_is_over(w->cluster, w->wait);
+}
+
+bool search_wait_longer(sim *t, const search_wait *wait)
+{
+    assert(wait->within < SEARCH_MINUTE);
+    longer_wait w = {t, wait, sim_steps(t) + LONGER_STEPS};
+    sim_stop_on(t, NULL);
+    return sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
+           search_wait_is_over(t, wait) && !search_wait_is_refused(t, wait);
+}
+
+/* ---- excuses ----------------------------------------------------------------------------- */
+
+/* While a new server catches up, the pending change is not yet visible in the log.  Other
+ * libraries may also abort a transfer, for example after a lost message (thesis 3.10). */
+static bool may_abort_transfer(const sim *t, const search_wait *wait)
+{
+    const char *answer = request_of(t, wait).answer;
+    return answer && (sim_engine_of(t) != &sim_engine_native ||
+                      strcmp(answer, "change_in_progress") == 0);
+}
+
+/* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
+ * waits until the application takes a newer snapshot. */
+static bool awaits_newer_snapshot(const sim *t, sim_set present)
+{
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
+        const sim_view *v = sim_view_of(t, id);
+        const sim_set members = search_members(v) & present;
+        for (sim_id other = 0; (other = sim_next(members, other));)
+            if (sim_view_of(t, other)->commit < v->snapshot.index &&
+                v->snapshot.index < v->config_index)
+                return true;
+    }
+    return false;
+}
+
+/* A clock that a starting scenario has set far back still holds up its node's timers. */
+static bool has_delayed_timer(const sim *t)
+{
+    return latest_timer(t) > sim_now(t) + 2 * sim_node_options_of(t, 1)->election_timeout.high;
+}
+
+/* ---- symptoms ---------------------------------------------------------------------------- */
+
+/* A finding's file name is a hash of its cause, which has these texts. */
+#define STUCK(text, late)                                                                      \
+    {                                                                                          \
+        "no progress", text, late                                                              \
+    }
+static const search_symptom no_leader = STUCK("no leader is elected", "no leader is elected");
+static const search_symptom no_write =
+    STUCK("a write is never answered", "a write is not answered");
+static const search_symptom no_catch_up =
+    STUCK("a member never catches up", "a member does not catch up");
+static const search_symptom unknown_leader =
+    STUCK("a member never learns its leader", "a member does not learn its leader");
+static const search_symptom stays_joint =
+    STUCK("a joint configuration never ends", "a joint configuration does not end");
+static const search_symptom no_change =
+    STUCK("a membership change is never answered", "a membership change is not answered");
+static const search_symptom no_read = STUCK("a read is never answered", NULL);
+static const search_symptom no_follower_read =
+    STUCK("a read at a follower is never answered", NULL);
+static const search_symptom no_transfer = STUCK("a leadership transfer fails", NULL);
+static const search_symptom no_handover =
+    STUCK("a leadership transfer to an up-to-date voter fails", NULL);
+static const search_symptom no_busy_handover =
+    STUCK("a leadership transfer right after a write fails, although no message is lost", NULL);
+static const search_symptom isolated_leader =
+    STUCK("an isolated leader does not step down", NULL);
+static const search_symptom unheard_leader =
+    STUCK("a leader that hears no quorum does not step down", NULL);
+static const search_symptom refused_read = {"request refused", "an idle leader refuses a read",
+                                            NULL};
+static const search_symptom refused_follower_read = {
+    "request refused", "a follower of an idle leader refuses a read", NULL};
+static const search_symptom refused_change = {
+    "request refused", "an idle leader refuses a valid membership change", NULL};
+static const search_symptom deposed = {
+    "leader deposed", "a leader loses its office, although its links to a quorum are intact",
+    NULL};
+
+static bool is_isolated(const sim *t, sim_id id)
+{
+    for (sim_id other = 1; other <= (sim_id)sim_nodes(t); other++)
+        if (other != id && (sim_reachable(t, id, other) || sim_reachable(t, other, id)))
+            return false;
+    return true;
+}
+
+/* For the probes that any leader can satisfy. */
+static const search_symptom *cluster_symptom(const sim *t, const search_move *m,
+                                             sim_set present)
+{
+    const sim_id leader = search_leader_among(t, present);
+    if (!leader)
+        return &no_leader;
+    const sim_view *l = sim_view_of(t, leader);
+    if (m->verb == MOVE_PROBE_WRITE)
+        return &no_write;
+    if (m->verb == MOVE_PROBE_CATCH_UP)
+        return search_members(l) & ~present ? NULL : &no_catch_up;
+    if (m->verb == MOVE_PROBE_LEAVE_JOINT)
+        return is_joint(t, leader, m) ? &stays_joint : NULL;
+    assert(m->verb == MOVE_PROBE_FOLLOW);
+    const sim_id first = sim_next(not_following(t, m->nodes, leader), 0);
+    return first && sim_has(search_members(l) & present, first) ? &unknown_leader : NULL;
+}
+
+static const search_symptom *read_symptom(const sim *t, const search_wait *wait)
+{
+    const sim_view *v = sim_view_of(t, wait->probe.node);
+    if (v->term != wait->term || all_role_changes(t) != wait->role_changes)
+        return NULL;
+    if (search_wait_is_refused(t, wait))
+        return v->role == SIM_LEADER ? &refused_read : &refused_follower_read;
+    return v->role == SIM_LEADER ? &no_read : &no_follower_read;
+}
+
+static const search_symptom *change_symptom(const sim *t, const search_wait *wait)
+{
+    if (!search_wait_is_refused(t, wait))
+        return &no_change;
+    /* Only for `reconfigure` is it unknown whether the request changes anything. */
+    const char *answer = request_of(t, wait).answer;
+    return wait->probe.verb == MOVE_PROBE_RECONFIGURE && strcmp(answer, "already_member") == 0
+               ? NULL
+               : &refused_change;
+}
+
+static const search_symptom *symptom_of(const sim *t, const search_wait *wait,
+                                        search_majority majority)
+{
+    const search_move *m = &wait->probe;
+    const search_verb verb = m->verb;
+    const bool still_leads =
+        m->node && leads(t, m->node) && sim_view_of(t, m->node)->term == wait->term;
+    /* A pending membership change may have made an absent node necessary in the meantime. */
+    const bool healed = majority.present && !majority.has_cuts;
+    if (verb == MOVE_PROBE_RESIGN && search_is_fair(t, m))
+        return is_isolated(t, m->node) ? &isolated_leader : &unheard_leader;
+    if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)
+        return &deposed;
+    if (verb == MOVE_PROBE_ADD)
+        return still_leads && (healed || search_limits_catch_up(t)) ? &no_change : NULL;
+    if (verb == MOVE_PROBE_RESIGN || !(verb == MOVE_PROBE_WRITE ? majority.present : healed))
+        return NULL;
+    if (verb == MOVE_PROBE_READ)
+        return still_leads ? &no_read : NULL;
+    if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT)
+        return read_symptom(t, wait);
+    if (search_is_change_probe(verb))
+        return still_leads ? change_symptom(t, wait) : NULL;
+    if (verb == MOVE_PROBE_TRANSFER)
+        return may_abort_transfer(t, wait) ? NULL : &no_transfer;
+    if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
+        return verb == MOVE_PROBE_HANDOVER ? &no_handover : &no_busy_handover;
+    return cluster_symptom(t, m, majority.present);
+}
+
+bool search_leader_is_overdue(const sim *t, const search_wait *wait)
+{
+    const sim_id leader = search_leader_among(t, search_majority_of(t).present);
+    return leader &&
+           longer(sim_role_since(t, leader), wait->began) + wait->leader_time <= sim_now(t);
+}
+
+static bool is_overdue(const sim *t, const search_wait *wait)
+{
+    if (!search_wait_is_variable(wait->probe.verb) || wait->within >= SEARCH_MINUTE ||
+        search_wait_is_refused(t, wait))
+        return true;
+    return search_leader_is_overdue(t, wait) ||
+           (wait->quick_elections && elections_are_quick(t) &&
+            wait->within >= wait->leader_time + ELECTION_TIMEOUTS * timeout_of(t));
+}
+
+search_stall search_stall_of(const sim *t, const search_wait *wait)
+{
+    const search_majority majority = search_majority_of(t);
+    if (awaits_newer_snapshot(t, majority.present) || has_delayed_timer(t))
+        return (search_stall){0};
+    const search_symptom *symptom = symptom_of(t, wait, majority);
+    if (symptom && !is_overdue(t, wait))
+        return (search_stall){.needs_more_time = true};
+    return (search_stall){.symptom = symptom};
+}

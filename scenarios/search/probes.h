@@ -1,0 +1,62 @@
+/* probes.h - what a probe waits for, how long, and what it means if that does not come.
+ *
+ * The player of moves and the judge of scenarios share this, so they agree.  Raft's elections
+ * are random, so a minute is the only bound that always holds.  Most waits end much earlier:
+ * a leader that stays in office has a bound of its own, and so have elections on a fast
+ * network.  That keeps stuck runs cheap, and makes slow recovery a finding. */
+#ifndef SCENARIOS_SEARCH_PROBES_H
+#define SCENARIOS_SEARCH_PROBES_H
+#include "scenarios/search/moves.h"
+
+/* A probe that has begun, and the state that it began in. */
+typedef struct search_wait {
+    search_move probe;
+    uint64_t request;      /* of the probe, or 0 */
+    uint64_t term;         /* of probe.node */
+    uint64_t role_changes; /* of all nodes */
+    sim_us began, within;
+    sim_us leader_time;   /* that a leader in office gets */
+    bool quick_elections; /* they have a bound too */
+} search_wait;
+
+/* Call this before the probe's request is made. */
+search_wait search_wait_begin(const sim *t, const search_move *probe);
+/* Whether what the probe awaits has come. */
+bool search_wait_is_over(const sim *t, const search_wait *wait);
+/* Whether the probe's request has an answer that it does not accept. */
+bool search_wait_is_refused(const sim *t, const search_wait *wait);
+
+/* Whether the probe's text has %b, so that its wait may be shorter than a minute. */
+bool search_wait_is_variable(search_verb probe);
+/* How long the probe's text waits. */
+sim_us search_probe_time(const search_move *probe);
+
+typedef enum search_patience {
+    PATIENCE_FOR_LEADER,
+    PATIENCE_FOR_ELECTIONS,
+    PATIENCE_FULL,
+} search_patience;
+/* The wait for a variable probe that begins now, in whole seconds. */
+sim_us search_choose_wait(const sim *t, const search_move *probe, search_patience patience);
+
+typedef struct search_symptom {
+    const char *title;
+    const char *text; /* after the whole wait */
+    const char *late; /* after a shorter one, which follows as "within 5s"; or NULL */
+} search_symptom;
+
+/* All zero: the cluster has a right to wait or to refuse. */
+typedef struct search_stall {
+    const search_symptom *symptom;
+    bool needs_more_time; /* a longer wait would tell */
+} search_stall;
+
+/* Call this after a fair probe has failed. */
+search_stall search_stall_of(const sim *t, const search_wait *wait);
+/* Whether the leader has been in office for all the time that it gets. */
+bool search_leader_is_overdue(const sim *t, const search_wait *wait);
+/* Goes on with a wait that has timed out, for a limited number of steps.  Returns whether it
+ * came to its end. */
+bool search_wait_longer(sim *t, const search_wait *wait);
+
+#endif

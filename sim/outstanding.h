@@ -1,0 +1,18 @@
+/* outstanding.h - what a cluster has begun and not finished.  The search asks this before it
+ * demands progress. */
+#ifndef SIM_OUTSTANDING_H
+#define SIM_OUTSTANDING_H
+#include "sim/sim.h"
+
+/* When the node last changed its role; 0: never. */
+sim_us sim_role_since(const sim *t, sim_id node);
+/* When its pending writes will be durable in timed mode; 0: it has none. */
+sim_us sim_disk_idle_at(const sim *t, sim_id node);
+/* Whether the node has a membership change that is neither answered nor in its log. */
+bool sim_change_is_open(const sim *t, sim_id node);
+/* Whether the node was asked to transfer leadership, and has not reported the result. */
+bool sim_transfer_is_open(const sim *t, sim_id node);
+/* Whether any node was ever asked for a joint configuration that is left by hand. */
+bool sim_asked_to_leave_by_hand(const sim *t);
+
+#endif
