@@ -12,7 +12,7 @@ from scripted import append, noop, play, save, step
 
 TRACE = "out/json/x.trace.jsonl"
 # Prints each call with its process ID.  With a second election, n1's term falls.
-PROGRAM = """
+MOCK = """
 import json, os, sys
 terms = {}
 for line in sys.stdin:
@@ -37,7 +37,7 @@ for line in sys.stdin:
 
 
 def run(t, commands, *options):
-    t.write("mock.py", PROGRAM)
+    t.write("mock.py", MOCK)
     t.scenario("x.scenario", "cluster 3\n" + commands.replace("; ", "\n") + "\n")
     return t.wavetank("run", "--engine", engine(), *options, "x.scenario")
 
@@ -152,7 +152,7 @@ def a_run_keeps_its_beginning_and_its_failure(t):
     check(texts[0].startswith("0 x") and texts[-2].startswith("799 x"), texts[-2][:20])
 
 
-def plugin(t, statement):
+def plugin(t, statement, *more_flags):
     """The C template, with a statement at the start of an election."""
     if not shutil.which("cc"):
         raise Skipped("cc is not installed")
@@ -167,7 +167,7 @@ def plugin(t, statement):
         + t.read(f"{template}/my_raft.c").replace(head, head + ".set_logging = set_logging,"),
     )
     flags = ["-shared", "-fPIC", f"-I{ROOT}", f"-I{template}", "-o", t.path("mine.so")]
-    subprocess.run(["cc", *flags, t.path("mine.c"), f"{template}/raft.c"], check=True)
+    subprocess.run(["cc", *flags, *more_flags, t.path("mine.c"), f"{template}/raft.c"], check=True)
     t.scenario("x.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     return "--engine", "./mine.so"
 
@@ -187,6 +187,19 @@ def both_streams_of_a_plugin_are_kept(t):
 def the_last_words_of_a_plugin_outlive_the_process(t):
     mine = plugin(t, 'void _exit(int); fputs("last words\\n", stderr); _exit(9)')
     t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")
+
+
+@test
+def a_preloaded_sanitizer_checks_a_plugin(t):
+    read = "char *p = malloc(1); free(p); if (s->config.id == 2) putchar(*p)"
+    runtime = subprocess.getoutput("cc -print-file-name=libasan.so")
+    if not runtime.startswith("/"):
+        raise Skipped("cc has no libasan.so")
+    mine = plugin(t, read, "-w", "-fsanitize=address")
+    env = {"LD_PRELOAD": runtime, "ASAN_OPTIONS": "symbolize=0"}
+    scenarios = [t.scenario(f"{n}.scenario", f"cluster 3\nelect {n}\n") for n in ("n1", "n2")]
+    shown = t.wavetank("run", *mine, *scenarios, env=env)
+    shown.expect(1, out=["1 passed, 1 failed", "heap-use-after-free"], not_err="LeakSanitizer")
 
 
 main(at_once=2)

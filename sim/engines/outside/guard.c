@@ -9,6 +9,7 @@
 #include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/outside.h"
+#include <dlfcn.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -18,6 +19,15 @@
 #include <string.h>
 #include <sys/time.h>
 #include <unistd.h>
+
+#if defined __SANITIZE_ADDRESS__ || defined __SANITIZE_THREAD__
+#define OUTSIDE_SANITIZED 1
+#elif defined __has_feature
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer) ||                     \
+    __has_feature(memory_sanitizer)
+#define OUTSIDE_SANITIZED 1
+#endif
+#endif
 
 enum { STACK_BYTES = 1 << 16 };
 
@@ -144,6 +154,15 @@ static void set_clock(int every)
         setitimer(ITIMER_REAL, &time, NULL);
 }
 
+bool outside_is_sanitized(void)
+{
+#ifdef OUTSIDE_SANITIZED
+    return true;
+#else
+    return dlsym(RTLD_DEFAULT, "__asan_init") || dlsym(RTLD_DEFAULT, "__tsan_init");
+#endif
+}
+
 static void begin_to_watch(void)
 {
     static char stack[STACK_BYTES]; /* one that has overflown cannot take a handler */
@@ -151,12 +170,12 @@ static void begin_to_watch(void)
     outside_backtrace_capture(); /* loads the unwinder, which a signal handler must not do */
     catch (SIGABRT, on_fault, SA_ONSTACK);
     catch (SIGALRM, on_alarm, SA_ONSTACK | SA_RESTART);
-#ifndef OUTSIDE_SANITIZED /* they say more about the others */
+    if (outside_is_sanitized()) /* it says more about the others */
+        return;
     catch (SIGSEGV, on_fault, SA_ONSTACK);
     catch (SIGBUS, on_fault, SA_ONSTACK);
     catch (SIGFPE, on_fault, SA_ONSTACK);
     catch (SIGILL, on_fault, SA_ONSTACK);
-#endif
 }
 
 static int exit_code;

@@ -4,15 +4,8 @@
 #define SIM_ENGINES_OUTSIDE_GUARD_H
 #include "sim/engine.h"
 
-#if defined __SANITIZE_ADDRESS__ || defined __SANITIZE_THREAD__
-#define OUTSIDE_SANITIZED 1
-#elif defined __has_feature
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer) ||                     \
-    __has_feature(memory_sanitizer)
-#define OUTSIDE_SANITIZED 1
-#endif
-#endif
-
+/* Whether a sanitizer's runtime is in this process: built in, or preloaded for a plug-in. */
+bool outside_is_sanitized(void);
 /* The same engine, whose calls are watched.  It lives until the program ends. */
 const sim_engine *outside_guard(const sim_engine *real);
 /* So many seconds a call may take. */

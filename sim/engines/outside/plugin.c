@@ -13,12 +13,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#ifdef OUTSIDE_SANITIZED /* they must see every call of the heap, and refuse to hide any */
-enum { OWN_SYMBOLS_FIRST = false };
-#else
-enum { OWN_SYMBOLS_FIRST = true };
-#endif
-
 enum { TYPES_MAX = 256, VALUES_BYTES_MAX = 512 };
 
 const sim_engine *outside_fail(sim_error *error, const char *hint, const char *format, ...)
@@ -127,7 +121,8 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
     sigset_t blocked; /* a constructor must not make this process deaf to interrupts */
     sigprocmask(SIG_SETMASK, NULL, &blocked);
     outside_guard_loading(true);
-    void *library = os_load_library(here, OWN_SYMBOLS_FIRST);
+    /* A sanitizer must see every call of the heap, and refuses to have any hidden. */
+    void *library = os_load_library(here, !outside_is_sanitized());
     outside_guard_loading(false);
     sigprocmask(SIG_SETMASK, &blocked, NULL);
     if (!library)
