@@ -12,7 +12,8 @@ TEMPLATE = Path(ROOT, "sim/engines/new/c")
 APPLY = "r->io->apply(r->program, r->applied, &r->log[r->applied]);"
 RESTORE = "r->io->restore(r->program, &r->snapshot);"
 OLDER_DATA = """{ raft_snapshot *kept = &r->snapshot;
-    if (kept->index) r->io->restore(r->program, &(raft_snapshot){s->index, 0, kept->data, kept->bytes});
+    if (kept->index)
+        r->io->restore(r->program, &(raft_snapshot){s->index, 0, kept->data, kept->bytes});
     else r->io->restore(r->program, s); }"""
 ENGINE = "const sim_engine wavetank_engine = {"
 END = "    sim_outbox_term(&s->out, s->raft->term);"
@@ -145,13 +146,15 @@ def each_assertion_is_a_cause(t):
     causes = sorted(f["cause"] for f in findings)
     check(causes == [f"assertion: does not hold: rule {i}" for i in (1, 2)], causes)
     first = next(f for f in findings if f["cause"].endswith("1"))
-    t.wavetank("run", "--engine", engine, first["file"]).expect(1, out='"rule 1" does not hold: one')
+    t.wavetank("run", "--engine", engine, first["file"]).expect(
+        1, out='"rule 1" does not hold: one'
+    )
 
 
 @test
 def an_assertion_may_fail_before_the_first_event(t):
     engine = plugin(t, "boots", {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END})
-    for text in ("cluster 3\nelect n1\n", "cluster 3\npreset log n1 \"1@1\"\nelect n1\n"):
+    for text in ("cluster 3\nelect n1\n", 'cluster 3\npreset log n1 "1@1"\nelect n1\n'):
         result = t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text))
         result.expect(1, out=["assertion is violated", 'n1 at start: "up" does not hold: why'])
         t.wavetank("check", "out/json/x.trace.jsonl").expect(1)
@@ -178,7 +181,9 @@ def situations_add_up_across_workers_and_shards(t):
 def every_order_finds_a_command_that_is_applied_twice(t):
     if_n3_is_first = "if (r->role == RAFT_LEADER && r->match[2] < r->applied) "
     engine = plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})
-    scenario = t.scenario("x.scenario", 'cluster 3\npreset elected n1\npropose n1 "add 1"\nsettle\n')
+    scenario = t.scenario(
+        "x.scenario", 'cluster 3\npreset elected n1\npropose n1 "add 1"\nsettle\n'
+    )
     t.wavetank("run", "--engine", engine, scenario).expect(0)
     t.wavetank("run", "--every-order", "--engine", plugin(t, "right"), scenario).expect(0)
     t.wavetank("run", "--every-order", "--engine", engine, scenario).expect(1, out="applied")

@@ -82,7 +82,10 @@ def each_call_has_its_event(t):
 
 @test
 def a_report_has_the_output_of_the_guilty_steps(t):
-    for commands in ("timeout n1; timeout n2; timeout n1", "timeout n1; timeout n2; expect n1 term 2"):
+    for commands in (
+        "timeout n1; timeout n2; timeout n1",
+        "timeout n1; timeout n2; expect n1 term 2",
+    ):
         shown = section(run(t, commands).expect(1).out, "What the library printed in these steps")
         check("election timer\n      | timer of n1" in shown and "of n2" not in shown, shown)
     shown = section(run(t, "timeout n1; timeout n3").expect(1).out, "What the library printed last")

@@ -25,7 +25,9 @@ def always(name, holds=False, **more):
 
 def propose(index, *actions):
     command = ENTRIES[index - 1]["data"].partition(" ")[2]
-    return step("n1", append(index, ENTRIES[index - 1]), *actions, command=f'propose n1 "{command}"')
+    return step(
+        "n1", append(index, ENTRIES[index - 1]), *actions, command=f'propose n1 "{command}"'
+    )
 
 
 def on(node, *actions, commit=None):
@@ -100,15 +102,26 @@ FORBIDDEN = [
         [on("n1", applied(2, SECOND), commit=4)],
         ["n1 committed 2@1", "got 3@1 as index 2"],
     ),
-    ("library_applies_other_entry", [on("n1", applied(2), commit=2)], ["got no command as index 2"]),
-    ("library_applies_other_entry", [on("n1", applied(2, "1 add 9"), commit=2)], ["another command"]),
+    (
+        "library_applies_other_entry",
+        [on("n1", applied(2), commit=2)],
+        ["got no command as index 2"],
+    ),
+    (
+        "library_applies_other_entry",
+        [on("n1", applied(2, "1 add 9"), commit=2)],
+        ["another command"],
+    ),
     ("library_applies_other_entry", [on("n1", applied(1, FIRST), commit=2)], ["2@1 as index 1"]),
     ("library_applies_other_entry", [on("n1", applied(2, FIRST, term=2), commit=2)], ["got 2@2"]),
     ("library_restores_uncommitted", [on("n1", restored(3), commit=2)], ["claims index 3"]),
     (
         "library_restores_other_snapshot",
         [*SNAPSHOTS, on("n2", restored(3, data=1))],
-        ["n1 was given a snapshot of the state after index 2", "so it skips the acknowledged write"],
+        [
+            "n1 was given a snapshot of the state after index 2",
+            "so it skips the acknowledged write",
+        ],
     ),
     (
         "library_restores_other_snapshot",
@@ -122,7 +135,10 @@ FORBIDDEN = [
     ),
     (
         "library_digests_differ",
-        [on("n1", applied(2, FIRST, digest="a"), commit=2), on("n2", applied(2, FIRST, digest="b"))],
+        [
+            on("n1", applied(2, FIRST, digest="a"), commit=2),
+            on("n2", applied(2, FIRST, digest="b")),
+        ],
         ["n1 had one digest after index 2", "n2 has another digest after index 2"],
     ),
     (
@@ -232,7 +248,9 @@ def a_program_exposes_match_indexes(t):
         leader = step("n1", save(1, "n1"), append(1, noop(1)), role="leader", match=match)
         return play(t, ["cluster 3", leader, on("n1"), *lines], can=can)
 
-    expects({"n2": 1}, "expect n1 sees n2 match 1", "expect n1 sees n3 match 0").expect(0, out="1 passed")
+    expects({"n2": 1}, "expect n1 sees n2 match 1", "expect n1 sees n3 match 0").expect(
+        0, out="1 passed"
+    )
     expects({"n2": 1}, "expect n1 sees n2 match 0").expect(1)
     expects({"n2": 1}, "expect n1 sees n2 match 1", can=()).expect(0, out="not applicable")
     expects({"n9": 1}).expect(1, out="'n9' where the name of a node belongs: in match")
