@@ -4,17 +4,19 @@
 
 #include <string.h>
 
-enum { DEPTH_MAX = 64 };
+enum { DEPTH_MAX = 64, SPARE_VALUES = 8 };
 
 typedef struct reader {
     char *at;
     sim_arena *arena;
+    sim_json *spare; /* taking one value at a time from the arena is slow */
+    size_t spare_n;
 } reader;
 
 static void skip_blanks(reader *r)
 {
-    while (*r->at == ' ' || *r->at == '\t' || *r->at == '\n' || *r->at == '\r')
-        r->at++;
+    if (*r->at <= ' ')
+        r->at += strspn(r->at, " \t\n\r");
 }
 
 static bool take(reader *r, char c)
@@ -92,6 +94,9 @@ static bool read_escape(reader *r, char **to)
 static const char *read_text(reader *r, uint32_t *n)
 {
     char *from = r->at, *to = r->at;
+    while ((int8_t)*to >= ' ' && *to != '"' && *to != '\\') /* ASCII that stays in place */
+        to++;
+    r->at = to;
     uint8_t all = 0;
     for (; *r->at != '"';) {
         const uint8_t c = (uint8_t)*r->at;
@@ -203,7 +208,11 @@ static bool read_inside(reader *r, sim_json *out, int depth)
 
 static sim_json *read_value(reader *r, int depth)
 {
-    sim_json *out = sim_arena_take(r->arena, sizeof *out);
+    if (!r->spare_n) {
+        r->spare = sim_arena_take(r->arena, SPARE_VALUES * sizeof *r->spare);
+        r->spare_n = SPARE_VALUES;
+    }
+    sim_json *out = &r->spare[--r->spare_n];
     out->text = "";
     skip_blanks(r);
     const char c = *r->at;
@@ -239,7 +248,7 @@ const sim_json *sim_json_get(const sim_json *object, const char *name)
 {
     static const sim_json none = {.text = ""};
     const sim_json *v = object->kind == SIM_JSON_OBJECT ? object->first : NULL;
-    while (v && strcmp(v->name, name) != 0)
+    while (v && !sim_json_same(v->name, name))
         v = v->next;
     return v ? v : &none;
 }

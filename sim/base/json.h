@@ -11,6 +11,7 @@
 #define SIM_BASE_JSON_H
 #include "sim/base/arena.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -33,6 +34,14 @@ typedef struct sim_json {
     uint64_t number;
     const struct sim_json *first, *next; /* what is in it; what comes behind it */
 } sim_json;
+
+/* For names and other short words, where this is several times faster than strcmp(). */
+static inline bool sim_json_same(const char *a, const char *b)
+{
+    while (*a && *a == *b)
+        a++, b++;
+    return *a == *b;
+}
 
 /* Writes into the line, which must have a NUL behind it and live as long as the values. */
 const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);

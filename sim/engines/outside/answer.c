@@ -422,7 +422,7 @@ enum { ACTS = sizeof acts / sizeof *acts };
 static sim_role role_of(outside_node *n, const char *name)
 {
     for (sim_role r = 0; r < SIM_ROLE_COUNT; r++)
-        if (strcmp(sim_role_name(r), name) == 0)
+        if (sim_json_same(sim_role_name(r), name))
             return r;
     outside_child_blame(n->child,
                         "says that %s is a '%s': known are follower, pre_candidate, candidate, "
@@ -480,7 +480,7 @@ static void add_refusal(outside_node *n, const sim_json *a)
 {
     const char *refused = outside_text(n->child, a, "refused", NULL);
     const char *ignored = outside_text(n->child, a, "ignored", NULL);
-    if (strcmp(refused, "not_leader") == 0 && !n->out.view.leader)
+    if (sim_json_same(refused, "not_leader") && !n->out.view.leader)
         refused = "no_leader_yet"; /* its client asks again */
     if (*refused) {
         sim_action *r = sim_outbox_add(&n->out, SIM_DO_REFUSE);
@@ -528,7 +528,7 @@ static bool carry_out(outside_node *n, const sim_json *list)
          next = next->next) {
         const char *name = outside_text(n->child, next, "do", NULL);
         size_t act = 0;
-        while (act < ACTS && strcmp(acts[act].name, name) != 0)
+        while (act < ACTS && !sim_json_same(acts[act].name, name))
             act++;
         if (act == ACTS) {
             blame_unknown(n->child, name);
@@ -551,7 +551,7 @@ static bool same_members(const sim_view *a, const sim_view *b)
 /* At its start a node says who is a member.  A sole voter may lead already. */
 static void read_answer(outside_node *n, const sim_json *a)
 {
-    const bool starts = strcmp(n->call, "start") == 0;
+    const bool starts = sim_json_same(n->call, "start");
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;
     read_state(n, a, &now);
@@ -567,7 +567,7 @@ static void read_answer(outside_node *n, const sim_json *a)
     }
     if (!same_members(&before, &now))
         note_result(n, n->out.members_index, &members);
-    const bool by_time = strcmp(n->call, "timer") == 0 || strcmp(n->call, "wake") == 0;
+    const bool by_time = sim_json_same(n->call, "timer") || sim_json_same(n->call, "wake");
     n->out.stands = by_time ? "election timeout" : "told to stand for election";
     v->term = now.term;
     v->vote = now.vote;

@@ -122,7 +122,7 @@ sim_id outside_name(outside_child *c, const sim_json *name, const char *const *n
     if (name->kind == SIM_JSON_NULL || (name->kind == SIM_JSON_TEXT && !name->n))
         return 0;
     for (sim_id id = 1; names[id]; id++)
-        if (strcmp(names[id], name->text) == 0)
+        if (sim_json_same(names[id], name->text))
             return id;
     const bool is_text = name->kind == SIM_JSON_TEXT;
     const char *quote = is_text ? "'" : "";
@@ -167,7 +167,7 @@ const char *outside_keep(outside_cluster *c, const char *text)
 size_t outside_word(const char *word, const char *const *words)
 {
     size_t i = 0;
-    while (words[i] && strcmp(words[i], word) != 0)
+    while (words[i] && !sim_json_same(words[i], word))
         i++;
     return i;
 }

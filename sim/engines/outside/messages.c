@@ -122,7 +122,7 @@ static bool read_type(outside_child *c, const sim_json *of, sim_message_type *ou
 static uint32_t type_called(const sim_engine *e, const char *word)
 {
     uint32_t type = 0;
-    while (type < e->type_count && strcmp(sim_message_word(e, type), word) != 0)
+    while (type < e->type_count && !sim_json_same(sim_message_word(e, type), word))
         type++;
     return type;
 }
@@ -217,7 +217,7 @@ static const void *value_of(const sim_message_type *t, const made *m, const char
                             sim_value_kind kind)
 {
     const sim_message_value *v = t->values;
-    while (v->kind != SIM_VALUE_RAW && (v->kind != kind || strcmp(v->name, name) != 0))
+    while (v->kind != SIM_VALUE_RAW && (v->kind != kind || !sim_json_same(v->name, name)))
         v++;
     return v->kind != SIM_VALUE_RAW ? m->bytes + v->offset : NULL;
 }
@@ -235,10 +235,10 @@ static bool is_yes(const sim_message_type *t, const made *m, const char *name)
 static sim_claim claim_of(const outside_node *n, const sim_message_type *t, const made *m)
 {
     const uint64_t *match = value_of(t, m, "match", SIM_VALUE_NUMBER);
-    if (strcmp(t->name, "RequestVoteReply") == 0 && is_yes(t, m, "granted") &&
+    if (sim_json_same(t->name, "RequestVoteReply") && is_yes(t, m, "granted") &&
         !is_yes(t, m, "pre_vote"))
         return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->m.head.to};
-    if (strcmp(t->name, "AppendEntriesReply") == 0 && is_yes(t, m, "ok") && match && *match)
+    if (sim_json_same(t->name, "AppendEntriesReply") && is_yes(t, m, "ok") && match && *match)
         return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = *match};
     return (sim_claim){.kind = SIM_CLAIM_FUTURE,
                        .first = n->out.view.first,
