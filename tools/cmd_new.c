@@ -3,13 +3,15 @@
 #include "tools/cmd.h"
 #include "tools/lab/lab_solution.h"
 #include "tools/load.h"
+#include "tools/new/binding.h"
+#include "tools/new/upgrade.h"
 #include <ctype.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { ENGINE, FROM, FIELD };
+enum { ENGINE, FROM, FIELD, UPGRADE };
 
 static const cmd_option options[] = {
     [ENGINE] = {"engine", 0, "LANGUAGE",
@@ -17,6 +19,7 @@ static const cmd_option options[] = {
     [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
     [FIELD] = {"field", 0, "ROLE=NAME",
                "for lab: an unusual name, such as votedFor=ballot; repeatable"},
+    [UPGRADE] = {"upgrade", 0, NULL, "renew the binding in the engine's folder NAME"},
     {0},
 };
 
@@ -126,28 +129,6 @@ static int write_scenario(const char *name)
 
 /* ---- a Raft of your own ------------------------------------------------------------------ */
 
-enum { FILE_BYTES_MAX = 1 << 20 };
-
-/* A word of a starting point, and what takes its place. */
-typedef struct placeholder {
-    const char *name, *value;
-} placeholder;
-
-static void fill(const char *text, const placeholder *placeholders, sim_text *out)
-{
-    while (*text) {
-        const placeholder *b = placeholders;
-        while (b->name && strncmp(text, b->name, strlen(b->name)) != 0)
-            b++;
-        if (b->name) {
-            sim_text_put(out, b->value);
-            text += strlen(b->name);
-        } else {
-            sim_text_char(out, *text++);
-        }
-    }
-}
-
 /* The lines of its README that are to be typed; the program is called as it was, from there. */
 static void print_next(const char *path, const char *readme)
 {
@@ -172,89 +153,51 @@ static void print_next(const char *path, const char *readme)
     sim_text_free(&program);
 }
 
-/* What is no text was built there. */
-static bool copy(const char *from, const char *to, const placeholder *placeholders,
-                 sim_text *readme, files_error *error)
+/* Adds the binding, writes the folder, and prints the first commands. */
+static int write_folder(file_set *files, const char *engines, const char *language,
+                        const char *path)
 {
-    sim_text text = {0}, filled = {0};
-    size_t bad;
-    bool good = files_read(from, FILE_BYTES_MAX, &text, error);
-    if (good && text.len && sim_text_utf8(text.at, text.len, &bad)) {
-        fill(text.at, placeholders, &filled);
-        good = files_write(to, FILE_TEMPLATE, filled.at, filled.len, error);
-    }
-    if (good && files_ends_in(from, "/README.md"))
-        sim_text_put(readme, filled.at);
-    sim_text_free(&text);
-    sim_text_free(&filled);
-    return good;
+    files_error error;
+    const binding_layout *layout = binding_layout_named(language);
+    if ((layout && !binding_add_files(layout, engines, files, &error)) ||
+        !file_set_write(files, path, &error))
+        return cmd_system_failed(error.text);
+    const file_set_file *readme = file_set_find(files, "README.md");
+    print_next(path, readme ? readme->text.at : NULL);
+    return CMD_OK;
 }
 
-/* Whether a path below a template or a binding lies in a folder that a build or a run made. */
-static bool is_build_output(const char *path)
+/* With these, the templates of Java and Python find their binding in Wavetank's own tree. */
+static bool stands_for_binding(const char *path)
 {
-    static const char *const folders[] = {"/__pycache__/", "/build/",    "/classes/",
-                                          "/dist/",        ".egg-info/", "/htmlcov/",
-                                          "/out/",         "/target/"};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
-        if (strstr(path, folders[i]))
-            return true;
-    return false;
-}
-
-/* Copies a file, or all files below a folder. */
-static bool copy_tree(const char *from, const char *path, const placeholder *placeholders,
-                      sim_text *readme, files_error *error)
-{
-    files_list found = {0};
-    sim_text to = {0};
-    bool good = files_walk(from, "", &found, error);
-    for (size_t i = 0; good && i < found.n; i++) {
-        if (is_build_output(found.at[i] + strlen(from)))
-            continue;
-        sim_text_clear(&to);
-        sim_text_put(&to, path);
-        fill(found.at[i] + strlen(from), placeholders, &to);
-        good = copy(found.at[i], to.at, placeholders, readme, error);
-    }
-    files_list_free(&found);
-    sim_text_free(&to);
-    return good;
-}
-
-static int report_missing_templates(void)
-{
-    cmd_mistake("install it with `meson install`, or link to it instead of copying it",
-                "new: the folder share/wavetank is missing beside %s", os_program_path());
-    return CMD_SYSTEM;
+    return strncmp(path, "wavetank/", strlen("wavetank/")) == 0 ||
+           strcmp(path, "wavetank.py") == 0 || strcmp(path, "wavetank_asyncio.py") == 0;
 }
 
 /* The folder of the language, and the scenario that stands beside it for all. */
-static int copy_all(const char *from, const char *language, const char *path,
-                    const placeholder *placeholders)
+static int copy_template(const char *engines, const char *language, const char *path,
+                         const char *name, const char *include)
 {
+    sim_text first = {0}, from = {0}, binding = {0};
+    sim_text_format(&first, "%s/new/first.scenario", engines);
+    sim_text_format(&from, "%s/new/%s", engines, language);
+    sim_text_format(&binding, "../../sdk/%s", language);
+    const file_set_replacement replacements[] = {{"my_raft", name},
+                                                 {"/usr/local/include/wavetank", include},
+                                                 {binding.at, "./wavetank"},
+                                                 {0}};
+    const file_set_options how = {replacements, stands_for_binding};
+    file_set files = {0};
     files_error error;
-    sim_text to = {0}, readme = {0}, first = {0}, binding = {0}, binding_readme = {0};
-    sim_text_format(&first, "%s/../first.scenario", from);
-    sim_text_format(&to, "%s/first.scenario", path);
-    bool good = copy(first.at, to.at, placeholders, &readme, &error) &&
-                copy_tree(from, path, placeholders, &readme, &error);
-    sim_text_format(&binding, "%s/../../sdk/%s", from, language);
-    sim_text_clear(&to);
-    sim_text_format(&to, "%s/wavetank", path);
-    if (good && files_exists(binding.at))
-        good =
-            copy_tree(binding.at, to.at, (const placeholder[]){{0}}, &binding_readme, &error);
-    if (good)
-        print_next(path, readme.at);
-    else
-        cmd_message("%s", error.text);
-    sim_text_free(&to);
-    sim_text_free(&readme);
+    const bool good = file_set_add(&files, first.at, "first.scenario", &how, &error) &&
+                      file_set_add(&files, from.at, "", &how, &error);
+    const int code =
+        good ? write_folder(&files, engines, language, path) : cmd_system_failed(error.text);
+    file_set_free(&files);
     sim_text_free(&first);
+    sim_text_free(&from);
     sim_text_free(&binding);
-    sim_text_free(&binding_readme);
-    return good ? CMD_OK : CMD_SYSTEM;
+    return code;
 }
 
 static bool is_name(const char *s)
@@ -269,7 +212,7 @@ static int write_engine(const char *language, const char *path)
 {
     static const char header[] = "/sim/engine.h";
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-    sim_text place = {0}, installed = {0}, from = {0}, include = {0};
+    sim_text place = {0}, installed = {0}, from = {0}, include = {0}, engines = {0};
     sim_text_format(&place, "sim/engines/new/%s", language);
     sim_text_format(&installed, "share/wavetank/engines/new/%s", language);
     int code = CMD_USAGE;
@@ -278,9 +221,8 @@ static int write_engine(const char *language, const char *path)
                     "new: '%s' is no name for an engine", name);
     } else if (files_exists(path)) {
         refuse_overwriting(path);
-    } else if (!load_beside_program("sim/engines/new", "share/wavetank/engines/new", NULL,
-                                    &from)) {
-        code = report_missing_templates();
+    } else if (!binding_find_engines(&engines)) {
+        code = CMD_SYSTEM;
     } else if (strchr(language, '/') ||
                !load_beside_program(place.at, installed.at, "README.md", &from)) {
         cmd_mistake(
@@ -293,14 +235,9 @@ static int write_engine(const char *language, const char *path)
         code = CMD_SYSTEM;
     } else {
         include.at[include.len - strlen(header)] = '\0';
-        sim_text_clear(&place);
-        sim_text_format(&place, "../../sdk/%s", language);
-        const placeholder placeholders[] = {{"my_raft", name},
-                                            {"/usr/local/include/wavetank", include.at},
-                                            {place.at, "./wavetank"},
-                                            {0}};
-        code = copy_all(from.at, language, path, placeholders);
+        code = copy_template(engines.at, language, path, name, include.at);
     }
+    sim_text_free(&engines);
     sim_text_free(&place);
     sim_text_free(&installed);
     sim_text_free(&from);
@@ -313,34 +250,15 @@ static int write_engine(const char *language, const char *path)
 
 static const char lab_example[] = "for example: wavetank new --engine lab --from 6.5840 anna";
 
-/* The adapter gets its own copy of the Go binding, so that it builds wherever it is. */
-static int copy_lab(const char *adapter, const char *path, const lab_solution *solution)
+static int copy_lab(const char *engines, const char *path, const lab_solution *solution)
 {
-    static const placeholder placeholders[] = {{"../sdk/go", "./wavetank"}, {0}};
-    static const struct {
-        const char *from, *to;
-    } parts[] = {{"", ""}, {"/../sdk/go", "/wavetank"}};
-    files_error error;
-    sim_text from = {0}, to = {0}, settings = {0}, readme = {0};
-    if (!lab_solution_settings(solution, &settings))
-        return cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
-                           solution->from);
-    sim_text_format(&to, "%s/lab.json", path);
-    bool good = files_write(to.at, FILE_TEMPLATE, settings.at, settings.len, &error);
-    for (size_t i = 0; good && i < sizeof parts / sizeof *parts; i++) {
-        sim_text_clear(&from);
-        sim_text_clear(&to);
-        sim_text_format(&from, "%s%s", adapter, parts[i].from);
-        sim_text_format(&to, "%s%s", path, parts[i].to);
-        good = copy_tree(from.at, to.at, placeholders, &readme, &error);
-    }
-    if (good)
-        print_next(path, readme.at);
-    sim_text_free(&from);
-    sim_text_free(&to);
-    sim_text_free(&settings);
-    sim_text_free(&readme);
-    return good ? CMD_OK : cmd_system_failed(error.text);
+    file_set files = {0};
+    const int code = lab_solution_settings(solution, &file_set_create(&files, "lab.json")->text)
+                         ? write_folder(&files, engines, "lab", path)
+                         : cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
+                                       solution->from);
+    file_set_free(&files);
+    return code;
 }
 
 static int write_lab(const cmd_args *args, const char *path)
@@ -359,13 +277,15 @@ static int write_lab(const cmd_args *args, const char *path)
     if (!(solution.from = realpath(from, absolute)))
         return cmd_mistake("--from takes the repository, its src, or the folder raft or raft1",
                            "new: cannot read %s: %s", from, strerror(errno));
-    sim_text adapter = {0};
-    int code =
-        load_beside_program("sim/engines/lab", "share/wavetank/engines/lab", NULL, &adapter)
-            ? lab_solution_inspect(&solution, adapter.at)
-            : report_missing_templates();
+    sim_text engines = {0}, adapter = {0};
+    int code = CMD_SYSTEM;
+    if (binding_find_engines(&engines)) {
+        files_join(&adapter, engines.at, "lab");
+        code = lab_solution_inspect(&solution, adapter.at);
+    }
     if (code == CMD_OK)
-        code = copy_lab(adapter.at, path, &solution);
+        code = copy_lab(engines.at, path, &solution);
+    sim_text_free(&engines);
     sim_text_free(&adapter);
     return code;
 }
@@ -374,6 +294,11 @@ static int write_lab(const cmd_args *args, const char *path)
 
 static int action(const cmd_args *args)
 {
+    const bool upgrades = args->value[UPGRADE] != NULL;
+    if (upgrades && (args->rest_n != 1 || args->rest[0][0] == '\0' || args->value[ENGINE] ||
+                     args->value[FROM] || args->value[FIELD]))
+        return cmd_mistake("for example: wavetank new --upgrade mine",
+                           "new: --upgrade takes one folder and no other option");
     if (args->rest_n != 1 || args->rest[0][0] == '\0')
         return cmd_mistake("for example: wavetank new scenarios/partitions/my_case",
                            "new: give one name");
@@ -381,10 +306,12 @@ static int action(const cmd_args *args)
     const bool is_lab = args->value[ENGINE] && strcmp(args->value[ENGINE], "lab") == 0;
     if (!is_lab && (args->value[FROM] || args->value[FIELD]))
         return cmd_mistake(lab_example, "new: --from and --field need --engine lab");
-    if (!args->value[ENGINE])
+    if (!args->value[ENGINE] && !upgrades)
         return write_scenario(name);
     for (size_t len = strlen(name); len > 1 && name[len - 1] == '/';)
         name[--len] = '\0'; /* as the shell completes a folder */
+    if (upgrades)
+        return upgrade_folder(name);
     return is_lab ? write_lab(args, name) : write_engine(args->value[ENGINE], name);
 }
 
@@ -392,18 +319,22 @@ const cmd cmd_new = {
     .name = "new",
     .summary = "create a scenario, or an adapter for your own Raft",
     .usage = "[OPTIONS] NAME",
-    .text = "Writes NAME.scenario, which passes as it is. An existing file is never "
-            "overwritten.\n\n"
-            "With --engine it writes a working project in the folder NAME: a small Raft in "
-            "that language, which you replace with your own library, and its adapter to "
-            "Wavetank (docs/engines.md).\n\n"
-            "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
-            "and prints the commands that build and judge it. The solution's files are only "
-            "read. Judging runs the student's code with your permissions (docs/lab.md).",
-    .examples =
-        "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
-        "wavetank new --engine c mine\ta Raft of your own in C\n"
-        "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n",
+    .text =
+        "Writes NAME.scenario, which passes as it is. An existing file is never "
+        "overwritten.\n\n"
+        "With --engine it writes a working project in the folder NAME: a small Raft in "
+        "that language, which you replace with your own library, and its adapter to "
+        "Wavetank (docs/engines.md).\n\n"
+        "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
+        "and prints the commands that build and judge it. The solution's files are only "
+        "read. Judging runs the student's code with your permissions (docs/lab.md).\n\n"
+        "With --upgrade it renews the binding in a folder that this or an earlier version "
+        "wrote, and a lab's adapter. Your own files stay as they are. A file of the binding "
+        "that you have changed is kept as FILE.yours (docs/own_repository.md).",
+    .examples = "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
+                "wavetank new --engine c mine\ta Raft of your own in C\n"
+                "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n"
+                "wavetank new --upgrade mine\tgive that folder this version's binding\n",
     .options = options,
     .action = action,
 };

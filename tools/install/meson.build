@@ -13,9 +13,10 @@ built_folders = ['java/classes', 'java/target', 'rust/target', 'python/build', '
   'python/.ruff_cache', 'python/__pycache__', 'python/wavetank/__pycache__',
   'python/tests/__pycache__', 'c/out', 'go/out', 'java/out', 'python/out', 'rust/out']
 built_files = ['c/my_raft.so', 'go/engine', 'go/engine.so', 'go/engine.h', 'python/.coverage']
+link = 'java/wavetank' # to the binding, for a build in the checkout
 foreach folder : ['new', 'sdk']
   install_subdir(top / 'sim/engines' / folder, install_dir: data / 'engines',
-    exclude_directories: built_folders, exclude_files: built_files)
+    exclude_directories: built_folders + link, exclude_files: built_files + link)
 endforeach
 install_subdir(top / 'sim/engines/lab', install_dir: data / 'engines')
 install_subdir(top / 'docs/exercises', install_dir: data,

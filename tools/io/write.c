@@ -184,6 +184,21 @@ bool files_remove(const char *path, file_kind kind)
            is_replaceable(path, kind, &error) && unlink(path) == 0;
 }
 
+bool files_delete(const char *folder, const char *relative, files_error *error)
+{
+    sim_text path = {0};
+    files_join(&path, folder, relative);
+    const bool good = unlink(path.at) == 0 || files_fail(error, "remove", path.at);
+    char *below = path.at + path.len - strlen(relative);
+    for (char *slash = strrchr(below, '/'); good && slash; slash = strrchr(below, '/')) {
+        *slash = '\0';
+        if (rmdir(path.at) != 0)
+            break;
+    }
+    sim_text_free(&path);
+    return good;
+}
+
 /* ---- streams ----------------------------------------------------------------------------- */
 
 static bool stream_fail(files_stream *s)

@@ -25,6 +25,9 @@ bool files_write(const char *path, file_kind kind, const char *bytes, size_t len
 bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error);
 /* Removes a regular file if it is recognized as that kind.  Returns whether it did. */
 bool files_remove(const char *path, file_kind kind);
+/* Removes a file below a folder, and the folders between them that become empty.  Only for a
+ * file whose whole text the caller has recognized or copied. */
+bool files_delete(const char *folder, const char *relative, files_error *error);
 
 /* ---- a file that is written piece by piece ----------------------------------------------- */
 

@@ -1,0 +1,213 @@
+/* binding.c - see binding.h. */
+#include "tools/new/binding.h"
+#include "sim/base/hash.h"
+#include "sim/os/os.h"
+#include "tools/cmd.h"
+#include "tools/load.h"
+#include <string.h>
+
+enum { LOCK_BYTES_MAX = 1 << 20, CHECKSUM_DIGITS = 16, LINE_BYTES_MAX = 512 };
+
+/* ---- layouts ----------------------------------------------------------------------------- */
+
+/* Inside the adapter's module, a go.mod would hide the package, and the binding's tests and
+ * inner packages would import it by another name. */
+static bool is_outside_go_package(const char *path)
+{
+    return strchr(path, '/') || !files_ends_in(path, ".go") || files_ends_in(path, "_test.go");
+}
+
+static const file_set_replacement lab_binding[] = {{"../sdk/go", "./wavetank"}, {0}};
+
+/* The first whose marker exists is a folder's layout.  Python and Java get the package without
+ * its project, where `import wavetank` and `javac Main.java` find it. */
+static const binding_layout layouts[] = {
+    {"lab",
+     "lab adapter",
+     {"lab.json"},
+     {{.from = "lab", .to = "", .how = {.replacements = lab_binding}},
+      {.from = "sdk/go", .to = "wavetank"}}},
+    {"go", "Go binding", {"wavetank/go.mod"}, {{.from = "sdk/go", .to = "wavetank"}}},
+    {"go-package",
+     "Go binding",
+     {"wavetank/wavetank.go", "wavetank/run.go"},
+     {{.from = "sdk/go", .to = "wavetank", .how = {.leaves_out = is_outside_go_package}}}},
+    {"java",
+     "Java binding",
+     {"wavetank/Wavetank.java", "wavetank/Server.java"},
+     {{.from = "sdk/java/src/main/java/wavetank", .to = "wavetank"}}},
+    {"python",
+     "Python binding",
+     {"wavetank/__init__.py", "wavetank.py"},
+     {{.from = "sdk/python/wavetank", .to = "wavetank"},
+      {.from = "sdk/python/wavetank_asyncio.py", .to = "wavetank_asyncio.py"}}},
+    {"rust", "Rust binding", {"wavetank/Cargo.toml"}, {{.from = "sdk/rust", .to = "wavetank"}}},
+    {"rust-module",
+     "Rust binding",
+     {"src/wavetank/mod.rs", "src/wavetank/run.rs"},
+     {{.from = "sdk/rust/src", .to = "src/wavetank"}}},
+};
+enum { LAYOUTS = sizeof layouts / sizeof *layouts };
+
+bool binding_find_engines(sim_text *engines)
+{
+    if (load_beside_program("sim/engines/new", "share/wavetank/engines/new", NULL, engines)) {
+        engines->len -= strlen("/new");
+        engines->at[engines->len] = '\0';
+        return true;
+    }
+    cmd_mistake("install it with `meson install`, or link to it instead of copying it",
+                "new: the folder share/wavetank is missing beside %s", os_program_path());
+    return false;
+}
+
+const binding_layout *binding_layout_named(const char *name)
+{
+    for (size_t i = 0; i < LAYOUTS; i++)
+        if (strcmp(layouts[i].name, name) == 0)
+            return &layouts[i];
+    return NULL;
+}
+
+static bool has_marker(const binding_layout *layout, const char *folder)
+{
+    sim_text path = {0};
+    bool found = false;
+    for (size_t i = 0; !found && i < BINDING_MARKERS_MAX && layout->markers[i]; i++) {
+        sim_text_clear(&path);
+        files_join(&path, folder, layout->markers[i]);
+        found = files_exists(path.at);
+    }
+    sim_text_free(&path);
+    return found;
+}
+
+const binding_layout *binding_layout_of(const char *folder)
+{
+    sim_text lock = {0};
+    files_join(&lock, folder, BINDING_LOCK);
+    const binding_layout *found = NULL;
+    for (size_t i = 0; !found && i < LAYOUTS; i++) {
+        binding_records records = {0};
+        binding_records_read(&records, &layouts[i], lock.at);
+        found = records.paths.n ? &layouts[i] : NULL;
+        binding_records_free(&records);
+    }
+    for (size_t i = 0; !found && i < LAYOUTS; i++)
+        found = has_marker(&layouts[i], folder) ? &layouts[i] : NULL;
+    sim_text_free(&lock);
+    return found;
+}
+
+/* ---- lock files -------------------------------------------------------------------------- */
+
+static void put_record(sim_text *out, const char *path, const sim_text *text)
+{
+    sim_text_hex16(out, sim_hash_bytes(0, text->len ? text->at : "", text->len));
+    sim_text_format(out, " %s", path);
+}
+
+bool binding_add_files(const binding_layout *layout, const char *engines, file_set *files,
+                       files_error *error)
+{
+    const size_t first = files->n;
+    sim_text from = {0};
+    bool good = true;
+    for (size_t i = 0; good && i < BINDING_PARTS_MAX && layout->parts[i].from; i++) {
+        const binding_part *part = &layout->parts[i];
+        sim_text_clear(&from);
+        files_join(&from, engines, part->from);
+        good = file_set_add(files, from.at, part->to, &part->how, error);
+    }
+    sim_text_free(&from);
+    sim_text *lock = &file_set_create(files, BINDING_LOCK)->text;
+    sim_text_format(
+        lock,
+        "# These files are Wavetank's. `wavetank new --upgrade FOLDER` renews them.\n"
+        "layout %s %s\n",
+        layout->name, TRACE_PROGRAM_VERSION);
+    for (file_set_file *file = &files->at[first]; file < &files->at[files->n - 1]; file++) {
+        if (strcmp(file->path.at, "src/wavetank/lib.rs") == 0) /* a crate's root, as a module */
+            memcpy(file->path.at + strlen("src/wavetank/"), "mod", strlen("mod"));
+        put_record(lock, file->path.at, &file->text);
+        sim_text_char(lock, '\n');
+    }
+    return good;
+}
+
+/* The file that a record names may be removed, so it must lie inside the folder. */
+static bool is_record(const char *line)
+{
+    if (strspn(line, "0123456789abcdef") != CHECKSUM_DIGITS || line[CHECKSUM_DIGITS] != ' ')
+        return false;
+    const char *path = line + CHECKSUM_DIGITS + 1;
+    return *path && *path != '/' && !strstr(path, "..");
+}
+
+void binding_records_read(binding_records *records, const binding_layout *layout,
+                          const char *lock)
+{
+    sim_text text = {0}, heading = {0};
+    files_error error;
+    sim_text_format(&heading, "layout %s ", layout->name);
+    const bool is_read =
+        !files_irregular_kind(lock) && files_read(lock, LOCK_BYTES_MAX, &text, &error);
+    bool is_of_layout = false;
+    for (const char *at = is_read && text.len ? text.at : ""; *at; at += strspn(at, "\r\n")) {
+        char line[LINE_BYTES_MAX];
+        const size_t len = strcspn(at, "\r\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)len, at);
+        at += len;
+        if (strncmp(line, "layout ", strlen("layout ")) == 0)
+            is_of_layout = strncmp(line, heading.at, heading.len) == 0;
+        if (!is_of_layout || !is_record(line))
+            continue;
+        files_list_add(&records->lines, line);
+        if (!files_list_has(&records->paths, line + CHECKSUM_DIGITS + 1))
+            files_list_add(&records->paths, line + CHECKSUM_DIGITS + 1);
+    }
+    sim_text_free(&text);
+    sim_text_free(&heading);
+}
+
+/* Releases put the engine's name into one comment of Rust's binding.  Their records are of the
+ * text with the template's name. */
+static void put_with_template_name(sim_text *out, const sim_text *text)
+{
+    static const char before_name[] = "`wavetank run --engine target/release/";
+    const char *found = text->len ? strstr(text->at, before_name) : NULL;
+    if (!found)
+        return;
+    const size_t start = (size_t)(found - text->at) + strlen(before_name);
+    const size_t end =
+        start + strspn(text->at + start, "abcdefghijklmnopqrstuvwxyz0123456789_");
+    sim_text_add(out, text->at, start);
+    sim_text_put(out, "my_raft");
+    sim_text_add(out, text->at + end, text->len - end);
+}
+
+static bool has_record(const binding_records *records, const char *path, const sim_text *text)
+{
+    sim_text line = {0};
+    put_record(&line, path, text);
+    const bool found = files_list_has(&records->lines, line.at);
+    sim_text_free(&line);
+    return found;
+}
+
+bool binding_records_have(const binding_records *records, const char *path,
+                          const sim_text *text)
+{
+    sim_text unnamed = {0};
+    put_with_template_name(&unnamed, text);
+    const bool found =
+        has_record(records, path, text) || (unnamed.len && has_record(records, path, &unnamed));
+    sim_text_free(&unnamed);
+    return found;
+}
+
+void binding_records_free(binding_records *records)
+{
+    files_list_free(&records->paths);
+    files_list_free(&records->lines);
+}

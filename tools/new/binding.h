@@ -1,0 +1,58 @@
+/* binding.h - the files of an engine's folder that belong to Wavetank.
+ *
+ * They are the language's binding, and in a lab's folder also the adapter.  A layout says where
+ * they lie.  The folder's lock file names the layout and lists the files with their checksums:
+ *
+ *     layout python 0.3.0
+ *     3f0c5d1e2a4b6c78 wavetank/__init__.py
+ *
+ * Releases before 0.3.0 wrote no lock file.  BINDING_RELEASED lists their files in this form.
+ */
+#ifndef TOOLS_NEW_BINDING_H
+#define TOOLS_NEW_BINDING_H
+#include "tools/new/file_set.h"
+
+#define BINDING_LOCK     "wavetank.lock"
+#define BINDING_RELEASED "sdk/released.lock"
+
+enum { BINDING_PARTS_MAX = 2, BINDING_MARKERS_MAX = 2 };
+
+typedef struct binding_part {
+    const char *from; /* below the folder of engines; NULL: no part */
+    const char *to;   /* below the engine's folder */
+    file_set_options how;
+} binding_part;
+
+typedef struct binding_layout {
+    const char *name; /* for the layout that `new` writes, that of --engine */
+    const char *title;
+    const char *markers[BINDING_MARKERS_MAX]; /* one of these files shows the layout */
+    binding_part parts[BINDING_PARTS_MAX];
+} binding_layout;
+
+/* Finds the folder with new/, sdk/ and lab/.  Otherwise it says so and returns false. */
+bool binding_find_engines(sim_text *engines);
+/* NULL if there is none, as for C. */
+const binding_layout *binding_layout_named(const char *name);
+/* The layout that a folder's lock file or its files show; NULL if it has no binding. */
+const binding_layout *binding_layout_of(const char *folder);
+/* Adds the files of this version, and last the lock file that lists them. */
+bool binding_add_files(const binding_layout *layout, const char *engines, file_set *files,
+                       files_error *error);
+
+/* What Wavetank has written in one layout.  A path can have several checksums. */
+typedef struct binding_records {
+    files_list paths;
+    files_list lines; /* "CHECKSUM PATH" */
+} binding_records;
+
+/* Adds the layout's records in a lock file.  A missing file and other lines are ignored: the
+ * files then count as changed, and are kept. */
+void binding_records_read(binding_records *records, const binding_layout *layout,
+                          const char *lock);
+/* Whether Wavetank wrote this text at this path. */
+bool binding_records_have(const binding_records *records, const char *path,
+                          const sim_text *text);
+void binding_records_free(binding_records *records);
+
+#endif

@@ -1,0 +1,111 @@
+/* file_set.c - see file_set.h. */
+#include "tools/new/file_set.h"
+#include "sim/base/memory.h"
+#include "tools/io/write.h"
+#include <stdlib.h>
+#include <string.h>
+
+enum { SOURCE_BYTES_MAX = 1 << 20 };
+
+static void put_replaced(sim_text *out, const char *text, const file_set_replacement *all)
+{
+    while (*text) {
+        const file_set_replacement *r = all;
+        while (r && r->old_text && strncmp(text, r->old_text, strlen(r->old_text)) != 0)
+            r++;
+        if (r && r->old_text) {
+            sim_text_put(out, r->new_text);
+            text += strlen(r->old_text);
+        } else {
+            sim_text_char(out, *text++);
+        }
+    }
+}
+
+/* The path is empty or begins with a slash. */
+static bool is_in_output_folder(const char *path)
+{
+    static const char *const folders[] = {"/__pycache__/", "/build/",    "/classes/",
+                                          "/dist/",        ".egg-info/", "/htmlcov/",
+                                          "/out/",         "/target/"};
+    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
+        if (strstr(path, folders[i]))
+            return true;
+    return false;
+}
+
+file_set_file *file_set_create(file_set *set, const char *path)
+{
+    set->at = sim_grow(set->at, &set->capacity, set->n + 1, sizeof *set->at);
+    file_set_file *file = &set->at[set->n++];
+    *file = (file_set_file){0};
+    sim_text_put(&file->path, path);
+    sim_text_put(&file->text, "");
+    return file;
+}
+
+/* A file that is large or no text is a program that was built there. */
+static bool add_file(file_set *set, const char *from, const char *path,
+                     const file_set_replacement *replacements, files_error *error)
+{
+    sim_text text = {0};
+    size_t bad;
+    const bool is_read = files_read(from, SOURCE_BYTES_MAX, &text, error);
+    if (is_read && sim_text_utf8(text.at, text.len, &bad))
+        put_replaced(&file_set_create(set, path)->text, text.len ? text.at : "", replacements);
+    sim_text_free(&text);
+    return is_read || error->too_large;
+}
+
+bool file_set_add(file_set *set, const char *from, const char *to, const file_set_options *how,
+                  files_error *error)
+{
+    files_list found = {0};
+    sim_text path = {0};
+    bool good = files_walk(from, "", &found, error);
+    for (size_t i = 0; good && i < found.n; i++) {
+        const char *below = found.at[i] + strlen(from);
+        const char *relative = below + (*below == '/');
+        if (is_in_output_folder(below) || (how->leaves_out && how->leaves_out(relative)))
+            continue;
+        sim_text_clear(&path);
+        sim_text_put(&path, to);
+        put_replaced(&path, *to ? below : relative, how->replacements);
+        good = add_file(set, found.at[i], path.at, how->replacements, error);
+    }
+    files_list_free(&found);
+    sim_text_free(&path);
+    return good;
+}
+
+const file_set_file *file_set_find(const file_set *set, const char *path)
+{
+    for (size_t i = 0; i < set->n; i++)
+        if (strcmp(set->at[i].path.at, path) == 0)
+            return &set->at[i];
+    return NULL;
+}
+
+bool file_set_write(const file_set *set, const char *folder, files_error *error)
+{
+    sim_text path = {0};
+    bool good = true;
+    for (size_t i = 0; good && i < set->n; i++) {
+        const file_set_file *file = &set->at[i];
+        sim_text_clear(&path);
+        files_join(&path, folder, file->path.at);
+        good = files_write(path.at, FILE_TEMPLATE, file->text.at, file->text.len, error);
+    }
+    sim_text_free(&path);
+    return good;
+}
+
+void file_set_free(file_set *set)
+{
+    for (size_t i = 0; i < set->n; i++) {
+        sim_text_free(&set->at[i].path);
+        sim_text_free(&set->at[i].text);
+    }
+    free(set->at);
+    *set = (file_set){0};
+}
