@@ -176,7 +176,17 @@ def it_passes_what_it_has_passed_before(t):
 @test
 def what_was_found_in_microraft_is_found_again(t):
     t.wavetank("run", "--no-trace", "--engine", engine(), os.path.join(SOURCE, "found")).expect(
-        0, out="5 passed, 0 failed")
+        1, out=["4 passed, 1 failed", "NullPointerException", "TransferLeadershipTask.java"])
+
+
+@test
+def its_engine_file_works_anywhere_and_reports_the_apply_path_and_the_log(t):
+    argument_file = built_engine("microraft", "microraft/engine")
+    t.scenario("x.scenario", 'cluster 1\npropose n1 "add 1"\nsettle\n')
+    t.wavetank("run", "--engine", f"java '@{argument_file}'", "--engine-log", "calls",
+               "x.scenario").expect(0)
+    check('"data":"1 add 1","digest":"' in t.read("calls"), t.read("calls"))
+    check("We are the LEADER" in t.read("out/json/x.trace.jsonl"), "the trace lacks the log")
 
 
 @test

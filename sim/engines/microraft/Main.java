@@ -17,12 +17,15 @@ import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.logging.Level;
 import wavetank.About;
 import wavetank.Answer;
 import wavetank.EntryId;
@@ -44,7 +47,7 @@ import wavetank.Wavetank;
  */
 final class Main implements Server, Transport {
     public static void main(String[] args) {
-        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
+        Wavetank.connectLogging(Level.INFO);
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
                 .reset().commitsWithHalf().stopsWhenRemoved().staleLeaseReads()
                 .settings("maxLogEntryCountToKeepAfterSnapshot=1", "leaderHeartbeatPeriod={heartbeat}",
@@ -53,7 +56,7 @@ final class Main implements Server, Transport {
                         "raftNodeReportPublishPeriod=never")
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
-                        "disruption_guard", "lease_read");
+                        "disruption_guard", "lease_read", "applied", "match");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
     }
@@ -179,7 +182,7 @@ final class Main implements Server, Transport {
     @Override
     public void read(long ticket, boolean lease) {
         QueryPolicy policy = lease ? QueryPolicy.LEADER_LEASE : QueryPolicy.LINEARIZABLE;
-        var read = raft.query("read", policy, Optional.empty(), Optional.empty());
+        var read = raft.query(SimulatedStore.QUERY, policy, Optional.empty(), Optional.empty());
         ask(read, Refusal.NO_LEADER_YET, Refusal.NO_LEADER_YET);
         read.whenComplete((result, error) -> todo.add(error == null
                 ? a -> a.ready(ticket, result.getCommitIndex())
@@ -242,6 +245,15 @@ final class Main implements Server, Transport {
         answer.transferring(transfer == null ? "" : Messages.name(transfer.endpoint()));
         todo.forEach(wanted -> wanted.accept(answer));
         todo.clear();
+        if (reportedCommit == state.commitIndex()) {
+            store.reportMachine(answer);
+        }
+        if (leads()) {
+            Map<String, Long> match = new HashMap<>();
+            state.leaderState().getFollowerStates()
+                    .forEach((follower, progress) -> match.put(Messages.name(follower), progress.matchIndex()));
+            answer.match(match);
+        }
         store.answered();
         tellTimers(answer);
     }

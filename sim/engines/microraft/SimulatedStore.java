@@ -9,6 +9,9 @@ import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.statemachine.StateMachine;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,13 +23,20 @@ import wavetank.Node;
 import wavetank.Snapshot;
 
 /**
- * The simulator's disk and application, as the library's store and state machine. A snapshot is
- * one chunk.
+ * The simulator's disk as the library's store, and a running hash of the commands as its state
+ * machine. A snapshot is one chunk, with that hash and the simulator's application.
  */
 final class SimulatedStore implements RaftStore, StateMachine {
+  /** The operation of a read, which is no entry. */
+  static final Object QUERY = new Object();
+
   private static final RaftModelFactory MODELS = Messages.MODELS;
 
+  private record Chunk(byte[] application, byte[] hash) implements Serializable {}
+
   private final List<Consumer<Answer>> actions;
+  private final List<Consumer<Answer>> machineSteps = new ArrayList<>();
+  private long hash;
   /** The application's state while the library takes a snapshot, otherwise null. */
   private Snapshot offered;
   private long installedIndex;
@@ -88,7 +98,7 @@ final class SimulatedStore implements RaftStore, StateMachine {
     SnapshotChunk chunk = MODELS.createSnapshotChunkBuilder()
                               .setIndex(index)
                               .setTerm(term)
-                              .setOperation(snapshot.data())
+                              .setOperation(new Chunk(snapshot.data(), snapshot.extra()))
                               .setSnapshotChunkIndex(0)
                               .setSnapshotChunkCount(1)
                               .setGroupMembersView(members)
@@ -132,20 +142,22 @@ final class SimulatedStore implements RaftStore, StateMachine {
     if (offered == null) {
       actions.add(answer -> answer.unsupported("take its periodic snapshot at index " + index));
     } else {
-      chunks.accept(offered.data());
+      byte[] saved = ByteBuffer.allocate(Long.BYTES).putLong(hash).array();
+      chunks.accept(new Chunk(offered.data(), saved));
     }
   }
 
   @Override
   public void persistSnapshotChunk(SnapshotChunk chunk) {
     EntryId last = new EntryId(chunk.getIndex(), chunk.getTerm());
+    Chunk saved = (Chunk) chunk.getOperation();
     if (offered != null) {
       offered = null;
-      actions.add(answer -> answer.compact(last));
+      actions.add(answer -> answer.compact(last, saved.hash));
     } else {
       installedIndex = last.index();
       Members members = Messages.members(chunk.getGroupMembersView());
-      write(answer -> answer.install(new Snapshot(last, members, (byte[]) chunk.getOperation())));
+      write(answer -> answer.install(new Snapshot(last, members, saved.application, saved.hash)));
     }
   }
 
@@ -174,8 +186,34 @@ final class SimulatedStore implements RaftStore, StateMachine {
     return "";
   }
 
-  // The simulator does the rest: it flushes each write, drops compacted entries and runs the
-  // application.
+  @Override
+  public Object runOperation(long index, Object operation) {
+    if (operation != QUERY) {
+      byte[] command = ((String) operation).getBytes(StandardCharsets.UTF_8);
+      for (byte b : command) {
+        hash = hash * 1_000_003 + b;
+      }
+      String digest = Long.toHexString(hash);
+      machineSteps.add(answer -> answer.applied(index, command, digest));
+    }
+    return null;
+  }
+
+  @Override
+  public void installSnapshot(long index, List<Object> chunks) {
+    Chunk saved = (Chunk) chunks.get(0);
+    hash = ByteBuffer.wrap(saved.hash).getLong();
+    String digest = Long.toHexString(hash);
+    machineSteps.add(answer -> answer.restored(index, saved.application, digest));
+  }
+
+  /** Reports what the library has applied and restored since the last report. */
+  void reportMachine(Answer answer) {
+    machineSteps.forEach(step -> step.accept(answer));
+    machineSteps.clear();
+  }
+
+  // The simulator does the rest: it flushes each write and drops compacted entries.
 
   @Override
   public void flush() {}
@@ -191,12 +229,4 @@ final class SimulatedStore implements RaftStore, StateMachine {
 
   @Override
   public void deleteSnapshotChunks(long index, int chunks) {}
-
-  @Override
-  public void installSnapshot(long index, List<Object> chunks) {}
-
-  @Override
-  public Object runOperation(long index, Object operation) {
-    return null;
-  }
 }

@@ -44,14 +44,10 @@ final class Tasks extends Clock implements RaftNodeExecutor {
         this.heartbeat = heartbeat;
     }
 
-    /** Runs all tasks that wait for no timer. */
+    /** Runs all tasks that wait for no timer. An exception of a task fails the engine. */
     void run() {
         while (!now.isEmpty()) {
-            try {
-                now.poll().run();
-            } catch (RuntimeException error) {
-                error.printStackTrace(); // the library's own executor also continues
-            }
+            now.poll().run();
         }
     }
 

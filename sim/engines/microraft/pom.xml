@@ -11,10 +11,10 @@
       <artifactId>microraft</artifactId>
       <version>0.9</version>
     </dependency>
-    <!-- MicroRaft catches most exceptions and logs them. This puts them into failure reports. -->
+    <!-- Passes MicroRaft's log to the binding. MicroRaft catches most exceptions and logs them. -->
     <dependency>
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
+      <artifactId>slf4j-jdk14</artifactId>
       <version>1.7.36</version>
     </dependency>
   </dependencies>

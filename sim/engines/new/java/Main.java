@@ -1,5 +1,7 @@
 import java.io.*;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import tinyraft.Raft;
 import wavetank.*;
 
@@ -16,18 +18,31 @@ final class Main implements Server {
                 .message("RequestVoteReply", "granted yesno")
                 .message("AppendEntries", "prev entry", "commit number", "entries entries")
                 .message("AppendEntriesReply", "ok yesno", "match number")
-                .reset() // remove this if your Raft keeps state in static fields
-                .can("campaign");
+                .message("InstallSnapshot", "last entry")
+                .reset().independentNodes() // remove these if your Raft keeps state in static fields
+                .can("campaign", "snapshot", "applied", "match");
         Wavetank.run(args, about, Main::new);
     }
 
+    /** What the library's snapshots carry: Wavetank's application, and our own state machine. */
+    private record State(byte[] application, byte[] machine) implements Serializable {}
+
     private final Raft raft;
+    private final Members members;
+    private final StateMachine machine = new StateMachine();
+    /** The machine's state at each index, because Wavetank's application may lag. */
+    private final NavigableMap<Long, byte[]> states = new TreeMap<>();
+    private Raft.Snapshot compacted;
 
     /** The node starts, for the first time or after a crash, with what its disk holds. */
     Main(Node node) {
         List<Raft.Entry> log =
                 node.disk().entries().stream().map(e -> new Raft.Entry(e.term(), e.data())).toList();
-        raft = new Raft(node.name(), node.members().voters(), node.disk().term(), node.disk().vote(), log);
+        Snapshot s = node.disk().snapshot();
+        Raft.Snapshot snapshot = s == null ? Raft.Snapshot.NONE
+                : new Raft.Snapshot(s.last().index(), s.last().term(), new State(s.data(), s.extra()));
+        members = node.members();
+        raft = new Raft(node.name(), members.voters(), node.disk().term(), node.disk().vote(), snapshot, log);
     }
 
     // ---- what happens to the node: hand it to the library ----
@@ -63,14 +78,37 @@ final class Main implements Server {
         raft.campaign();
     }
 
+    @Override
+    public void snapshot(Snapshot snapshot) {
+        EntryId last = snapshot.last();
+        if (!states.containsKey(last.index())) {
+            throw new Refusal("it has a newer snapshot");
+        }
+        State state = new State(snapshot.data(), states.get(last.index()));
+        compacted = new Raft.Snapshot(last.index(), last.term(), state);
+        raft.compact(compacted);
+        states.headMap(last.index(), true).clear();
+    }
+
     // ---- what the library wants then: tell Wavetank ----
 
     @Override
     public void answer(Answer answer) {
         Raft.Ready ready = raft.takeReady();
         answer.state(raft.role(), raft.term(), raft.vote(), raft.leader(), raft.commit());
+        if (raft.role().equals("leader")) {
+            answer.match(raft.matches());
+        }
         if (ready.saveState) {
             answer.save(raft.term(), raft.vote());
+        }
+        if (compacted != null) {
+            answer.compact(lastOf(compacted), ((State) compacted.state()).machine());
+            compacted = null;
+        }
+        if (ready.saveSnapshot) {
+            State state = (State) raft.snapshot().state();
+            answer.install(new Snapshot(lastOf(raft.snapshot()), members, state.application(), state.machine()));
         }
         if (ready.saveFrom > 0) {
             answer.append(ready.saveFrom, entries(raft.logFrom(ready.saveFrom)));
@@ -84,12 +122,33 @@ final class Main implements Server {
             answer.stopTimer(leads ? RaftTimer.ELECTION : RaftTimer.HEARTBEAT);
             answer.startTimer(leads ? RaftTimer.HEARTBEAT : RaftTimer.ELECTION);
         }
+        apply(ready, answer);
+    }
+
+    private void apply(Raft.Ready ready, Answer answer) {
+        if (ready.restore != null) {
+            State state = (State) ready.restore.state();
+            machine.restore(state.machine());
+            states.clear();
+            answer.restored(ready.restore.index(), state.application(), machine.digest());
+        }
+        ready.apply.forEach((index, entry) -> {
+            if (entry.data().length > 0) {
+                machine.apply(entry.data());
+                answer.applied(index, entry.data(), machine.digest());
+            }
+            states.put(index, machine.save());
+        });
+    }
+
+    private static EntryId lastOf(Raft.Snapshot snapshot) {
+        return new EntryId(snapshot.index(), snapshot.term());
     }
 
     private static void tell(Raft.Message m, Answer.Send sent) {
         EntryId last = new EntryId(m.index(), m.indexTerm());
         switch (m.type()) {
-            case "RequestVote" -> sent.with("last", last);
+            case "RequestVote", "InstallSnapshot" -> sent.with("last", last);
             case "RequestVoteReply" -> sent.with("granted", m.yes());
             case "AppendEntries" ->
                 // The leader's disk is only one of those that will have them.

@@ -7,45 +7,61 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * A tiny Raft to begin with: elections and replication (Ongaro's thesis, chapter 3). Put your own
- * library in its place.
+ * A tiny Raft to begin with: elections, replication and snapshots (Ongaro's thesis, 3 and 5). Put your
+ * own library in its place.
  *
- * <p>This one knows no network, no disk and no clock: after each call the caller saves, sends and
- * waits as {@link #takeReady} says.
+ * <p>This one knows no network, no disk and no clock: after each call the caller saves, applies,
+ * sends and waits as {@link #takeReady} says.
  */
 public final class Raft {
     /** data: empty for the leader's own, at the start of its term. */
     public record Entry(long term, byte[] data) implements Serializable {}
+
+    /** The state machine after the entry at index. */
+    public record Snapshot(long index, long term, Serializable state) implements Serializable {
+        public static final Snapshot NONE = new Snapshot(0, 0, null);
+    }
 
     /**
      * index: of the last entry (RequestVote), of the one before `entries` (AppendEntries), or up to
      * where both logs agree, or may agree (AppendEntriesReply).
      */
     public record Message(String type, String from, String to, long term, long index, long indexTerm,
-            boolean yes, long commit, List<Entry> entries) implements Serializable {}
+            boolean yes, long commit, List<Entry> entries, Snapshot snapshot) implements Serializable {}
 
     /** What is to be done, in this order. */
     public static final class Ready {
         /** Term and vote have changed. */
         public boolean saveState;
+        /** The leader's snapshot replaces the whole log. */
+        public boolean saveSnapshot;
         /** The log has changed from this index on; 0: it has not. */
         public long saveFrom;
         /** They leave once all that is saved; AppendEntries need not wait for the log. */
         public final List<Message> messages = new ArrayList<>();
+        /** For the state machine, before the entries; null: none. */
+        public Snapshot restore;
+        /** The committed entries for the state machine, by index. */
+        public final SortedMap<Long, Entry> apply = new TreeMap<>();
         /** As a leader the one for heartbeats, else the one for elections. */
         public boolean restartTimer;
     }
 
     private final String name;
     private final List<String> voters;
-    private final List<Entry> log;
+    private Snapshot snapshot;
+    /** The entries after the snapshot. */
+    private final List<Entry> log = new ArrayList<>();
     private long term;
     private String vote;
     private String role = "follower";
     private String leader = "";
     private long commit;
+    private long applied;
     /** So many writes are not on the disk yet. */
     private int writing;
     /** The disk has the own log up to here. */
@@ -55,13 +71,14 @@ public final class Raft {
     private final Map<String, Long> match = new HashMap<>();
     private Ready ready = new Ready();
 
-    public Raft(String name, List<String> voters, long term, String vote, List<Entry> log) {
+    public Raft(String name, List<String> voters, long term, String vote, Snapshot snapshot, List<Entry> log) {
         this.name = name;
         this.voters = voters;
         this.term = term;
         this.vote = vote;
-        this.log = new ArrayList<>(log);
-        saved = log.size();
+        restore(snapshot);
+        this.log.addAll(log);
+        saved = last();
         ready.restartTimer = true;
     }
 
@@ -85,16 +102,31 @@ public final class Raft {
         return commit;
     }
 
+    public Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /** A leader's match index for each other server. */
+    public Map<String, Long> matches() {
+        Map<String, Long> others = new HashMap<>(match);
+        others.remove(name);
+        return others;
+    }
+
     public List<Entry> logFrom(long index) {
-        return new ArrayList<>(log.subList((int) index - 1, log.size()));
+        return new ArrayList<>(log.subList(place(index), log.size()));
     }
 
     public Ready takeReady() {
         Ready taken = ready;
         ready = new Ready();
-        if (taken.saveState || taken.saveFrom > 0) {
+        if (taken.saveState || taken.saveSnapshot || taken.saveFrom > 0) {
             writing++;
         }
+        for (long index = applied + 1; index <= commit; index++) {
+            taken.apply.put(index, log.get(place(index)));
+        }
+        applied = commit;
         return taken;
     }
 
@@ -133,10 +165,16 @@ public final class Raft {
         return true;
     }
 
+    /** Drops the entries that a snapshot of the state machine covers. */
+    public void compact(Snapshot taken) {
+        log.subList(0, place(taken.index + 1)).clear();
+        snapshot = taken;
+    }
+
     /** The disk has the next write, and the log up to this entry. */
     public void saved(long index, long indexTerm) {
         writing--;
-        if (index <= last() && termAt(index) == indexTerm) { // else another entry has taken its place
+        if (has(index, indexTerm)) { // else another entry has taken its place
             saved = Math.max(saved, index);
         }
         count();
@@ -155,6 +193,7 @@ public final class Raft {
                 }
             }
             case "AppendEntries" -> onAppendEntries(m);
+            case "InstallSnapshot" -> onInstallSnapshot(m);
             default -> onAppendEntriesReply(m);
         }
     }
@@ -171,22 +210,43 @@ public final class Raft {
         send("RequestVoteReply", m.from, 0, 0, yes, List.of());
     }
 
+    /** Whether the sender leads the current term. */
+    private boolean follow(Message m) {
+        if (m.term == term) {
+            role = "follower";
+            leader = m.from;
+            ready.restartTimer = true;
+        }
+        return m.term == term;
+    }
+
+    /** It needs no reply, because an AppendEntries follows. */
+    private void onInstallSnapshot(Message m) {
+        if (follow(m) && m.snapshot.index > commit && !has(m.snapshot.index, m.snapshot.term)) {
+            restore(m.snapshot);
+            saved = 0;
+            ready.saveFrom = 0;
+            ready.saveSnapshot = true;
+        }
+    }
+
     private void onAppendEntries(Message m) {
-        if (m.term < term) {
+        if (!follow(m)) {
             send("AppendEntriesReply", m.from, 0, 0, false, List.of());
             return;
         }
-        role = "follower";
-        leader = m.from;
-        ready.restartTimer = true;
-        if (m.index > last() || termAt(m.index) != m.indexTerm) {
+        if (m.index < snapshot.index) { // committed entries are the same in every log
+            send("AppendEntriesReply", m.from, commit, 0, true, List.of());
+            return;
+        }
+        if (!has(m.index, m.indexTerm)) {
             send("AppendEntriesReply", m.from, Math.min(m.index - 1, last()), 0, false, List.of());
             return;
         }
         long index = m.index;
         for (Entry entry : m.entries) {
             index++;
-            if (index > last() || termAt(index) != entry.term) {
+            if (!has(index, entry.term)) {
                 append(index, entry);
             }
         }
@@ -213,15 +273,32 @@ public final class Raft {
     // ---- what it does ----
 
     private long last() {
-        return log.size();
+        return snapshot.index + log.size();
+    }
+
+    private int place(long index) {
+        return (int) (index - snapshot.index - 1);
     }
 
     private long termAt(long index) {
-        return index == 0 ? 0 : log.get((int) index - 1).term;
+        return index == snapshot.index ? snapshot.term : log.get(place(index)).term;
+    }
+
+    private boolean has(long index, long indexTerm) {
+        return index >= snapshot.index && index <= last() && termAt(index) == indexTerm;
+    }
+
+    private void restore(Snapshot restored) {
+        log.clear();
+        snapshot = restored;
+        commit = restored.index;
+        applied = restored.index;
+        ready.restore = restored.index > 0 ? restored : null;
     }
 
     private void send(String type, String to, long index, long indexTerm, boolean yes, List<Entry> entries) {
-        ready.messages.add(new Message(type, name, to, term, index, indexTerm, yes, commit, entries));
+        Snapshot sent = type.equals("InstallSnapshot") ? snapshot : null;
+        ready.messages.add(new Message(type, name, to, term, index, indexTerm, yes, commit, entries, sent));
     }
 
     private void enter(long newTerm, String newRole, String newVote) {
@@ -235,7 +312,7 @@ public final class Raft {
 
     /** What stood there and behind goes. */
     private void append(long index, Entry entry) {
-        log.subList((int) index - 1, log.size()).clear();
+        log.subList(place(index), log.size()).clear();
         log.add(entry);
         saved = Math.min(saved, index - 1);
         ready.saveFrom = ready.saveFrom == 0 ? index : Math.min(ready.saveFrom, index);
@@ -251,6 +328,10 @@ public final class Raft {
 
     private void replicateTo(String to) {
         long prev = next.get(to) - 1;
+        if (prev < snapshot.index) {
+            send("InstallSnapshot", to, snapshot.index, snapshot.term, false, List.of());
+            prev = snapshot.index;
+        }
         send("AppendEntries", to, prev, termAt(prev), false, logFrom(prev + 1));
     }
 

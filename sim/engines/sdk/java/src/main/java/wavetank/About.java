@@ -45,7 +45,9 @@ public final class About {
      * learners, joint, pre_vote, check_quorum, lease_read, forged, disruption_guard. And the limits
      * that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
      * catch_up_rounds. With shutdown, {@link Server#shutdown} is called. With busy, {@link
-     * Server#answer} is called only after the last message of a busy server.
+     * Server#answer} is called only after the last message of a busy server. With applied, answers
+     * have {@link Answer#applied} and {@link Answer#restored}; with match, a leader's have {@link
+     * Answer#match}. With follower_reads, a follower answers a read itself.
      */
     public About can(String... words) {
         can.addAll(List.of(words));
@@ -133,6 +135,42 @@ public final class About {
     /** Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on". */
     public About settings(String... settings) {
         fields.put("settings", List.of(settings));
+        return this;
+    }
+
+    /** A node's answers depend only on the calls to it since it started, so Wavetank may remember them. */
+    public About independentNodes() {
+        fields.put("independent_nodes", true);
+        return this;
+    }
+
+    /** A term may have several leaders, ordered by their nodes. */
+    public About leadersOrderedByNode() {
+        fields.put("leaders_ordered_by_node", true);
+        return this;
+    }
+
+    /** A follower stores its leader as its vote. */
+    public About storesLeaderAsVote() {
+        fields.put("stores_leader_as_vote", true);
+        return this;
+    }
+
+    /** A leader may continue to lead its term after a restart. */
+    public About leaderResumes() {
+        fields.put("leader_resumes", true);
+        return this;
+    }
+
+    /** Other legal ways to use the library (at most 8 words), which {@link Node#modes} turns on. */
+    public About modes(String... modes) {
+        fields.put("modes", List.of(modes));
+        return this;
+    }
+
+    /** All names that {@link Wavetank#sometimes} is called with (at most 64). */
+    public About sometimes(String... names) {
+        fields.put("sometimes", List.of(names));
         return this;
     }
 

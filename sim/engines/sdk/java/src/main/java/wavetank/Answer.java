@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** How the node stands, and what it wants, in the order in which it shall be done. */
 public final class Answer {
@@ -16,7 +17,7 @@ public final class Answer {
         fields.put("do", todo);
     }
 
-    private Map<String, Object> add(String what) {
+    Map<String, Object> add(String what) {
         Map<String, Object> action = new LinkedHashMap<>();
         action.put("do", what);
         todo.add(action);
@@ -46,6 +47,11 @@ public final class Answer {
         fields.put("transferring", to);
     }
 
+    /** A leader's match index for each other node, if {@link About#can} has match. */
+    public void match(Map<String, Long> indexes) {
+        fields.put("match", new TreeMap<>(indexes));
+    }
+
     /** Ends the run as not applicable: the library cannot do `what`, such as "run alone". */
     public void unsupported(String what) {
         fields.put("unsupported", what);
@@ -65,6 +71,12 @@ public final class Answer {
     public void save(long term, String vote, long commit) {
         save(term, vote);
         todo.get(todo.size() - 1).put("commit", commit);
+    }
+
+    /** The same with any bytes that the disk keeps with term and vote. */
+    public void save(long term, String vote, long commit, byte[] extra) {
+        save(term, vote, commit);
+        Json.putExtra(todo.get(todo.size() - 1), extra);
     }
 
     /** Writes entries; they replace all that stood from index on. */
@@ -124,17 +136,72 @@ public final class Answer {
         todo.get(todo.size() - 1).put("stop", true);
     }
 
+    /** Asks for {@link Server#wake} at this time of {@link Wavetank#now}. It replaces an earlier request. */
+    public void wakeAt(long at) {
+        add("wake").put("at", at);
+    }
+
+    /** Cancels the request of {@link #wakeAt}. */
+    public void stopWake() {
+        add("wake").put("stop", true);
+    }
+
     /** Writes a snapshot that came from the leader; it replaces log and application. */
     public void install(Snapshot snapshot) {
         Map<String, Object> action = add("install");
         action.put("last", snapshot.last());
         action.put("members", snapshot.members());
         action.put("data", new String(snapshot.data(), StandardCharsets.UTF_8));
+        Json.putExtra(action, snapshot.extra());
     }
 
     /** Drops the log up to here, in the answer to {@link Server#snapshot}. */
     public void compact(EntryId last) {
         add("compact").put("last", last);
+    }
+
+    /** The same with any bytes that the disk keeps with the snapshot, such as your own state machine. */
+    public void compact(EntryId last, byte[] extra) {
+        compact(last);
+        Json.putExtra(todo.get(todo.size() - 1), extra);
+    }
+
+    /**
+     * The library handed this entry to its state machine, if {@link About#can} has applied. Report it
+     * from there, never from the commit index.
+     *
+     * @param data the command; empty for an entry without one, which may also be left out
+     * @param digest at most 128 bytes that stand for the state afterwards; "": none
+     */
+    public void applied(long index, byte[] data, String digest) {
+        addMachineStep("applied", index, data, digest);
+    }
+
+    /** The same with the entry's term. */
+    public void applied(EntryId entry, byte[] data, String digest) {
+        addMachineStep("applied", entry.index(), data, digest).put("term", entry.term());
+    }
+
+    /**
+     * The state machine loaded the snapshot that ends at index, also at a start.
+     *
+     * @param data that of the call {@link Server#snapshot}, or empty
+     * @param digest as for {@link #applied}
+     */
+    public void restored(long index, byte[] data, String digest) {
+        addMachineStep("restored", index, data, digest);
+    }
+
+    private Map<String, Object> addMachineStep(String what, long index, byte[] data, String digest) {
+        Map<String, Object> action = add(what);
+        action.put("index", index);
+        if (data.length > 0) {
+            action.put("data", new String(data, StandardCharsets.UTF_8));
+        }
+        if (!digest.isEmpty()) {
+            action.put("digest", digest);
+        }
+        return action;
     }
 
     /** A read may be answered as soon as the entry at index is applied. */

@@ -44,7 +44,8 @@ record Call(Map<String, Object> fields) {
     }
 
     List<Entry> entries(String name) {
-        return this.<Map<String, Object>>list(name).stream().map(e -> new Call(e).entry()).toList();
+        return this.<Map<String, Object>>list(name).stream().map(e -> new Call(e)).map(e -> e.entry().withExtra(e.bytes("extra")))
+                .toList();
     }
 
     private Entry entry() {
@@ -57,7 +58,8 @@ record Call(Map<String, Object> fields) {
     }
 
     Snapshot snapshot() {
-        return new Snapshot(id("last"), members("members"), text("data").getBytes(StandardCharsets.UTF_8));
+        return new Snapshot(id("last"), members("members"), text("data").getBytes(StandardCharsets.UTF_8),
+                bytes("extra"));
     }
 
     Message message(About about) {
@@ -87,11 +89,11 @@ record Call(Map<String, Object> fields) {
         Call d = inner("disk");
         Snapshot snapshot = d.fields.containsKey("snapshot") ? d.inner("snapshot").snapshot() : null;
         Node.Disk disk = new Node.Disk(d.number("term"), d.text("vote"), d.number("commit"), snapshot,
-                d.entries("entries"));
+                d.entries("entries"), d.bytes("extra"));
         List<Long> election = list("election");
         return new Node(text("node"), list("nodes"), members("members"), disk, election.get(0),
                 election.get(1), number("heartbeat"), yes("pre_vote"), yes("check_quorum"),
                 yes("lease_reads"), yes("disruption_guard"),
-                (Map<String, Long>) fields.getOrDefault("limits", Map.of()), number("seed"));
+                (Map<String, Long>) fields.getOrDefault("limits", Map.of()), number("seed"), list("modes"));
     }
 }

@@ -129,9 +129,16 @@ final class Json {
         }
     }
 
+    static void putExtra(Map<String, Object> fields, byte[] extra) {
+        if (extra.length > 0) {
+            fields.put("extra", extra);
+        }
+    }
+
     private static Map<String, Object> fields(Entry entry) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("term", entry.term());
+        putExtra(fields, entry.extra());
         if (entry.kind() == Entry.Kind.COMMAND) {
             fields.put("data", new String(entry.data(), StandardCharsets.UTF_8));
             return fields;

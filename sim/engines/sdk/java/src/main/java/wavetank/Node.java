@@ -11,10 +11,19 @@ import java.util.Map;
  * @param disruptionGuard vote for nobody while a leader is heard; only if {@link About#can} has it
  * @param limits those that {@link About#can} has; 0: no limit
  * @param seed for the library's own dice
+ * @param modes those of {@link About#modes} that are on
  */
 public record Node(String name, List<String> nodes, Members members, Disk disk, long electionMin,
         long electionMax, long heartbeat, boolean preVote, boolean checkQuorum, boolean leaseReads,
-        boolean disruptionGuard, Map<String, Long> limits, long seed) {
+        boolean disruptionGuard, Map<String, Long> limits, long seed, List<String> modes) {
+    /** A node with no mode on. */
+    public Node(String name, List<String> nodes, Members members, Disk disk, long electionMin, long electionMax,
+            long heartbeat, boolean preVote, boolean checkQuorum, boolean leaseReads, boolean disruptionGuard,
+            Map<String, Long> limits, long seed) {
+        this(name, nodes, members, disk, electionMin, electionMax, heartbeat, preVote, checkQuorum, leaseReads,
+                disruptionGuard, limits, seed, List.of());
+    }
+
     /**
      * What its disk has kept.
      *
@@ -22,8 +31,15 @@ public record Node(String name, List<String> nodes, Members members, Disk disk, 
      * @param commit as {@link Answer#save(long, String, long)} wrote it
      * @param snapshot null: none
      * @param entries behind the snapshot
+     * @param extra as {@link Answer#save(long, String, long, byte[])} wrote it
      */
-    public record Disk(long term, String vote, long commit, Snapshot snapshot, List<Entry> entries) {}
+    public record Disk(long term, String vote, long commit, Snapshot snapshot, List<Entry> entries, byte[] extra) {
+        private static final byte[] NO_EXTRA = {};
+
+        public Disk(long term, String vote, long commit, Snapshot snapshot, List<Entry> entries) {
+            this(term, vote, commit, snapshot, entries, NO_EXTRA);
+        }
+    }
 
     /** The number of a node, for libraries that have no names: from 1 on; 0 for "". */
     public int id(String name) {

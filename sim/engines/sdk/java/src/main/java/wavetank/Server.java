@@ -24,6 +24,12 @@ public interface Server {
     /** Says how the library stands, and what it wants to be done since the last call. */
     void answer(Answer answer);
 
+    /** The time of {@link Answer#wakeAt} has come. */
+    default void wake() {}
+
+    /** The node crashed, or the run ended. Release what it holds, such as threads. */
+    default void onStop() {}
+
     // Write these as well if your library can do it, and name them in About.can().
 
     /** Stands for election now. */

@@ -1,0 +1,170 @@
+package wavetank;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.Assert.assertArrayEquals;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertSame;
+import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.Test;
+
+/** Plays Wavetank's side of the protocol, in this process. The JSON here has ' for quotes. */
+public class ProtocolTest {
+  private static final String EMPTY = "'disk':{'term':0,'vote':'','entries':[]}";
+
+  private final About about = new About("test", "1");
+  private final List<String> calls = new ArrayList<>();
+  private final Wavetank engine = new Wavetank(about, Recorder::new);
+  private Consumer<Answer> onAnswer = answer -> {};
+  private Node started;
+
+  private final class Recorder implements Server {
+    Recorder(Node node) {
+      started = node;
+    }
+
+    @Override
+    public void receive(Message message) {}
+
+    @Override
+    public void timer(RaftTimer timer) {}
+
+    @Override
+    public void written(EntryId last) {}
+
+    @Override
+    public void propose(byte[] data) {}
+
+    @Override
+    public void wake() {
+      calls.add("wake at " + Wavetank.now());
+    }
+
+    @Override
+    public void onStop() {
+      calls.add("stop");
+      Wavetank.always("too late", false);
+    }
+
+    @Override
+    public void answer(Answer answer) {
+      onAnswer.accept(answer);
+    }
+  }
+
+  private String ask(String call, String more) throws Throwable {
+    String line = "{'call':'" + call + "','node':'n1'," + more + "}";
+    StringBuilder out = new StringBuilder();
+    Json.write(engine.answer(new Call(Json.read(line.replace('\'', '"')))), out);
+    return out.toString().replace('"', '\'');
+  }
+
+  private String start(String more) throws Throwable {
+    return ask("start", "'election':[1,2]," + more);
+  }
+
+  @Test
+  public void theGreetingHasTheDeclarations() throws Throwable {
+    about.independentNodes().leadersOrderedByNode().storesLeaderAsVote().leaderResumes()
+        .modes("ticks").sometimes("rare").can("applied");
+    assertEquals("{'protocol':1,'processes':'one','name':'test','version':'1',"
+        + "'independent_nodes':true,'leaders_ordered_by_node':true,'stores_leader_as_vote':true,"
+        + "'leader_resumes':true,'modes':['ticks'],'sometimes':['rare'],'can':['applied'],"
+        + "'messages':{}}", ask("hello", "'now':0"));
+  }
+
+  @Test
+  public void extrasAreWrittenAndRead() throws Throwable {
+    EntryId last = new EntryId(1, 1);
+    onAnswer = answer -> {
+      Node.Disk disk = started.disk();
+      answer.save(1, "", 0, disk.extra());
+      answer.append(2, disk.entries());
+      answer.compact(last, disk.snapshot().extra());
+      answer.install(disk.snapshot());
+    };
+    String entries = "'entries':[{'term':1,'extra':'AA==','kind':'noop'},{'term':1,'data':'x'}]";
+    String snapshot = "'last':'1@1','members':{'voters':[],'outgoing':[],'learners':[],"
+        + "'manual_leave':false},'data':'s','extra':'AQI='";
+    assertEquals("{'do':[{'do':'save','term':1,'vote':'','commit':0,'extra':'/w=='},"
+        + "{'do':'append','index':2," + entries + "},{'do':'compact','last':'1@1','extra':'AQI='},"
+        + "{'do':'install'," + snapshot + "}]}",
+        start("'modes':['ticks'],'disk':{'extra':'/w=='," + entries + ",'snapshot':{" + snapshot
+            + "}}"));
+    assertArrayEquals(new byte[] {-1}, started.disk().extra());
+    assertEquals(List.of("ticks"), started.modes());
+  }
+
+  @Test
+  public void reportsOmitWhatIsNotGiven() throws Throwable {
+    onAnswer = answer -> {
+      answer.restored(1, new byte[0], "");
+      answer.applied(new EntryId(2, 3), "1 add 1".getBytes(UTF_8), "d");
+      answer.match(Map.of("n3", 0L, "n2", 2L));
+      answer.wakeAt(5);
+      answer.stopWake();
+    };
+    assertEquals("{'do':[{'do':'restored','index':1},"
+        + "{'do':'applied','index':2,'data':'1 add 1','digest':'d','term':3},{'do':'wake','at':5},"
+        + "{'do':'wake','stop':true}],'match':{'n2':2,'n3':0}}", start(EMPTY));
+  }
+
+  @Test
+  public void assertionsJoinTheAnswerOfTheirCall() throws Throwable {
+    onAnswer = answer -> {
+      Wavetank.always("holds", true);
+      CompletableFuture.runAsync(() -> Wavetank.always("fails", false, "why")).join();
+      Wavetank.sometimes("now");
+      Wavetank.sometimes("now");
+    };
+    assertEquals("{'do':[{'do':'sometimes','name':'now'},"
+        + "{'do':'always','name':'fails','holds':false,'detail':'why'}]}", start(EMPTY));
+    onAnswer = answer -> {};
+    assertEquals("{'do':[]}", ask("wake", "'now':9"));
+    assertEquals("{'do':[]}", ask("stop", "'now':9"));
+    assertEquals(List.of("wake at 9", "stop"), calls);
+    assertThrows(AssertionError.class, () -> Wavetank.always("outside", false));
+  }
+
+  @Test
+  public void watchedFuturesFailTheirNodeUnlessCancelled() throws Throwable {
+    CompletableFuture<Void> failing = new CompletableFuture<>();
+    onAnswer = answer -> {
+      Wavetank.watch(failing);
+      Wavetank.watch(new CompletableFuture<>()).cancel(true);
+    };
+    start(EMPTY);
+    RuntimeException planted = new IllegalStateException();
+    onAnswer = answer -> failing.completeExceptionally(planted);
+    assertSame(planted, assertThrows(RuntimeException.class, () -> ask("wake", "'now':0")));
+  }
+
+  @Test
+  public void linesAreFormattedOnlyIfTheRunKeepsThem() throws Throwable {
+    PrintStream before = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      Wavetank.connectLogging(Level.FINE);
+      onAnswer = answer -> Logger.getLogger("a.Raft").fine(() -> "line " + calls.add("format"));
+      start(EMPTY);
+      start("'log':true," + EMPTY);
+      assertTrue(Wavetank.isLogging());
+      start(EMPTY);
+    } finally {
+      System.setErr(before);
+    }
+    assertEquals(List.of("format"), calls);
+    assertEquals("FINE Raft: line true\n", printed.toString(UTF_8));
+  }
+}
