@@ -103,6 +103,7 @@ def the_ci_recipe_survives_a_cancellation(t):
     needs_bugs(t)
     workflow = Path(ROOT, "docs/examples/many_machines/fuzz_matrix.yml").read_text("utf-8")
     script = step(workflow, "Search").replace(" fuzz ", f" fuzz {' '.join(BUGS)} ")
+    script = "ENGINE=native\n" + script
     Path(t.path("build")).mkdir()
     Path(t.path("build/wavetank")).symlink_to(PROGRAM)
     # The runner signals the step's shell, and in the end kills all its processes.
