@@ -52,6 +52,7 @@ once = ['test_apply_path', 'test_election_designs',
   'test_guilty_steps', 'test_lab', 'test_lab_habits', 'test_lab_report', 'test_leader_states',
   'test_replacing', 'test_rust_binding', 'test_rust_template',
   'test_starting_points', 'test_stories', 'test_suggested_commands',
+  'test_java_binding', 'test_python_binding',
   'test_test_runner', 'test_typed_fields', 'test_whole_wait', 'test_workers']
 foreach t : run_command(find_tests, 'cli/test_*.py', check: true).stdout().split()
   if planted_bugs or t not in ['test_bugs', 'test_catalogue', 'test_craft', 'test_judge', 'test_violation']

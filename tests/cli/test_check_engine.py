@@ -114,8 +114,10 @@ def another(t, was, becomes):
     """The starting point with one thing changed."""
     needs_good(t)
     found = 0
-    for name in ("main.py", "raft.py", "wavetank.py"):
-        with open(os.path.join(os.path.dirname(GOOD), name), encoding="utf-8") as f:
+    binding = "../../sdk/python/wavetank/__init__.py"
+    for name in ("main.py", "raft.py", "machine.py", "wavetank.py"):
+        source = binding if name == "wavetank.py" else name
+        with open(os.path.join(os.path.dirname(GOOD), source), encoding="utf-8") as f:
             text = f.read()
         found += text.count(was)
         t.write("another/" + name, text.replace(was, becomes))

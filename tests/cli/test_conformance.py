@@ -227,7 +227,7 @@ def endless_messages_are_stuck(t):
 def a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     panic = r"thread 'main' (77) panicked at src/raft.rs:1:2:\nlog is short\n"
     dies = program(t, "dies", PROPOSE, f'os.write(2, b"{panic}"); os._exit(3)')
-    options = own(t, a=RESTART, b=ELECTION, c=ELECTION + "snapshot n1\n")
+    options = own(t, a=RESTART, b=ELECTION, c=ELECTION + "transfer n1\n")
     absent, typo, died, native = judge(t, "./absent", "nativ", dies, "native", *options)
     check(classes(absent) == ["crash"] and counts(absent) == (0, 0, 0), absent)
     check("did you mean 'native'?" in typo["causes"][0]["summary"], typo)
@@ -308,7 +308,7 @@ def a_failure_that_does_not_recur_says_so(t):
     (result,) = judge(t, engine, *own(t, a=ELECTION))
     check("did not recur" in result["causes"][0]["summary"], result)
     Path(t.path("mark")).rmdir()
-    (result,) = judge(t, engine, *own(t, seeds="1..1", a="cluster 3\nsnapshot n1\n"))
+    (result,) = judge(t, engine, *own(t, seeds="1..1", a="cluster 3\ntransfer n1\n"))
     check(classes(result) == ["crash"] and "not repeatable" in str(result), result)
 
 
@@ -332,7 +332,7 @@ def a_scenario_that_names_an_engine_applies_to_no_other(t):
 def the_page_and_junit_hold_names_as_plain_text(t):
     engine = program(t, "mine", PROPOSE, "raise ValueError('<script>&')")
     differs = ELECTION + "crash n2 n3\nexpect n2 leader\n"  # no write probes a minority
-    options = own(t, a=RESTART, b=differs, c="cluster 3\nsnapshot n1\n")
+    options = own(t, a=RESTART, b=differs, c="cluster 3\ntransfer n1\n")
     engines = [engine, engine + " <b>", "./absent"]
     judge(t, *engines, *options, "--html", "page.html", "--junit", "junit.xml")
     page = t.read("page.html")

@@ -16,8 +16,8 @@ from scripted import append, config, noop, play, save, step
 Trait = namedtuple("Trait", "key kind member value meaning")
 GREETINGS = [
     "../sdk/go/greeting.go",
-    "java/wavetank/About.java",
-    "python/wavetank.py",
+    "../sdk/java/src/main/java/wavetank/About.java",
+    "../sdk/python/wavetank/__init__.py",
     "../sdk/rust/src/about.rs",
 ]
 

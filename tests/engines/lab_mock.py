@@ -39,6 +39,8 @@ class Library(raft.Raft):
 
 
 class Server(main.Server):
+    snapshot = None
+
     def __init__(self, node):
         super().__init__(node)
         self.lacks_disk = node.disk.term > 0 and "3C" not in PARTS

@@ -53,6 +53,8 @@ class Library(raft.Raft):
 
 
 class Server(main.Server):
+    snapshot = None
+
     def __init__(self, node):
         super().__init__(node)
         self.node = node

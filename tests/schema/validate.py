@@ -141,6 +141,10 @@ class Validator:
         fits = not isinstance(value, int) or value <= rule
         return ([] if fits else [f"{where} is above {rule}"]), set()
 
+    def key_maxLength(self, rule, value, where, _):
+        fits = not isinstance(value, str) or len(value) <= rule
+        return ([] if fits else [f"{where} is longer than {rule}"]), set()
+
     def key_minLength(self, rule, value, where, _):
         fits = not isinstance(value, str) or len(value) >= rule
         return ([] if fits else [f"{where} is shorter than {rule}"]), set()

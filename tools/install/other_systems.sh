@@ -21,6 +21,9 @@ python3-venv           module:venv               python3             python3    
 python3-junitparser    module:junitparser        python3-junitparser -                 -                    -
 python3-myst-parser    module:myst_parser        python3-myst-parser py3-myst-parser   python-myst-parser   -
 python3-pandas         module:pandas             python3-pandas      py3-pandas        python-pandas        -
+python3-pytest         module:pytest             python3-pytest      py3-pytest        python-pytest        -
+python3-pytest-cov     module:pytest_cov         python3-pytest-cov  py3-pytest-cov    python-pytest-cov    -
+junit4                 file:/usr/share/java/junit4.jar -             -                 -                    -
 python3-sphinx         command:sphinx-build      python3-sphinx      py3-sphinx        python-sphinx        sphinx-doc
 furo                   module:furo               python3-furo        -                 python-sphinx-furo   -
 clang                  command:clang             clang               clang             clang                llvm

@@ -1,17 +1,25 @@
-"""raft.py - a tiny Raft to begin with: elections and replication (Ongaro's thesis, chapter 3).
+"""raft.py - a tiny Raft to begin with: elections, replication and snapshots (Ongaro's thesis, 3 and 5).
 
 Put your own library in its place.  This one knows no network, no disk and no clock: after each call
-the caller saves, sends and waits as `take_ready()` says.
+the caller saves, applies, sends and waits as `take_ready()` says.
 """
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Any, Dict, List, NamedTuple, Sequence, Set
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 
 class Entry(NamedTuple):
     term: int
     data: bytes  # b"": the leader's own, at the start of its term
+
+
+class Snapshot(NamedTuple):
+    """The state machine after the entry at last_index."""
+
+    last_index: int = 0
+    last_term: int = 0
+    state: Any = None
 
 
 @dataclass(frozen=True)
@@ -25,6 +33,7 @@ class Message:
     yes: bool = False
     commit: int = 0
     entries: Sequence[Entry] = ()
+    snapshot: Optional[Snapshot] = None
 
 
 @dataclass
@@ -32,24 +41,33 @@ class Ready:
     """What is to be done, in this order."""
 
     save_state: bool = False  # term and vote
+    save_snapshot: bool = False  # the leader's, in place of the whole log
     save_from: int = 0  # the log from this index on; 0: nothing new
     messages: List[Message] = field(default_factory=list)  # once all that is saved
+    restore: Optional[Snapshot] = None  # for the state machine, and then these entries
+    apply: List[Tuple[int, Entry]] = field(default_factory=list)
     restart_timer: bool = False  # as a leader the one for heartbeats, else the one for elections
 
 
 class Raft:
-    def __init__(self, name: str, voters: List[str], term: int, vote: str, log: List[Entry]):
+    def __init__(self, name: str, voters: List[str], term: int, vote: str, log: List[Entry],
+                 snapshot: Snapshot = Snapshot()):
         self.name, self.voters, self.term, self.vote = name, voters, term, vote
-        self.log = [Entry(0, b""), *log]  # so that entry 1 stands at index 1
-        self.role, self.leader, self.commit = "follower", "", 0
-        self.saved = len(log)
+        self.role, self.leader = "follower", ""
         self.votes: Set[str] = set()
         self.next: Dict[str, int] = {}
         self.match: Dict[str, int] = {}
         self.ready = Ready(restart_timer=True)
+        self.log: List[Entry] = []
+        self._restore(snapshot)
+        self.log += log
+        self.saved = self._last()
 
     def take_ready(self) -> Ready:
         ready, self.ready = self.ready, Ready()
+        first = self.applied + 1
+        ready.apply = list(enumerate(self.log[first:self.commit + 1], first))
+        self.applied = self.commit
         return ready
 
     def _send(self, to: str, type: str, **fields: Any) -> None:
@@ -120,15 +138,26 @@ class Raft:
 
     def _replicate_to(self, to: str) -> None:
         prev = self.next[to] - 1
+        if prev < self.snapshot.last_index:
+            self._send(to, "InstallSnapshot", snapshot=self.snapshot)
+            prev = self.snapshot.last_index
         self.next[to] = self._last() + 1
         self._send(to, "AppendEntries", index=prev, index_term=self.log[prev].term,
                    commit=self.commit, entries=self.log[prev + 1:])
 
-    def _on_append_entries(self, m: Message) -> None:
+    def _follow(self, m: Message) -> bool:
+        """Whether the sender leads the current term."""
         if m.term < self.term:
-            return self._send(m.sender, "AppendEntriesReply")
+            return False
         self.role, self.leader = "follower", m.sender
         self.ready.restart_timer = True
+        return True
+
+    def _on_append_entries(self, m: Message) -> None:
+        if not self._follow(m):
+            return self._send(m.sender, "AppendEntriesReply")
+        if m.index < self.snapshot.last_index:  # committed entries are the same in every log
+            return self._send(m.sender, "AppendEntriesReply", yes=True, index=self.commit)
         if m.index > self._last() or self.log[m.index].term != m.index_term:
             return self._send(m.sender, "AppendEntriesReply", index=min(m.index - 1, self._last()))
         for index, entry in enumerate(m.entries, m.index + 1):
@@ -156,6 +185,30 @@ class Raft:
         if index > self.commit and self.log[index].term == self.term:  # thesis 3.6.2
             self.commit = index
 
+    # ---- snapshots ----
+
+    def compact(self, snapshot: Snapshot) -> None:
+        """Drops the entries that a snapshot covers.  Blanks keep their places in the list."""
+        blanks = [Entry(0, b"")] * snapshot.last_index
+        self.log[:snapshot.last_index + 1] = [*blanks, Entry(snapshot.last_term, b"")]
+        self.snapshot = snapshot
+
+    def _restore(self, snapshot: Snapshot) -> None:
+        self.log.clear()
+        self.compact(snapshot)
+        self.commit = self.applied = snapshot.last_index
+        self.ready.restore = snapshot if snapshot.last_index else None
+
+    def _on_install_snapshot(self, m: Message) -> None:
+        """It needs no reply, because an AppendEntries follows."""
+        assert m.snapshot
+        index, term, _ = m.snapshot
+        has_entry = index <= self._last() and self.log[index].term == term
+        if self._follow(m) and index > self.commit and not has_entry:
+            self._restore(m.snapshot)
+            self.saved = self.ready.save_from = 0
+            self.ready.save_snapshot = True
+
     # ---- what reaches it ----
 
     def receive(self, m: Message) -> None:
@@ -170,6 +223,8 @@ class Raft:
             self._on_append_entries(m)
         elif m.type == "AppendEntriesReply":
             self._on_append_entries_reply(m)
+        elif m.type == "InstallSnapshot":
+            self._on_install_snapshot(m)
 
     def on_saved(self, index: int, term: int) -> None:
         """The disk has term, vote and the log up to this entry."""

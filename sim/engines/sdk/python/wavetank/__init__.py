@@ -1,4 +1,4 @@
-"""wavetank.py - lets Wavetank run a Raft library of yours.
+"""wavetank - lets Wavetank run a Raft library of yours.
 
     class Server(wavetank.Server):  # one node of the cluster: your glue, see below
         ...
@@ -9,7 +9,10 @@ Wavetank starts this program (`wavetank run --engine "python3 main.py" ...`) and
 disks, its clock and its clients.  It writes a call as one line of JSON, and this module has the
 Server do it and writes what the Server answers.  Nothing here needs to be changed.
 
-What the program prints goes to standard error, where Wavetank shows it when something went wrong.
+What the program prints goes to standard error, where Wavetank shows it beside the call's event.
+An exception in a call or in a thread ends the program with its traceback.
+
+wavetank.aio hosts a library that uses asyncio, and wavetank.testing runs scenarios under pytest.
 """
 from __future__ import annotations
 
@@ -18,9 +21,13 @@ import base64
 import json
 import os
 import sys
+import threading
+import time
 import traceback
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, Iterator, List, Optional, Tuple
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Protocol, Tuple
+
+__version__ = "0.3.0"
 
 # ---- what is spoken of ---------------------------------------------------------------
 
@@ -47,12 +54,14 @@ class Members:
 @dataclass(frozen=True)
 class Entry:
     """An entry of the log.  kind: "command"; "noop", a leader's own; "config", a change of members,
-    whose data is your library's and whose members may be given if they are known already."""
+    whose data is your library's and whose members may be given if they are known already.
+    extra: any bytes that the disk keeps with the entry."""
 
     term: int
     data: bytes = b""
     kind: str = "command"
     members: Optional[Members] = None
+    extra: bytes = b""
 
 
 @dataclass(frozen=True)
@@ -62,6 +71,7 @@ class Snapshot:
     last: EntryID
     data: bytes
     members: Members
+    extra: bytes = b""  # as given to Answer.compact() or Answer.install()
 
 
 @dataclass(frozen=True)
@@ -73,6 +83,7 @@ class Disk:
     entries: List[Entry]
     snapshot: Optional[Snapshot] = None
     commit: int = 0  # if your library has it saved
+    extra: bytes = b""  # as given to Answer.save()
 
 
 @dataclass(frozen=True)
@@ -92,6 +103,8 @@ class Node:
     seed: int  # for the library's random numbers
     disruption_guard: bool = False  # if About.can has it
     limits: Dict[str, int] = field(default_factory=dict)  # those of About.can; 0: no limit
+    modes: Tuple[str, ...] = ()  # those of About.modes that are on
+    log: bool = False  # the run keeps what the library prints; otherwise format no log lines
 
     def id(self, name: str) -> int:
         """The number of a node, for libraries that have no names: from 1 on; 0 for ""."""
@@ -138,7 +151,16 @@ class About:
     and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
     "inflight_bytes_max", "log_max", "catch_up_rounds".  What your Server has functions for is known
     without that.  With "busy", answer() is called only after the last message of a busy server.
+    "applied": answers have Answer.applied() and Answer.restored().  "match": a leader's have
+    Answer.match().  "follower_reads": a follower answers a read itself.
     deterministic: the same calls give the same answers.  Wavetank holds it to that.
+    independent_nodes: a node's answers depend only on the calls to it since it started, so Wavetank
+    may remember them.
+    leaders_ordered_by_node: a term may have several leaders, ordered by their nodes.
+    stores_leader_as_vote: a follower stores its leader as its vote.
+    leader_resumes: a leader may continue to lead its term after a restart.
+    modes: other legal ways to use the library (at most 8 words), which Node.modes turns on.
+    sometimes: all names that sometimes() is called with (at most 64).
     """
 
     name: str
@@ -159,6 +181,12 @@ class About:
     stale_lease_reads: bool = False
     leases_all_reads: bool = False
     settings: Tuple[str, ...] = ()
+    independent_nodes: bool = False
+    leaders_ordered_by_node: bool = False
+    stores_leader_as_vote: bool = False
+    leader_resumes: bool = False
+    modes: Tuple[str, ...] = ()
+    sometimes: Tuple[str, ...] = ()
 
 
 # ---- what you write ------------------------------------------------------------------
@@ -179,6 +207,10 @@ class Server(abc.ABC):
                                             reconfigure: members; leave (joint consensus)
         snapshot(last, data, members)       the application was saved; the log up to there may go
         shutdown()                          a clean shutdown; the last answer may write and send
+        wake()                              the time of Answer.wake_at() has come
+        on_stop()                           the node crashed or the run ended; release what it holds
+
+    A subclass turns an inherited one off with `snapshot = None`.
     """
 
     @abc.abstractmethod
@@ -226,10 +258,15 @@ class Answer:
         if members:
             self.fields["members"] = members
 
-    def save(self, term: int, vote: Optional[str], commit: int = 0) -> None:
+    def match(self, indexes: Mapping[str, int]) -> None:
+        """A leader's match index for each other node, if About.can has "match"."""
+        self.fields["match"] = dict(indexes)
+
+    def save(self, term: int, vote: Optional[str], commit: int = 0, extra: bytes = b"") -> None:
         """Writes term and vote to the disk.  Where members count once a change is applied, the
-        commit index must be saved, too, or a node comes back with members of old."""
-        self._do("save", term=term, vote=vote or "", **({"commit": commit} if commit else {}))
+        commit index must be saved, too, or a node comes back with members of old.
+        extra: any bytes that the disk keeps with them."""
+        self._do("save", term=term, vote=vote or "", **_given(commit=commit, extra=extra))
 
     def append(self, index: int, entries: List[Entry]) -> None:
         """Writes entries to the disk; they replace all that stood from index on."""
@@ -252,13 +289,33 @@ class Answer:
         """Stops a timer."""
         self._do("timer", timer=name, stop=True)
 
-    def install(self, last: EntryID, members: Members, data: bytes) -> None:
-        """Writes a snapshot that came from the leader; it replaces log and application."""
-        self._do("install", last=last, members=members, data=data.decode())
+    def wake_at(self, at: int) -> None:
+        """Asks for Server.wake() at this time of now().  It replaces an earlier request."""
+        self._do("wake", at=at)
 
-    def compact(self, last: EntryID) -> None:
-        """Drops the log up to here, in the answer to snapshot()."""
-        self._do("compact", last=last)
+    def stop_wake(self) -> None:
+        """Cancels the request of wake_at()."""
+        self._do("wake", stop=True)
+
+    def install(self, last: EntryID, members: Members, data: bytes, extra: bytes = b"") -> None:
+        """Writes a snapshot that came from the leader; it replaces log and application.
+        extra: any bytes that the disk keeps with it, such as your own state machine."""
+        self._do("install", last=last, members=members, data=data.decode(), **_given(extra=extra))
+
+    def compact(self, last: EntryID, extra: bytes = b"") -> None:
+        """Drops the log up to here, in the answer to snapshot().  extra: as for install()."""
+        self._do("compact", last=last, **_given(extra=extra))
+
+    def applied(self, index: int, data: bytes = b"", digest: str = "", term: int = 0) -> None:
+        """The library handed this entry to its state machine.  Report it from there, never from the
+        commit index.  It is dropped unless About.can has "applied".  data: the command; an entry
+        without one may be left out.  digest: at most 128 bytes that stand for the state afterwards."""
+        self._do("applied", index=index, **_given(data=data.decode(), digest=digest, term=term))
+
+    def restored(self, index: int, data: bytes = b"", digest: str = "") -> None:
+        """The state machine loaded the snapshot that ends at index, also at a start.  data: that of
+        the snapshot() call.  digest: as for applied()."""
+        self._do("restored", index=index, **_given(data=data.decode(), digest=digest))
 
     def ready(self, ticket: int, index: int) -> None:
         """A read may be answered as soon as the entry at index is applied."""
@@ -277,11 +334,75 @@ class Answer:
         self.fields["unsupported"] = what
 
 
+# ---- what the library may call -------------------------------------------------------
+
+_now = 0
+_answer: Optional[Answer] = None  # of the current call
+_logs = False
+_switch_logging: Optional[Callable[[], None]] = None
+EPOCH_SECONDS = 1_000_000_000
+
+
+def now() -> int:
+    """The time on the clock of the node that is asked, in microseconds."""
+    return _now
+
+
+def use_virtual_clock() -> None:
+    """Makes time(), monotonic() and perf_counter() of the module `time`, and their variants in
+    nanoseconds, follow now().  time() starts at EPOCH_SECONDS.  Call it before you import the
+    library, which may keep its own references to them.  datetime.now() stays real."""
+    for name, start in (("time", EPOCH_SECONDS), ("monotonic", 0), ("perf_counter", 0)):
+        setattr(time, name, lambda start=start: start + _now / 1e6)
+        setattr(time, name + "_ns", lambda start=start: start * 10**9 + _now * 1000)
+
+
+def always(name: str, condition: object, detail: str = "") -> None:
+    """An invariant of yours.  If it does not hold, the run fails with `name` as its cause.
+    Outside Wavetank's calls it raises AssertionError instead."""
+    if condition:
+        return
+    if _answer is None:
+        raise AssertionError(f"{name}: {detail}" if detail else name)
+    _answer._do("always", name=name, holds=False, **_given(detail=detail))
+
+
+def sometimes(name: str, condition: object = True) -> None:
+    """Marks a situation of About.sometimes as reached.  A search lists those that no run reached.
+    Outside Wavetank's calls it does nothing."""
+    if condition and _answer and {"do": "sometimes", "name": name} not in _answer.fields["do"]:
+        _answer._do("sometimes", name=name)
+
+
+def is_logging() -> bool:
+    """Whether the run keeps what the library prints.  A search does so only for a finding."""
+    return _logs
+
+
+def connect_logging(level: int = 10) -> None:
+    """Shows the lines of the module `logging` from `level` (DEBUG) on beside their events.  Unless
+    is_logging(), only errors are formatted.  Call it once, before run()."""
+    global _switch_logging
+    import logging  # only here, because it slows the start of every run
+
+    logging.basicConfig(level=level, format="%(levelname)s %(name)s: %(message)s", force=True)
+    _switch_logging = lambda: logging.disable(logging.NOTSET if _logs else logging.WARNING)
+    _switch_logging()
+
+
 # ---- lines of JSON -------------------------------------------------------------------
 
 PROTOCOL = 1
 OPTIONAL = ("campaign", "step_down", "transfer", "change", "read", "snapshot", "shutdown")
 REQUESTS = ("propose", "transfer", "read", "change")  # are refused; all else is ignored
+
+
+def _given(**fields: Any) -> Dict[str, Any]:
+    return {name: value for name, value in fields.items() if value}
+
+
+def _extra(fields: Dict[str, Any]) -> bytes:
+    return base64.b64decode(fields["extra"]) if "extra" in fields else b""
 
 
 def _write(value: Any) -> Any:
@@ -293,9 +414,10 @@ def _write(value: Any) -> Any:
     if isinstance(value, Members):
         return {name: it for name, it in vars(value).items() if it or name == "voters"}
     if isinstance(value, Entry):
+        extra = {"extra": value.extra} if value.extra else {}
         if value.kind == "command":
-            return {"term": value.term, "data": value.data.decode()}
-        fields = {"term": value.term, "kind": value.kind}
+            return {"term": value.term, "data": value.data.decode(), **extra}
+        fields: Dict[str, Any] = {"term": value.term, "kind": value.kind, **extra}
         if value.kind == "config":
             fields.update(data=value.data, members=value.members)
         return {name: it for name, it in fields.items() if it is not None}
@@ -318,11 +440,12 @@ def _members(fields: Dict[str, Any]) -> Members:
 def _entry(fields: Dict[str, Any]) -> Entry:
     kind, data = fields.get("kind", "command"), fields.get("data", "")
     return Entry(fields["term"], base64.b64decode(data) if kind == "config" else data.encode(),
-                 kind, _members(fields["members"]) if "members" in fields else None)
+                 kind, _members(fields["members"]) if "members" in fields else None, _extra(fields))
 
 
 def _snapshot(fields: Dict[str, Any]) -> Snapshot:
-    return Snapshot(_entry_id(fields["last"]), fields["data"].encode(), _members(fields["members"]))
+    return Snapshot(_entry_id(fields["last"]), fields["data"].encode(), _members(fields["members"]),
+                    _extra(fields))
 
 
 READ: Dict[str, Callable[[Any], Any]] = {
@@ -335,10 +458,11 @@ def _node(call: Dict[str, Any]) -> Node:
     return Node(call["node"], call["nodes"], _members(call["members"]),
                 Disk(disk["term"], disk["vote"], [_entry(e) for e in disk["entries"]],
                      _snapshot(disk["snapshot"]) if disk.get("snapshot") else None,
-                     disk.get("commit", 0)),
+                     disk.get("commit", 0), _extra(disk)),
                 (call["election"][0], call["election"][1]), call["heartbeat"],
                 call["pre_vote"], call["check_quorum"], call.get("lease_reads", False),
-                call["seed"], call.get("disruption_guard", False), call.get("limits", {}))
+                call["seed"], call.get("disruption_guard", False), call.get("limits", {}),
+                tuple(call.get("modes", ())), call.get("log", False))
 
 
 def _message(call: Dict[str, Any], about: About) -> Message:
@@ -347,14 +471,6 @@ def _message(call: Dict[str, Any], about: About) -> Message:
     values = {name: READ.get(kind, lambda it: it)(call[name])
               for name, kind in about.messages[call["type"]].items() if name in call}
     return Message(call["from"], call["type"], b"", call["term"], values)
-
-
-_now = 0
-
-
-def now() -> int:
-    """The time on the clock of the node that is asked, in microseconds."""
-    return _now
 
 
 def _ask(server: Server, call: Dict[str, Any], about: About) -> Optional[str]:
@@ -386,7 +502,7 @@ def _ask(server: Server, call: Dict[str, Any], about: About) -> Optional[str]:
 
 
 def _greet(about: About, server: Callable[[Node], Server]) -> Dict[str, Any]:
-    can = [name for name in OPTIONAL if hasattr(server, name)]
+    can = [name for name in OPTIONAL if getattr(server, name, None)]
     return {"protocol": PROTOCOL, "processes": "one", **vars(about),
             "can": can + list(about.can)}
 
@@ -395,40 +511,109 @@ def _calls() -> Iterator[Dict[str, Any]]:
     """Of Wavetank; with `--calls FILE` those that --engine-log FILE has kept, for a debugger."""
     kept = sys.argv[2] if sys.argv[1:2] == ["--calls"] else None
     if not kept and sys.stdin.isatty():
-        sys.exit("Wavetank runs this program: wavetank run --engine "
-                 f'"python3 {sys.argv[0]}" SCENARIO')
+        import shlex
+
+        engine = shlex.quote(shlex.join(["python3", sys.argv[0]]))
+        sys.exit(f"Wavetank runs this program: wavetank run --engine {engine} SCENARIO")
     for line in open(kept or 0, encoding="utf-8"):
         if not line.startswith("<"):
             yield json.loads(line.lstrip("> "))
 
 
+class _Hook(Protocol):
+    """Something that lives as long as its node and sees each call to it, such as an event loop."""
+
+    def before_call(self, call: Dict[str, Any]) -> None: ...
+
+    def after_call(self, answer: Answer) -> None: ...
+
+    def close(self) -> None: ...
+
+
+_hooks: Optional[List[_Hook]] = None  # of the node that is asked
+
+
+class _Engine:
+    """The running nodes of one process."""
+
+    def __init__(self, about: About, server: Callable[[Node], Server]) -> None:
+        self.about, self.make_server = about, server
+        self.servers: Dict[str, Server] = {}
+        self.hooks: Dict[str, List[_Hook]] = {}
+
+    def stop(self, node: str) -> None:
+        on_stop = getattr(self.servers.pop(node, None), "on_stop", None)
+        if on_stop:
+            on_stop()
+        for hook in self.hooks.pop(node, ()):
+            hook.close()
+
+    def start(self, call: Dict[str, Any]) -> None:
+        global _logs
+        node = _node(call)
+        if node.log != _logs:
+            _logs = node.log
+            if _switch_logging:
+                _switch_logging()
+        self.servers[node.name] = self.make_server(node)
+
+    def answer(self, call: Dict[str, Any]) -> Dict[str, Any]:
+        global _now, _answer, _hooks
+        what, node = call["call"], call.get("node", "")
+        _now, _hooks = call.get("now", 0), None
+        _answer = answer = Answer()
+        if what == "hello":
+            return _greet(self.about, self.make_server)
+        if what in ("stop", "reset"):
+            for name in [node] if node else list(self.servers):
+                self.stop(name)
+            return {"do": []}  # a stopped node asserts nothing
+        _hooks = hooks = self.hooks.setdefault(node, [])
+        for hook in hooks:
+            hook.before_call(call)
+        if what == "start":
+            self.start(call)
+        refusal = _ask(self.servers[node], call, self.about)
+        if not ("busy" in self.about.can and call.get("more")):
+            self.servers[node].answer(answer)
+        if refusal:
+            answer.fields["refused" if what in REQUESTS else "ignored"] = refusal
+        for hook in hooks:
+            hook.after_call(answer)
+        if "applied" not in self.about.can:  # a subclass may inherit reports that it does not declare
+            answer.fields["do"] = [action for action in answer.fields["do"]
+                                   if action["do"] not in ("applied", "restored")]
+        return answer.fields
+
+
+def _thread_failed(failure: threading.ExceptHookArgs) -> None:
+    """Ends the process at once, because the main thread may be waiting for the failed one."""
+    if failure.exc_type is SystemExit:
+        return
+    traceback.print_exception(failure.exc_type, failure.exc_value, failure.exc_traceback)
+    print(f"a thread failed: {failure.exc_type.__name__}: {failure.exc_value}", file=sys.stderr,
+          flush=True)
+    os._exit(1)
+
+
 def run(about: About, server: Callable[[Node], Server]) -> None:
     """Answers Wavetank until it has no more to ask."""
-    global _now
-    answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
+    global _answer, _hooks
+    # It stays open until the process ends: Wavetank waits for that, so exit handlers can finish.
+    answers = os.fdopen(os.dup(1), "w", encoding="utf-8", closefd=False)
     os.dup2(2, 1)  # what the library prints is none of our answers
-    servers: Dict[str, Server] = {}
+    stdout, sys.stdout = sys.stdout, sys.stderr  # one buffer keeps the lines in order
+    threading.excepthook = _thread_failed
+    engine = _Engine(about, server)
     for call in _calls():
-        what, node = call["call"], call.get("node", "")
-        _now = call.get("now", 0)
-        answer = Answer()
         try:
-            if what == "hello":
-                answer.fields = _greet(about, server)
-            elif what == "reset":
-                servers.clear()
-            elif what == "stop":
-                servers.pop(node, None)
-            else:
-                if what == "start":
-                    servers[node] = server(_node(call))
-                refusal = _ask(servers[node], call, about)
-                if not ("busy" in about.can and call.get("more")):
-                    servers[node].answer(answer)
-                if refusal:
-                    answer.fields["refused" if what in REQUESTS else "ignored"] = refusal
-            print(_line(answer.fields), file=answers, flush=True)
+            line = _line(engine.answer(call))
+            stdout.flush()
+            sys.stderr.flush()
+            print(line, file=answers, flush=True)
         except Exception as error:
+            stdout.flush()
             traceback.print_exc()
-            sys.exit(f"{node or 'the program'} failed at the call '{what}': "
+            sys.exit(f"{call.get('node') or 'the program'} failed at the call '{call['call']}': "
                      f"{type(error).__name__}: {error}")
+    _answer = _hooks = None

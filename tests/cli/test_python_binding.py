@@ -1,0 +1,178 @@
+"""The Python binding with the simulator: its template, pytest, and libraries that use asyncio."""
+
+import importlib.util
+import re
+import shlex
+import sys
+from pathlib import Path
+
+from binding_checks import NOT_APPLICABLE, causes, command, edit, expect_unsafe
+from harness import ROOT, Skipped, check, main, test
+
+PYTHON = f"{shlex.quote(sys.executable)} -S"
+ASYNCIO_RAFT = f"{PYTHON} {shlex.quote(ROOT)}/tests/engines/asyncio_engine.py"
+PYTEST = (sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-v")
+VOTE = ' and self.vote in ("", m.sender)'
+
+# Adapters that drive wavetank_asyncio.Loop by themselves.
+DYING_TASK = """
+class Server(main.Server):
+    def __init__(self, node):
+        super().__init__(node)
+        self.loop = wavetank_asyncio.Loop()
+    def receive(self, message):
+        async def check_invariant():
+            raise ValueError("the task dies")
+        self.task = self.loop.create_task(check_invariant())
+    def answer(self, answer):
+        self.loop.settle()
+        super().answer(answer)
+"""
+LOOP_TIMERS = """
+class Server(main.Server):
+    def __init__(self, node):
+        super().__init__(node)
+        self.node, self.loop, self.handle = node, wavetank_asyncio.Loop(), None
+    def timer(self, name):
+        pass
+    def answer(self, answer):
+        self.loop.settle()
+        if self.raft.ready.restart_timer:
+            self.raft.ready.restart_timer = False
+            if self.handle:
+                self.handle.cancel()
+            if self.raft.role == "leader":
+                self.handle = self.loop.call_later(0.05, self.raft.heartbeat)
+            else:  # n1 is the last to time out
+                seconds = 0.3 - 0.04 * self.node.id(self.node.name)
+                self.handle = self.loop.call_later(seconds, self.raft.campaign)
+        delay = self.loop.settle()
+        super().answer(answer)
+        answer.start_timer("election", delay, delay)
+"""
+TIMERS = """cluster 3
+timeout n1
+settle
+expect n1 leader term 1 and n2 n3 follower
+section "A heartbeat"
+  heartbeat n1
+  expect queue 2
+  advance 1s
+  expect n1 leader term 1
+  crash n1
+  await leader within 2s
+"""
+
+
+def needs(*modules):
+    for module in modules:
+        if not importlib.util.find_spec(module):
+            raise Skipped(f"{module} is not installed")
+
+
+def new(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+
+
+def outcomes(printed):
+    return dict(re.findall(r"::test_engine\[(\S+)\] ([A-Z]+)", printed))
+
+
+def run_adapter(t, source, scenario):
+    new(t)
+    t.write("mine/other.py", f"import wavetank_asyncio, wavetank, main\n{source}\n"
+            'wavetank.run(wavetank.About("other", "1", main.MESSAGES), Server)\n')
+    path = t.scenario("x.scenario", scenario)
+    return t.wavetank("run", "--no-trace", "--engine", f"{PYTHON} mine/other.py", path)
+
+
+@test
+def the_packages_own_tests_pass(t):
+    needs("pytest")
+    command(t, *PYTEST, folder=Path(ROOT, "sim/engines/sdk/python"))
+
+
+@test
+def the_template_in_the_checkout_has_the_binding_on_its_path(t):
+    template = str(Path(ROOT, "sim/engines/new/python"))
+    code = "import wavetank_asyncio, wavetank.aio; print(wavetank.now(), wavetank.__file__)"
+    printed = command(t, sys.executable, "-S", "-c", code, folder="", PYTHONPATH=template)
+    check(printed.startswith("0 ") and "/sdk/python/wavetank/" in printed, printed)
+
+
+@test
+def each_fault_of_the_apply_path_is_unsafe(t):
+    new(t)
+    engine = f"{PYTHON} -B mine/main.py"
+    check(causes(t, engine) == [], "the template has a cause")
+    for path, old, broken, fault in (
+        ("raft.py", "first = self.applied + 1", "first = max(1, self.applied)", "twice"),
+        ("raft.py", "= self.applied + 1", "= max(self.applied + 1, self.commit)", "skip"),
+        ("machine.py", 'int.from_bytes(saved, "big")', "0", "snapshot"),
+    ):
+        source = t.read(f"mine/{path}")
+        edit(t, f"mine/{path}", old, broken)
+        expect_unsafe(t, engine, fault)
+        t.write(f"mine/{path}", source)
+
+
+@test
+def pytest_saves_a_finding_that_fails_until_the_repair(t):
+    needs("pytest", "pytest_cov")
+    new(t)
+    t.scenario("mine/scenarios/more/transfer.scenario", NOT_APPLICABLE)
+    source = t.read("mine/raft.py")
+    edit(t, "mine/raft.py", VOTE, "")
+    printed = command(t, *PYTEST, "-k", "search or transfer", code=1, WAVETANK_SEEDS="12")
+    check(outcomes(printed) == {"scenarios/more/transfer": "SKIPPED", "search": "FAILED"}, printed)
+    name = re.search(r"found/election_safety-\w+(?=\.scenario)", printed)[0]
+    printed = command(t, *PYTEST, "-k", "election_safety", code=1)
+    check(outcomes(printed) == {name: "FAILED"} and "contradict each other" in printed, printed)
+    t.write("mine/raft.py", source)
+    printed = command(t, *PYTEST, "--cov", "-k", "election_safety")
+    check(outcomes(printed) == {name: "PASSED"}, printed)
+    check(50 < int(re.search(r"(?m)^raft.py .* (\d+)%", printed)[1]) < 100, printed)
+    check("wavetank/" not in printed.split("Stmts")[1] and not t.exists("mine/out"), printed)
+
+
+@test
+def a_hint_quotes_the_programs_path(t):
+    t.wavetank("new", "--engine", "python", "my $raft/x").expect(0)
+    code = ("import runpy, sys; sys.stdin.isatty = lambda: True; sys.path.insert(0, 'my $raft/x');"
+            "runpy.run_path('my $raft/x/main.py', run_name='__main__')")
+    printed = command(t, sys.executable, "-S", "-c", code, folder="", code=1)
+    engine = command(t, "sh", "-c", "printf %s " + re.search("--engine (.*) SCEN", printed)[1],
+                     folder="")
+    check(shlex.split(engine) == ["python3", "my $raft/x/main.py"], printed)
+
+
+@test
+def a_task_that_dies_fails_the_engine(t):
+    run_adapter(t, DYING_TASK, "cluster 3\ntimeout n1\nsettle\n").expect(
+        1, out=["in check_invariant", "n2 failed at the call 'receive': ValueError: the task dies"])
+
+
+@test
+def timers_in_a_loop_fire_only_when_the_scenario_says(t):
+    run_adapter(t, LOOP_TIMERS, TIMERS).expect(0, out="1 passed")
+
+
+@test
+def an_asyncio_raft_is_repeatable_and_safe(t):
+    t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, t.scenario("x.scenario", TIMERS),
+               t.scenario("y.scenario", "cluster 2\nelect n1\nexpect n1 sees n2 match 1\n")
+               ).expect(0, out="2 passed")
+    found = causes(t, ASYNCIO_RAFT, f"{ROOT}/sim/engines/new/first.scenario", seeds="1..12")
+    check(found == [], found)
+
+
+@test
+def an_asyncio_raft_that_awaits_no_write_is_caught(t):
+    steps = "cluster 3; hold disk n2; timeout n1; settle; crash n2; release disk n2; restart n2"
+    path = t.scenario("x.scenario", steps.replace("; ", "\n"))
+    t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, path).expect(0, out="1 passed")
+    t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT + " hasty", path).expect(
+        1, out="is violated")
+
+
+main()
