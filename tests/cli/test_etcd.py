@@ -174,6 +174,14 @@ expect one ok "1"
 
 
 @test
+def the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t):
+    t.scenario("wrong.scenario", 'cluster 3\nisolate n3\nelect n1\nexpect n1 follower\n')
+    t.wavetank("run", "--engine", build(), "--engine-log", "calls", "wrong.scenario").expect(
+        1, out="INFO: 1 became leader at term 1")
+    check('"match":{"n2":1,"n3":0}' in t.read("calls"), t.read("calls"))
+
+
+@test
 def each_server_writes_the_librarys_log_with_simulated_time(t):
     t.scenario("logs.scenario",
                "cluster 3\noption election_timeout 200ms..200ms\nelect n1\ncrash n1\nadvance 5ms\nrestart n1\n")

@@ -101,6 +101,12 @@ restart n1
 
 
 @test
+def the_report_has_the_librarys_log(t):
+    t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
+    t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")
+
+
+@test
 def a_go_with_another_runtime_is_named(t):
     t.write("bin/go", f'#!/bin/sh\n[ "$2" = GOROOT ] && echo "{t.folder}" || echo go1.99.0\n')
     Path(t.path("bin/go")).chmod(0o755)

@@ -56,6 +56,7 @@ type server struct {
 	change  uint64           // the ticket of the one that is under way; 0: none is
 
 	leads     bool          // at the last answer
+	matchTerm uint64        // in which the match indexes were reported; 0: they may have changed
 	removed   bool          // it leads, but is no voter
 	removedAt time.Duration // since when
 }
@@ -69,7 +70,7 @@ type read struct {
 func start(n *wavetank.Node) *server {
 	s := &server{node: n, id: n.ID(n.Name), disk: raft.NewMemoryStorage()}
 	s.synchronous = n.Mode(modeAdvance)
-	s.random.Seed(n.Seed, 0)
+	s.random.Seed(n.Seed, s.id) // nodes with equal seeds must not tick in step
 	currentRandom = &s.random
 	s.clock = newTimerClock(s)
 	if n.Mode(modeTicks) {
@@ -93,7 +94,9 @@ func (s *server) load() {
 	snapshot := &pb.Snapshot{Data: wavetank.JoinSnapshot(base.Data, string(base.Extra)),
 		Metadata: &pb.SnapshotMetadata{Index: &base.Last.Index, Term: &base.Last.Term,
 			ConfState: s.confState(&base.Members)}}
-	must(s.disk.ApplySnapshot(snapshot))
+	if d.Snapshot != nil { // the first membership comes from storage.InitialState
+		must(s.disk.ApplySnapshot(snapshot))
+	}
 	must(s.disk.Append(toLibrary(d.Entries, base.Last.Index+1)))
 	s.saved = hardState{d.Term, s.node.ID(d.Vote), max(d.Commit, base.Last.Index)}
 	s.hard = s.saved
@@ -149,6 +152,9 @@ func (s *server) Receive(m *wavetank.Message) error {
 	in := s.received(m)
 	s.prev = append(s.prev, in.Index)
 	err := s.raft.Step(in)
+	if in.GetType() == pb.MsgAppResp {
+		s.matchTerm = 0
+	}
 	s.clock.received(in)
 	if s.reports != nil {
 		s.reports.received(in)
@@ -258,10 +264,11 @@ func (s *server) Answer(a *wavetank.Answer) {
 		Leader: s.node.NameOf(status.Lead), Commit: s.machine.newest().index, Members: &config.members,
 		Transferring: s.node.NameOf(status.LeadTransferee)})
 	s.leads = role == wavetank.Leader
-	if s.leads {
-		s.reportMatch(a)
-	} else {
+	if !s.leads {
 		s.change = 0
+	} else if s.matchTerm != status.GetTerm() {
+		s.matchTerm = status.GetTerm()
+		s.reportMatch(a)
 	}
 	if removed := s.leads && !config.hasVote(s.id); removed != s.removed {
 		s.removed, s.removedAt = removed, s.node.Now()

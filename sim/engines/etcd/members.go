@@ -233,6 +233,7 @@ func changeIn(e *pb.Entry) pb.ConfChangeI {
 
 func (s *server) applyChange(a *wavetank.Answer, e *pb.Entry) *config {
 	now := s.raft.ApplyConfChange(changeIn(e))
+	s.matchTerm = 0
 	if s.change != 0 && !now.GetAutoLeave() { // else the library goes on by itself
 		a.Done(s.change)
 		s.change = 0

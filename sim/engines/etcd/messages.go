@@ -39,7 +39,7 @@ var names = map[pb.MessageType]string{
 // send reuses its buffers, because Answer keeps nothing.
 func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
 	var err error
-	rawBuffer, err = proto.MarshalOptions{}.MarshalAppend(rawBuffer[:0], m)
+	rawBuffer, err = proto.MarshalOptions{AllowPartial: true}.MarshalAppend(rawBuffer[:0], m)
 	must(err)
 	var values []any
 	at := wavetank.EntryID{Index: m.GetIndex(), Term: m.GetLogTerm()}
@@ -88,7 +88,8 @@ var (
 func (s *server) received(m *wavetank.Message) *pb.Message {
 	out := &pb.Message{}
 	if len(m.Raw) > 0 {
-		must(proto.Unmarshal(m.Raw, out))
+		// These options skip a reset and a search for required fields, of which there are none.
+		must(proto.UnmarshalOptions{Merge: true, AllowPartial: true}.Unmarshal(m.Raw, out))
 		return out
 	}
 	out.From, out.To, out.Term = new(s.node.ID(m.From)), new(s.node.ID(m.To)), new(m.Term)
