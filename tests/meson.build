@@ -48,6 +48,7 @@ long_ones = {'test_starting_points': 20, 'test_lab': 20, 'test_bad_input': 10, '
 # same code of Wavetank hundreds of times.
 once = ['test_apply_path', 'test_election_designs',
   'test_causes', 'test_check_repeatable', 'test_engine_variants', 'test_library_contract',
+  'test_diagram_limits', 'test_folded_labels',
   'test_etcd', 'test_go_binding',
   'test_guilty_steps', 'test_lab', 'test_lab_habits', 'test_lab_report', 'test_leader_states',
   'test_replacing', 'test_rust_binding', 'test_rust_template',

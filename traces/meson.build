@@ -64,6 +64,7 @@ trace_data_files = files(
   'text/causes.c',
   'text/changes.c',
   'text/condensed.c',
+  'text/crash_output.c',
   'text/cycle_label.c',
   'text/entry_words.c',
   'text/harm.c',

@@ -1,48 +1,19 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
+#include "traces/crash_output.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { LINE_BYTES = 400, PLACE_BYTES = 96 };
+enum { LINE_BYTES = CRASH_LINE_BYTES, PLACE_BYTES = 96 };
 
 static bool starts_with(const char *text, const char *start)
 {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* Copies the line at *text without its leading spaces, and moves on.  False: there is none. */
-static bool next_line(const char **text, char line[LINE_BYTES], size_t *indent)
-{
-    if (!**text)
-        return false;
-    *indent = strspn(*text, " ");
-    const size_t len = strcspn(*text, "\n");
-    snprintf(line, LINE_BYTES, "%.*s", (int)(len - *indent), *text + *indent);
-    *text += len + ((*text)[len] == '\n');
-    return true;
-}
-
-/* "at f (a.c:7)" of a plug-in, "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding. */
-static bool is_frame(const char *line)
-{
-    const char *open = strrchr(line, '(');
-    return open && (starts_with(line, "at ") ||
-                    (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
-}
-
 /* ---- what happened ----------------------------------------------------------------------- */
-
-static bool names_failure(const char *line)
-{
-    static const char *const signs[] = {"ssert",     "panic",       "fatal error", "Error",
-                                        "Exception", "the call \"", "SUMMARY: "};
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
-        if (strstr(line, signs[i]))
-            return true;
-    return false;
-}
 
 /* Quoted text in an error is a value, such as the key of a KeyError, and varies like a number.
  */
@@ -57,18 +28,8 @@ static void blank_quoted_values(char *line)
 
 void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place)
 {
-    char line[LINE_BYTES], latest[LINE_BYTES] = "";
-    bool follows = false;
-    for (size_t indent; next_line(&output, line, &indent);) {
-        /* Stack frames are indented further, and the protocol's lines begin with < or >. */
-        const bool is_prose = indent <= 2 && !strchr("\t<>", *line) && !is_frame(line);
-        if (*line && (follows || (is_prose && names_failure(line)))) {
-            memcpy(latest, line, sizeof latest);
-            /* Rust's first line has only a thread and a path, and ends with a colon. */
-            follows = !follows && starts_with(line, "thread ") && line[strlen(line) - 1] == ':';
-        }
-    }
-    if (!*latest)
+    char latest[LINE_BYTES];
+    if (!crash_output_message(output, latest))
         return;
     search_append_line(verdict->message, ": ");
     search_append_line(verdict->message, latest);
@@ -137,7 +98,8 @@ static void find_place(const char *text, char place[PLACE_BYTES])
 {
     char line[LINE_BYTES], previous[LINE_BYTES] = "";
     bool in_goroutine = false;
-    for (size_t indent; next_line(&text, line, &indent); memcpy(previous, line, sizeof line)) {
+    for (size_t indent; crash_output_next_line(&text, line, &indent);
+         memcpy(previous, line, sizeof line)) {
         const char *rust = strstr(line, "panicked at "), *frame = line + (*line == '\t');
         if (starts_with(line, "File \"")) {
             read_python_frame(line, place);
@@ -149,7 +111,7 @@ static void find_place(const char *text, char place[PLACE_BYTES])
             continue;
         } else if (rust) {
             set_place(place, rust + strlen("panicked at "));
-        } else if (is_frame(frame)) {
+        } else if (crash_output_is_frame(frame)) {
             if (!only_reports(frame))
                 set_place(place, strrchr(frame, '(') + 1);
         } else if (in_goroutine && *line == '\t' && !only_reports(previous)) {

@@ -110,6 +110,13 @@ def a_repetition_is_one_loop(t):
 
 
 @test
+def loops_that_overlap_in_time_say_so(t):
+    for text in both_dialects(t, 'cluster 3\nelect n1\nisolate n1\nelect n2\nsection "A"\nadvance 1s\n', 0, 2):
+        loops = re.findall(r"^ *loop .*", text, re.M)
+        check(["meanwhile" in loop for loop in loops] == [False, True], text)
+
+
+@test
 def a_message_that_outlives_its_senders_role_says_so(t):
     for text in both_dialects(t, 'cluster 2\npreset elected n1\npropose n1 "add 1"\n'
                               "step_down n1\nsettle\n", 0, 1):

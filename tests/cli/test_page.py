@@ -14,7 +14,7 @@ import time
 import xml.etree.ElementTree as xml
 
 import browser
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
 
 WASM = os.path.join(os.path.dirname(PROGRAM), "tools", "web", "wavetank.wasm")
 RECORDING = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
@@ -162,6 +162,17 @@ def what_is_missing_is_said_and_the_run_is_shown(t):
     check(b.value("$('text').readOnly") and mark(b, 5) == "✓", "the run is not shown")
     check(row(b, 1)[:2] == ["leader", "1"], row(b, 1))
     check(not b.problems, b.problems)
+
+
+@test
+def a_run_that_expects_its_violation_is_not_simply_passed(t):
+    needs_bugs(t)
+    t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/vote_twice.scenario")).expect(0)
+    b = window()
+    b.open(t.path("out/html/bugs/vote_twice.html"))
+    b.wait(RESULT + " != ''")
+    shown = b.value(f"[{RESULT}, $('result').className]")
+    check(shown == ["violation reproduced", "warn"], shown)
 
 
 @test

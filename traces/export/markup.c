@@ -42,7 +42,8 @@ void markup_text(const markup *is, const char *text, const char *style, const ch
         const bool marks = printable && (is_mark(is, before, text) ||
                                          (*more_marks && strchr(more_marks, *text)));
         /* A parser may skip the blanks at the start of a line. */
-        before = before == '\n' && (*text == ' ' || !printable) ? '\n' : *text;
+        if (before != '\n' || (*text != ' ' && printable))
+            before = *text;
         if (printable && !marks)
             continue;
         sim_text_add(out, plain, (size_t)(text - plain));

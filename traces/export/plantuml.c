@@ -238,7 +238,7 @@ static void write_section(excerpt *s, sim_text *out)
                  "skinparam NoteBorderColor #AAB6C3\nskinparam ParticipantBorderColor #59636E\n"
                  "skinparam SequenceLifeLineBorderColor #59636E\nskinparam MinClassWidth 100\n"
                  "title ");
-    markup_text(&plantuml, statements_title(s, columns), "", "", out);
+    markup_text(&plantuml, statements_title(s, BAND_COLUMNS_WIDE), "", "", out);
     sim_text_put(out, "\n\n");
     sim_text_put(out, beside_definition);
     put_participants(&w);

@@ -19,7 +19,8 @@ typedef struct builder {
     statements *out;
     node_state now[SIM_NODES_MAX]; /* by column */
     const char *frame;
-    sim_text text; /* of the next statement */
+    uint64_t folded_us; /* the end of the latest fold */
+    sim_text text;      /* of the next statement */
 } builder;
 
 /* ---- text ---- */
@@ -207,7 +208,7 @@ static int importance(look l)
 static void add_look(statement *note, look l)
 {
     note->role |= look_is_box(l);
-    note->look = importance(l) > importance(note->look) ? l : note->look;
+    note->look = importance(l) >= importance(note->look) && importance(l) ? l : note->look;
 }
 
 /* Says the appends before event `seq`, and returns the others. */
@@ -284,6 +285,7 @@ static void add_band(builder *b, const moment *m)
 {
     const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
     size_t used = 0; /* of the line */
+    assert(m->text);
     for (const paragraph *p = m->text; p; p = p->next) {
         const size_t columns = sim_text_columns(p->text, strlen(p->text));
         const bool shares_line =
@@ -408,6 +410,8 @@ static bool add_fold(builder *b, moment *fold)
         sim_text_put(&b->text, "once, then ");
     }
     sim_text_put(&b->text, fold->text->text);
+    /* Two cycles can run at the same time, but their loops cannot stand side by side. */
+    sim_text_put(&b->text, fold->at_us < b->folded_us ? " (meanwhile)" : "");
     add(b,
         (statement){
             .kind = STATEMENT_LOOP, .pale = pale, .logs_before = out->at[first].logs_before},
@@ -510,6 +514,8 @@ static size_t add_step(builder *b, size_t first)
         b->out->at[start].logs_before = logs;
     for (const moment *folded = m->fold.all; folded; folded = folded->next_folded)
         take_state(b, folded);
+    if (m->fold.all && m->fold.all_last->at_us > b->folded_us)
+        b->folded_us = m->fold.all_last->at_us;
     b->frame = changes_links ? frame_of(b, m->cuts) : b->frame;
     return end;
 }

@@ -196,7 +196,12 @@ static bool is_election(const finder *f, const trace_event *e, bool with_new_rol
 
 static void count_in_turn(const finder *f, trace_cycle *c, const trace_event *e)
 {
-    c->elections += is_election(f, e, false);
+    const bool elects = is_election(f, e, false);
+    const trace_event *cause = elects && e->cause ? &f->t->events[e->cause - 1] : NULL;
+    c->elections += elects;
+    c->timed_elections += elects && !trace_command_is(cause, "timeout") &&
+                          !trace_command_is(cause, "elect") &&
+                          !trace_command_is(cause, "campaign");
     c->attempts += e->kind == SIM_EVENT_REQUEST;
     if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
         c->term = e->as->term.to;
@@ -690,15 +695,21 @@ static bool is_timed_heartbeat(const finder *f, const exchange *x)
            (e->as->timer.timer == SIM_TIMER_WAKE && !x->beyond_beating);
 }
 
+static bool is_of_turns(const trace_cycle *c)
+{
+    return c->kind == TRACE_CYCLE_RETRIES || c->kind == TRACE_CYCLE_LOOP;
+}
+
 static void describe_rounds(finder *f)
 {
     trace_cycles *out = f->out;
     for (uint64_t i = 0; i < out->events_n; i++) {
         if (!out->of[i] || !f->notes[i].exchange)
             continue;
+        assert(f->exchanges);
         const exchange *x = &f->exchanges[f->notes[i].exchange - 1];
         trace_cycle *c = &out->at[out->of[i] - 1];
-        if (c->kind != TRACE_CYCLE_RETRIES && c->kind != TRACE_CYCLE_LOOP) {
+        if (!is_of_turns(c)) {
             out->typical[i] = x->first == c->rounds.first;
             continue;
         }
@@ -728,6 +739,25 @@ void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cyc
     free(f.notes);
     free(f.exchanges);
     free(f.seen.slots);
+}
+
+void trace_cycles_recount(const trace *t, trace_cycles *c,
+                          bool (*shows)(const void *self, const trace_event *e),
+                          const void *self)
+{
+    const trace_cycle_range range = {.first = c->first, .last = c->first + c->events_n - 1};
+    const finder f = {.t = t, .range = &range};
+    for (size_t i = 0; i < c->n; i++) {
+        const trace_cycle *was = &c->at[i];
+        if (is_of_turns(was))
+            c->at[i] = (trace_cycle){was->kind, was->rounds, .heartbeats = was->heartbeats,
+                                     .answers_differ = was->answers_differ};
+    }
+    for (uint64_t i = 0; i < c->events_n; i++) {
+        const trace_event *e = event_at(&f, c->first + i);
+        if (c->of[i] && is_of_turns(&c->at[c->of[i] - 1]) && !shows(self, e))
+            count_in_turn(&f, &c->at[c->of[i] - 1], e);
+    }
 }
 
 void trace_cycles_free(trace_cycles *c)

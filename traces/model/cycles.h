@@ -58,8 +58,8 @@ typedef struct trace_cycle {
 
     /* Of turns. */
     uint64_t elections, attempts;
-    uint64_t heartbeats; /* timers that sent one, other than those that the script fired */
-    uint64_t commit_from, commit_to; /* 0: nothing was committed */
+    uint64_t timed_elections, heartbeats; /* of timers that the script did not fire */
+    uint64_t commit_from, commit_to;      /* 0: nothing was committed */
     const trace_event *first_response, *last_response;
     bool answers_differ; /* from those of the turn before */
 } trace_cycle;
@@ -87,6 +87,11 @@ typedef struct trace_cycles {
 
 /* Takes time and memory linear in the range. The result points into the trace. */
 void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cycles *out);
+/* Counts the turns' elections, attempts, commits and answers again, without the events that the
+ * caller shows after all. */
+void trace_cycles_recount(const trace *t, trace_cycles *c,
+                          bool (*shows)(const void *self, const trace_event *e),
+                          const void *self);
 void trace_cycles_free(trace_cycles *c);
 
 static inline const trace_cycle *trace_cycle_at(const trace_cycles *c, uint64_t seq)

@@ -1,6 +1,7 @@
 /* band_text.c - see band_text.h. */
 #include "traces/picture/band_text.h"
 
+#include "traces/crash_output.h"
 #include "traces/typed_fields.h"
 
 /* ---- operations of clients ---- */
@@ -60,16 +61,42 @@ static void add_operations(excerpt *s, moment *m)
 
 /* ---- failures ---- */
 
-/* A fact of a violation, with its section if that is another one. */
-static const char *fact_words(const excerpt *s, sim_arena *a, const trace_event *e, int fact)
+/* Adds the section of the event, if that is another one. */
+static const char *with_section(excerpt *s, const char *words, uint64_t seq)
 {
-    const uint64_t seq = fact ? e->as->violation.other_seq : e->as->violation.one_seq;
-    const char *words = trace_violation_words(e, fact, a);
+    sim_arena *a = &s->arena;
     const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
     if (section == s->section->section)
         return words_join(a, words, seq >= s->first ? NULL : "  (earlier)", NULL);
     return words_join(a, words, section ? "  (section " : "  (before section ",
                       words_number(a, section ? section : 1), ")", NULL);
+}
+
+static const char *fact_words(excerpt *s, const trace_event *e, int fact)
+{
+    return with_section(s, trace_violation_words(e, fact, &s->arena),
+                        fact ? e->as->violation.other_seq : e->as->violation.one_seq);
+}
+
+/* The library's output belongs to the call that failed. */
+static void add_crash_message(excerpt *s, moment *m, const trace_event *note)
+{
+    const trace_event *const events[] = {note,
+                                         note->cause ? &s->t->events[note->cause - 1] : note};
+    char line[CRASH_LINE_BYTES];
+    for (size_t i = 0; i < 2; i++) {
+        if (events[i]->library &&
+            crash_output_message(trace_or_empty(events[i]->library->output), line)) {
+            moment_add_text(s, m, LOOK_STRONG, NULL, words_join(&s->arena, line, NULL));
+            return;
+        }
+    }
+}
+
+/* "here" would mislead about a loss in another section. */
+static const char *loss_sentence(excerpt *s, const trace_loss *loss)
+{
+    return with_section(s, loss_words(&s->arena, s->t, loss, true), loss->seq);
 }
 
 static void add_failure(excerpt *s, moment *m)
@@ -83,6 +110,7 @@ static void add_failure(excerpt *s, moment *m)
         moment_add_text(s, m, LOOK_TROUBLE, NULL,
                         words_join(a, "The engine failed on ", e->node, NULL));
         moment_add_text(s, m, LOOK_PLAIN, NULL, e->as->text.text);
+        add_crash_message(s, m, e);
     } else if (e->kind == SIM_EVENT_EXPECT) {
         moment_add_text(s, m, LOOK_TROUBLE, NULL, "Expectation failed");
         moment_add_text(s, m, LOOK_PLAIN, NULL,
@@ -93,11 +121,11 @@ static void add_failure(excerpt *s, moment *m)
         moment_add_text(s, m, LOOK_TROUBLE, NULL,
                         words_join(a, "Violated: ", e->as->violation.invariant, "  (",
                                    e->as->violation.cite, ")", NULL));
-        moment_add_text(s, m, LOOK_PLAIN, "1", fact_words(s, a, e, 0));
-        moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, a, e, 1));
+        moment_add_text(s, m, LOOK_PLAIN, "1", fact_words(s, e, 0));
+        moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, e, 1));
     }
     for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
-        moment_add_text(s, m, LOOK_PLAIN, "!", loss_words(a, s->t, &s->focus.losses[i], true));
+        moment_add_text(s, m, LOOK_PLAIN, "!", loss_sentence(s, &s->focus.losses[i]));
 }
 
 /* ---- links ---- */

@@ -116,6 +116,13 @@ static void assign_cycles(const excerpt *s, const trace_cycles *cycles)
     free(counted);
 }
 
+static bool stays_drawn(const void *self, const trace_event *e)
+{
+    const excerpt *s = self;
+    const moment *m = moments_of(&s->index, e->seq);
+    return m && !m->cycle;
+}
+
 static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycles)
 {
     sim_text label = {0};
@@ -135,6 +142,7 @@ static void fold_cycles(excerpt *s)
     trace_cycles cycles;
     trace_cycles_find(s->t, &range, &cycles);
     assign_cycles(s, &cycles);
+    trace_cycles_recount(s->t, &cycles, stays_drawn, s);
     moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
     moment *hidden = sim_arena_take(&s->arena, sizeof *hidden); /* collects their script */
     for (size_t i = 0; i < s->moments.n; i++) {
@@ -173,6 +181,16 @@ static bool is_lone_request(const moment *m)
     return is_root(m) && is_request(m) && !m->effects->next;
 }
 
+/* A transfer or a membership change among writes must stay visible. */
+static bool asks_alike(const moment *a, const moment *b)
+{
+    const char *one = a->effects->e->as->request.command,
+               *other = b->effects->e->as->request.command;
+    const size_t verb = strcspn(one, " ");
+    return a->column == b->column && !a->appends == !b->appends &&
+           strncmp(one, other, verb + 1) == 0;
+}
+
 /* Requests that came before anything else moved: the first one asks for all, and what is lost
  * at a cut link is drawn once for each server. */
 static void fold_requests(excerpt *s, size_t i)
@@ -183,7 +201,7 @@ static void fold_requests(excerpt *s, size_t i)
     size_t requests = 0, end = i;
     for (; end < all->n; end++) {
         moment *m = shown(all->at[end]);
-        if (m && is_lone_request(m) && m->column == first->column)
+        if (m && is_lone_request(m) && asks_alike(first, m))
             requests++;
         else if (m && (m->kind != MOMENT_LOSS || m->script))
             break;

@@ -505,10 +505,8 @@ static void find_space(const layout *l, layout_row *r)
         r->lead = 12 * PX + (silent ? 16 * PX : 0);
         return;
     }
-    r->lead = (silent ? 16 : r->coming ? 12 : 5) * PX;
-    r->above = length_max(r->lead, crosses                             ? 16 * PX
-                                   : has_frame(r) || has_frame(before) ? 9 * PX
-                                                                       : 0);
+    r->lead = (silent || crosses ? 16 : r->coming ? 12 : 5) * PX;
+    r->above = length_max(r->lead, has_frame(r) || has_frame(before) ? 9 * PX : 0);
     r->above += silent && (has_frame(r) || has_frame(before)) ? 3 * PX : 0;
 }
 

@@ -266,6 +266,8 @@ void message_words(excerpt *s, const moment *m, pieces *out)
     look l = lost && !m->in_flight ? LOOK_TROUBLE : message_look(first);
     l = m->ignored ? LOOK_IGNORED : l;
     const char *name = name_of(a, last);
+    if (lost && message_is_answer(last) && trace_envelope_of(last)->rpc == TRACE_RPC_SNAPSHOT)
+        name = "snapshot reply"; /* "has" needs the bytes after it */
     if (m->count > 1 && !m->near)
         name = words_join(a, name, " ×", words_number(a, m->count), NULL);
     pieces_add(out, l, name);

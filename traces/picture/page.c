@@ -177,24 +177,38 @@ static void draw_line(const page *p, sim_text *o, const char *css, const stroke 
     svg_line(o, css, s->x1 - x, s->y1 - y, s->x1, s->y1);
 }
 
-/* Moves the end of a lost message sideways, so that its cross does not mark another arrow. */
+enum { CROSS_CLEAR = 7 * PX };
+
+/* From a point to the nearest arrow that is not lost, up to CROSS_CLEAR. */
+static int32_t clearance(const page *p, int32_t x, int32_t y)
+{
+    int32_t least = CROSS_CLEAR;
+    for (size_t i = p->first_arrow; i < p->first_lost; i++)
+        least = stroke_distance(&p->strokes[i], x, y, least);
+    return least;
+}
+
+/* Moves the end of a lost message, so that its cross does not mark another arrow: sideways if
+ * that is enough, else also a little down or up. */
 static void move_cross(const page *p, stroke *s)
 {
-    enum { CLEAR = 7 * PX, STEP = 5 * PX, NEAREST = 8 * PX };
+    enum { STEP = 5 * PX, NEAREST = 8 * PX, ENOUGH = 5 * PX };
+    static const int32_t drops[] = {0, 2 * PX, -4 * PX, -8 * PX, -11 * PX};
     const int32_t toward = s->x1 > s->x0 ? 1 : -1, reach = p->l->lane / 2;
-    const int32_t usual = s->x1, length = (usual - s->x0) * toward;
+    const int32_t x = s->x1, y = s->y1, length = (x - s->x0) * toward;
     int32_t best = -1;
-    for (int32_t i = 0; i * STEP <= 2 * reach && best < CLEAR; i++) {
-        const int32_t back = (i % 2 ? 1 : -1) * ((i + 1) / 2) * STEP;
-        if (length - back < NEAREST || (back < 0 && length - back > reach))
-            continue;
-        const int32_t x = usual - back * toward;
-        int32_t least = CLEAR;
-        for (size_t k = p->first_arrow; k < p->first_lost && least > best; k++)
-            least = stroke_distance(&p->strokes[k], x, s->y1, least);
-        if (least > best) {
-            best = least;
-            s->x1 = x;
+    for (size_t k = 0; k < sizeof drops / sizeof *drops && best < ENOUGH; k++) {
+        for (int32_t i = 0; i * STEP <= 2 * reach && best < CROSS_CLEAR; i++) {
+            const int32_t back = (i % 2 ? 1 : -1) * ((i + 1) / 2) * STEP;
+            if (length - back < NEAREST || (back < 0 && length - back > reach) ||
+                y + drops[k] < s->y0)
+                continue;
+            const int32_t clear = clearance(p, x - back * toward, y + drops[k]);
+            if (clear > best) {
+                best = clear;
+                s->x1 = x - back * toward;
+                s->y1 = y + drops[k];
+            }
         }
     }
 }

@@ -8,19 +8,31 @@
 enum {
     HORIZON = 160, /* rows that are considered to choose the next break */
     COST_PAGE = 100,
-    COST_REQUEST = 40, /* of a break that a request crosses */
-    COST_REPLY = 170,  /* a slide more is better than a reply on two of them */
-    COST_ORPHAN = 70,  /* expectations apart from what they are about */
-    COST_RUNNING = 8,  /* no silence and no line of the script comes after the break */
-    COST_EMPTY = 24,   /* of an empty page; it makes pages equally full */
+    COST_HANDOVER = 30, /* of a break where a reply ends one exchange and begins the next */
+    COST_REQUEST = 70,  /* of another break that a request crosses */
+    COST_REPLY = 170,   /* a slide more is better than a reply on two of them */
+    COST_ORPHAN = 70,   /* expectations apart from what they are about */
+    COST_RUNNING = 8,   /* no silence and no line of the script comes after the break */
+    COST_EMPTY = 24,    /* of an empty page; it makes pages equally full */
 };
+
+static bool ends_exchange(const layout_row *r)
+{
+    for (const arrow *a = r->coming; a; a = a->next_coming)
+        if (message_is_answer(a->x->send))
+            return true;
+    return false;
+}
 
 static int32_t break_cost(const layout *l, int32_t row)
 {
     const layout_row *r = &l->rows[row];
     if (row == l->rows_n)
         return 0;
-    int32_t cost = r->replies ? COST_REPLY : r->through ? COST_REQUEST : 0;
+    int32_t cost = r->replies             ? COST_REPLY
+                   : !r->through          ? 0
+                   : ends_exchange(r - 1) ? COST_HANDOVER
+                                          : COST_REQUEST;
     cost += r->moments->kind == MOMENT_PASSED ? COST_ORPHAN : 0;
     cost += r->moments->silence_us || r->moments->script ? 0 : COST_RUNNING;
     /* A tall page holds many exchanges, so there a good break is never worth another page. */

@@ -103,6 +103,18 @@ static void put_loop(const trace_cycle *c, sim_text *out)
                         answer_of(c->last_response));
 }
 
+/* What timers did during the turns, and the rest of the label does not count. */
+static void put_included(const trace_cycle *c, sim_text *out)
+{
+    const uint64_t elections = c->kind == TRACE_CYCLE_LOOP ? c->timed_elections : 0;
+    if (elections)
+        sim_text_format(out, "; includes %" PRIu64 " election%s", elections,
+                        sim_plural(elections));
+    if (c->heartbeats)
+        sim_text_format(out, "%s %" PRIu64 " heartbeat%s", elections ? " and" : "; includes",
+                        c->heartbeats, sim_plural(c->heartbeats));
+}
+
 void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycle *cycle,
                        sim_text *out)
 {
@@ -136,7 +148,5 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
     if (cycle->kind != TRACE_CYCLE_RETRIES ||
         cycle->elections + cycle->attempts == cycle->rounds.count)
         trace_rhythm_words(&cycle->rounds, out);
-    if (cycle->heartbeats)
-        sim_text_format(out, "; includes %" PRIu64 " heartbeat%s", cycle->heartbeats,
-                        sim_plural(cycle->heartbeats));
+    put_included(cycle, out);
 }
