@@ -28,7 +28,7 @@ static void fold_facts(uint64_t *hash, const sim_check *c, const check_facts *fa
                      c->design.leader_resumes &&
                          check_seq_of(f->source) < c->at[check_node_of(f->source)].start_seq);
         else if (f->source)
-            SIM_FOLD(hash, f->number, f->a, facts == &c->reads);
+            SIM_FOLD(hash, f->number, f->a, facts == &c->reads ? f->b + 1 : 0);
     }
 }
 
@@ -50,7 +50,7 @@ uint64_t sim_check_fingerprint(const sim_check *c)
 {
     uint64_t hash = 0;
     SIM_FOLD(&hash, c->committed, c->history_begin, c->members.voters, c->members.outgoing,
-             c->members.learners, c->deferred != NULL);
+             c->members.learners, c->deferred != NULL, c->answered);
     for (uint32_t id = 1; id <= c->nodes; id++)
         fold_node(&hash, &c->at[id]);
     for (uint64_t i = 1; i < c->history_begin && i < CHECK_BEGINNING && c->beginning; i++)

@@ -52,7 +52,7 @@ void sim_check_allow_half(sim_check *c, bool allowed)
 void sim_check_declare(sim_check *c, sim_check_design design)
 {
     c->design = design;
-    c->unusual = design.leaders_ordered_by_node;
+    c->unusual = design.leaders_ordered_by_node || design.leader_resumes;
 }
 
 void sim_check_leave_out(sim_check *c, size_t invariant)

@@ -124,8 +124,8 @@ SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request,
 void check_request(sim_check *c, const sim_event *event)
 {
     const uint64_t request = event->as.request.id;
-    *check_facts_place(c, &c->reads, request) =
-        (check_fact){request, c->committed, 0, check_source_of(event->seq, event->node)};
+    *check_facts_place(c, &c->reads, request) = (check_fact){
+        request, c->committed, c->answered, check_source_of(event->seq, event->node)};
 }
 
 SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began, uint64_t seq)
@@ -147,13 +147,25 @@ SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began
     return check_violated(c, RULE_stale_read);
 }
 
+/* A leader that resumes has no new entry to wait for, and may have told its followers of a
+ * commit that it has not saved.  No client can tell, unless that entry was in an answer. */
+static bool has_resumed_newest_term(const sim_check *c, const check_node *n)
+{
+    return c->design.leader_resumes && n->role == SIM_LEADER && n->start_term == n->term &&
+           c->commits_n && c->commits[c->commits_n - 1].term == n->term;
+}
+
 static bool read_is_answered(sim_check *c, sim_id node, uint64_t request, bool ok, uint64_t seq)
 {
     check_fact *place = check_facts_place(c, &c->reads, request);
-    const check_fact began = *place;
+    check_fact began = *place;
     if (!began.source || began.number != request)
         return true;
     place->source = 0;
+    if (has_resumed_newest_term(c, &c->at[node]))
+        began.a = began.b;
+    if (ok && c->design.leader_resumes && c->answered < c->at[node].applied)
+        c->answered = c->at[node].applied;
     return !ok || c->at[node].applied >= began.a || is_stale(c, node, &began, seq);
 }
 
@@ -164,6 +176,8 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
         if (c->violated)
             return true;
         at = check_rank_committed(c, &c->at[node], at);
+        if (ok && c->design.leader_resumes && c->answered < at.index)
+            c->answered = at.index;
     }
     if (c->reads.at && !read_is_answered(c, node, request, ok, seq))
         return false;

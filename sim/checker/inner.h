@@ -180,12 +180,12 @@ struct sim_check {
     bool configs_forgotten;
     check_facts leaders; /* by term; a, b: the last entry of the leader's log at its election */
     check_facts sessions; /* a: the serial of its newest request with effect, b: its index */
-    check_facts reads;    /* by request; a: what was committed when it began */
+    check_facts reads;    /* by request; when it began: a was committed, b answered */
     uint64_t left_out;    /* invariants that are not judged, as bits */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
     bool commits_with_half;
-    bool unusual; /* violated, or with ranks: the frequent events test only this */
+    bool unusual; /* violated, or another design: the frequent events test only this */
     sim_check_design design;
     sim_config_reader *config_reader; /* or NULL */
     const void *config_reader_self;
@@ -201,6 +201,7 @@ struct sim_check {
     struct check_library *library; /* NULL until an engine needs it */
     char entry_names[CHECK_ENTRY_NAMES][112]; /* while a fact is formatted */
     uint32_t entry_names_used;
+    uint64_t answered; /* the highest index in an answer to a client; only if leaders resume */
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */

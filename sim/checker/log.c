@@ -112,7 +112,8 @@ SIM_INLINE bool append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
 SIM_COLD static bool append_unusual(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                                     const sim_entry *entries, uint32_t n)
 {
-    return c->violated || append(c, seq, node, index, entries, n, true);
+    return c->violated ||
+           append(c, seq, node, index, entries, n, c->design.leaders_ordered_by_node);
 }
 
 bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,

@@ -163,6 +163,8 @@ void sim_annotate(sim *t, sim_event *event)
         a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
     } else if (event->kind == SIM_EVENT_VOTE && t->engine->leaders_ordered_by_node) {
         a->led_term = 0;
+    } else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes) {
+        a->acks[node->id] = (support){event->seq, event->state.term, event->state.durable};
     } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
         a->acks[node->id] = (support){event->seq, node->reported_term, event->state.durable};
     } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {

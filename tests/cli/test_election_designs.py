@@ -1,10 +1,11 @@
-"""Each declared design of elections passes, is accused without its declaration, and hides no bug."""
+"""Each design of elections passes if declared, is accused if not, and hides no bug."""
 
 import json
 import shlex
 import sys
 
 from harness import ROOT, check, main, test
+from scripted import append, noop, play, save, step
 
 ORDERED, STORES, RESUMES = "leaders_ordered_by_node", "stores_leader_as_vote", "leader_resumes"
 TRACE = "out/json/x.trace.jsonl"
@@ -13,7 +14,8 @@ RIVALS = "cluster 3\ntimeout n1\ntimeout n3\n"
 DISPLACED = (
     RIVALS
     + "hold n3 -> n2\nhold n3 -> n1\nhold n1 -> n3\nhold AppendEntries\nsettle\n"
-    + 'propose n1 "add 1" as first\nsettle\nrelease n3 -> n2\nsettle\nexpect n1 leader and n3 leader\n'
+    + 'propose n1 "add 1" as first\nsettle\nrelease n3 -> n2\nsettle\n'
+    + "expect n1 leader and n3 leader\n"
 )
 RELEASE = "release n3 -> n1\nrelease n1 -> n3\nrelease AppendEntries\nsettle\n"
 REBOOT = "crash n1\nrestart n1\n"
@@ -66,7 +68,9 @@ def a_crash_brings_back_the_entry_of_the_displaced_leader(t):
 def bugs_of_ordered_leaders_are_found(t):
     falls = "cluster 3\ntimeout n3\ntimeout n1\nsettle\n"
     expect(t, ORDERED, falls, "passed")
-    expect(t, f"{ORDERED} votes_again", falls, "vote_falls", "voted for the lower node n1 in term 1")
+    expect(
+        t, f"{ORDERED} votes_again", falls, "vote_falls", "voted for the lower node n1 in term 1"
+    )
     mixed = DISPLACED + RELEASE
     expect(t, f"{ORDERED} matches_by_term", mixed, "ack_of_other_entry", "1@1 of n1", "1@1 of n3")
     lowers = DISPLACED + "crash n2\nrestart n2\n"
@@ -114,6 +118,22 @@ def bugs_of_a_resumed_leader_are_found(t):
     late = loses + "hold n1 -> n2\ndrop n1 -> n3\n" + REBOOT
     expect(t, early, late, "passed")
     expect(t, early, late + "release n1 -> n2\nsettle\n", "entry_content_differs")
+
+
+@test
+def a_resumed_leader_must_read_what_a_client_was_told(t):
+    def read_after_restart(written):
+        lead = [save(1, "n1"), append(1, noop(1))]
+        entry = append(2, {"term": 1, "data": "1 add 1"})
+        steps = ["cluster 2", step("n1", *lead, role="leader"), step("n2", *lead)]
+        steps += [step("n1", entry, command='propose n1 "add 1"'), step("n2", entry)]
+        steps += [step("n2", commit=2), step("n1", commit=written), "crash n1", "restart n1"]
+        steps += [step("n1", role="leader", commit=1), 'read n1 "get"']
+        steps += [step("n1", {"do": "ready", "ticket": 2, "index": 1})]
+        return play(t, steps, leader_resumes=True, can=["read"])
+
+    read_after_restart(1).expect(0, out="1 passed")
+    read_after_restart(2).expect(1, out="linearizable is violated")
 
 
 @test

@@ -83,8 +83,6 @@ def the_manual_follows_the_table(t):
 @test
 def every_template_can_declare_every_deviation(t):
     keys = [x.key for x in traits(t, "deviation")]
-    designs = ("leaders_ordered_by_node", "stores_leader_as_vote", "leader_resumes")
-    keys = [key for key in keys if key not in designs]
     for name in GREETINGS:
         source = Path(ROOT, "sim/engines/new", name).read_text(encoding="utf-8")
         missing = [key for key in keys if not re.search(rf'"{key}"|{key}: bool', source)]

@@ -181,9 +181,23 @@ def a_snapshot_keeps_its_extra(t):
 
 
 @test
+def an_installed_snapshot_can_keep_the_entries_after_it(t):
+    entries = [noop(1) | {"extra": text} for text in "ab"]
+    taken = [step("n1", save(1, "n1"), append(1, *entries), role="leader", commit=0)]
+    taken += [step("n1", commit=1), "snapshot n1", step("n2", save(1), append(1, *entries))]
+    for keeps_log, wanted in ((True, ["b"]), (False, [])):
+        install = {"do": "install", "last": "1@1", "members": members("n1"), "keeps_log": keeps_log}
+        steps = ["spare n2", *taken, step("n2", install, commit=1), "crash n2", "restart n2"]
+        play(t, ["cluster 2", *steps], "--engine-log", "log").expect(0, out="1 passed")
+        check(extras(calls(t, "start")[-1]["disk"])[1] == wanted, t.read("log"))
+
+
+@test
 def a_plug_in_has_all_three(t):
     source = f"{ROOT}/tests/engines/waking_plugin.c"
-    subprocess.run(["cc", "-shared", "-fPIC", f"-I{ROOT}", source, "-o", t.path("w.so")], check=True)
+    subprocess.run(
+        ["cc", "-shared", "-fPIC", f"-I{ROOT}", source, "-o", t.path("w.so")], check=True
+    )
     text = "advance 35ms\nhold disk n1\nadvance 10ms\ncrash n1\nrestart n1\nexpect n1 term "
     t.scenario("on.scenario", f"cluster 1\noption modes ticks\n{text}303\n")
     t.scenario("off.scenario", f"cluster 1\n{text}0\n")

@@ -124,7 +124,11 @@ class Server:
             self.send(node, "AppendEntries", shown, index=prev, writer=self.writer(prev))
 
     def count_votes(self) -> None:
-        if self.role == "candidate" and not self.unwritten and 2 * len(self.votes) > len(self.nodes):
+        if (
+            self.role == "candidate"
+            and not self.unwritten
+            and 2 * len(self.votes) > len(self.nodes)
+        ):
             self.lead()
 
     def count_matches(self) -> None:

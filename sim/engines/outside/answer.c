@@ -312,10 +312,12 @@ static void install(outside_node *n, const sim_json *a)
     done->point = last;
     done->membership = members;
     set_extra(done, outside_extra(n->child, a));
-    n->out.view.last = last; /* nothing is left of its log */
-    n->out.view.snapshot = last;
-    n->out.view.first = last.index + 1;
-    n->base_members = members;
+    done->keeps_log = outside_yes(n->child, a, "keeps_log") &&
+                      n->out.view.snapshot.index <= last.index &&
+                      last.index < n->out.view.last.index;
+    if (!done->keeps_log)
+        n->out.view.last = last; /* nothing is left of its log */
+    drop_log(n, last, &members);
     n->snapshot = (sim_entry_id){0}; /* the one that it was given is of the log that went */
 }
 
