@@ -15,6 +15,9 @@ RELEASED = Path(ROOT, "tests/compat/frozen/5853071/new/my_rust")
 @test
 def its_own_tests_pass(t):
     folder = shutil.copytree(SDK, t.path("sdk"), ignore=shutil.ignore_patterns("target"))
+    # Cargo would look up even an optional dependency. test_openraft.py tests that feature.
+    manifest = Path(folder, "Cargo.toml")
+    manifest.write_text(t.read(manifest).split("[dependencies]")[0] + "[features]\ntokio = []\n")
     passed = re.findall(r"test result: ok\. (\d+) passed", cargo(folder, "test").stdout)
     check(sum(map(int, passed)) > 10, passed)
 

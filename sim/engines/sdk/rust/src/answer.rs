@@ -189,6 +189,12 @@ impl Answer {
             .add(",\"data\":", Data(&snapshot.data));
         self.storing_action_end = Some(self.line.len());
     }
+    /// Like `install`, but the entries after the snapshot's last one stay in the log.
+    pub fn install_keeping_log(&mut self, snapshot: Snapshot) {
+        self.install(snapshot);
+        Values(&mut self.line).add(",\"keeps_log\":", true);
+        self.storing_action_end = Some(self.line.len());
+    }
     /// Discards the log up to `last`, in answer to `Server::snapshot`.
     pub fn compact(&mut self, last: EntryId) {
         self.open("{\"do\":\"compact\"").add(",\"last\":", last);

@@ -86,7 +86,7 @@ fn pass(call: &Call, server: &mut impl Server) -> Done {
         "timer" if call.timer == "election" => server.timer(Timer::Election),
         "timer" => server.timer(Timer::Heartbeat),
         "wake" => server.wake(),
-        "propose" => server.propose(call.data.as_bytes().into()),
+        "propose" => server.propose_with_ticket(call.ticket, call.data.as_bytes().into()),
         "start" => Ok(()),
         "campaign" => server.campaign(),
         "step_down" => server.step_down(),

@@ -32,13 +32,14 @@
 //! | assertions in the library | [`always`], [`sometimes`] |
 //! | a faster search, in Wavetank's process | [`shared_library!`] |
 //! | scenarios in `cargo test` | [`scenario_tests!`] |
+//! | a library that runs on tokio | `Tasks`, with the feature `tokio` |
 //!
 //! Printed output goes to standard error and belongs to the current call. A panic in any thread
 //! ends the engine with its stack, even if the library would catch it.
 
 // These files also compile as `mod wavetank;` of an adapter, with this one as `mod.rs`. So they
-// use no `crate::` path, no feature and no dependency, and parts of them may be unused.
-#![allow(dead_code, unused_imports)]
+// use no `crate::` path and need no feature or dependency, and parts of them may be unused.
+#![allow(dead_code, unused_imports, unknown_lints, unexpected_cfgs)]
 #![warn(missing_docs)]
 
 mod about;
@@ -56,6 +57,10 @@ mod server;
 mod test_options;
 mod test_suite;
 pub mod testing;
+#[cfg(feature = "tokio")]
+mod tokio_port;
+#[cfg(feature = "tokio")]
+mod tokio_tasks;
 mod types;
 mod value;
 
@@ -73,3 +78,5 @@ pub use server::{Done, Server};
 pub use types::{After, Disk, Entry, EntryId, EntryRef, Extra, Kind, Members, Message, Node};
 pub use types::{Snapshot, Timer};
 pub use value::Value;
+#[cfg(feature = "tokio")]
+pub use {tokio_port::Port, tokio_port::Request, tokio_tasks::Tasks};

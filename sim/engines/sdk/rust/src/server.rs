@@ -28,6 +28,10 @@ pub trait Server {
     /// Reports the library's state and output.
     fn answer(&mut self, answer: &mut Answer);
 
+    /// Like `propose`, for a library that may refuse only in a later call, with `Answer::refuse`.
+    fn propose_with_ticket(&mut self, _ticket: u64, data: Vec<u8>) -> Done {
+        self.propose(data)
+    }
     /// Starts an election now.
     fn campaign(&mut self) -> Done {
         unimplemented_call()
