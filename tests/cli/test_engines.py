@@ -19,7 +19,7 @@ def what_is_missing_is_named_with_its_version(t):
     for engine, needs in (("etcd", "Go 1.26"), ("tikv", "Rust 1.78"), ("craft", "C-Raft 0.15"),
                           ("microraft", "JDK 17"), ("go", "Go 1.22"), ("java", "JDK 17"),
                           ("rust", "Rust 1."), ("python", "Python 3."), ("c", "gcc or clang"),
-                          ("hashicorp", "Go 1.26")):
+                          ("hashicorp", "Go 1.26"), ("openraft", "Rust 1.88")):
         check(f"left out  {engine:9} it needs {needs}" in done.stdout, done.stdout + done.stderr)
 
 

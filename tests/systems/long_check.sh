@@ -29,7 +29,7 @@ cached() {
     ) 9>"$folder.lock"
 }
 
-# What the adapters of all five libraries need.
+# What the adapters of all six libraries need.
 need_toolchains() {
     local tool
     for tool in go cargo; do

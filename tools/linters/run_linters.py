@@ -56,6 +56,8 @@ def rust_checks(path: str) -> Iterator[Check]:
     target = str(Path("build-lint/cargo").resolve())
     named = re.escape(str(Path(path).relative_to(crate))) + "|^error"
     yield Check(["cargo", "fmt", "--check"], crate, named)
+    if (crate / ".cargo").exists():
+        return  # its own compiler flags would rebuild all dependencies, which takes minutes
     yield Check(["cargo", "clippy", "-q", "--all-targets", "--target-dir", target], crate, named)
 
 

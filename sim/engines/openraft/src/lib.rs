@@ -1,0 +1,305 @@
+//! openraft as a Wavetank engine, with its default leader IDs and its tokio runtime.
+//!
+//! Wavetank's timers trigger elections and heartbeats. In the mode `ticks`, openraft's own do.
+mod network;
+mod store;
+
+use openraft::async_runtime::WatchReceiver;
+use openraft::errors::{ChangeMembershipError, ClientWriteError, ForwardReason, RaftError};
+use openraft::type_config::alias::VoteOf;
+use openraft::{ChangeMembers, ReadPolicy, ServerState};
+use std::collections::BTreeSet;
+use std::{future::Future, sync::Arc, time::Duration};
+use store::Store;
+use wavetank::{About, Answer, Done, EntryId, Members, Message, Node, Tasks, Timer};
+
+/// tokio, with seeded random numbers. Each task that calls openraft needs its `scope`.
+type Seeded = openraft_rt::deterministic_rng::DeterministicRng<openraft::TokioRuntime>;
+openraft::declare_raft_types!(pub C: D = String, R = (), Node = (), AsyncRuntime = Seeded);
+type Raft = openraft::Raft<C, Store>;
+
+struct Server {
+    /// None if openraft rejects the scenario's timeouts.
+    raft: Option<Raft>,
+    store: Store,
+    tasks: Tasks,
+    /// As in the last answer. None restarts the timers.
+    leads: Option<bool>,
+    /// The end of the lease that it has granted to its leader.
+    leased_until: u64,
+    /// The leadership that is being transferred, and its target.
+    transfer: Option<(VoteOf<C>, u64)>,
+}
+
+fn refusal(error: RaftError<C, ClientWriteError<C>>) -> String {
+    let why = match error.api_error() {
+        Some(ClientWriteError::ForwardToLeader(forward)) => match forward.reason {
+            ForwardReason::LeadershipTransfer => "transferring",
+            ForwardReason::LeaseExpired => "no_leader_yet",
+            ForwardReason::NotLeader => "not_leader",
+        },
+        Some(ClientWriteError::ChangeMembershipError(error)) => match error {
+            ChangeMembershipError::EmptyMembership(_) => "last_voter",
+            ChangeMembershipError::LearnerNotFound(_) => "unknown_node",
+            _ => "change_in_progress",
+        },
+        Some(ClientWriteError::PreconditionFailed(_)) => "change_in_progress",
+        _ => "timeout", // the outcome is unknown
+    };
+    why.into()
+}
+
+impl Server {
+    fn raft(&self) -> &Raft {
+        self.raft.as_ref().unwrap()
+    }
+    fn task<F: Future>(&self, task: impl FnOnce(Raft) -> F) -> impl Future<Output = F::Output> {
+        Seeded::scope(self.store.node.seed, task(self.raft().clone()))
+    }
+    /// While its core waits for a write, openraft would refuse only later.
+    fn leading(&self) -> Done {
+        (self.leads == Some(true)).then_some(()).ok_or("not_leader".into())
+    }
+    /// The metrics are stale while the core waits in `save_vote`, so the stored vote decides.
+    fn role(&self, metrics: &openraft::RaftMetrics<C>) -> &'static str {
+        let mut memory = self.store.memory();
+        memory.asking &= !memory.heard;
+        let (vote, saving) = (memory.vote(), memory.vote() > metrics.vote);
+        match (vote.leader_id.node_id == metrics.id, vote.committed) {
+            _ if memory.asking => "pre_candidate",
+            (true, true) if saving || metrics.state == ServerState::Leader => "leader",
+            (true, false) if saving || metrics.state == ServerState::Candidate => "candidate",
+            _ => "follower",
+        }
+    }
+    /// As in openraft, an election timeout begins when the leader's lease has ended. With ticks,
+    /// these timers are later than its own.
+    fn restart_timers(&self, answer: &mut Answer, leads: bool, follows: bool) {
+        let (node, ticks) = (&self.store.node, self.store.node.has_mode("ticks"));
+        let ((min, max), lease) = (node.election, if follows { node.election.1 } else { 0 });
+        let (timer, other, min, max) = match leads {
+            true if ticks => (Timer::Heartbeat, Timer::Election, max, max),
+            true => (Timer::Heartbeat, Timer::Election, node.heartbeat, node.heartbeat),
+            false if ticks => (Timer::Election, Timer::Heartbeat, 2 * max, 2 * max),
+            false => (Timer::Election, Timer::Heartbeat, lease + min, lease + max),
+        };
+        answer.stop_timer(other);
+        answer.start_timer_between(timer, min, max);
+    }
+}
+
+impl wavetank::Server for Server {
+    fn new(node: Node) -> Server {
+        let (mut tasks, ticks) = (Tasks::new(&node), node.has_mode("ticks"));
+        if ticks {
+            tasks = tasks.with_wake_ups(Duration::from_micros(node.heartbeat / 2));
+        }
+        let config = openraft::Config {
+            election_timeout_min: node.election.0 / 1000,
+            election_timeout_max: (node.election.1 / 1000).max(node.election.0 / 1000 + 1),
+            heartbeat_interval: node.heartbeat / 1000,
+            enable_tick: ticks,
+            enable_elect: false, // see wake()
+            enable_pre_vote: node.pre_vote.then_some(true),
+            snapshot_policy: openraft::SnapshotPolicy::Never,
+            max_in_snapshot_log_to_keep: 0,
+            ..Default::default()
+        };
+        let (id, seed) = (node.id(&node.name), node.seed);
+        let store = Store::load(node, tasks.port().clone());
+        let raft = config.validate().ok().filter(|c| c.heartbeat_interval > 0).map(|config| {
+            let new = Raft::new(id, Arc::new(config), store.clone(), store.clone(), store.clone());
+            tasks.run(Seeded::scope(seed, new)).expect("a start without a write").unwrap()
+        });
+        Server { raft, store, tasks, leads: None, leased_until: 0, transfer: None }
+    }
+    /// openraft suggests timeouts as short as a heartbeat interval. Late replies lengthen them.
+    fn receive(&mut self, message: Message) -> Done {
+        let (raft, store, seed) = (self.raft().clone(), self.store.clone(), self.store.node.seed);
+        let serve = |request| Seeded::scope(seed, network::serve(raft, store, request));
+        self.tasks.receive(message, serve).inspect_err(|_| {
+            let (node, mut memory) = (&self.store.node, self.store.memory());
+            memory.patience = (2 * memory.patience.max(node.heartbeat)).min(node.election.0);
+        })
+    }
+    fn written(&mut self, _: EntryId) -> Done {
+        self.tasks.written()
+    }
+    /// After `timeout n1` has moved the clock, no other node may begin an election in `receive`.
+    fn wake(&mut self) -> Done {
+        self.raft().runtime_config().elect(true);
+        let done = self.tasks.wake();
+        self.raft().runtime_config().elect(false);
+        done
+    }
+    fn timer(&mut self, timer: Timer) -> Done {
+        let pre_vote = self.store.node.pre_vote;
+        self.leads = None;
+        let task = self.task(move |raft| async move {
+            match timer {
+                Timer::Election => raft.trigger().elect(pre_vote).await,
+                Timer::Heartbeat => raft.trigger().heartbeat().await,
+            }
+        });
+        self.tasks.run(task);
+        Ok(())
+    }
+    /// `elect` ignores the lease that this node has granted, so its caller must not.
+    fn campaign(&mut self) -> Done {
+        if self.store.node.lease_reads && wavetank::now() <= self.leased_until {
+            return Err("lease_given".into());
+        }
+        self.leads = None;
+        let task = self.task(move |raft| async move { raft.trigger().elect(false).await });
+        self.tasks.run(task);
+        Ok(())
+    }
+    fn propose(&mut self, _: Vec<u8>) -> Done {
+        unreachable!("propose_with_ticket() takes its place")
+    }
+    /// Wavetank itself tells the client what becomes of an entry in the log.
+    fn propose_with_ticket(&mut self, ticket: u64, data: Vec<u8>) -> Done {
+        self.leading()?;
+        let task = self.task(move |raft| async move {
+            let written = raft.client_write(String::from_utf8(data).unwrap()).await;
+            written.err().map(refusal).filter(|why| why != "timeout").map_or(Ok(()), Err)
+        });
+        self.tasks.request(ticket, task)
+    }
+    fn transfer(&mut self, to: &str) -> Done {
+        self.leading()?;
+        let metrics = self.raft().metrics().borrow_watched().clone();
+        let voters = metrics.membership_config.voter_ids().filter(|&id| id != metrics.id);
+        let best =
+            voters.max_by_key(|id| metrics.replication.as_ref().map(|of| of.get(id).copied()));
+        let to = if to.is_empty() { best.ok_or("unknown_node")? } else { self.store.node.id(to) };
+        self.transfer = Some((self.store.memory().vote(), to));
+        let task = self.task(move |raft| async move { raft.trigger().transfer_leader(to).await });
+        self.tasks.run(task);
+        Ok(())
+    }
+    fn read(&mut self, ticket: u64, lease: bool) -> Done {
+        self.leading()?;
+        let port = self.store.port.clone();
+        let policy = if lease { ReadPolicy::LeaseRead } else { ReadPolicy::ReadIndex };
+        let task = self.task(move |raft| async move {
+            let index = match raft.ensure_linearizable(policy).await {
+                Ok(read) => read.index(),
+                Err(_) if lease => return Err("no_lease".into()),
+                Err(error) if error.forward_to_leader().is_some() => {
+                    return Err("not_leader".into())
+                }
+                Err(_) => return Err("timeout".into()),
+            };
+            port.act(move |answer| answer.ready(ticket, index));
+            Ok(())
+        });
+        self.tasks.request(ticket, task)
+    }
+    fn change(&mut self, ticket: u64, change: &str, who: &str, members: Members) -> Done {
+        use ChangeMembers::*;
+        self.leading()?;
+        let nodes = |ids: &BTreeSet<u64>| ids.iter().map(|&id| (id, ())).collect();
+        let votes = self.store.newest_members().voters.iter().any(|voter| voter == who);
+        let (who, voters) = (self.store.ids(&[who.into()]), self.store.ids(&members.voters));
+        let port = self.store.port.clone();
+        let (changes, retain) = match change {
+            "add_learner" => (AddNodes(nodes(&who)), true),
+            "add_voter" => (AddVoters(nodes(&who)), true),
+            "promote" => (AddVoterIds(who), true),
+            "demote" => (RemoveVoters(who), true),
+            "remove" if votes => (RemoveVoters(who), false),
+            "remove" => (RemoveNodes(who), false),
+            "reconfigure" if !members.manual_leave && members.learners.is_empty() => {
+                (Batch(vec![AddNodes(nodes(&voters)), ReplaceAllVoters(voters)]), false)
+            }
+            _ => {
+                port.act(|answer| answer.unsupported("stay joint, or set learners, in one change"));
+                return Ok(());
+            }
+        };
+        let task = self.task(move |raft| async move {
+            raft.change_membership(changes, retain).await.map_err(refusal)?;
+            port.act(move |answer| answer.done(ticket));
+            Ok(())
+        });
+        self.tasks.request(ticket, task)
+    }
+    fn snapshot(&mut self, snapshot: wavetank::Snapshot) -> Done {
+        if self.store.take_snapshot(snapshot) {
+            let task = self.task(move |raft| async move { raft.trigger().snapshot().await });
+            self.tasks.run(task);
+        }
+        Ok(())
+    }
+    fn answer(&mut self, answer: &mut Answer) {
+        let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else {
+            return answer.unsupported("run with these timeouts, which openraft rejects");
+        };
+        let (metrics, node) = (receiver.borrow_watched(), &self.store.node);
+        metrics.running_state.as_ref().expect("openraft has stopped");
+        self.tasks.answer(answer);
+        let role = self.role(&metrics);
+        answer.members(self.store.newest_members());
+        let mut memory = self.store.memory();
+        let (vote, leads, heard) =
+            (memory.vote(), role == "leader", std::mem::take(&mut memory.heard));
+        let voted = node.name_of(vote.leader_id.node_id);
+        let follows = vote.committed && voted != node.name && !memory.asking;
+        let leader = if leads || follows { voted } else { "" };
+        answer.state(role, vote.leader_id.term, voted, leader, memory.commit);
+        self.transfer = self.transfer.filter(|(from, _)| *from == vote || !vote.committed);
+        answer.transferring(node.name_of(self.transfer.map_or(0, |(_, to)| to)));
+        if let (true, Some(progress)) = (leads && metrics.vote == vote, &metrics.replication) {
+            let others = progress.iter().filter(|(&id, _)| id != metrics.id);
+            answer.matches(others.map(|(&id, at)| (node.name_of(id), at.map_or(0, |at| at.index))));
+        }
+        if follows && heard {
+            self.leased_until = wavetank::now() + node.election.1;
+        }
+        if self.leads.replace(leads) != Some(leads) || (heard && !leads) {
+            self.restart_timers(answer, leads, follows && heard);
+        }
+    }
+}
+
+pub fn main() {
+    wavetank::connect_log!(log::LevelFilter::Info);
+    wavetank::run::<Server>(About {
+        name: "openraft",
+        version: "0.10.0-alpha.37",
+        messages: network::MESSAGES,
+        can: &[
+            "campaign",
+            "transfer",
+            "read",
+            "lease_read",
+            "snapshot",
+            "change",
+            "learners",
+            "demote",
+            "joint",
+            "pre_vote",
+            "applied",
+            "match",
+        ],
+        settings: &[
+            "enable_tick=false if modes=",
+            "snapshot_policy=Never",
+            "max_in_snapshot_log_to_keep=0",
+            "enable_pre_vote=true if pre_vote=on",
+            "election_timeout={election_timeout} if election_timeout!=150ms..300ms",
+            "heartbeat_interval={heartbeat} if heartbeat!=50ms",
+        ],
+        modes: &["ticks"],
+        always_guards_leader: true,
+        leaders_ordered_by_node: true,
+        stores_leader_as_vote: true,
+        leader_resumes: true,
+        independent_nodes: true,
+        reset: true,
+        ..About::default()
+    });
+}
+
+wavetank::shared_library!(main);

@@ -1,0 +1,296 @@
+//! openraft's log store and state machine, on Wavetank's disk.
+use crate::C;
+
+use futures_util::{Stream, StreamExt};
+use openraft::impls::leader_id_adv::LeaderId;
+use openraft::storage::*;
+use openraft::type_config::alias::{EntryOf, LogIdOf, SnapshotMetaOf, SnapshotOf};
+use openraft::type_config::alias::{StoredMembershipOf, VoteOf};
+use openraft::{EntryPayload, LogId, Membership, StoredMembership, Vote};
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::{fmt::Debug, io, ops::RangeBounds};
+use wavetank::{Answer, Entry, EntryId, EntryRef, Kind, Members, Node, Port};
+
+/// The text of Wavetank's snapshot, and the state machine's hash.
+pub type Data = (String, u64);
+
+/// The state machine: a running hash of its commands, and what openraft keeps with it.
+#[derive(Clone, Default)]
+struct State(SnapshotMetaOf<C>, u64);
+
+#[derive(Default)]
+pub struct Memory {
+    pub commit: u64,
+    /// Since the last answer, something has restarted openraft's election timeout.
+    pub heard: bool,
+    /// It has sent a PreVote since then. The metrics do not show that.
+    pub asking: bool,
+    vote: Option<VoteOf<C>>,
+    /// The least time in microseconds that a call waits for its reply.
+    pub patience: u64,
+    saved_commit: u64,
+    log: BTreeMap<u64, EntryOf<C>>,
+    purged: Option<LogIdOf<C>>,
+    state: State,
+    /// By index, because Wavetank may ask for a snapshot of an earlier state.
+    history: BTreeMap<u64, State>,
+    snapshot: Option<SnapshotOf<C, Data>>,
+}
+
+impl Memory {
+    pub fn vote(&self) -> VoteOf<C> {
+        self.vote.unwrap_or(Vote::new(0, 0))
+    }
+}
+
+#[derive(Clone)]
+pub struct Store {
+    pub node: Arc<Node>,
+    pub port: Port,
+    memory: Arc<Mutex<Memory>>,
+}
+
+pub fn entry_id(id: Option<&LogIdOf<C>>) -> EntryId {
+    id.map_or(EntryId::default(), |id| EntryId { index: id.index, term: id.leader_id.term })
+}
+
+impl Store {
+    pub fn memory(&self) -> MutexGuard<'_, Memory> {
+        self.memory.lock().unwrap()
+    }
+    pub fn ids(&self, names: &[String]) -> BTreeSet<u64> {
+        names.iter().map(|name| self.node.id(name)).collect()
+    }
+    fn membership(&self, of: &Members) -> Membership<u64, ()> {
+        let configs = [&of.outgoing, &of.voters].into_iter().filter(|set| !set.is_empty());
+        let configs = configs.map(|set| self.ids(set)).collect();
+        Membership::new_with_defaults(configs, self.ids(&of.learners))
+    }
+    fn members(&self, of: &Membership<u64, ()>) -> Members {
+        let names =
+            |ids: &BTreeSet<u64>| ids.iter().map(|&i| self.node.name_of(i).into()).collect();
+        let mut configs = of.get_joint_config().iter().rev().map(names);
+        let (voters, outgoing) = (configs.next().unwrap(), configs.next().unwrap_or_default());
+        let learners = names(&of.learner_ids().collect());
+        Members { voters, outgoing, learners, manual_leave: false }
+    }
+    /// The metrics have them too, but are stale while openraft's core waits for a write.
+    pub fn newest_members(&self) -> Members {
+        let memory = self.memory();
+        let applied = &memory.state.0;
+        let open = memory.log.values().rev().take_while(|e| Some(e.log_id) > applied.last_log_id);
+        let mut logged = open.filter_map(|entry| match &entry.payload {
+            EntryPayload::Membership(members) => Some(members),
+            _ => None,
+        });
+        self.members(logged.next().unwrap_or(applied.last_membership.membership()))
+    }
+    pub fn shown(&self, entry: &EntryOf<C>) -> Entry {
+        let (kind, data, members) = match &entry.payload {
+            EntryPayload::Blank => (Kind::Noop, vec![], None),
+            EntryPayload::Normal(data) => (Kind::Command, data.clone().into(), None),
+            EntryPayload::Membership(of) => (Kind::Config, vec![], Some(self.members(of))),
+        };
+        Entry { term: entry.log_id.leader_id.term, kind, data, members }
+    }
+
+    /// Every node is initialized with entry 0, the first membership. Wavetank's log begins at 1.
+    pub fn load(node: Node, port: Port) -> Store {
+        let store = Store { node: Arc::new(node), port, memory: Arc::default() };
+        let (node, extra) = (&store.node, store.node.extra());
+        let leader_id = LeaderId { term: node.disk.term, node_id: node.id(&node.disk.vote) };
+        let vote = Vote { leader_id, committed: extra.state == b"committed" };
+        store.memory().vote = Some(vote).filter(|&vote| vote != Vote::new(0, 0));
+        store.memory().saved_commit = node.disk.commit;
+        store.memory().commit = node.disk.commit;
+        let mut log = vec![(0, 0, EntryPayload::Membership(store.membership(&node.members)))];
+        let mut first = 0;
+        if let Some(snapshot) = &node.disk.snapshot {
+            let (meta, hash) = serde_json::from_slice(&extra.snapshot).unwrap();
+            store.restore(&meta, (String::from_utf8_lossy(&snapshot.data).into(), hash));
+            store.memory().purged = meta.last_log_id;
+            (first, log) = (snapshot.last.index + 1, vec![]);
+        }
+        for (entry, leader) in node.disk.entries.iter().zip(&extra.entries) {
+            let payload = match (entry.kind, &entry.members) {
+                (Kind::Noop, _) => EntryPayload::Blank,
+                (_, Some(members)) => EntryPayload::Membership(store.membership(members)),
+                _ => EntryPayload::Normal(String::from_utf8_lossy(&entry.data).into()),
+            };
+            log.push((entry.term, leader.first().map_or(0, |&id| id.into()), payload));
+        }
+        for (index, (term, node_id, payload)) in (first..).zip(log) {
+            let log_id = LogId::new(LeaderId { term, node_id }, index);
+            store.memory().log.insert(index, openraft::Entry { log_id, payload });
+        }
+        store
+    }
+
+    async fn save(&self) -> io::Result<()> {
+        let vote = self.memory().vote();
+        let commit = self.memory().saved_commit;
+        let name = self.node.name_of(vote.leader_id.node_id).to_string();
+        let written = self.port.write(move |answer| {
+            answer.save_with_commit(vote.leader_id.term, &name, commit);
+            answer.extra(if vote.committed { b"committed" } else { b"" });
+        });
+        written.await;
+        Ok(())
+    }
+
+    fn restore(&self, meta: &SnapshotMetaOf<C>, data: Data) {
+        let (mut memory, index) = (self.memory(), entry_id(meta.last_log_id.as_ref()).index);
+        memory.state = State(meta.clone(), data.1);
+        memory.commit = memory.commit.max(index);
+        memory.history.clear();
+        memory.snapshot = Some(Snapshot { meta: meta.clone(), snapshot: data.clone() });
+        self.port.act(move |answer| answer.restored(index, data.0.as_bytes(), data.1));
+    }
+
+    /// Persists a snapshot, which `build_snapshot` then returns. False: it has no such state.
+    pub fn take_snapshot(&self, given: wavetank::Snapshot) -> bool {
+        let mut memory = self.memory();
+        let Some(State(meta, hash)) = memory.history.remove(&given.last.index) else {
+            return false;
+        };
+        memory.history = memory.history.split_off(&given.last.index);
+        let extra = serde_json::to_vec(&(&meta, hash)).unwrap();
+        let snapshot = (String::from_utf8_lossy(&given.data).into(), hash);
+        memory.snapshot = Some(Snapshot { meta, snapshot });
+        self.port.act(move |answer| {
+            answer.compact(given.last);
+            answer.extra(&extra);
+        });
+        true
+    }
+}
+
+impl RaftLogReader<C> for Store {
+    async fn try_get_log_entries<R>(&mut self, range: R) -> io::Result<Vec<EntryOf<C>>>
+    where
+        R: RangeBounds<u64> + Clone + Debug + Send,
+    {
+        Ok(self.memory().log.range(range).map(|(_, entry)| entry.clone()).collect())
+    }
+    async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {
+        Ok(self.memory().vote)
+    }
+}
+
+impl RaftLogStorage<C> for Store {
+    type LogReader = Store;
+    async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
+        let memory = self.memory();
+        let last_log_id = memory.log.values().last().map(|entry| entry.log_id).or(memory.purged);
+        Ok(LogState { last_purged_log_id: memory.purged, last_log_id })
+    }
+    async fn get_log_reader(&mut self) -> Store {
+        self.clone()
+    }
+    async fn save_vote(&mut self, &vote: &VoteOf<C>) -> io::Result<()> {
+        self.memory().vote = Some(vote);
+        self.memory().heard = true;
+        self.save().await
+    }
+    /// A leader that resumes needs this, because the state machine is not durable.
+    async fn save_committed(&mut self, committed: Option<LogIdOf<C>>) -> io::Result<()> {
+        let index = entry_id(committed.as_ref()).index;
+        if self.memory().vote().leader_id.node_id == self.node.id(&self.node.name) {
+            self.memory().saved_commit = index;
+            self.save().await?;
+        }
+        let mut memory = self.memory();
+        memory.commit = memory.commit.max(index);
+        Ok(())
+    }
+    async fn read_committed(&mut self) -> io::Result<Option<LogIdOf<C>>> {
+        let memory = self.memory();
+        Ok(memory.log.get(&memory.saved_commit).map(|entry| entry.log_id).filter(|id| id.index > 0))
+    }
+    async fn append<I>(&mut self, entries: I, flushed: IOFlushed<C>) -> io::Result<()>
+    where
+        I: IntoIterator<Item = EntryOf<C>> + Send,
+    {
+        let entries: Vec<_> = entries.into_iter().collect();
+        let index = entries[0].log_id.index;
+        let with_leader = |e: &EntryOf<C>| (self.shown(e), [e.log_id.leader_id.node_id as u8]);
+        let shown: Vec<_> = entries.iter().map(with_leader).collect();
+        self.memory().log.extend((index..).zip(entries));
+        let append = move |answer: &mut Answer| {
+            answer.append_refs(index, shown.iter().map(|(e, id)| EntryRef::from(e).with_extra(id)))
+        };
+        self.port.write_then(append, || flushed.io_completed(Ok(())));
+        Ok(())
+    }
+    async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
+        let index = entry_id(last.as_ref()).index + 1;
+        if !self.memory().log.split_off(&index).is_empty() {
+            self.port.write_then(move |answer| answer.append(index, vec![]), || ());
+        }
+        Ok(())
+    }
+    /// On Wavetank's disk, the snapshot's write has done this.
+    async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
+        let mut memory = self.memory();
+        (memory.log, memory.purged) = (memory.log.split_off(&(last.index + 1)), Some(last));
+        Ok(())
+    }
+}
+
+impl RaftSnapshotBuilder<C> for Store {
+    type SnapshotData = Data;
+    async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<C, Data>> {
+        Ok(self.memory().snapshot.clone().expect("take_snapshot() before the trigger"))
+    }
+}
+
+impl RaftStateMachine<C> for Store {
+    type SnapshotData = Data;
+    type SnapshotBuilder = Store;
+    async fn applied_state(&mut self) -> io::Result<(Option<LogIdOf<C>>, StoredMembershipOf<C>)> {
+        let State(meta, _) = self.memory().state.clone();
+        Ok((meta.last_log_id, meta.last_membership))
+    }
+    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
+    where
+        S: Stream<Item = io::Result<EntryResponder<C>>> + Unpin + Send,
+    {
+        while let Some((entry, responder)) = entries.next().await.transpose()? {
+            let (command, index) = (self.shown(&entry).data, entry.log_id.index);
+            let memory = &mut *self.memory();
+            let (State(meta, hash), mut hasher) = (&mut memory.state, DefaultHasher::new());
+            (*hash, &command).hash(&mut hasher);
+            (meta.last_log_id, *hash) = (Some(entry.log_id), hasher.finish());
+            if let EntryPayload::Membership(members) = entry.payload {
+                meta.last_membership = StoredMembership::new(Some(entry.log_id), members);
+            }
+            if let (1.., &mut hash) = (index, hash) {
+                memory.history.insert(index, memory.state.clone());
+                self.port.act(move |answer| answer.applied(index, &command, hash));
+            }
+            responder.into_iter().for_each(|responder| responder.send(()));
+        }
+        Ok(())
+    }
+    async fn get_snapshot_builder(&mut self) -> Store {
+        self.clone()
+    }
+    async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<C>, data: Data) -> io::Result<()> {
+        let last = entry_id(meta.last_log_id.as_ref());
+        let members = self.members(meta.last_membership.membership());
+        let snapshot = wavetank::Snapshot { last, data: data.0.clone().into(), members };
+        let extra = serde_json::to_vec(&(meta, data.1)).unwrap();
+        let written = self.port.write(move |answer| {
+            answer.install_keeping_log(snapshot);
+            answer.extra(&extra);
+        });
+        self.restore(meta, data);
+        written.await;
+        Ok(())
+    }
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<C, Data>>> {
+        Ok(self.memory().snapshot.clone())
+    }
+}

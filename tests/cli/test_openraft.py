@@ -1,0 +1,105 @@
+"""openraft, and the tokio layer of the Rust binding, on which its adapter rests."""
+
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from harness import ROOT, check, main, test
+from hosted_library import built_engine, check_cases, check_found, check_version, pass_list
+
+FAILING_TASK = """
+use wavetank::{About, Answer, Done, EntryId, Message, Node, Tasks, Timer};
+struct Server(Tasks);
+fn count_votes() { panic!("no such voter") }
+impl wavetank::Server for Server {
+    fn new(node: Node) -> Self {
+        let mut tasks = Tasks::new(&node).with_wake_ups(std::time::Duration::from_millis(10));
+        tasks.run(async {
+            tokio::time::sleep(std::time::Duration::from_millis(25)).await;
+            drop(tokio::spawn(async { count_votes() }));
+        });
+        Server(tasks)
+    }
+    fn receive(&mut self, _: Message) -> Done { Ok(()) }
+    fn timer(&mut self, _: Timer) -> Done { Ok(()) }
+    fn written(&mut self, _: EntryId) -> Done { Ok(()) }
+    fn propose(&mut self, _: Vec<u8>) -> Done { Ok(()) }
+    fn wake(&mut self) -> Done { self.0.wake() }
+    fn answer(&mut self, answer: &mut Answer) { self.0.answer(answer) }
+}
+fn main() {
+    wavetank::run::<Server>(About { name: "x", messages: &[("M", &[])], ..About::default() })
+}
+"""
+
+
+def engine():
+    return built_engine("openraft", "openraft.so")
+
+
+@test
+def every_call_is_answered_well(t):
+    t.wavetank("check", "--engine", engine()).expect(0, out="0 wrong")
+
+
+@test
+def it_passes_what_it_has_passed_before(t):
+    paths = pass_list(t, engine(), "sim/engines/openraft/passes.txt")
+    result = t.wavetank("run", "--quiet", "--no-trace", "--engine", engine(), *paths)
+    result.expect(0, out=f"{len(paths)} passed, 0 failed")
+
+
+@test
+def what_was_found_in_it_is_found_again(t):
+    check_found(t, engine(), "openraft", {})
+
+
+@test
+def it_reports_the_version_of_the_crate(t):
+    lock = t.read(Path(ROOT, "sim/engines/openraft/Cargo.lock"))
+    check_version(t, engine(), re.search(r'"openraft"\nversion = "(.*)"', lock)[1])
+
+
+@test
+def its_design_is_not_accused(t):
+    cases = {
+        "higher_node_wins_the_same_term": """
+            cluster 3; timeout n1; timeout n3; settle; expect n3 leader term 1 and n1 vote n3""",
+        "leader_resumes": """
+            cluster 3; elect n1; propose n1 "add 1"; settle; crash n1; restart n1
+            expect n1 leader term 1 commit 2; read n1 "get" as one; settle; expect one ok "1" """,
+        "unsaved_commit_makes_no_read_stale": """
+            cluster 3; preset elected n1; propose n1 "add 1"; disk n1 fail; settle; disk n1 ok
+            restart n1; read n1 "get" as one; await one ok within 1s""",
+        "late_refusal_reaches_the_client": """
+            cluster 3; await leader within 1s; propose leader "add 1" as one; advance 100ms
+            expect one retry""",
+        "its_own_ticks_elect_and_keep_a_leader": """
+            cluster 3; option modes ticks; await leader within 1s; advance 5s; expect all term 1
+            expect event timer timer election 0 times""",
+    }
+    check_cases(t, engine(), cases)
+
+
+@test
+def the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
+    engine()  # its build has downloaded tokio
+    ignored = shutil.ignore_patterns("target", "Cargo.lock")
+    folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
+    t.write("sdk/examples/failing.rs", FAILING_TASK)
+    env = {**os.environ, "RUSTFLAGS": "--cfg tokio_unstable", "CARGO_TARGET_DIR": t.path("target")}
+    for args in (["test", "--test", "tokio"], ["build", "--example", "failing"]):
+        command = ["cargo", *args, "--offline", "--features", "tokio"]
+        done = subprocess.run(
+            command, cwd=folder, env=env, capture_output=True, text=True, check=False
+        )
+        check(done.returncode == 0 and " 0 passed" not in done.stdout, done.stdout + done.stderr)
+    scenario = t.scenario("x.scenario", "cluster 1\nadvance 1s\n")
+    t.wavetank("run", "--engine", "target/debug/examples/failing", scenario).expect(
+        1, out=["no such voter", "at failing::count_votes", "n1 failed at the call 'wake'"]
+    )
+
+
+main()
