@@ -97,6 +97,14 @@ def no_planted_bug_needs_more_than_three_pictures_for_a_section(t):
     check_findings(t, 50, os.path.join(CATALOGUE, "bugs"))
 
 
+@test
+def nor_does_a_long_failure_without_repetition(t):
+    text = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 28
+    for last, few in ("expect n1 leader\n", False), ("expect n2 leader\n", True):
+        t.wavetank("run", "-q", "--svg", t.write("a.scenario", text + last))
+        check((pages_by_section(t.path("out/svg")).total() <= 3) == few, last)
+
+
 def check_library(t, name, path):
     check_findings(t, 5, "--engine", built_engine(name, path), f"{ROOT}/sim/engines/{name}/found")
 

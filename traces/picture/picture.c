@@ -73,10 +73,24 @@ static int32_t next_page(layout *l, int32_t from)
     return best;
 }
 
+/* On a screen, the pages of a failing run grow up to twice their height if three then suffice. */
+static void stretch_pages(layout *l)
+{
+    int64_t height = 0;
+    for (int32_t i = 0; i < l->rows_n; i++)
+        height += l->rows[i].above + l->rows[i].height;
+    const int64_t room = height * 2 / 5; /* a third, and some freedom for the breaks */
+    if (l->compact || !l->s->focus.end || room <= PAGE_HEIGHT_MAX || room > 2 * PAGE_HEIGHT_MAX)
+        return;
+    for (int32_t i = 0; i < l->rows_n; i++)
+        l->rows[i].room = (int32_t)room;
+}
+
 /* Stores the row after each page, and returns the number of pages. */
 static uint32_t find_pages(layout *l, int32_t *ends)
 {
     uint32_t n = 0;
+    stretch_pages(l);
     for (int32_t from = 0; from < l->rows_n; from = ends[n++]) {
         ends[n] = next_page(l, from);
         layout_break(l, from, ends[n]);
