@@ -2,11 +2,13 @@
 """Measures `wavetank fuzz` against its targets, and exits with 1 if it misses one.
 
     bench/search_targets.py bugs [NAME...]   time to find each planted bug, length after shrinking
+    bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py speed            runs per second with one job and with two
     bench/search_targets.py process ENGINE   runs per second with a program as the engine
 
-The program is $WAVETANK, by default build-release/wavetank.
+The program is $WAVETANK, by default build-release/wavetank.  `known` needs the adapters that
+tools/engines builds, in $ENGINES, by default build/engines.
 """
 
 import json
@@ -21,7 +23,72 @@ from dataclasses import dataclass
 from typing import Any
 
 PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
+ENGINES = os.environ.get("ENGINES", "build/engines")
 Json = dict[str, Any]
+
+LEASES = {
+    "stale_lease": "linearizable, with leases",
+    "lease_during_transfer": "linearizable, with a lease during a transfer",
+    "lease_lost_in_restart": "linearizable, with a lease forgotten in a restart",
+}
+# For each library: its adapter, whether its budget is in seeds, and its violations and crashes in
+# sim/engines/*/found.  Each pattern is searched in a finding's title, message and scenario.  The
+# patterns are model-labelled: they come from reading findings that show these bugs.
+KNOWN = {
+    "craft": (
+        "{}/craft.so",
+        True,
+        {
+            "old_term_counted": "by counting replicas",
+            "open_change_forgotten": "after a restart.*began another change",
+            "reply_without_a_leader": "reply to an invalid server",
+            "rollback_to_compacted_entry": r"died in receive\(\): Segmentation.*snapshot",
+            "second_vote_for_transferee": r"voted for .* voted for .*\n *transfer ",
+            "sole_voter_reuses_term": "became leader of term .* became leader of term",
+            "unverified_tail_acknowledged": "where its leader .* acknowledged that its log",
+        },
+    ),
+    "etcd": (
+        "{}/etcd.so",
+        True,
+        {
+            **LEASES,
+            "led_twice": "equal state.*hold disk.*restart",
+            "sole_voter_stale_read": "linearizable, at a sole voter.*restart",
+        },
+    ),
+    "tikv": (
+        "{}/tikv.so",
+        True,
+        {
+            **LEASES,
+            "repeated_read_request": r"^linearizable\n.*duplicate",
+            "sole_voter_sends_before_its_term": "equal state.*restart",
+            "sole_voter_with_pending_write": "assertion `left == right` failed",
+            "timeout_during_snapshot_write": "error getting unapplied entries",
+        },
+    ),
+    "hashicorp": (
+        "{}/hashicorp",
+        False,
+        {
+            "read_confirmed_by_nonvoter": "linearizable, after a learner's reply",
+            "read_confirmed_by_old_reply": r"^linearizable\n.*hold n",
+            "snapshot_keeps_conflicting_entries": "^Log Matching.*snapshot",
+            "snapshot_reverts_applied_state": "installed a snapshot up to .* in its place",
+            "snapshot_reverts_membership": "the newest configuration in the log.*snapshot",
+        },
+    ),
+    "microraft": (
+        "java @{}/microraft/engine",
+        False,
+        {
+            "half_quorum_misses_a_change": r"^Leader Completeness.*\n *(remove|add|promote) ",
+            "removed_leader_votes_for_itself": r"became leader .* became leader .*\n *remove ",
+        },
+    ),
+}
+KNOWN_SEEDS, KNOWN_SECONDS, KNOWN_MISSES = 50000, 600, 2
 
 
 @dataclass
@@ -88,12 +155,45 @@ def bugs(folder: str, *names: str) -> list[bool]:
     total, median = len(names or planted), statistics.median(lengths or [0])
     short = sum(length <= 12 for length in lengths)
     return [
-        target(minute >= total * 60 / 64, f"{minute} of {total} bugs found within a minute"),
+        target(minute >= total * 62 / 64, f"{minute} of {total} bugs found within a minute"),
         target(quick >= total * 50 / 64, f"{quick} of {total} bugs found within 5 s"),
         target(median <= 6, f"the median finding has {median:g} commands"),
         target(short >= 0.9 * len(lengths), f"{short} of {len(lengths)} have at most 12"),
         target(not wrong, f"findings fail with the bug and pass without {' '.join(wrong)}"),
     ]
+
+
+def find_known(folder: str, library: str) -> int:
+    """Searches in batches until all bugs are found or the budget is spent.  Returns the misses."""
+    adapter, counts_seeds, patterns = KNOWN[library]
+    missing, done, seconds = dict(patterns), 0, 0.0
+    folder = os.path.join(folder, library)
+    while missing and (done < KNOWN_SEEDS if counts_seeds else seconds < KNOWN_SECONDS):
+        options = ["--engine", adapter.format(ENGINES)]
+        options += ["--known", folder] if os.path.isdir(folder) else []  # no second shrinking
+        options += [] if counts_seeds else ["--for", "1min"]  # this also bounds the shrinking
+        last = done + (2500 if counts_seeds else KNOWN_SEEDS)
+        search = fuzz(folder, *options, "--seeds", f"{done + 1}..{last}")
+        done += search.summary["runs"]
+        seconds += search.cpu_seconds
+        for finding in search.findings:
+            with open(finding["file"], encoding="utf-8") as file:
+                text = f"{finding['title']}\n{finding['message']}\n{file.read()}"
+            for name in [name for name in missing if re.search(missing[name], text, re.DOTALL)]:
+                where = f"{library} {name}"
+                print(f"{where:48}{seconds:6.0f}{finding['first_seed']:>12}", flush=True)
+                del missing[name]
+    for name in missing:
+        print(f"{library} {name}: not found in {done} seeds and {seconds:.0f} s")
+    return len(missing)
+
+
+def known(folder: str, *libraries: str) -> list[bool]:
+    """The times include shrinking, and are those at the end of a batch."""
+    print(f"{'bug':48}{'CPU s':>6}{'first seed':>12}")
+    missed = sum(find_known(folder, library) for library in libraries or KNOWN)
+    total = sum(len(KNOWN[library][2]) for library in libraries or KNOWN)
+    return [target(missed <= KNOWN_MISSES, f"{total - missed} of {total} known bugs found")]
 
 
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
@@ -138,7 +238,7 @@ def process(folder: str, engine: str) -> list[bool]:
 
 def main() -> int:
     """Runs the part that the command line names."""
-    parts: list[Callable[..., list[bool]]] = [bugs, clean, speed, process]
+    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, speed, process]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:

@@ -38,10 +38,27 @@ static void observe(void *self, const sim_event *e)
     sim_message_describe(sim_engine_of(x->cluster), m, count_refusal, x);
 }
 
+/* An exchange that ends is long only if it has much to carry: entries, messages in flight, or
+ * tiny chunks.  A small cluster needs no long test, so a frequent cause stays cheap. */
+static uint64_t deliveries_for(const sim *t)
+{
+    enum { AT_LEAST = 1000, PER_ITEM = 50, SMALL_CHUNK = 20 };
+    uint64_t items = sim_queue_length(t);
+    uint64_t longest = 0;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
+        const uint64_t last = sim_view_of(t, id)->last.index;
+        longest = last > longest ? last : longest;
+        items += sim_node_options_of(t, id)->snapshot_chunk < SMALL_CHUNK ? DELIVERIES : 0;
+    }
+    const uint64_t enough = AT_LEAST + PER_ITEM * (items + longest);
+    return enough < DELIVERIES ? enough : DELIVERIES;
+}
+
 void search_judge_circling(sim *cluster, bool briefly, search_verdict *verdict)
 {
     exchange x = {.cluster = cluster};
-    const uint64_t until = sim_steps(cluster) + (briefly ? DELIVERIES_BRIEFLY : DELIVERIES);
+    const uint64_t until =
+        sim_steps(cluster) + (briefly ? DELIVERIES_BRIEFLY : deliveries_for(cluster));
     sim_error error = {.no_progress = true};
     sim_stop_on(cluster, NULL);
     sim_observe(cluster, (sim_observer){observe, &x});

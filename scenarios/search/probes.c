@@ -10,7 +10,7 @@ enum {
     LEADER_TIMEOUTS = 10,
     ELECTION_TIMEOUTS = 50,
     TIMEOUT_MIN_US = 300000, /* libraries have pauses of their own, whatever the option says */
-    LONGER_STEPS = 1500,
+    LONGER_STEPS = 1000,
 };
 
 static sim_us longer(sim_us a, sim_us b)

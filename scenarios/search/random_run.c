@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* Far below the defaults, so that messages that circle forever cost little time. */
-enum { SETTLE_LIMIT = 5000, ADVANCE_LIMIT = 200000 };
+enum { SETTLE_LIMIT = 1000, ADVANCE_LIMIT = 200000 };
 
 /* The simulator draws from this stream only for a node, and the generator only for none. */
 enum { GENERATOR_STREAM = SIM_CHOOSE_LOSS };

@@ -94,7 +94,7 @@ static void deposed_leader(search_generator *g)
     const bool transfers = maybe(g, 4, MOVE_TRANSFER, old, next);
     step(g, MOVE_DELIVER, old, next);
     const sim_set non_voters = all_nodes(g) & ~view(g, old)->voters;
-    if (!hears_late && non_voters && search_one_in(g, 2))
+    if (!hears_late && non_voters && !search_one_in(g, 4))
         search_add(g,
                    (search_move){.verb = MOVE_PARTITION, .nodes = non_voters | sim_one(old)});
     else if (!hears_late)
@@ -192,11 +192,21 @@ static void lost_batch(search_generator *g)
     exchange(g, next, old);
 }
 
+/* By the view of a random node. */
+static sim_id any_voter(search_generator *g)
+{
+    const sim_set voters = view(g, search_any_node(g))->voters & all_nodes(g);
+    return one_of(g, voters ? voters : all_nodes(g));
+}
+
 /* A node wins while its disk stalls, works, crashes, and stands for election again. */
 static void forgotten_term(search_generator *g)
 {
-    const sim_id id = search_any_node(g);
-    const sim_set most = all_nodes(g) & ~sim_one(search_any_node(g));
+    const sim_id id = any_voter(g);
+    const sim_set most =
+        all_nodes(g) & ~(search_one_in(g, 4) ? 0 : sim_one(search_any_node(g)));
+    if (view(g, id)->role == SIM_LEADER)
+        reboot(g, id);
     step(g, MOVE_HOLD_DISK, id, 0);
     if (elect(g, id, all_nodes(g)))
         step(g, MOVE_PROPOSE, id, 0);
@@ -236,8 +246,13 @@ static void read_after_restart(search_generator *g)
     reboot(g, id);
     if (search_one_in(g, 2)) {
         elect(g, id, all_nodes(g));
-    } else if (step(g, MOVE_TIMEOUT, id, 0)) { /* by hand, its first entry is durable at once */
-        search_add(g, (search_move){.verb = MOVE_AWAIT_VICTORY, .node = id, .amount = 100000});
+    } else { /* Time must flow, or its first entry would be durable at once. */
+        const bool is_alone = view(g, id)->voters == sim_one(id);
+        if (is_alone || step(g, MOVE_TIMEOUT, id, 0))
+            search_add(g,
+                       (search_move){.verb = MOVE_AWAIT_VICTORY,
+                                     .node = id,
+                                     .amount = is_alone ? SEARCH_SECOND : SEARCH_SECOND / 10});
     }
     step(g, MOVE_READ, id, 0);
     maybe(g, 2, MOVE_READ, 0, 0);
@@ -509,6 +524,11 @@ static tactic *draw_tactic(search_generator *g)
         {shrinking_cluster, 1, MOVE_REMOVE},
     };
     enum { WEIGHT_MAX = 6 };
+    /* Most tactics need a rival.  What is left to a sole voter is its disk and its restarts. */
+    if (g->run->voters == 1 && search_one_in(g, 2))
+        return search_one_in(g, 2) ? forgotten_term : read_after_restart;
+    if (g->run->learners && search_one_in(g, 8)) /* they must not count for any quorum */
+        return deposed_leader;
     for (;;) {
         const uint32_t i = search_below(g, COUNT(tactics));
         if (search_below(g, WEIGHT_MAX) < tactics[i].weight && g->allowed[tactics[i].needs])
