@@ -171,7 +171,7 @@ def find_known(folder: str, library: str) -> int:
     while missing and (done < KNOWN_SEEDS if counts_seeds else seconds < KNOWN_SECONDS):
         options = ["--engine", adapter.format(ENGINES)]
         options += ["--known", folder] if os.path.isdir(folder) else []  # no second shrinking
-        options += [] if counts_seeds else ["--for", "1min"]  # this also bounds the shrinking
+        options += [] if counts_seeds else ["--for", "1min", "--engine-timeout", "60"]
         last = done + (2500 if counts_seeds else KNOWN_SEEDS)
         search = fuzz(folder, *options, "--seeds", f"{done + 1}..{last}")
         done += search.summary["runs"]

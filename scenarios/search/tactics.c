@@ -529,6 +529,9 @@ static tactic *draw_tactic(search_generator *g)
         return search_one_in(g, 2) ? forgotten_term : read_after_restart;
     if (g->run->learners && search_one_in(g, 8)) /* they must not count for any quorum */
         return deposed_leader;
+    /* A small library, such as a course's lab, has most of its difficulty in snapshots. */
+    if (!g->supported[MOVE_REMOVE] && g->allowed[MOVE_SNAPSHOT] && search_one_in(g, 4))
+        return search_one_in(g, 3) ? snapshot_over_tail : append_into_snapshot;
     for (;;) {
         const uint32_t i = search_below(g, COUNT(tactics));
         if (search_below(g, WEIGHT_MAX) < tactics[i].weight && g->allowed[tactics[i].needs])

@@ -288,6 +288,30 @@ def a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
     check(found == [("safety", "linearizable, with leases")], f"shrinking made it unfair: {found}")
 
 
+SNAPSHOT_MISTAKES = {
+    "keeps_tail": {
+        "save": (
+            "        r->io->install(r->program, s);",
+            "raft_entry tail[256]; uint32_t n = 0; for (; n < 256 && s->index + n < r->last; n++)"
+            "{ tail[n] = r->log[s->index + n + 1]; r->log[s->index + n + 1].data = NULL; }",
+        ),
+        "keep": ("    }\n    on_append(r, &(raft", "if (n) append(r, s->index + 1, tail, n);"),
+    },
+    "skips_append": {
+        "skip": ("    if (yes && known < m->n)", "if (m->index < r->snapshot.index) known = m->n;")
+    },
+}
+
+
+@test
+def two_common_snapshot_mistakes_show_in_many_runs(t):
+    for name, changes in SNAPSHOT_MISTAKES.items():
+        findings, _ = fuzz(t, "--engine", plugin(t, name, "-O0", **changes), "--seeds", "1..460")
+        runs = sum(finding["runs"] for finding in findings)
+        print(f"# {name}: {runs} of 460 runs")
+        check(runs >= 20, findings)
+
+
 @test
 def synchronous_writes_leave_no_write_to_tear(t):
     engine = plugin(t, "mine")

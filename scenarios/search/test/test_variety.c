@@ -2,7 +2,6 @@
 #include "scenarios/search/random_run.h"
 #include "tests/suite.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum { SEEDS = 500 }; /* as in `conformance` */
@@ -155,7 +154,6 @@ START_TEST(many_runs_reach_each_state)
         search_run_seed(&(search_space){0}, seed, &(sim_observer){watch, &w}, &run);
         runs += w.reached[_i];
     }
-    printf("# state %d: %d runs\n", _i, runs);
     ck_assert_int_ge(runs, 12);
 }
 END_TEST
