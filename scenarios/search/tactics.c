@@ -390,6 +390,26 @@ static void snapshot_over_tail(search_generator *g)
     catch_up_roughly(g, next, old);
 }
 
+/* Two candidates compete for a voter that lags.  The winner's snapshot reaches it before the
+ * loser's request does. */
+static void snapshot_after_vote(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id voter = another_node(g, leader);
+    const sim_id rival = another_node(g, voter);
+    step(g, MOVE_ISOLATE, voter, 0);
+    step(g, MOVE_PROPOSE, leader, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_SNAPSHOT, leader, 0);
+    reboot(g, leader);
+    step(g, MOVE_HEAL, 0, 0);
+    become_candidate(g, leader);
+    become_candidate(g, rival);
+    exchange(g, leader, voter);
+    step(g, MOVE_DELIVER, rival, voter);
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
 /* A follower compacts entries that its leader sends again, because its replies were lost.  A
  * leader that sends each entry only once needs a copy of its message for that. */
 static void append_into_snapshot(search_generator *g)
@@ -444,14 +464,18 @@ static void interrupted_change(search_generator *g)
     for (sim_id id = search_one_in(g, 2) ? g->nodes : 0; id; id--)
         reboot(g, id);
     const sim_id next = search_any_node(g);
-    if (elect(g, next, bare_majority(g, next))) {
-        if (search_one_in(g, 2))
+    sim_set informed = 0;
+    if (elect(g, next, (all_nodes(g) & ~sim_one(old)) | sim_one(next))) {
+        if (!search_one_in(g, 3))
             change_members(g, next);
         maybe(g, 2, MOVE_PROPOSE, next, 0);
-        settle_among(g, (sim_random_next(&g->random) & all_nodes(g)) | sim_one(next));
+        informed = search_one_in(g, 2) ? bare_majority(g, next)
+                                       : sim_one(next) | sim_one(search_any_node(g));
+        settle_among(g, informed);
     }
-    if (maybe(g, 2, MOVE_DROP_ALL, 0, 0))
-        elect(g, old, bare_majority(g, old));
+    /* Quorums of different memberships must overlap, so the others must not suffice. */
+    if (!search_one_in(g, 4))
+        elect(g, old, (all_nodes(g) & ~informed) | sim_one(old));
 }
 
 /* The cluster loses voters, perhaps down to one.  All servers, also the removed ones, get
@@ -520,6 +544,7 @@ static tactic *draw_tactic(search_generator *g)
         {read_after_restart, 1, MOVE_READ},
         {snapshot_over_tail, 2, MOVE_SNAPSHOT},
         {append_into_snapshot, 2, MOVE_SNAPSHOT},
+        {snapshot_after_vote, 1, MOVE_SNAPSHOT},
         {interrupted_change, 2, MOVE_REMOVE},
         {shrinking_cluster, 1, MOVE_REMOVE},
     };
