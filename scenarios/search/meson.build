@@ -6,7 +6,8 @@ search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c'
   'moves.c', 'probe_matcher.c', 'random_run.c', 'shrinker.c', 'situations.c', 'tactics.c',
   'goals.c', 'majority.c', 'probes.c', 'verdict.c',
   include_directories: root, link_with: scenario_lib, override_options: fast_options)
-search_dep = declare_dependency(link_with: search_lib, include_directories: root)
+search_dep = declare_dependency(link_with: search_lib, include_directories: root,
+  dependencies: trace_dep)
 
 if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
