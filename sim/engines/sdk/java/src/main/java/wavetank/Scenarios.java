@@ -35,7 +35,7 @@ public final class Scenarios {
   public static final String SEARCH = "search";
 
   /** The number of seeds of a search of a few seconds. */
-  public static final int DEFAULT_SEEDS = 100;
+  public static final int DEFAULT_SEEDS = 30;
 
   private static final String SUFFIX = ".scenario";
 
