@@ -30,7 +30,7 @@ ENGINES = [
     ("etcd, program", "build/engines/etcd", 400),
     ("raft-rs, in process", "build/engines/tikv.so", 2000),
     ("raft-rs, program", "build/engines/rust/release/tikv", 400),
-    ("openraft, program", "build/engines/rust/release/openraft", 150),
+    ("openraft, in process", "build/engines/openraft.so", 300),
     ("hashicorp/raft, program", "build/engines/hashicorp", 150),
     ("MicroRaft, program", "java @build/engines/microraft/engine", 300),
     ("Python template, program", PYTHON, 100),

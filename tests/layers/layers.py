@@ -31,6 +31,7 @@ BELOW = {
     "sim/devices": ["sim", "sim/base"],
     "sim/note.": DATA,
     "sim/sim.": DATA + ["sim/note."],
+    "sim/outstanding.": DATA + ["sim/sim."],
     "sim/checker": DATA + ["sim/sim."],
     "sim/cluster.": DATA + ["sim/sim.", "sim/devices"],
     "sim/choose.": DATA + ["sim/cluster."],
