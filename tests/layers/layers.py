@@ -39,7 +39,7 @@ BELOW = {
     "sim/node": CLUSTER,
     "sim/node/sessions.": CLUSTER + ["sim/node", "raft"], # the table of sessions is the core's
     "sim/client": CLUSTER + ["sim/node"],
-    "sim/control": CLUSTER + ["sim/node", "sim/client"],
+    "sim/control": CLUSTER + ["sim/node", "sim/client", "sim/outstanding."],
     "features": ["sim/base"],
     "scenarios": ["sim", "sim/base"],
     "traces": ["sim", "sim/base"],
