@@ -2,7 +2,7 @@
 
 import random
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -44,8 +44,8 @@ def blank(match: re.Match[str]) -> str:
     return re.sub(r"[^\n]", " " if match[0][0] == "/" else "@", match[0])
 
 
-def edits(code: str, previous: str) -> Iterator[tuple[int, int, str]]:
-    """The start, end and replacement of each possible edit of a line."""
+def expression_edits(code: str) -> Iterator[tuple[int, int, str]]:
+    """The start, end and replacement of each edit of an operator or a constant."""
     for old, new in REPLACEMENTS.items():
         yield from ((*found.span(), new) for found in re.finditer(re.escape(old), code))
     for found in re.finditer(r"!(?!=)", code):
@@ -54,6 +54,11 @@ def edits(code: str, previous: str) -> Iterator[tuple[int, int, str]]:
         yield *found.span(), "false" if found[0] == "true" else "true"
     for found in re.finditer(r"(?<![\w.{])\d+\b", code):
         yield *found.span(), str(int(found[0]) + 1)
+
+
+def edits(code: str, previous: str) -> Iterator[tuple[int, int, str]]:
+    """Each possible edit of a line."""
+    yield from expression_edits(code)
     condition = re.fullmatch(r"\s*(?:\} else |else )?if \((.*)\)(?: \{)?\s*", code)
     if condition and code.count("(") == code.count(")"):
         yield from ((*condition.span(1), constant) for constant in ("true", "false"))
@@ -70,14 +75,19 @@ def by_line(path: str, source: str) -> Iterator[list[Mutant]]:
             yield [Mutant(path, i + 1, line, line[:a] + new + line[b:]) for a, b, new in found]
 
 
-def draw(root: Path, paths: list[str], seed: int) -> list[Mutant]:
-    """One mutant of each line, in random order.
+def draw(
+    root: Path,
+    paths: list[str],
+    seed: int,
+    lines: Callable[[str, str], Iterator[list[Mutant]]] = by_line,
+) -> list[Mutant]:
+    """One mutant of each line, in random order.  `lines` is `by_line` for the files' language.
 
     Each line has its own generator, so an edit elsewhere does not change the sample."""
     drawn = []
     for path in paths:
         seen: list[str] = []
-        for mutants in by_line(path, (root / path).read_text("utf-8")):
+        for mutants in lines(path, (root / path).read_text("utf-8")):
             line = mutants[0].old
             seen.append(line)
             rng = random.Random(f"{seed} {path} {seen.count(line)} {line}")

@@ -23,6 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import mutation_workload
+from cpu_time import session
 from mutants import Mutant, draw
 from mutation_workload import ROOT
 
@@ -71,18 +72,6 @@ PARTS = [
         "docs/waiting.md,wavetank debugger,wavetank typed_fields,wavetank import",
     ),
 ]
-
-
-def session(leader: int) -> dict[int, float]:
-    """The CPU seconds of each process in a session, with those of its finished children."""
-    found = {}
-    for path in Path("/proc").glob("[0-9]*/stat"):
-        with contextlib.suppress(OSError, IndexError):  # the process has ended
-            fields = path.read_bytes().rpartition(b")")[2].split()
-            if int(fields[3]) == leader:
-                ticks = sum(map(int, fields[11:15]))
-                found[int(path.parent.name)] = ticks / os.sysconf("SC_CLK_TCK")
-    return found
 
 
 def run(

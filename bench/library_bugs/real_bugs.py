@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""Measures `wavetank fuzz` on bugs that etcd raft, raft-rs and hashicorp/raft had and fixed.
+
+Each bug of bugs.toml is put back into the current release.  Its own scenario must fail with it and
+pass without it.  The search does not see that scenario.  A second call continues the first.
+The program is $WAVETANK, by default build-release/wavetank.  Needs Linux, Go and Cargo.
+"""
+
+import functools
+from dataclasses import dataclass
+from pathlib import Path
+
+import tomllib
+from detection import Detector, Result, Results, argument_parser, exit_with, target
+from edited_library import BenchmarkError, Edit, Library
+
+HERE = Path(__file__).resolve().parent
+REQUIRED_PERCENT = 85
+
+
+@dataclass
+class Bug:
+    """A table of bugs.toml."""
+
+    name: str
+    library: str
+    harm: str
+    summary: str
+    fix: str
+    edits: list[Edit]
+    thread: str = ""
+
+    @property
+    def scenario(self) -> Path:
+        return HERE / "scenarios" / f"{self.name}.scenario"
+
+
+def read_bugs() -> dict[str, Bug]:
+    tables = tomllib.loads((HERE / "bugs.toml").read_text("utf-8"))
+    for table in tables.values():
+        table["edits"] = [Edit(**edit) for edit in table["edits"]]
+    return {name: Bug(name, **table) for name, table in tables.items()}
+
+
+def put_back(bug: Bug, library: Library, detector: Detector) -> list[str]:
+    """The engine with the bug, after its scenario has shown that the bug is there."""
+    engine = ["--engine", str(library.build(bug.edits))]
+    if not detector.tells_apart(engine, bug.scenario):
+        raise BenchmarkError(
+            f"{bug.scenario} must fail with {' '.join(engine)} "
+            f"and pass with {' '.join(detector.unchanged)}"
+        )
+    return engine
+
+
+def main() -> bool:
+    parser = argument_parser(__doc__, seconds=60)
+    parser.add_argument("--no-search", action="store_true", help="only run each bug's scenario")
+    options, bugs = parser.parse_args(), read_bugs()
+    if unknown := set(options.names) - bugs.keys():
+        parser.error(f"bugs.toml has no {', '.join(sorted(unknown))}")
+
+    @functools.cache
+    def prepare(name: str) -> tuple[Library, Detector]:
+        library = Library(name, options.work)
+        return library, Detector(options.program, ["--engine", str(library.build())], library.work)
+
+    def measure(bug: Bug) -> Result:
+        library, detector = prepare(bug.library)
+        return detector.fuzz(bug.name, put_back(bug, library, detector), options.seconds)
+
+    results = Results(options.work / f"bugs-{options.seconds:g}s.json")
+    found = 0
+    for bug in map(bugs.__getitem__, options.names or bugs):
+        library, detector = prepare(bug.library)
+        if options.no_search:
+            put_back(bug, library, detector)
+            print(f"{bug.name:38}its scenario fails with it and passes without it", flush=True)
+            continue
+        result = results.get(bug.name, bool(options.names), functools.partial(measure, bug))
+        print(f"{bug.name:38}{bug.harm:10}{result.describe(detector.build)}", flush=True)
+        found += bool(result.finding)
+    total = len(options.names or bugs)
+    return bool(options.no_search) or target(found, total, REQUIRED_PERCENT, "bugs")
+
+
+if __name__ == "__main__":
+    exit_with(main)

@@ -1,0 +1,197 @@
+"""The logic of the benchmarks in bench/library_bugs. Planted bugs stand in for edited libraries."""
+
+import os
+import re
+import signal
+import sys
+from pathlib import Path
+
+from harness import PROGRAM, ROOT, Skipped, check, main, test
+
+sys.path.insert(0, os.path.join(ROOT, "bench/library_bugs"))
+import detection
+import go_mutants
+from detection import Detector, Result, Results
+from edited_library import BenchmarkError, Edit, checksum, edited, read_files, write_files
+
+BUG = ["--bug", "vote_twice"]
+SPLIT_VOTE = "cluster 3\ntimeout n1\ntimeout n2\nsettle\n"
+GO = """package p
+
+var limit = 1
+
+func (p *T) String() string {
+\treturn name(p.n + 1)
+}
+
+func (p *T) step(a int) {
+\tp.logger.Infof("%d == 2",
+\t\ta+1)
+\tif b := f(a); b { // a == 3
+\t\tp.n = min(a, p.n)
+\t}
+}
+"""
+
+
+def needs_tomllib():
+    if sys.version_info < (3, 11):
+        raise Skipped("the benchmarks need Python 3.11")
+
+
+def detector(t, unchanged=()):
+    if not Path("/proc/self/stat").exists():
+        raise Skipped("there is no /proc")
+    detection.limit_memory = lambda: None  # a sanitizer reserves more than the limit
+    made = Detector(Path(PROGRAM).resolve(), unchanged, Path(t.folder, "work"))
+    made.unchanged_cpu_s = 0.1
+    return made
+
+
+def refusal(function, *arguments):
+    try:
+        function(*arguments)
+    except BenchmarkError as error:
+        return str(error)
+    return "no error"
+
+
+@test
+def edits_insert_replace_and_delete_at_the_original_lines(t):
+    files = {"a.go": b"one\ntwo two\nthree\n", "b.go": b"other\n"}
+    edits = [
+        Edit("a.go", "f", 1, checksum("one"), text="new\nlines"),
+        Edit("a.go", "f", 3, checksum("three")),
+        Edit("a.go", "f", 2, checksum("two two"), "two", "2"),
+    ]
+    result = edited(files, edits)
+    check(result == {"a.go": b"new\nlines\none\n2 two\n\n", "b.go": b"other\n"}, result)
+
+
+@test
+def an_edit_of_a_changed_library_is_refused(t):
+    files = {"a.go": b"one\n"}
+    for edit, text in [
+        (Edit("a.go", "f", 1, checksum("uno")), "a.go:1 has changed; find its place in f"),
+        (Edit("a.go", "f", 1, checksum("one"), "two", "2"), "a.go:1 has changed"),
+        (Edit("a.go", "f", 9, checksum("one")), "no line a.go:9"),
+    ]:
+        check(text in refusal(edited, files, [edit]), edit)
+
+
+@test
+def the_scratch_copy_forgets_an_edit_and_keeps_other_files_untouched(t):
+    folder = Path(t.folder, "copy")
+    write_files(folder, {"a/same": b"1", "edited": b"2", "extra": b"3"})
+    os.utime(folder / "a/same", (1, 1))
+    write_files(folder, {"a/same": b"1", "edited": b"4"})
+    check(read_files(folder) == {"a/same": b"1", "edited": b"4"}, read_files(folder))
+    check((folder / "a/same").stat().st_mtime == 1, "an unchanged file was written")
+
+
+@test
+def only_go_code_with_an_effect_is_mutated(t):
+    lines = [[m.new.strip() for m in mutants] for mutants in go_mutants.by_line("p.go", GO)]
+    conditions = [f"if b := f(a); {start} (b) {{ // a == 3" for start in ("true ||", "false &&")]
+    check(lines == [conditions, ["p.n = max(a, p.n)", ""]], lines)
+
+
+@test
+def a_seed_chooses_the_mutants_and_each_is_one_edit(t):
+    source = "func f() {\n" + "".join(f"\tx += {i}\n" for i in range(30)) + "}\n"
+    t.write("p.go", source)
+    samples = [go_mutants.draw(Path(t.folder), ["p.go"], seed) for seed in (1, 1, 2)]
+    names = [[go_mutants.name_of(mutant) for mutant in sample] for sample in samples]
+    check(names[0] == names[1] != names[2] and len(set(names[0])) == 30, names)
+    for mutant in samples[0]:
+        result = edited({"p.go": source.encode()}, [go_mutants.edit_of(mutant)])
+        check(result["p.go"].decode() == mutant.apply(source) != source, mutant)
+
+
+@test
+def a_scenario_counts_only_if_the_edit_makes_it_fail(t):
+    judge = detector(t)
+    for text, counts in [
+        (SPLIT_VOTE, True),
+        ("cluster 3\nelect n1\n", False),
+        ("cluster 3\nexpect n1 leader\n", False),
+        ("cluster 3\nno such command\n", False),
+    ]:
+        scenario = Path(t.path(t.scenario("x.scenario", text)))
+        check(judge.tells_apart(BUG, scenario) == counts, text)
+
+
+@test
+def a_search_stops_at_the_first_finding_that_counts(t):
+    result = detector(t).fuzz("bug", BUG, 100)
+    check(result.finding and result.cpu_s < 100 and not result.shared_cause, result)
+    t.wavetank("run", "--no-trace", *BUG, result.finding).expect(1)
+
+
+@test
+def findings_of_the_unchanged_library_do_not_count(t):
+    result = detector(t, unchanged=BUG).fuzz("same", BUG, 1)
+    check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")
+    check(not result.finding and result.cpu_s >= 1, result)
+
+
+@test
+def conformance_counts_a_violation_but_no_difference(t):
+    judge = detector(t)
+    for name, text, bug, counts in [
+        ("unsafe", SPLIT_VOTE, "vote_twice", True),
+        ("differs", "cluster 3\nelect n1\nexpect n1 last 1\n", "no_noop", False),
+    ]:
+        scenario = t.path(t.scenario(f"{name}.scenario", text))
+        check(judge.tells_apart(["--bug", bug], Path(scenario)), name)
+        arguments = ["native", "--bug", bug, "--seeds=none", "--scenarios", scenario]
+        result = judge.conformance(name, ["--bug", bug], arguments)
+        check(bool(result.finding) == counts, result)
+
+
+@test
+def the_time_of_an_engine_counts(t):
+    detector(t)
+    process = detection.run(["sh", "-c", "(while :; do :; done) & wait"], Path(t.folder), 0.2)
+    check(process.code == -signal.SIGKILL and process.cpu_s >= 0.2, process)
+
+
+@test
+def a_measurement_is_resumed_and_a_name_is_measured_anew(t):
+    path = Path(t.folder, "results.json")
+    missed, found = Result("fuzz", 60, "old"), Result("fuzz", 2, "new", "a/cause.scenario")
+    Results(path).get("bug", False, lambda: missed)
+    kept = Results(path).get("bug", False, lambda: found)
+    check(kept == missed and "another build" in kept.describe("new"), kept)
+    Results(path).get("bug", True, lambda: found)
+    check(Results(path).by_name == {"bug": found}, path.read_text())
+
+
+@test
+def a_mutant_is_harmful_unless_its_label_says_otherwise(t):
+    needs_tomllib()
+    from etcd_mutants import read_labels, score
+
+    missed, found = Result("fuzz", 20, ""), Result("fuzz", 1, "", "cause.scenario")
+    results = {"a": found, "b": missed, "c": missed, "d": found, "unlabelled": missed}
+    labels = {"b": {"harmful": False}, "c": {"harmful": True}, "d": {"harmful": False}}
+    check(score(results, labels) == (1, 3), score(results, labels))
+    for name, label in read_labels().items():
+        check(label.keys() == {"harmful", "why"} and isinstance(label["harmful"], bool), name)
+
+
+@test
+def each_bug_has_its_fix_and_a_valid_scenario(t):
+    needs_tomllib()
+    from real_bugs import HERE, read_bugs
+
+    bugs = read_bugs().values()
+    check(len(bugs) >= 15, len(bugs))
+    check({bug.scenario for bug in bugs} == set((HERE / "scenarios").iterdir()), "scenarios")
+    for bug in bugs:
+        check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
+        check(bug.harm in ("safety", "crash", "liveness"), bug)
+    t.wavetank("check", str(HERE / "scenarios")).expect(0)
+
+
+main()
