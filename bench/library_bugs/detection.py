@@ -28,6 +28,8 @@ from tools.testing.cpu_time import session
 
 POLL_S, CONFORMANCE_CPU_S, SCENARIO_CPU_S = 0.25, 60, 10
 SCENARIOS_OF_A_CAUSE = 5
+# With the default timeout, a few hangs would use up the time for a result.
+COMMON_OPTIONS = ("-j1", "--engine-timeout=1")
 # A mutant can allocate in an endless loop.
 MEMORY_BYTES = 2 << 30
 PASSED, FAILED = (0,), (1, 3)
@@ -126,7 +128,7 @@ class Detector:
 
     def exit_code(self, engine: Sequence[str], scenario: Path) -> int:
         """Of `wavetank run`.  The catalogue's scenarios have paths from the project's root."""
-        command = [str(self.program), "run", "--no-trace", "-j1", f"--out={self.work / 'out'}"]
+        command = [str(self.program), "run", "--no-trace", *COMMON_OPTIONS, f"--out={self.work}"]
         return run([*command, *engine, str(scenario)], ROOT, SCENARIO_CPU_S).code
 
     def tells_apart(self, engine: Sequence[str], scenario: Path) -> bool:
@@ -146,7 +148,14 @@ class Detector:
         self, engine: Sequence[str], folder: Path, cpu_s: float, is_done: Callable[[], bool]
     ) -> float:
         """One search from seed 1, which writes its findings while it runs."""
-        command = [str(self.program), "fuzz", "-j1", "--for=24h", f"--found={folder}", *engine]
+        command = [
+            str(self.program),
+            "fuzz",
+            *COMMON_OPTIONS,
+            "--for=24h",
+            f"--found={folder}",
+            *engine,
+        ]
         process = run(command, folder, cpu_s, is_done)
         if process.code != -signal.SIGKILL:
             raise BenchmarkError(f"{' '.join(command)} ended with code {process.code}")
@@ -182,7 +191,7 @@ class Detector:
     def conformance(self, name: str, engine: Sequence[str], arguments: Sequence[str]) -> Result:
         """A cause of the class `differs` does not count, because it does not fail the check."""
         known, folder = self.unchanged_causes(), self.empty_folder(f"conformance/{name}")
-        command = [str(self.program), "conformance", "-j1", "--json", f"--out={folder}"]
+        command = [str(self.program), "conformance", *COMMON_OPTIONS, "--json", f"--out={folder}"]
         process = run([*command, *arguments], ROOT, CONFORMANCE_CPU_S)
         result = Result("conformance", process.cpu_s, self.build)
         if process.code == -signal.SIGKILL:
