@@ -59,17 +59,21 @@ class Results:
 
     def __init__(self, path: Path) -> None:
         self.path = path
-        stored = json.loads(path.read_text("utf-8")) if path.exists() else {}
-        self.by_name = {name: Result(**fields) for name, fields in stored.items()}
+
+    def read(self) -> dict[str, Result]:
+        stored = json.loads(self.path.read_text("utf-8")) if self.path.exists() else {}
+        return {name: Result(**fields) for name, fields in stored.items()}
 
     def get(self, name: str, again: bool, measure: Callable[[], Result]) -> Result:
         """The stored result, unless it is missing or is wanted `again`."""
-        if again or name not in self.by_name:
-            self.by_name[name] = measure()
-            part = self.path.with_suffix(".part")
-            part.write_text(json.dumps({k: asdict(v) for k, v in self.by_name.items()}, indent=1))
-            part.replace(self.path)
-        return self.by_name[name]
+        if not again and (stored := self.read().get(name)):
+            return stored
+        result = measure()
+        results = {key: asdict(value) for key, value in (self.read() | {name: result}).items()}
+        part = self.path.with_suffix(f".{os.getpid()}")
+        part.write_text(json.dumps(results, indent=1))
+        part.replace(self.path)
+        return result
 
 
 @dataclass

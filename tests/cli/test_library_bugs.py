@@ -164,7 +164,7 @@ def a_measurement_is_resumed_and_a_name_is_measured_anew(t):
     kept = Results(path).get("bug", False, lambda: found)
     check(kept == missed and "another build" in kept.describe("new"), kept)
     Results(path).get("bug", True, lambda: found)
-    check(Results(path).by_name == {"bug": found}, path.read_text())
+    check(Results(path).read() == {"bug": found}, path.read_text())
 
 
 @test
