@@ -82,6 +82,7 @@ class Process:
 
     code: int
     output: str
+    errors: str
     cpu_s: float
 
 
@@ -93,13 +94,16 @@ def run(
     command: Sequence[str], folder: Path, cpu_s: float, is_done: Callable[[], bool] = lambda: False
 ) -> Process:
     """Runs a command until it ends, has used its CPU time, or `is_done`."""
-    with tempfile.TemporaryFile("w+", errors="replace") as output:
+    with (
+        tempfile.TemporaryFile("w+", errors="replace") as output,
+        tempfile.TemporaryFile("w+", errors="replace") as errors,
+    ):
         process = subprocess.Popen(
             command,
             cwd=folder,
             stdin=subprocess.DEVNULL,
             stdout=output,
-            stderr=subprocess.DEVNULL,
+            stderr=errors,
             start_new_session=True,
             preexec_fn=limit_memory,
         )
@@ -115,7 +119,8 @@ def run(
                     os.kill(pid, signal.SIGKILL)
         code = process.wait()
         output.seek(0)
-        return Process(code, output.read(), used)
+        errors.seek(0)
+        return Process(code, output.read(), errors.read(), used)
 
 
 class Detector:
@@ -162,7 +167,7 @@ class Detector:
         ]
         process = run(command, folder, cpu_s, is_done)
         if process.code != -signal.SIGKILL:
-            raise BenchmarkError(f"{' '.join(command)} ended with code {process.code}")
+            raise BenchmarkError(f"{' '.join(command)} has ended:\n{process.errors}")
         return process.cpu_s
 
     def unchanged_causes(self) -> set[str]:
@@ -201,7 +206,7 @@ class Detector:
         if process.code == -signal.SIGKILL:
             return result
         if process.code not in (0, 1):
-            raise BenchmarkError(f"conformance of {name} ended with code {process.code}")
+            raise BenchmarkError(f"conformance of {name} has failed:\n{process.errors}")
         for scenario in accusing_scenarios(json.loads(process.output)):
             if scenario.name not in known and self.tells_apart(engine, scenario):
                 result.finding = str(scenario)
