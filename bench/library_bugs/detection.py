@@ -264,6 +264,8 @@ def target(found: int, total: int, percent: int, what: str) -> bool:
 
 def exit_with(main: Callable[[], bool]) -> None:
     """1 if a target is missed, and 2 if there is no result."""
+    # An exception lets run() end its search, which has its own session.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         sys.exit(0 if main() else 1)
     except (BenchmarkError, FileNotFoundError) as error:
