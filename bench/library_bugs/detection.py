@@ -1,8 +1,9 @@
 """Finds out whether Wavetank detects an edit of a library, and keeps the results.
 
 A finding counts if its scenario fails with the edit and passes without it.  An unchanged library
-has findings too, and an edit can move one of them to a scenario that passes without the edit.  So
-a cause that the unchanged library has counts only in its final, shrunk form, and is marked.
+has findings too, and an edit can move one of them to a long run that passes without the edit.  So
+a finding is shrunk before it counts.  A cause that the unchanged library is known to have is checked
+only at the end of the search, and is marked.
 """
 
 import argparse
@@ -147,6 +148,16 @@ class Detector:
             self.unchanged_passes[key] = self.exit_code(self.unchanged, scenario) in PASSED
         return self.unchanged_passes[key] and self.exit_code(engine, scenario) in FAILED
 
+    def shrunk(self, engine: Sequence[str], scenario: Path) -> Path:
+        """The scenario itself, if shrinking it takes too long."""
+        folder = scenario.with_suffix("")
+        shutil.rmtree(folder, ignore_errors=True)
+        command = [str(self.program), "shrink", "--engine-timeout=1", f"--found={folder}"]
+        run([*command, *engine, str(scenario)], ROOT, SCENARIO_CPU_S)
+        for result in folder.glob("*.scenario"):
+            return result
+        return scenario
+
     def empty_folder(self, name: str) -> Path:
         folder = self.work / name
         shutil.rmtree(folder, ignore_errors=True)
@@ -187,8 +198,11 @@ class Detector:
 
         def check(shared: bool) -> bool:
             for scenario in new_findings(folder, checked, lambda file: (file in known) == shared):
-                if self.tells_apart(engine, scenario):
-                    result.finding, result.shared_cause = str(scenario), shared
+                if not self.tells_apart(engine, scenario):
+                    continue
+                short = self.shrunk(engine, scenario)
+                if self.tells_apart(engine, short):
+                    result.finding, result.shared_cause = str(short), shared
                     return True
             return False
 

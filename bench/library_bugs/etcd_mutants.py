@@ -38,9 +38,11 @@ def measure(name: str, edit: Edit, library: Library, detector: Detector, seconds
     except DoesNotCompile:
         return Result(NOT_COMPILED, 0, detector.build)
     engine = ["--engine", str(built)]
-    result = detector.conformance(name, engine, [str(built)])
+    # The search comes first, because it can stop at the first finding.
+    result = detector.fuzz(name, engine, seconds)
     if not result.finding:
-        result = detector.fuzz(name, engine, seconds)
+        second = detector.conformance(name, engine, [str(built)])
+        result = second if second.finding else result
     if result.finding:  # a survivor's engine stays, so that it can be examined
         shutil.rmtree(built.parent)
     return result

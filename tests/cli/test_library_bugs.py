@@ -125,6 +125,7 @@ def a_scenario_counts_only_if_the_edit_makes_it_fail(t):
 def a_search_stops_at_the_first_finding_that_counts(t):
     result = detector(t).fuzz("bug", BUG, 100)
     check(result.finding and result.cpu_s < 100 and not result.shared_cause, result)
+    check(result.finding.endswith("-shrunk.scenario"), result)
     t.wavetank("run", "--no-trace", *BUG, result.finding).expect(1)
 
 
