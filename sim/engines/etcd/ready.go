@@ -93,6 +93,9 @@ func (s *server) handleAsynchronously(a *wavetank.Answer, messages []*pb.Message
 // appendAsynchronously handles a MsgStorageAppend. By its contract, everything must be durable before
 // a response is delivered. Only a new commit index without responses waits for the next write.
 func (s *server) appendAsynchronously(a *wavetank.Answer, m *pb.Message) {
+	if m.Term != nil { // a storage thread sees only this message, and not the Ready
+		s.hard = hardState{m.GetTerm(), m.GetVote(), m.GetCommit()}
+	}
 	voted := s.hard.term != s.saved.term || s.hard.vote != s.saved.vote
 	if voted || len(m.Entries) > 0 || m.Snapshot != nil || s.hard != s.saved && len(m.Responses) > 0 {
 		s.write(a, m.Snapshot, m.Entries)
