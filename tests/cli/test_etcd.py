@@ -106,7 +106,8 @@ def each_mode_uses_the_library_in_its_way(t):
             propose n1 "add 1" as next; settle; expect next ok""",
         "conf_change_v2": """
             cluster 3; option modes "conf_change_v2"; preset elected n1; remove n3 as gone; settle
-            expect gone ok and n1 config n1 n2 last 2""",
+            expect gone ok and n1 config n1 n2 last 2; demote n2 as demoted; settle
+            expect demoted ok and n1 config n1 learners n2 last 4""",
     })
 
 

@@ -112,8 +112,12 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 	context := binary.BigEndian.AppendUint64(nil, ticket)
 	one := func(t pb.ConfChangeType) pb.ConfChangeI {
 		if s.node.Mode(modeChangeV2) {
-			return &pb.ConfChangeV2{Context: context,
+			change := &pb.ConfChangeV2{Context: context,
 				Changes: []*pb.ConfChangeSingle{{Type: t.Enum(), NodeId: &who}}}
+			if c.What == "demote" { // no other request reaches the library's LearnersNext
+				change.Transition = pb.ConfChangeTransitionJointImplicit.Enum()
+			}
+			return change
 		}
 		return &pb.ConfChange{Type: t.Enum(), NodeId: &who, Context: context}
 	}
