@@ -2,8 +2,8 @@
 
 A finding counts if its scenario fails with the edit and passes without it.  An unchanged library
 has findings too, and an edit can move one of them to a long run that passes without the edit.  So
-a finding is shrunk before it counts.  A cause that the unchanged library is known to have is checked
-only at the end of the search, and is marked.
+a finding is shrunk before it counts.  A cause that the unchanged library is known to have is
+checked only at the end of the search, and is marked.
 """
 
 import argparse
