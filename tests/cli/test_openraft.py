@@ -73,6 +73,9 @@ def its_design_is_not_accused(t):
         "unsaved_commit_makes_no_read_stale": """
             cluster 3; preset elected n1; propose n1 "add 1"; disk n1 fail; settle; disk n1 ok
             restart n1; read n1 "get" as one; await one ok within 1s""",
+        "new_leader_ends_a_joint_configuration": """
+            cluster 2; tolerant; preset elected n1; remove n2 at n1; elect n2
+            await n1 config n1 learners n2 within 5s""",
         "late_refusal_reaches_the_client": """
             cluster 3; await leader within 1s; propose leader "add 1" as one; advance 100ms
             expect one retry""",

@@ -27,6 +27,8 @@ struct Server {
     leads: Option<bool>,
     /// The end of the lease that it has granted to its leader.
     leased_until: u64,
+    /// Each running membership change holds a clone.
+    changing: Arc<()>,
     /// The leadership that is being transferred, and its target.
     transfer: Option<(VoteOf<C>, u64)>,
 }
@@ -55,6 +57,17 @@ impl Server {
     }
     fn task<F: Future>(&self, task: impl FnOnce(Raft) -> F) -> impl Future<Output = F::Output> {
         Seeded::scope(self.store.node.seed, task(self.raft().clone()))
+    }
+    fn change_members(
+        &self,
+        how: ChangeMembers<u64, ()>,
+        retain: bool,
+    ) -> impl Future<Output = Done> {
+        let changing = self.changing.clone();
+        self.task(move |raft| async move {
+            let _changing = changing;
+            raft.change_membership(how, retain).await.map(drop).map_err(refusal)
+        })
     }
     /// While its core waits for a write, openraft would refuse only later.
     fn leading(&self) -> Done {
@@ -111,7 +124,15 @@ impl wavetank::Server for Server {
             let new = Raft::new(id, Arc::new(config), store.clone(), store.clone(), store.clone());
             tasks.run(Seeded::scope(seed, new)).expect("a start without a write").unwrap()
         });
-        Server { raft, store, tasks, leads: None, leased_until: 0, transfer: None }
+        Server {
+            raft,
+            store,
+            tasks,
+            leads: None,
+            leased_until: 0,
+            changing: Arc::default(),
+            transfer: None,
+        }
     }
     /// openraft suggests timeouts as short as a heartbeat interval. Late replies lengthen them.
     fn receive(&mut self, message: Message) -> Done {
@@ -135,6 +156,12 @@ impl wavetank::Server for Server {
     fn timer(&mut self, timer: Timer) -> Done {
         let pre_vote = self.store.node.pre_vote;
         self.leads = None;
+        // Finishing the change of an earlier leader is the application's job.
+        let joint = !self.store.newest_members().outgoing.is_empty();
+        if timer == Timer::Heartbeat && joint && Arc::strong_count(&self.changing) == 1 {
+            let leave = self.change_members(ChangeMembers::AddVoterIds(BTreeSet::new()), true);
+            self.tasks.run(leave);
+        }
         let task = self.task(move |raft| async move {
             match timer {
                 Timer::Election => raft.trigger().elect(pre_vote).await,
@@ -218,12 +245,9 @@ impl wavetank::Server for Server {
                 return Ok(());
             }
         };
-        let task = self.task(move |raft| async move {
-            raft.change_membership(changes, retain).await.map_err(refusal)?;
-            port.act(move |answer| answer.done(ticket));
-            Ok(())
-        });
-        self.tasks.request(ticket, task)
+        let task = self.change_members(changes, retain);
+        let done = move |()| port.act(move |answer| answer.done(ticket));
+        self.tasks.request(ticket, async move { task.await.map(done) })
     }
     fn snapshot(&mut self, snapshot: wavetank::Snapshot) -> Done {
         if self.store.take_snapshot(snapshot) {
