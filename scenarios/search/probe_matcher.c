@@ -44,9 +44,12 @@ static search_move probe_begun_by(const sim *t, const sim_event *e)
         return (search_move){.verb = MOVE_PROBE_WRITE};
     if (is(verb, "read") && node && is_fair(t, read_probe(t, node), node, 0))
         return (search_move){.verb = read_probe(t, node), .node = node};
-    for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++)
-        if (is(verb, changes[i].command) && is_fair(t, changes[i].verb, other, node))
-            return (search_move){.verb = changes[i].verb, .node = other, .other = node};
+    for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++) {
+        /* The command names the server first, and the leader after `at`. */
+        const search_move change = {.verb = changes[i].verb, .node = other, .other = node};
+        if (is(verb, changes[i].command) && search_is_fair(t, &change))
+            return change;
+    }
     return (search_move){0};
 }
 

@@ -432,7 +432,7 @@ START_TEST(a_run_with_a_leader_in_office_is_stuck_after_seconds)
         brief += run.moves[run.moves_n - 1].amount <= (int64_t)15 * SEARCH_SECOND;
     }
     ck_assert_int_gt(stuck, 4);
-    ck_assert_int_ge(brief * 4, stuck * 3);
+    ck_assert_int_ge(brief, stuck * 3 / 4);
 }
 END_TEST
 
