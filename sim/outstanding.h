@@ -6,7 +6,8 @@
 
 /* When the node last changed its role; 0: never. */
 sim_us sim_role_since(const sim *t, sim_id node);
-/* When its pending writes will be durable in timed mode; 0: it has none. */
+/* No further write is durable before this in timed mode, even if `settle` has completed the
+ * earlier ones. */
 sim_us sim_disk_idle_at(const sim *t, sim_id node);
 /* Whether the node has a membership change that is neither answered nor in its log. */
 bool sim_change_is_open(const sim *t, sim_id node);

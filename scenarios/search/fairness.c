@@ -124,9 +124,10 @@ static bool is_idle(const sim *t, sim_id leader, sim_set present)
     if (!leader || sim_queue_length(t) || !is_undisputed(t, leader, present))
         return false;
     const sim_view *l = sim_view_of(t, leader);
+    const sim_us soon = sim_now(t) + 2 * search_hop_time(sim_node_options_of(t, leader));
     for (sim_id id = 0; (id = sim_next(present, id));) {
         const sim_view *v = sim_view_of(t, id);
-        if (v->term > l->term || sim_disk_is_busy(t, id) ||
+        if (v->term > l->term || sim_disk_is_busy(t, id) || sim_disk_idle_at(t, id) > soon ||
             (sim_has(search_members(l), id) &&
              (v->last.index != l->last.index || v->last.term != l->term)))
             return false;

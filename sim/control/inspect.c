@@ -260,7 +260,7 @@ sim_us sim_role_since(const sim *t, sim_id node)
 
 sim_us sim_disk_idle_at(const sim *t, sim_id node)
 {
-    return sim_disk_is_busy(t, node) ? node_of(t, node)->disk.last_due : 0;
+    return node_of(t, node)->disk.last_due;
 }
 
 bool sim_change_is_open(const sim *t, sim_id node)

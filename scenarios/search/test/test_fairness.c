@@ -172,6 +172,7 @@ static const struct {
     {ELECTED, MOVE_PROBE_RECONFIGURE, true},
     {ELECTED "crash n2\n", MOVE_PROBE_RECONFIGURE, false},
     {ELECTED, MOVE_PROBE_HANDOVER, true},
+    {ELECTED "disk n3 slow 400ms\n" WRITE "disk n3 ok\n", MOVE_PROBE_HANDOVER, false},
     {ELECTED "isolate n3\n" WRITE "heal\n", MOVE_PROBE_HANDOVER, false},
     {ELECTED "link n1 -> n3 loss 1%\n", MOVE_PROBE_HANDOVER, false},
     {SET("latency 20ms"), MOVE_PROBE_HANDOVER, false},
