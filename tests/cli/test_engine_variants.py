@@ -128,7 +128,7 @@ def a_withheld_noop_follows_its_release(t):
 
 @test
 def fuzz_finds_a_bug_that_the_substitute_noop_hides(t):
-    findings = fuzz(t, "no_noop commits_old_terms", "1..30")
+    findings = fuzz(t, "no_noop commits_old_terms", "31..60")
     check(any("hold noop" in f and "counting replicas" in f for f in findings), findings)
 
 
