@@ -207,6 +207,48 @@ def a_slide_draws_every_cut(t):
 
 
 @test
+def an_attempt_that_only_opens_a_session_says_so(t):
+    texts = draw(t, 'cluster 2; preset elected n1; request c "add 1"; advance 40ms')
+    t.wavetank("render", "-q", *FORMATS, "out/json").expect(0)
+    for text in texts + texts_of(t, "a_1"):
+        check(text.count("client asks") == 2 and text.count("first opens a session") == 1, text)
+
+
+@test
+def a_retry_stands_below_the_answer_that_caused_it(t):
+    script = 'cluster 3; preset elected n1; crash n1; request c "add 1" to n2; advance 1ms'
+    for text in draw(t, script):
+        check(0 < text.find("told: not_leader") < text.find("told: timeout"), text)
+
+
+@test
+def a_failure_names_its_request_if_a_later_one_could_be_meant(t):
+    script = 'cluster 2; preset elected n1; propose n1 "add 1" as one; propose n1 "add 2"; crash n1'
+    for text in draw(t, script):
+        check("for one: add 1" in text and "for add 2" not in text, text)
+
+
+@test
+def two_answers_are_no_range(t):
+    script = 'cluster 2; preset elected n1; propose n1 "add 1"; propose n1 "add 2"; settle'
+    all_say(draw(t, script), "client told ×2: 1, 3")
+
+
+@test
+def a_heartbeat_reply_without_an_index_claims_none(t):
+    script = "cluster 2; preset elected n1; inject n2 -> n1 AppendEntriesReply ok yes; settle"
+    for text in draw(t, script):
+        check("ok T1" in text and "match 0" not in text, text)
+
+
+@test
+def mermaid_is_left_to_wrap_the_label_of_a_loop(t):
+    draw(t, "cluster 3; preset elected n1; isolate n3; advance 2s")
+    labels = re.findall(r"^ *loop (.*)", t.read("out/mermaid/a_1.mmd"), re.M)
+    check(max(map(len, labels)) > 70 and "<br/>" not in "".join(labels), labels)
+
+
+@test
 def run_takes_a_theme(t):
     for theme, light, dark in ("light", True, False), ("dark", False, True), ("auto", True, True):
         draw(t, "cluster 1", "--theme", theme)

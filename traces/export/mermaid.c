@@ -56,7 +56,10 @@ static void put_label(writer *w, const statement *x)
     const bool can_lead =
         x->kind == STATEMENT_ARROW || x->kind == STATEMENT_NOTE || x->kind == STATEMENT_LINKS;
     sim_text_put(w->out, can_lead && w->all.has_pale && !x->pale ? "● " : "");
-    markup_text(&mermaid, x->text, "", "", w->out);
+    /* Mermaid fits a loop's label into its frame only if the label has no line break. */
+    markup syntax = mermaid;
+    syntax.line_break = x->kind == STATEMENT_LOOP ? " " : mermaid.line_break;
+    markup_text(&syntax, x->text, "", "", w->out);
     sim_text_char(w->out, '\n');
 }
 

@@ -253,12 +253,24 @@ static const char *times_words(sim_arena *a, uint32_t count)
     return count > 1 ? words_join(a, " ×", words_number(a, count), NULL) : "";
 }
 
-static void say_request(sim_arena *a, const effect *x, pieces *out)
+/* A client without a session sends its command twice: the first attempt only registers it. */
+static bool opens_session(const trace *t, const trace_event *request)
 {
+    const trace_event *next = request + 1;
+    return request->seq < t->events_n && next->cause == request->seq &&
+           next->kind == SIM_EVENT_APPEND && next->as->append.n &&
+           next->as->append.entries[0].kind == SIM_ENTRY_SESSION;
+}
+
+static void say_request(excerpt *s, const effect *x, pieces *out)
+{
+    sim_arena *a = &s->arena;
     const char *first = x->e->as->request.command, *last = x->last->as->request.command;
     pieces_add(out, LOOK_CLIENT,
                words_join(a, "client asks", times_words(a, x->count), ": ", first,
                           x->differ ? " … " : NULL, last, NULL));
+    if (opens_session(s->t, x->e))
+        pieces_add(out, LOOK_DIM, "first opens a session");
 }
 
 const char *answer_words(const trace_event *e)
@@ -267,12 +279,40 @@ const char *answer_words(const trace_event *e)
     return *answer ? answer : sim_status_name(e->as->request.status);
 }
 
-static void say_response(sim_arena *a, const effect *x, pieces *out)
+enum { REQUEST_DISTANCE_MAX = 20000 }; /* events between a request and its response */
+
+/* The request of a response, if the node has received another one since; else NULL. */
+static const trace_event *overtaken_request(const trace *t, const trace_event *response)
 {
+    bool overtaken = false;
+    for (const trace_event *e = response;
+         e > t->events && response - e < REQUEST_DISTANCE_MAX;) {
+        if ((--e)->kind != SIM_EVENT_REQUEST || e->node_id != response->node_id)
+            continue;
+        if (e->as->request.id == response->as->request.id)
+            return overtaken ? e : NULL;
+        overtaken = true;
+    }
+    return NULL;
+}
+
+static void say_response(excerpt *s, const moment *m, const effect *x, pieces *out)
+{
+    sim_arena *a = &s->arena;
+    const char *between = x->count == 2 ? ", " : " … ";
     const bool good = x->e->as->request.status == SIM_STATUS_OK;
     pieces_add(out, good ? LOOK_CLIENT : LOOK_TROUBLE,
                words_join(a, "client told", times_words(a, x->count), ": ", answer_words(x->e),
-                          x->differ ? " … " : NULL, answer_words(x->last), NULL));
+                          x->differ ? between : NULL, answer_words(x->last), NULL));
+    /* A reader takes an answer for that of the latest request. */
+    const trace_event *request =
+        x->count == 1 && (!good || m->marks) ? overtaken_request(s->t, x->e) : NULL;
+    if (request) {
+        const char *name = trace_or_empty(request->as->request.name);
+        pieces_add(
+            out, LOOK_DIM,
+            words_join(a, "for ", name, *name ? ": " : "", request->as->request.command, NULL));
+    }
 }
 
 /* Old and new members in joint consensus are two lines. */
@@ -343,10 +383,10 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         say_removed(s, x, out);
         break;
     case SIM_EVENT_REQUEST:
-        say_request(a, x, out);
+        say_request(s, x, out);
         break;
     case SIM_EVENT_RESPONSE:
-        say_response(a, x, out);
+        say_response(s, m, x, out);
         break;
     case SIM_EVENT_CONFIG:
         say_members(a, x, out);
@@ -383,7 +423,7 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
             pieces_add(out, LOOK_DIM, how);
         break;
     case SIM_EVENT_SEND: /* that waited for the disk */
-        pieces_add(out, LOOK_DIM, "is on disk");
+        pieces_add(out, LOOK_DIM, "write is on disk");
         break;
     case SIM_EVENT_NOTE: /* from a log */
         pieces_add(out, trace_observes_obstacle(e) ? LOOK_TROUBLE : LOOK_DIM,

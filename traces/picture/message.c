@@ -210,8 +210,12 @@ static const char *fields_of(excerpt *s, const moment *m)
     sim_arena *a = &s->arena;
     const trace_envelope *is = trace_envelope_of(m->received_last->send);
     if (is->rpc == TRACE_RPC_APPEND && is->reply && is->answer != TRACE_NO &&
-        trace_own(is, "match", TRACE_NUMBER))
-        return own_words(a, m, "match ", "match", "");
+        trace_own(is, "match", TRACE_NUMBER)) {
+        /* etcd and raft-rs answer a heartbeat without an index, and "match 0" would claim that
+         * the logs have nothing in common. */
+        const char *match = own_words(a, m, "match ", "match", "");
+        return strcmp(match, "match 0") != 0 ? match : terms_words(a, m);
+    }
     if (is->rpc == TRACE_RPC_SNAPSHOT && !is->reply)
         return chunk_words(a, m);
     if (is->rpc == TRACE_RPC_SNAPSHOT && is->answer) {

@@ -118,6 +118,14 @@ static int32_t below_causes(const moment *m, int32_t row)
     return row;
 }
 
+/* No arrow leads from an answer to the client's next attempt at another node. */
+static bool is_retry(const excerpt *s, const moment *m)
+{
+    const trace_event *e = m->head.first;
+    return e && e->kind == SIM_EVENT_REQUEST && e->cause &&
+           s->t->events[e->cause - 1].kind == SIM_EVENT_RESPONSE;
+}
+
 static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
 {
     size_t *places = sim_arena_take(&s->arena, ((size_t)rows_n + 1) * sizeof *places);
@@ -141,7 +149,7 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
     for (size_t i = 0; i < list->n; i++) {
         moment *m = list->at[i];
         find_side(s, m);
-        if (m->script || m->column < 0 || m->at_us / 1000 != ms)
+        if (m->script || m->column < 0 || m->at_us / 1000 != ms || is_retry(s, m))
             top = bottom + 1;
         ms = m->at_us / 1000;
         int32_t row = below_causes(m, top);
