@@ -2,8 +2,7 @@
  * panics. */
 #ifndef TRACES_CRASH_OUTPUT_H
 #define TRACES_CRASH_OUTPUT_H
-#include <stdbool.h>
-#include <stddef.h>
+#include "traces/trace.h"
 
 enum { CRASH_LINE_BYTES = 400 };
 
@@ -13,5 +12,8 @@ bool crash_output_next_line(const char **text, char line[CRASH_LINE_BYTES], size
 bool crash_output_is_frame(const char *line);
 /* Copies the last line that says what went wrong. False: there is none. */
 bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES]);
+/* The same for the note of trace_engine_failure(). */
+bool trace_crash_message(const trace *t, const trace_event *note,
+                         char message[CRASH_LINE_BYTES]);
 
 #endif

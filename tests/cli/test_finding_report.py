@@ -6,7 +6,7 @@ import shlex
 import shutil
 import sys
 
-from harness import ROOT, bugs_that_can_be, check, main, test
+from harness import ROOT, bugs_that_can_be, check, main, needs_bugs, test
 
 TWO_LEADERS = """scenario "%s"
 cluster 3
@@ -78,6 +78,19 @@ def it_has_all_that_a_maintainer_needs(t):
 def a_crash_shows_its_stack_without_folders(t):
     text, _ = hosted(t, "crash")
     check("**Harm:** A server fails" in text and "no room in …/engine.py" in text, text)
+    check(re.search(r"^\*\*Harm.*; its message is: .*no room in …/", text, re.M), text)
+
+
+@test
+def the_section_of_a_cause_is_drawn_too(t):
+    needs_bugs(t)
+    t.write("x.scenario", 'cluster 3\nsection "First"\ntimeout n1\n'
+            'settle only n1 n2 until n1 leader\n'
+            'section "Idle"\nexpect n1 leader\nsection "Second"\n'
+            "timeout n3\nsettle only n2 n3\n")  # fmt: skip
+    text = report_of(t, "x.scenario", "--bug", "vote_twice")
+    diagrams = blocks(text, "mermaid")
+    check(len(diagrams) == 2 and "First" in diagrams[0] and "Violated" in diagrams[1], text)
 
 
 @test

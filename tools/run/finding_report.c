@@ -4,9 +4,12 @@
 #include "sim/base/hash.h"
 #include "sim/engine_settings.h"
 #include "tools/run/machine_paths.h"
+#include "traces/crash_output.h"
+#include "traces/dependencies.h"
 #include "traces/harm.h"
 #include "traces/library_text.h"
 #include "traces/mermaid.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting.h"
 
 #include <ctype.h>
@@ -123,6 +126,10 @@ static void put_harm(report *r)
         sim_text_format(&lines, "Unknown, because %s", outcome->where.text);
     } else if (outcome->engine_failed) {
         sim_text_format(&lines, "A server fails: %s", outcome->where.text);
+        const trace_event *note = trace_engine_failure(t);
+        char message[CRASH_LINE_BYTES];
+        if (note && trace_crash_message(t, note, message))
+            sim_text_format(&lines, "\nIts message is: %s", message);
     } else if (outcome->expected && outcome->actual) {
         sim_text_format(&lines, "Line %u expects %s, but finds %s", outcome->line,
                         outcome->expected, outcome->actual);
@@ -176,8 +183,44 @@ static void add_evidence(report *r)
     add_block(r, "text");
 }
 
+/* Whether the section has a fact of the violation, or a loss that led to it. */
+static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t section)
+{
+    for (size_t i = 0; i < 2; i++)
+        if (d->facts[i] && t->events[d->facts[i] - 1].section == section)
+            return true;
+    for (uint32_t i = 0; i < d->losses_n; i++)
+        if (t->events[d->losses[i].seq - 1].section == section)
+            return true;
+    return false;
+}
+
+static void add_earlier_diagrams(report *r)
+{
+    enum { EARLIER_BYTES_MAX = 10000 }; /* trackers limit the length of an issue */
+    const trace *t = r->ran->trace;
+    const size_t start = r->out.len;
+    trace_dependencies causes;
+    trace_dependencies_of(t, r->failure, &causes);
+    for (uint32_t section = 1; section < r->failure->section; section++) {
+        if (!has_cause(t, &causes, section) || !trace_mermaid_section(t, section, &r->piece))
+            continue;
+        const bool fits = r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX;
+        sim_text_format(&r->out, "## Messages of section %" PRIu32 "\n\n", section);
+        if (fits)
+            add_block(r, "mermaid");
+        else
+            sim_text_put(&r->out,
+                         "The diagram is too long; add `--mermaid` to the command.\n\n");
+        sim_text_clear(&r->piece);
+    }
+    trace_dependencies_free(&causes);
+}
+
 static void add_diagram(report *r)
 {
+    if (r->failure && r->failure->kind == SIM_EVENT_VIOLATION)
+        add_earlier_diagrams(r);
     if (!trace_mermaid_section(r->ran->trace, 0, &r->piece))
         return;
     sim_text_format(&r->out, "## Messages of the %s\n\n",
@@ -204,7 +247,8 @@ static void add_scenario(report *r, const char *file)
     const scenario_file *files = scenario_files(r->scenario, &files_n);
     const bool is_expanded = files_n > 1 || scenario_combinations_n(r->scenario);
     sim_text_format(&r->out, "## Reproduce\n\nSave this as `%s`%s.\n\n", file,
-                    is_expanded ? " (the line numbers above are those before expansion)" : "");
+                    is_expanded ? " (line numbers in this report are those before expansion)"
+                                : "");
     if (is_expanded) {
         search_flatten_with_titles(r->scenario, false, &r->piece);
     } else {

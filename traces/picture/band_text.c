@@ -78,21 +78,6 @@ static const char *fact_words(excerpt *s, const trace_event *e, int fact)
                         fact ? e->as->violation.other_seq : e->as->violation.one_seq);
 }
 
-/* The library's output belongs to the call that failed. */
-static void add_crash_message(excerpt *s, moment *m, const trace_event *note)
-{
-    const trace_event *const events[] = {note,
-                                         note->cause ? &s->t->events[note->cause - 1] : note};
-    char line[CRASH_LINE_BYTES];
-    for (size_t i = 0; i < 2; i++) {
-        if (events[i]->library &&
-            crash_output_message(trace_or_empty(events[i]->library->output), line)) {
-            moment_add_text(s, m, LOOK_STRONG, NULL, words_join(&s->arena, line, NULL));
-            return;
-        }
-    }
-}
-
 /* "here" would mislead about a loss in another section. */
 static const char *loss_sentence(excerpt *s, const trace_loss *loss)
 {
@@ -110,7 +95,9 @@ static void add_failure(excerpt *s, moment *m)
         moment_add_text(s, m, LOOK_TROUBLE, NULL,
                         words_join(a, "The engine failed on ", e->node, NULL));
         moment_add_text(s, m, LOOK_PLAIN, NULL, e->as->text.text);
-        add_crash_message(s, m, e);
+        char line[CRASH_LINE_BYTES];
+        if (trace_crash_message(s->t, e, line))
+            moment_add_text(s, m, LOOK_STRONG, NULL, words_join(a, line, NULL));
     } else if (e->kind == SIM_EVENT_EXPECT) {
         moment_add_text(s, m, LOOK_TROUBLE, NULL, "Expectation failed");
         moment_add_text(s, m, LOOK_PLAIN, NULL,

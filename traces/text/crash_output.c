@@ -54,3 +54,16 @@ bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES])
     }
     return *message != '\0';
 }
+
+bool trace_crash_message(const trace *t, const trace_event *note,
+                         char message[CRASH_LINE_BYTES])
+{
+    /* The library's output belongs to the call that failed. */
+    const trace_event *const events[] = {note,
+                                         note->cause ? &t->events[note->cause - 1] : note};
+    for (size_t i = 0; i < 2; i++)
+        if (events[i]->library && events[i]->library->output &&
+            crash_output_message(events[i]->library->output, message))
+            return true;
+    return false;
+}
