@@ -118,10 +118,20 @@ static bool timers_are_far(const sim *t, sim_id leader, sim_set nodes, uint32_t 
            (beat <= sim_now(t) + o->heartbeat * 5 / 4 || beat == SIM_US_MAX);
 }
 
+/* A leader that resumes after a restart has heard no quorum yet, although its log is complete.
+ */
+static bool may_have_just_resumed(const sim *t, sim_id leader)
+{
+    return sim_engine_of(t)->leader_resumes &&
+           sim_now(t) < sim_role_since(t, leader) +
+                            sim_node_options_of(t, leader)->election_timeout.high;
+}
+
 /* The leader has finished all its work, so it has no reason to refuse a valid request. */
 static bool is_idle(const sim *t, sim_id leader, sim_set present)
 {
-    if (!leader || sim_queue_length(t) || !is_undisputed(t, leader, present))
+    if (!leader || sim_queue_length(t) || !is_undisputed(t, leader, present) ||
+        may_have_just_resumed(t, leader))
         return false;
     const sim_view *l = sim_view_of(t, leader);
     const sim_us soon = sim_now(t) + 2 * search_hop_time(sim_node_options_of(t, leader));

@@ -306,11 +306,28 @@ static bool is_isolated(const sim *t, sim_id id)
     return true;
 }
 
+/* A server that has missed its removal keeps deposing leaders (thesis 4.2.3).  Then there are
+ * moments without one, and a wait that also names that server ends at any of them. */
+static bool has_unaware_removed_voter(const sim *t, sim_set present)
+{
+    const sim_view *newest = sim_view_of(t, 1);
+    for (sim_id id = 2; id <= (sim_id)sim_nodes(t); id++)
+        if (sim_view_of(t, id)->commit > newest->commit)
+            newest = sim_view_of(t, id);
+    const sim_set removed = present & ~search_members(newest);
+    for (sim_id id = 0; (id = sim_next(removed, id));)
+        if (sim_has(sim_view_of(t, id)->voters | sim_view_of(t, id)->outgoing, id))
+            return true;
+    return false;
+}
+
 /* For the probes that any leader can satisfy. */
 static const search_symptom *cluster_symptom(const sim *t, const search_move *m,
                                              sim_set present)
 {
     const sim_id leader = search_leader_among(t, present);
+    if (m->verb == MOVE_PROBE_FOLLOW && !leader && has_unaware_removed_voter(t, present))
+        return NULL;
     if (!leader)
         return &no_leader;
     const sim_view *l = sim_view_of(t, leader);

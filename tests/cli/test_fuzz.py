@@ -76,7 +76,7 @@ def the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
 @test
 def no_progress_is_a_finding(t):
     for bug in ("quorum_heard_once", "no_noop", "newcomer_counts_at_once", "transfer_to_lagging"):
-        finding = fuzz(t, "--bug", bug, "--seeds", "1..600")[0][0]
+        finding = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0][0]
         check(finding["title"] == "no progress", finding)
         t.wavetank("run", "--no-trace", "--bug", bug, finding["file"]).expect(1)
         t.wavetank("run", "--no-trace", finding["file"]).expect(0)

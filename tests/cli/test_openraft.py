@@ -105,4 +105,21 @@ def the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     )
 
 
+@test
+def a_leader_that_has_just_resumed_may_refuse_a_change(t):
+    text = """cluster 3
+        preset elected n2
+        demote n1 at n2
+        settle
+        crash n2
+        restart n2
+        settle only n1 n2
+        drop n2 -> n3 AppendEntries
+        promote n1 at n2 as probe
+        await not probe pending within 5s
+        expect probe ok"""
+    shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
+    shrunk.expect(1, out="expect", not_out="an idle leader refuses")
+
+
 main()

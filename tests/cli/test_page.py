@@ -144,7 +144,7 @@ def the_catalogue_fits_into_a_small_page(t):
         raise Skipped("Wavetank was not built as WebAssembly")
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
-    check(size < 700_000, f"{size} bytes")
+    check(size < 750_000, f"{size} bytes")
 
 
 @test

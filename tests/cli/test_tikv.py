@@ -52,4 +52,17 @@ def the_adapter_keeps_the_librarys_contract(t):
             heal n1 <-> n3; heartbeat n1; settle; expect n3 snapshot 1@1"""})
 
 
+@test
+def a_server_that_a_pending_change_removes_need_not_follow_a_leader(t):
+    text = """cluster 3
+        timeout n1
+        isolate n2
+        advance 990ms
+        reconfigure n1
+        heal
+        await n1 n2 n3 follows leader within 1min"""
+    shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
+    shrunk.expect(1, out="expect", not_out="no progress")
+
+
 main()
