@@ -249,6 +249,13 @@ def mermaid_is_left_to_wrap_the_label_of_a_loop(t):
 
 
 @test
+def a_fold_does_not_lift_a_later_line_of_the_script(t):
+    script = "cluster 3; preset elected n1; advance 100ms; crash n1; advance 2s"
+    picture = draw(t, script)[0]
+    check(0 < picture.find("crash n1") < picture.find("advance 2s"), picture)
+
+
+@test
 def run_takes_a_theme(t):
     for theme, light, dark in ("light", True, False), ("dark", False, True), ("auto", True, True):
         draw(t, "cluster 1", "--theme", theme)

@@ -134,6 +134,18 @@ static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycle
     return line;
 }
 
+/* Whether the script of `m` would rise above an earlier line, which stands beside `lowest`, if
+ * it joined its fold. The next turn of a loop may: the fold only counts it. */
+static bool overtakes_script(const moment *m, const moment *fold, const moment *lowest)
+{
+    if (!m->script || !lowest || lowest->seq <= fold->seq)
+        return false;
+    for (const script_line *l = fold->script; l; l = l->next)
+        if (l->e->line == m->script->e->line)
+            return false;
+    return true;
+}
+
 static void fold_cycles(excerpt *s)
 {
     trace_cycle_range range = {s->first, s->last, .keeps = must_be_drawn, .self = s};
@@ -145,6 +157,7 @@ static void fold_cycles(excerpt *s)
     trace_cycles_recount(s->t, &cycles, stays_drawn, s);
     moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
     moment *hidden = sim_arena_take(&s->arena, sizeof *hidden); /* collects their script */
+    const moment *lowest = NULL; /* of those that are drawn with a script */
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         if (m->shown_in)
@@ -159,9 +172,13 @@ static void fold_cycles(excerpt *s)
             m->shown_in = hidden;
         } else if (m->cycle) {
             lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
-            add_script(lines[m->cycle], m);
-            put_into(lines[m->cycle], m);
+            moment *line = lines[m->cycle];
+            add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
+            put_into(line, m);
         }
+        const moment *drawn = m->shown_in ? m->shown_in : m;
+        if (!is_empty && drawn->script && (!lowest || drawn->seq > lowest->seq))
+            lowest = drawn;
     }
     free(lines);
     trace_cycles_free(&cycles);
