@@ -208,6 +208,28 @@ static bool is_name(const char *s)
     return good;
 }
 
+/* Why an engine in this language cannot have this name, or NULL. */
+static const char *why_name_is_taken(const char *language, const char *name)
+{
+    static const char by_cargo[] = "Cargo has a folder of this name beside the program";
+    static const struct {
+        const char *language; /* NULL: all */
+        const char *name, *why;
+    } taken[] = {
+        {NULL, "native", "it is the name of the built-in core"},
+        {"c", "raft", "the adapter would be raft.c, which is the template's library"},
+        {"rust", "build", by_cargo},
+        {"rust", "deps", by_cargo},
+        {"rust", "examples", by_cargo},
+        {"rust", "incremental", by_cargo},
+    };
+    for (size_t i = 0; i < sizeof taken / sizeof *taken; i++)
+        if (strcmp(taken[i].name, name) == 0 &&
+            (!taken[i].language || strcmp(taken[i].language, language) == 0))
+            return taken[i].why;
+    return NULL;
+}
+
 static int write_engine(const char *language, const char *path)
 {
     static const char header[] = "/sim/engine.h";
@@ -216,9 +238,11 @@ static int write_engine(const char *language, const char *path)
     sim_text_format(&place, "sim/engines/new/%s", language);
     sim_text_format(&installed, "share/wavetank/engines/new/%s", language);
     int code = CMD_USAGE;
-    if (!is_name(name)) {
-        cmd_mistake("it names files and functions: small letters, digits and _",
-                    "new: '%s' is no name for an engine", name);
+    const char *objection = is_name(name)
+                                ? why_name_is_taken(language, name)
+                                : "it names files and functions: small letters, digits and _";
+    if (objection) {
+        cmd_mistake(objection, "new: '%s' is no name for an engine", name);
     } else if (files_exists(path)) {
         refuse_overwriting(path);
     } else if (!binding_find_engines(&engines)) {
@@ -268,9 +292,9 @@ static int write_lab(const cmd_args *args, const char *path)
     solution.fields_n = cmd_values(args, FIELD, solution.fields);
     if (!from)
         return cmd_mistake(lab_example, "new: --engine lab needs --from PATH");
-    if (strcmp(solution.name, "native") == 0)
-        return cmd_mistake("it is the name of the built-in core",
-                           "new: '%s' is no name for an engine", solution.name);
+    const char *objection = why_name_is_taken("lab", solution.name);
+    if (objection)
+        return cmd_mistake(objection, "new: '%s' is no name for an engine", solution.name);
     if (files_exists(path))
         return refuse_overwriting(path);
     char absolute[PATH_MAX];

@@ -168,6 +168,40 @@ def other_folders_and_options_are_refused(t):
 
 
 @test
+def an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
+    for language in ("go", "rust"):
+        t.wavetank("new", "--engine", language, f"{language}/wavetank").expect(0)
+        before = contents(t, language)
+        upgrade(t, language).expect(2, err=f"but {language}/wavetank is one")
+        check(contents(t, language) == before, language)
+    for number, path in enumerate(("wavetank/__init__.py", "wavetank.py", "wavetank/Server.java",
+                                   "src/wavetank/mod.rs", "wavetank/run.go", "lab.json")):
+        t.write(f"own{number}/{path}", "mine")
+        upgrade(t, f"own{number}").expect(2, err="is no engine's folder with a binding")
+        check(contents(t, f"own{number}") == {path: b"mine"}, path)
+
+
+@test
+def a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t):
+    for language in LANGUAGES:
+        released(t, f"new/my_{language}", f"old_{language}")
+        t.wavetank("new", "--engine", language, language).expect(0)
+        Path(t.path(f"{language}/wavetank.lock")).unlink()
+        for folder in (language, f"old_{language}"):
+            for path, text in contents(t, folder).items():
+                t.write(f"{folder}/{path}", text.replace(b"\n", b"\r\n"))
+            upgrade(t, folder).expect(0, out=["kept", "now has"])
+
+
+@test
+def names_that_cannot_work_are_refused(t):
+    for language, name in (("c", "raft"), ("python", "native"), ("rust", "build")):
+        t.wavetank("new", "--engine", language, name).expect(2, err=f"'{name}' is no name")
+        check(not t.exists(name), f"{name} was written")
+    t.wavetank("new", "--engine", "go", "raft").expect(0)
+
+
+@test
 def a_plugin_has_nothing_to_renew(t):
     released(t, "new/my_c")
     before = contents(t)

@@ -105,6 +105,17 @@ static int plan(upgrade *u)
     return code;
 }
 
+/* A marker's name proves little: a team may keep its whole engine in a folder `wavetank`. Every
+ * binding has a file that tells the protocol's calls apart, and no adapter needs one. */
+static bool has_binding(const upgrade *u)
+{
+    bool found = u->has_lock;
+    for (const step *s = u->steps; !found && s < u->steps + u->steps_n; s++)
+        found = s->old_text.len && strstr(s->old_text.at, "\"hello\"") &&
+                strstr(s->old_text.at, "\"propose\"");
+    return found;
+}
+
 /* If the records describe this folder, a file that they do not name is the user's own. */
 static int refuse_users_file(const upgrade *u)
 {
@@ -209,6 +220,15 @@ static int report_no_binding(const char *folder)
             folder);
         return CMD_OK;
     }
+    sim_text inner = {0};
+    files_join(&inner, folder, "wavetank");
+    const bool has_inner_engine = binding_layout_of(inner.at) != NULL;
+    if (has_inner_engine)
+        cmd_mistake("nothing was changed; give that folder",
+                    "new: %s is no engine's folder, but %s is one", folder, inner.at);
+    sim_text_free(&inner);
+    if (has_inner_engine)
+        return CMD_USAGE;
     return cmd_mistake(
         "give a folder that `wavetank new --engine` wrote; a project that depends "
         "on a binding by path or URL upgrades it there (docs/own_repository.md)",
@@ -246,7 +266,7 @@ static int run(upgrade *u, const char *engines)
     sim_text_free(&lock);
     int code = plan(u);
     if (code == CMD_OK)
-        code = refuse_users_file(u);
+        code = has_binding(u) ? refuse_users_file(u) : report_no_binding(u->folder);
     return code == CMD_OK ? take_steps(u) : code;
 }
 
