@@ -34,9 +34,19 @@ def records_belong_to_their_event_and_cost_a_search_nothing(t):
     events = [
         line for line in t.lines("out/json/mine/first.trace.jsonl") if "library_output" in line
     ]
-    wanted = ('"RequestVote"', 'INFO mine::raft: is asked for its vote\\n"')
+    wanted = ('"RequestVote"', 'INFO engine::raft: is asked for its vote\\n"')
     check(events and all(text in event for event in events for text in wanted), events)
     t.wavetank("fuzz", "--engine", engine, "--seeds", "1..10").expect(0)
+
+
+@test
+def a_folder_may_have_the_name_of_a_dependency(t):
+    t.wavetank("new", "--engine", "rust", "wavetank").expect(0)
+    subprocess.run(
+        ["cargo", "build", "-q", "--target-dir", "target"], cwd=t.path("wavetank"), check=True
+    )
+    engine = "wavetank/target/debug/wavetank"
+    t.wavetank("run", "--engine", engine, "wavetank/first.scenario").expect(0, out="1 passed")
 
 
 main()

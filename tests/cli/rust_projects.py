@@ -84,4 +84,4 @@ def shared_template(t):
             replace(source, old, new)
         source.write_text(source.read_text(encoding="utf-8") + FAULTS, encoding="utf-8")
         cargo(folder, "build")
-    return folder / "target/debug/mine", next(folder.glob("target/debug/libmine.[sd][oy]*"))
+    return folder / "target/debug/mine", next(folder.glob("target/debug/libengine.[sd][oy]*"))

@@ -132,7 +132,7 @@ def program_and_library_report_a_panic_alike(t):
             "printed by the library",
             f"thread '{thread}' panicked at src/raft.rs:",
             "no such vote",
-            "at mine::raft::refuse_vote (mine/src/raft.rs:",
+            "at engine::raft::refuse_vote (mine/src/raft.rs:",
         ):
             check(text in report, f"{text!r} is missing in\n{report}")
         other = failure(t, library, fault).replace(str(library), str(program))

@@ -1,4 +1,4 @@
 //! The engine as a program. The adapter is in lib.rs.
 fn main() {
-    my_raft::main();
+    engine::main();
 }
