@@ -180,7 +180,7 @@ static void add_library_text(const trace *t, uint64_t seq, sim_text *out)
 {
     const trace_event *e = &t->events[seq - 1];
     if (trace_is_failure(e) || (seq == t->events_n && t->complete && *t->footer.why))
-        trace_guilty_output(t, e, cmd_colour(stdout), out);
+        trace_guilty_output(t, e, NULL, cmd_colour(stdout), out);
     if (!e->library)
         return;
     sim_text_format(

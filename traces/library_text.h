@@ -11,8 +11,10 @@ void trace_library_lines(const trace_event *e, const char *margin, uint32_t line
                          sim_text *out);
 /* Appends a heading, and the events of the failure's guilty steps with their lines.  If no
  * steps are known, as after a crash, these are the last events that have output.  Appends
- * nothing if there are no lines.  failure: NULL for the event of trace_failing_seq(). */
-void trace_guilty_output(const trace *t, const trace_event *failure, bool colour,
-                         sim_text *out);
+ * nothing if there are no lines.  failure: NULL for the event of trace_failing_seq().
+ * shown: NULL, or text that the reader has just seen.  Output that it contains, such as the
+ * stack of a crash, is shortened to its first and last line. */
+void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
+                         bool colour, sim_text *out);
 
 #endif

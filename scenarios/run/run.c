@@ -145,7 +145,7 @@ static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
     const sim_event_data as = {.expect = {r->outcome.expected, r->outcome.actual, false}};
     const trace_event asked = {.seq = seq, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
     trace_failure_report(r->trace, &asked, colour, out);
-    trace_guilty_output(r->trace, &asked, colour, out);
+    trace_guilty_output(r->trace, &asked, NULL, colour, out);
 }
 
 uint64_t run_failing_seq(const run *r)
@@ -215,6 +215,6 @@ void run_report(const run *r, bool colour, sim_text *out)
     else if (!q->details)
         explain_elect(r, colour, out);
     if (seq && !(q->expected && q->actual))
-        trace_guilty_output(r->trace, &r->trace->events[seq - 1], colour, out);
+        trace_guilty_output(r->trace, &r->trace->events[seq - 1], q->details, colour, out);
     trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
 }

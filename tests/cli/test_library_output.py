@@ -93,6 +93,15 @@ def a_report_has_the_output_of_the_guilty_steps(t):
 
 
 @test
+def a_report_shows_a_stack_once(t):
+    t.write("mock.py", MOCK.replace('"it gives up"', '"top\\nframe 1\\nframe 2\\nbottom"'))
+    t.scenario("x.scenario", "cluster 3\ntimeout n3\n")
+    report = t.wavetank("run", "--engine", engine(), "x.scenario").expect(1).out
+    check(report.count("frame 1") == 1, report)
+    check("| bottom" in section(report, "What the library printed last"), report)
+
+
+@test
 def the_debugger_and_the_page_show_it(t):
     run(t, "timeout n2; timeout n1").expect(0)
     seq = next(json.loads(line)["seq"] for line in t.lines(TRACE) if "timer of n1" in line)

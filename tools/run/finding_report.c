@@ -233,7 +233,7 @@ static void add_library_log(report *r)
     if (scenario_config(r->scenario)->engine == &sim_engine_native)
         return;
     sim_text_put(&r->out, "## The library's log\n\n");
-    trace_guilty_output(r->ran->trace, r->failure, false, &r->piece);
+    trace_guilty_output(r->ran->trace, r->failure, NULL, false, &r->piece);
     if (r->piece.len)
         add_block(r, "text");
     else

@@ -5,8 +5,9 @@
 #include "traces/dependencies.h"
 
 #include <stdlib.h>
+#include <string.h>
 
-enum { LINES_OF_AN_EVENT = 16, LAST_EVENTS = 4 };
+enum { LINES_OF_AN_EVENT = 16, LINES_OF_A_REPETITION = 3, LAST_EVENTS = 4 };
 
 /* ---- one event --------------------------------------------------------------------------- */
 
@@ -78,8 +79,7 @@ static void choose_last(const trace *t, const trace_event *failure, bool *chosen
     uint32_t n = 0;
     for (uint64_t seq = failure->seq; seq > 0 && n < LAST_EVENTS; seq--) {
         const trace_event *e = &t->events[seq - 1];
-        chosen[seq] =
-            e->library && e->library->output;
+        chosen[seq] = e->library && e->library->output;
         n += chosen[seq];
     }
 }
@@ -92,7 +92,22 @@ static bool has_library_text(const trace *t)
     return false;
 }
 
-void trace_guilty_output(const trace *t, const trace_event *failure, bool colour, sim_text *out)
+/* Whether `shown` has all lines of the text, in their order. */
+static bool is_shown(const char *text, const char *shown)
+{
+    sim_text wanted = {0};
+    for (const char *line = text; shown && line && *line; line = next_line(line)) {
+        sim_text_clear(&wanted);
+        sim_text_format(&wanted, "%.*s", (int)strcspn(line, "\n"), line);
+        if (wanted.len && (shown = strstr(shown, wanted.at)))
+            shown += wanted.len;
+    }
+    sim_text_free(&wanted);
+    return shown != NULL;
+}
+
+void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
+                         bool colour, sim_text *out)
 {
     if (!has_library_text(t))
         return;
@@ -118,7 +133,9 @@ void trace_guilty_output(const trace *t, const trace_event *failure, bool colour
         sim_text_put(out, "  ");
         trace_event_line(t, e, colour, out);
         sim_text_char(out, '\n');
-        put_lines(e->library->output, "      ", '|', LINES_OF_AN_EVENT, out);
+        const bool repeats = is_shown(e->library->output, shown);
+        put_lines(e->library->output, "      ", '|',
+                  repeats ? LINES_OF_A_REPETITION : LINES_OF_AN_EVENT, out);
         if (shows_reports)
             put_lines(e->library->reports, "      ", '=', LINES_OF_AN_EVENT, out);
     }
