@@ -95,6 +95,32 @@ def each_mode_uses_the_library_in_its_way(t):
             cluster 3; option modes "applied_on_disk"; preset elected n1; remove n3; settle
             propose n1 "add 1"; settle; propose n1 "add 2"; settle; crash n2; restart n2
             expect n2 config n1 n2 state "3"; snapshot n2; expect n2 snapshot 4@1""",
+        "a_new_server_gets_the_first_members_with_the_log": """
+            cluster 3; spare n4; option modes "applied_on_disk"; preset elected n1; add n4; settle
+            expect n4 config n1 n2 n3 n4; crash n4; restart n4; elect n4; expect n4 leader""",
+        "a_new_server_gets_its_members_with_a_snapshot": """
+            cluster 3; spare n4; option modes "applied_on_disk"; preset elected n1; isolate n4; add n4
+            settle; snapshot n1; heal; advance 100ms; expect n4 snapshot 2@1 config n1 n2 n3 n4""",
+        "a_follower_applies_late_and_does_not_campaign_before": """
+            cluster 3; option modes "background"; preset elected n1; remove n3; settle
+            expect n1 config n1 n2 and n2 config n1 n2 n3; campaign n2; expect n2 follower term 1
+            await n2 config n1 n2 within 1s; campaign n2; expect n2 term 2""",
+        "a_late_follower_catches_up_for_a_transfer": """
+            cluster 3; option modes "quotas background"; preset elected n1; propose n1 "add 1"; settle
+            remove n3; settle; transfer n1 -> n2; settle; expect n2 leader config n1 n2
+            add n3 as next; settle; expect next ok""",
+        "a_snapshot_overtakes_a_change_that_is_not_applied": """
+            cluster 4; option modes "background"; preset elected n1; remove n4; settle; isolate n2
+            add n4; settle; propose n1 "add 1"; settle; snapshot n1; heal; heartbeat n1; settle
+            expect n2 snapshot 4@1; advance 1s; expect n2 config n1 n2 n3 n4""",
+        "proposals_are_collected_while_an_entry_is_uncommitted": """
+            cluster 3; option modes "background"; preset elected n1; propose n1 "add 1"
+            propose n1 "add 2" as two; remove n3 as third; remove n2 as fourth; expect n1 last 2
+            settle; expect n1 last 5 and two ok "3"; expect third ok
+            expect fourth refused change_in_progress""",
+        "a_late_application_does_not_hide_a_commit": """
+            cluster 4; option modes "ticks background"; tolerant; isolate n2; elect n3
+            expect n3 commit 1; timeout n1; settle until n1 leader; advance 1s""",
         "transport_reports": """
             cluster 3; option modes "transport_reports"; preset elected n1; isolate n3
             propose n1 "add 1"; settle; snapshot n1; heal; hold InstallSnapshot; advance 140ms
@@ -109,6 +135,15 @@ def each_mode_uses_the_library_in_its_way(t):
             expect gone ok and n1 config n1 n2 last 2; demote n2 as demoted; settle
             expect demoted ok and n1 config n1 learners n2 last 4""",
     })
+
+
+@test
+def a_new_server_starts_without_a_configuration_if_the_application_stores_it(t):
+    for mode, peers in (("applied_on_disk", "[]"), ("quotas", "[1,2]")):
+        t.scenario("new.scenario", f'cluster 2\nspare n3\noption modes "{mode}"\n')
+        t.wavetank("run", "--engine", build(), "new.scenario",
+                   env={"WAVETANK_ENGINE_LOGS": mode}).expect(0)
+        check(f"newRaft 3 [peers: {peers}," in t.read(f"{mode}/n3.log"), t.read(f"{mode}/n3.log"))
 
 
 @test

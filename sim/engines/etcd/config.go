@@ -16,10 +16,11 @@ const (
 	modeTransportReports = "transport_reports"    // see transport_reports.go
 	modeQuotas           = "quotas"               // small limits on uncommitted and unapplied entries
 	modeChangeV2         = "conf_change_v2"       // ConfChangeV2 also for a single change
+	modeBackground       = "background"           // see background.go
 )
 
 var modes = []string{modeAdvance, modeTicks, modeStepDown, modeAppliedOnDisk, modeTransportReports,
-	modeQuotas, modeChangeV2}
+	modeQuotas, modeChangeV2, modeBackground}
 
 const uncommittedBytesMax = 64 // a few commands
 

@@ -49,6 +49,7 @@ type server struct {
 	clock   clock
 	random  seededReader
 	readyLoop
+	background
 	reports *transportReports // nil unless that mode is on
 
 	reads   []read
@@ -59,6 +60,7 @@ type server struct {
 	matchTerm uint64        // in which the match indexes were reported; 0: they may have changed
 	removed   bool          // it leads, but is no voter
 	removedAt time.Duration // since when
+	wakeAt    time.Duration // as requested from the simulator; 0: not at all
 }
 
 // read is an open read, with the term and the time of its last submission.
@@ -107,6 +109,7 @@ func (s *server) load() {
 func (s *server) newRawNode() {
 	must(s.disk.SetHardState(&pb.HardState{Term: new(s.hard.term), Vote: new(s.hard.vote),
 		Commit: new(s.hard.commit)}))
+	s.takeUnapplied() // the new library offers them again
 	var err error
 	s.raft, err = raft.NewRawNode(s.libraryConfig())
 	must(err)
@@ -125,6 +128,7 @@ func must(err error) {
 func (s *server) Pass(now time.Duration) {
 	currentRandom = &s.random
 	s.clock.pass(now)
+	s.applyAt = min(s.applyAt, now+s.stallMax()) // the clock may have been set back
 }
 
 func (s *server) Timer(t wavetank.Timer) error {
@@ -134,9 +138,27 @@ func (s *server) Timer(t wavetank.Timer) error {
 }
 
 func (s *server) Wake() error {
-	s.clock.(*tickClock).wake()
-	s.restartIfRemoved()
+	s.wakeAt = 0
+	if s.applyAt != 0 && s.applyAt <= s.node.Now() {
+		s.runApplyThread()
+	}
+	if ticks, ok := s.clock.(*tickClock); ok && ticks.next <= s.node.Now() {
+		ticks.wake()
+		s.restartIfRemoved()
+	}
 	return nil
+}
+
+// requestWake asks for the earlier of the next tick and the next run of the apply thread.
+func (s *server) requestWake(a *wavetank.Answer) {
+	at := s.applyAt
+	if ticks, ok := s.clock.(*tickClock); ok && (at == 0 || ticks.next < at) {
+		at = ticks.next
+	}
+	if at != 0 && at != s.wakeAt {
+		s.wakeAt = at
+		a.WakeAt(at)
+	}
 }
 
 // restartIfRemoved ends the leadership of a server that is no voter any more. Without
@@ -151,7 +173,7 @@ func (s *server) restartIfRemoved() {
 func (s *server) Receive(m *wavetank.Message) error {
 	in := s.received(m)
 	s.prev = append(s.prev, in.Index)
-	err := s.raft.Step(in)
+	err := s.step(in)
 	if in.GetType() == pb.MsgAppResp {
 		s.matchTerm = 0
 	}
@@ -163,7 +185,9 @@ func (s *server) Receive(m *wavetank.Message) error {
 }
 
 func (s *server) Propose(data []byte) error {
-	if s.raft.Propose(data) != nil {
+	if s.collectsProposals() {
+		s.collect(&pb.Entry{Data: data})
+	} else if s.raft.Propose(data) != nil {
 		return s.refusal()
 	}
 	return nil
@@ -184,6 +208,7 @@ func (s *server) Transfer(to string) error {
 	if id == s.id || !s.config().votes(id) {
 		return wavetank.UnknownNode
 	}
+	s.proposeCollected() // the library drops proposals during a transfer
 	s.raft.TransferLeader(id)
 	return nil
 }
@@ -253,15 +278,17 @@ func (s *server) furthest() (best uint64) {
 /* ---- what the library wants ---- */
 
 func (s *server) Answer(a *wavetank.Answer) {
+	s.beginAnswer()
 	s.submitReads()
 	s.handleReady(a)
+	s.endAnswer()
 	status, config := s.raft.BasicStatus(), s.config()
 	role := roles[status.RaftState]
 	if role == wavetank.Follower && config.learns(s.id) {
 		role = wavetank.Learner
 	}
 	a.State(wavetank.State{Role: role, Term: status.GetTerm(), Vote: s.node.NameOf(status.GetVote()),
-		Leader: s.node.NameOf(status.Lead), Commit: s.machine.newest().index, Members: &config.members,
+		Leader: s.node.NameOf(status.Lead), Commit: s.reportedCommit(), Members: &config.members,
 		Transferring: s.node.NameOf(status.LeadTransferee)})
 	s.leads = role == wavetank.Leader
 	if !s.leads {
@@ -273,6 +300,7 @@ func (s *server) Answer(a *wavetank.Answer) {
 	if removed := s.leads && !config.hasVote(s.id); removed != s.removed {
 		s.removed, s.removedAt = removed, s.node.Now()
 	}
+	s.requestWake(a)
 	s.clock.schedule(a)
 }
 

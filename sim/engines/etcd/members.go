@@ -168,6 +168,10 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		}
 		change = &pb.ConfChangeV2{Context: context}
 	}
+	if s.collectsProposals() {
+		s.collectChange(ticket, change)
+		return nil
+	}
 	if s.raft.ProposeConfChange(change) != nil {
 		return s.refusal()
 	}
@@ -236,6 +240,7 @@ func changeIn(e *pb.Entry) pb.ConfChangeI {
 }
 
 func (s *server) applyChange(a *wavetank.Answer, e *pb.Entry) *config {
+	s.proposeCollected() // a collected change was validated against the present membership
 	now := s.raft.ApplyConfChange(changeIn(e))
 	s.matchTerm = 0
 	if s.change != 0 && !now.GetAutoLeave() { // else the library goes on by itself

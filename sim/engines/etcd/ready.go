@@ -31,7 +31,7 @@ func (s *server) handleReady(a *wavetank.Answer) {
 	if s.synchronous && len(s.writes) > 0 {
 		return
 	}
-	for !(s.synchronous && s.writing) && s.raft.HasReady() {
+	for !(s.synchronous && s.writing) && (s.raft.HasReady() || s.stepPostponed()) {
 		ready := s.raft.Ready()
 		if h := ready.HardState; h != nil {
 			s.hard = hardState{h.GetTerm(), h.GetVote(), h.GetCommit()}
@@ -82,8 +82,7 @@ func (s *server) handleAsynchronously(a *wavetank.Answer, messages []*pb.Message
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
 		case raft.LocalApplyThread:
-			s.apply(a, m.Entries)
-			s.respond(m.Responses)
+			s.applyOrQueue(a, m)
 		default:
 			s.send(a, m, wavetank.Nothing)
 		}

@@ -27,6 +27,9 @@ func (s *server) apply(a *wavetank.Answer, entries []*pb.Entry) {
 	for _, e := range entries {
 		next := *s.machine.newest()
 		next.index = e.GetIndex()
+		if next.index == 1 && s.startsEmpty() {
+			next.config = s.applyFirstMembers()
+		}
 		if e.GetType() != pb.EntryNormal {
 			next.config = s.applyChange(a, e)
 		} else if len(e.Data) > 0 {
@@ -45,8 +48,13 @@ func lastOf(snapshot *pb.Snapshot) wavetank.EntryID {
 
 func (s *server) Snapshot(taken *wavetank.Snapshot) error {
 	index := taken.Last.Index
+	if index > s.machine.newest().index {
+		s.runApplyThread()
+	}
 	i := slices.IndexFunc(s.machine, func(state appliedState) bool { return state.index == index })
-	if i < 0 {
+	if index > s.machine.newest().index {
+		return errors.New("the application has not reached this entry")
+	} else if i < 0 {
 		return errors.New("the application on disk is already beyond this entry")
 	} else if index > s.raft.BasicStatus().Applied { // Compact forbids that
 		return errors.New("the library does not know yet that this entry is applied")
@@ -66,6 +74,7 @@ func (s *server) install(a *wavetank.Answer, snapshot *pb.Snapshot) {
 	data, digest := wavetank.SplitSnapshot(snapshot.Data)
 	a.Install(&wavetank.Snapshot{Last: lastOf(snapshot), Members: s.members(snapshot.Metadata.ConfState),
 		Data: data, Extra: []byte(digest)})
+	s.skipUnapplied()
 	s.restore(snapshot)
 }
 
@@ -96,6 +105,28 @@ func (s *server) durableState() []byte {
 	return text
 }
 
+// startsEmpty is true for a server that joins later. It has no configuration until it gets a
+// snapshot or applies the first entry.
+func (s *server) startsEmpty() bool {
+	n := s.node
+	return n.Mode(modeAppliedOnDisk) && !slices.Contains(n.Members.Voters, n.Name) &&
+		!slices.Contains(n.Members.Learners, n.Name)
+}
+
+// applyFirstMembers makes the changes with which Bootstrap would begin the log. Scenarios count
+// indexes without such entries, so the first entry stands for them.
+func (s *server) applyFirstMembers() *config {
+	var state *pb.ConfState
+	add := func(t pb.ConfChangeType, names []string) {
+		for _, id := range s.ids(names) {
+			state = s.raft.ApplyConfChange(&pb.ConfChange{Type: t.Enum(), NodeId: &id})
+		}
+	}
+	add(pb.ConfChangeAddNode, s.node.Members.Voters)
+	add(pb.ConfChangeAddLearnerNode, s.node.Members.Learners)
+	return s.newConfig(state)
+}
+
 // loadStateMachine uses the durable state if it lies within the log, which a damaged disk may have
 // shortened. Otherwise it begins at the snapshot, whose index may be 0.
 func (s *server) loadStateMachine(snapshot *pb.Snapshot) {
@@ -111,6 +142,8 @@ func (s *server) loadStateMachine(snapshot *pb.Snapshot) {
 		s.node.Answer.Restored(kept.Index, nil, kept.Digest)
 	case base > 0:
 		s.restore(snapshot)
+	case s.startsEmpty(): // Wavetank still shows the first members, as for every spare
+		s.machine = stateMachine{{0, wavetank.InitialDigest, &config{&pb.ConfState{}, s.node.Members}}}
 	default:
 		s.machine = stateMachine{{0, wavetank.InitialDigest, s.newConfig(snapshot.Metadata.ConfState)}}
 	}

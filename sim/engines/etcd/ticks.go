@@ -24,7 +24,7 @@ type tickClock struct {
 	skipped int // ticks that pass has just counted without acting on them
 
 	// As requested from the simulator; 0: not at all.
-	wakeAt, electionAt, heartbeatAt time.Duration
+	electionAt, heartbeatAt time.Duration
 }
 
 const electionTicksMin = 10 // as in etcd's server
@@ -55,7 +55,6 @@ func (c *tickClock) pass(now time.Duration) {
 }
 
 func (c *tickClock) wake() {
-	c.wakeAt = 0
 	c.next += c.tick
 	c.tickOnce()
 }
@@ -100,10 +99,6 @@ func (c *tickClock) received(m *pb.Message) {
 }
 
 func (c *tickClock) schedule(a *wavetank.Answer) {
-	if c.wakeAt != c.next {
-		c.wakeAt = c.next
-		a.WakeAt(c.next)
-	}
 	if !c.s.leads {
 		c.setTimer(a, wavetank.Election, &c.electionAt, min(*c.limit, 2*c.election)-*c.elapsed)
 		if c.heartbeatAt != 0 {
