@@ -270,8 +270,9 @@ def an_engine_that_always_hangs_is_given_up(t):
 def an_engine_that_hangs_after_each_run_is_given_up(t):
     options = ("--engine-timeout", "1", "-j3", *own(t, **dict.fromkeys("abcde", ELECTION)))
     for call in ("stop", "reset"):
-        engine, branch = program(t, call), f'what == "{call}"'
-        edit(t, f"{call}/wavetank.py", branch, branch + " and __import__('signal').pause()")
+        engine, branch = program(t, call), 'if what in ("stop", "reset")'
+        hang = f" and (what != '{call}' or __import__('signal').pause())"
+        edit(t, f"{call}/wavetank/__init__.py", branch, branch + hang)
         shown = t.wavetank("conformance", engine, *options)
         shown.expect(1, out=["crash    engine hang", f"call '{call}'", "2 runs were left out"])
 

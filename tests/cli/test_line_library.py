@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, check, main, test
+from harness import PROGRAM, ROOT, Skipped, check, main, test
 
 TEMPLATE = shlex.join([sys.executable, "-B", f"{ROOT}/sim/engines/new/python/main.py"])
 FIRST = f"{ROOT}/sim/engines/new/first.scenario"
@@ -17,6 +17,8 @@ RARE = '"type":"RequestVoteReply"'
 
 
 def build(t):
+    if not os.path.exists("/proc/self/cmdline"):
+        raise Skipped("the test library reads /proc")
     source = f"{ROOT}/tests/engines/relay_library.c"
     flags = ["-shared", "-fPIC", "-D_GNU_SOURCE"]
     subprocess.run(["cc", *flags, "-o", t.path(LIBRARY), source], check=True)
@@ -92,7 +94,4 @@ def a_library_that_cannot_be_loaded_says_why(t):
     t.wavetank("run", "--engine", "./broken.so", FIRST).expect(2, err="broken.so: file too short")
 
 
-if not os.path.exists("/proc/self/cmdline"):
-    print("1..0 # SKIP the test library reads /proc")
-else:
-    main()
+main()
