@@ -27,7 +27,7 @@ if not meson.is_cross_build()
       'PYTHONPATH': meson.project_source_root() / 'tests/cli' + ':' +
         meson.project_source_root() / 'tests/schema', 'WAVETANK': wavetank.full_path(),
       'BANK_SERVER': bank_server.full_path(), 'BANK_CLIENT': bank_client.full_path()}),
-    depends: [wavetank, bank_server, bank_client], suite: 'docs')
+    depends: [wavetank, bank_server, bank_client], suite: ['docs', 'once'])
 endif
 
 # What these pages say to type, and what they say will come.

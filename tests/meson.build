@@ -45,17 +45,20 @@ long_ones = {'test_starting_points': 20, 'test_lab': 20, 'test_bad_input': 10, '
   'test_docs': 10, 'test_etcd': 10, 'test_pictures': 10, 'test_plugin': 10, 'test_trouble': 10,
   'test_fuzz': 10, 'test_page': 10, 'test_microraft': 10, 'test_test_runner': 10}
 # tools/test does not repeat these with sanitizers.  They mostly run other programs, or repeat the
-# same code of Wavetank hundreds of times.
-once = ['test_apply_path', 'test_election_designs',
-  'test_causes', 'test_check_repeatable', 'test_engine_variants', 'test_library_contract',
-  'test_diagram_limits', 'test_folded_labels',
-  'test_etcd', 'test_go_binding',
-  'test_guilty_steps', 'test_lab', 'test_lab_habits', 'test_lab_report', 'test_leader_states',
-  'test_library_bugs',
-  'test_replacing', 'test_rust_binding', 'test_rust_template',
-  'test_starting_points', 'test_stories', 'test_suggested_commands',
-  'test_java_binding', 'test_python_binding',
-  'test_test_runner', 'test_typed_fields', 'test_whole_wait', 'test_workers']
+# same code of Wavetank hundreds of times.  `.ci/long sanitizers` does.
+once = ['test_annotate', 'test_apply_path', 'test_branch_points', 'test_call_order',
+  'test_catalogue', 'test_causes', 'test_check_engine', 'test_check_repeatable', 'test_conformance',
+  'test_diagram_limits', 'test_diagrams', 'test_docs', 'test_edited_scenarios',
+  'test_election_designs', 'test_engine_traits', 'test_engine_variants', 'test_etcd',
+  'test_folded_labels', 'test_fuzz', 'test_go_binding', 'test_guilty_steps', 'test_hashicorp',
+  'test_import_shapes', 'test_java_binding', 'test_killed_shards', 'test_lab', 'test_lab_habits',
+  'test_lab_report', 'test_late_commits', 'test_leader_states', 'test_library_bugs',
+  'test_library_contract', 'test_library_reports', 'test_microraft', 'test_names_and_links',
+  'test_openraft', 'test_page', 'test_plant', 'test_plugin_layout', 'test_portable_language',
+  'test_python_binding', 'test_ready_adapters', 'test_replacing', 'test_rust_binding',
+  'test_rust_template', 'test_saved_files', 'test_saved_traces', 'test_starting_points',
+  'test_stories', 'test_suggested_commands', 'test_test_runner', 'test_tikv', 'test_typed_fields',
+  'test_waiting', 'test_whole_wait', 'test_workers']
 foreach t : run_command(find_tests, 'cli/test_*.py', check: true).stdout().split()
   if planted_bugs or t not in ['test_bugs', 'test_catalogue', 'test_craft', 'test_judge', 'test_violation']
     test(t.replace('test_', 'wavetank '), python, args: files('cli' / t + '.py'),

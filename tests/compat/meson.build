@@ -11,5 +11,5 @@ if planted_bugs and not fuzz and not meson.is_cross_build()
     env: {'ROOT': meson.project_source_root(), 'WAVETANK': wavetank.full_path(),
       'COMPILER': ' '.join(compat_compiler), 'PYTHONDONTWRITEBYTECODE': '1',
       'PYTHONPATH': meson.project_source_root() / 'tests/cli'},
-    priority: 10, suite: 'tree')
+    priority: 10, suite: ['tree', 'once'])
 endif
