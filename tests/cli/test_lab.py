@@ -35,7 +35,8 @@ def contents(folder):
 
 
 def check_faults_and_habits(t, engine):
-    t.scenario("two.scenario", 'cluster 3\nelect n1\npropose n1 "add 1"\npropose n1 "add 2"\nadvance 1s\n')
+    writes = 'propose n1 "add 1"\npropose n1 "add 2"\n'
+    t.scenario("two.scenario", f"cluster 3\nelect n1\n{writes}advance 1s\n")
     for fault, scenario, texts in EXPLANATIONS:
         done = t.wavetank("run", "--engine", engine, scenario, env={"FAULT": fault}).expect(1)
         check(all(text in done.out + done.err for text in texts), f"{fault}: {done.story()}")

@@ -25,12 +25,12 @@ def last_fields(t, kind):
     return {name: event[name] for name in TYPED[kind] if name in event}
 
 
-def remove_typed_fields(t, keep=""):
+def remove_typed_fields(t):
     """Makes the trace look like one of 0.2.0."""
     lines = ""
     for line in map(json.loads, t.lines(TRACE)):
         typed = TYPED.get(line.get("kind"), ())
-        kept = {name: value for name, value in line.items() if name not in typed or name == keep}
+        kept = {name: value for name, value in line.items() if name not in typed}
         lines += json.dumps(kept, separators=(",", ":")) + "\n"
     t.write(TRACE, lines)
 
@@ -106,13 +106,15 @@ def a_trace_without_them_has_the_same_pictures(t):
     needs_bugs(t)
 
     def pictures(folder):
-        t.wavetank("render", "--svg", "--out", folder, TRACE).expect(0)
-        return [path.read_bytes() for path in sorted(Path(t.path(folder)).rglob("*.svg"))]
+        """As text, and without the harm, which is unknown without the rule."""
+        t.wavetank("render", "--mermaid", "--out", folder, TRACE).expect(0)
+        paths = sorted(Path(t.path(folder)).rglob("*.mmd"))
+        return [re.sub(r"rect .*\n.*: The harm.*\nend\n", "", p.read_text("utf-8")) for p in paths]
 
     for bug in ("no_dedupe", "vote_by_length", "transfer_never_ends", "probe_stuck"):
         run(t, Path(ROOT, f"scenarios/bugs/{bug}.scenario").read_text("utf-8").replace(";", ","))
         typed = pictures(f"typed_{bug}")
-        remove_typed_fields(t, keep="rule")  # without it, the harm is unknown
+        remove_typed_fields(t)
         check(typed and pictures(f"plain_{bug}") == typed, bug)
 
 

@@ -96,6 +96,7 @@ static void inspect(const void *self, sim_view *out)
 static const sim_message_value no_values[] = {{0}};
 static const sim_message_type types[] = {{"RequestVote", no_values, sizeof(sim_message)}};
 
+/* NOLINTNEXTLINE(bugprone-implicit-widening-of-multiplication-result): it hashes in 32 bits */
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;
 const sim_engine wavetank_engine = {
     .name = "waking",

@@ -51,7 +51,7 @@ def folder(library):
 
 def run(library, *command):
     return subprocess.run(command, cwd=folder(library), stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, timeout=900, check=False)  # fmt: skip
+                          stderr=subprocess.STDOUT, text=True, timeout=900, check=False)
 
 
 def go(library, _work):
@@ -67,7 +67,7 @@ def go(library, _work):
 
 def cargo(library, work):
     printed = run(library, "cargo", "test", "--locked", "--target-dir", work / "cargo").stdout
-    failures = re.findall(r"^---- (\w+) stdout ----\n(.*?)(?=^----|^failures)", printed, re.M | re.S)
+    failures = re.findall(r"(?ms)^---- (\w+) stdout ----\n(.*?)(?=^----|^failures)", printed)
     return dict.fromkeys(re.findall(r"^test (\w+) \.\.\. ok", printed, re.M)) | dict(failures)
 
 
@@ -81,7 +81,7 @@ def fixture(library, work):
 def java(library, work):
     """Real threads do not always take the needed order, so a finding gets several tries."""
     run(library, "mvn", "-q", "-B", "-f", "../../pom.xml", "dependency:copy-dependencies",
-        f"-DoutputDirectory={work}/lib").check_returncode()  # fmt: skip
+        f"-DoutputDirectory={work}/lib").check_returncode()
     results = {}
     for _ in range(6):
         printed = run(library, "java", "-cp", f"{work}/lib/*", "Findings.java").stdout
