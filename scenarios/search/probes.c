@@ -81,7 +81,9 @@ static bool elections_are_quick(const sim *t)
         if (v->voters != first->voters || v->outgoing != first->outgoing)
             return false;
     }
-    return 10 * search_hop_time(o) <= o->election_timeout.high - o->election_timeout.low;
+    /* If the higher node wins each tie, a lower one with the newest log can need many tries. */
+    return !sim_engine_of(t)->leaders_ordered_by_node &&
+           10 * search_hop_time(o) <= o->election_timeout.high - o->election_timeout.low;
 }
 
 bool search_wait_is_variable(search_verb probe)
@@ -342,10 +344,20 @@ static const search_symptom *cluster_symptom(const sim *t, const search_move *m,
     return first && sim_has(search_members(l) & present, first) ? &unknown_leader : NULL;
 }
 
+/* Some libraries wait only one heartbeat interval for the replies that confirm a read. */
+static bool may_time_out(const sim *t, const search_wait *wait)
+{
+    const sim_options *o = sim_node_options_of(t, 1);
+    const char *answer = request_of(t, wait).answer;
+    return answer && strcmp(answer, "timeout") == 0 && 2 * o->latency.high > o->heartbeat;
+}
+
 static const search_symptom *read_symptom(const sim *t, const search_wait *wait)
 {
     const sim_view *v = sim_view_of(t, wait->probe.node);
     if (v->term != wait->term || all_role_changes(t) != wait->role_changes)
+        return NULL;
+    if (search_wait_is_refused(t, wait) && may_time_out(t, wait))
         return NULL;
     if (search_wait_is_refused(t, wait))
         return v->role == SIM_LEADER ? &refused_read : &refused_follower_read;

@@ -106,6 +106,39 @@ def the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
 
 
 @test
+def two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
+    text = """cluster 3
+        option modes "ticks"
+        preset elected n3
+        partition n3 | others
+        timeout n2
+        settle
+        propose n2 "add 1"
+        timeout n1
+        settle
+        heal
+        partition n2 | others
+        await n1 leader within 1min"""
+    t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", text)).expect(0)
+
+
+@test
+def a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
+    text = """cluster 2
+        seed 13648
+        option latency 1ms..40ms
+        preset elected n1
+        advance 200ms
+        advance 1s
+        settle
+        read n1 "get" as probe
+        await not probe pending within 5s
+        expect probe ok"""
+    shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
+    shrunk.expect(1, out="expect", not_out="an idle leader refuses")
+
+
+@test
 def a_leader_that_has_just_resumed_may_refuse_a_change(t):
     text = """cluster 3
         preset elected n2

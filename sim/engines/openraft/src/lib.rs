@@ -86,14 +86,15 @@ impl Server {
         }
     }
     /// As in openraft, an election timeout begins when the leader's lease has ended. With ticks,
-    /// these timers are later than its own.
+    /// these timers are later than its own, unless it has seen a newer log. They must be random,
+    /// or two such servers would campaign in step forever.
     fn restart_timers(&self, answer: &mut Answer, leads: bool, follows: bool) {
         let (node, ticks) = (&self.store.node, self.store.node.has_mode("ticks"));
         let ((min, max), lease) = (node.election, if follows { node.election.1 } else { 0 });
         let (timer, other, min, max) = match leads {
             true if ticks => (Timer::Heartbeat, Timer::Election, max, max),
             true => (Timer::Heartbeat, Timer::Election, node.heartbeat, node.heartbeat),
-            false if ticks => (Timer::Election, Timer::Heartbeat, 2 * max, 2 * max),
+            false if ticks => (Timer::Election, Timer::Heartbeat, (3 * max + lease) / 2, 2 * max),
             false => (Timer::Election, Timer::Heartbeat, lease + min, lease + max),
         };
         answer.stop_timer(other);
