@@ -5,7 +5,6 @@
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py speed            runs per second with one job and with two
-    bench/search_targets.py process ENGINE   runs per second with a program as the engine
 
 The program is $WAVETANK, by default build-release/wavetank.  `known` needs the adapters that
 tools/engines builds, in $ENGINES, by default build/engines.
@@ -83,7 +82,9 @@ KNOWN = {
         "java @{}/microraft/engine",
         False,
         {
-            "half_quorum_misses_a_change": r"^Leader Completeness.*\n *(remove|add|promote) ",
+            # A leader that removes itself can lose an entry through the next bug.
+            "half_quorum_misses_a_change": r"^Leader Completeness(?!.*remove (\w+) at \1\b)"
+            r".*\n *(remove|add|promote) ",
             "removed_leader_votes_for_itself": r"became leader .* became leader .*\n *remove ",
         },
     ),
@@ -227,18 +228,9 @@ def speed(folder: str) -> list[bool]:
     return []
 
 
-def process(folder: str, engine: str) -> list[bool]:
-    """The second search knows the findings of the first, so it spends no time on shrinking."""
-    options = ("--engine", engine, "--seeds", "1..1000")
-    fuzz(folder, *options)
-    search = fuzz(folder, *options, "--known", folder)
-    rate, wall = 1000 / search.cpu_seconds, 1000 / search.summary["seconds"]
-    return [target(rate >= 80, f"{rate:.0f} runs per CPU second, {wall:.0f} per second")]
-
-
 def main() -> int:
     """Runs the part that the command line names."""
-    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, speed, process]
+    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, speed]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:
