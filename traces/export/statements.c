@@ -130,10 +130,11 @@ const char *statements_role(excerpt *s, const node_state *n)
 
 /* ---- arrows ---- */
 
+/* Negative if the receiver has no column, as in a damaged trace; then there is no arrow. */
 static int32_t sender_column(const excerpt *s, const message *x)
 {
-    const int32_t column = s->column_of[message_from(x)];
-    return column >= 0 ? column : s->column_of[message_to(x)];
+    const int32_t from = s->column_of[message_from(x)], to = s->column_of[message_to(x)];
+    return from >= 0 && to >= 0 ? from : to;
 }
 
 /* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
@@ -189,6 +190,8 @@ static void add_arrows(builder *b, const moment *m)
     sim_set done = 0; /* columns, from 1 */
     for (const message *x = m->received; x && !m->in_flight; x = x->next_received) {
         const int32_t from = sender_column(b->s, x);
+        if (from < 0)
+            continue;
         if (!sim_has(done, (sim_id)(from + 1)))
             add_arrow(b, m, from);
         done |= sim_one((sim_id)(from + 1));
