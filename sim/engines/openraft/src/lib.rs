@@ -25,6 +25,8 @@ struct Server {
     tasks: Tasks,
     /// As in the last answer. None restarts the timers.
     leads: Option<bool>,
+    /// When the timers were last restarted.
+    restarted: u64,
     /// The end of the lease that it has granted to its leader.
     leased_until: u64,
     /// Each running membership change holds a clone.
@@ -86,15 +88,14 @@ impl Server {
         }
     }
     /// As in openraft, an election timeout begins when the leader's lease has ended. With ticks,
-    /// these timers are later than its own, unless it has seen a newer log. They must be random,
-    /// or two such servers would campaign in step forever.
+    /// these timers serve only a scenario's commands.
     fn restart_timers(&self, answer: &mut Answer, leads: bool, follows: bool) {
         let (node, ticks) = (&self.store.node, self.store.node.has_mode("ticks"));
         let ((min, max), lease) = (node.election, if follows { node.election.1 } else { 0 });
         let (timer, other, min, max) = match leads {
             true if ticks => (Timer::Heartbeat, Timer::Election, max, max),
             true => (Timer::Heartbeat, Timer::Election, node.heartbeat, node.heartbeat),
-            false if ticks => (Timer::Election, Timer::Heartbeat, (3 * max + lease) / 2, 2 * max),
+            false if ticks => (Timer::Election, Timer::Heartbeat, 2 * max, 2 * max),
             false => (Timer::Election, Timer::Heartbeat, lease + min, lease + max),
         };
         answer.stop_timer(other);
@@ -130,6 +131,7 @@ impl wavetank::Server for Server {
             store,
             tasks,
             leads: None,
+            restarted: 0,
             leased_until: 0,
             changing: Arc::default(),
             transfer: None,
@@ -282,7 +284,11 @@ impl wavetank::Server for Server {
         if follows && heard {
             self.leased_until = wavetank::now() + node.election.1;
         }
-        if self.leads.replace(leads) != Some(leads) || (heard && !leads) {
+        // A server that has seen a newer log waits longer, and the timer must not preempt that.
+        let due = node.has_mode("ticks")
+            && wavetank::now() + 2 * node.heartbeat >= self.restarted + 2 * node.election.1;
+        if self.leads.replace(leads) != Some(leads) || ((heard || due) && !leads) {
+            self.restarted = wavetank::now();
             self.restart_timers(answer, leads, follows && heard);
         }
     }
