@@ -117,7 +117,7 @@ typedef struct sim_config {
     bool seeds_by_event;
     const sim_node_option *node_options; /* applied in this order, on top of `options` */
     uint32_t node_options_n;
-    sim_library_observer library_observer; /* zero: the engine is told not to log */
+    sim_library_observer library_observer; /* zero: the engine need not log */
 } sim_config;
 
 typedef struct sim_error {

@@ -172,7 +172,7 @@ typedef struct excerpt {
     trace_dependencies focus;
     entry_variants variants;
     const trace_event *engine_failure;   /* or NULL */
-    bool has_harm;                       /* it is told for the first violation only */
+    bool has_harm;                       /* only the first violation shows its harm */
     bool as_text;                        /* for PlantUML or Mermaid */
     const trace_event *lets[NAMES_KEPT]; /* the latest for each name, newest first */
     const char *names, *names_at_start;  /* as in a moment */
