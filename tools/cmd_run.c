@@ -67,7 +67,9 @@ static const cmd_option options[] = {
     [KEEP_GOING] = {"keep-going", 'k', NULL,
                     "continue after a failed expectation, and report all of them"},
     [ANNOTATE] = {"annotate", 0, NULL, "print the scenario with the effect of each line"},
-    [REPORT] = {"report", 0, NULL, "write report/NAME.md, for a library's issue tracker",
+    [REPORT] = {"report", 0, NULL,
+                "write report/NAME.md, for a library's issue tracker; this NAME has folders "
+                "only if two scenarios have the same file name",
                 .makes = &outputs_report},
     [WATCH] = {"watch", 'w', NULL, "run again when a scenario or an included file changes"},
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
@@ -353,6 +355,7 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
     outputs made = {0};
     outputs_read(&made, options, args);
     settings.outputs = &made;
+    settings.list = &list;
     int code = load_find_overridden(args->rest, args->rest_n, &settings.over, &list);
     if (args->value[FILTER])
         filter(&list, args->value[FILTER]);

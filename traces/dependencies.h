@@ -41,6 +41,10 @@ typedef struct trace_loss {
 
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
 enum { TRACE_VIOLATION_STEPS = 14, TRACE_EXPECTATION_STEPS = 6 }; /* that a report shows */
+enum {
+    TRACE_HANDLING_STEPS = 10,
+    TRACE_REPORT_STEPS_MAX = TRACE_HANDLING_STEPS + TRACE_EXPECTATION_STEPS
+};
 
 typedef struct trace_dependencies {
     /* By seq: how far the event is from the failure, or TRACE_UNRELATED. NULL if nothing failed
@@ -57,6 +61,9 @@ typedef struct trace_dependencies {
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
     uint32_t losses_n;
+    /* If a request is awaited: its own step, then others that handled it, in any order. */
+    uint64_t handling[TRACE_HANDLING_STEPS];
+    uint32_t handling_n;
 } trace_dependencies;
 
 /* For all failures of the run. One with a planted bug that ends in `never` counts as stuck. */
@@ -74,6 +81,15 @@ static inline bool trace_line_is_idle(const trace_dependencies *d, uint32_t line
 {
     return line < d->lines_n && d->idle[line];
 }
+static inline bool trace_handles_request(const trace_dependencies *d, uint64_t step)
+{
+    for (uint32_t i = 0; i < d->handling_n; i++)
+        if (d->handling[i] == step)
+            return true;
+    return false;
+}
+/* How many of the nearest steps a report shows; at most TRACE_REPORT_STEPS_MAX. */
+uint32_t trace_report_steps(const trace *t, const trace_dependencies *d);
 /* Fills `steps` with at most `max` steps that are nearest to the failure, oldest first, and
  * returns their number. *further is the number of other steps that it depends on. */
 uint32_t trace_nearest_steps(const trace *t, const trace_dependencies *d, uint64_t *steps,

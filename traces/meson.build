@@ -33,7 +33,7 @@ trace_data_files = files(
   'model/reason.c',
   'model/requests.c',
   'model/rules.c',
-  'model/steps.c',
+  'model/request_steps.c', 'model/steps.c',
   'model/typed_fields.c',
   'model/voter_evidence.c',
   'picture/band_text.c',
@@ -83,10 +83,13 @@ trace_data_files = files(
   'waiting/evidence.c',
   'waiting/logged.c',
   'waiting/obstacles.c',
+  'waiting/refusals.c',
   'waiting/replies.c',
+  'waiting/request_progress.c',
   'waiting/scenario_settings.c',
   'waiting/sentences.c',
   'waiting/stalls.c',
+  'waiting/unmet.c',
 )
 trace_data_lib = static_library('trace_data', trace_data_files,
   include_directories: root, link_with: sim_lib)

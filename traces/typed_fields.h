@@ -35,6 +35,8 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 
 /* ---- what every trace has only as text ---- */
 
+/* The name of the library's assertion that is violated, in double quotes. */
+const char *trace_violation_assertion(const trace_event *violation);
 /* Of two commands, two notes, two expectations or two violations. */
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 /* Whether a note of a log is the other note, followed by the library's error. */

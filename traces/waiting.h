@@ -26,7 +26,8 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown; /* no cause was found, and the last line says so */
+    bool unknown;     /* no cause was found, and the last line says so */
+    uint64_t request; /* the seq of the pending or failed request that is awaited, or 0 */
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.

@@ -133,8 +133,13 @@ static bool goes_on(lang_run *r, bool done)
         r->out->not_applicable = unsupported != NULL;
         return engine_failed(r, unsupported ? unsupported : sim_failure(r->t));
     }
-    if (v)
+    if (v) {
         r->out->violated = v->invariant;
+        r->out->headline = v->assertion
+                               ? lang_format(&r->out->arena, "%s is violated: \"%s\"",
+                                             v->invariant, v->assertion)
+                               : lang_format(&r->out->arena, "%s is violated", v->invariant);
+    }
     if (v)
         return !was_expected(r) && fail(r, SCENARIO_VIOLATION, v->cite,
                                         lang_format(&r->out->arena, "%s is violated: %s; %s",

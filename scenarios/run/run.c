@@ -180,14 +180,11 @@ static void add_ending(const run *r, bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
     scenario_failure ending = {.where = q->where, .expected = q->expected, .actual = q->actual};
-    sim_text text = {0};
     if (q->result == SCENARIO_VIOLATION && r->trace->violated) {
-        sim_text_format(&text, "%s is violated", r->trace->violated);
-        ending.where.text = text.at;
+        ending.where.text = q->headline;
         ending.where.hint = NULL;
     }
     add_failure(&ending, colour, out);
-    sim_text_free(&text);
 }
 
 void run_report(const run *r, bool colour, sim_text *out)

@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import sys
+from pathlib import Path
 
 from harness import ROOT, bugs_that_can_be, check, main, needs_bugs, test
 
@@ -41,7 +42,16 @@ def blocks(text, language):
 
 def report_of(t, scenario, *options, code=1):
     t.wavetank("run", "--report", *options, scenario).expect(code, out="out/report/")
-    return t.read(f"out/report/{scenario.removesuffix('.scenario')}.md")
+    return t.read(f"out/report/{os.path.basename(scenario).removesuffix('.scenario')}.md")
+
+
+def harm_of(text):
+    return re.search(r"^\*\*Harm:\*\* (.*)$", text, re.M)[1]
+
+
+def harm(t, script, *options, code=1):
+    t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    return harm_of(report_of(t, "x.scenario", *options, code=code))
 
 
 def repeat_as_stranger(t, text, *files):
@@ -79,6 +89,9 @@ def a_crash_shows_its_stack_without_folders(t):
     text, _ = hosted(t, "crash")
     check("**Harm:** A server fails" in text and "no room in …/engine.py" in text, text)
     check(re.search(r"^\*\*Harm.*; its message is: .*no room in …/", text, re.M), text)
+    evidence = blocks(text.split("## Evidence")[1], "text")[0]
+    check("Traceback" in evidence.splitlines()[2] and "ValueError: no room" in evidence, text)
+    check('"call"' not in evidence and '"call"' in text.split("<details>")[1], text)
 
 
 @test
@@ -100,7 +113,7 @@ def includes_and_options_are_in_the_report(t):
             'preset elected n1\nfinish\nsettle\nexpect n1 commit 9\n')  # fmt: skip
     text = report_of(t, "whole.scenario", "--seed", "7", "--option", "batch_max=1")
     check("--seed 7 --option batch_max=1 whole.scenario" in text and "/jobs/7" in text, text)
-    check("expects n1 commit 9, but finds n1 commit 2." in text, text)
+    check('expects "n1 commit 9", but the commit index of n1 is 2.' in text, text)
     repeat_as_stranger(t, text).expect(1, out="found n1 commit 2")
 
 
@@ -130,6 +143,110 @@ def an_edited_report_is_not_replaced(t):
     t.write("out/report/x.md", "Hello!\n" + text)
     t.wavetank("run", "--report", "x.scenario").expect(2, err="out/report/x.md")
     check(t.read("out/report/x.md") == "Hello!\n" + text, "it was replaced")
+
+
+PROBE = 'cluster 1; preset elected n1; read n1 "get" as probe; await not probe pending within 5s'
+
+
+@test
+def a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
+    needs_bugs(t)
+    healthy = "although all servers run, no message is lost, and n1 leads."
+    found = harm(t, PROBE, "--bug", "no_noop", "--seed", "9")
+    check(found == f"A read at the leader n1 gets no answer in 5s, {healthy}", found)
+    alone = "cluster 3; preset elected n1; advance 1s; isolate n1; await not n1 leader within 5s"
+    bug = ["--bug", "quorum_heard_once"]
+    found = harm(t, alone, *bug, "--option", "check_quorum=on")
+    check(found.startswith("An isolated leader does not step down; after 5s, n1 is the"), found)
+    found = harm(t, alone, *bug)  # without that option, Raft does not promise it
+    check(found.startswith('Line 5 of the scenario waits 5s for "not n1 leader"'), found)
+
+
+@test
+def another_failed_expectation_is_attributed_to_the_scenario(t):
+    for script, wanted in {
+        'crash n2 n3; propose n1 "add 1" as w; await w ok within 2s': (
+            "A write at the leader n1 gets no answer in 2s, "
+            'but line 5 of the scenario expects "w ok".'
+        ),
+        "remove n3 at n2 as c; expect c ok": (
+            'The membership change "remove n3" at the follower n2 fails with "not_leader", '
+            'but line 4 of the scenario expects "c ok".'
+        ),
+        "await n2 leader within 1s": (
+            'Line 3 of the scenario waits 1s for "n2 leader", but n2 is a follower of n1 in term 1.'
+        ),
+        'expect n1 state "7"': 'expects "n1 state "7"", but finds "n1 state "0"".',
+        "crash n1 n2; await leader within 1s": 'waits 1s for "leader", but ',
+        "never n1 leader within 1s": 'expects "never n1 leader", but n1 is the leader of term 1.',
+    }.items():
+        found = harm(t, f"cluster 3; preset elected n1; {script}")
+        check(wanted in found and "although" not in found, found)
+
+
+@test
+def the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
+    script = t.write("talks.py", ENGINE.replace('self.raft.vote = ""', "pass"))
+    engine = shlex.join([sys.executable, "-B", script])
+    t.write("x.scenario", 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\n'
+            "settle until w ok\n")  # fmt: skip
+    text = report_of(t, "x.scenario", "--engine", engine)
+    for block in blocks(text, "text")[-2:]:
+        check(re.search(r"n3  deliver #\d+ AppendEntries T1 prev 1@1 \+1", block), text)
+        check("RequestVote" not in block, text)
+
+
+@test
+def the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
+    needs_bugs(t)
+    script = 'scenario "A leader commits nothing"; cluster 3; elect n1; expect n1 commit 0'
+    found = harm(t, script, "--bug", "no_noop", code=0)
+    check(found.startswith('"A leader commits nothing" (the scenario\'s own title;'), found)
+    t.wavetank("fuzz", "--bug", "vote_twice", "--seeds", "1..300").expect(1)
+    fixed = "found/" + min(os.listdir(t.path("found")))
+    found = harm_of(report_of(t, fixed, "--bug", "no_dedupe", code=0))
+    check(found.startswith("Wavetank judged none"), found)
+
+
+@test
+def a_snapshot_acknowledges_no_entry(t):
+    needs_bugs(t)
+    script = "cluster 3; option snapshot_chunk 20; isolate n2; elect n1; snapshot n1; heal; "
+    found = harm(t, script + "heartbeat n1; heartbeat n1; settle", "--bug", "chunk_twice")
+    check("up to the no-op 1@1" in found, found)
+
+
+@test
+def a_stranger_learns_how_to_build_the_adapter(t):
+    t.write("x.scenario", "cluster 1\n")
+    texts = {}
+    for name, folder in (("etcd", "build/engines"), ("etcd", "mine"), ("own", "build/engines")):
+        script = t.path(t.write(f"far/{folder}/e.py", ENGINE.replace("forgetful", name)))
+        engine = shlex.join([sys.executable, "-B", script])
+        texts[name, folder] = report_of(t, "x.scenario", "--engine", engine, code=0)
+    bundled, changed, own = texts.values()
+    check(all("Wavetank is a deterministic simulator" in text for text in texts.values()), own)
+    check("`tools/engines etcd` builds the library" in bundled, bundled)
+    check(" ./build/engines/e.py" in bundled and "reporter's adapter" not in bundled, bundled)
+    check("reporter's adapter" in changed and "may differ" in changed, changed)
+    check("reporter's adapter" in own and "tools/engines" not in own, own)
+
+
+@test
+def folders_stay_only_to_keep_two_reports_apart(t):
+    for file in ("a/x", "a/y", "b/x", "scenarios/deep/z"):
+        t.write(file + ".scenario", "cluster 1\n")
+    for number, (paths, wanted) in enumerate((
+        (["a/x.scenario"], ["x.md"]),
+        ([t.path("a/x.scenario")], ["x.md"]),
+        (["scenarios/deep/z.scenario"], ["z.md"]),
+        (["a"], ["x.md", "y.md"]),
+        (["a", "b"], ["a/x.md", "b/x.md", "y.md"]),
+    )):  # fmt: skip
+        t.wavetank("run", "--report", "--out", str(number), *paths).expect(0)
+        folder = Path(t.path(f"{number}/report"))
+        found = sorted(str(path.relative_to(folder)) for path in folder.rglob("*.md"))
+        check(found == wanted, (paths, found))
 
 
 main()

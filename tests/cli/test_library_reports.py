@@ -158,7 +158,12 @@ FORBIDDEN = [
     (
         "assertion_fails",
         [on("n2", always("log has 2 ends", detail="3 > 2"))],
-        ["assertion is violated", 'the library asserts "log has 2 ends"', "does not hold on n2"],
+        [
+            'error: assertion is violated: "log has 2 ends"',
+            'The assertion "log has 2 ends" fails',
+            'the library asserts "log has 2 ends"',
+            "does not hold on n2",
+        ],
     ),
 ]
 

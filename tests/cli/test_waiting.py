@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shlex
+import sys
 from pathlib import Path
 
 from harness import PROGRAM, ROOT, Skipped, check, golden, main, needs_bugs, test
@@ -59,6 +60,14 @@ def a_server_that_answers_without_progress_is_named(t):
     script += "settle; snapshot n1; propose n1 'add 1'; settle; heal; await n3 last 3 within 2s"
     lines = paragraph(run(t, script.replace("'", '"'), "--no-trace").expect(1).out)
     check(lines[-1].startswith("n1 sent the same InstallSnapshot to n3 40 times"), lines)
+
+
+@test
+def a_read_index_beyond_the_leaders_log_is_named(t):
+    needs_bugs(t)
+    script = 'cluster 2; bug no_noop; preset elected n2; read n1 "get" as r; await r ok within 1s'
+    lines = paragraph(run(t, script, "--no-trace").expect(1).out)
+    check(lines[-1] == "The leader n2 has no entry 1.", lines)
 
 
 @test
@@ -141,6 +150,71 @@ def a_recording_that_stops_in_the_middle_of_its_work_is_not_stuck(t):
         "elect n1; crash n1; await leader within 3s",
     ):
         check_recorded(t, "cluster 3; " + script).expect(0, not_out="stuck")
+
+
+def cut_before(t, script, kind, **fields):
+    """The report as if the engine had done nothing from the last such event on."""
+    run(t, script).expect(0)
+    header, *events, _ = map(json.loads, t.lines(TRACE))
+    end = max(e["seq"] for e in events if e["kind"] == kind and fields.items() <= e.items())
+    failed = {key: events[end - 1][key] for key in ("seq", "at_us", "section", "line")}
+    failed |= {"cause": 0, "node": "", "kind": "expect", "passed": "no"}
+    failed |= {"condition": "r ok", "actual": "r pending"}
+    t.write(
+        "cut.jsonl", "".join(json.dumps(e) + "\n" for e in [header, *events[: end - 1], failed])
+    )
+    return t.wavetank("replay", "--at", str(end), "cut.jsonl").out
+
+
+@test
+def a_pending_request_is_followed_as_far_as_it_got(t):
+    read, transfer = 'read n2 "get" as r', "transfer n1 -> n2 as r"
+    for request, kind, fields, wanted in (
+        (read, "send", {"type": "ReadIndex"}, "n2 has not forwarded it."),
+        (read, "send", {"type": "ReadIndexReply"}, "n2 forwarded it to n1, which has not replied."),
+        (read, "send", {"type": "ReadIndexReply"}, "a quorum (n1 and n2) has accepted n1"),
+        (read, "response", {}, "has applied that index, but has not answered the read."),
+        ('read n1 "get" as r', "response", {}, "a quorum (n1 and n2) has accepted n1"),
+        ('propose n1 "add 1" as r', "append", {"node": "n1"}, "n1 has appended no entry for it."),
+        ('propose n1 "add 1" as r', "response", {}, "committed and applied its entry, at index 2"),
+        (transfer, "send", {"type": "TimeoutNow"}, "no TimeoutNow to n2, which has its whole log"),
+    ):
+        out = cut_before(t, f"cluster 2; elect n1; {request}; settle", kind, **fields)
+        check(wanted in " ".join(paragraph(out)) and "must confirm" not in out, (wanted, out))
+    out = cut_before(t, f"cluster 2; elect n1; {read}; settle", "response")
+    steps = re.findall(r"deliver #\d+ (\w+)", out.split("How it came")[1].split("Nodes after")[0])
+    check(steps == ["ReadIndex", "AppendEntries", "AppendEntriesReply", "ReadIndexReply"], out)
+
+
+# The Python template, which refuses each proposal with the reason in its argument.
+REFUSING = f"""
+import sys
+sys.path.insert(0, {ROOT + "/sim/engines/new/python"!r})
+import main, wavetank
+
+class Server(main.Server):
+    def propose(self, *arguments):
+        return sys.argv[1]
+
+wavetank.run(wavetank.About("refusing", "1", main.MESSAGES), Server)
+"""
+
+
+@test
+def a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
+    for reason, wanted in {
+        "log_full": "the log of n1 had 1 entry, and no log_max is set",
+        "not_leader": "n1 was the leader of term 1",
+        "no_leader_yet": "n1 was the leader of term 1",
+        "transferring": "n1 had reported no transfer in progress",
+        "change_in_progress": "n1 had applied every membership change in its log",
+        "not_caught_up": "the request names no server that must catch up",
+    }.items():
+        engine = shlex.join([sys.executable, "-B", t.write("refusing.py", REFUSING), reason])
+        script = 'cluster 3; elect n1; crash n3; propose n1 "add 1" as w; expect w ok'
+        lines = paragraph(run(t, script, "--engine", engine).expect(1).out)
+        doubt = f"That is the engine's reason, but {wanted}."
+        check(lines[1:] == [doubt, "The cause is unknown."], lines)
 
 
 def violation(t):

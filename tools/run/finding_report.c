@@ -3,10 +3,10 @@
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/engine_settings.h"
+#include "tools/run/finding_harm.h"
 #include "tools/run/machine_paths.h"
 #include "traces/crash_output.h"
 #include "traces/dependencies.h"
-#include "traces/harm.h"
 #include "traces/library_text.h"
 #include "traces/mermaid.h"
 #include "traces/typed_fields.h"
@@ -87,64 +87,15 @@ static void add_block(report *r, const char *language)
     sim_text_free(&text);
 }
 
-/* ---- the harm ---------------------------------------------------------------------------- */
-
-static bool begins_with_name(const trace *t, const char *sentence)
-{
-    const size_t length = strcspn(sentence, " ',");
-    for (uint32_t i = 0; i < t->header.nodes_n; i++)
-        if (strlen(t->header.nodes[i]) == length &&
-            !strncmp(t->header.nodes[i], sentence, length))
-            return true;
-    return strncmp(sentence, "Raft ", 5) == 0 || isupper((unsigned char)sentence[1]);
-}
-
-/* Joins sentences, one on each line, with semicolons. */
-static void put_one_sentence(const trace *t, const char *lines, sim_text *out)
-{
-    for (const char *at = lines; *at;) {
-        const size_t length = strcspn(at, "\n"), start = out->len;
-        const char *next = at + length + (at[length] == '\n');
-        sim_text_add(out, at, length - (length && at[length - 1] == '.'));
-        if (at > lines && length && !begins_with_name(t, at))
-            out->at[start] = (char)tolower((unsigned char)*at);
-        sim_text_put(out, *next ? "; " : ".");
-        at = next;
-    }
-}
-
-static void put_harm(report *r)
-{
-    const scenario_outcome *outcome = &r->ran->outcome;
-    const trace *t = r->ran->trace;
-    sim_text lines = {0};
-    if (r->failure && r->failure->kind == SIM_EVENT_VIOLATION) {
-        trace_harm(t, r->failure, &lines);
-        if (!lines.len)
-            sim_text_format(&lines, "%s is violated", r->failure->as->violation.invariant);
-    } else if (outcome->not_applicable) {
-        sim_text_format(&lines, "Unknown, because %s", outcome->where.text);
-    } else if (outcome->engine_failed) {
-        sim_text_format(&lines, "A server fails: %s", outcome->where.text);
-        const trace_event *note = trace_engine_failure(t);
-        char message[CRASH_LINE_BYTES];
-        if (note && trace_crash_message(t, note, message))
-            sim_text_format(&lines, "\nIts message is: %s", message);
-    } else if (outcome->expected && outcome->actual) {
-        sim_text_format(&lines, "Line %u expects %s, but finds %s", outcome->line,
-                        outcome->expected, outcome->actual);
-    } else if (outcome->result != SCENARIO_PASSED) {
-        sim_text_format(&lines, "The run ends at line %u: %s", outcome->line,
-                        outcome->where.text);
-    } else {
-        sim_text_put(&lines, "Wavetank judged none: no invariant is violated, and the library "
-                             "does what the scenario's expectations describe");
-    }
-    put_one_sentence(t, lines.at, &r->piece);
-    sim_text_free(&lines);
-}
-
 /* ---- the parts --------------------------------------------------------------------------- */
+
+/* The checksum that ends a file which a search has written, or NULL. */
+static const char *checksum_of(const scenario_file *file)
+{
+    const char *checksum = strstr(file->text, FILE_CHECKSUM_LINE);
+    const char *end = checksum ? checksum + strcspn(checksum, "\n") : NULL;
+    return end && (!end[0] || !end[1]) ? checksum : NULL;
+}
 
 static void add_summary(report *r)
 {
@@ -162,24 +113,59 @@ static void add_summary(report *r)
     for (uint32_t i = 0; i < header->bugs_n; i++)
         sim_text_format(&r->piece, ", with the planted bug %s", header->bugs[i]);
     add_line(r, "**Library:** ");
-    put_harm(r);
+    uint32_t files_n;
+    const finding_run finding = {
+        r->scenario, &r->settings->over, r->ran, r->failure,
+        .is_from_search = checksum_of(scenario_files(r->scenario, &files_n)) != NULL};
+    finding_harm_put(&finding, &r->piece);
     add_line(r, "**Harm:** ");
+}
+
+/* The panic and its stack come first.  The protocol's lines concern only the adapter. */
+static void add_crash(report *r)
+{
+    const trace_event *note = trace_engine_failure(r->ran->trace);
+    const char *details = trace_or_empty(r->ran->outcome.details);
+    sim_text_format(&r->piece, "%s\n\n", r->ran->outcome.where.text);
+    const bool has_output = note && trace_crash_excerpt(r->ran->trace, note, &r->piece);
+    const bool is_folded = has_output && crash_output_has_protocol(details);
+    if (*details && !is_folded)
+        sim_text_format(&r->piece, "\n%s", details);
+    sim_text_put(&r->out, "## Evidence\n\n");
+    add_block(r, "text");
+    if (!is_folded)
+        return;
+    sim_text_put(&r->out, "<details><summary>The last calls of the adapter, and its standard "
+                          "error</summary>\n\n");
+    sim_text_put(&r->piece, details);
+    add_block(r, "text");
+    sim_text_put(&r->out, "</details>\n\n");
+}
+
+/* Otherwise the run may just stop in the middle of ordinary work. */
+static bool ends_with_long_wait(const trace *t)
+{
+    const trace_event *last = trace_last_command(t);
+    return (trace_command_is(last, "advance") || trace_command_is(last, "never")) &&
+           t->footer.at_us - last->at_us >= TRACE_STUCK_US;
 }
 
 static void add_evidence(report *r)
 {
     const run *ran = r->ran;
     trace_waiting why;
-    if (ran->outcome.details)
-        sim_text_put(&r->piece, ran->outcome.details);
-    else if (r->failure)
+    if (ran->outcome.engine_failed && !ran->outcome.not_applicable) {
+        add_crash(r);
+        return;
+    }
+    if (r->failure)
         trace_failure_report(ran->trace, r->failure, false, &r->piece);
-    else if (trace_why_waiting(ran->trace, ran->trace->events_n, &why) && !why.unknown)
+    else if ((ran->outcome.result != SCENARIO_PASSED || ends_with_long_wait(ran->trace)) &&
+             trace_why_waiting(ran->trace, ran->trace->events_n, &why) && !why.unknown)
         trace_waiting_print(&why, false, &r->piece);
     if (!r->piece.len)
         return;
-    sim_text_put(&r->out, r->failure || ran->outcome.details ? "## Evidence\n\n"
-                                                             : "## The end of the run\n\n");
+    sim_text_put(&r->out, r->failure ? "## Evidence\n\n" : "## The end of the run\n\n");
     add_block(r, "text");
 }
 
@@ -240,22 +226,53 @@ static void add_library_log(report *r)
         sim_text_put(&r->out, "The library printed nothing at these steps.\n\n");
 }
 
+/* The names that tools/engines takes are those that these adapters give themselves. */
+static bool has_bundled_adapter(const char *name)
+{
+    static const char *const libraries[] = {"etcd", "hashicorp", "craft",
+                                            "tikv", "microraft", "openraft"};
+    for (size_t i = 0; i < sizeof libraries / sizeof *libraries; i++)
+        if (strcmp(name, libraries[i]) == 0)
+            return true;
+    return false;
+}
+
+static void add_introduction(report *r)
+{
+    const sim_engine *engine = scenario_config(r->scenario)->engine;
+    sim_text_put(&r->out, "## Reproduce\n\nWavetank is a deterministic simulator for Raft "
+                          "clusters, in which a script controls messages, disks and time. In a "
+                          "copy of its source tree, `tools/demo` builds `build/wavetank`.");
+    const bool is_bundled = has_bundled_adapter(engine->name);
+    if (is_bundled && strstr(trace_or_empty(r->settings->foreign), "build/engines/")) {
+        sim_text_format(&r->out, " `tools/engines %s` builds the library with its adapter.",
+                        engine->name);
+    } else if (engine != &sim_engine_native) {
+        sim_text_put(&r->out, " You also need the reporter's adapter for the library, which "
+                              "`--engine` names below.");
+        if (is_bundled)
+            sim_text_format(&r->out,
+                            " It may differ from the one that `tools/engines %s` builds.",
+                            engine->name);
+    }
+    sim_text_put(&r->out, "\n\n");
+}
+
 /* One file must be enough, so includes and combinations are expanded. */
 static void add_scenario(report *r, const char *file)
 {
     uint32_t files_n;
     const scenario_file *files = scenario_files(r->scenario, &files_n);
     const bool is_expanded = files_n > 1 || scenario_combinations_n(r->scenario);
-    sim_text_format(&r->out, "## Reproduce\n\nSave this as `%s`%s.\n\n", file,
+    sim_text_format(&r->out, "Save this as `%s`%s.\n\n", file,
                     is_expanded ? " (line numbers in this report are those before expansion)"
                                 : "");
     if (is_expanded) {
         search_flatten_with_titles(r->scenario, false, &r->piece);
     } else {
-        const char *checksum = strstr(files->text, FILE_CHECKSUM_LINE);
-        const bool is_last = checksum && !checksum[strcspn(checksum, "\n") + 1];
+        const char *checksum = checksum_of(files);
         sim_text_add(&r->piece, files->text,
-                     is_last ? (size_t)(checksum - files->text) : files->len);
+                     checksum ? (size_t)(checksum - files->text) : files->len);
     }
     add_block(r, "text");
 }
@@ -276,11 +293,31 @@ static void add_command(report *r, const char *file)
     sim_text_free(&command);
 }
 
+static const char *last_part(const char *name)
+{
+    const char *slash = strrchr(name, '/');
+    return slash ? slash + 1 : name;
+}
+
+/* Folders stay only to keep two reports apart.  A failing order of --every-order is not in the
+ * list, so its rivals are unknown. */
+static const char *report_name(const load_list *list, const char *name)
+{
+    bool is_listed = false;
+    for (size_t i = 0; list && i < list->n; i++) {
+        const char *other = list->at[i].short_name.at;
+        if (strcmp(other, name) == 0)
+            is_listed = true;
+        else if (strcmp(last_part(other), last_part(name)) == 0)
+            return name;
+    }
+    return is_listed ? last_part(name) : name;
+}
+
 /* The last part of the name, in characters that need no quotes. */
 static void put_file_name(const char *name, sim_text *out)
 {
-    const char *slash = strrchr(name, '/');
-    for (const char *at = slash ? slash + 1 : name; *at; at++)
+    for (const char *at = last_part(name); *at; at++)
         sim_text_add(out, isalnum((unsigned char)*at) || (*at == '-' && out->len) ? at : "_",
                      1);
     sim_text_put(out, ".scenario");
@@ -298,6 +335,7 @@ bool finding_report_write(const run_settings *s, const scenario *parsed, const l
     scenario_flatten(parsed, &r.commands);
     put_file_name(name->short_name.at, &file);
     add_summary(&r);
+    add_introduction(&r);
     add_scenario(&r, file.at);
     add_command(&r, file.at);
     add_diagram(&r);
@@ -305,8 +343,8 @@ bool finding_report_write(const run_settings *s, const scenario *parsed, const l
     add_library_log(&r);
     sim_text_format(&r.out, FILE_CHECKSUM_COMMENT "%016" PRIx64 " -->\n",
                     sim_hash_bytes(0, r.out.at, r.out.len));
-    outputs_path(s->out, outputs_report.kind, name->short_name.at, outputs_report.ending,
-                 &path);
+    outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
+                 outputs_report.ending, &path);
     const bool good = files_write(path.at, FILE_REPORT, r.out.at, r.out.len, error);
     if (good)
         files_list_add(written, path.at);

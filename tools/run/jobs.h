@@ -28,6 +28,7 @@ typedef struct run_settings {
     run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
     const struct run_variations *variations;
     bool annotate; /* the annotated scenario takes the place of the report */
+    const load_list *list; /* all scenarios of the command, or NULL */
 } run_settings;
 
 typedef enum run_verdict {

@@ -80,7 +80,8 @@ void machine_paths_remove(const char *text, const char *mark, const char *keep, 
     cut_all(text, cut_in_text, &(text_rule){mark, keep}, out);
 }
 
-/* A path below the current folder stays usable, and an interpreter is found on the PATH. */
+/* A path below the current folder stays usable, and so does that of an engine that
+ * tools/engines has built.  An interpreter is found on the PATH. */
 static void cut_in_command(const char *path, size_t length, const void *how, sim_text *out)
 {
     const char *here = how;
@@ -88,7 +89,11 @@ static void cut_in_command(const char *path, size_t length, const void *how, sim
     const bool is_below = here_length > 1 && length > here_length &&
                           strncmp(path, here, here_length) == 0 && path[here_length] == '/';
     const bool is_installed = folders >= 5 && strncmp(path + folders - 5, "/bin/", 5) == 0;
-    const size_t dropped = is_below ? here_length + 1 : folders;
+    static const char engines[] = "/build/engines/";
+    const char *built = memmem(path, length, engines, strlen(engines));
+    const size_t dropped = built      ? (size_t)(built - path) + 1
+                           : is_below ? here_length + 1
+                                      : folders;
     sim_text_put(out, is_installed && !is_below ? "" : "./");
     sim_text_add(out, path + dropped, length - dropped);
 }

@@ -3,6 +3,7 @@ tools_files += files(
   'annotations.c',
   'each_order.c',
   'each_seed.c',
+  'finding_harm.c',
   'finding_report.c',
   'golden.c',
   'jobs.c',

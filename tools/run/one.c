@@ -183,13 +183,9 @@ static void say_outcome(const run *ran, run_result *out)
     out->expects = ran->outcome.expects;
     out->events = ran->trace->footer.events;
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
-    sim_text text = {0};
-    if (brief.result == SCENARIO_VIOLATION) {
-        sim_text_format(&text, "%s is violated", brief.violated);
-        brief.where.text = text.at;
-    }
+    if (brief.result == SCENARIO_VIOLATION)
+        brief.where.text = brief.headline;
     run_why(&brief, &out->why);
-    sim_text_free(&text);
     if (ran->outcome.shown.len)
         sim_text_put(&out->report, ran->outcome.shown.at);
 }

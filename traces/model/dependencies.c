@@ -8,6 +8,7 @@
 #include "traces/model/blamed_faults.h"
 #include "traces/model/idle_lines.h"
 #include "traces/model/losses.h"
+#include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/reason.h"
 #include "traces/typed_fields.h"
@@ -324,12 +325,17 @@ static void begin(const trace *t, trace_dependencies *d)
     d->distance = memset(sim_alloc(n), TRACE_UNRELATED, n);
 }
 
-static void finish(const trace *t, const trace_event *failure, trace_dependencies *d)
+static void finish(const trace *t, const trace_event *failure, const trace_waiting *why,
+                   trace_dependencies *d)
 {
     d->failure = failure ? failure->seq : d->end;
     d->step = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->step);
     d->next = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->next);
     steps_find(t, d->step, d->next);
+    if (!failure || failure->kind != SIM_EVENT_VIOLATION)
+        request_steps_find(t, why, d);
+    for (uint32_t i = 0; i < d->handling_n; i++)
+        distance_lower(d, d->handling[i], 1);
     walk w = {.t = t, .d = d, .changes = state_changes_new(t)};
     for (int i = 0; i < 2; i++)
         if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
@@ -385,7 +391,7 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         return;
     }
     const trace_event *first = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
-    finish(t, violation ? violation : first, out);
+    finish(t, violation ? violation : first, &out->waiting, out);
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
 }
@@ -395,10 +401,13 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
     assert(failure->kind == SIM_EVENT_VIOLATION || failure->kind == SIM_EVENT_EXPECT);
     *out = (trace_dependencies){.end = failure->seq};
     begin(t, out);
+    trace_waiting why = {0};
     if (failure->kind == SIM_EVENT_VIOLATION)
         read_facts(failure, out);
-    if (start_at_failure(t, failure, out))
-        finish(t, failure, out);
+    else if (trace_is_failure(failure))
+        trace_why_waiting(t, failure->seq, &why);
+    if (start_at_failure(t, failure, out) || why.request)
+        finish(t, failure, &why, out);
     else
         trace_dependencies_free(out);
 }
@@ -424,9 +433,28 @@ static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t se
     if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e) ||
         (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq))
         return DISTANCE_FAR;
+    if (trace_handles_request(d, seq))
+        return 0;
     const uint32_t rank =
         d->distance[seq] + (d->distance[seq] && only_relays(t, d, seq) ? RELAY_PENALTY : 0U);
     return rank < DISTANCE_FAR ? rank : DISTANCE_FAR - 1;
+}
+
+uint32_t trace_report_steps(const trace *t, const trace_dependencies *d)
+{
+    if (d->failure && t->events[d->failure - 1].kind == SIM_EVENT_VIOLATION)
+        return TRACE_VIOLATION_STEPS;
+    if (!d->handling_n)
+        return TRACE_EXPECTATION_STEPS;
+    /* Other steps matter if they led to a late answer, as a new leader does to a lost write. */
+    uint32_t n = 0;
+    for (uint64_t seq = 1; seq <= d->failure; seq++) {
+        if (t->events[seq - 1].kind == SIM_EVENT_RESPONSE && d->distance[seq] == 0 &&
+            d->step[seq] != d->handling[0])
+            return d->handling_n + TRACE_EXPECTATION_STEPS;
+        n += rank_of(t, d, seq) == 0;
+    }
+    return n < TRACE_REPORT_STEPS_MAX ? n : TRACE_REPORT_STEPS_MAX;
 }
 
 uint32_t trace_nearest_steps(const trace *t, const trace_dependencies *d, uint64_t *steps,

@@ -1,6 +1,7 @@
 /* entry_history.c - see entry_history.h. */
 #include "traces/model/entry_history.h"
 #include "sim/base/memory.h"
+#include "traces/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -124,6 +125,15 @@ static void follow_fact(entry_history *h, int fact, const trace_event *e)
     }
 }
 
+/* Such a response names the snapshot's last entry, and acknowledges nothing about it. */
+static bool answers_snapshot(const trace *t, const trace_event *response)
+{
+    for (const trace_event *e = response; t->header.source_n && e-- > t->events;)
+        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
+            return e->cause && trace_command_is(&t->events[e->cause - 1], "snapshot");
+    return false;
+}
+
 static void follow_cluster(entry_history *h, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_COMMIT) {
@@ -131,7 +141,7 @@ static void follow_cluster(entry_history *h, const trace_event *e)
     } else if (e->kind == SIM_EVENT_APPLY) {
         note_effect(&h->committed, e);
     } else if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK &&
-               e->as->request.point.index) {
+               e->as->request.point.index && !answers_snapshot(h->t, e)) {
         history_entry entry =
             history_entry_of(h, e->node_id, e->as->request.point.index, e->seq);
         entry.text = entry.id.term == e->as->request.point.term ? entry.text : NULL;

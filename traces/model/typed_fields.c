@@ -333,6 +333,12 @@ uint32_t trace_option_line(const trace *t, const char *name)
 
 /* ---- what every trace has only as text ---- */
 
+const char *trace_violation_assertion(const trace_event *violation)
+{
+    const char *quote = strchr(violation->as->violation.one, '"');
+    return quote ? quote : "of an unknown name";
+}
+
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b)
 {
     if (a->kind == SIM_EVENT_EXPECT)

@@ -162,7 +162,7 @@ static bool is_printed(const step_printer *p, const trace_event *e)
         return e->as->apply.session || !e->cause ||
                p->t->events[e->cause - 1].kind != SIM_EVENT_COMMIT;
     if (e->kind == SIM_EVENT_SEND)
-        return trace_envelope_of(e)->reply ||
+        return trace_envelope_of(e)->reply || trace_handles_request(p->d, p->d->step[e->seq]) ||
                (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e));
     for (uint64_t at = trace_disk_is(e, "submitted") ? next : 0; at; at = p->d->next[at])
         if (p->t->events[at - 1].kind == SIM_EVENT_DISK && p->t->events[at - 1].cause == e->seq)

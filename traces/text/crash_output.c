@@ -1,5 +1,6 @@
 /* crash_output.c - see traces/crash_output.h. */
 #include "traces/crash_output.h"
+#include "traces/library_text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -25,6 +26,20 @@ bool crash_output_is_frame(const char *line)
     const char *open = strrchr(line, '(');
     return open && (starts_with(line, "at ") ||
                     (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
+}
+
+bool crash_output_has_stack(const char *output)
+{
+    char line[CRASH_LINE_BYTES];
+    for (size_t indent; crash_output_next_line(&output, line, &indent);)
+        if (crash_output_is_frame(line))
+            return true;
+    return false;
+}
+
+bool crash_output_has_protocol(const char *output)
+{
+    return strstr(output, "\n  > {") != NULL;
 }
 
 static bool names_failure(const char *line)
@@ -66,4 +81,42 @@ bool trace_crash_message(const trace *t, const trace_event *note,
             crash_output_message(events[i]->library->output, message))
             return true;
     return false;
+}
+
+/* The whole output if no line names a failure. */
+static const char *start_of_failure(const char *output)
+{
+    char line[CRASH_LINE_BYTES];
+    const char *start = output;
+    size_t indent;
+    for (const char *next = output; crash_output_next_line(&next, line, &indent); start = next)
+        if (names_failure(line) || starts_with(line, "Traceback "))
+            return start;
+    return output;
+}
+
+bool trace_crash_excerpt(const trace *t, const trace_event *note, sim_text *out)
+{
+    enum { LINES_MAX = 80 };
+    const trace_event *call = note->cause ? &t->events[note->cause - 1] : note;
+    sim_text output = {0};
+    if (call != note && call->library)
+        sim_text_put(&output, trace_or_empty(call->library->output));
+    if (output.len && output.at[output.len - 1] != '\n')
+        sim_text_char(&output, '\n');
+    if (note->library)
+        sim_text_put(&output, trace_or_empty(note->library->output));
+    const bool has_output = output.len > 0;
+    if (has_output) {
+        const trace_library_text text = {.output = start_of_failure(output.at)};
+        trace_library_lines(&(trace_event){.library = &text}, "", LINES_MAX, out);
+    }
+    if (call != note) {
+        sim_text_put(out, has_output ? "\nThe last event before the failure\n  "
+                                     : "The last event before the failure\n  ");
+        trace_event_line(t, call, false, out);
+        sim_text_char(out, '\n');
+    }
+    sim_text_free(&output);
+    return has_output;
 }

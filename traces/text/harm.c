@@ -141,7 +141,7 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
 static void put_missing_writes(const harm *x, const history_entry entries[2],
                                const sim_id nodes[2], const char *fate)
 {
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < (nodes[0] == nodes[1] ? 1 : 2); i++) { /* it has the later one */
         if (entry_words_is_write(&entries[i]) && entries[!i].content &&
             (entries[i].content->checksum != entries[!i].content->checksum ||
              entries[i].id.term != entries[!i].id.term) &&
@@ -378,7 +378,6 @@ static void describe_other_snapshot(harm *x)
                               "result of the committed commands.");
 }
 
-#define TWO_LEADERS "Two leaders of one term can accept different writes for the same index."
 #define NO_OVERLAP                                                                             \
     "Majorities need not overlap then, so two groups can each commit their own writes."
 #define DISPLACED_LEADER                                                                       \
@@ -403,7 +402,7 @@ static void describe_other_snapshot(harm *x)
  *   %i  the index of the first fact     %j  that of the second
  *   %1  the entry of the first fact     %2  that of the second
  *   %c  the committed entry at %i       %r  the request that was answered
- *   %C  the committed entry at %j
+ *   %C  the committed entry at %j       %a  the library's assertion
  *   %d  the entry at %j that %n had before the second fact
  *   %s  the committed entries between %i and %j; %m: the same after "skips" or "repeats"
  *   %l  the committed entries up to %i that %n lacks
@@ -412,9 +411,11 @@ static const struct {
     void (*describe)(harm *x);
     const char *text;
 } rules[RULE_COUNT] = {
-    [RULE_two_votes] = {NULL, "A second vote can give one term two leaders, which accept "
-                              "different writes for the same index."},
-    [RULE_two_leaders] = {NULL, TWO_LEADERS},
+    [RULE_two_votes] = {NULL,
+                        "%n votes twice in one term.\nA second vote can give one term two "
+                        "leaders, which accept different writes for the same index."},
+    [RULE_two_leaders] = {NULL, "The same term has the leaders %o and %n.\nTwo leaders of one "
+                                "term can accept different writes for the same index."},
     [RULE_term_led_twice] = {NULL, "%n can write two different entries with the same index and "
                                    "term, and followers cannot tell them apart."},
     [RULE_change_before_commit] = {NULL, TWO_CHANGES},
@@ -530,8 +531,8 @@ static const struct {
         {NULL,
          "A snapshot up to %C does not give the state that other runs of the state machine "
          "have there. A server that restores it loses or changes data."},
-    [RULE_assertion_fails] = {NULL,
-                              "The library on %n is in a state that its own code rules out."},
+    [RULE_assertion_fails] = {NULL, "The assertion %a fails: the library on %n is in a state "
+                                    "that its own code rules out."},
 };
 
 static void put_entry(const harm *x, history_entry entry)
@@ -568,6 +569,8 @@ static void put_placeholder(harm *x, char letter)
         if (letter == 'm')
             sim_text_put(x->out, x->index[1] > x->index[0] ? "skips " : "repeats ");
         put_between(x);
+    } else if (letter == 'a') {
+        sim_text_put(x->out, trace_violation_assertion(x->violation));
     } else if (letter == 'r' && response) {
         const char *command = command_of(x, response);
         put_request(response, command, strlen(command), x->out);

@@ -55,10 +55,9 @@ static bool choose_guilty(const trace *t, const trace_event *failure, bool *chos
         return false;
     trace_dependencies d;
     trace_dependencies_of(t, failure, &d);
-    uint64_t steps[TRACE_VIOLATION_STEPS];
+    uint64_t steps[TRACE_REPORT_STEPS_MAX];
     uint64_t further;
-    const uint32_t n = trace_nearest_steps(
-        t, &d, steps, violates ? TRACE_VIOLATION_STEPS : TRACE_EXPECTATION_STEPS, &further);
+    const uint32_t n = trace_nearest_steps(t, &d, steps, trace_report_steps(t, &d), &further);
     for (uint32_t i = 0; i < n; i++) {
         const uint64_t cause = t->events[steps[i] - 1].cause;
         chosen[cause] |= cause && t->events[cause - 1].kind == SIM_EVENT_COMMAND;

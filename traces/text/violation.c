@@ -99,15 +99,20 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
     if (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
         trace_why_waiting(t, e->seq, &why))
         trace_waiting_print(&why, colour, out);
-    const uint64_t seq = e->kind == SIM_EVENT_EXPECT ? trace_reason(t, e) : 0;
-    if (!seq)
+    if (e->kind != SIM_EVENT_EXPECT)
         return;
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
+    if (!d.distance)
+        return;
     add_losses(t, &d, colour, out);
     add_heading("How it came to this", colour, out);
     sim_text_format(out, "  %s\n", e->as->expect.actual);
-    trace_steps_print(t, &d, TRACE_EXPECTATION_STEPS, colour, out);
-    add_event(t, seq, "    > ", colour, out);
+    trace_steps_print(t, &d, trace_report_steps(t, &d), colour, out);
+    const uint64_t seq = trace_reason(t, e);
+    const bool is_late_answer =
+        seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE && d.step[seq] != d.handling[0];
+    if (!d.handling_n || is_late_answer) /* else it is no conclusion of these steps */
+        add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);
 }

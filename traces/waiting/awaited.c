@@ -64,13 +64,16 @@ static void explain_membership(inquiry *q, const goal *g)
         wait_cite(q, leader->committed);
         wait_say(q, WAIT_DETAIL, "the joint configuration is committed and waits for `leave`");
     } else if (open.attempt) {
+        q->awaited = open.attempt;
         wait_for_request(q, open);
     } else if (q->leader && leader->config_index != q->servers[id].config_index) {
         wait_for_entry(q, id, SIM_STATE_APPLIED, 0);
     } else if (q->request) {
         const wait_request last = wait_request_of(q, q->request);
-        if (last.response && last.response->as->request.status != SIM_STATUS_OK)
+        if (last.response && last.response->as->request.status != SIM_STATUS_OK) {
+            q->awaited = last.attempt;
             wait_for_request(q, last);
+        }
     }
 }
 
@@ -208,8 +211,10 @@ static void explain_request(inquiry *q, const goal *g)
                  g->part->about);
         request = wait_find_request(q, NULL);
     }
-    if (request.attempt)
-        wait_for_request(q, request);
+    if (!request.attempt)
+        return;
+    q->awaited = q->awaited ? q->awaited : request.attempt;
+    wait_for_request(q, request);
 }
 
 /* Each function says nothing if its server has reached or passed the goal. */
@@ -333,7 +338,8 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_whole_wait(q);
         say_failed_request(q);
     }
-    *out = (trace_waiting){.unknown = waits && !(q->explained && certain)};
+    *out = (trace_waiting){.unknown = waits && !(q->explained && certain),
+                           .request = wait_seq(q->awaited)};
     if (waits) {
         wait_say_obstacles(q);
         if (out->unknown)

@@ -10,8 +10,11 @@
  *     counts.c      counts what each server did during the whole wait
  *     whole_wait.c  names the omissions and repetitions in these counts
  *     request_history.c   tells what became of a request earlier
- *     logged.c      replaces the last six for a recording that was imported from logs
+ *     request_progress.c  tells how far a pending request has got
+ *     refusals.c    compares an engine's reason for a refusal with the events
+ *     logged.c      replaces the last eight for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
+ *     unmet.c       words the failed condition itself (traces/unmet.h)
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
@@ -128,6 +131,7 @@ typedef struct inquiry {
     uint64_t longest_trip_us;
     const wait_counts *counts;        /* see wait_count() */
     const trace_event *named_request; /* the attempt that the text is about */
+    const trace_event *awaited;       /* see trace_waiting.request */
 
     sim_set blamed[WAIT_FAULTS];
     bool explained; /* a cause was found */
@@ -189,6 +193,16 @@ typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
     uint64_t index;                        /* of its entry; 0: it has none */
 } wait_request;
+/* The command that made this attempt; NULL for a client's later attempts. */
+static inline const trace_event *wait_command_of(const inquiry *q, const trace_event *attempt)
+{
+    const trace_event *cause = attempt->cause ? &q->t->events[attempt->cause - 1] : NULL;
+    return cause && cause->kind == SIM_EVENT_COMMAND ? cause : NULL;
+}
+static inline bool wait_is_answered_at_once(wait_request r)
+{
+    return r.response && r.response->cause == r.attempt->seq;
+}
 wait_request wait_request_of(const inquiry *q, const trace_event *attempt);
 /* The latest request of that name. NULL: the latest one that has no final answer. */
 wait_request wait_find_request(const inquiry *q, const char *name);
@@ -225,6 +239,9 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
 /* " was dropped (line 5)" or the like. */
 const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop);
 
+/* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
+const char *wait_undelivered(inquiry *q, wait_leg leg);
+
 /* ---- counts.c ---- */
 
 /* NULL if time stands still, or if the trace may omit events. */
@@ -246,6 +263,34 @@ wait_request wait_failed_request(const inquiry *q);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
 void wait_say_failed_transfer(inquiry *q, wait_request r);
+
+/* ---- request_progress.c ---- */
+
+typedef enum wait_read_stage {
+    WAIT_READ_UNKNOWN,
+    WAIT_READ_FORWARDED, /* it waits at the server that it was forwarded to */
+    WAIT_READ_UNAPPLIED, /* its server has yet to apply the read index */
+    WAIT_READ_EXPLAINED,
+} wait_read_stage;
+typedef struct wait_read {
+    wait_read_stage stage;
+    const trace_event *arrival; /* WAIT_READ_FORWARDED: the delivery that brought it there */
+    uint64_t index;             /* WAIT_READ_UNAPPLIED */
+} wait_read;
+/* For a pending read at a server that does not lead. */
+wait_read wait_follow_read(inquiry *q, wait_request r);
+/* The voters that have accepted a call which the leader made after event `since`, and itself.
+ */
+sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since);
+/* begun: the request for the transfer. */
+void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target);
+/* For a pending request at a leader. */
+void wait_say_progress(inquiry *q, wait_request r);
+
+/* ---- refusals.c ---- */
+
+/* For a request with a response.  True: the cluster's state explains no more. */
+bool wait_explain_refusal(inquiry *q, wait_request r);
 
 /* ---- logged.c ---- */
 
@@ -272,6 +317,8 @@ const char *wait_time(inquiry *q, uint64_t us);           /* with three signific
 const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */
 const char *wait_slow_link(inquiry *q, const trace_event *send);
+/* Of the whole cluster; "" if the trace does not have it. */
+const char *wait_option_value(const inquiry *q, const char *name);
 /* " (option latency, line 3)" if the scenario sets the option, else "". */
 const char *wait_option(inquiry *q, const char *name);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)

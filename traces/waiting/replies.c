@@ -231,6 +231,15 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
                     rest, rest};
 }
 
+const char *wait_undelivered(inquiry *q, wait_leg leg)
+{
+    const wait_call call = {.request = leg};
+    wait_cite(q, leg.end ? leg.end : leg.send);
+    const clause c = undelivered(q, &call, fate_of(q, &call, 0));
+    return wait_format(q, "%s%s%s", c.before,
+                       wait_name(q, trace_envelope_of(leg.send)->head.to), c.singular);
+}
+
 /* The figures are means over all servers, so that candidates can share the sentence. */
 static const char *lateness(inquiry *q, const wait_call *example)
 {

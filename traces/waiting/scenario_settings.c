@@ -51,6 +51,14 @@ const char *wait_slow_link(inquiry *q, const trace_event *send)
     return "";
 }
 
+const char *wait_option_value(const inquiry *q, const char *name)
+{
+    for (uint32_t i = 0; i < q->t->header.options_n; i++)
+        if (strcmp(q->t->header.options[i].name, name) == 0)
+            return q->t->header.options[i].value;
+    return "";
+}
+
 const char *wait_option(inquiry *q, const char *name)
 {
     const uint32_t line = trace_option_line(q->t, name);

@@ -254,6 +254,21 @@ static void say_leader(inquiry *q, wait_rank rank)
              wait_node(q, q->leader)->term);
 }
 
+/* The latest request up to e that made its server work toward the target, or NULL. */
+static const trace_event *request_for(const inquiry *q, const trace_event *e, sim_id target,
+                                      bool transfer)
+{
+    const sim_id id = e->node_id;
+    for (uint64_t seq = e->seq; seq > wait_seq(q->servers[id].elected); seq--) {
+        const trace_event *r = &q->t->events[seq - 1];
+        if (r->kind == SIM_EVENT_REQUEST && r->node_id == id &&
+            trace_command_is(wait_command_of(q, r), "transfer") == transfer &&
+            sim_has(trace_request_targets(q->t, r, wait_voters(q, id)), target))
+            return r;
+    }
+    return NULL;
+}
+
 /* A transfer or catch-up in progress. False: the leader reports none. */
 static bool explain_administration(inquiry *q, sim_id leader)
 {
@@ -262,6 +277,8 @@ static bool explain_administration(inquiry *q, sim_id leader)
     if (!e)
         return false;
     const sim_id target = s->transfer ? e->delta->transferring : e->delta->catching_up;
+    const trace_event *request = request_for(q, e, target, s->transfer != NULL);
+    q->awaited = q->awaited ? q->awaited : request;
     wait_cite(q, e);
     const uint64_t lasted = q->now_us - e->at_us;
     const char *overdue =
@@ -276,8 +293,9 @@ static bool explain_administration(inquiry *q, sim_id leader)
                  wait_name(q, target), e->delta->round, e->delta->rounds, overdue);
     if (q->servers[target].elections && wait_reachable(q, leader, sim_one(target), true))
         wait_for_election(q, sim_one(target));
-    else
-        explain_calls(q, leader, sim_one(target), true, wait_seq(s->elected));
+    else if (!explain_calls(q, leader, sim_one(target), true, wait_seq(s->elected)) &&
+             s->transfer && request && !q->t->foreign)
+        wait_say_transfer_progress(q, request, target);
     return true;
 }
 
@@ -296,11 +314,25 @@ void wait_for_leadership(inquiry *q, sim_id id)
     if (s->deposed && !s->elections && q->step_downs < UNSTABLE_STEP_DOWNS)
         explain_step_down(q, s->deposed);
     wait_for_election(q, sim_one(id));
-    if (q->leader && q->timers_run && !q->explained &&
-        wait_id(q, wait_node(q, id)->leader) == q->leader)
+    const wait_request failed = wait_failed_request(q);
+    const bool was_tried = failed.attempt &&
+                           trace_command_is(wait_command_of(q, failed.attempt), "transfer") &&
+                           trace_request_targets(q->t, failed.attempt, 0) == sim_one(id);
+    if (was_tried && !q->awaited)
+        q->awaited = failed.attempt;
+    if (!q->leader || !q->timers_run || q->explained ||
+        wait_id(q, wait_node(q, id)->leader) != q->leader)
+        return;
+    if (was_tried) {
+        wait_say(q, WAIT_SUBJECT, "%s follows it and starts no election", wait_name(q, id));
+        wait_say_failed_transfer(q, failed);
+        if (!q->explained && !q->t->foreign && !wait_is_answered_at_once(failed))
+            wait_say_transfer_progress(q, failed.attempt, id);
+    } else {
         wait_say(q, WAIT_DETAIL,
                  "%s follows it and starts no election; try `transfer %s -> %s`",
                  wait_name(q, id), wait_name(q, q->leader), wait_name(q, id));
+    }
 }
 
 /* False: the leader reaches a quorum. */
@@ -309,10 +341,8 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
     if (wait_reaches_quorum(q, leader))
         return false;
     wait_blame_paths(q, leader, wait_voters(q, leader), true);
-    const char *setting = "";
-    for (uint32_t i = 0; i < q->t->header.options_n; i++)
-        if (strcmp(q->t->header.options[i].name, "check_quorum") == 0)
-            setting = wait_format(q, " (check_quorum is %s)", q->t->header.options[i].value);
+    const char *value = wait_option_value(q, "check_quorum");
+    const char *setting = *value ? wait_format(q, " (check_quorum is %s)", value) : "";
     if (wait_own_option(q, "check_quorum", sim_one(leader))) /* the header has the cluster's */
         setting = "";
     wait_cite(q, q->servers[leader].elected);
@@ -432,8 +462,12 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     const sim_set lacking = lacking_quorum(q, leader, durable, true);
     const uint64_t since = appended_at(q, leader, index);
     const char *stored = q->t->without_disks ? "stored" : "durable";
+    bool others_have_it = false;
+    for (sim_id id = 0; (id = sim_next(q->all & ~voters, id));)
+        others_have_it |= has_entry(q, id, entry);
     if (lacking)
-        wait_say(q, WAIT_SUBJECT, "entry %s is %s %s%s; %s", wait_entry(q, entry), stored,
+        wait_say(q, WAIT_SUBJECT, "%sentry %s is %s %s%s; %s",
+                 others_have_it ? "among the voters, " : "", wait_entry(q, entry), stored,
                  durable ? "only on " : "on no server", wait_names(q, durable),
                  quorum_of(q, lacking, true));
     else
@@ -585,8 +619,40 @@ static void explain_moving_target(inquiry *q, wait_request r, sim_set targets)
                  r.attempt->node, appended, wait_names(q, targets));
 }
 
-/* The work that keeps a leader from answering, or from accepting more. */
-static void explain_leader(inquiry *q, sim_id id, wait_request r)
+/* arrival: the event that brought the read to the leader (thesis 6.4). */
+static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_event *arrival)
+{
+    const trace_node *n = wait_node(q, id);
+    const sim_set confirmers = wait_confirmers(q, id, arrival->seq);
+    if (n->last.term < n->term && !q->t->foreign) {
+        wait_say(q, WAIT_DETAIL,
+                 "a read needs a committed entry of term %" PRIu64 ", and %s has appended none",
+                 n->term, n->name);
+    } else if (r.response || lacking_quorum(q, id, confirmers, true)) {
+        wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
+        explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : arrival->seq);
+    } else if (confirmers == sim_one(id)) {
+        wait_say(q, WAIT_SUBJECT, "%s is a quorum by itself", n->name);
+    } else {
+        wait_say(q, WAIT_SUBJECT,
+                 "since the read arrived, a quorum (%s) has accepted %s as leader",
+                 wait_names(q, confirmers), n->name);
+    }
+}
+
+/* For a missing entry, wait_for_entry() would come back to the open read. */
+static void explain_read_index(inquiry *q, sim_id id, uint64_t index)
+{
+    if (q->leader && wait_node(q, q->leader)->last.index < index)
+        wait_say(q, WAIT_DETAIL, "the leader %s has no entry %" PRIu64, wait_name(q, q->leader),
+                 index);
+    else
+        wait_for_entry(q, id, SIM_STATE_APPLIED, index);
+}
+
+/* The work that keeps a leader from answering, or from accepting more.  arrival: the event that
+ * brought the request to this leader; NULL if it is not known to have it. */
+static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_event *arrival)
 {
     const trace_node *n = wait_node(q, id);
     const sim_set targets =
@@ -605,14 +671,8 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r)
             explain_calls(q, id, targets, true, wait_seq(q->servers[id].elected));
         if (!hindered && !wait_blame(q, targets, WAIT_DISK_SLOW, WAIT_DISK_SLOW) && r.response)
             explain_moving_target(q, r, targets);
-    } else if (r.attempt->as->request.linearizable && n->last.term < n->term &&
-               !q->t->foreign) { /* thesis 6.4 */
-        wait_say(q, WAIT_DETAIL,
-                 "a read needs a committed entry of term %" PRIu64 ", and %s has appended none",
-                 n->term, n->name);
-    } else if (r.attempt->as->request.linearizable) {
-        wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
-        explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : r.attempt->seq);
+    } else if (r.attempt->as->request.linearizable && arrival) {
+        explain_read(q, id, r, arrival);
     } else if (explain_lost_quorum(q, id)) {
         explain_no_successor(q, id);
     }
@@ -634,21 +694,25 @@ void wait_for_request(inquiry *q, wait_request r)
     } else {
         wait_say(q, WAIT_SUBJECT, "%s waits on %s", name, r.attempt->node);
     }
-    if (strcmp(answer, "log_full") == 0) {
-        wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
-                 r.attempt->node, wait_option(q, "log_max"));
+    if (r.response && wait_explain_refusal(q, r))
         return;
-    }
     const bool stopped = wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT);
-    if (!stopped && wait_say_lost_message(q, r))
+    const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
+    const bool is_open = !r.response && !stopped && !q->t->foreign;
+    const wait_read read = is_open && !leads && r.attempt->as->request.linearizable
+                               ? wait_follow_read(q, r)
+                               : (wait_read){.stage = WAIT_READ_UNKNOWN};
+    if (read.stage == WAIT_READ_UNAPPLIED)
+        explain_read_index(q, id, read.index);
+    if (read.stage >= WAIT_READ_UNAPPLIED ||
+        (read.stage == WAIT_READ_UNKNOWN && !stopped && wait_say_lost_message(q, r)))
         return;
     wait_say_failed_transfer(q, r);
-    const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
     if (wait_seq(q->servers[id].deposed) > r.attempt->seq &&
         q->step_downs < UNSTABLE_STEP_DOWNS)
         explain_step_down(q, q->servers[id].deposed);
     if (leads)
-        explain_leader(q, id, r);
+        explain_leader(q, id, r, wait_is_answered_at_once(r) ? NULL : r.attempt);
     else if (!stopped || q->timers_run)
         wait_for_contact(q, stopped && q->leader ? q->leader : id);
     if (!q->leader && stopped && q->timers_run)
@@ -656,6 +720,10 @@ void wait_for_request(inquiry *q, wait_request r)
     /* A client may retry a write elsewhere, but a read stays with a server that leads. */
     if (q->leader && q->leader != id &&
         (!leads || (q->timers_run && !r.attempt->as->request.linearizable)))
-        explain_leader(q, q->leader, r);
+        explain_leader(q, q->leader, r,
+                       read.arrival && read.arrival->node_id == q->leader ? read.arrival
+                                                                          : NULL);
     explain_instability(q);
+    if (is_open && leads && !q->explained && !q->servers[id].catch_up)
+        wait_say_progress(q, r);
 }

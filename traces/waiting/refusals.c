@@ -1,0 +1,194 @@
+/* refusals.c - compares the reason that an engine gave for a refusal with the trace.
+ *
+ * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
+#include "traces/model/rules.h"
+#include "traces/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+typedef struct refusal {
+    inquiry *q;          /* owns the texts */
+    const inquiry *then; /* the moment of the answer */
+    const trace_event *attempt;
+    const trace_node *node; /* that refused, at that moment */
+    sim_id id;
+} refusal;
+
+/* Each doubt_ function returns what speaks against its reason; NULL if the trace confirms it.
+ */
+
+static const char *doubt_log_full(const refusal *r)
+{
+    uint64_t limit = 0;
+    trace_parse_u64(wait_option_value(r->q, "log_max"), &limit);
+    const uint64_t entries = r->node->last.index - r->node->snapshot.index;
+    const bool has_own_limit = wait_own_option(r->then, "log_max", sim_one(r->id)) != NULL;
+    if (limit && entries >= limit && !has_own_limit)
+        return NULL;
+    const char *setting = limit ? wait_format(r->q, ", and log_max is %" PRIu64, limit)
+                                : ", and no log_max is set";
+    return wait_format(r->q, "the log of %s had %s entr%s%s%s", r->node->name,
+                       wait_number(r->q, entries), entries == 1 ? "y" : "ies",
+                       r->node->snapshot.index ? " after its snapshot" : "",
+                       has_own_limit ? wait_option(r->q, "log_max") : setting);
+}
+
+static const char *doubt_not_leader(const refusal *r)
+{
+    return wait_role_is(r->then, r->id, SIM_LEADER)
+               ? wait_format(r->q, "%s was the leader of term %" PRIu64, r->node->name,
+                             r->node->term)
+               : NULL;
+}
+
+static const char *doubt_no_leader(const refusal *r)
+{
+    if (wait_role_is(r->then, r->id, SIM_LEADER) || !*r->node->leader)
+        return doubt_not_leader(r);
+    return wait_format(r->q, "%s knew %s as its leader", r->node->name, r->node->leader);
+}
+
+static const char *doubt_transfer(const refusal *r)
+{
+    return r->then->servers[r->id].transfer
+               ? NULL
+               : wait_format(r->q, "%s had reported no transfer in progress", r->node->name);
+}
+
+/* Some engines adopt a membership only when they apply its entry. */
+static bool has_unapplied_change(const refusal *r)
+{
+    for (uint64_t index = r->node->applied + 1; index <= r->node->last.index; index++) {
+        uint64_t term;
+        const char *text = NULL;
+        trace_model_entry(r->then->model, r->id - 1U, index, &term, &text);
+        if (wait_starts_with(text, "config"))
+            return true;
+    }
+    return false;
+}
+
+static const char *doubt_change(const refusal *r)
+{
+    const wait_server *s = &r->then->servers[r->id];
+    uint64_t committed_term = r->node->snapshot.term;
+    trace_model_entry(r->then->model, r->id - 1U, r->node->commit, &committed_term, NULL);
+    /* A new leader cannot know whether its predecessor has begun a change (thesis 4.1). */
+    if (s->members.outgoing || s->catch_up || committed_term < r->node->term ||
+        has_unapplied_change(r))
+        return NULL;
+    return wait_format(r->q, "%s had applied every membership change in its log",
+                       r->node->name);
+}
+
+static const char *doubt_lag(const refusal *r)
+{
+    const sim_set targets =
+        trace_request_targets(r->q->t, r->attempt, wait_voters(r->then, r->id));
+    for (sim_id id = 0; (id = sim_next(targets, id));)
+        if (wait_log_is_ahead(r->node->last, wait_node(r->then, id)->last))
+            return NULL;
+    return targets ? wait_format(r->q, "%s had the whole log of %s", wait_names(r->q, targets),
+                                 r->node->name)
+                   : "the request names no server that must catch up";
+}
+
+/* The remaining reasons are neither confirmed nor contradicted. */
+
+static const char *state_members(const refusal *r)
+{
+    const sim_set learners = r->then->servers[r->id].members.learners;
+    const sim_set voters = wait_voters(r->then, r->id);
+    return wait_format(r->q, "%s had the voter%s %s%s", r->node->name,
+                       sim_plural(sim_count(voters)), wait_names(r->q, voters),
+                       learners ? wait_format(r->q, ", and the learner%s %s",
+                                              sim_plural(sim_count(learners)),
+                                              wait_names(r->q, learners))
+                                : "");
+}
+
+static const char *state_lease(const refusal *r)
+{
+    const bool is_off = strcmp(wait_option_value(r->q, "lease_reads"), "off") == 0 &&
+                        !wait_own_option(r->then, "lease_reads", sim_one(r->id));
+    return is_off ? "lease_reads is off" : "a trace does not show leases";
+}
+
+typedef struct reason {
+    const char *name;
+    const char *(*doubt)(const refusal *r);
+    const char *(*state)(const refusal *r);
+    bool is_final; /* waiting does not remove it, so the cluster's work is no explanation */
+} reason;
+
+static const reason reasons[] = {
+    {"log_full", .doubt = doubt_log_full, .is_final = true},
+    {"not_leader", .doubt = doubt_not_leader},
+    {"no_leader_yet", .doubt = doubt_no_leader},
+    {"transferring", .doubt = doubt_transfer},
+    {"change_in_progress", .doubt = doubt_change},
+    {"not_caught_up", .doubt = doubt_lag},
+    {"unknown_node", .state = state_members, .is_final = true},
+    {"already_member", .state = state_members, .is_final = true},
+    {"last_voter", .state = state_members, .is_final = true},
+    {"no_lease", .state = state_lease},
+};
+
+static const reason *reason_named(const char *name)
+{
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
+        if (strcmp(reasons[i].name, name) == 0)
+            return &reasons[i];
+    return NULL;
+}
+
+static const char *ask_at(inquiry *q, wait_request request, uint64_t seq,
+                          const char *(*question)(const refusal *r))
+{
+    inquiry *then = wait_open(q->t, seq);
+    const sim_id id = request.attempt->node_id;
+    const char *text = question(&(refusal){q, then, request.attempt, wait_node(then, id), id});
+    wait_close(then);
+    return text;
+}
+
+/* The last event of the server's step that contains this one. */
+static uint64_t end_of_step(const inquiry *q, const trace_event *e)
+{
+    uint64_t seq = e->seq;
+    for (; seq < q->seq; seq++) {
+        const trace_event *next = &q->t->events[seq];
+        if (next->node_id != e->node_id || next->at_us != e->at_us ||
+            next->kind == SIM_EVENT_DELIVER || next->kind == SIM_EVENT_TIMER ||
+            next->kind == SIM_EVENT_REQUEST)
+            break;
+    }
+    return seq;
+}
+
+bool wait_explain_refusal(inquiry *q, wait_request r)
+{
+    assert(r.response);
+    const reason *given = reason_named(wait_answer(r.response));
+    if (!given || q->t->foreign) /* a recording may omit what would confirm it */
+        return given && given->is_final;
+    const uint64_t before = r.response->seq - 1;
+    if (given->state) {
+        wait_say(q, WAIT_SUBJECT, "that is the engine's reason; %s",
+                 ask_at(q, r, before, given->state));
+        return given->is_final;
+    }
+    /* An engine may report its answer and its new state in either order. */
+    const char *doubt = ask_at(q, r, before, given->doubt);
+    if (doubt && ask_at(q, r, end_of_step(q, r.response), given->doubt)) {
+        wait_say(q, WAIT_SUBJECT, "that is the engine's reason, but %s", doubt);
+        q->explained = false;
+        return given->is_final ||
+               (wait_is_answered_at_once(r) && !r.response->as->request.session);
+    }
+    if (given->doubt == doubt_log_full)
+        wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
+                 r.attempt->node, wait_option(q, "log_max"));
+    return given->is_final;
+}

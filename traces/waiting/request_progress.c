@@ -1,0 +1,217 @@
+/* request_progress.c - tells how far a request without an answer has got. */
+#include "traces/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+/* ---- messages ---- */
+
+/* Whether it sends a message outside the four calls, such as a forwarded read. */
+static bool sends_own_type(const trace_event *e, sim_id from, bool reply)
+{
+    return e->kind == SIM_EVENT_SEND && e->node_id == from && !trace_envelope_of(e)->rpc &&
+           trace_envelope_of(e)->reply == reply;
+}
+
+static wait_leg leg_of(const inquiry *q, const trace_event *send)
+{
+    wait_leg leg = {send, NULL};
+    for (uint64_t i = send->seq; i < q->seq; i++) {
+        const trace_event *e = &q->t->events[i];
+        if (!sim_event_is_message(e->kind) || e->kind == SIM_EVENT_DUPLICATE ||
+            trace_send_of(q->t, e) != send)
+            continue;
+        leg.end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
+        if (e->kind == SIM_EVENT_DELIVER)
+            break;
+    }
+    return leg;
+}
+
+static bool is_delivered(wait_leg leg)
+{
+    return leg.end && leg.end->kind == SIM_EVENT_DELIVER;
+}
+
+static void explain_undelivered(inquiry *q, wait_leg leg)
+{
+    const sim_message *m = &trace_envelope_of(leg.send)->head;
+    if (wait_blame_paths(q, m->from, sim_one(m->to), false))
+        wait_say(q, WAIT_DETAIL, "%s", wait_undelivered(q, leg));
+}
+
+/* ---- reads at followers (thesis 6.4) ---- */
+
+static const trace_value *ticket_of(const trace_event *send)
+{
+    return trace_own(trace_envelope_of(send), "ticket", TRACE_NUMBER);
+}
+
+static bool have_same_ticket(const trace_event *a, const trace_event *b)
+{
+    return ticket_of(a) && ticket_of(b) && ticket_of(a)->number == ticket_of(b)->number;
+}
+
+/* The latest message that forwards the read, or NULL.  *others: the server has sent some that
+ * are not known to do so. */
+static const trace_event *find_forward(const inquiry *q, const trace_event *read, bool *others)
+{
+    const trace_event *forward = NULL;
+    *others = false;
+    for (const trace_event *e = read; e < q->t->events + q->seq; e++) {
+        if (!sends_own_type(e, read->node_id, false))
+            continue;
+        if (forward ? have_same_ticket(forward, e) : e->cause == read->seq)
+            forward = e;
+        else
+            *others = true;
+    }
+    return forward;
+}
+
+/* Whether the receiver has yet to reply to an earlier message of the same type and sender. */
+static bool follows_open_forward(const inquiry *q, const trace_event *forward)
+{
+    const trace_envelope *m = trace_envelope_of(forward);
+    int64_t open = 0;
+    for (const trace_event *e = q->t->events; e < forward; e++) {
+        if (sends_own_type(e, m->head.from, false))
+            open += strcmp(trace_envelope_of(e)->type, m->type) == 0;
+        else if (sends_own_type(e, m->head.to, true))
+            open -= trace_envelope_of(e)->head.to == m->head.from &&
+                    wait_starts_with(trace_envelope_of(e)->type, m->type);
+    }
+    return open > 0;
+}
+
+/* The first reply after the delivery, or NULL.  own: only one with the same ticket. */
+static const trace_event *find_reply(const inquiry *q, wait_leg forward, bool own)
+{
+    const trace_envelope *m = trace_envelope_of(forward.send);
+    for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++)
+        if (sends_own_type(e, m->head.to, true) &&
+            trace_envelope_of(e)->head.to == m->head.from &&
+            wait_starts_with(trace_envelope_of(e)->type, m->type) &&
+            (!own || have_same_ticket(e, forward.send)))
+            return e;
+    return NULL;
+}
+
+static wait_read explain_reply(inquiry *q, wait_leg reply)
+{
+    const trace_envelope *m = trace_envelope_of(reply.send);
+    const trace_value *index = trace_own(m, "index", TRACE_NUMBER);
+    const trace_node *reader = wait_node(q, m->head.to);
+    const bool has_index = index && m->answer != TRACE_NO;
+    wait_cite(q, reply.send);
+    wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, which %s", reader->name, reply.send->node,
+             has_index ? wait_format(q, "replied with the read index %" PRIu64, index->number)
+             : m->answer == TRACE_NO ? "refused it"
+                                     : "replied");
+    if (!is_delivered(reply)) {
+        explain_undelivered(q, reply);
+        return (wait_read){.stage = WAIT_READ_EXPLAINED};
+    }
+    wait_cite(q, reply.end);
+    if (has_index && reader->applied < index->number) {
+        wait_say(q, WAIT_SUBJECT, "%s received the %s, and must apply that index first",
+                 reader->name, m->type);
+        return (wait_read){WAIT_READ_UNAPPLIED, .index = index->number};
+    }
+    wait_say(q, has_index ? WAIT_DETAIL : WAIT_SUBJECT,
+             "%s received the %s%s, but has not answered the read", reader->name, m->type,
+             has_index ? " and has applied that index" : "");
+    return (wait_read){.stage = WAIT_READ_EXPLAINED};
+}
+
+wait_read wait_follow_read(inquiry *q, wait_request r)
+{
+    assert(r.attempt->as->request.linearizable && !r.response);
+    bool others;
+    const trace_event *send = find_forward(q, r.attempt, &others);
+    if (!send && !others)
+        wait_say(q, WAIT_SUBJECT, "%s has not forwarded it", r.attempt->node);
+    if (!send)
+        return (wait_read){.stage = WAIT_READ_UNKNOWN};
+    const wait_leg forward = leg_of(q, send);
+    const trace_envelope *m = trace_envelope_of(send);
+    if (!is_delivered(forward)) {
+        explain_undelivered(q, forward);
+        return (wait_read){.stage = WAIT_READ_EXPLAINED};
+    }
+    const trace_event *own = find_reply(q, forward, true);
+    const trace_event *reply = own ? own : find_reply(q, forward, false);
+    wait_cite(q, forward.end);
+    if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send)))
+        return explain_reply(q, leg_of(q, reply));
+    wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
+             wait_name(q, m->head.to),
+             reply ? "whose replies may be for other reads" : "which has not replied");
+    return reply ? (wait_read){.stage = WAIT_READ_UNKNOWN}
+                 : (wait_read){WAIT_READ_FORWARDED, .arrival = forward.end};
+}
+
+sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since)
+{
+    sim_set confirmers = sim_one(leader);
+    for (sim_id id = 0; (id = sim_next(wait_voters(q, leader), id));)
+        for (const wait_call *call = q->servers[leader].to[id].latest[WAIT_LOG];
+             call && call->request.send->seq > since && !sim_has(confirmers, id);
+             call = call->previous)
+            if (is_delivered(call->reply) &&
+                trace_envelope_of(call->reply.send)->answer != TRACE_NO)
+                confirmers |= sim_one(id);
+    return confirmers & wait_voters(q, leader);
+}
+
+/* ---- transfers (thesis 3.10) ---- */
+
+void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target)
+{
+    const trace_event *order = NULL;
+    for (const trace_event *e = begun; e < q->t->events + q->seq; e++) {
+        if (!sends_own_type(e, begun->node_id, false) ||
+            trace_envelope_of(e)->head.to != target)
+            continue;
+        if (strcmp(trace_envelope_of(e)->type, "TimeoutNow") != 0)
+            return; /* the engine may have its own name for it */
+        order = e;
+    }
+    const trace_node *leader = wait_node(q, begun->node_id);
+    if (!order) {
+        wait_say(q, WAIT_SUBJECT, "%s has sent no TimeoutNow to %s%s", leader->name,
+                 wait_name(q, target),
+                 wait_log_is_ahead(leader->last, wait_node(q, target)->last)
+                     ? ", whose log is behind"
+                     : ", which has its whole log");
+        return;
+    }
+    const wait_leg leg = leg_of(q, order);
+    if (!is_delivered(leg)) {
+        explain_undelivered(q, leg);
+    } else if (wait_seq(q->servers[target].election) < leg.end->seq) {
+        wait_cite(q, leg.end);
+        wait_say(q, WAIT_SUBJECT, "%s received the TimeoutNow, but has started no election",
+                 wait_name(q, target));
+    }
+}
+
+/* ---- requests at a leader ---- */
+
+void wait_say_progress(inquiry *q, wait_request r)
+{
+    const sim_id id = r.attempt->node_id;
+    const trace_event *command = wait_command_of(q, r.attempt);
+    const sim_set target = trace_request_targets(q->t, r.attempt, 0);
+    if (trace_command_is(command, "transfer") && target && !q->servers[id].transfer)
+        wait_say_transfer_progress(q, r.attempt, sim_next(target, 0)); /* it reports none */
+    if (r.attempt->as->request.linearizable || trace_command_is(command, "transfer") ||
+        trace_command_is(command, "snapshot"))
+        return;
+    if (wait_seq(q->servers[id].appended) < r.attempt->seq)
+        wait_say(q, WAIT_SUBJECT, "%s has appended no entry for it", r.attempt->node);
+    else if (r.index && r.index <= wait_node(q, id)->applied &&
+             wait_seq(q->servers[id].deposed) < r.attempt->seq)
+        wait_say(q, WAIT_SUBJECT, "%s has committed and applied its entry, at index %" PRIu64,
+                 r.attempt->node, r.index);
+}
