@@ -105,7 +105,7 @@ typedef struct sim_extra {
     uint32_t n; /* 0: none */
 } sim_extra;
 
-enum { SIM_MODES_MAX = 8, SIM_MODES_BYTES = 256 };
+enum { SIM_MODES_MAX = 12, SIM_MODES_BYTES = 384 };
 
 /* What an engine gets before start().  The extras are valid until start() returns. */
 typedef struct sim_start_details {

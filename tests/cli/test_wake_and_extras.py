@@ -136,7 +136,7 @@ def modes_reach_the_engine_and_others_are_not_applicable(t):
     mistakes = {
         'modes "a,b"': "a mode is a word",
         'modes "a a"': "listed twice",
-        'modes "a b c d e f g h i"': "at most 8 modes",
+        'modes "a b c d e f g h i j k l m"': "at most 12 modes",
         "n1 modes ticks": "cannot be set for single nodes",
     }
     for option, mistake in mistakes.items():

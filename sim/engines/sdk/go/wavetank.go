@@ -113,7 +113,7 @@ type About struct {
 	// A server's answers depend only on the calls to it since its start, so Wavetank may remember
 	// them. Servers must then share no state.
 	IndependentNodes bool
-	// Other legal ways to use the library, at most 8 words. See [Node.Mode].
+	// Other legal ways to use the library, at most 12 words. See [Node.Mode].
 	Modes []string
 	// All names that are passed to [Sometimes], at most 64.
 	Sometimes []string

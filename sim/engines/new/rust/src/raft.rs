@@ -1,7 +1,7 @@
 //! A tiny Raft to begin with: elections, replication and snapshots (Ongaro's thesis, 3 and 5.1).
 //!
 //! Put your own library in its place.  This one knows no network, no disk and no clock: after each
-//! call the caller saves, sends, applies and waits as `take_ready` says.  Nodes are numbers; 0 is nobody.
+//! call the caller saves, sends, applies and waits as `take_ready` says.  Nodes are numbers; 0 is none.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -43,7 +43,7 @@ class EntryID:
 @dataclass(frozen=True)
 class Members:
     """Who belongs to the cluster.  outgoing: the old voters, during joint consensus, which goes on
-    until somebody says "leave" if manual_leave is set."""
+    until a "leave" request if manual_leave is set."""
 
     voters: List[str] = field(default_factory=list)
     outgoing: List[str] = field(default_factory=list)
@@ -159,7 +159,7 @@ class About:
     leaders_ordered_by_node: a term may have several leaders, ordered by their nodes.
     stores_leader_as_vote: a follower stores its leader as its vote.
     leader_resumes: a leader may continue to lead its term after a restart.
-    modes: other legal ways to use the library (at most 8 words), which Node.modes turns on.
+    modes: other legal ways to use the library (at most 12 words), which Node.modes turns on.
     sometimes: all names that sometimes() is called with (at most 64).
     """
 
@@ -200,7 +200,7 @@ class Server(abc.ABC):
 
     Write these as well if your library can do it:
         campaign(), step_down()             stand for election now; stop leading
-        transfer(to)                        hand leadership over; to "": whoever is furthest
+        transfer(to)                        hand leadership over; to "": the most advanced voter
         read(ticket, lease)                 Answer.ready() says when it may be answered
         change(ticket, change, who, members)
                                             add_voter, add_learner, promote, demote, remove: who;
@@ -252,7 +252,7 @@ class Answer:
               commit: int, members: Optional[Members] = None,
               transferring: Optional[str] = None) -> None:
         """role: follower, pre_candidate, candidate, leader.  vote, leader, transferring (to whom
-        it hands over) "" or None: nobody.  members: those in force, if they can change."""
+        it hands over) "" or None: no node.  members: those in force, if they can change."""
         self.fields.update(role=role, term=term, vote=vote or "", leader=leader or "",
                            commit=commit, transferring=transferring or "")
         if members:

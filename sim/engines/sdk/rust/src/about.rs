@@ -64,7 +64,7 @@ pub struct About {
     /// A node's answers depend only on the calls to it since it booted, so Wavetank may remember
     /// them.
     pub independent_nodes: bool,
-    /// Up to 8 other legal ways to use the library; see `Node::has_mode`.
+    /// Up to 12 other legal ways to use the library; see `Node::has_mode`.
     pub modes: &'static [&'static str],
     /// Up to 64 names: all that the library passes to [`sometimes`](super::sometimes).
     pub sometimes: &'static [&'static str],
