@@ -196,6 +196,15 @@ def both_streams_of_a_plugin_are_kept(t):
 
 
 @test
+def a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
+    mine = plugin(t, 'fputs(logs ? "requested\\n" : "unasked\\n", stderr)')
+    t.scenario("x.scenario", "cluster 3\nelect n1\n")
+    t.wavetank("run", *mine, "x.scenario").expect(0, not_err="requested")
+    check([text for _, text in outputs(t)] == ["requested\n"], outputs(t))
+    t.wavetank("run", "--no-trace", *mine, "x.scenario").expect(0, err="unasked")
+
+
+@test
 def the_last_words_of_a_plugin_outlive_the_process(t):
     mine = plugin(t, 'void _exit(int); fputs("last words\\n", stderr); _exit(9)')
     t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")

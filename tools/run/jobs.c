@@ -3,6 +3,7 @@
  * A worker that dies or hangs costs only the scenario that it was running. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
 #include <stdlib.h>
@@ -39,6 +40,8 @@ static void swap_texts(run_result *r, pool_message *m)
 static void add_output(const run_settings *s, const sim_text *printed, run_result *r)
 {
     const bool reported = s->foreign && r->code != CMD_OK && !s->annotate;
+    if (r->code == CMD_OK && r->trace.len && outside_logs_on_request(sim_engine_used()))
+        return; /* it has printed its log for the trace */
     if (reported && printed->len)
         sim_text_put(&r->report, "\nThe engine printed\n");
     sim_text_plain(reported ? &r->report : &r->mistakes, printed->at, printed->len);

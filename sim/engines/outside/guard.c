@@ -406,6 +406,14 @@ static void watched_free(void *self)
     free(s);
 }
 
+bool outside_logs_on_request(const sim_engine *engine)
+{
+    for (const watched *w = all; w; w = w->next)
+        if (&w->engine == engine)
+            return w->real.set_logging != NULL;
+    return false;
+}
+
 const sim_engine *outside_guard(const sim_engine *real)
 {
     watched *w = sim_alloc(sizeof *w);
