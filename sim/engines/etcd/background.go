@@ -75,18 +75,11 @@ func (s *server) reportedCommit() uint64 {
 	if s.synchronous || !s.node.Mode(modeBackground) {
 		return s.commit
 	}
-	// The storage may still have a replaced entry until the next Ready, but not below hard.commit.
-	last, _ := s.disk.LastIndex()
-	for s.commit < min(s.hard.commit, last) && !s.isChange(s.commit+1) {
+	// The log may still have a replaced entry until the next Ready, but not below hard.commit.
+	for s.commit < min(s.hard.commit, s.lastIndex) && s.entryAt(s.commit+1).GetType() == pb.EntryNormal {
 		s.commit++
 	}
 	return s.commit
-}
-
-func (s *server) isChange(index uint64) bool {
-	entries, err := s.disk.Entries(index, index+1, 0)
-	must(err)
-	return entries[0].GetType() != pb.EntryNormal
 }
 
 // A leader does not lag, and a server catches up before it obeys MsgTimeoutNow. Otherwise the library
@@ -140,9 +133,8 @@ func (s *server) collectsProposals() bool {
 		return false
 	}
 	status := s.raft.BasicStatus()
-	last, _ := s.disk.LastIndex()
 	return status.RaftState == raft.StateLeader && status.LeadTransferee == raft.None && !s.removed &&
-		status.GetCommit() < last
+		status.GetCommit() < s.lastIndex
 }
 
 func (s *server) collect(e *pb.Entry) {

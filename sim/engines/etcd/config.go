@@ -17,10 +17,12 @@ const (
 	modeQuotas           = "quotas"               // small limits on uncommitted and unapplied entries
 	modeChangeV2         = "conf_change_v2"       // ConfChangeV2 also for a single change
 	modeBackground       = "background"           // see background.go
+	modeForwarding       = "forwarding"           // see forwarding.go
+	modeUnchecked        = "unchecked"            // the library also gets pointless changes and transfers
 )
 
 var modes = []string{modeAdvance, modeTicks, modeStepDown, modeAppliedOnDisk, modeTransportReports,
-	modeQuotas, modeChangeV2, modeBackground}
+	modeQuotas, modeChangeV2, modeBackground, modeForwarding, modeUnchecked}
 
 const uncommittedBytesMax = 64 // a few commands
 
@@ -35,7 +37,7 @@ var settings = []string{
 	"Applied=from the application's disk if modes=applied_on_disk",
 	"MaxUncommittedEntriesSize=64 if modes=quotas",
 	"MaxCommittedSizePerReady=1 if modes=quotas",
-	"DisableProposalForwarding=true",
+	"DisableProposalForwarding=true if modes!=forwarding",
 	"MaxSizePerMsg={batch_bytes_max} (0: unlimited; at most MaxInflightBytes) if inflight_bytes_max!=0",
 	"MaxSizePerMsg=unlimited if batch_bytes_max=0",
 	"MaxSizePerMsg={batch_bytes_max}",
@@ -53,12 +55,12 @@ func (s *server) libraryConfig() *raft.Config {
 		MaxInflightMsgs:  int(n.Limits["pipeline_max"]),
 		MaxInflightBytes: n.Limits["inflight_bytes_max"],
 		PreVote:          n.PreVote, CheckQuorum: n.CheckQuorum || n.LeaseReads,
-		StepDownOnRemoval: n.Mode(modeStepDown),
-		// A network that duplicates a forwarded proposal would have it committed twice.
-		DisableProposalForwarding: true,
+		StepDownOnRemoval:         n.Mode(modeStepDown),
+		DisableProposalForwarding: !n.Mode(modeForwarding),
 	}
 	c.ElectionTick, c.HeartbeatTick = s.clock.timeouts()
-	if first, _ := s.disk.FirstIndex(); s.machine.newest().index >= first {
+	if first, _ := s.disk.FirstIndex(); s.machine.newest().index >= first ||
+		n.Mode(modeAppliedOnDisk) {
 		c.Applied = s.machine.newest().index // by default, the library continues after the snapshot
 	}
 	if n.LeaseReads { // then the library has no other reads

@@ -41,16 +41,19 @@ func main() {
 }
 
 type server struct {
-	node    *wavetank.Node
-	id      uint64
-	raft    *raft.RawNode
-	disk    *raft.MemoryStorage
-	machine stateMachine
-	clock   clock
-	random  seededReader
+	node     *wavetank.Node
+	id       uint64
+	raft     *raft.RawNode
+	settings *raft.Config // with the defaults that the library has filled in
+	disk     *raft.MemoryStorage
+	machine  stateMachine
+	clock    clock
+	random   seededReader
 	readyLoop
 	background
-	reports *transportReports // nil unless that mode is on
+	candidacy candidacy
+	forwarded map[string]bool   // the commands that it has taken from followers
+	reports   *transportReports // nil unless that mode is on
 
 	reads   []read
 	changes []proposedChange // that no Ready has shown yet
@@ -70,7 +73,8 @@ type read struct {
 }
 
 func start(n *wavetank.Node) *server {
-	s := &server{node: n, id: n.ID(n.Name), disk: raft.NewMemoryStorage()}
+	s := &server{node: n, id: n.ID(n.Name), disk: raft.NewMemoryStorage(),
+		forwarded: map[string]bool{}}
 	s.synchronous = n.Mode(modeAdvance)
 	s.random.Seed(n.Seed, s.id) // nodes with equal seeds must not tick in step
 	currentRandom = &s.random
@@ -101,7 +105,7 @@ func (s *server) load() {
 	}
 	must(s.disk.Append(toLibrary(d.Entries, base.Last.Index+1)))
 	s.saved = hardState{d.Term, s.node.ID(d.Vote), max(d.Commit, base.Last.Index)}
-	s.hard = s.saved
+	s.hard, s.durableTerm, s.lastIndex = s.saved, d.Term, base.Last.Index+uint64(len(d.Entries))
 	s.loadStateMachine(snapshot)
 }
 
@@ -111,7 +115,8 @@ func (s *server) newRawNode() {
 		Commit: new(s.hard.commit)}))
 	s.takeUnapplied() // the new library offers them again
 	var err error
-	s.raft, err = raft.NewRawNode(s.libraryConfig())
+	s.settings, s.soft = s.libraryConfig(), raft.SoftState{}
+	s.raft, err = raft.NewRawNode(s.settings)
 	must(err)
 	s.clock.attach(s.raft)
 }
@@ -172,7 +177,12 @@ func (s *server) restartIfRemoved() {
 
 func (s *server) Receive(m *wavetank.Message) error {
 	in := s.received(m)
+	if in.GetType() == pb.MsgProp {
+		s.receiveProposal(in)
+		return nil
+	}
 	s.prev = append(s.prev, in.Index)
+	s.noteVote(in)
 	err := s.step(in)
 	if in.GetType() == pb.MsgAppResp {
 		s.matchTerm = 0
@@ -187,7 +197,13 @@ func (s *server) Receive(m *wavetank.Message) error {
 func (s *server) Propose(data []byte) error {
 	if s.collectsProposals() {
 		s.collect(&pb.Entry{Data: data})
-	} else if s.raft.Propose(data) != nil {
+		return nil
+	}
+	err := s.raft.Propose(data)
+	if s.notLeading() == wavetank.NotLeader {
+		s.checkForwarded(err)
+	}
+	if err != nil {
 		return s.refusal()
 	}
 	return nil
@@ -206,6 +222,10 @@ func (s *server) Transfer(to string) error {
 		id = s.furthest()
 	}
 	if id == s.id || !s.config().votes(id) {
+		if s.node.Mode(modeUnchecked) && id != raft.None && (id == s.id || !s.config().hasVote(id)) {
+			s.raft.TransferLeader(id)
+			s.checkIgnoredTransfer(id)
+		}
 		return wavetank.UnknownNode
 	}
 	s.proposeCollected() // the library drops proposals during a transfer
@@ -262,6 +282,7 @@ func (s *server) refusal() error {
 	if s.raft.BasicStatus().LeadTransferee != raft.None {
 		return wavetank.Transferring
 	}
+	s.checkDropped()
 	return wavetank.LogFull
 }
 
@@ -283,6 +304,10 @@ func (s *server) Answer(a *wavetank.Answer) {
 	s.handleReady(a)
 	s.endAnswer()
 	status, config := s.raft.BasicStatus(), s.config()
+	if !s.waitsForDisk() {
+		s.checkAnnounced(&status)
+	}
+	s.checkCampaign(&status)
 	role := roles[status.RaftState]
 	if role == wavetank.Follower && config.learns(s.id) {
 		role = wavetank.Learner
@@ -299,6 +324,9 @@ func (s *server) Answer(a *wavetank.Answer) {
 	}
 	if removed := s.leads && !config.hasVote(s.id); removed != s.removed {
 		s.removed, s.removedAt = removed, s.node.Now()
+	}
+	if s.removed {
+		s.checkRemoved()
 	}
 	s.requestWake(a)
 	s.clock.schedule(a)

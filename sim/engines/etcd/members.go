@@ -55,6 +55,9 @@ func (d storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 
 func (d storage) Snapshot() (*pb.Snapshot, error) {
 	snapshot, err := d.MemoryStorage.Snapshot()
+	if raft.IsEmptySnap(snapshot) { // only a faulty library asks for it
+		return snapshot, err
+	}
 	then := config{state: snapshot.GetMetadata().GetConfState()}
 	now := d.s.config().state
 	for _, id := range slices.Concat(now.Voters, now.Learners) {
@@ -102,7 +105,7 @@ func (s *server) confState(m *wavetank.Members) *pb.ConfState {
 }
 
 // Change checks what etcd's own server checks before it proposes: the library takes the rest as
-// it comes, and would remove its last voter.
+// it comes, and would remove its last voter. The mode unchecked lets those pass that change nothing.
 func (s *server) Change(ticket uint64, c wavetank.Change) error {
 	if why := s.notLeading(); why != nil {
 		return why
@@ -121,10 +124,12 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		}
 		return &pb.ConfChange{Type: t.Enum(), NodeId: &who, Context: context}
 	}
+	unchecked := s.node.Mode(modeUnchecked)
 	var change pb.ConfChangeI
 	switch c.What {
 	case "add_voter", "add_learner":
-		if now.votes(who) || now.learns(who) {
+		changesRole := now.votes(who) != (c.What == "add_voter")
+		if (now.votes(who) || now.learns(who)) && (changesRole || !unchecked) {
 			return wavetank.AlreadyMember
 		}
 		change = one(pb.ConfChangeAddNode)
@@ -143,7 +148,7 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		}
 		change = one(pb.ConfChangeAddNode)
 	case "remove", "demote":
-		if !now.votes(who) && !now.learns(who) {
+		if !now.votes(who) && !now.learns(who) && (c.What == "demote" || !unchecked) {
 			return wavetank.UnknownNode
 		}
 		if now.votes(who) && len(now.state.Voters) == 1 {
@@ -163,7 +168,7 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		}
 		change = to
 	case "leave":
-		if len(now.state.VotersOutgoing) == 0 {
+		if len(now.state.VotersOutgoing) == 0 && !unchecked {
 			return wavetank.AlreadyMember
 		}
 		change = &pb.ConfChangeV2{Context: context}
@@ -241,7 +246,13 @@ func changeIn(e *pb.Entry) pb.ConfChangeI {
 
 func (s *server) applyChange(a *wavetank.Answer, e *pb.Entry) *config {
 	s.proposeCollected() // a collected change was validated against the present membership
-	now := s.raft.ApplyConfChange(changeIn(e))
+	change := changeIn(e)
+	if old, ok := change.(*pb.ConfChange); ok && old.GetType() == pb.ConfChangeAddNode &&
+		s.config().votes(old.GetNodeId()) {
+		old.NodeId = new(raft.None) // the library's way to cancel a committed change
+	}
+	now := s.raft.ApplyConfChange(change)
+	checkApplied(change.AsV2(), s.config().state, now)
 	s.matchTerm = 0
 	if s.change != 0 && !now.GetAutoLeave() { // else the library goes on by itself
 		a.Done(s.change)

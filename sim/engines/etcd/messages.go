@@ -25,6 +25,7 @@ var messageTypes = []wavetank.MessageType{
 	{Name: "TimeoutNow"},
 	{Name: "ReadIndex", Values: "ticket number"},
 	{Name: "ReadIndexReply", Values: "ticket number, index number"},
+	{Name: "Propose"},
 }
 
 var names = map[pb.MessageType]string{
@@ -33,11 +34,14 @@ var names = map[pb.MessageType]string{
 	pb.MsgApp: "AppendEntries", pb.MsgAppResp: "AppendEntriesReply",
 	pb.MsgHeartbeat: "AppendEntries", pb.MsgHeartbeatResp: "AppendEntriesReply",
 	pb.MsgSnap: "InstallSnapshot", pb.MsgTimeoutNow: "TimeoutNow",
-	pb.MsgReadIndex: "ReadIndex", pb.MsgReadIndexResp: "ReadIndexReply",
+	pb.MsgReadIndex: "ReadIndex", pb.MsgReadIndexResp: "ReadIndexReply", pb.MsgProp: "Propose",
 }
 
 // send reuses its buffers, because Answer keeps nothing.
 func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
+	if m.GetType() == pb.MsgProp {
+		s.stampProposal(m)
+	}
 	var err error
 	rawBuffer, err = proto.MarshalOptions{AllowPartial: true}.MarshalAppend(rawBuffer[:0], m)
 	must(err)
@@ -49,6 +53,7 @@ func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
 	case pb.MsgVoteResp, pb.MsgPreVoteResp:
 		values = []any{!m.GetReject()}
 	case pb.MsgApp:
+		s.checkSent(m)
 		values = []any{at, m.GetCommit(), fromLibrary(m.Entries)}
 	case pb.MsgHeartbeat:
 		values = []any{nil, m.GetCommit(), nil}

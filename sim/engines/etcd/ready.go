@@ -15,9 +15,11 @@ type readyLoop struct {
 	synchronous bool
 	// Term, vote and commit index: as the last Ready had them, and as they were last written.
 	hard, saved hardState
-	// For each write that is not durable yet, the messages that the library gets when it is. One
-	// answer is one write. The synchronous loop has at most one, and no messages.
-	writes     [][]*pb.Message
+	soft        raft.SoftState // as the last Ready had it
+	durableTerm uint64
+	lastIndex   uint64 // of the log, with the writes that are under way
+	// One answer is one write. The synchronous loop has at most one.
+	writes     []pendingWrite
 	writing    bool       // the current answer has a write
 	unadvanced raft.Ready // waits for that write
 	prev       []*uint64  // of each message received since the last Ready; shown in a reply
@@ -25,19 +27,38 @@ type readyLoop struct {
 
 type hardState struct{ term, vote, commit uint64 }
 
+// A pendingWrite is not durable yet. The library's Storage shows it only when it is, so the library
+// has to keep these entries itself until then.
+type pendingWrite struct {
+	term      uint64
+	parts     []logChange   // one for each Ready
+	responses []*pb.Message // for the library, from the asynchronous loop
+}
+
+type logChange struct {
+	snapshot *pb.Snapshot
+	entries  []*pb.Entry
+}
+
+func (s *server) waitsForDisk() bool { return s.synchronous && len(s.writes) > 0 }
+
 // handleReady takes all work that the library has. While the synchronous loop waits for its disk,
 // the library still gets messages, proposals and ticks, as it does in a raft.Node.
 func (s *server) handleReady(a *wavetank.Answer) {
-	if s.synchronous && len(s.writes) > 0 {
+	if s.waitsForDisk() {
 		return
 	}
 	for !(s.synchronous && s.writing) && (s.raft.HasReady() || s.stepPostponed()) {
 		ready := s.raft.Ready()
-		if h := ready.HardState; h != nil {
+		if h := ready.HardState; h != nil && s.synchronous {
 			s.hard = hardState{h.GetTerm(), h.GetVote(), h.GetCommit()}
 		}
-		s.findChanges(a, ready.Entries)
+		if ready.SoftState != nil {
+			s.checkVictory(ready.SoftState)
+			s.soft = *ready.SoftState
+		}
 		if s.synchronous {
+			s.findChanges(a, ready.Entries)
 			s.handleSynchronously(a, &ready)
 		} else {
 			s.handleAsynchronously(a, ready.Messages)
@@ -73,11 +94,14 @@ func (s *server) handleSynchronously(a *wavetank.Answer, ready *raft.Ready) {
 }
 
 func (s *server) handleAsynchronously(a *wavetank.Answer, messages []*pb.Message) {
+	var entries []*pb.Entry
 	for _, m := range messages { // first, so that the trace has an entry before it is sent
 		if m.GetTo() == raft.LocalAppendThread {
+			entries = m.Entries
 			s.appendAsynchronously(a, m)
 		}
 	}
+	s.findChanges(a, entries)
 	for _, m := range messages {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
@@ -108,7 +132,7 @@ func (s *server) appendAsynchronously(a *wavetank.Answer, m *pb.Message) {
 		}
 	}
 	if last := len(s.writes) - 1; last >= 0 {
-		s.writes[last] = append(s.writes[last], own...)
+		s.writes[last].responses = append(s.writes[last].responses, own...)
 	} else {
 		s.respond(own)
 	}
@@ -116,15 +140,17 @@ func (s *server) appendAsynchronously(a *wavetank.Answer, m *pb.Message) {
 
 func (s *server) write(a *wavetank.Answer, snapshot *pb.Snapshot, entries []*pb.Entry) {
 	if !s.writing {
-		s.writes, s.writing = append(s.writes, nil), true
+		s.writes, s.writing = append(s.writes, pendingWrite{}), true
 	}
+	w := &s.writes[len(s.writes)-1]
+	w.term, w.parts = s.hard.term, append(w.parts, logChange{snapshot, entries})
 	s.save(a)
 	if !raft.IsEmptySnap(snapshot) {
-		must(s.disk.ApplySnapshot(snapshot))
+		s.lastIndex = snapshot.Metadata.GetIndex()
 		s.install(a, snapshot)
 	}
 	if len(entries) > 0 {
-		must(s.disk.Append(entries))
+		s.lastIndex = entries[len(entries)-1].GetIndex()
 		a.Append(entries[0].GetIndex(), fromLibrary(entries)...)
 	}
 }
@@ -137,13 +163,33 @@ func (s *server) save(a *wavetank.Answer) {
 }
 
 func (s *server) Written(wavetank.EntryID) error {
-	responses := s.writes[0]
-	s.writes = slices.Delete(s.writes, 0, 1)
+	w := s.writes[0]
+	s.writes, s.durableTerm = slices.Delete(s.writes, 0, 1), w.term
+	for _, part := range w.parts {
+		if !raft.IsEmptySnap(part.snapshot) {
+			must(s.disk.ApplySnapshot(part.snapshot))
+		}
+		must(s.disk.Append(part.entries))
+	}
 	if s.synchronous {
 		s.raft.Advance(s.unadvanced)
 	}
-	s.respond(responses)
+	s.respond(w.responses)
 	return nil
+}
+
+// entryAt returns an entry up to lastIndex and after the snapshot, also if it is not durable yet.
+func (s *server) entryAt(index uint64) *pb.Entry {
+	for _, w := range slices.Backward(s.writes) {
+		for _, part := range slices.Backward(w.parts) {
+			if len(part.entries) > 0 && index >= part.entries[0].GetIndex() {
+				return part.entries[index-part.entries[0].GetIndex()]
+			}
+		}
+	}
+	entries, err := s.disk.Entries(index, index+1, 0)
+	must(err)
+	return entries[0]
 }
 
 // respond ignores errors, because the library rejects a response that has become obsolete.

@@ -24,8 +24,10 @@ type appliedState struct {
 func (m stateMachine) newest() *appliedState { return &m[len(m)-1] }
 
 func (s *server) apply(a *wavetank.Answer, entries []*pb.Entry) {
+	s.checkCommitted(entries)
 	for _, e := range entries {
 		next := *s.machine.newest()
+		checkOrder(next.index, e)
 		next.index = e.GetIndex()
 		if next.index == 1 && s.startsEmpty() {
 			next.config = s.applyFirstMembers()

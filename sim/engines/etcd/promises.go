@@ -1,0 +1,165 @@
+package main
+
+import (
+	"maps"
+	"slices"
+
+	"wavetank"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+)
+
+// These functions assert what the library documents for Config and Ready. A break of these promises
+// harms some applications, but need not harm this one, so no invariant of Raft would show it.
+
+// checkAnnounced is called when the library has no Ready.
+func (s *server) checkAnnounced(status *raft.BasicStatus) {
+	if s.soft != status.SoftState {
+		wavetank.Always("Ready announces each new role and leader", false,
+			"it has announced ", s.soft, ", but the status is ", status.SoftState)
+	}
+	if now := (hardState{status.GetTerm(), status.GetVote(), status.GetCommit()}); s.hard != now {
+		wavetank.Always("Ready announces each new term, vote and commit index", false,
+			"it has announced ", s.hard, ", but the status is ", now)
+	}
+}
+
+func fits(entries []*pb.Entry, limit uint64) bool {
+	if len(entries) < 2 {
+		return true
+	}
+	size := 0
+	for _, e := range entries {
+		size += proto.Size(e)
+	}
+	return uint64(size) <= limit
+}
+
+func (s *server) checkSent(m *pb.Message) {
+	wavetank.Always("a message with several entries obeys MaxSizePerMsg",
+		fits(m.Entries, s.settings.MaxSizePerMsg))
+}
+
+func (s *server) checkCommitted(entries []*pb.Entry) {
+	wavetank.Always("several committed entries obey MaxCommittedSizePerReady",
+		fits(entries, s.settings.MaxCommittedSizePerReady))
+	if !s.synchronous && len(entries) > 0 {
+		last := entries[len(entries)-1]
+		term, err := s.disk.Term(last.GetIndex())
+		wavetank.Always("the apply thread gets only entries that are durable on its server",
+			err == nil && term == last.GetTerm())
+	}
+}
+
+// checkDropped is for a proposal that a leader has dropped, although it is not transferring.
+func (s *server) checkDropped() {
+	wavetank.Always("without MaxUncommittedEntriesSize, a leader accepts every proposal",
+		s.node.Mode(modeQuotas) || s.removed)
+	isIdle := s.raft.BasicStatus().Applied == s.lastIndex && len(s.writes) == 0 && !s.raft.HasReady()
+	wavetank.Always("a leader that has applied its whole log accepts a proposal", !isIdle || s.removed)
+}
+
+// checkRemoved is for a leader that is no voter.
+func (s *server) checkRemoved() {
+	wavetank.Always("with StepDownOnRemoval, only a voter leads", !s.settings.StepDownOnRemoval)
+}
+
+func (s *server) checkForwarded(err error) {
+	wavetank.Always("a follower forwards a proposal unless DisableProposalForwarding is set",
+		(err != nil) == s.settings.DisableProposalForwarding)
+}
+
+func (s *server) checkIgnoredTransfer(target uint64) {
+	wavetank.Always("leadership is transferred only to another voter",
+		s.raft.BasicStatus().LeadTransferee != target)
+}
+
+func checkOrder(applied uint64, next *pb.Entry) {
+	if next.GetIndex() != applied+1 {
+		wavetank.Always("committed entries come once each, and in order", false,
+			"entry ", next.GetIndex(), " follows entry ", applied)
+	}
+}
+
+type candidacy struct {
+	checked  uint64   // the last term that checkCampaign has seen
+	term     uint64   // of the votes
+	votesFor []uint64 // from other servers
+}
+
+func (s *server) noteVote(m *pb.Message) {
+	c := &s.candidacy
+	if m.GetType() != pb.MsgVoteResp || m.GetReject() || m.GetTerm() < c.term {
+		return
+	}
+	if m.GetTerm() > c.term {
+		c.term, c.votesFor = m.GetTerm(), nil
+	}
+	c.votesFor = append(c.votesFor, m.GetFrom())
+}
+
+// checkVictory runs before the Ready that announces the role is applied.
+func (s *server) checkVictory(announced *raft.SoftState) {
+	if announced.RaftState != raft.StateLeader {
+		return
+	}
+	votes := []uint64{s.id}
+	if s.candidacy.term == s.raft.BasicStatus().GetTerm() {
+		votes = append(votes, s.candidacy.votesFor...)
+	}
+	for _, voters := range [][]uint64{s.config().state.Voters, s.config().state.VotersOutgoing} {
+		missing := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return slices.Contains(votes, id) })
+		wavetank.Always("a leader has the votes of a majority of each set of voters",
+			len(voters) == 0 || 2*len(missing) < len(voters))
+	}
+}
+
+// checkCampaign looks at a new candidate. With an outdated membership, its majority may overlap no
+// current one. With pre-vote, the library decides that earlier, and a commit may come in between.
+func (s *server) checkCampaign(status *raft.BasicStatus) {
+	if status.RaftState != raft.StateCandidate || s.candidacy.checked == status.GetTerm() {
+		return
+	}
+	s.candidacy.checked = status.GetTerm()
+	for i := s.machine.newest().index + 1; i <= min(s.hard.commit, s.lastIndex) && !s.node.PreVote; i++ {
+		wavetank.Always("a server campaigns only when it has applied all committed membership changes",
+			s.entryAt(i).GetType() == pb.EntryNormal)
+	}
+}
+
+// checkApplied compares the result of ApplyConfChange with the change.
+func checkApplied(change *pb.ConfChangeV2, before, after *pb.ConfState) {
+	wanted := rolesIn(before)
+	for _, c := range change.Changes {
+		wanted[c.GetNodeId()] = c.GetType()
+		if c.GetType() == pb.ConfChangeRemoveNode || c.GetNodeId() == raft.None {
+			delete(wanted, c.GetNodeId())
+		}
+	}
+	var outgoing []uint64
+	autoLeave, isJoint := change.EnterJoint()
+	if isJoint {
+		outgoing = before.Voters
+	}
+	if !maps.Equal(wanted, rolesIn(after)) || !slices.Equal(sorted(outgoing), sorted(after.VotersOutgoing)) ||
+		autoLeave != after.GetAutoLeave() {
+		wavetank.Always("ApplyConfChange makes the change, and no other", false,
+			raft.DescribeConfState(before), " has become ", raft.DescribeConfState(after))
+	}
+}
+
+// rolesIn names each member's role by the change that gives it. Outgoing voters do not count.
+func rolesIn(state *pb.ConfState) map[uint64]pb.ConfChangeType {
+	roles := map[uint64]pb.ConfChangeType{}
+	for _, id := range slices.Concat(state.Learners, state.LearnersNext) {
+		roles[id] = pb.ConfChangeAddLearnerNode
+	}
+	for _, id := range state.Voters {
+		roles[id] = pb.ConfChangeAddNode
+	}
+	return roles
+}
+
+func sorted(ids []uint64) []uint64 { return slices.Sorted(slices.Values(ids)) }
