@@ -40,6 +40,7 @@ static void note_reply(struct search_node_traffic *node, const sim_engine *engin
     const sim_entry_id highest = node->acknowledged;
     sim_message_describe(engine, m, read_reply_field, &reply);
     node->answered = now;
+    node->refused = reply.refused ? now : node->refused;
     if (!reply.has_match || reply.refused)
         return;
     node->accepted = now;
@@ -165,9 +166,12 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
         const bool differs = sim_entry_of(t, id, wanted, &own) &&
                              sim_entry_of(t, leader, wanted, &leaders) &&
                              own.term != leaders.term;
-        /* A member that still gets snapshots has not confirmed the entries that it holds. */
-        const bool holds =
-            v->last.index >= wanted && !differs && traffic->nodes[id].snapshot <= since;
+        /* A member that still gets snapshots, or refuses entries, has not confirmed those that
+         * it holds. */
+        const struct search_node_traffic *node = &traffic->nodes[id];
+        const bool is_stalled =
+            node->snapshot > since || (node->entries > since && node->refused > since);
+        const bool holds = v->last.index >= wanted && !differs && !is_stalled;
         holders |= holds ? sim_one(id) : 0;
         informed |= v->commit >= l->commit ? sim_one(id) : 0;
         applied |= sim_applied(t, id) >= v->commit ? sim_one(id) : 0;
@@ -212,6 +216,8 @@ const char *search_blocker(const search_traffic *traffic, const sim *cluster,
     const sim_us since = sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
     if (traffic->elected > since)
         return search_leaders_keep_changing;
+    if (!leader && majority.present && !search_can_elect(cluster, majority.present))
+        return "no voter has a log that a quorum of its membership accepts";
     if (!leader)
         return election_blocker(traffic, since);
     if (majority.has_cuts && !search_hears_quorum(cluster, leader))

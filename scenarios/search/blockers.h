@@ -14,6 +14,7 @@ typedef struct search_traffic {
     struct search_node_traffic {
         sim_us heartbeat, entries, snapshot; /* that a leader sent to the node */
         sim_us answered;                     /* the node sent a message to a leader */
+        sim_us refused;                      /* it answered, but not ok */
         sim_us accepted;                     /* it answered ok, with a `match` */
         sim_entry_id acknowledged;           /* its highest index, in the latest such term */
     } nodes[SIM_NODES_MAX + 1];

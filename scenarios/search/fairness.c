@@ -52,7 +52,8 @@ static bool is_undisputed(const sim *t, sim_id leader, sim_set present)
     for (sim_id id = 0; (id = sim_next(present, id));) {
         const sim_view *v = sim_view_of(t, id);
         const bool is_member = sim_has(l->voters | l->learners, id);
-        if (is_member ? v->term != l->term || v->leader != leader || v->voters != l->voters
+        if (is_member ? v->term != l->term || (id != leader && v->leader != leader) ||
+                            v->voters != l->voters
                       : sim_has(v->voters | v->outgoing, id))
             return false;
     }
@@ -195,7 +196,17 @@ static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set pre
         return leader && !(search_members(sim_view_of(t, leader)) & ~present);
     if (verb == MOVE_PROBE_LEAVE_JOINT)
         return must_leave_joint(t, leader);
-    if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT)
+    if (verb == MOVE_PROBE_EFFECT) /* it follows a change that has succeeded */
+        return leader && m->node == leader;
+    if (verb == MOVE_PROBE_FINISH) /* `entry` is that of the write */
+        return leader && m->node == leader && m->entry.term == sim_view_of(t, leader)->term;
+    /* A follower that gets its own write within a snapshot cannot recognize it. */
+    if (verb == MOVE_PROBE_PROPOSE && sim_node_options_of(t, m->node)->snapshot_every)
+        return false;
+    if (verb == MOVE_PROBE_ANSWER && m->node != leader &&
+        !(sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS))
+        return false;
+    if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_PROPOSE)
         return is_idle(t, leader, present) && !sim_transfer_is_open(t, m->node) &&
                sim_has(present & search_members(sim_view_of(t, leader)), m->node);
     if (!is_undisputed(t, m->node, present))

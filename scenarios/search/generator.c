@@ -45,6 +45,13 @@ static bool adds_stopped_server(const sim *t, const search_move *m)
            sim_adds_stopped(t, m->node, m->nodes);
 }
 
+static bool has_write(search_verb verb)
+{
+    return verb == MOVE_PROPOSE || verb == MOVE_NAMED_PROPOSE || verb == MOVE_REQUEST ||
+           verb == MOVE_PROBE_WRITE || verb == MOVE_PROBE_PROPOSE ||
+           verb == MOVE_PROBE_BUSY_HANDOVER;
+}
+
 /* With equal commands, two different entries of one index and term would look the same. */
 static void make_write_distinct(search_generator *g, search_move *m)
 {
@@ -59,10 +66,9 @@ bool search_add(search_generator *g, search_move move)
     if (g->over || !g->allowed[move.verb] || adds_stopped_server(g->player.cluster, &move))
         return false;
     const sim *t = g->player.cluster;
-    if (move.verb == MOVE_PROPOSE || move.verb == MOVE_REQUEST ||
-        move.verb == MOVE_PROBE_BUSY_HANDOVER)
+    if (has_write(move.verb))
         make_write_distinct(g, &move);
-    else if (search_is_probe(move.verb) && search_wait_is_variable(move.verb))
+    if (search_is_probe(move.verb) && search_wait_is_variable(move.verb))
         move.amount = (int64_t)search_choose_wait(t, &move, g->patience);
     run->moves[run->moves_n++] = move;
     const bool played = search_play(&g->player, &move);

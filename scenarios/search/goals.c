@@ -78,6 +78,25 @@ static void stop_outsiders(search_generator *g, sim_id leader)
             step(g, MOVE_CRASH, id, 0);
 }
 
+/* A new leader fails for good, before it has repaired the log of the former one.  The majority
+ * that is left needs that server. */
+static void fail_during_takeover(search_generator *g)
+{
+    const sim_id old = find_leader(g), next = another_node(g, old);
+    step(g, MOVE_ISOLATE, old, 0);
+    propose_several(g, old, 5);
+    if (elect(g, next, all_nodes(g) & ~sim_one(old))) {
+        maybe(g, 3, MOVE_PROPOSE, next, 0);
+        step(g, MOVE_SETTLE, 0, 0);
+    }
+    search_heal_all(g);
+    sim_set minority = all_nodes(g) & ~bare_majority(g, old);
+    if (minority && !sim_has(minority, next))
+        minority ^= sim_one(one_of(g, minority)) | sim_one(next);
+    for (sim_id id = 0; (id = sim_next(minority, id));)
+        step(g, MOVE_CRASH, id, 0);
+}
+
 /* ---- goals of an idle leader ------------------------------------------------------------- */
 
 /* Returns the leader, or 0. */
@@ -88,7 +107,7 @@ static sim_id exchange_heartbeats(search_generator *g)
     if (leader)
         step(g, MOVE_HEARTBEAT, leader, 0);
     step(g, MOVE_SETTLE, 0, 0);
-    return leader;
+    return search_newest_leader(t);
 }
 
 static void demand_reads(search_generator *g, sim_id leader)
@@ -98,6 +117,11 @@ static void demand_reads(search_generator *g, sim_id leader)
         if (step(g, all_answer || id == leader ? MOVE_PROBE_ANSWER : MOVE_PROBE_REDIRECT, id,
                  0))
             step(g, MOVE_SETTLE, 0, 0);
+}
+
+static void demand_answer_to_write(search_generator *g, sim_id leader)
+{
+    step(g, MOVE_PROBE_PROPOSE, search_one_in(g, 4) ? leader : another_node(g, leader), 0);
 }
 
 static void demand_change(search_generator *g, sim_id leader)
@@ -114,7 +138,13 @@ static void demand_change(search_generator *g, sim_id leader)
     const sim_set others = all_nodes(g) & ~view(g, leader)->voters;
     const sim_id who =
         others && search_one_in(g, 2) ? one_of(g, others) : another_node(g, leader);
-    step(g, probes[change_for(g, leader, who)], leader, who);
+    const search_move effect = search_effect_probe(g->player.cluster, leader);
+    if (!step(g, probes[change_for(g, leader, who)], leader, who) || !search_add(g, effect))
+        return;
+    /* A new voter must also be able to lead. */
+    if (sim_has(view(g, leader)->voters, who) && search_one_in(g, 2) &&
+        exchange_heartbeats(g) == leader)
+        step(g, MOVE_PROBE_HANDOVER, leader, who);
 }
 
 static void demand_handover(search_generator *g, sim_id leader)
@@ -141,8 +171,9 @@ static void demand_stability(search_generator *g, sim_id leader)
 static void demand_service(search_generator *g)
 {
     static void (*const goals[])(search_generator *, sim_id) = {
-        demand_reads,  demand_reads,    demand_change,   demand_change,
-        demand_change, demand_handover, demand_handover, demand_stability,
+        demand_reads,    demand_reads,     demand_change,
+        demand_change,   demand_change,    demand_handover,
+        demand_handover, demand_stability, demand_answer_to_write,
     };
     for (uint32_t left = 1 + search_below(g, 2); left && !g->over; left--) {
         const sim_id leader = exchange_heartbeats(g);
@@ -183,6 +214,27 @@ static void demand_recovery_without_write(search_generator *g)
                                     .nodes = l->voters,
                                     .outgoing = l->outgoing});
     step(g, MOVE_PROBE_CATCH_UP, 0, 0);
+}
+
+/* A write meets a membership change, lost messages or a failing server.  No later write helps
+ * it along. */
+static void demand_last_write(search_generator *g)
+{
+    const sim_id leader = find_leader(g), other = another_node(g, leader);
+    if (!search_one_in(g, 3))
+        step(g, change_for(g, leader, other), leader, other);
+    else
+        give_work(g, leader);
+    if (!step(g, MOVE_NAMED_PROPOSE, leader, 0))
+        return;
+    if (!maybe(g, 2, MOVE_DELIVER, leader, other))
+        exchange(g, leader, other);
+    if (!maybe(g, 2, MOVE_CRASH, other, 0))
+        maybe(g, 2, MOVE_DROP_ALL, 0, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    const search_move finish = search_finish_probe(g->player.cluster, g->player.named);
+    if (search_is_probe(finish.verb))
+        search_add(g, finish);
 }
 
 static void demand_progress_under_cuts(search_generator *g)
@@ -230,6 +282,18 @@ static void demand_last_goal(search_generator *g, sim_id leader)
     }
 }
 
+/* Servers without a vote must not keep a leader in office.  Returns whether it has tried. */
+static bool demand_resignation_among_learners(search_generator *g, sim_id leader)
+{
+    const sim_view *l = view(g, leader);
+    const search_move apart = {.verb = MOVE_PARTITION, .nodes = l->learners | sim_one(leader)};
+    if (!l->learners || sim_count(l->voters) < 2 || !search_one_in(g, 4) ||
+        !search_add(g, apart))
+        return false;
+    step(g, MOVE_PROBE_RESIGN, leader, 0);
+    return true;
+}
+
 void search_demand_goals(search_generator *g)
 {
     g->noise = 0;
@@ -239,7 +303,11 @@ void search_demand_goals(search_generator *g)
         demand_progress_under_cuts(g);
         return;
     }
-    if (g->nodes > 3 && search_one_in(g, 5))
+    if (g->nodes > 1 && search_one_in(g, 10))
+        demand_last_write(g);
+    else if (g->nodes > 2 && search_one_in(g, 16))
+        fail_during_takeover(g);
+    else if (g->nodes > 3 && search_one_in(g, 5))
         remove_minority(g);
     else if (!maybe(g, 6, MOVE_CRASH, 0, 0))
         maybe(g, 6, MOVE_ISOLATE, 0, 0);
@@ -255,6 +323,8 @@ void search_demand_goals(search_generator *g)
         step(g, MOVE_SETTLE, 0, 0);
     maybe(g, 2, MOVE_PROBE_CATCH_UP, 0, 0);
     const sim_id leader = search_newest_leader(g->player.cluster);
+    if (leader && demand_resignation_among_learners(g, leader))
+        return;
     if (leader && search_one_in(g, 3))
         demand_last_goal(g, leader);
     else if (search_one_in(g, 4))

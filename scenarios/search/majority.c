@@ -107,7 +107,7 @@ static bool is_quorum(sim_set nodes, const sim_view *v)
 
 /* During a membership change, the only nodes with the newest entries may not be voters.  Then
  * no present node can win an election. */
-static bool can_elect(const sim *t, sim_set present)
+bool search_can_elect(const sim *t, sim_set present)
 {
     for (sim_id id = 0; (id = sim_next(present, id));) {
         const sim_view *v = sim_view_of(t, id);
@@ -124,13 +124,14 @@ static bool can_elect(const sim *t, sim_set present)
     return false;
 }
 
-/* Any node of the component may come to lead, so each one's membership counts. */
+/* Any node of the component may come to lead, so each one's membership counts.  If no node is
+ * missing, one of them must be able to win (thesis 4.2.2). */
 static bool can_serve(const sim *t, sim_set nodes, sim_set component)
 {
     for (sim_id id = 0; (id = sim_next(component, id));)
         if (!is_quorum(nodes, sim_view_of(t, id)))
             return false;
-    return can_elect(t, nodes);
+    return nodes == sim_first_nodes(sim_nodes(t)) || search_can_elect(t, nodes);
 }
 
 static search_majority examine_component(const sim *t, sim_set component)

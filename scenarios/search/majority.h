@@ -19,6 +19,9 @@ bool search_is_healthy(const sim *t, sim_id id);
 /* Whether the options promise progress while only some links are cut.  That takes pre-vote and
  * check-quorum together (thesis 9.6 and 6.2). */
 bool search_tolerates_cuts(const sim *t);
+/* Whether one of these nodes is a voter by its own view, and has a log that a quorum of them
+ * accepts. */
+bool search_can_elect(const sim *t, sim_set present);
 /* The options of all nodes, or NULL if they differ. */
 const sim_options *search_common_options(const sim *t);
 /* The node itself, and the running nodes to which its links are intact in both directions. */

@@ -31,6 +31,10 @@ static void write_value(char placeholder, const search_move *m, const sim_config
     case 'j':
         write_nodes(config, m->outgoing, out);
         break;
+    case 'k':
+        write_nodes(config, m->learners, out);
+        sim_text_put(out, m->learners ? "" : "nobody");
+        break;
     case 'm':
         write_node(config, m->node, out);
         sim_text_put(out, " -> ");
@@ -57,6 +61,9 @@ static void write_value(char placeholder, const search_move *m, const sim_config
     case 'w':
         sim_text_format(out, "\"%s\"",
                         search_write_of(search_workload_of(config->app), m, write));
+        break;
+    case 'v':
+        sim_text_format(out, "\"%s$i\"", search_workload_of(config->app)->stem);
         break;
     case 'q':
         sim_text_format(out, "\"%s\"", search_workload_of(config->app)->query);

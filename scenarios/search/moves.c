@@ -122,7 +122,7 @@ static uint64_t transfer_probe(search_player *p, const search_move *m)
         propose(p, m);
     const uint64_t id = sim_transfer(p->cluster, m->node, m->other, NULL, NULL);
     for (int i = 0; m->verb == MOVE_PROBE_TRANSFER && i < SEARCH_LOAD_ROUNDS; i++) {
-        propose(p, m);
+        propose(p, &(search_move){.node = m->node, .value = (uint16_t)(SEARCH_LOAD_FIRST + i)});
         sim_advance(p->cluster, SEARCH_LOAD_US, &p->error);
     }
     return id;
@@ -143,6 +143,10 @@ static uint64_t make_request(search_player *p, const search_move *m)
     const sim_need need = search_verbs[m->verb].need;
     if (m->verb == MOVE_PROBE_WRITE)
         return request(p, m, 'z');
+    if (m->verb == MOVE_PROBE_FINISH)
+        return p->named;
+    if (m->verb == MOVE_PROBE_PROPOSE)
+        return propose(p, m);
     if (m->verb == MOVE_PROBE_ADD || search_is_change_probe(m->verb))
         return change(p->cluster, m, changes[m->verb]);
     if (need == SIM_NEEDS_READ)
@@ -311,6 +315,7 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_CAMPAIGN: sim_campaign(t, node, NULL); return true; /* a refusal is a call, too */
     case MOVE_STEP_DOWN: return sim_step_down(t, node, NULL);
     case MOVE_PROPOSE: return propose(p, m);
+    case MOVE_NAMED_PROPOSE: p->named = propose(p, m); return p->named;
     case MOVE_REQUEST: *latest = request(p, m, 'a' + m->client); return true;
     case MOVE_RETRY: return *latest && sim_retry(t, *latest, node, NULL);
     case MOVE_READ: return query(p, node, SIM_READ_INDEX);
@@ -338,6 +343,7 @@ static bool dispatch(search_player *p, const search_move *m)
     case MOVE_PROBE_JOIN: case MOVE_PROBE_JOIN_LEARNER: case MOVE_PROBE_PROMOTE:
     case MOVE_PROBE_DEMOTE: case MOVE_PROBE_REMOVE: case MOVE_PROBE_RECONFIGURE:
     case MOVE_PROBE_HANDOVER: case MOVE_PROBE_BUSY_HANDOVER: case MOVE_PROBE_STAY:
+    case MOVE_PROBE_FINISH: case MOVE_PROBE_PROPOSE: case MOVE_PROBE_EFFECT:
     case MOVE_PROBE_REJOIN: return probe(p, m);
     case MOVE_COUNT: break;
     }

@@ -16,7 +16,8 @@
  *   %o another node  %a any second node          %m message in flight     %t duration
  *   %c client        %w write command            %q query                 %d clock rate
  *   %r loss rate     %e range of timeouts        %b how long a probe waits
- *   %j the old voters of a joint configuration
+ *   %j the old voters of a joint configuration   %v a write command with the variable $i
+ *   %k learners
  *   %p an entry ID of the leader's log, and its commit index */
 /* clang-format off */
 #define SEARCH_MOVES(X) \
@@ -67,11 +68,12 @@
     X(CAMPAIGN, "campaign %n", CAMPAIGN, 1, 0) \
     X(STEP_DOWN, "step_down %l", STEP_DOWN, 1, 1) \
     X(PROPOSE, "propose %l %w", NOTHING, 8, 14) \
+    X(NAMED_PROPOSE, "propose %l %w as probe", NOTHING, 0, 0) \
     X(REQUEST, "request client_%c %w as write_%c", NOTHING, 2, 3) \
     X(RETRY, "retry write_%c to %n", NOTHING, 2, 1) \
     X(READ, "read %n %q", READ, 2, 3) \
     X(LEASE_READ, "read %l %q lease", LEASE_READ, 4, 6) \
-    X(TRANSFER, "transfer %l -> %o", TRANSFER, 1, 1) \
+    X(TRANSFER, "transfer %l -> %a", TRANSFER, 1, 1) \
     X(ADD, "add %a at %l", CHANGE, 1, 1) \
     X(ADD_LEARNER, "add %a learner at %l", LEARNERS, 1, 1) \
     X(PROMOTE, "promote %a at %l", LEARNERS, 1, 1) \
@@ -94,11 +96,14 @@
     X(PROBE_ADD, "add %a at %l as probe\n" \
       "await not probe pending within %b", CHANGE, 0, 0) \
     X(PROBE_TRANSFER, "transfer %l -> %o as probe\n" \
-      "repeat 50\n  propose %i %w\n  advance 4ms\nend\n" \
+      "for i in 2001..2050\n  propose %i %v\n  advance 4ms\nend\n" \
       "await probe ok within 1s", TRANSFER, 0, 0) \
     X(PROBE_RESIGN, "await not %l leader within 5s", CHECK_QUORUM, 0, 0) \
     X(PROBE_FOLLOW, "await %s follows leader within %b", NOTHING, 0, 0) \
     X(PROBE_LEAVE_JOINT, "await not leader config %j | %s within %b", JOINT, 0, 0) \
+    X(PROBE_FINISH, "await not probe pending within %b", NOTHING, 0, 0) \
+    X(PROBE_PROPOSE, "propose %n %w as probe\n" \
+      "await not probe pending within %b", NOTHING, 0, 0) \
     X(PROBE_ANSWER, "read %n %q as probe\n" \
       "await not probe pending within 5s\nexpect probe ok", READ, 0, 0) \
     X(PROBE_REDIRECT, "read %n %q as probe\n" \
@@ -113,6 +118,7 @@
       "await %o leader within 5s", TRANSFER, 0, 0) \
     X(PROBE_BUSY_HANDOVER, "propose %l %w\ntransfer %i -> %o as probe\n" \
       "await %o leader within 5s", TRANSFER, 0, 0) \
+    X(PROBE_EFFECT, "await not %l config %s learners %k within 5s", CHANGE, 0, 0) \
     X(PROBE_STAY, "never not %l leader within 700ms", NOTHING, 0, 0) \
     X(PROBE_REJOIN, "never not %l leader within 700ms\nheal\n" \
       "never not %i leader within 200ms", PRE_VOTE, 0, 0)
@@ -132,8 +138,9 @@ extern const search_verb_info search_verbs[MOVE_COUNT];
 
 enum { SEARCH_CLIENTS = 3, SEARCH_MS = 1000, SEARCH_SECOND = 1000000 };
 enum { SEARCH_MINUTE = 60 * SEARCH_SECOND, SEARCH_WRITE_BYTES = 288 };
-enum { SEARCH_REJOIN_US = 200000 };                      /* as in the text of PROBE_REJOIN */
-enum { SEARCH_LOAD_ROUNDS = 50, SEARCH_LOAD_US = 4000 }; /* as in the text of PROBE_TRANSFER */
+enum { SEARCH_REJOIN_US = 200000 }; /* as in the text of PROBE_REJOIN */
+/* As in the text of PROBE_TRANSFER. */
+enum { SEARCH_LOAD_FIRST = 2001, SEARCH_LOAD_ROUNDS = 50, SEARCH_LOAD_US = 4000 };
 
 typedef struct search_move {
     search_verb verb;
@@ -144,7 +151,7 @@ typedef struct search_move {
     sim_set nodes;
     sim_entry_id entry;
     sim_range timeout;
-    sim_set outgoing;
+    sim_set outgoing, learners;
     uint16_t value; /* makes its write distinct; 0: the workload's plain write */
     uint8_t digits; /* of `value` at least, so that writes differ in size */
 } search_move;
@@ -183,6 +190,7 @@ typedef struct search_player {
     sim *cluster;
     const search_workload *workload;
     uint64_t requests[SEARCH_CLIENTS]; /* each client's latest, or 0 */
+    uint64_t named;                    /* the latest request of MOVE_NAMED_PROPOSE, or 0 */
     bool timed_out;                    /* a probe did */
     bool stuck;                        /* and the cluster had no right to wait */
     bool needs_more_time;              /* or its wait was too short to tell */

@@ -42,6 +42,8 @@ static search_move probe_begun_by(const sim *t, const sim_event *e)
     const sim_id other = e->as.command.other;
     if (is(verb, "request") && is_fair(t, MOVE_PROBE_WRITE, 0, 0))
         return (search_move){.verb = MOVE_PROBE_WRITE};
+    if (is(verb, "propose") && node && is_fair(t, MOVE_PROBE_PROPOSE, node, 0))
+        return (search_move){.verb = MOVE_PROBE_PROPOSE, .node = node};
     if (is(verb, "read") && node && is_fair(t, read_probe(t, node), node, 0))
         return (search_move){.verb = read_probe(t, node), .node = node};
     for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++) {
@@ -91,6 +93,12 @@ static void begin_await(search_probe_matcher *m, const sim *t, const sim_event *
         probe->verb = m->without_load;
     else if (probe->verb == MOVE_PROBE_TRANSFER && m->load != 2 * SEARCH_LOAD_ROUNDS)
         *probe = (search_move){0};
+    const search_move finish = search_finish_probe(t, m->named);
+    if (!search_is_probe(probe->verb) && search_is_probe(finish.verb) &&
+        search_is_fair(t, &finish)) {
+        m->wait = search_wait_begin(t, &finish);
+        m->wait.request = m->named;
+    }
     m->line = e->line;
     m->plain = search_wait_begin(t, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
     m->wait.began = e->at;
@@ -119,6 +127,14 @@ static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *
         m->must_stay_at_heal = leader;
 }
 
+/* Whether the previous wait was for a change that has succeeded. */
+static bool has_changed_members(const search_probe_matcher *m, const sim *t)
+{
+    sim_request change;
+    return m->line && search_is_probe(m->effect.verb) && search_is_fair(t, &m->effect) &&
+           sim_request_of(t, m->wait.request, &change) && change.status == SIM_STATUS_OK;
+}
+
 static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
     const char *verb = e->as.command.verb;
@@ -127,8 +143,14 @@ static void observe_command(search_probe_matcher *m, const sim *t, const sim_eve
         begin_never(m, t, e);
         return;
     }
+    if (is(verb, "await") && has_changed_members(m, t)) {
+        *m = (search_probe_matcher){.line = e->line, .wait = search_wait_begin(t, &m->effect)};
+        m->wait.within = e->as.command.duration;
+        return;
+    }
     if (m->line || m->must_stay_at_heal)
-        *m = (search_probe_matcher){.must_stay_at_heal =
+        *m = (search_probe_matcher){.named = m->named,
+                                    .must_stay_at_heal =
                                         is(verb, "heal") ? m->must_stay_at_heal : 0};
     if (is(verb, "await") && e->as.command.duration) {
         begin_await(m, t, e);
@@ -139,6 +161,8 @@ static void observe_command(search_probe_matcher *m, const sim *t, const sim_eve
     } else if (!m->must_stay_at_heal) {
         const search_move move = is_probe ? probe_begun_by(t, e) : (search_move){0};
         *m = (search_probe_matcher){0};
+        if (search_is_change_probe(move.verb) && move.verb != MOVE_PROBE_RECONFIGURE)
+            m->effect = search_effect_probe(t, move.node);
         if (search_is_probe(move.verb))
             m->wait = search_wait_begin(t, &move);
         else if (is(verb, "propose"))
@@ -206,6 +230,10 @@ static void observe_failure(search_probe_matcher *m, const sim *t, const sim_eve
         m->wait.probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
         m->failed = is(part.subject, "leader") && search_wait_is_over(t, &m->wait) &&
                     !is(part.found, "holds");
+    } else if (m->wait.probe.verb == MOVE_PROBE_EFFECT) {
+        m->failed = is(part.subject, "config") && is(part.found, "holds") &&
+                    node == m->wait.probe.node && !search_wait_is_over(t, &m->wait) &&
+                    e->at >= m->wait.began + search_probe_time(&m->wait.probe);
     } else if (m->wait.within && e->as.expect.subjects_n == 1 &&
                e->at >= m->wait.began + m->wait.within) {
         observe_timeout(m, t, part, node);
@@ -215,9 +243,13 @@ static void observe_failure(search_probe_matcher *m, const sim *t, const sim_eve
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e)
 {
     if (e->kind == SIM_EVENT_COMMAND) {
+        const uint64_t named = m->named;
         observe_command(m, cluster, e);
+        m->named = named;
+        m->proposes = is(e->as.command.verb, "propose");
     } else if (e->kind == SIM_EVENT_REQUEST && is(e->as.request.name, "probe")) {
         m->wait.request = e->as.request.id;
+        m->named = m->proposes ? e->as.request.id : 0;
         /* A lease may have run out, which the command's event does not show. */
         sim_request request;
         if (sim_request_of(cluster, m->wait.request, &request) && request.lease)

@@ -10,6 +10,9 @@ typedef struct search_probe_matcher { /* zero before the first event */
     search_wait wait;                 /* has a probe only if a fair one has begun */
     uint32_t load;                    /* commands since its request */
     search_verb without_load;         /* the probe of a transfer that gets no load, or 0 */
+    uint64_t named;                   /* the request "probe" if it is a proposal, else 0 */
+    search_move effect;               /* of the change in `wait`, or not a probe */
+    bool proposes;                    /* the latest command is a proposal */
     /* If the latest command is a proposal to an idle leader: */
     sim_id proposed_to;
     sim_set successors; /* to which that leader must be able to hand over */

@@ -90,6 +90,7 @@ bool search_wait_is_variable(search_verb probe)
 {
     return probe == MOVE_PROBE_WRITE || probe == MOVE_PROBE_CATCH_UP ||
            probe == MOVE_PROBE_FOLLOW || probe == MOVE_PROBE_LEAVE_JOINT ||
+           probe == MOVE_PROBE_FINISH || probe == MOVE_PROBE_PROPOSE ||
            probe == MOVE_PROBE_ADD || search_is_change_probe(probe);
 }
 
@@ -123,6 +124,21 @@ static uint64_t all_role_changes(const sim *t)
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         sum += sim_role_changes(t, id);
     return sum;
+}
+
+search_move search_finish_probe(const sim *t, uint64_t request)
+{
+    sim_request write;
+    if (!sim_request_of(t, request, &write) || write.status != SIM_STATUS_PENDING)
+        return (search_move){0};
+    return (search_move){.verb = MOVE_PROBE_FINISH, .node = write.node, .entry = write.point};
+}
+
+search_move search_effect_probe(const sim *t, sim_id leader)
+{
+    const sim_view *l = sim_view_of(t, leader);
+    return (search_move){
+        .verb = MOVE_PROBE_EFFECT, .node = leader, .nodes = l->voters, .learners = l->learners};
 }
 
 search_wait search_wait_begin(const sim *t, const search_move *probe)
@@ -191,6 +207,10 @@ bool search_wait_is_over(const sim *t, const search_wait *wait)
         return !is_joint(t, search_newest_leader(t), m);
     if (m->verb == MOVE_PROBE_HANDOVER || m->verb == MOVE_PROBE_BUSY_HANDOVER)
         return leads(t, m->other);
+    if (m->verb == MOVE_PROBE_EFFECT) {
+        const sim_view *l = sim_view_of(t, m->node);
+        return l->voters != m->nodes || l->learners != m->learners || l->outgoing;
+    }
     if (!wait->request) /* it resigns, or is deposed */
         return !leads(t, m->node);
     return request_of(t, wait).status != SIM_STATUS_PENDING;
@@ -232,11 +252,9 @@ bool search_wait_longer(sim *t, const search_wait *wait)
 
 /* While a new server catches up, the pending change is not yet visible in the log.  Other
  * libraries may also abort a transfer, for example after a lost message (thesis 3.10). */
-static bool may_abort_transfer(const sim *t, const search_wait *wait)
+static bool may_abort_transfer(const sim *t, const char *answer)
 {
-    const char *answer = request_of(t, wait).answer;
-    return answer && (sim_engine_of(t) != &sim_engine_native ||
-                      strcmp(answer, "change_in_progress") == 0);
+    return sim_engine_of(t) != &sim_engine_native || strcmp(answer, "change_in_progress") == 0;
 }
 
 /* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
@@ -270,6 +288,10 @@ static bool has_delayed_timer(const sim *t)
 static const search_symptom no_leader = STUCK("no leader is elected", "no leader is elected");
 static const search_symptom no_write =
     STUCK("a write is never answered", "a write is not answered");
+static const search_symptom no_finish = STUCK("a write in the leader's log is never answered",
+                                              "a write in the leader's log is not answered");
+static const search_symptom no_follower_write =
+    STUCK("a write at a follower is never answered", "a write at a follower is not answered");
 static const search_symptom no_catch_up =
     STUCK("a member never catches up", "a member does not catch up");
 static const search_symptom unknown_leader =
@@ -281,7 +303,10 @@ static const search_symptom no_change =
 static const search_symptom no_read = STUCK("a read is never answered", NULL);
 static const search_symptom no_follower_read =
     STUCK("a read at a follower is never answered", NULL);
-static const search_symptom no_transfer = STUCK("a leadership transfer fails", NULL);
+static const search_symptom no_transfer =
+    STUCK("a leadership transfer under a load of writes fails", NULL);
+static const search_symptom open_transfer =
+    STUCK("a leadership transfer under a load of writes neither succeeds nor fails", NULL);
 static const search_symptom no_handover =
     STUCK("a leadership transfer to an up-to-date voter fails", NULL);
 static const search_symptom no_busy_handover =
@@ -296,6 +321,9 @@ static const search_symptom refused_follower_read = {
     "request refused", "a follower of an idle leader refuses a read", NULL};
 static const search_symptom refused_change = {
     "request refused", "an idle leader refuses a valid membership change", NULL};
+static const search_symptom no_effect = {
+    "change without effect", "a membership change succeeds, but the members stay the same",
+    NULL};
 static const search_symptom deposed = {
     "leader deposed", "a leader loses its office, although its links to a quorum are intact",
     NULL};
@@ -375,6 +403,30 @@ static const search_symptom *change_symptom(const sim *t, const search_wait *wai
                : &refused_change;
 }
 
+static const search_symptom *transfer_symptom(const sim *t, const search_wait *wait)
+{
+    const sim_request request = request_of(t, wait);
+    if (request.status == SIM_STATUS_PENDING)
+        return &open_transfer;
+    return may_abort_transfer(t, request.answer) ? NULL : &no_transfer;
+}
+
+/* A leader that is no voter any more may never learn what became of its last entries. */
+static const search_symptom *proposal_symptom(const sim *t, const search_wait *wait)
+{
+    const sim_view *v = sim_view_of(t, wait->probe.node);
+    if (v->term != wait->term)
+        return NULL;
+    if (v->role != SIM_LEADER)
+        return wait->probe.verb == MOVE_PROBE_PROPOSE &&
+                       all_role_changes(t) == wait->role_changes
+                   ? &no_follower_write
+                   : NULL;
+    if (!sim_has(v->voters, wait->probe.node))
+        return NULL;
+    return request_of(t, wait).point.index ? &no_finish : &no_write;
+}
+
 static const search_symptom *symptom_of(const sim *t, const search_wait *wait,
                                         search_majority majority)
 {
@@ -398,8 +450,12 @@ static const search_symptom *symptom_of(const sim *t, const search_wait *wait,
         return read_symptom(t, wait);
     if (search_is_change_probe(verb))
         return still_leads ? change_symptom(t, wait) : NULL;
+    if (verb == MOVE_PROBE_EFFECT)
+        return still_leads ? &no_effect : NULL;
     if (verb == MOVE_PROBE_TRANSFER)
-        return may_abort_transfer(t, wait) ? NULL : &no_transfer;
+        return transfer_symptom(t, wait);
+    if (verb == MOVE_PROBE_FINISH || verb == MOVE_PROBE_PROPOSE)
+        return proposal_symptom(t, wait);
     if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
         return verb == MOVE_PROBE_HANDOVER ? &no_handover : &no_busy_handover;
     return cluster_symptom(t, m, majority.present);

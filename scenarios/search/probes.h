@@ -19,6 +19,10 @@ typedef struct search_wait {
     bool quick_elections; /* they have a bound too */
 } search_wait;
 
+/* The probe that awaits this earlier write; not a probe if the write has its answer. */
+search_move search_finish_probe(const sim *t, uint64_t request);
+/* The probe that the leader's present membership does not stay. */
+search_move search_effect_probe(const sim *t, sim_id leader);
 /* Call this before the probe's request is made. */
 search_wait search_wait_begin(const sim *t, const search_move *probe);
 /* Whether what the probe awaits has come. */

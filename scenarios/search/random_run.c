@@ -88,6 +88,8 @@ static sim_config draw_config(search_generator *g)
     search_run *run = g->run;
     sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
     run->nodes = run->voters = sizes[search_below(g, sizeof sizes)];
+    if (search_one_in(g, 32)) /* libraries often have a faster path for the usual sizes */
+        run->nodes = run->voters = 6 + search_below(g, 4);
     if (run->voters < 5 && search_one_in(g, run->voters == 1 ? 2 : 3) &&
         !sim_engine_cannot(config.engine, SIM_NEEDS_CHANGE)) {
         run->nodes += 1 + search_below(g, 2);

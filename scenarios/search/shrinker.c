@@ -4,6 +4,7 @@
  * meanwhile, so removing a command does not invalidate the commands that depend on it. */
 #include "scenarios/search/shrinker.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/moves.h"
 #include "scenarios/search/story.h"
 
 #include <assert.h>
@@ -16,6 +17,7 @@ enum {
     COST_COMMAND = 100,
     COST_WAIT = 200,
     COST_HIDDEN_STEPS = 400, /* of an `advance` in a result */
+    COST_HIDDEN_HARM = 400,  /* of a stale read that no client would notice */
     COST_SETUP = 30,
     COST_NODE = 20,
     COST_SKIPPED = 40,
@@ -26,6 +28,7 @@ enum {
     ENDLESS_DISCOUNT = 8,   /* each trial that still circles runs up to the limit of events */
     TIME_EFFORT_SHARE = 10, /* of the effort, added for shortening time */
     SLACK_US = 2000000,     /* the last wait keeps this much, so that lines before it can go */
+    SHORT_LINES = 16,
     LINE_BYTES = 96,
 };
 
@@ -39,6 +42,7 @@ typedef struct shrinker {
     uint64_t cost, spent, effort, events_max;
     bool keeps_sections;
     bool spells_out; /* best is tentative, and must not get an `advance` again */
+    bool shows_harm; /* a stale read must miss a write */
     bool planted;    /* there are planted bugs, so the fixed engine can be tried, too */
 } shrinker;
 
@@ -108,7 +112,7 @@ static void take_candidate(shrinker *s)
  * that shows its steps is better, and then one that takes less time. */
 static uint64_t result_cost(const shrinker *s)
 {
-    uint64_t cost = s->cost;
+    uint64_t cost = s->cost + (s->verdict.misses_no_write ? COST_HIDDEN_HARM : 0);
     for (size_t i = s->setup_n; i < s->lines.n; i++) {
         const sim_us duration = search_advance_of(s->lines.at[i]);
         cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
@@ -134,7 +138,7 @@ static bool adopt_below(shrinker *s, uint64_t limit)
     search_verdict verdict, fixed = {.result = VERDICT_PASSED};
     search_outline outline;
     judge(s, &outline, &verdict);
-    if (verdict.result <= VERDICT_PASSED ||
+    if (verdict.result <= VERDICT_PASSED || (s->shows_harm && verdict.misses_no_write) ||
         (s->best.len && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
                          (verdict.unfair_line && !s->verdict.unfair_line) ||
                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
@@ -426,6 +430,22 @@ static bool depends_on_engine(const shrinker *s)
     return false;
 }
 
+/* The budget is spent.  For a short text, a few more trials show that each line is needed. */
+static search_shrink_end finish_short_text(shrinker *s)
+{
+    if (s->lines.n > SHORT_LINES || s->spells_out || s->verdict.hung)
+        return SHRINK_AT_LIMIT;
+    const uint64_t effort = s->effort;
+    s->effort = s->spent + s->job->effort / 2;
+    for (uint64_t before = UINT64_MAX; s->cost < before;) {
+        before = s->cost;
+        remove_stretches(s);
+    }
+    const search_shrink_end end = has_budget(s) ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
+    s->effort = effort;
+    return end;
+}
+
 static search_shrink_end run_passes(shrinker *s)
 {
     /* Cheap passes come first.  After a success they start again. */
@@ -435,7 +455,7 @@ static search_shrink_end run_passes(shrinker *s)
         const uint64_t before = s->cost;
         passes[i](s);
         if (!has_budget(s))
-            return i > 0 && s->cost == before ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
+            return i > 0 && s->cost == before ? SHRINK_MINIMAL : finish_short_text(s);
         i = s->cost < before ? 0 : i + 1;
     }
     return SHRINK_FINISHED;
@@ -540,6 +560,23 @@ static void lengthen_last_wait(shrinker *s)
 
 /* ---- plain writes ------------------------------------------------------------------------ */
 
+/* Turns the `for` of a load into a `repeat` of one command. */
+static void simplify_load(shrinker *s)
+{
+    static const char head[] = "for i in 2001..2050\n";
+    const char *load = strstr(s->best.at, head);
+    const char *variable = load ? strstr(load, "$i") : NULL;
+    if (!variable)
+        return;
+    sim_text block = {0};
+    sim_text_format(&block, "repeat %d\n", SEARCH_LOAD_ROUNDS);
+    sim_text_add(&block, load + strlen(head), (size_t)(variable - load) - strlen(head));
+    sim_text_char(&block, '1');
+    splice(s, load, variable + strlen("$i"), block.at);
+    adopt_below(s, s->cost + COST_COMMAND);
+    sim_text_free(&block);
+}
+
 /* The search makes all writes distinct, and some long.  Most findings need neither. */
 static void simplify_writes(shrinker *s)
 {
@@ -553,13 +590,35 @@ static void simplify_writes(shrinker *s)
                 break;
             const char *digits = write + strlen(stem);
             const size_t len = strspn(digits, "0123456789");
-            if (len == 1 && *digits == '1')
+            if (!len || (len == 1 && *digits == '1'))
                 break;
             char number[LINE_BYTES];
             (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
             splice(s, digits, digits + len, number);
             if (try_same_cost(s))
                 break;
+        }
+    }
+}
+
+/* The shortest stale read often misses only a no-op, so its answer is right by chance.  One
+ * write makes it wrong. */
+static void add_missed_write(shrinker *s)
+{
+    static const char *const waits[] = {"", "settle\n"};
+    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->lines.n > 2 * SHORT_LINES)
+        return;
+    s->shows_harm = true;
+    for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {
+        for (size_t at = s->lines.n; at-- > s->setup_n;) {
+            for (unsigned id = count_nodes(s->best.at); id; id--) {
+                char lines[LINE_BYTES];
+                (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s", id,
+                               waits[wait]);
+                splice(s, s->lines.at[at], s->lines.at[at], lines);
+                if (!has_budget(s) || adopt_below(s, s->cost + COST_HIDDEN_HARM))
+                    return;
+            }
         }
     }
 }
@@ -641,7 +700,10 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         end = run_passes(&s);
         spend_less_time(&s);
         s.effort = s.spent + job->effort / TIME_EFFORT_SHARE;
+        simplify_load(&s);
         simplify_writes(&s);
+        add_missed_write(&s);
+        s.shows_harm = false;
         spell_out_failing_preset(&s);
         const char *line = strstr(s.best.at, tolerant);
         if (line &&

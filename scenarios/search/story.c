@@ -128,7 +128,7 @@ static size_t start_of_part(const story *s, uint32_t line)
     size_t start = s->body;
     int depth = 0;
     for (size_t at = s->body; at < s->lines.n && at + 1 < line; at++) {
-        depth += search_line_is(s->lines.at[at], "repeat");
+        depth += search_line_is(s->lines.at[at], "repeat for");
         depth -= search_line_is(s->lines.at[at], "end");
         if (!depth && first_letter(s->lines.at[at]) != '#')
             start = at + 1;
@@ -262,7 +262,7 @@ bool search_cut_last_wait(const char *text, const search_verdict *verdict,
     const size_t at = (size_t)outline->last_line - 1;
     int depth = 0;
     for (size_t i = 0; i < at && i < lines.n; i++)
-        depth += search_line_is(lines.at[i], "repeat") - search_line_is(lines.at[i], "end");
+        depth += search_line_is(lines.at[i], "repeat for") - search_line_is(lines.at[i], "end");
     const char *line = at < lines.n && !depth ? lines.at[at] : "";
     const sim_us needed = outline->last_us > at_least ? outline->last_us : at_least;
     const sim_us wanted = search_round_duration(search_duration_rank(needed));

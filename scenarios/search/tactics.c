@@ -5,6 +5,8 @@
  * the tactics, and mixes random moves into them. */
 #include "scenarios/search/steps.h"
 
+#include <string.h>
+
 /* ---- elections and replication ----------------------------------------------------------- */
 
 static void random_moves(search_generator *g)
@@ -68,6 +70,20 @@ static void lagging_follower(search_generator *g)
     maybe(g, 2, MOVE_SNAPSHOT, leader, 0);
     step(g, search_one_in(g, 2) ? MOVE_HEARTBEAT : MOVE_PROPOSE, leader, 0);
     exchange(g, leader, follower);
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
+/* Writes keep coming while only some are acknowledged, so windows fill, slide and wrap around.
+ */
+static void steady_load(search_generator *g)
+{
+    const sim_id leader = find_leader(g), follower = another_node(g, leader);
+    for (uint32_t rounds = 3 + search_below(g, 8); rounds; rounds--) {
+        propose_several(g, leader, 3);
+        for (uint32_t n = search_below(g, 3); n && step(g, MOVE_DELIVER, leader, follower); n--)
+            if (!maybe(g, 8, MOVE_DROP, follower, leader))
+                step(g, MOVE_DELIVER, follower, leader);
+    }
     maybe(g, 2, MOVE_SETTLE, 0, 0);
 }
 
@@ -236,6 +252,58 @@ static void contested_transfer(search_generator *g)
     maybe(g, 2, MOVE_SETTLE, 0, 0);
 }
 
+/* The target of a transfer is away, or misses its messages. */
+static void failed_transfer(search_generator *g)
+{
+    const sim_id leader = find_leader(g), target = another_node(g, leader);
+    give_work(g, leader);
+    if (!maybe(g, 4, MOVE_ISOLATE, target, 0) && !maybe(g, 4, MOVE_CRASH, target, 0))
+        step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_TRANSFER, leader, target);
+    maybe(g, 4, MOVE_TRANSFER, leader, 0);
+    step(g, MOVE_DROP_ALL, 0, 0);
+}
+
+/* A follower campaigns while no other server hears it, so its term gets ahead.  Its log may
+ * fall behind meanwhile. */
+static void lonely_candidate(search_generator *g)
+{
+    const sim_id leader = find_leader(g), id = another_node(g, leader);
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    if (!maybe(g, 2, MOVE_TRANSFER, leader, id) || !step(g, MOVE_DELIVER, leader, id))
+        become_candidate(g, id);
+    step(g, MOVE_DROP_ALL, 0, 0);
+    step(g, MOVE_ISOLATE, id, 0);
+    for (uint32_t n = search_below(g, 3); n; n--)
+        step(g, MOVE_TIMEOUT, id, 0);
+    give_work(g, leader);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_HEAL, 0, 0);
+}
+
+/* A follower still writes one leader's entries when the next leader replaces some of them. */
+static void overwritten_while_writing(search_generator *g)
+{
+    const sim_id old = find_leader(g), id = another_node(g, old), next = another_node(g, id);
+    step(g, search_one_in(g, 2) ? MOVE_HOLD_PERSISTED : MOVE_HOLD_DISK, id, 0);
+    propose_several(g, old, 2);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_HOLD_DISK, old, 0); /* it forgets these entries, and can vote for any server */
+    propose_several(g, old, 3);
+    settle_among(g, sim_one(old) | sim_one(id));
+    step(g, MOVE_DROP_ALL, 0, 0);
+    step(g, MOVE_CRASH, old, 0);
+    step(g, MOVE_RELEASE_DISK, old, 0);
+    step(g, MOVE_RESTART, old, 0);
+    if (elect(g, next, all_nodes(g) & ~sim_one(id)))
+        give_work(g, next);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_RELEASE_PERSISTED, id, 0);
+    step(g, MOVE_RELEASE_DISK, id, 0);
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
 /* A node restarts, and gets a read as soon as it leads, before it has committed anything. */
 static void read_after_restart(search_generator *g)
 {
@@ -390,6 +458,90 @@ static void snapshot_over_tail(search_generator *g)
     catch_up_roughly(g, next, old);
 }
 
+/* Lets the leader commit entries without the follower, and compact them. */
+static void compact_without(search_generator *g, sim_id leader, sim_id follower)
+{
+    step(g, MOVE_CUT, leader, follower);
+    propose_several(g, leader, 3);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_SNAPSHOT, leader, 0);
+    step(g, MOVE_HEAL, 0, 0);
+}
+
+static bool has_snapshot_for(const search_generator *g, sim_id id)
+{
+    const sim_engine *engine = sim_engine_of(g->player.cluster);
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(g->player.cluster, &cursor, &queued);)
+        if (queued.message->to == id &&
+            strstr(engine->types[queued.message->type].name, "Snap"))
+            return true;
+    return false;
+}
+
+/* Stops when the leader has sent the follower a snapshot, and returns whether it has. */
+static bool provoke_snapshot(search_generator *g, sim_id leader, sim_id follower)
+{
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    for (int rounds = 4; rounds && !has_snapshot_for(g, follower); rounds--) {
+        deliver_on_link(g, leader, follower, count_on_link(g, leader, follower));
+        deliver_on_link(g, follower, leader, count_on_link(g, follower, leader));
+    }
+    return has_snapshot_for(g, follower);
+}
+
+/* A follower's disk stalls with entries or a snapshot.  Meanwhile it gets a newer snapshot, or
+ * the leader changes. */
+static void snapshot_while_writing(search_generator *g)
+{
+    const sim_id leader = find_leader(g), id = another_node(g, leader);
+    const search_verb stall = search_one_in(g, 2) ? MOVE_HOLD_DISK : MOVE_HOLD_PERSISTED;
+    compact_without(g, leader, id);
+    if (search_one_in(g, 3)) {
+        step(g, MOVE_HEARTBEAT, leader, 0);
+        step(g, MOVE_SETTLE, 0, 0);
+        step(g, MOVE_PROPOSE, leader, 0);
+    } else {
+        provoke_snapshot(g, leader, id);
+    }
+    step(g, stall, id, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    sim_id next = leader;
+    if (!search_one_in(g, 3))
+        compact_without(g, leader, id);
+    if (search_one_in(g, 2)) {
+        reboot(g, leader);
+        next = another_node(g, id);
+        elect(g, next, all_nodes(g));
+    }
+    for (int beats = 2; beats; beats--) {
+        step(g, MOVE_HEARTBEAT, next, 0);
+        step(g, MOVE_SETTLE, 0, 0);
+    }
+    step(g, stall == MOVE_HOLD_DISK ? MOVE_RELEASE_DISK : MOVE_RELEASE_PERSISTED, id, 0);
+}
+
+/* A snapshot is lost, or a copy of it arrives when the follower has gone beyond it. */
+static void late_snapshot(search_generator *g)
+{
+    const sim_id leader = find_leader(g), id = another_node(g, leader);
+    compact_without(g, leader, id);
+    if (!provoke_snapshot(g, leader, id) || maybe(g, 3, MOVE_DROP_ALL, 0, 0))
+        return;
+    const uint32_t originals = count_on_link(g, leader, id);
+    if (!step(g, MOVE_DUPLICATE_LINK, leader, id))
+        return;
+    deliver_on_link(g, leader, id, originals);
+    step(g, MOVE_HOLD_TYPE, leader, id);
+    propose_several(g, leader, 2);
+    step(g, MOVE_SETTLE, 0, 0);
+    maybe(g, 2, MOVE_SNAPSHOT, id, 0);
+    maybe(g, 2, MOVE_PROPOSE, leader, 0);
+    maybe(g, 2, MOVE_DELIVER, leader, id);
+    step(g, MOVE_RELEASE, leader, id);
+    step(g, MOVE_SETTLE, 0, 0);
+}
+
 /* Two candidates compete for a voter that lags.  The winner's snapshot reaches it before the
  * loser's request does. */
 static void snapshot_after_vote(search_generator *g)
@@ -433,6 +585,7 @@ static void append_into_snapshot(search_generator *g)
     step(g, MOVE_SNAPSHOT, follower, 0);
     step(g, MOVE_HEAL, 0, 0);
     propose_several(g, leader, 2);
+    maybe(g, 2, MOVE_DROP, leader, follower); /* a leader that runs ahead has to fall back */
     step(g, MOVE_HEARTBEAT, leader, 0);
     settle_among(g, bare_majority(g, leader) | sim_one(follower));
 }
@@ -476,6 +629,45 @@ static void interrupted_change(search_generator *g)
     /* Quorums of different memberships must overlap, so the others must not suffice. */
     if (!search_one_in(g, 4))
         elect(g, old, (all_nodes(g) & ~informed) | sim_one(old));
+}
+
+/* Changes follow writes and each other before the earlier ones are committed. */
+static void overlapping_changes(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    for (uint32_t left = 2 + search_below(g, 2); left; left--) {
+        if (!search_one_in(g, 4))
+            propose_several(g, leader, 3);
+        change_members(g, leader);
+        for (uint32_t n = search_below(g, 3); n; n--)
+            exchange(g, leader, another_node(g, leader));
+    }
+    maybe(g, 2, MOVE_SETTLE, 0, 0);
+}
+
+/* In a joint configuration, a majority of only one side works together. */
+static void one_side_of_joint(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    if (!step(g, MOVE_ENTER_JOINT, leader, 0))
+        return;
+    step(g, MOVE_SETTLE, 0, 0);
+    const sim_view *l = view(g, leader);
+    const sim_set side = (search_one_in(g, 2) ? l->voters : l->outgoing) & all_nodes(g);
+    if (!side)
+        return;
+    const sim_id id = one_of(g, side);
+    maybe(g, 3, MOVE_SNAPSHOT, id, 0);
+    if (search_one_in(g, 2))
+        reboot(g, id);
+    search_add(g, (search_move){.verb = MOVE_PARTITION, .nodes = side});
+    elect(g, id, side);
+    if (side != all_nodes(g) && search_one_in(g, 2))
+        elect(g, one_of(g, ~side), all_nodes(g) & ~side);
+    step(g, search_one_in(g, 3) ? MOVE_READ : MOVE_PROPOSE, id, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+    step(g, MOVE_HEAL, 0, 0);
+    maybe(g, 2, MOVE_LEAVE_JOINT, 0, 0);
 }
 
 /* The cluster loses voters, perhaps down to one.  All servers, also the removed ones, get
@@ -537,6 +729,7 @@ static tactic *draw_tactic(search_generator *g)
         {calm, 2, MOVE_SETTLE},
         {busy_server, 2, MOVE_SETTLE},
         {lost_batch, 1, MOVE_SETTLE},
+        {steady_load, 1, MOVE_SETTLE},
         {timed_outage, 1, MOVE_SETTLE},
         {old_messages, 2, MOVE_SETTLE},
         {forgotten_term, 1, MOVE_HOLD_DISK},
@@ -547,6 +740,11 @@ static tactic *draw_tactic(search_generator *g)
         {snapshot_after_vote, 1, MOVE_SNAPSHOT},
         {interrupted_change, 2, MOVE_REMOVE},
         {shrinking_cluster, 1, MOVE_REMOVE},
+        {overlapping_changes, 1, MOVE_REMOVE},
+        {one_side_of_joint, 1, MOVE_ENTER_JOINT},
+        {overwritten_while_writing, 1, MOVE_HOLD_DISK},
+        {snapshot_while_writing, 1, MOVE_SNAPSHOT},
+        {late_snapshot, 1, MOVE_SNAPSHOT},
     };
     enum { WEIGHT_MAX = 6 };
     /* Most tactics need a rival.  What is left to a sole voter is its disk and its restarts. */
@@ -562,6 +760,31 @@ static tactic *draw_tactic(search_generator *g)
         if (search_below(g, WEIGHT_MAX) < tactics[i].weight && g->allowed[tactics[i].needs])
             return tactics[i].play;
     }
+}
+
+/* Later faults and writes often repair what these leave behind, so they come right before the
+ * goals. */
+static void play_last_tactic(search_generator *g)
+{
+    static const struct {
+        tactic *play;
+        search_verb needs;
+    } tactics[] = {
+        {lonely_candidate, MOVE_SETTLE},
+        {lonely_candidate, MOVE_SETTLE},
+        {failed_transfer, MOVE_TRANSFER},
+        {late_snapshot, MOVE_SNAPSHOT},
+        {append_into_snapshot, MOVE_SNAPSHOT},
+        {snapshot_while_writing, MOVE_SNAPSHOT},
+        {overwritten_while_writing, MOVE_HOLD_DISK},
+    };
+    const uint32_t i = search_below(g, COUNT(tactics));
+    if (g->nodes < 2 || !g->supported[tactics[i].needs])
+        return;
+    g->noise = 0;
+    memcpy(g->allowed, g->supported, sizeof g->allowed);
+    calm(g);
+    tactics[i].play(g);
 }
 
 void search_generate(search_generator *g)
@@ -596,6 +819,8 @@ void search_generate(search_generator *g)
     for (uint32_t left = 2 + search_below(g, 2U << search_below(g, 4)); left && !g->over;
          left--)
         chosen[search_below(g, chosen_n)](g);
+    if (search_one_in(g, 5))
+        play_last_tactic(g);
     search_demand_goals(g);
     search_add(g, (search_move){.verb = MOVE_SETTLE}); /* shows messages that still circle */
 }

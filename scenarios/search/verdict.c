@@ -15,6 +15,8 @@
 
 /* ---- watching the run -------------------------------------------------------------------- */
 
+enum { READS_KEPT = 64 };
+
 typedef struct run_state {
     const search_trial *trial;
     search_verdict *verdict;
@@ -29,8 +31,10 @@ typedef struct run_state {
     sim_set timer_skipped; /* leaders, since they were elected */
     sim_id culprit;        /* the node of the violation */
     uint64_t answered;     /* the latest request that was answered before the violation */
-    bool forgot_lease;     /* a node heard a leader, restarted, and voted too soon */
-    bool unequal_timing;   /* at any time so far */
+    uint64_t written;      /* the highest index of a write that has succeeded */
+    uint64_t written_before[READS_KEPT]; /* the same when a recent request began, by its ID */
+    bool forgot_lease;   /* a node heard a leader, restarted, and voted too soon */
+    bool unequal_timing; /* at any time so far */
     struct node_history {
         uint64_t restarted,
             heard; /* the latest restart, and message from a leader, as events */
@@ -147,6 +151,18 @@ static void note_skipped_timers(run_state *w, const sim_event *e)
     w->now = e->at;
 }
 
+static void follow_writes(run_state *w, const sim_event *e)
+{
+    sim_entry entry;
+    if (e->kind == SIM_EVENT_REQUEST)
+        w->written_before[e->as.request.id % READS_KEPT] = w->written;
+    if (e->kind == SIM_EVENT_RESPONSE && e->as.request.status == SIM_STATUS_OK &&
+        e->as.request.point.index > w->written &&
+        sim_entry_of(w->cluster, e->node, e->as.request.point.index, &entry) &&
+        (entry.kind == SIM_ENTRY_COMMAND || entry.kind == SIM_ENTRY_REQUEST))
+        w->written = e->as.request.point.index;
+}
+
 static void observe(void *self, const sim_event *e)
 {
     run_state *w = self;
@@ -155,6 +171,7 @@ static void observe(void *self, const sim_event *e)
     if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_COMMAND)
         w->unequal_timing |= !search_timing_is_equal(w->cluster);
     follow_node(w, e);
+    follow_writes(w, e);
     note_excuse(w, e);
     note_skipped_timers(w, e);
     search_traffic_observe(&w->traffic, w->cluster, e);
@@ -219,10 +236,12 @@ static search_excuse lease_excuse(const run_state *w)
 /* Libraries have separate code for these cases, and each can be wrong on its own. */
 static const char *stale_read_circumstance(const run_state *w)
 {
-    const sim_id id = w->culprit;
+    const sim_view *asked = sim_view_of(w->cluster, w->culprit);
+    /* A follower gets its read index from its leader. */
+    const sim_id id = asked->role == SIM_LEADER || !asked->leader ? w->culprit : asked->leader;
     const sim_view *v = sim_view_of(w->cluster, id);
     const sim_set voters = v->voters | v->outgoing;
-    const sim_set heard = w->nodes[id].heard_since_read;
+    const sim_set heard = id == w->culprit ? w->nodes[id].heard_since_read : 0;
     if (v->role != SIM_LEADER || !voters)
         return "";
     if (!sim_has(voters, id))
@@ -367,6 +386,9 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         search_begin_verdict(v, VERDICT_VIOLATION, violation->invariant,
                              circumstance(w, violation));
         append_rule(v->cause, violation, t);
+        v->misses_no_write =
+            check_rule_named(violation->rule) == RULE_stale_read && w->culprit &&
+            w->written_before[w->answered % READS_KEPT] <= sim_applied(t, w->culprit);
         search_append_line(v->message, violation->one);
         search_append_line(v->message, "; ");
         search_append_line(v->message, violation->other);

@@ -73,6 +73,7 @@ typedef struct search_verdict {
     char library[SEARCH_CAUSE_BYTES];
     bool judges_apply_path; /* for `conformance`, when an engine has started */
     bool may_wait_longer;   /* VERDICT_STUCK: its `await` allows less than a minute */
+    bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
 } search_verdict;
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);

@@ -38,6 +38,12 @@ static const struct {
      "hold n1 -> n2\n" WAIT,
      MOVE_PROBE_WRITE, "the leader sends entries again and again"},
     {ELECTED WAIT WRITE, MOVE_PROBE_WRITE, "the leader sends entries again and again"},
+    {ELECTED
+     "hold n2 n3 -> n1\n" WRITE WAIT
+     "inject n2 -> n1 AppendEntriesReply ok no\ninject n3 -> n1 AppendEntriesReply ok no\n"
+     "inject n1 -> n2 AppendEntries prev 1@1 entries \"2@1\"\n"
+     "inject n1 -> n3 AppendEntries prev 1@1 entries \"2@1\"\n",
+     MOVE_PROBE_WRITE, "the leader sends entries again and again"},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_WRITE, ""},
     {ELECTED "hold n1 -> n3\n" WRITE WAIT, MOVE_PROBE_CATCH_UP,
      "the leader sends only heartbeats to a member that lacks entries"},

@@ -74,7 +74,10 @@ static const struct {
     {"a disk is held", ELECTED "hold disk n3\n", true},
     {"a node is paused", ELECTED "pause n3\n", true},
     {"only a server that has removed itself has the newest entry",
-     "cluster 2\npreset elected n1\nremove n1\ndrop all\ncrash n1\nrestart n1\n", true},
+     "cluster 2\npreset elected n1\nremove n1\ndrop all\ncrash n1\nrestart n1\n", false},
+    {"the same while another server is down",
+     "cluster 2\nspare n3\npreset elected n1\nremove n1\ndrop all\ncrash n1 n3\nrestart n1\n",
+     true},
     {"the remaining voter has that entry, too",
      "cluster 2\npreset elected n1\nremove n1\ndeliver n1 -> n2\ncrash n1\nrestart n1\n",
      false},
@@ -219,7 +222,8 @@ static const struct {
     {ELECTED "elect n2\nelect n1\n", MOVE_PROBE_READ, ""},
     {ELECTED "crash n2 n3\n", MOVE_PROBE_ADD, "a membership change is never answered"},
     {ELECTED "elect n2\n", MOVE_PROBE_ADD, ""},
-    {ELECTED, MOVE_PROBE_TRANSFER, "a leadership transfer fails"},
+    {ELECTED, MOVE_PROBE_TRANSFER,
+     "a leadership transfer under a load of writes neither succeeds nor fails"},
     {SET("check_quorum on") "isolate n1\n", MOVE_PROBE_RESIGN,
      "an isolated leader does not step down"},
     {SET("check_quorum on"), MOVE_PROBE_RESIGN, ""},
@@ -232,6 +236,21 @@ START_TEST(each_probe_has_its_reason)
     const fixture f = play(reasons[_i].text);
     const char *reason = stuck_reason(f.cluster, reasons[_i].probe, 1);
     ck_assert_str_eq(reason ? reason : "", reasons[_i].reason);
+    fixture_free(f);
+}
+END_TEST
+
+START_TEST(only_declared_follower_reads_are_demanded)
+{
+    static sim_engine engine;
+    engine = sim_engine_native;
+    engine.name = "hosted";
+    engine.can &= _i ? UINT64_MAX : ~(uint64_t)SIM_CAN_FOLLOWER_READS;
+    ck_assert(sim_engine_use(&engine));
+    const fixture f = play(ELECTED);
+    ck_assert(search_is_fair(f.cluster, &(search_move){.verb = MOVE_PROBE_ANSWER, .node = 1}));
+    ck_assert_int_eq(
+        search_is_fair(f.cluster, &(search_move){.verb = MOVE_PROBE_ANSWER, .node = 2}), _i);
     fixture_free(f);
 }
 END_TEST
@@ -257,6 +276,7 @@ int main(void)
     Suite *suite = suite_create("fairness");
     TCase *all = tcase_create("all");
     tcase_add_loop_test(all, a_stall_is_excused_only_for_a_reason, 0, COUNT(stalls));
+    tcase_add_loop_test(all, only_declared_follower_reads_are_demanded, 0, 2);
     tcase_add_loop_test(all, an_overtaken_heartbeat_needs_links_that_reorder, 0, 2);
     tcase_add_loop_test(all, a_move_is_fair_only_within_the_model, 0, COUNT(moves));
     tcase_add_loop_test(all, each_probe_has_its_reason, 0, COUNT(reasons));

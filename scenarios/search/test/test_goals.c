@@ -28,6 +28,12 @@ typedef enum fault {
     NEEDS_MODE,
     READS_WITH_LEARNER,
     READS_AT_ONCE,
+    CHANGES_NOTHING,
+    LOSES_FORWARDED_WRITES,
+    IGNORES_LATE_REPLIES,
+    REMOVED_NEVER_CAMPAIGNS,
+    IGNORES_TRANSFERS,
+    NAMES_NO_LEADER_AND_REFUSES,
 } fault;
 
 enum { SLEEP_US = 12 * SEARCH_SECOND };
@@ -37,7 +43,7 @@ static sim_engine engine;
 static const sim_actions *replaced; /* the answer to the current call, if the core got none */
 static struct node {
     void *core;
-    sim_us awake_at;
+    sim_us awake_at, proposed_at;
     bool has_mode;
     uint64_t read; /* the ticket of a read that waits for any message */
 } nodes[SIM_NODES_MAX + 1];
@@ -128,6 +134,9 @@ static void receive(void *core, sim_us now, const sim_message *m)
     if ((planted == IGNORES_READ_INDEX && strcmp(type, "ReadIndex") == 0) ||
         (now < n->awake_at && strcmp(type, "AppendEntries") == 0))
         ignore();
+    else if (planted == IGNORES_LATE_REPLIES && strcmp(type, "AppendEntriesReply") == 0 &&
+             now > n->proposed_at + SEARCH_MS * (sim_us)40 && n->proposed_at)
+        ignore();
     else if (n->read)
         permit_read(n->read);
     else
@@ -139,6 +148,28 @@ static void inspect(const void *core, sim_view *out)
     sim_engine_native.inspect(core, out);
     if (planted == HIDES_LEADER && out->role == SIM_LEARNER)
         out->leader = 0;
+    if (planted == NAMES_NO_LEADER_AND_REFUSES && out->role == SIM_LEADER)
+        out->leader = 0;
+}
+
+static void propose(void *core, sim_us now, uint64_t ticket, const sim_entry *entry)
+{
+    node_of(core)->proposed_at = now;
+    if (planted == LOSES_FORWARDED_WRITES && view_of(core).role != SIM_LEADER)
+        ignore();
+    else
+        sim_engine_native.propose(core, now, ticket, entry);
+}
+
+static void timer(void *core, sim_us now, sim_timer which)
+{
+    const sim_view v = view_of(core);
+    const sim_id id = (sim_id)(node_of(core) - nodes);
+    if (planted == REMOVED_NEVER_CAMPAIGNS && v.role != SIM_LEADER &&
+        !sim_has(v.voters | v.outgoing, id))
+        ignore();
+    else
+        sim_engine_native.timer(core, now, which);
 }
 
 static void change(void *core, sim_us now, uint64_t ticket, sim_change what, sim_id who,
@@ -148,6 +179,8 @@ static void change(void *core, sim_us now, uint64_t ticket, sim_change what, sim
     members.manual_leave |= planted == STAYS_JOINT;
     if (planted == REFUSES_CHANGES || (planted == NEEDS_MODE && node_of(core)->has_mode))
         refuse(ticket, "change_in_progress", 0);
+    else if (planted == CHANGES_NOTHING)
+        answer_with((sim_action){.kind = SIM_DO_DONE, .ticket = ticket});
     else if (planted == IGNORES_CHANGES)
         ignore();
     else
@@ -160,6 +193,8 @@ static void transfer(void *core, sim_us now, sim_id to)
     if (planted == ABORTS_TRANSFERS ||
         (planted == NO_LATE_TIMEOUT_NOW && v.commit < v.last.index))
         refuse(0, "timeout", 0);
+    else if (planted == IGNORES_TRANSFERS)
+        ignore();
     else
         sim_engine_native.transfer(core, now, to);
 }
@@ -170,7 +205,7 @@ static void answer_read(void *core, sim_us now, uint64_t ticket, bool lease)
     node_of(core)->read = planted == READS_WITH_LEARNER ? ticket : 0;
     if (planted == READS_AT_ONCE)
         permit_read(ticket);
-    else if (planted == REFUSES_READS)
+    else if (planted == REFUSES_READS || planted == NAMES_NO_LEADER_AND_REFUSES)
         refuse(ticket, "no_leader_yet", 0);
     else if (planted == REDIRECTS_READS && v.role != SIM_LEADER)
         refuse(ticket, "not_leader", v.leader);
@@ -192,6 +227,8 @@ static void use_engine(fault with)
     engine.receive = receive;
     engine.receive_more = NULL;
     engine.inspect = inspect;
+    engine.propose = propose;
+    engine.timer = timer;
     engine.change = change;
     engine.transfer = transfer;
     engine.read = answer_read;
@@ -276,13 +313,23 @@ static const struct {
      "no progress, while some links are cut: a leader that hears no quorum stays in office",
      "a write is never answered", "cut "},
     {NO_CHECK_QUORUM, "no progress: a leader that hears no quorum does not step down",
-     "does not step down", "cut "},
+     "does not step down", "\nawait not n"},
     {NO_PRE_VOTE,
      "leader deposed: a leader loses its office although its links to a quorum are intact",
      "loses its office", "never not "},
     {SLEEPS_AFTER_RESTART, "slow recovery: ", ", and recovery takes 1", "restart "},
     {NEEDS_MODE, "request refused: an idle leader refuses a valid membership change", "refuses",
      "option modes \"second\"\n"},
+    {CHANGES_NOTHING,
+     "change without effect: a membership change succeeds but the members stay the same",
+     "the members stay the same", "\nawait not n"},
+    {LOSES_FORWARDED_WRITES, "no progress: a write at a follower is never answered",
+     "a write at a follower", "\"add 1\" as probe\n"},
+    {IGNORES_TRANSFERS,
+     "no progress: a leadership transfer under a load of writes neither succeeds nor fails",
+     "under a load of writes", "repeat 50\n"},
+    {NAMES_NO_LEADER_AND_REFUSES, "request refused: an idle leader refuses a read",
+     "with no_leader_yet", "expect probe ok\n"},
 };
 
 START_TEST(each_goal_finds_its_fault)
@@ -306,6 +353,10 @@ END_TEST
 #define ANSWERED    " as probe\nawait not probe pending within 5s\nexpect probe ok\n"
 #define WRITE(time) "request client_z \"add 1\" as probe\nawait probe ok within " time "\n"
 #define ASLEEP      PAIRED "crash n3\npropose n1 \"add 1\"\nsettle\nrestart n3\n"
+#define LAST_WRITE  ELECTED "propose n1 \"add 1\" as probe\ndrop all\n"
+#define FINISHED    "await not probe pending within 1min\n"
+#define LEAVING     "preset elected n2\nremove n2\ndrop all\nstep_down n2\n"
+#define UNCHANGED   "await not n1 config n1 n2 n3 learners nobody within 5s\n"
 #define REJOINS(between)                                                                       \
     "isolate n3\nnever not n1 leader within 700ms\nheal\n" between                             \
     "never not n1 leader within 200ms\n"
@@ -322,6 +373,17 @@ static const struct {
     {NONE, ELECTED "reconfigure n1 n2 n3" ANSWERED, NULL},
     {NONE, ELECTED "remove n3 at n2" ANSWERED, NULL},
     {NONE, ELECTED "remove n3 as probe\nexpect probe ok\n", NULL},
+    {CHANGES_NOTHING, ELECTED "remove n3" ANSWERED UNCHANGED, "change without effect"},
+    {CHANGES_NOTHING, ELECTED "remove n3\n" UNCHANGED, NULL},
+    {NONE, ELECTED "remove n3" ANSWERED "await not n1 config n1 n2 within 5s\n", NULL},
+    {NONE, ELECTED "read n1 \"get\"" ANSWERED UNCHANGED, NULL},
+    {IGNORES_LATE_REPLIES, LAST_WRITE FINISHED, "no progress"},
+    {NONE, LAST_WRITE "crash n2 n3\n" FINISHED, NULL},
+    {NONE, LAST_WRITE "isolate n1\n" FINISHED, NULL},
+    {LOSES_FORWARDED_WRITES, ELECTED "propose n2 \"add 1\" as probe\n" FINISHED, "no progress"},
+    {LOSES_FORWARDED_WRITES, ELECTED "propose n2 \"add 1\" as probe\nheal\n" FINISHED, NULL},
+    {REMOVED_NEVER_CAMPAIGNS, "cluster 2\n" LEAVING WRITE("1min"), "no progress"},
+    {NONE, "cluster 2\n" LEAVING "crash n2\n" WRITE("1min"), NULL},
     {REDIRECTS_READS, ELECTED "read n2 \"get\"" ANSWERED, "request refused"},
     {NONE, ELECTED "read n1 \"get\" lease" ANSWERED, NULL},
     {NONE, "cluster 3\nread n1 \"get\"" ANSWERED, NULL},
@@ -367,6 +429,20 @@ START_TEST(only_what_raft_promises_is_demanded)
                   "%d, %s in\n%s", v.result, v.message, failures[_i].text);
     if (failures[_i].title)
         ck_assert_str_eq(v.title, failures[_i].title);
+}
+END_TEST
+
+START_TEST(runs_await_a_write_without_another_one)
+{
+    static search_run run;
+    use_engine(NONE);
+    int waits = 0;
+    for (uint64_t seed = 1; seed <= 300; seed++) {
+        ck_assert(search_run_seed(&(search_space){0}, seed, NULL, &run) == VERDICT_PASSED);
+        for (uint32_t i = 0; i < run.moves_n; i++)
+            waits += run.moves[i].verb == MOVE_PROBE_FINISH;
+    }
+    ck_assert_int_gt(waits, 1);
 }
 END_TEST
 
@@ -417,6 +493,23 @@ START_TEST(the_cause_of_a_stale_read_names_who_confirmed_it)
 }
 END_TEST
 
+START_TEST(a_shrunk_stale_read_misses_a_write)
+{
+    use_engine(READS_AT_ONCE);
+    ck_assert(judge(SPLIT("")).misses_no_write);
+    finding f = {0};
+    search_shrink(&(search_shrink_job){.text = SPLIT(""),
+                                       .judge = search_judge,
+                                       .effort = 500000,
+                                       .improved = keep,
+                                       .self = &f});
+    ck_assert_msg(strstr(f.text.at, "propose ") && !judge(f.text.at).misses_no_write, "%s",
+                  f.text.at);
+    ck_assert_str_eq(judge(f.text.at).title, "linearizable");
+    sim_text_free(&f.text);
+}
+END_TEST
+
 /* ---- the cost of stuck runs -------------------------------------------------------------- */
 
 START_TEST(a_run_with_a_leader_in_office_is_stuck_after_seconds)
@@ -442,6 +535,8 @@ int main(void)
     TCase *all = tcase_create("all");
     tcase_add_loop_test(all, each_goal_finds_its_fault, 0, COUNT(faults));
     tcase_add_loop_test(all, only_what_raft_promises_is_demanded, 0, COUNT(failures));
+    tcase_add_test(all, runs_await_a_write_without_another_one);
+    tcase_add_test(all, a_shrunk_stale_read_misses_a_write);
     tcase_add_test(all, a_follower_may_redirect_unless_the_engine_declares_its_reads);
     tcase_add_test(all, a_run_with_a_leader_in_office_is_stuck_after_seconds);
     tcase_add_loop_test(all, the_cause_of_a_stale_read_names_who_confirmed_it, 0,

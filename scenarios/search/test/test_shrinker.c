@@ -53,6 +53,27 @@ START_TEST(an_unfair_run_still_shrinks)
 }
 END_TEST
 
+/* Each trial of this failure is expensive, as with a stuck cluster. */
+static void judge_long_run(const search_trial *trial, search_verdict *out)
+{
+    *out = fails_if(has(trial, "snapshot b\n"));
+    out->events = has(trial, "heal\n") ? 4000 : 100;
+}
+
+START_TEST(a_short_result_is_checked_after_the_budget_is_spent)
+{
+    char best[TEXT_BYTES];
+    const search_shrink_end end = search_shrink(
+        &(search_shrink_job){.text = "cluster a b\ntolerant\nheal\nsnapshot b\npause a\n",
+                             .judge = judge_long_run,
+                             .effort = 12000,
+                             .improved = keep_text,
+                             .self = best});
+    ck_assert_int_eq(end, SHRINK_MINIMAL);
+    ck_assert_str_eq(best, "cluster a b\ntolerant\nsnapshot b\n");
+}
+END_TEST
+
 static void judge_pause(const search_trial *trial, search_verdict *out)
 {
     *out = fails_if(has(trial, "snapshot b\n") &&
@@ -149,6 +170,7 @@ int main(void)
     Suite *suite = suite_create("shrinker");
     TCase *all = tcase_create("all");
     tcase_add_test(all, a_fair_run_stays_fair);
+    tcase_add_test(all, a_short_result_is_checked_after_the_budget_is_spent);
     tcase_add_test(all, an_unfair_run_still_shrinks);
     tcase_add_test(all, a_fault_and_its_repair_go_together);
     tcase_add_test(all, the_result_passes_without_the_planted_bug);

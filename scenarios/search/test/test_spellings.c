@@ -99,7 +99,7 @@ static void spell_with_definitions(const search_lines *lines, sim_id node, sim_t
     sim_text body = {0};
     for (size_t i = 0; i < lines->n; i++) {
         sim_text_clear(&body);
-        if (put_replaced(lines->at[i], node, "$node", &body) &&
+        if (put_replaced(lines->at[i], node, "$node", &body) && !strstr(body.at, "$i") &&
             !search_line_is_setup(lines->at[i])) {
             sim_text_format(out, "define line_%zu node\n%send\n", i, body.at);
             sim_text_format(&calls, "line_%zu n%d\n", i, node);
