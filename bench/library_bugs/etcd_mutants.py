@@ -56,7 +56,7 @@ def score(results: Mapping[str, Result], labels: Labels) -> tuple[int, int]:
 
 def main() -> bool:
     parser = argument_parser(__doc__, seconds=20)
-    parser.add_argument("--seed", type=int, default=1, help="chooses the sample (default: 1)")
+    parser.add_argument("--seed", type=int, default=4, help="chooses the sample (default: 4)")
     parser.add_argument("--count", type=int, default=60, help="its size (default: 60)")
     options, labels = parser.parse_args(), read_labels()
     library = Library("etcd", options.work)
