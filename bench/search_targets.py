@@ -72,7 +72,7 @@ KNOWN = {
         False,
         {
             "read_confirmed_by_nonvoter": "linearizable, after a learner's reply",
-            "read_confirmed_by_old_reply": r"^linearizable\n.*hold n",
+            "read_confirmed_by_old_reply": r"^linearizable\n.*(hold|pause) n",
             "snapshot_keeps_conflicting_entries": "^Log Matching.*snapshot",
             "snapshot_reverts_applied_state": "installed a snapshot up to .* in its place",
             "snapshot_reverts_membership": "the newest configuration in the log.*snapshot",

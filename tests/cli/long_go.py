@@ -134,6 +134,36 @@ def the_mode_ticks_notices_wrong_timeouts_of_etcd(t):
 
 
 @test
+def each_broken_promise_of_etcd_is_an_assertion(t):
+    modfile = copy_module(t, ETCD, "go.etcd.io/raft/v3")
+    for number, (file, old, new, words) in enumerate((
+        ("rawnode.go", "rd.SoftState = &escapingSoftSt",
+         "rn.prevSoftSt = &escapingSoftSt", "each new role"),
+        ("rawnode.go", "m.Commit = new(rd.GetCommit())",
+         "m.Commit = new(uint64(0))", "each new term"),
+        ("raft.go", "(pr.Next, r.maxMsgSize)", "(pr.Next, noLimit)", "MaxSizePerMsg"),
+        ("log.go", "l.slice(lo, hi, maxSize)", "l.slice(lo, hi, noLimit)", "MaxCommittedSize"),
+        ("rawnode.go", "return !rn.asyncStorageWrites", "return !false", "durable on its"),
+        ("raft.go", "r.uncommittedSize -= s", "r.uncommittedSize -= 0", "its whole log"),
+        ("raft.go", "if r.stepDownOnRemoval {", "if false && r.stepDownOnRemoval {", "only a voter"),
+        ("raft.go", "if r.disableProposalForwarding {",
+         "if true || r.disableProposalForwarding {", "forwards a proposal"),
+        ("raft.go", "if pr.IsLearner {", "if false && pr.IsLearner {", "another voter"),
+        ("raft.go", "if c.Applied > 0 {", "if c.Applied > 1 {", "once each"),
+        ("raft.go", "if r.hasUnappliedConfChanges() {",
+         "if false && r.hasUnappliedConfChanges() {", "campaigns only"),
+        ("quorum/joint.go", "if r1 == r2 {", "if true || r1 == r2 {", "each set of voters"),
+        ("confchange/confchange.go", "c.remove(cfg, trk, cc.GetNodeId())",
+         "c.remove(cfg, trk, 99)", "makes the change"),
+    )):  # fmt: skip
+        replace(t, f"library/{file}", old, new)
+        go(t, ETCD, "build", *SHARED, modfile, "-o", t.path("etcd.so"))
+        replace(t, f"library/{file}", new, old)
+        search = ("--seeds", "1..600", "--found", f"found-{number}")
+        t.wavetank("fuzz", "--engine", "./etcd.so", *search).expect(1, out=words)
+
+
+@test
 def three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
     modfile = copy_module(t, HASHICORP, "github.com/hashicorp/raft")
     apply, restore = "resp = r.fsm.Apply(req.log)", "fsm.Restore(crc)"

@@ -130,6 +130,16 @@ def each_mode_uses_the_library_in_its_way(t):
             cluster 3; option modes "quotas"; preset elected n1; repeat 12; propose n1 "add 1"; end
             propose n1 "add 1" as late; expect late refused log_full; settle
             propose n1 "add 1" as next; settle; expect next ok""",
+        "forwarding": """
+            cluster 3; option modes "forwarding"; preset elected n1; propose n2 "add 1" as one
+            duplicate n2 -> n1; settle; expect one ok "1" and n1 last 2""",
+        "a_forwarded_command_does_not_outlast_its_term": """
+            cluster 3; option modes "forwarding"; preset elected n1; propose n2 "add 1"
+            hold Propose; elect n3; elect n1; release n2 -> n1; settle; expect n1 last 3 state "0" """,
+        "unchecked": """
+            cluster 3; learner n4; option modes "unchecked"; preset elected n1; add n2 as again
+            settle; expect again ok and n1 last 2 config n1 n2 n3; leave; settle
+            transfer n1 -> n4; expect n1 last 3 transferring nobody""",
         "conf_change_v2": """
             cluster 3; option modes "conf_change_v2"; preset elected n1; remove n3 as gone; settle
             expect gone ok and n1 config n1 n2 last 2; demote n2 as demoted; settle

@@ -96,6 +96,15 @@ def a_frequent_known_bug_hides_no_other(t):
 
 
 @test
+def a_scenario_that_expects_its_violation_can_be_known(t):
+    steps = 'timeout n1\ntimeout n2\nsettle\nexpect violation "Election Safety"\n'
+    t.scenario("known/votes.scenario", f"cluster 3\nbug vote_twice\n{steps}")
+    findings, _ = fuzz(t, "--bug", "vote_twice", "--seeds", "1..20", "--known", "known")
+    known = [finding["file"] for finding in findings if finding["known"]]
+    check(known == ["known/votes.scenario"], findings)
+
+
+@test
 def shards_and_jobs_do_not_change_the_findings(t):
     search = ("--bug", "term_not_durable", "--seeds", "5..120")
     whole, _ = fuzz(t, *search, "-j1", "--found", "whole")

@@ -49,6 +49,9 @@ def the_adapter_times_and_ends_the_librarys_calls(t):
         "call_does_not_fail_after_no_time": """
             cluster 3; preset elected n1; heartbeat n1; settle; advance 49ms; propose n1 "add 1"
             heartbeat n1; deliver n1 -> n2; deliver n2 -> n1; expect n1 commit 2""",
+        "entries_inside_the_snapshot_are_stored_again": """
+            cluster 3; preset elected n1; cut n3 -> n1; propose n1 "add 1"; advance 950ms
+            snapshot n3; heal; crash n3; restart n3; settle; expect n3 snapshot 2@1 last 2@1""",
         "deposed_leader_refuses_its_reads": """
             cluster 3; preset elected n1; isolate n1; read n1 "get" as answer
             await answer refused no_leader_yet within 1s""",

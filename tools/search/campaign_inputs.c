@@ -136,6 +136,10 @@ int campaign_read_known(campaign *c, const char *folder)
         sim_text text = {0};
         search_verdict verdict;
         code = campaign_judge_file(c, files.at[i], &text, &verdict);
+        /* A scenario passes if it expects its violation, but it shows the same cause. */
+        while (code == CMD_OK && verdict.result == VERDICT_PASSED && text.len &&
+               scenario_remove_line(&text, SCENARIO_EXPECTS_VIOLATION, NULL))
+            code = judge(c, files.at[i], text.at, &verdict);
         if (search_is_finding(verdict.result)) {
             finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
             f->known = c->has_known = true;

@@ -66,11 +66,11 @@ START_TEST(a_short_result_is_checked_after_the_budget_is_spent)
     const search_shrink_end end = search_shrink(
         &(search_shrink_job){.text = "cluster a b\ntolerant\nheal\nsnapshot b\npause a\n",
                              .judge = judge_long_run,
-                             .effort = 12000,
+                             .effort = 4200,
                              .improved = keep_text,
                              .self = best});
     ck_assert_int_eq(end, SHRINK_MINIMAL);
-    ck_assert_str_eq(best, "cluster a b\ntolerant\nsnapshot b\n");
+    ck_assert_str_eq(best, "cluster a b\nsnapshot b\n");
 }
 END_TEST
 

@@ -93,8 +93,15 @@ func (s *store) Set(key, candidate []byte) error {
 func (s *store) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
 // StoreLogs also truncates the simulator's log: the library deletes a suffix only to replace it.
+// After a restart with an empty log, it can store entries again that its snapshot covers.
 func (s *store) StoreLogs(entries []*raft.Log) error {
-	s.node.Answer.Append(entries[0].Index, toEntries(entries)...)
+	after := entries
+	for s.snapshot != nil && len(after) > 0 && after[0].Index <= s.snapshot.meta.Index {
+		after = after[1:]
+	}
+	if len(after) > 0 {
+		s.node.Answer.Append(after[0].Index, toEntries(after)...)
+	}
 	return s.InmemStore.StoreLogs(entries)
 }
 
