@@ -55,8 +55,8 @@
     X(KNOWN_LEARNERS, "known learners", "Raft thesis 4.1, 4.2.1", "append", \
       "a node's learners are those of the newest configuration in its log; a difference in them " \
       "alone changes no majority") \
-    X(ASSERTION, "assertion", "the library's own", "", \
-      "every condition that the library asserts with `always` holds")
+    X(ASSERTION, "assertion", "the library or its adapter", "", \
+      "every condition that the library or its adapter asserts with `always` holds")
 /* clang-format on */
 
 #define SIM_NAME(constant, name, cite, needs, meaning) constant,

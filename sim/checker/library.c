@@ -320,7 +320,7 @@ static bool restores(const judged *j)
 /* The detail is left out: it may differ between runs, and these facts are in the digest. */
 static bool fails_assertion(const judged *j)
 {
-    check_say_one(j->c, 0, 0, 0, "the library asserts \"%s\"", j->report->name);
+    check_say_one(j->c, 0, 0, 0, "the library or its adapter asserts \"%s\"", j->report->name);
     check_say_other(j->c, j->seq, 0, "that does not hold on %s", j->name);
     return check_violated(j->c, RULE_assertion_fails);
 }

@@ -531,8 +531,8 @@ static const struct {
         {NULL,
          "A snapshot up to %C does not give the state that other runs of the state machine "
          "have there. A server that restores it loses or changes data."},
-    [RULE_assertion_fails] = {NULL, "The assertion %a fails: the library on %n is in a state "
-                                    "that its own code rules out."},
+    [RULE_assertion_fails] = {NULL,
+                              "The assertion %a, in the library or its adapter, fails on %n."},
 };
 
 static void put_entry(const harm *x, history_entry entry)
