@@ -159,13 +159,14 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 }
 
 /* An older state takes the place of a newer one. */
-static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+static bool rolls_back(sim_check *c, sim_id node, sim_entry_id p, bool keeps_log, uint64_t seq)
 {
     const check_node *n = &c->at[node];
     check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
                   "%s had committed up to index %" PRIu64, check_name(c, node), n->commit);
-    check_say_other(c, seq, p.index, "%s installed a snapshot up to %s in its place",
-                    check_name(c, node), check_entry_name(c, p.index, p.term));
+    check_say_other(c, seq, p.index, "%s installed a snapshot up to %s in its place%s",
+                    check_name(c, node), check_entry_name(c, p.index, p.term),
+                    keeps_log ? ", and only its log keeps the later entries" : "");
     return check_violated(c, RULE_snapshot_rolls_back);
 }
 
@@ -187,7 +188,7 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     if (!check_is_committed(c, p))
         return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_INSTALLED, seq);
     if (p.index < n->commit)
-        return rolls_back(c, node, p, seq);
+        return rolls_back(c, node, p, keeps_log, seq);
     if (keeps_log && !check_agrees(c, n, p.index))
         return keeps_others(c, node, p, seq);
     /* What the disk holds is right only up to where the old log was, until it is done; and

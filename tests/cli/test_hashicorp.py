@@ -32,6 +32,14 @@ def the_findings_are_found_again(t):
 
 
 @test
+def a_repeated_snapshot_takes_no_entry_from_the_log(t):
+    finding = ADAPTER / "found/snapshot_reverts_applied_state.scenario"
+    t.wavetank("run", "--report", "--engine", engine(), str(finding)).expect(0)
+    report = t.read(f"out/report/{finding.stem}.md")
+    check("only its log keeps the later entries" in report and "loses" not in report, report)
+
+
+@test
 def the_adapter_times_and_ends_the_librarys_calls(t):
     check_cases(t, engine(), {
         "round_trip_is_longer_than_a_heartbeat": """

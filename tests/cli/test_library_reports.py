@@ -160,8 +160,9 @@ FORBIDDEN = [
         [on("n2", always("log has 2 ends", detail="3 > 2"))],
         [
             'error: assertion is violated: "log has 2 ends"',
-            'The assertion "log has 2 ends" fails',
-            'the library asserts "log has 2 ends"',
+            'The assertion "log has 2 ends", in the library or its adapter, fails on n2',
+            'the library or its adapter asserts "log has 2 ends"',
+            "assertion (the library or its adapter)",
             "does not hold on n2",
         ],
     ),
@@ -188,6 +189,18 @@ def each_mistake_has_its_rule_and_its_report(t):
         check(violation["rule"] == rule, (rule, violation))
         guilty = events(t)[violation["other_seq"] - 1]
         check((guilty["kind"], guilty["node"]) == ("timer", violation["node"]), guilty)
+
+
+@test
+def an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
+    for keeps_log in (False, True):
+        install = {"do": "install", "last": "2@1", "keeps_log": keeps_log}
+        install["members"] = {"voters": ["n1", "n2"]}
+        steps = [on("n1", commit=2), "snapshot n1", on("n1", commit=4), on("n2", commit=4)]
+        ran = play(t, [*STORED, *steps, on("n2", install)], can=["snapshot"])
+        out = ran.expect(1, out="n2 goes back to a state without").out
+        check(("only its log keeps the later entries" in out) == keeps_log, out)
+        check(("n2 loses" in out) == ("log now ends at 2@1" in out) == (not keeps_log), out)
 
 
 @test

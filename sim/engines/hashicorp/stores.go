@@ -155,6 +155,9 @@ func (s *snapshot) ID() string    { return s.meta.ID }
 func (s *snapshot) Cancel() error { return nil }
 
 func (s *snapshot) Close() error {
+	previous := s.store.snapshot
+	continuesLog := s.store.termAt(s.meta.Index) == s.meta.Term &&
+		(previous == nil || previous.meta.Index <= s.meta.Index)
 	s.store.snapshot = s
 	answer, last := s.store.node.Answer, entryID(s.meta.Index, s.meta.Term)
 	data, digest := wavetank.SplitSnapshot(s.Bytes())
@@ -162,9 +165,15 @@ func (s *snapshot) Close() error {
 		answer.CompactExtra(last, []byte(digest))
 		return nil
 	}
-	answer.Install(&wavetank.Snapshot{Last: last, Members: toMembers(s.meta.Configuration),
-		Data: data, Extra: []byte(digest)})
-	// Install empties the simulator's log, but the library keeps the entries after the snapshot.
+	received := &wavetank.Snapshot{Last: last, Members: toMembers(s.meta.Configuration),
+		Data: data, Extra: []byte(digest)}
+	if continuesLog {
+		answer.InstallKeepingLog(received)
+		return nil
+	}
+	// The library also keeps entries that follow another entry than the snapshot's last. They
+	// are appended again, so that the run goes on and shows what they do.
+	answer.Install(received)
 	var kept []*raft.Log
 	for index := last.Index + 1; ; index++ {
 		entry := new(raft.Log)

@@ -185,10 +185,17 @@ func (a *Answer) WakeAt(at time.Duration) {
 func (a *Answer) StopWake() { a.add(append(a.actions, `{"do":"wake","stop":true`...)) }
 
 // Install writes a received snapshot in place of the whole log.
-func (a *Answer) Install(s *Snapshot) {
-	b := putEntryID(a.actions, `{"do":"install","last":`, s.Last)
+func (a *Answer) Install(s *Snapshot) { a.add(putInstall(a.actions, s)) }
+
+// InstallKeepingLog writes a received snapshot and keeps the entries after it.
+func (a *Answer) InstallKeepingLog(s *Snapshot) {
+	a.add(append(putInstall(a.actions, s), `,"keeps_log":true`...))
+}
+
+func putInstall(b []byte, s *Snapshot) []byte {
+	b = putEntryID(b, `{"do":"install","last":`, s.Last)
 	b = putText(putMembers(b, `,"members":`, &s.Members), `,"data":`, s.Data)
-	a.add(putExtra(b, s.Extra))
+	return putExtra(b, s.Extra)
 }
 
 // Compact discards the log up to last, in the call that gave a [Snapshotter] this snapshot.
