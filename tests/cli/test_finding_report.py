@@ -151,7 +151,7 @@ PROBE = 'cluster 1; preset elected n1; read n1 "get" as probe; await not probe p
 @test
 def a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     needs_bugs(t)
-    healthy = "although all servers run, no message is lost, and n1 leads."
+    healthy = "although during the wait all servers run, no message is lost, and n1 leads."
     found = harm(t, PROBE, "--bug", "no_noop", "--seed", "9")
     check(found == f"A read at the leader n1 gets no answer in 5s, {healthy}", found)
     alone = "cluster 3; preset elected n1; advance 1s; isolate n1; await not n1 leader within 5s"
@@ -201,7 +201,8 @@ def the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     needs_bugs(t)
     script = 'scenario "A leader commits nothing"; cluster 3; elect n1; expect n1 commit 0'
     found = harm(t, script, "--bug", "no_noop", code=0)
-    check(found.startswith('"A leader commits nothing" (the scenario\'s own title;'), found)
+    claim = 'The scenario claims: "A leader commits nothing"; '
+    check(found == claim + "the run shows the behavior that the scenario expects.", found)
     t.wavetank("fuzz", "--bug", "vote_twice", "--seeds", "1..300").expect(1)
     fixed = "found/" + min(os.listdir(t.path("found")))
     found = harm_of(report_of(t, fixed, "--bug", "no_dedupe", code=0))

@@ -169,10 +169,10 @@ static void put_pass(const finding_run *f, sim_text *out)
         scenario_config(f->scenario)->engine != &sim_engine_native || header->bugs_n;
     if (may_be_faulty && !f->is_from_search && f->ran->outcome.expects &&
         strchr(header->title, ' '))
-        sim_text_format(out,
-                        "\"%s\" (the scenario's own title; the run meets the scenario's "
-                        "expectations, and Wavetank itself judged no harm)",
-                        header->title);
+        sim_text_format(
+            out,
+            "the scenario claims: \"%s\"\nthe run shows the behavior that the scenario expects",
+            header->title);
     else
         sim_text_put(out, "Wavetank judged none: no invariant is violated, and the library "
                           "does what the scenario's expectations describe");

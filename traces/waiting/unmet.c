@@ -189,10 +189,11 @@ bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *o
     const size_t before = out->len;
     const bool is_undisturbed = is_undisturbed_since(q, start);
     if (is_undisturbed && leader_stays)
-        sim_text_format(out, ", although all servers run, no message is lost, and %s leads",
-                        wait_name(q, q->leader));
+        sim_text_format(
+            out, ", although during the wait all servers run, no message is lost, and %s leads",
+            wait_name(q, q->leader));
     else if (is_undisturbed)
-        sim_text_put(out, ", although all servers run and no message is lost");
+        sim_text_put(out, ", although during the wait all servers run and no message is lost");
     else if (leader_stays && q->changed < start->seq && wait_reaches_quorum(q, q->leader))
         sim_text_format(out, ", although %s leads and is connected to a quorum",
                         wait_name(q, q->leader));
