@@ -84,6 +84,7 @@ trace_data_files = files(
   'waiting/logged.c',
   'waiting/obstacles.c',
   'waiting/refusals.c',
+  'waiting/replication.c',
   'waiting/replies.c',
   'waiting/request_progress.c',
   'waiting/scenario_settings.c',

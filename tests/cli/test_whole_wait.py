@@ -71,6 +71,77 @@ def retries_of_a_client_do_not_split_a_count(t):
 
 
 @test
+def a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
+    sends_once = """static uint64_t sent[8];
+        if (sent[to] == r->last) { send(r, (raft_message){.type = RAFT_APPEND, .to = to}); return; }
+        sent[to] = r->last;"""
+    engine = plugin(t, "    const uint64_t next = r->next[to];", sends_once)
+    write, wait = 'elect n1; propose n1 "add 1" as w', "await w ok within 3s"
+    loss = f'cluster 2; {write}; deliver n1 -> n2; section "Loss"; drop all; section "Wait"; {wait}'
+    text = why(t, loss, "--report", *engine)
+    check("The AppendEntriesReply in which n2 acknowledged it was dropped (line 6)" in text, text)
+    check("No acknowledgment" not in text and "unknown" not in text, text)
+    report = t.read("out/report/x.md")
+    check(re.search(r"## Messages of section \d\n[^#]*Loss[^#]*lost: dropped", report), report)
+    for script, line in (
+        (f"cluster 3; {write}; drop n1 -> n2; await n2 last 2 within 3s", 4),
+        (f"cluster 2; {write}; drop all; {wait}", 4),
+        (f"cluster 3; {write}; cut n3 -> n1; drop n1 -> n2; {wait}", 5),
+    ):
+        text = why(t, script, *engine)
+        check("n2 lacks the entry and answers, but the " in text, text)
+        check(f"the AppendEntries before them was dropped (line {line})" in text, text)
+
+
+@test
+def a_loss_is_denied_only_if_there_was_none(t):
+    engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
+    script = 'cluster 2; elect n1; propose n1 "add 1" as w; deliver n1 -> n2; '
+    wait = "await w ok within 3s"
+    check("No acknowledgment was lost or refused" in why(t, script + wait, *engine), "no denial")
+    text = why(t, f"{script}drop all; {wait}", *engine)  # later acknowledgments arrive
+    check("No acknowledgment" not in text and "dropped" not in text, text)
+
+
+@test
+def a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
+    engine = plugin(t, "    uint32_t known = 0;", "yes = yes && m->index >= r->snapshot.index;")
+    script = "cluster 3; preset elected n2; snapshot n3; cut n2 -> n3; elect n3; heartbeat n3; "
+    script += 'settle; snapshot n2; heal; crash n1; propose n3 "add 1" as w; await w ok within 2s'
+    text = why(t, script, *engine)
+    check("n3 sent the same InstallSnapshot to n2" in text, text)
+    check("although n2 refused it (AppendEntriesReply" in text and "none" not in text, text)
+
+
+@test
+def of_two_followers_that_refuse_the_awaited_one_is_named(t):
+    engine = plugin(t, "    uint32_t known = 0;", "yes = yes && r->last < 1;")
+    for node in ("n2", "n3"):
+        script = f'cluster 3; elect n1; propose n1 "add 1"; await {node} last 2 within 1s'
+        text = why(t, script, *engine)
+        check(f"although {node} refused it" in text, text)
+
+
+@test
+def endless_messages_are_counted_and_settle_is_not_advised(t):
+    again = "if (r->last > 1) { replicate(r, m->from); return; }"
+    engine = plugin(t, "    if (m->yes && m->index > r->match", again)
+    script = 'cluster 2\noption settle_limit 200\nelect n1\npropose n1 "add 1" as w\n'
+    for command in ("settle", "settle until w ok"):
+        t.scenario("x.scenario", script + command + "\n")
+        t.wavetank("run", "--report", *engine, "x.scenario").expect(3, out="passed its limit")
+        report = t.read("out/report/x.md")
+        check("n1 sent the same AppendEntries to n2" in report and "try `" not in report, report)
+
+
+@test
+def a_candidate_that_asked_some_voters_is_not_said_to_have_asked_none(t):
+    engine = plugin(t, "    m.from = r->id;", "if (m.to > 2) return;")
+    text = why(t, "cluster 4; timeout n1; settle; expect n1 leader", *engine)
+    check("no vote request has been sent to n3 and n4 yet" in text, text)
+
+
+@test
 def a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
     text = why(t, 'cluster 3; elect n1; isolate n1; elect n2; read n1 "get" as r; '
                "await r ok within 1s")

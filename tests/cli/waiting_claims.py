@@ -82,6 +82,9 @@ def false_claims(text, events):
         rf"(n\d) received no AppendEntriesReply from the voters {NAMES} in the \S+ {SINCE}":
             lambda node, voters, since: not find(since, "role", node=node) and not find(
                 since, "deliver", node=node, type="AppendEntriesReply", **{"from": names(voters)}),
+        rf"(n\d) lacks [a-z, ]+ {COUNT} AppendEntries that (n\d) has sent it {SINCE} had no":
+            lambda to, count, node, since: [[]] * number(count)
+            == [e["entries"] for e in sent(since, node, "AppendEntries", to=to)],
         rf"(n\d) has sent nothing to {NAMES} {SINCE}":
             lambda node, to, since: not find(since, "send", node=node, to=names(to)),
     }

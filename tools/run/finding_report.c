@@ -181,6 +181,18 @@ static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t sect
     return false;
 }
 
+/* Whether "Why it waits" names a message that was lost in the section. */
+static bool has_named_drop(const trace *t, const trace_waiting *why, uint32_t section)
+{
+    for (uint32_t i = 0; i < why->lines_n; i++)
+        for (uint32_t k = 0; k < why->lines[i].events_n; k++) {
+            const trace_event *e = &t->events[why->lines[i].events[k] - 1];
+            if (e->kind == SIM_EVENT_DROP && e->section == section)
+                return true;
+        }
+    return false;
+}
+
 static void add_earlier_diagrams(report *r)
 {
     enum { EARLIER_BYTES_MAX = 10000 }; /* trackers limit the length of an issue */
@@ -188,8 +200,12 @@ static void add_earlier_diagrams(report *r)
     const size_t start = r->out.len;
     trace_dependencies causes;
     trace_dependencies_of(t, r->failure, &causes);
+    trace_waiting why = {0};
+    if (r->failure->kind == SIM_EVENT_EXPECT)
+        trace_why_waiting(t, r->failure->seq, &why);
     for (uint32_t section = 1; section < r->failure->section; section++) {
-        if (!has_cause(t, &causes, section) || !trace_mermaid_section(t, section, &r->piece))
+        if (!(has_cause(t, &causes, section) || has_named_drop(t, &why, section)) ||
+            !trace_mermaid_section(t, section, &r->piece))
             continue;
         const bool fits = r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX;
         sim_text_format(&r->out, "## Messages of section %" PRIu32 "\n\n", section);
@@ -205,7 +221,8 @@ static void add_earlier_diagrams(report *r)
 
 static void add_diagram(report *r)
 {
-    if (r->failure && r->failure->kind == SIM_EVENT_VIOLATION)
+    if (r->failure &&
+        (r->failure->kind == SIM_EVENT_VIOLATION || r->failure->kind == SIM_EVENT_EXPECT))
         add_earlier_diagrams(r);
     if (!trace_mermaid_section(r->ran->trace, 0, &r->piece))
         return;

@@ -87,11 +87,14 @@ static void count_delivery(counter *c, const trace_event *e, const trace_envelop
         sim_is_quorum(*agreed | sim_one(id), members->voters, members->outgoing, false);
 }
 
-static void count_send(counter *c, const trace_envelope *m)
+static void count_send(counter *c, const trace_event *e, const trace_envelope *m)
 {
     wait_server_counts *from = &c->out->of[m->head.from];
     if (m->reply) {
         from->from[m->head.to][m->rpc].answers++;
+        const trace_event *delivery = wait_delivery_behind(c->q, e);
+        if (delivery && wait_answers_other_type(m, trace_envelope_of(delivery)))
+            from->from[m->head.to][trace_envelope_of(delivery)->rpc].answers++;
         if (m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
             from->votes_for[m->head.to]++;
         return;
@@ -114,7 +117,7 @@ static void count_event(counter *c, const trace_event *e)
         s->sends_at_heartbeats |=
             cause->kind == SIM_EVENT_TIMER && cause->as->timer.timer == SIM_TIMER_HEARTBEAT;
         if (e->kind == SIM_EVENT_SEND)
-            count_send(c, m);
+            count_send(c, e, m);
         else
             count_delivery(c, e, m);
     } else if (e->kind == SIM_EVENT_TIMER) {
@@ -141,7 +144,7 @@ static void count_time_as_leader(wait_server_counts *s, uint64_t us)
 const wait_counts *wait_count(inquiry *q)
 {
     /* A recording may omit events, so it never shows that something did not happen. */
-    if (q->counts || !q->timers_run || q->t->foreign || !q->seq)
+    if (q->counts || !(q->timers_run || q->endless) || q->t->foreign || !q->seq)
         return q->counts;
     counter c = {q, trace_model_new(q->t), .out = sim_arena_take(&q->arena, sizeof *c.out)};
     uint32_t nodes_n;

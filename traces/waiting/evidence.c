@@ -173,6 +173,9 @@ static void read_send(inquiry *q, wait_call **calls, const trace_event *e)
             asked && !asked->reply && asked->head.from == m->head.to && asked->rpc == m->rpc
                 ? calls[asked->send]
                 : q->servers[m->head.to].to[m->head.from].delivered[m->rpc];
+        if (asked && wait_answers_other_type(m, asked) && calls[asked->send] &&
+            !calls[asked->send]->reply.send)
+            call = calls[asked->send];
         if (call)
             call->reply = (wait_leg){e, NULL};
         calls[m->send] = call;
@@ -305,6 +308,23 @@ static void find_running(inquiry *q)
     }
 }
 
+/* A command that delivers messages stops with some of its own in flight only at its limit. */
+static bool stopped_delivering(const inquiry *q)
+{
+    const trace *t = q->t;
+    if (q->timers_run || !q->command || q->seq < t->events_n || !t->complete ||
+        strcmp(t->footer.result, "error") != 0)
+        return false;
+    int64_t in_flight = 0;
+    bool delivered = false;
+    for (const trace_event *e = q->command; e < t->events + q->seq; e++) {
+        delivered |= e->kind == SIM_EVENT_DELIVER;
+        in_flight += e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->ends;
+        in_flight -= e->kind == SIM_EVENT_HOLD;
+    }
+    return trace_command_is(q->command, "settle") || (delivered && in_flight > 0);
+}
+
 inquiry *wait_open(const trace *t, uint64_t seq)
 {
     inquiry *q = sim_alloc(sizeof *q);
@@ -338,6 +358,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
     free((void *)calls);
     q->now_us = trace_model_at_us(q->model);
     q->timers_run |= trace_is_recording(t);
+    q->endless = stopped_delivering(q);
     find_running(q);
     return q;
 }

@@ -7,12 +7,13 @@
  *     stalls.c      knows who calls whom for an election, an entry or a request
  *     obstacles.c   names the faults that the scenario has put between them
  *     replies.c     says what became of the calls on a path without such a fault
+ *     replication.c finds the single message that an entry still waits for
  *     counts.c      counts what each server did during the whole wait
  *     whole_wait.c  names the omissions and repetitions in these counts
  *     request_history.c   tells what became of a request earlier
  *     request_progress.c  tells how far a pending request has got
  *     refusals.c    compares an engine's reason for a refusal with the events
- *     logged.c      replaces the last eight for a recording that was imported from logs
+ *     logged.c      replaces the last nine for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     unmet.c       words the failed condition itself (traces/unmet.h)
  *
@@ -125,6 +126,7 @@ typedef struct inquiry {
     sim_set all, running;
     sim_id leader; /* the running leader of the highest term, or 0 */
     bool timers_run;
+    bool endless; /* time stands still, and the run gave up delivering messages */
     const trace_event *command, *step_down, *request; /* the latest of each */
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
@@ -132,6 +134,7 @@ typedef struct inquiry {
     const wait_counts *counts;        /* see wait_count() */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
+    sim_id lagging;                   /* the follower that the text is about, or 0 */
 
     sim_set blamed[WAIT_FAULTS];
     bool explained; /* a cause was found */
@@ -188,6 +191,15 @@ inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
 /* The delivery that led to an event on the same server, or NULL. */
 const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e);
+/* Whether a reply of one type can answer a request of another.  Many engines answer a snapshot
+ * with an AppendEntriesReply. */
+static inline bool wait_answers_other_type(const trace_envelope *reply,
+                                           const trace_envelope *request)
+{
+    return reply->reply && !request->reply && request->head.from == reply->head.to &&
+           reply->rpc != request->rpc && reply->rpc >= TRACE_RPC_APPEND &&
+           request->rpc >= TRACE_RPC_APPEND;
+}
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
@@ -242,9 +254,17 @@ const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, wait_leg leg);
 
+/* ---- replication.c: both functions read all messages, not only the recent ones ---- */
+
+/* For an entry that a quorum has.  since: the seq before the leader appended it. */
+void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
+                              uint64_t since);
+/* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
+bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
+
 /* ---- counts.c ---- */
 
-/* NULL if time stands still, or if the trace may omit events. */
+/* NULL if time stands still and the messages end, or if the trace may omit events. */
 const wait_counts *wait_count(inquiry *q);
 
 /* ---- whole_wait.c ---- */

@@ -56,7 +56,7 @@ static const wait_call *typical_call(const inquiry *q, const wait_call *call, ui
         since = q->changed;
     for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since; i++) {
         const fate f = *typical = fate_of(q, call, i);
-        if (!q->timers_run && (f != ACCEPTED || call->round))
+        if (!q->timers_run && !q->endless && (f != ACCEPTED || call->round))
             return call;
         if (!counts[f]++)
             latest[f] = call;
@@ -225,6 +225,8 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
         rest = wait_format(q, " is held (%s)", wait_place(q, hold_command(q, leg->end)));
     else if (q->t->foreign)
         rest = " has no recorded delivery";
+    else if (q->endless)
+        rest = " is still in flight";
     else if (q->timers_run)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),

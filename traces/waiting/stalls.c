@@ -48,6 +48,8 @@ bool wait_reaches_quorum(const inquiry *q, sim_id id)
 
 static void say_no_timer(inquiry *q, const char *command, sim_id id)
 {
+    if (q->endless) /* a timer would not end the messages */
+        return;
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try `%s %s` or `advance`",
              command, wait_name(q, id));
 }
@@ -145,9 +147,14 @@ static const char *election_result(inquiry *q, sim_id id)
         wait_blame(q, unasked ? sim_one(id) : peers, WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
     if (*text || !unasked)
         return text;
+    bool asked = false;
+    for (sim_id peer = 0; (peer = sim_next(q->all, peer));) {
+        const wait_call *call = s->to[peer].latest[WAIT_VOTE];
+        asked |= call && call->request.send >= s->first_election;
+    }
     if (!q->t->foreign)
-        return wait_format(q, "no vote request has been sent yet%s",
-                           wait_option(q, "disk_latency"));
+        return wait_format(q, "no vote request has been sent%s%s yet%s", asked ? " to " : "",
+                           asked ? wait_names(q, unasked) : "", wait_option(q, "disk_latency"));
     for (sim_id peer = 0; (peer = sim_next(peers, peer));) /* a recording without messages */
         if (!wait_role_is(q, peer, SIM_CANDIDATE) ||
             wait_node(q, peer)->term != wait_node(q, id)->term)
@@ -361,7 +368,7 @@ void wait_for_step_down(inquiry *q, sim_id id)
     if (id != q->leader)
         wait_for_contact(q, id);
     else if (!alone && q->timers_run)
-        wait_say(q, WAIT_DETAIL, "%s has seen no higher term, and its links to a quorum work",
+        wait_say(q, WAIT_DETAIL, "%s has entered no higher term, and is connected to a quorum",
                  wait_name(q, id));
     else if (alone && !q->timers_run)
         say_no_timer(q, "heartbeat", id);
@@ -444,6 +451,14 @@ static void say_empty_voters(inquiry *q, sim_id leader, sim_set voters)
             wait_verb(empty, "a voter, whose log is empty", "voters, whose logs are empty"));
 }
 
+/* The voters that a quorum needs and that could store the entry, but lack it. */
+static sim_set missing_copies(const inquiry *q, sim_id leader, sim_set durable, sim_set writing)
+{
+    const sim_set heard = wait_reachable(q, leader, durable, false);
+    const sim_set needed = lacking_quorum(q, leader, heard, true) & ~durable & ~writing;
+    return wait_reaches_quorum(q, leader) ? wait_reachable(q, leader, needed, true) : 0;
+}
+
 static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
 {
     const trace_node *n = wait_node(q, leader);
@@ -483,11 +498,16 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     if (index == q->servers[leader].config_index)
         say_empty_voters(q, leader, lacking);
     bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
+    const sim_set missing = missing_copies(q, leader, durable, writing);
+    if (!lacking && missing) /* they could replace a holder that the leader does not hear */
+        explain_calls(q, leader, missing, true, since);
+    for (sim_id id = 0; (id = sim_next(missing, id));)
+        wait_say_only_heartbeats(q, leader, id);
     /* Some engines commit nothing before the leader's own write is done. */
     hindered |= wait_blame(q, sim_one(leader), WAIT_DISK_HELD,
                            sim_has(writing, leader) ? WAIT_DISK_SLOW : WAIT_REPORTS_HELD);
     if (!lacking && !hindered)
-        wait_say(q, WAIT_SUBJECT, "no acknowledgment was lost or refused");
+        wait_say_acknowledgments(q, leader, durable, index, since);
     if (lacking || hindered) {
         wait_blame_paths(q, leader, voters, true);
         explain_writes(q, wait_reaches_quorum(q, leader) ? writing & q->running : 0);
@@ -515,7 +535,9 @@ static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
     wait_say(q, WAIT_SUBJECT, "%s lacks entry %s of the leader %s", wait_name(q, id),
              wait_entry(q, entry), wait_name(q, q->leader));
     wait_blame(q, sim_one(id), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
-    if (explain_calls(q, q->leader, sim_one(id), true, since))
+    q->lagging = id;
+    if (explain_calls(q, q->leader, sim_one(id), true, since) ||
+        wait_say_only_heartbeats(q, q->leader, id))
         return;
     const wait_call *latest = q->servers[q->leader].to[id].latest[WAIT_LOG];
     uint64_t repeats = 0;

@@ -21,6 +21,7 @@ static sim_set able_servers(const inquiry *q)
 {
     const sim_options *o = &q->counts->options;
     const bool writes_are_slow =
+        !q->endless &&
         OFTEN * (o->disk_latency.high + o->persisted_latency.high) > q->counts->lasted_us;
     sim_set able = writes_are_slow ? 0 : q->running;
     for (sim_id id = 0; (id = sim_next(q->running, id));) {
@@ -198,12 +199,14 @@ static uint64_t count_with_same_prev(const inquiry *q, const trace_event *exampl
     return count;
 }
 
-static const char *answer_words(inquiry *q, const trace_envelope *reply)
+static const char *answer_words(inquiry *q, const trace_envelope *request,
+                                const trace_envelope *reply)
 {
     const trace_value *match = trace_own(reply, "match", TRACE_NUMBER);
+    /* The "ok" of another type need not mean that a snapshot was installed. */
+    const char *verb = reply->rpc == request->rpc ? "accepted it" : "answered it";
     if (reply->answer == TRACE_YES)
-        return match ? wait_format(q, "accepted it with match %" PRIu64, match->number)
-                     : "accepted it";
+        return match ? wait_format(q, "%s with match %" PRIu64, verb, match->number) : verb;
     return reply->answer == TRACE_NO && reply->rpc == TRACE_RPC_APPEND ? "refused it"
                                                                        : "answered it";
 }
@@ -230,10 +233,17 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),
              period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
-             wait_name(q, m->head.to), answer_words(q, reply), reply->type, answer->seq);
+             wait_name(q, m->head.to), answer_words(q, m, reply), reply->type, answer->seq);
 }
 
-/* The most frequent one of each type.  A refused append and a snapshot can take turns. */
+static bool matters_more(const inquiry *q, const trace_series *a, const trace_series *b)
+{
+    const bool a_is_awaited = trace_envelope_of(a->rhythm.last)->head.to == q->lagging;
+    const bool b_is_awaited = trace_envelope_of(b->rhythm.last)->head.to == q->lagging;
+    return a_is_awaited != b_is_awaited ? a_is_awaited : a->rhythm.count > b->rhythm.count;
+}
+
+/* One of each type.  A refused append and a snapshot can take turns. */
 static void say_repeated_requests(inquiry *q, sim_set able)
 {
     trace_cycles cycles;
@@ -244,7 +254,7 @@ static void say_repeated_requests(inquiry *q, sim_set able)
         if (!futile_call(q, s, able))
             continue;
         const trace_series **best = &most[trace_envelope_of(s->rhythm.last)->rpc];
-        *best = !*best || s->rhythm.count > (*best)->rhythm.count ? s : *best;
+        *best = !*best || matters_more(q, s, *best) ? s : *best;
     }
     for (trace_rpc rpc = TRACE_RPC_SNAPSHOT; rpc >= TRACE_RPC_APPEND; rpc--)
         if (most[rpc])
@@ -257,7 +267,7 @@ void wait_say_whole_wait(inquiry *q)
     if (!wait_count(q))
         return;
     const sim_set able = able_servers(q);
-    if (say_omissions(q, able))
+    if (!q->endless && say_omissions(q, able))
         wait_forget_symptoms(q);
     else
         say_repeated_requests(q, able);
