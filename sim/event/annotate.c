@@ -1,10 +1,14 @@
 /* annotate.c - the optional fields that explain an event: quorums, refusals and waits.
  *
  * Only observers see these fields. The digest and the checkers do not, so a run without
- * observers pays nothing for them. Quorums follow from the claims of delivered messages, which
- * works for every engine. */
+ * observers pays nothing for them. Quorums follow from the claims of delivered messages, or
+ * from their standard names. Where neither tells what a message says, no quorum is named. */
 #include "sim/event/emit.h"
 #include "sim/membership.h"
+#include "sim/message.h"
+#include "sim/quorum.h"
+
+#include <string.h>
 
 /* The event by which a server learned of a vote, or of entries on a disk. */
 typedef struct support {
@@ -14,6 +18,9 @@ typedef struct support {
 
 typedef struct sim_annotations {
     support *votes, *acks; /* by the supporter's id; the server supports itself, too */
+    /* The same for messages whose meaning is unknown: the most that they can have said. */
+    support *possible_votes, *possible_acks;
+    uint64_t last; /* index of its log, as in the events so far */
     uint64_t *causes;
     uint64_t elected_term; /* the last one in which it was elected */
     uint64_t led_term;     /* the same; 0 after a higher node of that term has displaced it */
@@ -22,13 +29,17 @@ typedef struct sim_annotations {
     sim_arena members; /* of its latest append */
 } sim_annotations;
 
+enum { SUPPORT_LISTS = 4 }; /* they share one allocation */
+
 static sim_annotations *annotations_of(sim *t, sim_node *node)
 {
     if (!node->annotations) {
         const size_t ids = t->nodes + 1;
         sim_annotations *a = node->annotations = sim_pool_alloc(t->pool, sizeof *a);
-        a->votes = sim_pool_alloc(t->pool, 2 * ids * sizeof *a->votes);
+        a->votes = sim_pool_alloc(t->pool, SUPPORT_LISTS * ids * sizeof *a->votes);
         a->acks = a->votes + ids;
+        a->possible_votes = a->acks + ids;
+        a->possible_acks = a->possible_votes + ids;
         a->causes = sim_pool_alloc(t->pool, ids * sizeof *a->causes);
         a->members.pool = t->pool;
     }
@@ -42,28 +53,106 @@ static void remember(support *known, support news)
         *known = news;
 }
 
-static void remember_message(const sim *t, sim_annotations *a, const sim_event *event)
+typedef struct reply_fields {
+    bool has_answer, yes, has_match, pre_vote;
+    uint64_t match;
+} reply_fields;
+
+static void read_reply_field(void *to, const sim_field *f)
 {
+    reply_fields *r = to;
+    if (f->kind == SIM_FIELD_NUMBER && strcmp(f->name, "match") == 0) {
+        r->has_match = true;
+        r->match = f->number;
+    } else if (f->kind == SIM_FIELD_YESNO && strcmp(f->name, "pre_vote") == 0) {
+        r->pre_vote = f->number != 0;
+    } else if (f->kind == SIM_FIELD_YESNO &&
+               (strcmp(f->name, "granted") == 0 || strcmp(f->name, "ok") == 0)) {
+        r->has_answer = true;
+        r->yes = f->number != 0;
+    }
+}
+
+static bool never_supports(const char *type)
+{
+    static const char *const types[] = {"RequestVote", "AppendEntries", "InstallSnapshot",
+                                        "PreVote",     "PreVoteReply",  "TimeoutNow"};
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+        if (strcmp(type, types[i]) == 0)
+            return true;
+    return false;
+}
+
+/* A hosted engine need not have claims, or may have them for only some of its messages. */
+static void remember_unclaimed(const sim *t, const sim_node *node, const sim_event *event)
+{
+    sim_annotations *a = node->annotations;
     const sim_message *m = event->as.message.message;
-    if (event->as.message.ignored || !t->engine->message_claim)
+    const char *type = t->engine->types[m->type].name;
+    if (never_supports(type))
         return;
-    const sim_claim claim = t->engine->message_claim(m);
+    const bool is_vote = strcmp(type, "RequestVoteReply") == 0;
+    const bool is_ack = strcmp(type, "AppendEntriesReply") == 0;
+    reply_fields reply = {0};
+    if (is_vote || is_ack)
+        sim_message_describe(t->engine, m, read_reply_field, &reply);
+    if (reply.pre_vote || (reply.has_answer && !reply.yes))
+        return;
+    if (is_vote && reply.yes) {
+        remember(&a->votes[m->from], (support){event->seq, m->term, 0});
+    } else if (is_ack && reply.yes && reply.has_match) {
+        if (reply.match)
+            remember(&a->acks[m->from], (support){event->seq, m->term, reply.match});
+    } else {
+        if (!is_ack)
+            a->possible_votes[m->from] = (support){event->seq, node->reported_term, 0};
+        if (!is_vote)
+            a->possible_acks[m->from] = (support){event->seq, node->reported_term, a->last};
+    }
+}
+
+static void remember_message(const sim *t, const sim_node *node, const sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    const sim_message *m = event->as.message.message;
+    if (event->as.message.ignored)
+        return;
+    const sim_claim claim =
+        t->engine->message_claim ? t->engine->message_claim(m) : (sim_claim){0};
     if (claim.kind == SIM_CLAIM_VOTE && claim.who == m->to)
         remember(&a->votes[m->from], (support){event->seq, m->term, 0});
     else if (claim.kind == SIM_CLAIM_HOLDS)
         remember(&a->acks[m->from], (support){event->seq, m->term, claim.last});
+    else if (t->hosted && (claim.kind == SIM_CLAIM_NONE || claim.kind == SIM_CLAIM_FUTURE))
+        remember_unclaimed(t, node, event);
 }
 
-/* Lists the voters' support of this term that reaches the index, oldest first. */
-static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
-                            uint64_t index)
+/* The voters whose support is of this term and reaches the index. */
+static sim_set supporters(const sim *t, const sim_node *node, const support *from,
+                          uint64_t index)
 {
-    uint64_t *causes = node->annotations->causes;
     const sim_set voters = node->reported_config.voters | node->reported_config.outgoing;
+    sim_set found = 0;
+    for (sim_id id = 0; (id = sim_next(voters & sim_first_nodes(t->nodes), id));)
+        if (from[id].seq && from[id].term == node->reported_term && from[id].index >= index)
+            found |= sim_one(id);
+    return found;
+}
+
+/* Lists the support for an election (index 0) or a commit, oldest first. Too few supporters
+ * are listed only if no other voter can have been one: then they show a real fault. */
+static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
+                            const support *possible, uint64_t index)
+{
+    const sim_membership *members = &node->reported_config;
+    const sim_set known = supporters(t, node, from, index);
+    if (supporters(t, node, possible, index) & ~known &&
+        !sim_is_quorum(known, members->voters, members->outgoing,
+                       index && t->engine->commits_with_half))
+        return 0;
+    uint64_t *causes = node->annotations->causes;
     uint32_t n = 0;
-    for (sim_id id = 0; (id = sim_next(voters & sim_first_nodes(t->nodes), id));) {
-        if (!from[id].seq || from[id].term != node->reported_term || from[id].index < index)
-            continue;
+    for (sim_id id = 0; (id = sim_next(known, id));) {
         uint32_t at = n++;
         for (; at > 0 && causes[at - 1] > from[id].seq; at--)
             causes[at] = causes[at - 1];
@@ -158,7 +247,7 @@ void sim_annotate(sim *t, sim_event *event)
     } else if (event->kind == SIM_EVENT_APPEND) {
         add_members(t, &a->members, event);
     } else if (event->kind == SIM_EVENT_DELIVER) {
-        remember_message(t, a, event);
+        remember_message(t, node, event);
     } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {
         a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
     } else if (event->kind == SIM_EVENT_VOTE && t->engine->leaders_ordered_by_node) {
@@ -169,13 +258,18 @@ void sim_annotate(sim *t, sim_event *event)
         a->acks[node->id] = (support){event->seq, node->reported_term, event->state.durable};
     } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
         a->elected_term = a->led_term = node->reported_term;
+        /* An engine may count its own vote without saving it. */
+        a->possible_votes[node->id] = (support){event->seq, node->reported_term, 0};
         event->as.role.causes = a->causes;
-        event->as.role.causes_n = list_causes(t, node, a->votes, 0);
+        event->as.role.causes_n = list_causes(t, node, a->votes, a->possible_votes, 0);
     } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == node->reported_term) {
         event->as.range.causes = a->causes;
-        event->as.range.causes_n = list_causes(t, node, a->acks, event->as.range.to);
+        event->as.range.causes_n =
+            list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
     } else if (event->kind == SIM_EVENT_CRASH) { /* a wiped server can reuse a term */
-        memset(a->votes, 0, sizeof *a->votes * 2 * (t->nodes + 1));
+        memset(a->votes, 0, sizeof *a->votes * SUPPORT_LISTS * (t->nodes + 1));
     }
+    if (event->state.changed & SIM_STATE_LAST)
+        a->last = event->state.last.index;
     add_waits(t, node, event);
 }
