@@ -40,6 +40,23 @@ static const sim_message_type types[] = {
     [RAFT_SNAPSHOT] = {"InstallSnapshot", sent_snapshot, sizeof(message)},
 };
 
+/* What a message promises or carries.  Wavetank holds a server to its votes and
+ * acknowledgments, and names the quorums by them. */
+static sim_claim claim(const sim_message *head)
+{
+    const message *m = (const message *)head;
+    const uint64_t at = m->point.index;
+    if (head->type == RAFT_VOTED && m->yes)
+        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = head->to};
+    if (head->type == RAFT_APPENDED && m->yes)
+        return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = m->index};
+    if (head->type == RAFT_APPEND && m->n)
+        return (sim_claim){.kind = SIM_CLAIM_BRINGS, .first = at + 1, .last = at + m->n};
+    if (head->type == RAFT_SNAPSHOT)
+        return (sim_claim){.kind = SIM_CLAIM_BRINGS, .first = at, .last = at};
+    return (sim_claim){.kind = SIM_CLAIM_NONE};
+}
+
 /* ---- a server ------------------------------------------------------------------------------
  */
 
@@ -349,6 +366,7 @@ const sim_engine wavetank_engine = {
     .propose = propose,
     .outbox = outbox,
     .inspect = inspect,
+    .message_claim = claim,
     .before_start = before_start,
     .snapshot = take_snapshot,
     .installed = installed,
