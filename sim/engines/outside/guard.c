@@ -29,7 +29,11 @@
 #endif
 #endif
 
-enum { STACK_BYTES = 1 << 16 };
+enum {
+    STACK_BYTES = 1 << 16,
+    ASKED_BYTES_MAX = 1 << 30, /* more comes from a negative or uninitialized count */
+    ASKED_TOO_MUCH = -1,       /* leads out of a call, like the number of a signal */
+};
 
 typedef struct watched {
     sim_engine engine; /* what the cluster sees */
@@ -42,6 +46,7 @@ static watched *all; /* until the program ends */
 typedef struct server {
     const sim_engine *real;
     void *self;
+    sim_engine_config config; /* the cluster's, with the allocators that check sizes */
     const char *name;        /* of its node */
     sim_id nodes;            /* how many there are */
     sim_view view;           /* as the last call left it */
@@ -196,6 +201,37 @@ void outside_limit_exit(int code)
     alarm((unsigned)watch->timeout_s);
 }
 
+/* ---- memory ----------------------------------------------------------------------------- */
+
+static struct {
+    const char *what;
+    size_t bytes;
+} refused;
+
+/* Otherwise Wavetank would run out of memory, and end the process for the engine's mistake. */
+static void check_size(const char *what, size_t bytes)
+{
+    if (bytes <= ASKED_BYTES_MAX)
+        return;
+    refused.what = what;
+    refused.bytes = bytes;
+    if (watch->state == OUTSIDE_CALLING)
+        outside_backtrace_capture();
+    leave(ASKED_TOO_MUCH);
+}
+
+static void *watched_take_message(sim_pool *pool, size_t bytes)
+{
+    check_size(called && pool == called->config.memory ? "memory" : "a message", bytes);
+    return sim_pool_take(pool, bytes);
+}
+
+static void *watched_take_lasting(sim_arena *arena, size_t bytes)
+{
+    check_size("lasting memory", bytes);
+    return sim_arena_take(arena, bytes);
+}
+
 /* ---- calls ------------------------------------------------------------------------------ */
 
 /* "the engine 'mine' ", and what it did. */
@@ -226,10 +262,25 @@ SIM_COLD static void fell(server *s, int number)
         sim_text stack = {0};
         sim_text_put(&stack, "");
         outside_backtrace_describe(&stack);
-        give_up(s, "died in %s(): %s (node %s)%s", watch->function, strsignal(number), s->name,
-                stack.at);
+        if (number == ASKED_TOO_MUCH)
+            give_up(s, "asks for %s of %zu bytes in %s() of %s, perhaps by a negative count%s",
+                    refused.what, refused.bytes, watch->function, s->name, stack.at);
+        else
+            give_up(s, "died in %s(): %s (node %s)%s", watch->function, strsignal(number),
+                    s->name, stack.at);
         sim_text_free(&stack);
     }
+}
+
+/* The cluster copies what is written, by the counts that the engine gives. */
+static void check_write(server *s, const sim_action *a)
+{
+    if (a->kind == SIM_DO_APPEND && a->n > ASKED_BYTES_MAX / sizeof *a->entries)
+        give_up(s, "appends %u entries in %s() of %s, perhaps by a negative count", a->n,
+                watch->function, s->name);
+    else if (a->kind == SIM_DO_SNAPSHOT_CHUNK && a->n_bytes > ASKED_BYTES_MAX)
+        give_up(s, "stores %u bytes of a snapshot in %s() of %s, perhaps by a negative count",
+                a->n_bytes, watch->function, s->name);
 }
 
 /* The cluster reads messages by the table of their types, and gives their memory back. */
@@ -238,8 +289,10 @@ static void check_messages(server *s)
     for (uint32_t i = 0; i < s->todo->n && !s->broken; i++) {
         const sim_action *a = &s->todo->at[i];
         const sim_message *m = a->message;
-        if (a->kind != SIM_DO_SEND)
+        if (a->kind != SIM_DO_SEND) {
+            check_write(s, a);
             continue;
+        }
         if (!m)
             give_up(s,
                     "sends what it has sent before, in %s() of %s: does that call "
@@ -380,6 +433,9 @@ static void *watched_create(const sim_engine_config *config)
 {
     server *s = sim_alloc(sizeof *s);
     s->real = &((const watched *)(const void *)config->engine)->real;
+    s->config = *config;
+    s->config.take_message = watched_take_message;
+    s->config.take_lasting = watched_take_lasting;
     s->name = config->names[config->id];
     while (config->names[s->nodes + 1])
         s->nodes++;
@@ -389,7 +445,7 @@ static void *watched_create(const sim_engine_config *config)
     s->logs = outside_capture_is_on();
     if (s->real->set_logging)
         WATCH(s, set_logging, s->real->set_logging(s->logs));
-    WATCH(s, create, s->self = s->real->create(config));
+    WATCH(s, create, s->self = s->real->create(&s->config));
     return s;
 }
 
