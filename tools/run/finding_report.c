@@ -21,7 +21,7 @@ const outputs_export outputs_report = {"report", ".md", FILE_REPORT, .typed = tr
 typedef struct report {
     const run_settings *settings;
     const scenario *scenario;
-    const run *ran;
+    const run *ran;             /* NULL: the run was lost with its process */
     const trace_event *failure; /* NULL: the trace has none */
     sim_text commands;          /* the scenario without its comments and titles */
     sim_text piece;             /* what is added next */
@@ -97,22 +97,27 @@ static const char *checksum_of(const scenario_file *file)
     return end && (!end[0] || !end[1]) ? checksum : NULL;
 }
 
-static void add_summary(report *r)
+static void add_heading(report *r, const char *title, const char *const *bugs, uint32_t bugs_n)
 {
     const sim_config *config = scenario_config(r->scenario);
-    const trace_header *header = &r->ran->trace->header;
     sim_options options = config->options;
     sim_error checked_before;
     scenario_override_options(&r->settings->over, &options, &checked_before);
-    sim_text_put(&r->piece, header->title);
+    sim_text_put(&r->piece, title);
     add_line(r, "# ");
     if (config->engine == &sim_engine_native)
         sim_text_put(&r->piece, "Wavetank's built-in Raft " TRACE_PROGRAM_VERSION);
     else
         sim_engine_describe(config->engine, &options, &r->piece);
-    for (uint32_t i = 0; i < header->bugs_n; i++)
-        sim_text_format(&r->piece, ", with the planted bug %s", header->bugs[i]);
+    for (uint32_t i = 0; i < bugs_n; i++)
+        sim_text_format(&r->piece, ", with the planted bug %s", bugs[i]);
     add_line(r, "**Library:** ");
+}
+
+static void add_summary(report *r)
+{
+    const trace_header *header = &r->ran->trace->header;
+    add_heading(r, header->title, header->bugs, header->bugs_n);
     uint32_t files_n;
     const finding_run finding = {
         r->scenario, &r->settings->over, r->ran, r->failure,
@@ -302,7 +307,7 @@ static void add_command(report *r, const char *file)
     sim_text_format(&typed, " %s", file);
     machine_paths_remove_from_command(typed.at, &command);
     sim_text_format(&r->out, "Run it with Wavetank " TRACE_PROGRAM_VERSION ". The run %s.\n\n",
-                    r->ran->outcome.result == SCENARIO_PASSED
+                    r->ran && r->ran->outcome.result == SCENARIO_PASSED
                         ? "passes while the library behaves as the scenario expects"
                         : "fails as described above");
     add_code("sh", command.at, &r->out);
@@ -340,35 +345,90 @@ static void put_file_name(const char *name, sim_text *out)
     sim_text_put(out, ".scenario");
 }
 
+static void begin_report(report *r)
+{
+    sim_text_put(&r->commands, "");
+    sim_text_put(&r->piece, "");
+    scenario_flatten(r->scenario, &r->commands);
+}
+
+static void add_reproduction(report *r, const load_name *name)
+{
+    sim_text file = {0};
+    put_file_name(name->short_name.at, &file);
+    add_introduction(r);
+    add_scenario(r, file.at);
+    add_command(r, file.at);
+    sim_text_free(&file);
+}
+
+/* Writes the report and frees it. */
+static bool finish_report(report *r, const load_name *name, files_list *written,
+                          files_error *error)
+{
+    const run_settings *s = r->settings;
+    sim_text path = {0};
+    sim_text_format(&r->out, FILE_CHECKSUM_COMMENT "%016" PRIx64 " -->\n",
+                    sim_hash_bytes(0, r->out.at, r->out.len));
+    outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
+                 outputs_report.ending, &path);
+    const bool good = files_write(path.at, FILE_REPORT, r->out.at, r->out.len, error);
+    if (good)
+        files_list_add(written, path.at);
+    sim_text_free(&r->commands);
+    sim_text_free(&r->piece);
+    sim_text_free(&r->out);
+    sim_text_free(&path);
+    return good;
+}
+
 bool finding_report_write(const run_settings *s, const scenario *parsed, const load_name *name,
                           const run *ran, files_list *written, files_error *error)
 {
     const uint64_t seq = run_failing_seq(ran);
     const trace_event *last = seq ? &ran->trace->events[seq - 1] : NULL;
     report r = {s, parsed, ran, .failure = last && trace_is_failure(last) ? last : NULL};
-    sim_text file = {0}, path = {0};
-    sim_text_put(&r.commands, "");
-    sim_text_put(&r.piece, "");
-    scenario_flatten(parsed, &r.commands);
-    put_file_name(name->short_name.at, &file);
+    begin_report(&r);
     add_summary(&r);
-    add_introduction(&r);
-    add_scenario(&r, file.at);
-    add_command(&r, file.at);
+    add_reproduction(&r, name);
     add_diagram(&r);
     add_evidence(&r);
     add_library_log(&r);
-    sim_text_format(&r.out, FILE_CHECKSUM_COMMENT "%016" PRIx64 " -->\n",
-                    sim_hash_bytes(0, r.out.at, r.out.len));
-    outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
-                 outputs_report.ending, &path);
-    const bool good = files_write(path.at, FILE_REPORT, r.out.at, r.out.len, error);
-    if (good)
-        files_list_add(written, path.at);
-    sim_text_free(&r.commands);
-    sim_text_free(&r.piece);
-    sim_text_free(&r.out);
-    sim_text_free(&file);
-    sim_text_free(&path);
-    return good;
+    return finish_report(&r, name, written, error);
+}
+
+static void add_last_output(report *r, const sim_text *output)
+{
+    enum { LAST_BYTES_MAX = 6000 };
+    sim_text_put(&r->out, "## The last output\n\n");
+    if (!output->len) {
+        sim_text_put(&r->out, "The process printed nothing.\n\n");
+        return;
+    }
+    const char *const end = output->at + output->len;
+    const char *start = output->at;
+    if (output->len > LAST_BYTES_MAX) {
+        start = end - LAST_BYTES_MAX;
+        const char *line_end = memchr(start, '\n', LAST_BYTES_MAX - 1);
+        start = line_end ? line_end + 1 : start;
+        sim_text_put(&r->out, "Earlier output is left out.\n\n");
+    }
+    sim_text_add(&r->piece, start, (size_t)(end - start));
+    add_block(r, "text");
+}
+
+bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
+                               const load_name *name, const char *why, const sim_text *output,
+                               files_list *written, files_error *error)
+{
+    report r = {.settings = s, .scenario = parsed};
+    begin_report(&r);
+    add_heading(&r, scenario_title(parsed), s->over.bugs, s->over.bugs_n);
+    sim_text_format(&r.piece, "The run does not reach its end: %s.", why);
+    add_line(&r, "**Harm:** ");
+    add_reproduction(&r, name);
+    sim_text_put(&r.out, "There is no diagram, because the events were lost with the "
+                         "process.\n\n");
+    add_last_output(&r, output);
+    return finish_report(&r, name, written, error);
 }

@@ -116,6 +116,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
                         loss->hung ? "engine hang: %s"
                                    : "the engine's process %s while running it",
                         loss->reason);
+        run_report_loss(b->settings, &b->list->at[i], &loss->output, r);
     } else {
         run_result_set(r, RUN_SYSTEM, CMD_SYSTEM);
         sim_text_format(&r->why, "wavetank %s while running it%s", loss->reason,

@@ -77,6 +77,9 @@ run_loaded_fn run_loaded; /* one ordinary run */
 /* For the parent of a worker that ended in the middle of a scenario: puts the cut trace in its
  * place, and removes what was made of an earlier one. */
 void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker);
+/* For the same parent, if the engine is to blame and out->why says how: serves --report. */
+void run_report_loss(const run_settings *s, const load_name *name, const sim_text *output,
+                     run_result *out);
 
 /* Runs them all, at most jobs at a time, each in a process of its own.  done is called for each
  * in the order of the list, as soon as that is possible.  It calls pool_clear_progress() before

@@ -251,6 +251,31 @@ static void report(const run_settings *s, const load_name *name, const run *ran,
                  &out->report);
 }
 
+/* Moves the files of the wanted output at this place to the result. */
+static void take_written(uint32_t place, files_list *written, run_result *out)
+{
+    for (size_t k = 0; k < written->n; k++) {
+        sim_text_char(&out->files, (char)('A' + place));
+        sim_text_add(&out->files, written->at[k], strlen(written->at[k]) + 1);
+    }
+    files_list_free(written);
+}
+
+/* The place of --report among the wanted outputs, or -1. */
+static int report_place(const run_settings *s)
+{
+    for (uint32_t i = 0; s->out && i < s->outputs->n; i++)
+        if (s->outputs->wanted[i] == &outputs_report)
+            return (int)i;
+    return -1;
+}
+
+static void say_no_report(const load_name *name, const char *reason, run_result *out)
+{
+    sim_text_format(&out->mistakes, "wavetank: %s: no report, because %s\n", name->path.at,
+                    reason);
+}
+
 static bool write_outputs(const run_settings *s, const load_name *name, const load *l,
                           const run *ran, bool is_whole, run_result *out, files_error *error)
 {
@@ -265,11 +290,7 @@ static bool write_outputs(const run_settings *s, const load_name *name, const lo
                    ? finding_report_write(s, l->scenario, name, ran, &written, error)
                    : outputs_write_with(s->out, name->short_name.at, t, s->outputs->wanted[i],
                                         &s->outputs->picture, &written, error);
-        for (size_t k = 0; k < written.n; k++) {
-            sim_text_char(&out->files, (char)('A' + i));
-            sim_text_add(&out->files, written.at[k], strlen(written.at[k]) + 1);
-        }
-        files_list_free(&written);
+        take_written(i, &written, out);
     }
     return good;
 }
@@ -285,6 +306,8 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     bool is_whole = engine->unrepeatable;
     if (!is_whole && (whole || engine->version))
         is_whole = run_again(s, l, *options, whole, ran, out) && whole;
+    if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= EVENTS_MAX)
+        say_no_report(name, "the run cannot be repeated", out);
     if (s->annotate && is_whole)
         annotations_make(l->scenario, ran, out);
     else if (failed && is_whole)
@@ -306,6 +329,28 @@ void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t work
     unfinished_abandon_of(worker);
     outputs_remove_older(s->out, name->short_name.at, path.at);
     sim_text_free(&path);
+}
+
+void run_report_loss(const run_settings *s, const load_name *name, const sim_text *output,
+                     run_result *out)
+{
+    const int place = report_place(s);
+    if (place < 0)
+        return;
+    if (s->vary) {
+        say_no_report(name, "the failing seed or order was lost with the process", out);
+        return;
+    }
+    load l;
+    files_list written = {0};
+    files_error error = {0};
+    if (!load_scenario(&l, name->path.at, s->features))
+        say_no_report(name, "the scenario cannot be loaded", out);
+    else if (!finding_report_write_lost(s, l.scenario, name, out->why.at, output, &written,
+                                        &error))
+        run_result_write_failed(out, name, &error);
+    take_written((uint32_t)place, &written, out);
+    load_free(&l);
 }
 
 void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out)
