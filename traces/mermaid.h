@@ -4,9 +4,9 @@
 #include "traces/trace.h"
 
 /* Appends what trace_export_mermaid() writes for the section. Section 0 is the one with the
- * first failure, or else the last one. The text ends with a newline, has fewer than 50,000
- * characters, and contains no backtick, so it can stand in a Markdown code block. False: there
- * is no such section. */
+ * first failure, or else the last one. Beyond about 12,000 characters, it loses its middle.
+ * The text ends with a newline and contains no backtick, so it can stand in a Markdown code
+ * block. False: there is no such section. */
 bool trace_mermaid_section(const trace *t, uint32_t section, sim_text *out);
 
 #endif

@@ -8,11 +8,19 @@
 
 #include <stdlib.h>
 
+/* A longer diagram keeps its two ends. */
+typedef struct size_limit {
+    size_t head_bytes, tail_bytes;
+    const char *reason;
+} size_limit;
+
+/* Mermaid draws no text of more than 50,000 characters. */
+static const size_limit of_file = {26000, 18000, "because Mermaid draws no more"};
+static const size_limit of_report = {4000, 8000,
+                                     "to keep this report short.<br/>"
+                                     "The option --mermaid draws more."};
+
 enum {
-    /* Mermaid draws no text of more than 50,000 characters. A longer diagram keeps its two
-       ends. */
-    HEAD_BYTES = 26000,
-    TAIL_BYTES = 18000,
     LANE_COLUMNS = 24, /* a note across lifelines does not grow with its text */
     BAND_COLUMNS_MIN = 30,
     BAND_COLUMNS_MAX = 96,
@@ -38,6 +46,7 @@ static const markup mermaid = {
 typedef struct writer {
     excerpt *s;
     sim_text *out;
+    const size_limit *limit;
     statements all;
     const char *frame; /* that is open */
     bool in_loop;
@@ -171,7 +180,7 @@ static void put_statement(writer *w, const statement *x)
     }
 }
 
-/* The first statement from `first` on after which the rest fits TAIL_BYTES, and that is in no
+/* The first statement from `first` on after which the rest fits the tail, and that is in no
  * loop. */
 static size_t find_tail(const writer *w, size_t first)
 {
@@ -183,7 +192,7 @@ static size_t find_tail(const writer *w, size_t first)
     for (size_t i = w->all.n; i-- > first;) {
         const statement *x = &w->all.at[i];
         put_statement(&trial, x);
-        if (text.len > TAIL_BYTES)
+        if (text.len > w->limit->tail_bytes)
             break;
         in_loop = x->kind == STATEMENT_LOOP_END || (in_loop && x->kind != STATEMENT_LOOP);
         tail = in_loop ? tail : i;
@@ -197,9 +206,9 @@ static void put_statements(writer *w, size_t start)
     size_t i = 0;
     writer fitting = *w; /* before the statement or loop that is being written */
     size_t fitting_i = 0, fitting_len = w->out->len;
-    while (i < w->all.n && w->out->len - start <= HEAD_BYTES) {
+    while (i < w->all.n && w->out->len - start <= w->limit->head_bytes) {
         put_statement(w, &w->all.at[i++]);
-        if (w->in_loop || w->out->len - start > HEAD_BYTES)
+        if (w->in_loop || w->out->len - start > w->limit->head_bytes)
             continue;
         fitting = *w;
         fitting_i = i;
@@ -213,9 +222,8 @@ static void put_statements(writer *w, size_t start)
     if (tail > i) {
         set_frame(w, NULL, false);
         begin_note(w, "", EVERYWHERE);
-        sim_text_format(
-            w->out, "%zu arrows and notes are left out,<br/>because Mermaid draws no more\n",
-            tail - i);
+        sim_text_format(w->out, "%zu arrows and notes are left out,<br/>%s\n", tail - i,
+                        w->limit->reason);
     }
     for (i = tail; i < w->all.n; i++)
         put_statement(w, &w->all.at[i]);
@@ -244,9 +252,9 @@ static void put_legend(writer *w)
     sim_text_put(w->out, n ? "\n" : "");
 }
 
-static void write_section(excerpt *s, sim_text *out)
+static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
 {
-    writer w = {.s = s, .out = out};
+    writer w = {.s = s, .out = out, .limit = limit};
     const size_t start = out->len;
     const size_t columns = (size_t)length_min(
         length_max((s->columns_n - 1) * LANE_COLUMNS + 6, BAND_COLUMNS_MIN), BAND_COLUMNS_MAX);
@@ -270,12 +278,22 @@ static void write_section(excerpt *s, sim_text *out)
     free(w.all.at);
 }
 
+static void write_for_file(excerpt *s, sim_text *out)
+{
+    write_section(s, &of_file, out);
+}
+
+static void write_for_report(excerpt *s, sim_text *out)
+{
+    write_section(s, &of_report, out);
+}
+
 bool trace_export_mermaid(const trace *t, trace_files files)
 {
-    return markup_export(t, write_section, files);
+    return markup_export(t, write_for_file, files);
 }
 
 bool trace_mermaid_section(const trace *t, uint32_t section, sim_text *out)
 {
-    return markup_section(t, write_section, section, out);
+    return markup_section(t, write_for_report, section, out);
 }

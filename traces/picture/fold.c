@@ -78,21 +78,51 @@ static moment *shown(moment *m)
 
 /* ---- cycles ---------------------------------------------------------------------------- */
 
-static bool is_turning_point(const trace_event *e)
+typedef struct drawing_rule {
+    const excerpt *s;
+    uint64_t elections_from; /* a seq; an election before it is no turning point */
+} drawing_rule;
+
+static bool is_new_leader(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER;
+}
+
+/* Where leaders keep changing, a failed expectation depends on every election through the log
+ * and the term. The repetition is the finding then, so only the last election must be drawn. A
+ * violation may need any of them. */
+static uint64_t first_turning_election(const excerpt *s)
+{
+    enum { ELECTIONS_DRAWN_MAX = 8 };
+    if (trace_is_recording(s->t) || !s->focus.distance ||
+        s->t->events[trace_failing_seq(s->t) - 1].kind == SIM_EVENT_VIOLATION)
+        return 0;
+    uint64_t n = 0, last = 0;
+    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+        if (is_new_leader(&s->t->events[seq - 1]) && trace_depends_on(&s->focus, seq)) {
+            n++;
+            last = seq;
+        }
+    }
+    return n > ELECTIONS_DRAWN_MAX ? last : 0;
+}
+
+static bool is_turning_point(const drawing_rule *rule, const trace_event *e)
 {
     return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-           (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
+           (is_new_leader(e) && e->seq >= rule->elections_from);
 }
 
 /* The facts of a violation are never folded. Nor is a turning point of a recording, or one that
  * led to the failure. */
 static bool must_be_drawn(const void *self, const trace_event *e)
 {
-    const excerpt *s = self;
+    const drawing_rule *rule = self;
+    const excerpt *s = rule->s;
     const moment *m = moments_of(&s->index, e->seq);
     const bool is_cause = m && s->focus.distance && m->led;
     return m && (m->marks || (is_cause && m->kind == MOMENT_LINKS) ||
-                 ((is_cause || trace_is_recording(s->t)) && is_turning_point(e)));
+                 ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
 }
 
 /* A moment may end one round and begin the next. It is folded only if both are repeats. */
@@ -148,7 +178,8 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
 
 static void fold_cycles(excerpt *s)
 {
-    trace_cycle_range range = {s->first, s->last, .keeps = must_be_drawn, .self = s};
+    const drawing_rule rule = {s, first_turning_election(s)};
+    trace_cycle_range range = {s->first, s->last, .keeps = must_be_drawn, .self = &rule};
     for (sim_id id = 1; id <= s->t->header.nodes_n; id++)
         range.paused |= s->start[id].paused ? sim_one(id) : 0;
     trace_cycles cycles;
