@@ -52,6 +52,21 @@ void finding_set_story(finding_example *e, const char *story)
     sim_text_put(&e->story, story ? story : "");
 }
 
+/* The written file has sections that the judged text lacks, and each of them is an event.  So
+ * the numbers with which a violation's facts end would be wrong for it. */
+static void put_without_event_numbers(const char *message, sim_text *out)
+{
+    static const char opening[] = " (event ";
+    for (const char *at; (at = strstr(message, opening));) {
+        const char *number = at + strlen(opening);
+        const char *end = number + strspn(number, "0123456789");
+        const bool is_number = !*end || (end > number && *end == ')'); /* it may be cut off */
+        sim_text_add(out, message, (size_t)((is_number ? at : end) - message));
+        message = end + (is_number && *end);
+    }
+    sim_text_put(out, message);
+}
+
 void finding_improve(finding_example *e, const char *text, const char *message,
                      const char *library)
 {
@@ -59,7 +74,7 @@ void finding_improve(finding_example *e, const char *text, const char *message,
     sim_text_clear(&e->text);
     sim_text_put(&e->text, text);
     sim_text_clear(&e->message);
-    sim_text_put(&e->message, message);
+    put_without_event_numbers(message, &e->message);
     sim_text_clear(&e->library);
     sim_text_put(&e->library, library);
 }
