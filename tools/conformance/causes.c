@@ -142,7 +142,10 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
                                         .name = f->path,
                                         .commands =
                                             search_count_commands(f->examples->text.at)};
-    offer_scenario(e, cause, &saved, result);
+    search_verdict of_file = *result; /* the example's message has no event numbers */
+    of_file.message[0] = '\0';
+    search_append_line(of_file.message, finding_best_example(f)->message.at);
+    offer_scenario(e, cause, &saved, &of_file);
     return CMD_OK;
 }
 
