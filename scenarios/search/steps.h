@@ -125,6 +125,30 @@ static inline sim_id one_of(search_generator *g, sim_set nodes)
     return id;
 }
 
+/* With pre-vote, a timeout alone requests no vote. */
+static inline void become_candidate(search_generator *g, sim_id id)
+{
+    step(g, MOVE_TIMEOUT, id, 0);
+    for (sim_id other = 1; other <= g->nodes && view(g, id)->role == SIM_PRE_CANDIDATE; other++)
+        if (view(g, other)->role != SIM_CANDIDATE && step(g, MOVE_DELIVER, id, other))
+            step(g, MOVE_DELIVER, other, id);
+}
+
+static inline uint32_t count_on_link(const search_generator *g, sim_id from, sim_id to)
+{
+    uint32_t n = 0;
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(g->player.cluster, &cursor, &queued);)
+        n += queued.message->from == from && queued.message->to == to && !queued.held;
+    return n;
+}
+
+static inline void deliver_on_link(search_generator *g, sim_id from, sim_id to, uint32_t n)
+{
+    while (n && step(g, MOVE_DELIVER, from, to))
+        n--;
+}
+
 /* A change for this server that is valid in the leader's view.  `who` may be the leader. */
 static inline search_verb change_for(search_generator *g, sim_id leader, sim_id who)
 {

@@ -556,6 +556,9 @@ static void read_answer(outside_node *n, const sim_json *a)
     const bool starts = sim_json_same(n->call, "start");
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;
+    if (n->transfers && sim_json_same(n->call, "transfer") &&
+        *outside_text(n->child, a, "refused", NULL))
+        now.transferring_to = n->earlier_target; /* an answer may omit what has not changed */
     read_state(n, a, &now);
     outside_read_match(n, a);
     if (carry_out(n, sim_json_get(a, "do")))

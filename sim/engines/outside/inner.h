@@ -119,6 +119,7 @@ typedef struct outside_node {
     sim_id saved_vote;
     sim_text saved_extra;
     sim_start_details details; /* of the call `start` */
+    sim_id earlier_target;     /* transferring_to before the latest `transfer` */
     bool transfers; /* somebody waits for the end of that */
     sim_us now;
     sim_arena step; /* what its actions point to */

@@ -124,6 +124,7 @@ static void process_transfer(void *self, sim_us now, sim_id to)
     outside_node *n = self;
     begin(n, now, "transfer", 0);
     put_name(n, ",\"to\":", to);
+    n->earlier_target = n->out.view.transferring_to;
     n->out.view.transferring_to = to;
     n->transfers = true;
     outside_ask(n);
