@@ -56,8 +56,8 @@ def score(results: Mapping[str, Result], labels: Labels) -> tuple[int, int]:
 
 def main() -> bool:
     parser = argument_parser(__doc__, seconds=20)
-    parser.add_argument("--seed", type=int, default=4, help="chooses the sample (default: 4)")
-    parser.add_argument("--count", type=int, default=60, help="its size (default: 60)")
+    parser.add_argument("--seed", type=int, default=5, help="chooses the sample (default: 5)")
+    parser.add_argument("--count", type=int, default=85, help="its size (default: 85)")
     options, labels = parser.parse_args(), read_labels()
     library = Library("etcd", options.work)
     drawn = {

@@ -109,4 +109,11 @@ def a_server_that_stops_when_removed_cannot_be_added_again(t):
         after_removal(t, change, True).expect(0, out="1 passed")
 
 
+@test
+def a_refused_transfer_leaves_no_target_in_an_answer_without_state(t):
+    refusal = step("n1", command="transfer n1 -> n2", refused="unknown_node")
+    steps = ["cluster 2", refusal, "expect n1 transferring nobody"]
+    play(t, steps, can=["transfer"]).expect(0, out="1 passed")
+
+
 main()

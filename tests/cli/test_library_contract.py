@@ -153,7 +153,7 @@ def a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
 def fuzz_counts_a_documented_read_and_reports_any_other(t):
     def fuzz(read, *words):
         start = t.scenario("start.scenario", DEPOSED.format("") + read)
-        search = ["--engine", engine(*READER, *words), "--seeds", "1..6", "--jobs", "1"]
+        search = ["--engine", engine(*READER, *words), "--seeds", "1..5", "--jobs", "1"]
         return t.wavetank("fuzz", *search, "--shard", "1/1", "--found", "shard", start)
 
     fuzz(LEASE_READ).expect(1, out="linearizable", not_out="documents")

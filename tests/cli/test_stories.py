@@ -101,7 +101,9 @@ def the_findings_of_all_planted_bugs_are_stories(t):
             check_claims(text, events)
             if events[-1]["kind"] == "violation":
                 check(events[-1]["section"] == len(sections(text)), text)
-                check("await" not in text and "advance 1min" not in text, text)
+                # Only a wait can stop between a victory and the new leader's first write.
+                waits = re.search(r"await (?!n\d leader)|advance 1min", text)
+                check(not waits, text)
             wasteful += [text for spare in check_time(t, text, bug, finding["cause"]) if spare]
             count += 1
     # Bisection can miss a shorter time, because a failure may come and go as the time changes.

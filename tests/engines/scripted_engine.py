@@ -1,6 +1,6 @@
 """An engine whose answers come from a JSON file, so that a test controls their exact order.
 
-The file has additions to the `greeting`, and `answers`. Each timeout, proposal and change takes
+The file has additions to the `greeting`, and `answers`. Each timeout and request takes
 the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
 A number as the data of `restored` is the position of a snapshot among all so far.
 An answer's `prints` is a list of texts and counts for standard error, in Latin-1.
@@ -33,7 +33,7 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] == "snapshot":
             snapshots.append(call["data"])
             answer = {"do": [{"do": "compact", "last": call["last"], "extra": "compacted"}]}
-        elif call["call"] in ("timer", "propose", "change"):
+        elif call["call"] in ("timer", "propose", "change", "transfer"):
             answer = next(answers)
             answer["do"].append(TIMER)
             for text, count in answer.pop("prints", []):

@@ -66,7 +66,8 @@ static bool is_compared(const comparison *c, const sim_event_value *table, const
         c->across_versions || c->ignores_script ? sim_value_named(table, name) : NULL;
     if (row && c->across_versions && row->flags & SIM_VALUE_EXPLAINS)
         return false;
-    return !row || !c->ignores_script || row->type != SIM_TYPE_EVENTS;
+    /* A later version may know more of an event's causes. */
+    return !row || row->type != SIM_TYPE_EVENTS;
 }
 
 static const trace_value *value_named(const trace_value *values, uint32_t n, const char *name)

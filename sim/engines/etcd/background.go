@@ -11,11 +11,12 @@ import (
 
 // background holds the work that the mode of this name postpones. Without the mode it stays empty.
 type background struct {
-	unapplied  []*pb.Message // for the apply thread, oldest first
-	applyAt    time.Duration // when that thread runs; 0: it has no work
-	applying   bool          // it runs during the current call
-	timeoutNow []*pb.Message // received, and not yet given to the library
-	commit     uint64        // see reportedCommit
+	unapplied   []*pb.Message // for the apply thread, oldest first
+	applyAt     time.Duration // when that thread runs; 0: it has no work
+	applying    bool          // it runs during the current call
+	timeoutNow  []*pb.Message // received, and not yet given to the library
+	commit      uint64        // see reportedCommit
+	compactUpTo uint64        // see storage.Entries; 0: nothing is left to compact
 
 	proposals []*pb.Entry // collected for one MsgProp
 	tickets   []uint64    // of the membership changes among them

@@ -18,7 +18,7 @@ const (
 	modeChangeV2         = "conf_change_v2"       // ConfChangeV2 also for a single change
 	modeBackground       = "background"           // see background.go
 	modeForwarding       = "forwarding"           // see forwarding.go
-	modeUnchecked        = "unchecked"            // the library also gets pointless changes and transfers
+	modeUnchecked        = "unchecked"            // the library also gets requests that change nothing
 )
 
 var modes = []string{modeAdvance, modeTicks, modeStepDown, modeAppliedOnDisk, modeTransportReports,

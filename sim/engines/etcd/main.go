@@ -113,6 +113,7 @@ func (s *server) load() {
 func (s *server) newRawNode() {
 	must(s.disk.SetHardState(&pb.HardState{Term: new(s.hard.term), Vote: new(s.hard.vote),
 		Commit: new(s.hard.commit)}))
+	s.compact()
 	s.takeUnapplied() // the new library offers them again
 	var err error
 	s.settings, s.soft = s.libraryConfig(), raft.SoftState{}
@@ -137,6 +138,9 @@ func (s *server) Pass(now time.Duration) {
 }
 
 func (s *server) Timer(t wavetank.Timer) error {
+	if s.leads && s.node.Mode(modeUnchecked) {
+		_ = s.raft.Campaign() // a leader ignores it
+	}
 	s.clock.expire(t)
 	s.restartIfRemoved()
 	return nil
@@ -334,6 +338,7 @@ func (s *server) Answer(a *wavetank.Answer) {
 
 func (s *server) reportMatch(a *wavetank.Answer) {
 	s.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
+		checkProgress(&p)
 		if id != s.id {
 			a.Match(s.node.NameOf(id), p.Match)
 		}

@@ -39,35 +39,6 @@ func (c *config) learns(id uint64) bool {
 	return slices.Contains(c.state.Learners, id)
 }
 
-// storage is the library's, but for a snapshot that is older than a member: who gets one in which
-// he is no member throws it away, and is sent it again without end. Until there is a newer one, it
-// says so; etcd's own server makes one then.
-type storage struct {
-	*raft.MemoryStorage
-	s *server
-}
-
-// InitialState must return the membership at Config.Applied, which may be after the snapshot.
-func (d storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
-	hard, _, err := d.MemoryStorage.InitialState()
-	return hard, d.s.config().state, err
-}
-
-func (d storage) Snapshot() (*pb.Snapshot, error) {
-	snapshot, err := d.MemoryStorage.Snapshot()
-	if raft.IsEmptySnap(snapshot) { // only a faulty library asks for it
-		return snapshot, err
-	}
-	then := config{state: snapshot.GetMetadata().GetConfState()}
-	now := d.s.config().state
-	for _, id := range slices.Concat(now.Voters, now.Learners) {
-		if !then.votes(id) && !then.learns(id) {
-			return nil, raft.ErrSnapshotTemporarilyUnavailable
-		}
-	}
-	return snapshot, err
-}
-
 func (s *server) ids(names []string) (out []uint64) {
 	for _, name := range names {
 		out = append(out, s.node.ID(name))

@@ -76,6 +76,14 @@ func (s *server) checkIgnoredTransfer(target uint64) {
 		s.raft.BasicStatus().LeadTransferee != target)
 }
 
+func checkTermInRange(err error) {
+	wavetank.Always("Storage.Term gets only indexes from FirstIndex()-1 to LastIndex()", err == nil)
+}
+
+func checkProgress(p *progress) {
+	wavetank.Always("in each Progress, Match is less than Next", p.Match < p.Next)
+}
+
 func checkOrder(applied uint64, next *pb.Entry) {
 	if next.GetIndex() != applied+1 {
 		wavetank.Always("committed entries come once each, and in order", false,

@@ -67,7 +67,9 @@ func (s *server) Snapshot(taken *wavetank.Snapshot) error {
 	if _, err := s.disk.CreateSnapshot(index, state.config.state, data); err != nil {
 		return err
 	}
-	must(s.disk.Compact(index))
+	if s.compactUpTo = index; !s.node.Mode(modeBackground) {
+		s.compact()
+	}
 	s.node.Answer.CompactExtra(taken.Last, []byte(state.digest))
 	return nil
 }
