@@ -95,6 +95,7 @@ def the_findings_of_all_planted_bugs_are_stories(t):
         for finding in findings:
             text = t.read(finding["file"])
             check_form(text)
+            check(not re.search(r"event \d", text), text)
             check(bug not in title(text) and finding["title"] != title(text), text)
             trace = t.lines(f"out/json/{finding['file'].removesuffix('.scenario')}.trace.jsonl")
             events = [json.loads(line) for line in trace[1:-1]]

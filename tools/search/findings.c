@@ -56,13 +56,20 @@ void finding_set_story(finding_example *e, const char *story)
  * the numbers with which a violation's facts end would be wrong for it. */
 static void put_without_event_numbers(const char *message, sim_text *out)
 {
-    static const char opening[] = " (event ";
-    for (const char *at; (at = strstr(message, opening));) {
-        const char *number = at + strlen(opening);
+    static const char word[] = "event ";
+    for (const char *at; (at = strstr(message, word));) {
+        const char *number = at + strlen(word);
         const char *end = number + strspn(number, "0123456789");
-        const bool is_number = !*end || (end > number && *end == ')'); /* it may be cut off */
-        sim_text_add(out, message, (size_t)((is_number ? at : end) - message));
-        message = end + (is_number && *end);
+        const size_t before = (size_t)(at - message);
+        const bool is_cut_off = !*end;
+        size_t opening = 0;
+        if (before >= 2 && strncmp(at - 2, " (", 2) == 0 &&
+            (is_cut_off || (end > number && *end == ')')))
+            opening = 2;
+        else if (before >= 4 && strncmp(at - 4, " at ", 4) == 0 && end > number)
+            opening = 4;
+        sim_text_add(out, message, opening ? before - opening : (size_t)(end - message));
+        message = end + (opening == 2 && !is_cut_off);
     }
     sim_text_put(out, message);
 }
