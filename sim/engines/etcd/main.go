@@ -51,6 +51,7 @@ type server struct {
 	random   seededReader
 	readyLoop
 	background
+	limits
 	candidacy candidacy
 	forwarded map[string]bool   // the commands that it has taken from followers
 	reports   *transportReports // nil unless that mode is on
@@ -187,6 +188,7 @@ func (s *server) Receive(m *wavetank.Message) error {
 	}
 	s.prev = append(s.prev, in.Index)
 	s.noteVote(in)
+	s.noteAcknowledgment(in)
 	err := s.step(in)
 	if in.GetType() == pb.MsgAppResp {
 		s.matchTerm = 0
@@ -203,7 +205,7 @@ func (s *server) Propose(data []byte) error {
 		s.collect(&pb.Entry{Data: data})
 		return nil
 	}
-	err := s.raft.Propose(data)
+	err := s.proposeWithinQuota(data)
 	if s.notLeading() == wavetank.NotLeader {
 		s.checkForwarded(err)
 	}

@@ -42,6 +42,7 @@ func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
 	if m.GetType() == pb.MsgProp {
 		s.stampProposal(m)
 	}
+	s.checkWindow(m)
 	var err error
 	rawBuffer, err = proto.MarshalOptions{AllowPartial: true}.MarshalAppend(rawBuffer[:0], m)
 	must(err)

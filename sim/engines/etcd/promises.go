@@ -57,8 +57,11 @@ func (s *server) checkCommitted(entries []*pb.Entry) {
 func (s *server) checkDropped() {
 	wavetank.Always("without MaxUncommittedEntriesSize, a leader accepts every proposal",
 		s.node.Mode(modeQuotas) || s.removed)
-	isIdle := s.raft.BasicStatus().Applied == s.lastIndex && len(s.writes) == 0 && !s.raft.HasReady()
-	wavetank.Always("a leader that has applied its whole log accepts a proposal", !isIdle || s.removed)
+	wavetank.Always("a leader that has applied its whole log accepts a proposal", !s.isIdle() || s.removed)
+}
+
+func (s *server) isIdle() bool {
+	return s.raft.BasicStatus().Applied == s.lastIndex && len(s.writes) == 0 && !s.raft.HasReady()
 }
 
 // checkRemoved is for a leader that is no voter.

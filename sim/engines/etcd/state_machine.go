@@ -28,6 +28,7 @@ func (s *server) apply(a *wavetank.Answer, entries []*pb.Entry) {
 	for _, e := range entries {
 		next := *s.machine.newest()
 		checkOrder(next.index, e)
+		s.noteApplied(e)
 		next.index = e.GetIndex()
 		if next.index == 1 && s.startsEmpty() {
 			next.config = s.applyFirstMembers()
