@@ -142,6 +142,9 @@ func (s *server) Timer(t wavetank.Timer) error {
 	if s.leads && s.node.Mode(modeUnchecked) {
 		_ = s.raft.Campaign() // a leader ignores it
 	}
+	if t == wavetank.Election && s.reports != nil {
+		s.reports.leaderIsSilent()
+	}
 	s.clock.expire(t)
 	s.restartIfRemoved()
 	return nil

@@ -79,6 +79,15 @@ func (s *server) checkIgnoredTransfer(target uint64) {
 		s.raft.BasicStatus().LeadTransferee != target)
 }
 
+func (s *server) checkForgotten(before *raft.BasicStatus) {
+	wanted := before.Lead
+	if before.RaftState == raft.StateFollower && !s.node.LeaseReads {
+		wanted = raft.None
+	}
+	wavetank.Always("ForgetLeader acts on exactly the followers that have granted no lease",
+		s.raft.BasicStatus().Lead == wanted)
+}
+
 func checkTermInRange(err error) {
 	wavetank.Always("Storage.Term gets only indexes from FirstIndex()-1 to LastIndex()", err == nil)
 }

@@ -51,3 +51,10 @@ func (t *transportReports) sent(m *pb.Message) {
 		}
 	}
 }
+
+// leaderIsSilent comes at every election timeout. The library must ignore it on a leader.
+func (t *transportReports) leaderIsSilent() {
+	before := t.s.raft.BasicStatus()
+	must(t.s.raft.ForgetLeader())
+	t.s.checkForgotten(&before)
+}
