@@ -606,7 +606,7 @@ static void simplify_writes(shrinker *s)
 static void add_missed_write(shrinker *s)
 {
     static const char *const waits[] = {"", "settle\n"};
-    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->lines.n > 2 * SHORT_LINES)
+    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->lines.n / 2 > SHORT_LINES)
         return;
     s->shows_harm = true;
     for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {

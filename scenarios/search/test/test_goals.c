@@ -132,10 +132,9 @@ static void receive(void *core, sim_us now, const sim_message *m)
     const char *type = engine.types[m->type].name;
     const struct node *n = node_of(core);
     if ((planted == IGNORES_READ_INDEX && strcmp(type, "ReadIndex") == 0) ||
-        (now < n->awake_at && strcmp(type, "AppendEntries") == 0))
-        ignore();
-    else if (planted == IGNORES_LATE_REPLIES && strcmp(type, "AppendEntriesReply") == 0 &&
-             now > n->proposed_at + SEARCH_MS * (sim_us)40 && n->proposed_at)
+        (now < n->awake_at && strcmp(type, "AppendEntries") == 0) ||
+        (planted == IGNORES_LATE_REPLIES && strcmp(type, "AppendEntriesReply") == 0 &&
+         now > n->proposed_at + SEARCH_MS * (sim_us)40 && n->proposed_at))
         ignore();
     else if (n->read)
         permit_read(n->read);
