@@ -159,7 +159,7 @@ def each_broken_promise_of_etcd_is_an_assertion(t):
         ("tracker/inflights.go", "in.count -= i",
          "in.count, in.bytes, bytes = 0, 0, 0", "MaxInflight"),
         ("raft.go", "r.uncommittedSize += s", "r.uncommittedSize += 0", "obeys MaxUncommitted"),
-        ("rawnode.go", "pb.MsgForgetLeader.Enum()", "pb.MsgSnapStatus.Enum()", "ForgetLeader"),
+        ("rawnode.go", "pb.MsgForgetLeader.Enum()", "(pb.MsgSnapStatus).Enum()", "ForgetLeader"),
         ("quorum/joint.go", "if r1 == r2 {", "if true || r1 == r2 {", "each set of voters"),
         ("confchange/confchange.go", "c.remove(cfg, trk, cc.GetNodeId())",
          "c.remove(cfg, trk, 99)", "makes the change"),
