@@ -437,8 +437,7 @@ static void commit_hosted(step *s, const sim_actions *todo, uint32_t at, uint64_
         s->postponed = index;
     if (s->postponed && commit.index <= s->commit)
         return;
-    if (synchronous)
-        accept_before_commit(s, todo, at, commit.index);
+    accept_before_commit(s, todo, at, commit.index);
     do_commit(s, &commit);
 }
 
@@ -516,9 +515,9 @@ static void do_hosted_action(step *s, const sim_actions *todo, uint32_t at)
             s->n->view.commit = s->commit;
             return;
         }
-        if (a.kind == SIM_DO_ACCEPT && a.point.index <= s->commit)
-            return;
     }
+    if (a.kind == SIM_DO_ACCEPT && a.point.index <= s->commit)
+        return; /* accept_before_commit() has done it */
     if (a.kind == SIM_DO_SNAPSHOT_INSTALL && !a.keeps_log &&
         (find_action(todo, at, SIM_DO_APPEND) || find_action(todo, at + 1, a.kind)))
         install_midway(s, &a);

@@ -133,6 +133,12 @@ def each_mode_uses_the_library_in_its_way(t):
         "forwarding": """
             cluster 3; option modes "forwarding"; preset elected n1; propose n2 "add 1" as one
             duplicate n2 -> n1; settle; expect one ok "1" and n1 last 2""",
+        "a_forwarded_command_arrives_with_its_commit": """
+            cluster 3; option modes "background forwarding"; preset elected n1; cut n1 -> n2
+            propose n2 "add 1" as one; settle; heal; await one ok "1" within 1s""",
+        "a_held_disk_does_not_hide_a_commit": """
+            cluster 3; tolerant; hold persisted n2; hold disk n1; hold persisted n3; elect n1
+            expect n1 commit 1; elect n2; release persisted n2""",
         "a_forwarded_command_does_not_outlast_its_term": """
             cluster 3; option modes "forwarding"; preset elected n1; propose n2 "add 1"
             hold Propose; elect n3; elect n1; release n2 -> n1; settle; expect n1 last 3 state "0" """,

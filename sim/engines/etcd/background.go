@@ -73,7 +73,7 @@ func (s *server) runApplyThread() {
 // Wavetank judges a commit by the term and the members of the first server that reports it.
 func (s *server) reportedCommit() uint64 {
 	s.commit = max(s.commit, s.machine.newest().index)
-	if s.synchronous || !s.node.Mode(modeBackground) {
+	if s.synchronous {
 		return s.commit
 	}
 	// The log may still have a replaced entry until the next Ready, but not below hard.commit.
