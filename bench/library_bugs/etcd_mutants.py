@@ -57,7 +57,7 @@ def score(results: Mapping[str, Result], labels: Labels) -> tuple[int, int]:
 def main() -> bool:
     parser = argument_parser(__doc__, seconds=20)
     parser.add_argument("--seed", type=int, default=5, help="chooses the sample (default: 5)")
-    parser.add_argument("--count", type=int, default=85, help="its size (default: 85)")
+    parser.add_argument("--count", type=int, default=90, help="how many it draws (default: 90)")
     options, labels = parser.parse_args(), read_labels()
     library = Library("etcd", options.work)
     drawn = {
@@ -68,7 +68,7 @@ def main() -> bool:
     detector = Detector(options.program, ["--engine", str(library.build())], library.work)
     results = Results(options.work / f"mutants-{options.seconds:g}s.json")
     sample: dict[str, Result] = {}
-    for name in options.names or drawn:
+    for name in options.names or list(drawn)[: options.count]:
         edit = go_mutants.edit_of(drawn[name])
         work = functools.partial(measure, name, edit, library, detector, options.seconds)
         result = results.get(name, bool(options.names), work)
@@ -83,8 +83,6 @@ def main() -> bool:
         elif not result.finding:
             print(f"    it has no label in labels.toml: {drawn[name]}")
         print(end="", flush=True)
-        if len(sample) == options.count:
-            break
     found, harmful = score(sample, labels)
     print(f"{len(sample)} mutants compile, and {len(sample) - harmful} of them are harmless")
     return target(found, harmful, REQUIRED_PERCENT, "harmful mutants")
