@@ -70,7 +70,7 @@ typedef struct watcher {
         uint64_t terms[LOG_MAX], last, snapshot;
         sim_set voters;
         bool leads, restarted;
-    } nodes[6 + 1];
+    } nodes[9 + 1];
     uint64_t copied_after[COPIES_MAX], elections, copies_n, copies[COPIES_MAX];
 } watcher;
 
