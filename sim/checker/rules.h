@@ -1,133 +1,378 @@
-/* rules.h - every way to violate an invariant, a row each: its ID, the invariant, and the cause
- * under which a search groups it.
+/* rules.h - every way to violate an invariant, with all that Wavetank says about it.
+ *
+ * A checker names the rule that was broken, and the search and the reports take their words
+ * from its row.  For example, `check_violated(c, RULE_term_falls)` leads to:
+ *
+ *     ID      term_falls                          stored in the trace
+ *     cause   was in term; is in term             `fuzz` groups its runs by it
+ *     title   n2 goes back to an earlier term     the heading of a finding
+ *     harm    n2 can vote again, or follow ...    the paragraph "The harm" of a report
+ *
+ * Each consumer could keep its own table, indexed by rule.  But C fills a forgotten element
+ * with NULL, and the mistake would show only when a search first breaks that rule.  Here, a row
+ * with a missing or empty part does not compile.
  *
  * Traces store the ID, and the file name of a finding is a hash of its cause, so neither may
- * change.  The sentences of a report are independent of both. */
+ * change.  A title and a harm may be reworded.  Both have these placeholders:
+ *
+ *   %n  the node of the violation       %o  that of the first fact
+ *   %i  the index of the first fact     %j  that of the second
+ *   %a  the library's assertion
+ *
+ * A harm is one sentence per line, and can also name what the trace knows (traces/text/harm.c):
+ *
+ *   %1  the entry of the first fact     %2  that of the second
+ *   %c  the committed entry at %i       %C  the committed entry at %j
+ *   %r  the request that was answered   %d  the entry at %j that %n had before the second fact
+ *   %s  the committed entries between %i and %j; %m: the same after "skips" or "repeats"
+ *   %l  the committed entries up to %i that %n lacks
+ *   %L  all that %n lacks               %O  all that %o lacks
+ *
+ * A harm can begin with a comparison, which stands for whole sentences:
+ *
+ *   %V  the two entries at %i           %E  the same, and the acknowledged writes that are lost
+ *   %P  as %E, one index earlier        %F  the entries at %i of a follower and of its leader
+ *   %S  the two states after %i         %A  a read's answer and the right one
+ *   %T  a restored state and the one at %j */
 #ifndef SIM_CHECKER_RULES_H
 #define SIM_CHECKER_RULES_H
 #include "sim/checker/invariants.h"
 
 #include <stdbool.h>
+#include <stddef.h>
+
+/* Sentences that several harms share. */
+#define HARM_NO_OVERLAP                                                                        \
+    "Majorities need not overlap then, so two groups can each commit their own writes."
+#define HARM_DISPLACED_LEADER                                                                  \
+    "%n can help a displaced leader to commit writes that the higher leader replaces."
+#define HARM_TWO_CHANGES "%n appends %2 while %1 is not committed.\n" HARM_NO_OVERLAP
+#define HARM_FALSE_ACK                                                                         \
+    "The leader can count %n for an entry that %n does not have, and acknowledge a write "     \
+    "that too few servers store."
+#define HARM_LEADER_LACKS "\nWhat a leader lacks is lost when its followers copy its log."
+#define HARM_UNCOMMITTED_SNAPSHOT                                                              \
+    "The snapshot of %n claims index %j, which is not committed. Its state can contain a "     \
+    "write that never takes effect elsewhere."
+#define HARM_OTHER_SNAPSHOT                                                                    \
+    "The snapshot of %n claims another entry in the place of %c, so its state can lack that "  \
+    "entry."
+#define HARM_EMPTY_SNAPSHOT "No entry is lost, but the snapshot of %n stands for none."
+#define HARM_OLD_TERM       "%n can vote again, or follow a deposed leader, in a term that is over."
 
 /* clang-format off */
 #define RULES(X) \
-    X(two_votes, ELECTION_SAFETY, "voted for in term; voted for in term") \
-    X(two_leaders, ELECTION_SAFETY, "became leader of term; became leader of term") \
-    X(term_led_twice, ELECTION_SAFETY, "became leader of term; became leader of term once more") \
-    X(change_before_commit, ELECTION_SAFETY, "has a membership change at index and is the highest " \
-      "index that was committed; leading term began another change at index") \
-    X(change_after_stale_change, ELECTION_SAFETY, "has a membership change which is not " \
-      "committed; leading term began another change at index") \
+    X(two_votes, ELECTION_SAFETY, \
+      "voted for in term; voted for in term", \
+      "%n votes for two candidates in one term", \
+      "%n votes twice in one term.\nA second vote can give one term two leaders, which " \
+      "accept different writes for the same index.") \
+    X(two_leaders, ELECTION_SAFETY, \
+      "became leader of term; became leader of term", \
+      "%o and %n become leaders of the same term", \
+      "The same term has the leaders %o and %n.\nTwo leaders of one term can accept " \
+      "different writes for the same index.") \
+    X(term_led_twice, ELECTION_SAFETY, \
+      "became leader of term; became leader of term once more", \
+      "%n becomes leader of the same term twice", \
+      "%n can write two different entries with the same index and term, and followers cannot " \
+      "tell them apart.") \
+    X(change_before_commit, ELECTION_SAFETY, \
+      "has a membership change at index and is the highest index that was committed; leading " \
+      "term began another change at index", \
+      "%n begins a membership change before the last one is committed", \
+      HARM_TWO_CHANGES) \
+    X(change_after_stale_change, ELECTION_SAFETY, \
+      "has a membership change which is not committed; leading term began another change at " \
+      "index", \
+      "%n begins a membership change on top of an uncommitted one", \
+      HARM_TWO_CHANGES) \
     X(ignores_logged_members, ELECTION_SAFETY, \
-      "the newest configuration in the log of at index is; counts quorums with") \
+      "the newest configuration in the log of at index is; counts quorums with", \
+      "%n counts quorums with other members than its log names", \
+      "%n does not use %1.\n" HARM_NO_OVERLAP) \
     X(ignores_first_members, ELECTION_SAFETY, \
-      "no configuration is in the log of; counts quorums with") \
-    X(leader_truncates, LEADER_APPEND_ONLY, "leads term; truncated its own log from index on") \
-    X(entry_content_differs, LOG_MATCHING, "wrote to its log; wrote with different content") \
-    X(entry_prefix_differs, LOG_MATCHING, "wrote to its log; wrote after a different entry") \
-    X(gap_in_log, LOG_MATCHING, "the log of ended at index; wrote its next entry at index") \
-    X(log_differs_from_writes, LOG_MATCHING, "what wrote to its log ends at; the log of ends at") \
+      "no configuration is in the log of; counts quorums with", \
+      "%n counts quorums with a membership that is not in its log", \
+      "%n uses a membership that is not in its log.\n" HARM_NO_OVERLAP) \
+    X(leader_truncates, LEADER_APPEND_ONLY, \
+      "leads term; truncated its own log from index on", \
+      "%n discards entries of its own log while it leads", \
+      "%n discards %d while it leads.\nA follower may keep that entry, and mistake its " \
+      "replacement for it.") \
+    X(entry_content_differs, LOG_MATCHING, \
+      "wrote to its log; wrote with different content", \
+      "%n writes a different entry %i with the same term as an existing one", \
+      "%ERaft treats the two as the same entry, so it never repairs the difference.") \
+    X(entry_prefix_differs, LOG_MATCHING, \
+      "wrote to its log; wrote after a different entry", \
+      "%n accepts entry %i although the entry before it differs", \
+      "%PBoth logs go on with %2, so Raft treats them as equal up to there, and never " \
+      "repairs the difference.") \
+    X(gap_in_log, LOG_MATCHING, \
+      "the log of ended at index; wrote its next entry at index", \
+      "%n writes entry %j behind a gap in its log", \
+      "%n stores %2 behind a gap, so it cannot apply every command in order.") \
+    X(log_differs_from_writes, LOG_MATCHING, \
+      "what wrote to its log ends at; the log of ends at", \
+      "%n reports another log than it has written", \
+      "After a restart, %n would have another log than the one that it reports to others.") \
     X(ack_beyond_leader_log, LOG_MATCHING, \
-      "the log of ends at index; acknowledged that its log matches that of up to index") \
+      "the log of ends at index; acknowledged that its log matches that of up to index", \
+      "%n acknowledges entry %j, which its leader does not have", \
+      HARM_FALSE_ACK) \
     X(ack_of_other_entry, LOG_MATCHING, \
-      "has where its leader has; acknowledged that its log matches that of up to index") \
+      "has where its leader has; acknowledged that its log matches that of up to index", \
+      "%n acknowledges entry %j, although its leader has another there", \
+      "%F" HARM_FALSE_ACK) \
     X(keeps_missing_tail, LOG_MATCHING, \
-      "the log of ended at index; kept its entries after a snapshot up to") \
+      "the log of ended at index; kept its entries after a snapshot up to", \
+      "%n keeps entries behind a snapshot that its log did not reach", \
+      "%n keeps entries that need not follow the committed ones, and can apply commands that " \
+      "no other server does.") \
     X(keeps_conflicting_tail, LOG_MATCHING, \
-      "the log of has; kept its entries after a snapshot up to") \
+      "the log of has; kept its entries after a snapshot up to", \
+      "%n keeps entries behind a snapshot that contradicts its log", \
+      "%n keeps entries that followed %1, although %c is committed in its place.") \
     X(elected_with_short_log, LEADER_COMPLETENESS, \
-      "committed; became leader of term with a log that ends at") \
+      "committed; became leader of term with a log that ends at", \
+      "%n is elected without the committed entry %i", \
+      "%n leads without %L." HARM_LEADER_LACKS) \
     X(elected_with_other_entry, LEADER_COMPLETENESS, \
-      "committed; became leader of term with another entry there") \
-    X(commit_behind_newer_leader, LEADER_COMPLETENESS, "leads term without; committed it in term") \
-    X(commit_of_older_term, LEADER_COMPLETENESS, "a later leader can still overwrite; committed " \
-      "by counting replicas which thesis forbids for an older term") \
-    X(commit_of_other_entry, STATE_MACHINE_SAFETY, "committed; committed another entry there") \
+      "committed; became leader of term with another entry there", \
+      "%n is elected with another entry %i than the committed one", \
+      "%V%n leads without %L." HARM_LEADER_LACKS) \
+    X(commit_behind_newer_leader, LEADER_COMPLETENESS, \
+      "leads term without; committed it in term", \
+      "%n commits entry %i, which the newer leader %o lacks", \
+      "%o leads without %O." HARM_LEADER_LACKS) \
+    X(commit_of_older_term, LEADER_COMPLETENESS, \
+      "a later leader can still overwrite; committed by counting replicas which thesis " \
+      "forbids for an older term", \
+      "%n commits entry %i of an older term by counting its copies", \
+      "%n counts %2 as committed, but a later leader can still replace it.") \
+    X(commit_of_other_entry, STATE_MACHINE_SAFETY, \
+      "committed; committed another entry there", \
+      "%n commits another entry %i than the one already committed", \
+      "%EBoth are committed, so the servers can apply different commands there.") \
     X(commit_counts_other_entry, STATE_MACHINE_SAFETY, \
-      "committed; without which has no majority has another entry there") \
+      "committed; without which has no majority has another entry there", \
+      "%n commits entry %i by counting a server that has another there", \
+      "%V%n counts %c as committed, but too few servers store it.") \
     X(takes_snapshot_beyond_log, STATE_MACHINE_SAFETY, \
-      "the log of ended at index; took a snapshot of its own up to") \
+      "the log of ended at index; took a snapshot of its own up to", \
+      "%n takes a snapshot beyond the end of its log", \
+      "The snapshot of %n claims index %j, which %n never had. A server that restores it " \
+      "skips commands.") \
     X(takes_snapshot_unlike_log, STATE_MACHINE_SAFETY, \
-      "the log of has; took a snapshot of its own up to") \
+      "the log of has; took a snapshot of its own up to", \
+      "%n takes a snapshot that contradicts its log", \
+      "The snapshot of %n claims %c, but its log has %1 in that place.") \
     X(takes_empty_snapshot, STATE_MACHINE_SAFETY, \
-      "a snapshot stands for at least one entry; took a snapshot of its own up to") \
+      "a snapshot stands for at least one entry; took a snapshot of its own up to", \
+      "%n takes a snapshot of no entry", \
+      HARM_EMPTY_SNAPSHOT) \
     X(takes_conflicting_snapshot, STATE_MACHINE_SAFETY, \
-      "committed; took a snapshot of its own up to") \
+      "committed; took a snapshot of its own up to", \
+      "%n takes a snapshot that contradicts the committed entry %i", \
+      HARM_OTHER_SNAPSHOT) \
     X(takes_uncommitted_snapshot, STATE_MACHINE_SAFETY, \
-      "no node has committed more than index; took a snapshot of its own up to") \
+      "no node has committed more than index; took a snapshot of its own up to", \
+      "%n takes a snapshot of uncommitted entries", \
+      HARM_UNCOMMITTED_SNAPSHOT) \
     X(installs_empty_snapshot, STATE_MACHINE_SAFETY, \
-      "a snapshot stands for at least one entry; installed a snapshot up to") \
+      "a snapshot stands for at least one entry; installed a snapshot up to", \
+      "%n installs a snapshot of no entry", \
+      "%n replaces its state with a snapshot that stands for no entry.") \
     X(installs_conflicting_snapshot, STATE_MACHINE_SAFETY, \
-      "committed; installed a snapshot up to") \
+      "committed; installed a snapshot up to", \
+      "%n installs a snapshot that contradicts the committed entry %i", \
+      HARM_OTHER_SNAPSHOT) \
     X(installs_uncommitted_snapshot, STATE_MACHINE_SAFETY, \
-      "no node has committed more than index; installed a snapshot up to") \
+      "no node has committed more than index; installed a snapshot up to", \
+      "%n installs a snapshot of uncommitted entries", \
+      HARM_UNCOMMITTED_SNAPSHOT) \
     X(starts_on_conflicting_snapshot, STATE_MACHINE_SAFETY, \
-      "committed; started on a snapshot up to") \
+      "committed; started on a snapshot up to", \
+      "%n starts from a snapshot that contradicts the committed entry %i", \
+      HARM_OTHER_SNAPSHOT) \
     X(starts_on_uncommitted_snapshot, STATE_MACHINE_SAFETY, \
-      "no node has committed more than index; started on a snapshot up to") \
-    X(commit_without_quorum, COMMITTED_STAYS, "committed; too few disks hold it") \
-    X(quorum_discards_entry, COMMITTED_STAYS, "committed; a disk gave it up") \
+      "no node has committed more than index; started on a snapshot up to", \
+      "%n starts from a snapshot of uncommitted entries", \
+      HARM_UNCOMMITTED_SNAPSHOT) \
+    X(commit_without_quorum, COMMITTED_STAYS, \
+      "committed; too few disks hold it", \
+      "%n commits entry %i before a majority has it on disk", \
+      "%n counts %c as committed, but a crash or a new leader can still remove it.") \
+    X(quorum_discards_entry, COMMITTED_STAYS, \
+      "committed; a disk gave it up", \
+      "%n loses the committed entry %i, and leaves it without a majority", \
+      "%n has lost %l.\nToo few servers still store index %i, so a leader can be elected " \
+      "without it.") \
     X(ack_beyond_own_log, COMMITTED_STAYS, \
-      "the log of ends at index; acknowledged that its log matches that of up to index") \
+      "the log of ends at index; acknowledged that its log matches that of up to index", \
+      "%n acknowledges entry %j, which it does not have", \
+      HARM_FALSE_ACK) \
     X(truncates_committed, COMMITTED_STAYS, \
-      "had committed up to; truncated its log from index on") \
-    X(restart_loses_acknowledged, COMMITTED_STAYS, "told that it holds the log up to index " \
-      "which is committed up to; restarted with a log that ends at") \
+      "had committed up to; truncated its log from index on", \
+      "%n discards the committed entry %j", \
+      "%n has lost %l.") \
+    X(restart_loses_acknowledged, COMMITTED_STAYS, \
+      "told that it holds the log up to index which is committed up to; restarted with a log " \
+      "that ends at", \
+      "%n restarts without a committed entry that it has acknowledged", \
+      "%n has lost %l.\nA leader may have counted its copy toward the majority.") \
     X(snapshot_rolls_back, COMMITTED_STAYS, \
-      "had committed up to index; installed a snapshot up to in its place") \
-    X(term_falls, MONOTONIC_TERM, "was in term; is in term") \
-    X(restart_loses_term, MONOTONIC_TERM, "told others of term; restarted in term") \
-    X(commit_falls, MONOTONIC_COMMIT, "had committed up to index; shows commit index") \
-    X(commit_beyond_log, MONOTONIC_COMMIT, "the log of ends at index; committed up to index") \
-    X(applies_uncommitted, MONOTONIC_APPLIED, "has committed up to index; applied up to index") \
+      "had committed up to index; installed a snapshot up to in its place", \
+      "%n goes back to an older snapshot", \
+      "%n goes back to a state without %s.") \
+    X(term_falls, MONOTONIC_TERM, \
+      "was in term; is in term", \
+      "%n goes back to an earlier term", \
+      HARM_OLD_TERM) \
+    X(restart_loses_term, MONOTONIC_TERM, \
+      "told others of term; restarted in term", \
+      "%n restarts in an earlier term than it has told others", \
+      HARM_OLD_TERM) \
+    X(commit_falls, MONOTONIC_COMMIT, \
+      "had committed up to index; shows commit index", \
+      "%n lowers its commit index from %i to %j", \
+      "%n no longer counts %s as committed, so nothing keeps it from discarding a committed " \
+      "entry.") \
+    X(commit_beyond_log, MONOTONIC_COMMIT, \
+      "the log of ends at index; committed up to index", \
+      "%n commits up to index %j, beyond the end of its log", \
+      "%n has no entry at index %j, and would apply whatever is written there.") \
+    X(applies_uncommitted, MONOTONIC_APPLIED, \
+      "has committed up to index; applied up to index", \
+      "%n applies entry %j before it has committed it", \
+      "%n applies %2 before it knows that it is committed.\nClients can see an effect that a " \
+      "new leader undoes.") \
     X(applies_out_of_order, MONOTONIC_APPLIED, \
-      "had applied up to index; applied its next entries from index") \
-    X(reply_for_other_entry, ACKNOWLEDGED, "acknowledged request as entry; committed there") \
+      "had applied up to index; applied its next entries from index", \
+      "%n applies entry %j out of order", \
+      "%n goes on with %2 after index %i, so its application skips or repeats commands.") \
+    X(reply_for_other_entry, ACKNOWLEDGED, \
+      "acknowledged request as entry; committed there", \
+      "%n acknowledges a request whose entry was replaced", \
+      "The acknowledged %r is lost: %c is committed in its place.") \
     X(reply_before_commit, ACKNOWLEDGED, \
-      "acknowledged request as entry; no node has committed more than index") \
+      "acknowledged request as entry; no node has committed more than index", \
+      "%n acknowledges a request before it is committed", \
+      "The acknowledged %r is not committed, so a crash or a new leader can still remove it.") \
     X(reply_without_effect, ACKNOWLEDGED, \
-      "the session s request at index was never applied; acknowledged request as entry") \
+      "the session s request at index was never applied; acknowledged request as entry", \
+      "%n acknowledges a request that never took effect", \
+      "The acknowledged %r is lost: it never took effect.") \
     X(states_differ, EQUAL_STATE, \
-      "the state of after index hashes to; the state of after index hashes to") \
+      "the state of after index hashes to; the state of after index hashes to", \
+      "%n reaches a second, different state after entry %i", \
+      "%S") \
     X(snapshot_mislabeled, EQUAL_STATE, \
-      "has applied up to index; took a snapshot of this state but labeled it") \
+      "has applied up to index; took a snapshot of this state but labeled it", \
+      "%n labels its state after entry %i as a snapshot up to entry %j", \
+      "A server that restores this snapshot goes on after index %j with the state of index " \
+      "%i, so it %m.") \
     X(request_skipped_here, EXACTLY_ONCE, \
-      "applied request of session at index; did not apply it there") \
+      "applied request of session at index; did not apply it there", \
+      "%n skips a request that took effect before", \
+      "%1 takes effect on %o, but not on %n.") \
     X(request_applied_only_here, EXACTLY_ONCE, \
-      "did not apply request of session at index; applied it there") \
+      "did not apply request of session at index; applied it there", \
+      "%n applies a request that was skipped before", \
+      "%1 takes effect on %n, but not on %o.") \
     X(request_applied_twice, EXACTLY_ONCE, \
-      "applied request of session at index; applied request of session at index") \
-    X(request_applied_late, EXACTLY_ONCE, "applied request of session at index; applied request " \
-      "of session at index after that newer request") \
-    X(stale_read, LINEARIZABLE, "had committed when request began to read at event; answered it " \
-      "with its state after index") \
-    X(invalid_state, APPLICATION, "has applied up to index which must leave a valid state;") \
+      "applied request of session at index; applied request of session at index", \
+      "%n applies a client's request twice", \
+      "%1 takes effect a second time at index %j, although the client asked for it once.") \
+    X(request_applied_late, EXACTLY_ONCE, \
+      "applied request of session at index; applied request of session at index after that " \
+      "newer request", \
+      "%n applies a client's request after a newer one", \
+      "%2 takes effect after %1, which the same client sent later.") \
+    X(stale_read, LINEARIZABLE, \
+      "had committed when request began to read at event; answered it with its state after " \
+      "index", \
+      "%n answers a read without the committed entry %i", \
+      "%A") \
+    X(invalid_state, APPLICATION, \
+      "has applied up to index which must leave a valid state;", \
+      "%n reaches a state that its application forbids", \
+      "The clients of %n see a state that the application forbids. Its last entry is %1.") \
     X(unreadable_snapshot, APPLICATION, \
-      "committed; the application of cannot read the snapshot of what is committed up to there") \
-    X(other_learners, KNOWN_LEARNERS, "the log names other learners than the node uses") \
-    X(vote_falls, ELECTION_SAFETY, "voted for in term; supports a lower node in that term") \
+      "committed; the application of cannot read the snapshot of what is committed up to " \
+      "there", \
+      "%n receives a snapshot that its application cannot read", \
+      "%n cannot restore the state up to %c, so it cannot serve clients.") \
+    X(other_learners, KNOWN_LEARNERS, \
+      "the log names other learners than the node uses", \
+      "%n uses other learners than its log names", \
+      "No majority is affected, but as a leader %n would send its log to the wrong learners.") \
+    X(vote_falls, ELECTION_SAFETY, \
+      "voted for in term; supports a lower node in that term", \
+      "%n turns to a lower node within one term", \
+      HARM_DISPLACED_LEADER) \
     X(restart_lowers_vote, ELECTION_SAFETY, \
-      "told others that it supports a node; restarted in that term with a lower vote") \
-    X(resumes_without_entry, LEADER_COMPLETENESS, "committed; resumed as leader without it") \
+      "told others that it supports a node; restarted in that term with a lower vote", \
+      "%n restarts with a lower vote than it has told others", \
+      HARM_DISPLACED_LEADER) \
+    X(resumes_without_entry, LEADER_COMPLETENESS, \
+      "committed; resumed as leader without it", \
+      "%n resumes as leader without the committed entry %i", \
+      "%n leads without %L." HARM_LEADER_LACKS) \
     /* From here on, the rules judge a library's reports (library.c). */ \
     X(library_applies_uncommitted, MONOTONIC_APPLIED, \
-      "the library's state machine gets a command that is not committed") \
-    X(library_applies_twice, MONOTONIC_APPLIED, "the library's state machine gets a command twice") \
-    X(library_skips_command, MONOTONIC_APPLIED, "the library's state machine misses a command") \
+      "the library's state machine gets a command that is not committed", \
+      "the state machine of %n gets entry %j before it is committed", \
+      "%n applies index %j before it is committed.\nClients can see an effect that a new " \
+      "leader undoes.") \
+    X(library_applies_twice, MONOTONIC_APPLIED, \
+      "the library's state machine gets a command twice", \
+      "the state machine of %n gets entry %j twice", \
+      "On %n, %C takes effect twice.") \
+    X(library_skips_command, MONOTONIC_APPLIED, \
+      "the library's state machine misses a command", \
+      "the state machine of %n misses entry %j", \
+      "The state machine of %n goes on without %C.") \
     X(library_applies_other_entry, STATE_MACHINE_SAFETY, \
-      "the library's state machine gets another entry than the committed one") \
+      "the library's state machine gets another entry than the committed one", \
+      "the state machine of %n gets another entry %j than the committed one", \
+      "The state machine of %n gets something else in the place of %C.") \
     X(library_restores_uncommitted, STATE_MACHINE_SAFETY, \
-      "the library's state machine restores a snapshot that is not committed") \
+      "the library's state machine restores a snapshot that is not committed", \
+      "the state machine of %n restores a snapshot of uncommitted entries", \
+      HARM_UNCOMMITTED_SNAPSHOT) \
     X(library_restores_other_snapshot, EQUAL_STATE, \
-      "the library's state machine restores a snapshot that is not the one of its index") \
+      "the library's state machine restores a snapshot that is not the one of its index", \
+      "the state machine of %n restores a wrong snapshot for entry %j", \
+      "%T") \
     X(library_digests_differ, EQUAL_STATE, \
-      "the library's state machine has two digests after one entry") \
+      "the library's state machine has two digests after one entry", \
+      "the state machine of %n has a second, different digest after entry %j", \
+      "The same commands, up to %C, lead to two states. A client's answer then depends on " \
+      "the server that it asks, and on when that server started.") \
     X(library_restored_digest_differs, EQUAL_STATE, \
-      "the library's state machine has another digest after it restores a snapshot") \
-    X(assertion_fails, ASSERTION, "does not hold:")
+      "the library's state machine has another digest after it restores a snapshot", \
+      "a snapshot up to entry %j gives a state machine another digest", \
+      "A snapshot up to %C does not give the state that other runs of the state machine have " \
+      "there. A server that restores it loses or changes data.") \
+    X(assertion_fails, ASSERTION, \
+      "does not hold:", \
+      "the assertion '%a' fails on %n", \
+      "The assertion %a, in the library or its adapter, fails on %n.")
 /* clang-format on */
 
-#define SIM_NAME(id, invariant, cause) RULE_##id,
+/* Only a string literal can follow "", so NULL is refused like an empty text. */
+#define SIM_NAME(id, invariant, cause, title, harm)                                            \
+    _Static_assert(sizeof #id > 1 && sizeof(struct { char id; }), "a rule has no ID");         \
+    _Static_assert(1 * (invariant) < INVARIANT_COUNT, "the rule " #id " has no invariant");    \
+    _Static_assert(sizeof("" cause) > 1, "the rule " #id " has no cause");                     \
+    _Static_assert(sizeof("" title) > 1, "the rule " #id " has no title");                     \
+    _Static_assert(sizeof("" harm) > 1, "the rule " #id " has no harm");
+RULES(SIM_NAME)
+#undef SIM_NAME
+
+#define SIM_NAME(id, invariant, cause, title, harm) RULE_##id,
 typedef enum check_rule { RULES(SIM_NAME) RULE_COUNT } check_rule;
 #undef SIM_NAME
 
@@ -135,6 +380,8 @@ typedef struct check_rule_info {
     const char *id;
     check_invariant invariant;
     const char *cause;
+    const char *title;
+    const char *harm;
 } check_rule_info;
 extern const check_rule_info check_rules[RULE_COUNT];
 /* RULE_COUNT if there is no rule with this ID, or the ID is NULL. */

@@ -12,7 +12,7 @@
 const sim_invariant_info sim_invariants[] = {INVARIANTS(SIM_NAME){NULL, NULL, NULL, NULL}};
 #undef SIM_NAME
 
-#define SIM_NAME(id, invariant, cause) {#id, invariant, cause},
+#define SIM_NAME(id, invariant, cause, title, harm) {#id, invariant, cause, title, harm},
 const check_rule_info check_rules[RULE_COUNT] = {RULES(SIM_NAME)};
 #undef SIM_NAME
 

@@ -94,6 +94,21 @@ START_TEST(no_two_rules_share_a_cause)
 }
 END_TEST
 
+static void assert_placeholders(const char *id, const char *text, const char *letters)
+{
+    for (const char *at = text; (at = strchr(at, '%')); at += 2)
+        ck_assert_msg(at[1] && strchr(letters, at[1]), "%s has \"%.2s\"", id, at);
+}
+
+START_TEST(every_placeholder_is_one_that_its_reader_knows)
+{
+    const check_rule_info *rule = &check_rules[_i];
+    const bool compares = rule->harm[0] == '%' && strchr("VEPFSAT", rule->harm[1]);
+    assert_placeholders(rule->id, rule->title, "noija");
+    assert_placeholders(rule->id, rule->harm + (compares ? 2 : 0), "noija12cCrdsmlLO");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("check rules");
@@ -102,6 +117,7 @@ int main(void)
     tcase_add_loop_test(all, each_false_acknowledgment_has_its_rule, 0, 2);
     tcase_add_test(all, a_change_on_top_of_a_replaced_change_has_its_rule);
     tcase_add_test(all, no_two_rules_share_a_cause);
+    tcase_add_loop_test(all, every_placeholder_is_one_that_its_reader_knows, 0, RULE_COUNT);
     suite_add_tcase(suite, all);
     return suite_main(suite);
 }

@@ -1,9 +1,10 @@
-/* harm.c - a row of sentences for each rule (see harm.h). */
+/* harm.c - fills in the placeholders of a rule's harm (see harm.h and rules.h). */
 #include "traces/harm.h"
 #include "sim/checker/rules.h"
 #include "traces/text/entry_words.h"
 #include "traces/typed_fields.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <inttypes.h>
 
@@ -366,7 +367,7 @@ static void compare_answers(harm *x)
     }
 }
 
-/* ---- the rules --------------------------------------------------------------------------- */
+/* ---- placeholders ------------------------------------------------------------------------ */
 
 static void put_text(harm *x, const char *text);
 
@@ -378,161 +379,14 @@ static void describe_other_snapshot(harm *x)
                               "result of the committed commands.");
 }
 
-#define NO_OVERLAP                                                                             \
-    "Majorities need not overlap then, so two groups can each commit their own writes."
-#define DISPLACED_LEADER                                                                       \
-    "%n can help a displaced leader to commit writes that the higher leader replaces."
-#define TWO_CHANGES "%n appends %2 while %1 is not committed.\n" NO_OVERLAP
-#define FALSE_ACK                                                                              \
-    "The leader can count %n for an entry that %n does not have, and acknowledge a write "     \
-    "that too few servers store."
-#define LEADER_LACKS "\nWhat a leader lacks is lost when its followers copy its log."
-#define UNCOMMITTED_SNAPSHOT                                                                   \
-    "The snapshot of %n claims index %j, which is not committed. Its state can contain a "     \
-    "write that never takes effect elsewhere."
-#define OTHER_SNAPSHOT                                                                         \
-    "The snapshot of %n claims another entry in the place of %c, so its state can lack that "  \
-    "entry."
-#define EMPTY_SNAPSHOT "No entry is lost, but the snapshot of %n stands for none."
-#define OLD_TERM       "%n can vote again, or follow a deposed leader, in a term that is over."
-
-/* A function writes the first sentences, and a text the rest.  Its placeholders:
- *
- *   %n  the node of the violation       %o  that of the first fact
- *   %i  the index of the first fact     %j  that of the second
- *   %1  the entry of the first fact     %2  that of the second
- *   %c  the committed entry at %i       %r  the request that was answered
- *   %C  the committed entry at %j       %a  the library's assertion
- *   %d  the entry at %j that %n had before the second fact
- *   %s  the committed entries between %i and %j; %m: the same after "skips" or "repeats"
- *   %l  the committed entries up to %i that %n lacks
- *   %L  all that %n lacks               %O  all that %o lacks */
+/* The placeholders that can begin a harm (see rules.h), and write whole sentences. */
 static const struct {
+    char letter;
     void (*describe)(harm *x);
-    const char *text;
-} rules[RULE_COUNT] = {
-    [RULE_two_votes] = {NULL,
-                        "%n votes twice in one term.\nA second vote can give one term two "
-                        "leaders, which accept different writes for the same index."},
-    [RULE_two_leaders] = {NULL, "The same term has the leaders %o and %n.\nTwo leaders of one "
-                                "term can accept different writes for the same index."},
-    [RULE_term_led_twice] = {NULL, "%n can write two different entries with the same index and "
-                                   "term, and followers cannot tell them apart."},
-    [RULE_change_before_commit] = {NULL, TWO_CHANGES},
-    [RULE_change_after_stale_change] = {NULL, TWO_CHANGES},
-    [RULE_ignores_logged_members] = {NULL, "%n does not use %1.\n" NO_OVERLAP},
-    [RULE_ignores_first_members] =
-        {NULL, "%n uses a membership that is not in its log.\n" NO_OVERLAP},
-    [RULE_leader_truncates] = {NULL, "%n discards %d while it leads.\nA follower may keep that "
-                                     "entry, and mistake its replacement for it."},
-    [RULE_entry_content_differs] =
-        {compare_entries,
-         "Raft treats the two as the same entry, so it never repairs the difference."},
-    [RULE_entry_prefix_differs] = {compare_previous_entries,
-                                   "Both logs go on with %2, so Raft treats them as equal up "
-                                   "to there, and never repairs the difference."},
-    [RULE_gap_in_log] =
-        {NULL, "%n stores %2 behind a gap, so it cannot apply every command in order."},
-    [RULE_log_differs_from_writes] =
-        {NULL,
-         "After a restart, %n would have another log than the one that it reports to others."},
-    [RULE_ack_beyond_leader_log] = {NULL, FALSE_ACK},
-    [RULE_ack_of_other_entry] = {compare_with_leader, FALSE_ACK},
-    [RULE_keeps_missing_tail] = {NULL,
-                                 "%n keeps entries that need not follow the committed ones, "
-                                 "and can apply commands that no other server does."},
-    [RULE_keeps_conflicting_tail] =
-        {NULL, "%n keeps entries that followed %1, although %c is committed in its place."},
-    [RULE_elected_with_short_log] = {NULL, "%n leads without %L." LEADER_LACKS},
-    [RULE_elected_with_other_entry] = {compare_values, "%n leads without %L." LEADER_LACKS},
-    [RULE_commit_behind_newer_leader] = {NULL, "%o leads without %O." LEADER_LACKS},
-    [RULE_commit_of_older_term] =
-        {NULL, "%n counts %2 as committed, but a later leader can still replace it."},
-    [RULE_commit_of_other_entry] =
-        {compare_entries,
-         "Both are committed, so the servers can apply different commands there."},
-    [RULE_commit_counts_other_entry] =
-        {compare_values, "%n counts %c as committed, but too few servers store it."},
-    [RULE_takes_snapshot_beyond_log] = {NULL,
-                                        "The snapshot of %n claims index %j, which %n never "
-                                        "had. A server that restores it skips commands."},
-    [RULE_takes_snapshot_unlike_log] =
-        {NULL, "The snapshot of %n claims %c, but its log has %1 in that place."},
-    [RULE_takes_empty_snapshot] = {NULL, EMPTY_SNAPSHOT},
-    [RULE_takes_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
-    [RULE_takes_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
-    [RULE_installs_empty_snapshot] =
-        {NULL, "%n replaces its state with a snapshot that stands for no entry."},
-    [RULE_installs_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
-    [RULE_installs_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
-    [RULE_starts_on_conflicting_snapshot] = {NULL, OTHER_SNAPSHOT},
-    [RULE_starts_on_uncommitted_snapshot] = {NULL, UNCOMMITTED_SNAPSHOT},
-    [RULE_commit_without_quorum] =
-        {NULL, "%n counts %c as committed, but a crash or a new leader can still remove it."},
-    [RULE_quorum_discards_entry] = {NULL, "%n has lost %l.\nToo few servers still store index "
-                                          "%i, so a leader can be elected without it."},
-    [RULE_ack_beyond_own_log] = {NULL, FALSE_ACK},
-    [RULE_truncates_committed] = {NULL, "%n has lost %l."},
-    [RULE_restart_loses_acknowledged] =
-        {NULL, "%n has lost %l.\nA leader may have counted its copy toward the majority."},
-    [RULE_snapshot_rolls_back] = {NULL, "%n goes back to a state without %s."},
-    [RULE_term_falls] = {NULL, OLD_TERM},
-    [RULE_restart_loses_term] = {NULL, OLD_TERM},
-    [RULE_commit_falls] = {NULL, "%n no longer counts %s as committed, so nothing keeps it "
-                                 "from discarding a committed entry."},
-    [RULE_commit_beyond_log] =
-        {NULL, "%n has no entry at index %j, and would apply whatever is written there."},
-    [RULE_applies_uncommitted] =
-        {NULL, "%n applies %2 before it knows that it is committed.\nClients can see an effect "
-               "that a new leader undoes."},
-    [RULE_applies_out_of_order] =
-        {NULL,
-         "%n goes on with %2 after index %i, so its application skips or repeats commands."},
-    [RULE_reply_for_other_entry] =
-        {NULL, "The acknowledged %r is lost: %c is committed in its place."},
-    [RULE_reply_before_commit] = {NULL, "The acknowledged %r is not committed, so a crash or a "
-                                        "new leader can still remove it."},
-    [RULE_reply_without_effect] = {NULL, "The acknowledged %r is lost: it never took effect."},
-    [RULE_states_differ] = {compare_states, NULL},
-    [RULE_snapshot_mislabeled] = {NULL, "A server that restores this snapshot goes on after "
-                                        "index %j with the state of index %i, so it %m."},
-    [RULE_request_skipped_here] = {NULL, "%1 takes effect on %o, but not on %n."},
-    [RULE_request_applied_only_here] = {NULL, "%1 takes effect on %n, but not on %o."},
-    [RULE_request_applied_twice] =
-        {NULL,
-         "%1 takes effect a second time at index %j, although the client asked for it once."},
-    [RULE_request_applied_late] =
-        {NULL, "%2 takes effect after %1, which the same client sent later."},
-    [RULE_stale_read] = {compare_answers, NULL},
-    [RULE_invalid_state] =
-        {NULL,
-         "The clients of %n see a state that the application forbids. Its last entry is %1."},
-    [RULE_unreadable_snapshot] =
-        {NULL, "%n cannot restore the state up to %c, so it cannot serve clients."},
-    [RULE_other_learners] = {NULL, "No majority is affected, but as a leader %n would send its "
-                                   "log to the wrong learners."},
-    [RULE_vote_falls] = {NULL, DISPLACED_LEADER},
-    [RULE_restart_lowers_vote] = {NULL, DISPLACED_LEADER},
-    [RULE_resumes_without_entry] = {NULL, "%n leads without %L." LEADER_LACKS},
-    [RULE_library_applies_uncommitted] =
-        {NULL, "%n applies index %j before it is committed.\nClients can see an effect that a "
-               "new leader undoes."},
-    [RULE_library_applies_twice] = {NULL, "On %n, %C takes effect twice."},
-    [RULE_library_skips_command] = {NULL, "The state machine of %n goes on without %C."},
-    [RULE_library_applies_other_entry] =
-        {NULL, "The state machine of %n gets something else in the place of %C."},
-    [RULE_library_restores_uncommitted] = {NULL, UNCOMMITTED_SNAPSHOT},
-    [RULE_library_restores_other_snapshot] = {describe_other_snapshot, NULL},
-    [RULE_library_digests_differ] =
-        {NULL,
-         "The same commands, up to %C, lead to two states. A client's answer then depends "
-         "on the server that it asks, and on when that server started."},
-    [RULE_library_restored_digest_differs] =
-        {NULL,
-         "A snapshot up to %C does not give the state that other runs of the state machine "
-         "have there. A server that restores it loses or changes data."},
-    [RULE_assertion_fails] = {NULL,
-                              "The assertion %a, in the library or its adapter, fails on %n."},
+} comparisons[] = {
+    {'V', compare_values},          {'E', compare_entries}, {'P', compare_previous_entries},
+    {'F', compare_with_leader},     {'S', compare_states},  {'A', compare_answers},
+    {'T', describe_other_snapshot},
 };
 
 static void put_entry(const harm *x, history_entry entry)
@@ -577,6 +431,7 @@ static void put_placeholder(harm *x, char letter)
     } else if (letter == 'r') {
         sim_text_put(x->out, "request");
     } else {
+        assert(letter == 'l' || letter == 'L' || letter == 'O');
         put_lacking(x, letter == 'O' ? node_of(x, 0) : node,
                     letter == 'l' ? x->index[0] : UINT64_MAX);
     }
@@ -594,6 +449,18 @@ static void put_text(harm *x, const char *text)
     if (text[0] == '%' && isdigit((unsigned char)text[1])) /* "the write", never a node */
         x->out->at[start] = (char)toupper((unsigned char)x->out->at[start]);
     sim_text_char(x->out, '\n');
+}
+
+/* Writes the comparison with which a harm begins, if it has one.  Returns the rest. */
+static const char *put_comparison(harm *x, const char *text)
+{
+    for (size_t i = 0; text[0] == '%' && i < sizeof comparisons / sizeof *comparisons; i++) {
+        if (text[1] == comparisons[i].letter) {
+            comparisons[i].describe(x);
+            return text + 2;
+        }
+    }
+    return text;
 }
 
 /* Traces of 0.2.0 and earlier name only the invariant.  RULE_COUNT: the rule is unknown. */
@@ -618,10 +485,9 @@ void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
         .index = {trace_violation_index(violation, 0), trace_violation_index(violation, 1)},
         .out = out};
     history_read(&x.history, t, violation);
-    if (rules[rule].describe)
-        rules[rule].describe(&x);
-    if (rules[rule].text)
-        put_text(&x, rules[rule].text);
+    const char *rest = put_comparison(&x, check_rules[rule].harm);
+    if (*rest)
+        put_text(&x, rest);
     history_free(&x.history);
 }
 
