@@ -161,6 +161,12 @@ wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: wavetank_deps,
   link_depends: released_libraries, build_by_default: is_top, install: is_top)
 
+# This file beside the program leads it to the checkout (load_beside_program() in tools/load.h).
+# The path is relative, so a checkout can be moved or copied together with its build folder.
+configure_file(output: 'wavetank.checkout', capture: true, command: [python, '-c',
+  'import os, sys; sys.stdout.buffer.write(os.fsencode(os.path.relpath(*map(os.path.realpath, sys.argv[1:]))))',
+  meson.current_source_dir(), meson.current_build_dir()])
+
 if not is_top
   wavetank_dep = declare_dependency(
     dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, sim_dep])

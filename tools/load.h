@@ -28,9 +28,16 @@ typedef struct load_name {
 bool load_name_of(load_name *n, const char *path, const char *given, files_error *error);
 void load_name_free(load_name *n);
 
-/* What comes with the program: it stands in the build folder and BUILT there or beside that; or
- * it is installed in PREFIX/bin and INSTALLED below PREFIX.  suffix: what files in that folder
- * end in; NULL: it is a file.  False: there is none. */
+/* Finds a file or folder that comes with the program, such as the catalogue of scenarios.
+ *
+ * An installed program is in PREFIX/bin, and finds PREFIX/`installed`.  A program in a build
+ * folder finds `built` in that folder or in the checkout.  The build folder can be anywhere, so
+ * the build writes the way to the checkout into the file wavetank.checkout beside the program,
+ * for example "../../..".  A path that is compiled in would also lead an installed or copied
+ * program to a checkout, which may have another version by then.
+ *
+ * suffix: what files in the wanted folder end in; NULL: any file or folder will do.  Returns
+ * false if there is none. */
 bool load_beside_program(const char *built, const char *installed, const char *suffix,
                          sim_text *out);
 

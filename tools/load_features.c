@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include <dirent.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -51,25 +52,54 @@ static bool find_upward(sim_text *out)
     return found;
 }
 
+/* Replaces the program's folder by the checkout that the build has named there, if any. */
+static bool go_to_checkout(char folder[PATH_MAX])
+{
+    sim_text note = {0}, relative = {0}, path = {0};
+    files_error error;
+    char checkout[PATH_MAX];
+    files_join(&note, folder, "wavetank.checkout");
+    bool found = !files_irregular_kind(note.at) &&
+                 files_read(note.at, PATH_MAX, &relative, &error) && relative.len;
+    if (found) {
+        files_join(&path, folder, relative.at);
+        found = realpath(path.at, checkout) != NULL;
+    }
+    if (found)
+        strcpy(folder, checkout);
+    sim_text_free(&note);
+    sim_text_free(&relative);
+    sim_text_free(&path);
+    return found;
+}
+
+static bool go_up(char *path)
+{
+    char *slash = strrchr(path, '/');
+    if (slash)
+        *slash = '\0';
+    return slash != NULL;
+}
+
+static bool is_below(const char *folder, const char *place, const char *suffix, sim_text *out)
+{
+    sim_text_clear(out);
+    files_join(out, folder, place);
+    return suffix ? has_files(out->at, suffix, 0) : files_exists(out->at);
+}
+
 bool load_beside_program(const char *built, const char *installed, const char *suffix,
                          sim_text *out)
 {
-    const char *const places[] = {built, installed};
-    char program[4096];
-    snprintf(program, sizeof program, "%s", os_program_path());
-    for (int up = 0; up < 2; up++) {
-        char *slash = strrchr(program, '/');
-        if (!slash)
-            return false;
-        *slash = '\0';
-        for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
-            sim_text_clear(out);
-            files_join(out, program, places[i]);
-            if (suffix ? has_files(out->at, suffix, 0) : files_exists(out->at))
-                return true;
-        }
-    }
-    return false;
+    char folder[PATH_MAX];
+    snprintf(folder, sizeof folder, "%s", os_program_path());
+    if (!go_up(folder))
+        return false;
+    if (is_below(folder, built, suffix, out) || is_below(folder, installed, suffix, out))
+        return true;
+    if (!go_to_checkout(folder) && !go_up(folder))
+        return false;
+    return is_below(folder, built, suffix, out) || is_below(folder, installed, suffix, out);
 }
 
 static bool find_folder(const char *folder, sim_text *out, files_error *error)
