@@ -3,6 +3,7 @@
 #ifndef SIM_MESSAGE_H
 #define SIM_MESSAGE_H
 #include "sim/engine.h"
+#include "sim/message_kind.h"
 
 #include <string.h>
 
@@ -26,6 +27,11 @@ static inline bool sim_message_selects(const sim_engine *e, uint32_t selector, u
 {
     return selector == type || (sim_message_alias(e, type) && !sim_message_alias(e, selector) &&
                                 strcmp(e->types[selector].name, e->types[type].name) == 0);
+}
+
+static inline sim_message_kind sim_message_kind_of(const sim_engine *e, uint32_t type)
+{
+    return sim_message_classify(e->types[type].name);
 }
 
 /* Of type, term and every value. */

@@ -106,13 +106,13 @@ typedef struct trace_value { /* a field by its name */
 } trace_value;
 
 enum { TRACE_UNSAID, TRACE_NO, TRACE_YES };
-typedef enum trace_rpc {
-    TRACE_RPC_OTHER,
-    TRACE_RPC_PRE_VOTE,
-    TRACE_RPC_VOTE,
-    TRACE_RPC_APPEND,
-    TRACE_RPC_SNAPSHOT,
-    TRACE_RPC_COUNT
+typedef enum trace_rpc { /* the calls that get an answer */
+                         TRACE_RPC_OTHER = SIM_RPC_OTHER,
+                         TRACE_RPC_PRE_VOTE = SIM_RPC_PRE_VOTE,
+                         TRACE_RPC_VOTE = SIM_RPC_VOTE,
+                         TRACE_RPC_APPEND = SIM_RPC_APPEND,
+                         TRACE_RPC_SNAPSHOT = SIM_RPC_SNAPSHOT,
+                         TRACE_RPC_COUNT
 } trace_rpc;
 
 typedef struct trace_envelope { /* a message, shared by all events about it */
@@ -125,6 +125,7 @@ typedef struct trace_envelope { /* a message, shared by all events about it */
     uint8_t answer; /* its `granted`, `ok` or `done`: TRACE_UNSAID, TRACE_NO or TRACE_YES */
     bool reply, term_unknown;
     bool ends; /* some event delivers or drops it */
+    sim_message_kind kind; /* all that its type's name says; rpc and reply are parts of it */
 } trace_envelope;
 
 typedef struct trace_origin { /* of a recorded event */
@@ -237,9 +238,22 @@ static inline const trace_event *trace_send_of(const trace *t, const trace_event
 {
     return &t->events[trace_envelope_of(e)->send];
 }
-static inline bool trace_disk_is(const trace_event *e, const char *op)
+static inline bool trace_same_type(const trace_envelope *a, const trace_envelope *b)
 {
-    return e->kind == SIM_EVENT_DISK && strcmp(e->as->disk.op, op) == 0;
+    return strcmp(a->type, b->type) == 0; /* an engine's own types have only their names */
+}
+/* These three give _OTHER for an event of another kind, and trace_verb() also for NULL. */
+static inline sim_disk_op trace_disk_op(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DISK ? e->as->disk.op_id : SIM_DISK_OP_OTHER;
+}
+static inline sim_snapshot_op trace_snapshot_op(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_SNAPSHOT ? e->as->snapshot.op_id : SIM_SNAPSHOT_OP_OTHER;
+}
+static inline sim_verb trace_verb(const trace_event *e)
+{
+    return e && e->kind == SIM_EVENT_COMMAND ? e->as->command.verb_id : SIM_VERB_OTHER;
 }
 static inline const char *trace_or_empty(const char *text)
 {
@@ -311,7 +325,9 @@ typedef struct trace_node {
     uint32_t
         unknown; /* SIM_STATE_ bits that a recording has not given; such a role is "unknown" */
     sim_membership members; /* config, as sets */
+    sim_role role_id;       /* role, as an enum; TRACE_ROLE_UNKNOWN for "unknown" */
 } trace_node;
+#define TRACE_ROLE_UNKNOWN SIM_ROLE_COUNT
 
 typedef struct trace_in_flight {
     uint64_t id;
@@ -396,10 +412,14 @@ bool trace_export_mermaid(const trace *t, trace_files files);
 typedef struct trace_role_colour {
     const char *role, *fill, *ansi;
 } trace_role_colour;
-extern const trace_role_colour trace_role_colours[]; /* ends with a NULL role */
+extern const trace_role_colour trace_role_colours[]; /* by sim_role; ends with a NULL role */
 
 /* ---- aliases for older programs ------------------------------------------------------ */
 
+static inline bool trace_disk_is(const trace_event *e, const char *op)
+{
+    return e->kind == SIM_EVENT_DISK && strcmp(e->as->disk.op, op) == 0;
+}
 #define trace_flying     trace_in_flight
 #define trace_puml_files trace_files
 typedef struct trace_puml_options { /* ignored */

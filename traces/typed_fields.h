@@ -8,8 +8,6 @@
 #define TRACES_TYPED_FIELDS_H
 #include "traces/trace.h"
 
-/* Whether e is a command with this name.  e may be NULL. */
-bool trace_command_is(const trace_event *e, const char *verb);
 const trace_event *trace_last_command(const trace *t); /* or NULL */
 /* The members of sim_event_data.command with the same names, or "". */
 const char *trace_command_on(const trace_event *command);

@@ -36,8 +36,8 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
  * examined for a missing leader, an open request or a server that is behind. */
 bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
 /* Explains what the last command waits for at the end of the trace, if it has this verb:
- * "elect" or "never". Neither leaves a failed expectation when its goal is not reached. */
-bool trace_why_command_waits(const trace *t, const char *verb, trace_waiting *out);
+ * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
+bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);
 /* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
  * its last event. A recording that merely stops in the middle of its work is not stuck. */
 bool trace_ends_stuck(const trace *t, trace_waiting *out);

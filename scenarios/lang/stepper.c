@@ -87,7 +87,7 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
                          .amount = a->number,
                          .has_condition = a->condition != NULL,
                          .details = details_of(step),
-                         .verb = step->what->name};
+                         .verb = sim_verb_named(step->what->name)};
     const char *cut = out.kind == SCENARIO_STEP_FLOW     ? strrchr(out.text, ' ')
                       : out.kind == SCENARIO_STEP_SETTLE ? strstr(out.text, " until ")
                                                          : NULL;

@@ -30,7 +30,7 @@ typedef struct scenario_step {
     /* What its outcome can depend on, as in sim_fingerprint_scope. */
     uint32_t details;
     sim_set timers;
-    const char *verb; /* the name of the command */
+    sim_verb verb;
     /* The length of `text` without the condition of a SETTLE or the duration of a FLOW. */
     int stem_len;
 } scenario_step;

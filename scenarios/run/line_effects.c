@@ -56,7 +56,8 @@ static bool match_next_step(const trace *t, const scenario *s, step_match *m)
     while (m->seq < t->events_n) {
         const trace_event *e = &t->events[m->seq++];
         m->violated |= e->kind == SIM_EVENT_VIOLATION;
-        if (!line_event_opens_step(e) || trace_command_is(e, "option")) /* set-up is no step */
+        if (!line_event_opens_step(e) ||
+            trace_verb(e) == SIM_VERB_OPTION) /* set-up is no step */
             continue;
         /* An expected violation skips to the last step. */
         for (bool more = m->violated; more;)

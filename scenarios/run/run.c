@@ -171,7 +171,7 @@ static void explain_elect(const run *r, bool colour, sim_text *out)
 {
     trace_waiting why;
     if (!r->outcome.engine_failed && !r->outcome.not_applicable &&
-        trace_why_command_waits(r->trace, "elect", &why) && !why.unknown)
+        trace_why_command_waits(r->trace, SIM_VERB_ELECT, &why) && !why.unknown)
         trace_waiting_print(&why, colour, out);
 }
 

@@ -35,18 +35,19 @@ void search_activity_follow(search_activity *a, const sim *cluster, const sim_ev
 {
     search_activity_observe(&a->bits, e);
     if (e->kind == SIM_EVENT_COMMAND) {
-        const char *verb = e->as.command.verb;
+        const sim_verb verb = e->as.command.verb_id;
         a->about_votes = false;
-        a->attempted = strcmp(verb, "restart") == 0    ? ACTIVITY_RESTART
-                       : strcmp(verb, "snapshot") == 0 ? ACTIVITY_SNAPSHOT
-                                                       : 0;
+        a->attempted = verb == SIM_VERB_RESTART    ? ACTIVITY_RESTART
+                       : verb == SIM_VERB_SNAPSHOT ? ACTIVITY_SNAPSHOT
+                                                   : 0;
     } else if (e->kind == SIM_EVENT_TIMER) {
         a->about_votes = e->as.timer.timer == SIM_TIMER_ELECTION ||
                          (e->as.timer.timer == SIM_TIMER_WAKE &&
                           sim_view_of(cluster, e->node)->role != SIM_LEADER);
     } else if (e->kind == SIM_EVENT_DELIVER) {
         const sim_message *m = e->as.message.message;
-        a->about_votes = strstr(sim_engine_of(cluster)->types[m->type].name, "Vote") != NULL;
+        a->about_votes =
+            sim_is_about_votes(sim_message_kind_of(sim_engine_of(cluster), m->type));
     } else if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER) {
         a->about_votes = false; /* its no-op may be the next call */
     }

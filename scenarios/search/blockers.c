@@ -56,17 +56,16 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
         return;
     const sim_message *m = e->as.message.message;
     const sim_engine *engine = sim_engine_of(cluster);
-    const char *type = engine->types[m->type].name;
     struct search_node_traffic *to = &traffic->nodes[m->to];
     uint64_t entries = 0;
     if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
         sim_message_describe(engine, m, count_entries, &entries);
-        *(strstr(type, "Snap") ? &to->snapshot
-          : entries            ? &to->entries
-                               : &to->heartbeat) = e->at;
+        *(sim_message_kind_of(engine, m->type).topic == SIM_RPC_SNAPSHOT ? &to->snapshot
+          : entries                                                      ? &to->entries
+                    : &to->heartbeat) = e->at;
     } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
         note_reply(&traffic->nodes[m->from], engine, m, e->at);
-    } else if (strstr(type, "Reply") || strstr(type, "Resp") ||
+    } else if (sim_message_kind_of(engine, m->type).seems_reply ||
                !is_candidate(cluster, m->from)) {
         traffic->answered_candidate = e->at;
     } else {

@@ -187,7 +187,7 @@ static bool probe(search_player *p, const search_move *m)
 static uint32_t heartbeat_type(const sim_engine *engine)
 {
     for (uint32_t type = 0; type < engine->type_count; type++) {
-        if (strcmp(engine->types[type].name, "AppendEntries") != 0)
+        if (!sim_is_request(sim_message_kind_of(engine, type), SIM_RPC_APPEND))
             continue;
         int fields = 0;
         for (const sim_message_value *v = engine->types[type].values; v && v->name; v++)

@@ -93,34 +93,37 @@ static void add_step(search_outliner *w, const char *const parts[6])
  * `link` do.  Its own text is the phrase. */
 static void end_command(search_outliner *w)
 {
-    if (w->verb && !w->has_events && *w->text)
+    if (w->in_command && !w->has_events && *w->text)
         add_fault(w, CONTEXT_NONE, 0, PARTS("'", w->text, "'"));
-    w->verb = NULL;
+    w->in_command = false;
+    w->verb = SIM_VERB_OTHER;
 }
 
 static void observe_command(search_outliner *w, const sim_event *e)
 {
-    const char *verb = e->as.command.verb;
-    if (is(verb, "option")) /* set-up */
+    const sim_verb verb = e->as.command.verb_id;
+    if (verb == SIM_VERB_OPTION) /* set-up */
         return;
     end_command(w);
     w->out->last_line = e->line;
+    w->in_command = true;
     w->verb = verb;
     w->command_seq = e->seq;
-    w->isolated = is(verb, "isolate") && e->as.command.node &&
+    w->isolated = verb == SIM_VERB_ISOLATE && e->as.command.node &&
                           is(e->as.command.on, name_of(w, e->as.command.node))
                       ? e->as.command.node
                       : 0;
     w->began = e->at;
-    w->flows = is(verb, "advance") || is(verb, "await") || is(verb, "never");
+    w->flows = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
     w->has_delivered = false;
-    w->has_events = w->flows || is(verb, "settle") || is(verb, "converge") || is(verb, "let");
+    w->has_events = w->flows || verb == SIM_VERB_SETTLE || verb == SIM_VERB_CONVERGE ||
+                    verb == SIM_VERB_LET;
     if (e->as.command.fault == SIM_FAULT_CLOCK) {
         add_fault(w, CONTEXT_CLOCK, 0,
                   PARTS("the clock of ", e->as.command.on ? e->as.command.on : "a server",
-                        is(verb, "drift") ? " drifts" : " jumps"));
+                        verb == SIM_VERB_DRIFT ? " drifts" : " jumps"));
         w->has_events = true;
-    } else if (is(e->as.command.head.op, "fail_app")) {
+    } else if (e->as.command.op_id == SIM_COMMAND_OP_FAIL_APP) {
         add_fault(w, CONTEXT_APPLICATION, 0,
                   PARTS("the application of ", e->as.command.on, " fails"));
         w->has_events = true;
@@ -165,7 +168,7 @@ static void observe_message(search_outliner *w, const sim_event *e)
         w->input.name = sim_engine_of(w->cluster)->types[m->type].name;
         if (w->flows)
             add_step(w, PARTS("settle"));
-        else if (w->verb && !is(w->verb, "busy"))
+        else if (w->in_command && w->verb != SIM_VERB_BUSY)
             note_overtaking(w, e->as.message.id);
     } else if (e->kind == SIM_EVENT_SEND && e->as.message.forged) {
         add_message_fault(w, CONTEXT_INJECTION, m, " is injected");
@@ -186,38 +189,40 @@ static void observe_message(search_outliner *w, const sim_event *e)
 static void observe_disk(search_outliner *w, const sim_event *e)
 {
     static const struct {
-        const char *op, *words, *persisted_words;
+        sim_disk_op op;
+        const char *words, *persisted_words;
         search_context context;
     } faults[] = {
-        {"held", " stalls", " reports its writes late", CONTEXT_DISK_STALL},
-        {"released", " goes on", " reports its writes", CONTEXT_NONE},
-        {"slow", " is slow", NULL, CONTEXT_DISK_STALL},
-        {"fail", " fails", NULL, CONTEXT_DISK_FAULT},
-        {"full", " is full", NULL, CONTEXT_DISK_FAULT},
-        {"damaged", " is damaged", NULL, CONTEXT_DISK_FAULT},
-        {"ok", " works again", NULL, CONTEXT_NONE},
+        {SIM_DISK_OP_HELD, " stalls", " reports its writes late", CONTEXT_DISK_STALL},
+        {SIM_DISK_OP_RELEASED, " goes on", " reports its writes", CONTEXT_NONE},
+        {SIM_DISK_OP_SLOW, " is slow", NULL, CONTEXT_DISK_STALL},
+        {SIM_DISK_OP_FAIL, " fails", NULL, CONTEXT_DISK_FAULT},
+        {SIM_DISK_OP_FULL, " is full", NULL, CONTEXT_DISK_FAULT},
+        {SIM_DISK_OP_DAMAGED, " is damaged", NULL, CONTEXT_DISK_FAULT},
+        {SIM_DISK_OP_OK, " works again", NULL, CONTEXT_NONE},
     };
     for (size_t i = 0; !e->as.disk.write && i < sizeof faults / sizeof *faults; i++)
-        if (is(e->as.disk.op, faults[i].op))
+        if (e->as.disk.op_id == faults[i].op)
             add_fault(w, faults[i].context, 0,
                       PARTS(name_of(w, e->node), "'s disk",
-                            is(e->as.disk.what, "persisted") ? faults[i].persisted_words
-                                                             : faults[i].words));
+                            e->as.disk.what_id == SIM_DISK_WHAT_PERSISTED
+                                ? faults[i].persisted_words
+                                : faults[i].words));
 }
 
 static void observe_lifecycle(search_outliner *w, const sim_event *e)
 {
-    const char *how = e->as.lifecycle.how;
-    if (e->kind == SIM_EVENT_CRASH && is(how, "shutdown"))
+    const sim_how how = e->as.lifecycle.how_id;
+    if (e->kind == SIM_EVENT_CRASH && how == SIM_HOW_SHUTDOWN)
         add_fault(w, CONTEXT_NONE, e->node, PARTS("shuts down"));
     else if (e->kind == SIM_EVENT_CRASH)
         add_fault(w, CONTEXT_CRASH, e->node,
-                  PARTS(!how              ? "crashes"
-                        : is(how, "torn") ? "crashes during a write"
-                                          : "stops"));
+                  PARTS(!how                  ? "crashes"
+                        : how == SIM_HOW_TORN ? "crashes during a write"
+                                              : "stops"));
     else if (e->kind == SIM_EVENT_RESTART)
         add_fault(w, CONTEXT_RESTART, e->node,
-                  PARTS(is(how, "wiped") ? "restarts with an empty disk" : "restarts"));
+                  PARTS(how == SIM_HOW_WIPED ? "restarts with an empty disk" : "restarts"));
     else if (e->kind == SIM_EVENT_PAUSE)
         add_fault(w, CONTEXT_PAUSE, e->node, PARTS("is paused"));
     else
@@ -232,7 +237,7 @@ static void observe_links(search_outliner *w, const sim_event *e)
                   is(links, "all") ? PARTS("the network heals") : PARTS(links, " heals"));
     else if (w->isolated)
         add_fault(w, CONTEXT_CUT, w->isolated, PARTS("is isolated"));
-    else if (is(w->verb, "cut"))
+    else if (w->verb == SIM_VERB_CUT)
         add_fault(w, CONTEXT_CUT, 0, PARTS(links, " is cut"));
     else
         add_fault(w, CONTEXT_CUT, 0, PARTS("the network splits into ", links));
@@ -281,7 +286,7 @@ static void observe_role(search_outliner *w, const sim_event *e)
     } else if (to == SIM_PRE_CANDIDATE ||
                (to == SIM_CANDIDATE && e->as.role.from != SIM_PRE_CANDIDATE)) {
         observe_election(w, e->node);
-    } else if (to == SIM_FOLLOWER && is(w->verb, "step_down")) {
+    } else if (to == SIM_FOLLOWER && w->verb == SIM_VERB_STEP_DOWN) {
         add_phrase(w, false, e->node, PARTS("steps down"));
     }
 }
@@ -294,14 +299,14 @@ static void observe_timer(search_outliner *w, const sim_event *e)
                                   : e->as.timer.timer == SIM_TIMER_HEARTBEAT;
     w->input.name = sim_timer_name(e->as.timer.timer);
     add_step(w, PARTS(is_heartbeat ? "heartbeat " : "timeout ", name_of(w, e->node)));
-    if (is_heartbeat && is(w->verb, "heartbeat"))
+    if (is_heartbeat && w->verb == SIM_VERB_HEARTBEAT)
         add_phrase(w, false, e->node, PARTS("sends heartbeats"));
 }
 
 static void observe_snapshot(search_outliner *w, const sim_event *e)
 {
-    const bool taken = is(e->as.snapshot.op, "taken");
-    if (taken || is(e->as.snapshot.op, "installed")) {
+    const bool taken = e->as.snapshot.op_id == SIM_SNAPSHOT_OP_TAKEN;
+    if (taken || e->as.snapshot.op_id == SIM_SNAPSHOT_OP_INSTALLED) {
         add_phrase(w, false, e->node, PARTS(taken ? "takes" : "installs", " a snapshot"));
         note_context(w, CONTEXT_SNAPSHOT, e->seq);
     }
@@ -311,27 +316,27 @@ static void observe_snapshot(search_outliner *w, const sim_event *e)
 
 static void observe_request(search_outliner *w, const sim_event *e)
 {
-    const char *verb = w->verb;
+    const sim_verb verb = w->verb;
     const bool is_new = e->as.request.id > w->newest_request;
     const bool is_probe = is(e->as.request.name, "probe");
     if (!is_new && e->cause == w->command_seq && e->as.request.name)
         add_step(w, PARTS("retry ", e->as.request.name, " to ", name_of(w, e->node)));
-    if (!is_new && e->cause == w->command_seq && (w->flows || is(verb, "retry")))
+    if (!is_new && e->cause == w->command_seq && (w->flows || verb == SIM_VERB_RETRY))
         add_phrase(w, false, e->node, PARTS("gets a retry"));
     w->newest_request = is_new ? e->as.request.id : w->newest_request;
-    if (!is_new || w->flows || w->has_delivered || is(verb, "elect"))
+    if (!is_new || w->flows || w->has_delivered || verb == SIM_VERB_ELECT)
         return;
     w->last_start = w->out->last_line;
     w->probe_line = is_probe ? w->last_start : w->probe_line;
     char command[sizeof w->text];
-    if (is(verb, "propose") || is(verb, "request")) {
+    if (verb == SIM_VERB_PROPOSE || verb == SIM_VERB_REQUEST) {
         add_phrase(w, false, e->node, PARTS("gets a command"));
-    } else if (is(verb, "read")) {
+    } else if (verb == SIM_VERB_READ) {
         add_phrase(w, false, e->node, PARTS("gets a read"));
-    } else if (is(verb, "transfer")) {
+    } else if (verb == SIM_VERB_TRANSFER) {
         add_phrase(w, false, e->node, PARTS("is asked to transfer leadership"));
         note_context(w, is_probe ? CONTEXT_NONE : CONTEXT_TRANSFER, e->seq);
-    } else if (!is(verb, "snapshot") && e->as.request.command_len < sizeof command) {
+    } else if (verb != SIM_VERB_SNAPSHOT && e->as.request.command_len < sizeof command) {
         memcpy(command, e->as.request.command, e->as.request.command_len);
         command[e->as.request.command_len] = '\0';
         add_phrase(w, false, e->node, PARTS("is asked to ", command));

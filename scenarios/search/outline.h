@@ -66,7 +66,8 @@ typedef struct search_outliner {
     const sim *cluster;
     bool has_failed;
     /* The current command. */
-    const char *verb;
+    bool in_command;
+    sim_verb verb;
     uint64_t command_seq;
     sim_us began;
     sim_id isolated; /* its only node, if it is an `isolate` */

@@ -27,29 +27,29 @@ static search_verb read_probe(const sim *t, sim_id node)
 static search_move probe_begun_by(const sim *t, const sim_event *e)
 {
     static const struct {
-        const char *command;
+        sim_verb command;
         search_verb verb;
     } changes[] = {
-        {"add", MOVE_PROBE_JOIN}, /* equally fair for a learner */
-        {"add", MOVE_PROBE_ADD},
-        {"promote", MOVE_PROBE_PROMOTE},
-        {"demote", MOVE_PROBE_DEMOTE},
-        {"remove", MOVE_PROBE_REMOVE},
-        {"reconfigure", MOVE_PROBE_RECONFIGURE},
+        {SIM_VERB_ADD, MOVE_PROBE_JOIN}, /* equally fair for a learner */
+        {SIM_VERB_ADD, MOVE_PROBE_ADD},
+        {SIM_VERB_PROMOTE, MOVE_PROBE_PROMOTE},
+        {SIM_VERB_DEMOTE, MOVE_PROBE_DEMOTE},
+        {SIM_VERB_REMOVE, MOVE_PROBE_REMOVE},
+        {SIM_VERB_RECONFIGURE, MOVE_PROBE_RECONFIGURE},
     };
-    const char *verb = e->as.command.verb;
+    const sim_verb verb = e->as.command.verb_id;
     const sim_id node = e->as.command.node;
     const sim_id other = e->as.command.other;
-    if (is(verb, "request") && is_fair(t, MOVE_PROBE_WRITE, 0, 0))
+    if (verb == SIM_VERB_REQUEST && is_fair(t, MOVE_PROBE_WRITE, 0, 0))
         return (search_move){.verb = MOVE_PROBE_WRITE};
-    if (is(verb, "propose") && node && is_fair(t, MOVE_PROBE_PROPOSE, node, 0))
+    if (verb == SIM_VERB_PROPOSE && node && is_fair(t, MOVE_PROBE_PROPOSE, node, 0))
         return (search_move){.verb = MOVE_PROBE_PROPOSE, .node = node};
-    if (is(verb, "read") && node && is_fair(t, read_probe(t, node), node, 0))
+    if (verb == SIM_VERB_READ && node && is_fair(t, read_probe(t, node), node, 0))
         return (search_move){.verb = read_probe(t, node), .node = node};
     for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++) {
         /* The command names the server first, and the leader after `at`. */
         const search_move change = {.verb = changes[i].verb, .node = other, .other = node};
-        if (is(verb, changes[i].command) && search_is_fair(t, &change))
+        if (verb == changes[i].command && search_is_fair(t, &change))
             return change;
     }
     return (search_move){0};
@@ -80,8 +80,10 @@ static bool continues_load(const search_probe_matcher *m, const sim_event *e)
     if (m->wait.probe.verb != MOVE_PROBE_TRANSFER)
         return false;
     if (m->load % 2)
-        return is(e->as.command.verb, "advance") && e->as.command.duration == SEARCH_LOAD_US;
-    return is(e->as.command.verb, "propose") && e->as.command.node == m->wait.probe.node;
+        return e->as.command.verb_id == SIM_VERB_ADVANCE &&
+               e->as.command.duration == SEARCH_LOAD_US;
+    return e->as.command.verb_id == SIM_VERB_PROPOSE &&
+           e->as.command.node == m->wait.probe.node;
 }
 
 /* ---- waits ------------------------------------------------------------------------------- */
@@ -137,13 +139,13 @@ static bool has_changed_members(const search_probe_matcher *m, const sim *t)
 
 static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
-    const char *verb = e->as.command.verb;
+    const sim_verb verb = e->as.command.verb_id;
     const bool is_probe = is(e->as.command.request, "probe");
-    if (is(verb, "never")) {
+    if (verb == SIM_VERB_NEVER) {
         begin_never(m, t, e);
         return;
     }
-    if (is(verb, "await") && has_changed_members(m, t)) {
+    if (verb == SIM_VERB_AWAIT && has_changed_members(m, t)) {
         *m = (search_probe_matcher){.line = e->line, .wait = search_wait_begin(t, &m->effect)};
         m->wait.within = e->as.command.duration;
         return;
@@ -151,12 +153,12 @@ static void observe_command(search_probe_matcher *m, const sim *t, const sim_eve
     if (m->line || m->must_stay_at_heal)
         *m = (search_probe_matcher){.named = m->named,
                                     .must_stay_at_heal =
-                                        is(verb, "heal") ? m->must_stay_at_heal : 0};
-    if (is(verb, "await") && e->as.command.duration) {
+                                        verb == SIM_VERB_HEAL ? m->must_stay_at_heal : 0};
+    if (verb == SIM_VERB_AWAIT && e->as.command.duration) {
         begin_await(m, t, e);
     } else if (continues_load(m, e)) {
         m->load++;
-    } else if (is_probe && is(verb, "transfer") && e->as.command.other) {
+    } else if (is_probe && verb == SIM_VERB_TRANSFER && e->as.command.other) {
         begin_transfer(m, t, e->as.command.node, e->as.command.other);
     } else if (!m->must_stay_at_heal) {
         const search_move move = is_probe ? probe_begun_by(t, e) : (search_move){0};
@@ -165,7 +167,7 @@ static void observe_command(search_probe_matcher *m, const sim *t, const sim_eve
             m->effect = search_effect_probe(t, move.node);
         if (search_is_probe(move.verb))
             m->wait = search_wait_begin(t, &move);
-        else if (is(verb, "propose"))
+        else if (verb == SIM_VERB_PROPOSE)
             note_proposal(m, t, e->as.command.node);
     }
 }
@@ -180,7 +182,7 @@ static bool request_has_failed(const search_probe_matcher *m, const sim *t,
     if (!search_is_probe(verb) || search_wait_is_over(t, &m->wait))
         return false;
     if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
-        return is(part.subject, "leader") && is(part.found, "differs") &&
+        return sim_role_named(part.subject) == SIM_LEADER && is(part.found, "differs") &&
                node == m->wait.probe.other;
     return is(part.subject, "pending") && is(part.about, "probe") &&
            (is(part.found, "pending") || is(part.wanted, "ok"));
@@ -194,7 +196,8 @@ static search_move plain_probe_of(const search_probe_matcher *m, const sim *t,
     const bool differs = is(part.found, "differs");
     if (is(part.subject, "applied") && is(part.wanted, "equal") && differs && m->must_catch_up)
         return (search_move){.verb = MOVE_PROBE_CATCH_UP};
-    if (is(part.subject, "leader") && is(part.found, "holds") && sim_has(m->must_resign, node))
+    if (sim_role_named(part.subject) == SIM_LEADER && is(part.found, "holds") &&
+        sim_has(m->must_resign, node))
         return (search_move){.verb = MOVE_PROBE_RESIGN, .node = node};
     if (is(part.subject, "follows") && differs && sim_has(m->must_follow, node) &&
         is(part.wanted, leader ? sim_name(t, leader) : ""))
@@ -228,8 +231,8 @@ static void observe_failure(search_probe_matcher *m, const sim *t, const sim_eve
                      is(part.wanted, "ok") && search_wait_is_refused(t, &m->wait);
     } else if (m->must_stay) {
         m->wait.probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
-        m->failed = is(part.subject, "leader") && search_wait_is_over(t, &m->wait) &&
-                    !is(part.found, "holds");
+        m->failed = sim_role_named(part.subject) == SIM_LEADER &&
+                    search_wait_is_over(t, &m->wait) && !is(part.found, "holds");
     } else if (m->wait.probe.verb == MOVE_PROBE_EFFECT) {
         m->failed = is(part.subject, "config") && is(part.found, "holds") &&
                     node == m->wait.probe.node && !search_wait_is_over(t, &m->wait) &&
@@ -246,7 +249,7 @@ void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim
         const uint64_t named = m->named;
         observe_command(m, cluster, e);
         m->named = named;
-        m->proposes = is(e->as.command.verb, "propose");
+        m->proposes = e->as.command.verb_id == SIM_VERB_PROPOSE;
     } else if (e->kind == SIM_EVENT_REQUEST && is(e->as.request.name, "probe")) {
         m->wait.request = e->as.request.id;
         m->named = m->proposes ? e->as.request.id : 0;

@@ -64,9 +64,9 @@ static void observe(void *self, const sim_event *e)
         mark(c, LEADER_CRASH, c->leaders & node);
         c->leaders &= ~node;
     } else if (e->kind == SIM_EVENT_DISK) {
-        mark(c, LOST_WRITE, strcmp(e->as.disk.op, "lost") == 0);
-        mark(c, TORN_WRITE, strcmp(e->as.disk.op, "torn") == 0);
-        mark(c, FAILED_WRITE, strcmp(e->as.disk.op, "failed") == 0);
+        mark(c, LOST_WRITE, e->as.disk.op_id == SIM_DISK_OP_LOST);
+        mark(c, TORN_WRITE, e->as.disk.op_id == SIM_DISK_OP_TORN);
+        mark(c, FAILED_WRITE, e->as.disk.op_id == SIM_DISK_OP_FAILED);
     } else if (e->kind == SIM_EVENT_APPLY) {
         mark(c, REPEATED, e->as.apply.session && !e->as.apply.took);
     } else if (e->kind == SIM_EVENT_REQUEST && e->as.request.linearizable) {
@@ -78,8 +78,8 @@ static void observe(void *self, const sim_event *e)
         mark(c, JOINT, e->state.config.outgoing);
         mark(c, LEADER_REMOVED, c->leaders & node & ~e->state.config.voters);
     } else if (e->kind == SIM_EVENT_SNAPSHOT) {
-        mark(c, INSTALLED, strcmp(e->as.snapshot.op, "installed") == 0);
-        mark(c, RESTORED, strcmp(e->as.snapshot.op, "restored") == 0);
+        mark(c, INSTALLED, e->as.snapshot.op_id == SIM_SNAPSHOT_OP_INSTALLED);
+        mark(c, RESTORED, e->as.snapshot.op_id == SIM_SNAPSHOT_OP_RESTORED);
     }
 }
 

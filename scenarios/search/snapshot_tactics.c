@@ -59,7 +59,7 @@ static bool has_snapshot_for(const search_generator *g, sim_id id)
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(g->player.cluster, &cursor, &queued);)
         if (queued.message->to == id &&
-            strstr(engine->types[queued.message->type].name, "Snap"))
+            sim_message_kind_of(engine, queued.message->type).topic == SIM_RPC_SNAPSHOT)
             return true;
     return false;
 }

@@ -61,18 +61,18 @@ static bool is_legal_heartbeat(const sim *t, const sim_message *m)
     search_move move = {.verb = MOVE_INJECT, .node = m->from, .other = m->to};
     sim_message_describe(engine, m, read_heartbeat_field, &move);
     return move.verb == MOVE_INJECT && m->term == sim_view_of(t, m->from)->term &&
-           strcmp(engine->types[m->type].name, "AppendEntries") == 0 &&
+           sim_is_request(sim_message_kind_of(engine, m->type), SIM_RPC_APPEND) &&
            search_is_fair(t, &move);
 }
 
 static bool loses_durable_data(const sim_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART)
-        return e->as.lifecycle.how && strcmp(e->as.lifecycle.how, "wiped") == 0;
+        return e->as.lifecycle.how_id == SIM_HOW_WIPED;
     /* A torn write without a number hits an entry that was durable already. */
     return e->kind == SIM_EVENT_DISK && !e->as.disk.write &&
            !e->as.disk.what && /* a node with a damaged vote or snapshot does not start */
-           (strcmp(e->as.disk.op, "torn") == 0 || strcmp(e->as.disk.op, "damaged") == 0);
+           (e->as.disk.op_id == SIM_DISK_OP_TORN || e->as.disk.op_id == SIM_DISK_OP_DAMAGED);
 }
 
 static search_excuse excuse_of(const sim *t, const sim_event *e)

@@ -76,13 +76,13 @@ void sim_check_keep_all(sim_check *c)
 
 static bool rare_disk(sim_check *c, const sim_event *n)
 {
-    const char *op = n->as.disk.op;
+    const sim_disk_op op = n->as.disk.op_id;
     /* A write that is torn was not durable, unless the disk had nothing left to do. */
-    if ((strcmp(op, "damaged") == 0 && !n->as.disk.what) || /* else it will not start */
-        (strcmp(op, "torn") == 0 && !n->as.disk.write))
+    if ((op == SIM_DISK_OP_DAMAGED && !n->as.disk.what) || /* else it will not start */
+        (op == SIM_DISK_OP_TORN && !n->as.disk.write))
         check_disk_damaged(&c->at[n->node]);
     /* One that leaves some of its entries has done its truncation. */
-    if (strcmp(op, "torn") == 0 && n->as.disk.write && n->as.disk.n &&
+    if (op == SIM_DISK_OP_TORN && n->as.disk.write && n->as.disk.n &&
         !n->as.disk.snapshot.index)
         sim_check_durable(c, n->node, n->as.disk.write, true, 0);
     return true;

@@ -108,11 +108,11 @@ bool sim_check_rare(sim_check *c, const sim_event *n);
 
 SIM_INLINE bool sim_check_disk(sim_check *c, const sim_event *n)
 {
-    const char *op = n->as.disk.op; /* submitted and durable are nearly all */
-    if (op[0] == 's' && op[1] == 'u')
+    const sim_disk_op op = n->as.disk.op_id; /* submitted and durable are nearly all */
+    if (op == SIM_DISK_OP_SUBMITTED)
         return sim_check_submitted(c, n->seq, n->node, n->as.disk.write,
-                                   n->as.disk.what && n->as.disk.what[0] == 'c');
-    if (op[0] == 'd' && op[1] == 'u')
+                                   n->as.disk.what_id == SIM_DISK_WHAT_CONTINUED);
+    if (op == SIM_DISK_OP_DURABLE)
         return sim_check_durable(c, n->node, n->as.disk.write,
                                  n->state.changed & SIM_STATE_DURABLE, n->state.durable);
     const sim_event whole = *n;

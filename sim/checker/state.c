@@ -238,15 +238,15 @@ static bool unreadable(sim_check *c, const sim_event *event)
 
 bool check_snapshot(sim_check *c, const sim_event *event)
 {
-    const char *op = event->as.snapshot.op;
+    const sim_snapshot_op op = event->as.snapshot.op_id;
     const sim_entry_id p =
         check_rank_committed(c, &c->at[event->node], event->as.snapshot.last);
-    if (strcmp(op, "taken") == 0)
+    if (op == SIM_SNAPSHOT_OP_TAKEN)
         return taken(c, event->node, p, event->seq);
-    if (strcmp(op, "arrived") == 0)
+    if (op == SIM_SNAPSHOT_OP_ARRIVED)
         return arrived(c, event->node, p, event->state.last, event->seq) &&
                (!event->as.snapshot.wrong || unreadable(c, event));
-    if (strcmp(op, "installed") == 0 || strcmp(op, "restored") == 0)
+    if (op == SIM_SNAPSHOT_OP_INSTALLED || op == SIM_SNAPSHOT_OP_RESTORED)
         return restored(c, event);
     return true; /* a part of one */
 }

@@ -289,11 +289,12 @@ bool sim_shutdown(sim *t, sim_id node, sim_error *error)
     return sim_finish(t, error);
 }
 
-static void emit_record(sim *t, sim_id node, const char *op, sim_disk_record record)
+static void emit_record(sim *t, sim_id node, sim_disk_op op, sim_disk_record record)
 {
     sim_event event;
-    sim_event_disk(&event, node, op, &(const sim_write){0}, t->command);
-    event.as.disk.what = record == SIM_RECORD_VOTE ? "vote" : "snapshot";
+    sim_event_disk(&event, node, op,
+                   record == SIM_RECORD_VOTE ? SIM_DISK_WHAT_VOTE : SIM_DISK_WHAT_SNAPSHOT,
+                   &(const sim_write){0}, t->command);
     sim_emit(t, &event);
 }
 
@@ -310,7 +311,7 @@ bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
     /* Unlike the end of a log, neither record can be dropped and fetched again: the node could
      * vote twice, or it would have a log without its beginning. */
     if (!wiped && (n->disk.vote_damaged || n->disk.snapshot_damaged)) {
-        emit_record(t, node, "corrupt",
+        emit_record(t, node, SIM_DISK_OP_CORRUPT,
                     n->disk.vote_damaged ? SIM_RECORD_VOTE : SIM_RECORD_SNAPSHOT);
         return true;
     }
@@ -416,7 +417,7 @@ bool sim_disk_hold(sim *t, sim_id node, sim_error *error)
     if (n->disk.held)
         return sim_fail(error, "the disk of %s is held already", t->names[node]);
     n->disk.held = true;
-    sim_emit_disk(t, node, "held", NULL, t->command);
+    sim_emit_disk(t, node, SIM_DISK_OP_HELD, NULL, t->command);
     return true;
 }
 
@@ -428,7 +429,7 @@ bool sim_disk_release(sim *t, sim_id node, sim_error *error)
     if (!n->disk.held)
         return sim_fail(error, "the disk of %s is not held", t->names[node]);
     n->disk.held = false;
-    sim_emit_disk(t, node, "released", NULL, t->command);
+    sim_emit_disk(t, node, SIM_DISK_OP_RELEASED, NULL, t->command);
     sim_input_disk(t, n, true);
     return sim_finish(t, error);
 }
@@ -449,10 +450,10 @@ bool sim_disk_sync(sim *t, sim_id node, sim_error *error)
 
 void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow)
 {
-    static const char *const ops[] = {[SIM_DISK_OK] = "ok",
-                                      [SIM_DISK_FAIL] = "fail",
-                                      [SIM_DISK_FULL] = "full",
-                                      [SIM_DISK_SLOW] = "slow"};
+    static const sim_disk_op ops[] = {[SIM_DISK_OK] = SIM_DISK_OP_OK,
+                                      [SIM_DISK_FAIL] = SIM_DISK_OP_FAIL,
+                                      [SIM_DISK_FULL] = SIM_DISK_OP_FULL,
+                                      [SIM_DISK_SLOW] = SIM_DISK_OP_SLOW};
     sim_node *n = movable(t, node, NULL);
     if (!n)
         return;
@@ -478,7 +479,7 @@ bool sim_disk_corrupt(sim *t, sim_id node, uint64_t index, sim_error *error)
     }
     sim_disk_damage(&n->disk, &t->arena, index);
     const sim_write hit = {.index = index, .n = 1};
-    sim_emit_disk(t, node, "damaged", &hit, t->command);
+    sim_emit_disk(t, node, SIM_DISK_OP_DAMAGED, &hit, t->command);
     if (n->lifecycle == SIM_CRASHED)
         sim_node_inspect_disk(t, n);
     return true;
@@ -500,16 +501,16 @@ bool sim_disk_corrupt_record(sim *t, sim_id node, sim_disk_record record, sim_er
         return false;
     }
     *(record == SIM_RECORD_VOTE ? &n->disk.vote_damaged : &n->disk.snapshot_damaged) = true;
-    emit_record(t, node, "damaged", record);
+    emit_record(t, node, SIM_DISK_OP_DAMAGED, record);
     return true;
 }
 
 /* Not the disk is held or released, but what the node learns of it. */
-static void emit_persisted(sim *t, sim_id node, const char *op)
+static void emit_persisted(sim *t, sim_id node, sim_disk_op op)
 {
     sim_event event;
-    sim_event_disk(&event, node, op, &(const sim_write){0}, t->command);
-    event.as.disk.what = "persisted";
+    sim_event_disk(&event, node, op, SIM_DISK_WHAT_PERSISTED, &(const sim_write){0},
+                   t->command);
     sim_emit(t, &event);
 }
 
@@ -521,7 +522,7 @@ bool sim_persisted_hold(sim *t, sim_id node, sim_error *error)
     if (n->notify_held)
         return sim_fail(error, "what %s hears of its disk is held already", t->names[node]);
     sim_notifications_hold(t, n);
-    emit_persisted(t, node, "held");
+    emit_persisted(t, node, SIM_DISK_OP_HELD);
     return true;
 }
 
@@ -533,7 +534,7 @@ bool sim_persisted_release(sim *t, sim_id node, sim_error *error)
     if (!n->notify_held)
         return sim_fail(error, "what %s hears of its disk is not held", t->names[node]);
     n->notify_held = false;
-    emit_persisted(t, node, "released");
+    emit_persisted(t, node, SIM_DISK_OP_RELEASED);
     sim_input_disk(t, n, false);
     return sim_finish(t, error);
 }

@@ -73,14 +73,9 @@ static void read_reply_field(void *to, const sim_field *f)
     }
 }
 
-static bool never_supports(const char *type)
+static bool never_supports(sim_message_kind kind)
 {
-    static const char *const types[] = {"RequestVote", "AppendEntries", "InstallSnapshot",
-                                        "PreVote",     "PreVoteReply",  "TimeoutNow"};
-    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-        if (strcmp(type, types[i]) == 0)
-            return true;
-    return false;
+    return kind.rpc == SIM_RPC_PRE_VOTE || (kind.rpc != SIM_RPC_OTHER && !kind.reply);
 }
 
 /* A hosted engine need not have claims, or may have them for only some of its messages. */
@@ -88,11 +83,11 @@ static void remember_unclaimed(const sim *t, const sim_node *node, const sim_eve
 {
     sim_annotations *a = node->annotations;
     const sim_message *m = event->as.message.message;
-    const char *type = t->engine->types[m->type].name;
-    if (never_supports(type))
+    const sim_message_kind kind = sim_message_kind_of(t->engine, m->type);
+    if (never_supports(kind))
         return;
-    const bool is_vote = strcmp(type, "RequestVoteReply") == 0;
-    const bool is_ack = strcmp(type, "AppendEntriesReply") == 0;
+    const bool is_vote = sim_is_reply(kind, SIM_RPC_VOTE);
+    const bool is_ack = sim_is_reply(kind, SIM_RPC_APPEND);
     reply_fields reply = {0};
     if (is_vote || is_ack)
         sim_message_describe(t->engine, m, read_reply_field, &reply);
@@ -233,14 +228,18 @@ static bool is_stored_leader(const sim *t, const sim_event *vote)
 
 void sim_annotate(sim *t, sim_event *event)
 {
-    if (!event->node)
+    if (!event->node) {
+        sim_event_identify(event->kind, &event->as); /* a command */
         return;
+    }
     sim_node *node = sim_node_at(t, event->node);
     sim_annotations *a = annotations_of(t, node);
     if (event->kind == SIM_EVENT_VOTE)
         event->as.vote.leads = is_stored_leader(t, event);
     else if (event->kind == SIM_EVENT_ROLE)
         event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
+    else if (event->kind >= SIM_EVENT_CRASH && event->kind <= SIM_EVENT_RESUME)
+        sim_event_identify(event->kind, &event->as);
     if (event->kind == SIM_EVENT_SEND && t->engine->message_reason &&
         !event->as.message.forged) {
         event->as.message.why = t->engine->message_reason(event->as.message.message);

@@ -166,10 +166,10 @@ const char *sim_config_text(sim *t, const sim_membership *m)
     return t->config.at ? t->config.at : "";
 }
 
-uint64_t sim_emit_disk(sim *t, sim_id node, const char *op, const sim_write *w, uint64_t cause)
+uint64_t sim_emit_disk(sim *t, sim_id node, sim_disk_op op, const sim_write *w, uint64_t cause)
 {
     sim_event event;
-    sim_event_disk(&event, node, op, w ? w : &(const sim_write){0}, cause);
+    sim_event_disk(&event, node, op, SIM_DISK_WHAT_OTHER, w ? w : &(const sim_write){0}, cause);
     return sim_emit(t, &event);
 }
 

@@ -225,12 +225,14 @@ SIM_INLINE uint64_t sim_emit(sim *t, sim_event *n)
 }
 
 /* Begins an event about a write. */
-SIM_INLINE void sim_event_disk(sim_event *event, sim_id node, const char *op,
-                               const sim_write *w, uint64_t cause)
+SIM_INLINE void sim_event_disk(sim_event *event, sim_id node, sim_disk_op op,
+                               sim_disk_what what, const sim_write *w, uint64_t cause)
 {
     sim_event_begin(event, SIM_EVENT_DISK, node, cause);
-    event->as.disk.op = op;
-    event->as.disk.what = NULL;
+    event->as.disk.op = sim_disk_op_name(op);
+    event->as.disk.op_id = op;
+    event->as.disk.what = sim_disk_what_name(what);
+    event->as.disk.what_id = what;
     event->as.disk.write = w->number;
     event->as.disk.hard_state = w->hard_state;
     event->as.disk.term = w->term;
@@ -242,7 +244,7 @@ SIM_INLINE void sim_event_disk(sim_event *event, sim_id node, const char *op,
     event->as.disk.up_to = (sim_entry_id){0};
 }
 /* w may be NULL: it is no write that the event is about. */
-uint64_t sim_emit_disk(sim *t, sim_id node, const char *op, const sim_write *w, uint64_t cause);
+uint64_t sim_emit_disk(sim *t, sim_id node, sim_disk_op op, const sim_write *w, uint64_t cause);
 /* Something about a node that no other kind of event says. */
 void sim_remark_on(sim *t, sim_id node, const char *text, uint64_t cause);
 

@@ -32,16 +32,13 @@ const char *sim_status_name(sim_status status)
 static const char *const roles[] = {SIM_ROLES(SIM_NAME) NULL};
 static const char *const observations[] = {SIM_OBSERVATIONS(SIM_NAME) NULL};
 static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
+static const char *const disk_ops[] = {SIM_DISK_OPS(SIM_NAME) NULL};
+static const char *const disk_subjects[] = {SIM_DISK_SUBJECTS(SIM_NAME) NULL};
+static const char *const snapshot_ops[] = {SIM_SNAPSHOT_OPS(SIM_NAME) NULL};
+static const char *const command_ops[] = {SIM_COMMAND_OPS(SIM_NAME) NULL};
 #undef SIM_NAME
 static const char *const timers[] = {"election", "heartbeat", "wake", NULL};
 static const char *const section_roles[] = {"section", "prepare", NULL};
-static const char *const disk_ops[] = {
-    "submitted", "durable", "lost",     "failed", "torn", "notified", "discarded", "corrupt",
-    "damaged",   "held",    "released", "ok",     "fail", "full",     "slow",      NULL};
-static const char *const snapshot_ops[] = {"taken",     "chunk",    "arrived",
-                                           "installed", "restored", NULL};
-static const char *const command_ops[] = {"hold", "release", "fail_app", "mend_app",
-                                          "let",  "link",    "option",   NULL};
 
 /* clang-format off */
 /* A value and its member in a sim_event, sim_message or sim_state; then its meaning and options. */
@@ -189,7 +186,7 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released; "
             "continued: the same step submits another write; vote, snapshot: this record is "
             "damaged, and corrupt means that the node refuses to start",
-            USUAL("persisted", "continued", "vote", "snapshot"))),
+            .usual = disk_subjects)),
     KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
         HOW("torn", "shutdown", "disk failed", "disk full")),
     KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",

@@ -8,6 +8,7 @@
 #ifndef SIM_EVENT_EVENT_H
 #define SIM_EVENT_EVENT_H
 #include "sim/engine.h"
+#include "sim/event/words.h"
 #include "sim/message.h"
 #include "sim/types.h"
 
@@ -239,9 +240,12 @@ typedef union sim_event_data {
         sim_entry_id snapshot;       /* stands for the log up to there; 0@0: none */
         uint64_t truncate, index, n; /* entries index.. index+n-1; truncate 0: none */
         sim_entry_id up_to;          /* "notified"; else 0@0 */
+        sim_disk_op op_id;           /* op and what as enums (words.h) */
+        sim_disk_what what_id;
     } disk;
     struct {             /* CRASH, RESTART, PAUSE, RESUME */
         const char *how; /* "torn", "wiped", …, or NULL */
+        sim_how how_id;
     } lifecycle, life; /* life: alias */
     struct {               /* PARTITION, HEAL: the links that changed */
         const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */
@@ -274,6 +278,7 @@ typedef union sim_event_data {
         uint64_t bytes, offset;
         uint64_t hash;     /* installed, restored: of the application's state, as in apply */
         const char *wrong; /* the same; arrived: why the application cannot read it */
+        sim_snapshot_op op_id;
     } snapshot;
     struct { /* CONFIG */
         sim_membership now;
@@ -302,6 +307,8 @@ typedef union sim_event_data {
         const char *name;           /* `let`: it now stands for the nodes of `on` */
         const char *loss, *latency; /* `link`: "20%", "50ms..200ms" or "default"; NULL: kept */
         const char *options;        /* of the nodes of `on`: "pre_vote on, heartbeat 20ms" */
+        sim_verb verb_id;           /* of `verb`, or else of the first word of the text */
+        sim_command_op op_id;       /* of head.op */
     } command;
 } sim_event_data;
 
@@ -334,6 +341,10 @@ void sim_event_describe(const sim_engine *engine, const sim_event *n, sim_field_
 /* The same for the state delta: role, term, vote, leader, commit, applied, last, durable,
  * config, snapshot; only what changed. */
 void sim_state_describe(const sim_state *s, sim_field_fn *fn, void *to);
+
+/* Sets the enums of words.h from their texts.  The events of the simulator and of a trace have
+ * them already. */
+void sim_event_identify(sim_event_kind kind, sim_event_data *as);
 
 const char *sim_event_kind_name(sim_event_kind kind);
 const char *sim_status_name(sim_status status);

@@ -151,7 +151,7 @@ static void tear(sim *t, sim_node *n, uint64_t cause)
     if (d->done < d->submitted)
         w = *sim_disk_first(d);
     sim_disk_tear(d, &t->arena, keep);
-    sim_emit_disk(t, n->id, "torn", &w, cause);
+    sim_emit_disk(t, n->id, SIM_DISK_OP_TORN, &w, cause);
 }
 
 /* What the disk had not done is lost; a torn write has an event of its own. */
@@ -159,7 +159,7 @@ static void emit_lost(sim *t, sim_node *n, bool torn, uint64_t cause)
 {
     sim_disk *d = &n->disk;
     for (uint64_t i = d->done + 1 + torn; i <= d->submitted; i++)
-        sim_emit_disk(t, n->id, "lost", sim_disk_write(d, i), cause);
+        sim_emit_disk(t, n->id, SIM_DISK_OP_LOST, sim_disk_write(d, i), cause);
 }
 
 /* A torn write that leaves some of its entries has also written its vote (sim_disk_tear). */
@@ -214,7 +214,8 @@ static void mend_disk(sim *t, sim_node *n, uint64_t cause)
     if (sound < sim_disk_last(d) || torn) {
         const bool tail = torn && sound + 1 >= sim_disk_last(d);
         const sim_write gone = {.truncate = sound < sim_disk_last(d) ? sound + 1 : 0};
-        sim_emit_disk(t, n->id, tail ? "discarded" : "corrupt", &gone, cause);
+        sim_emit_disk(t, n->id, tail ? SIM_DISK_OP_DISCARDED : SIM_DISK_OP_CORRUPT, &gone,
+                      cause);
     }
     sim_disk_cut(d, sound);
 }

@@ -71,7 +71,8 @@ sim_persisted sim_notify_next(sim *t, sim_node *n)
     if (n->notification_queued == next.seq)
         n->notification_queued = 0;
     sim_event event;
-    sim_event_disk(&event, n->id, "notified", &next.write, next.durable);
+    sim_event_disk(&event, n->id, SIM_DISK_OP_NOTIFIED, SIM_DISK_WHAT_OTHER, &next.write,
+                   next.durable);
     event.as.disk.snapshot = next.snapshot;
     event.as.disk.up_to = next.up_to;
     return (sim_persisted){

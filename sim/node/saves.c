@@ -31,7 +31,7 @@ static uint32_t last_atomic_save(const sim_engine *engine, const sim_actions *to
 static bool claims_votes(const sim_engine *engine)
 {
     for (uint32_t type = 0; engine->message_claim && type < engine->type_count; type++)
-        if (strcmp(engine->types[type].name, "RequestVoteReply") == 0)
+        if (sim_is_reply(sim_message_kind_of(engine, type), SIM_RPC_VOTE))
             return true;
     return false;
 }

@@ -81,11 +81,12 @@ static void plan_snapshot(sim_node *n, uint64_t behind)
 
 /* ---- taking snapshots ---------------------------------------------------------------- */
 
-static void begin_event(sim_event *event, const sim_node *n, const char *op, sim_entry_id last,
-                        uint64_t bytes, uint64_t cause)
+static void begin_event(sim_event *event, const sim_node *n, sim_snapshot_op op,
+                        sim_entry_id last, uint64_t bytes, uint64_t cause)
 {
     sim_event_begin(event, SIM_EVENT_SNAPSHOT, n->id, cause);
-    event->as.snapshot.op = op;
+    event->as.snapshot.op = sim_snapshot_op_name(op);
+    event->as.snapshot.op_id = op;
     event->as.snapshot.last = last;
     event->as.snapshot.bytes = bytes;
     event->as.snapshot.offset = 0;
@@ -126,7 +127,7 @@ void sim_snapshot_compact(sim *t, sim_node *n, const sim_action *a, uint64_t cau
     n->taking = NULL;
     write_snapshot(t, n, sim_snapshot_data_hold(n->snapshot_data), a, false, cause);
     sim_event event;
-    begin_event(&event, n, "taken", a->point, n->snapshot_data->n, cause);
+    begin_event(&event, n, SIM_SNAPSHOT_OP_TAKEN, a->point, n->snapshot_data->n, cause);
     event.state.changed = SIM_STATE_SNAPSHOT;
     event.state.snapshot = a->point;
     sim_emit(t, &event);
@@ -142,7 +143,7 @@ void sim_snapshot_chunk(sim *t, sim_node *n, const sim_action *a, uint64_t cause
     if (a->n_bytes && a->offset == n->arriving.len)
         sim_text_add(&n->arriving, (const char *)a->bytes, a->n_bytes);
     sim_event event;
-    begin_event(&event, n, "chunk", a->point, a->n_bytes, cause);
+    begin_event(&event, n, SIM_SNAPSHOT_OP_CHUNK, a->point, a->n_bytes, cause);
     event.as.snapshot.offset = a->offset;
     sim_emit(t, &event);
 }
@@ -156,7 +157,7 @@ void sim_snapshot_install(sim *t, sim_node *n, const sim_action *a, uint64_t cau
     sim_text_clear(&n->arriving);
     const bool readable = is_readable(t, snapshot_data);
     sim_event event;
-    begin_event(&event, n, "arrived", a->point, snapshot_data->n, cause);
+    begin_event(&event, n, SIM_SNAPSHOT_OP_ARRIVED, a->point, snapshot_data->n, cause);
     if (!readable)
         event.as.snapshot.wrong = unreadable;
     event.state.changed = SIM_STATE_SNAPSHOT | SIM_STATE_COMMIT | SIM_STATE_LAST;
@@ -195,7 +196,8 @@ sim_snapshot_data *sim_snapshot_installed(sim *t, sim_node *n, sim_event *event,
     n->applied = n->snapshot_data->last.index;
     n->installing = n->app_stuck = false;
     plan_snapshot(n, n->applied);
-    begin_event(event, n, "installed", n->snapshot_data->last, n->snapshot_data->n, cause);
+    begin_event(event, n, SIM_SNAPSHOT_OP_INSTALLED, n->snapshot_data->last,
+                n->snapshot_data->n, cause);
     event->as.snapshot.hash = t->app->hash(n->app);
     event->as.snapshot.wrong = wrong;
     event->state.changed = SIM_STATE_APPLIED;
@@ -218,7 +220,8 @@ void sim_app_boot(sim *t, sim_node *n, uint64_t cause)
     if (!snapshot_data)
         return;
     sim_event event;
-    begin_event(&event, n, "restored", snapshot_data->last, snapshot_data->n, cause);
+    begin_event(&event, n, SIM_SNAPSHOT_OP_RESTORED, snapshot_data->last, snapshot_data->n,
+                cause);
     event.as.snapshot.hash = t->app->hash(n->app);
     event.as.snapshot.wrong = wrong;
     sim_emit(t, &event);

@@ -20,7 +20,7 @@ void sim_storage_schedule(sim *t, sim_node *n)
     queue_disk(t, n);
 }
 
-SIM_INLINE void submit(sim *t, sim_node *n, const char *what, uint64_t cause)
+SIM_INLINE void submit(sim *t, sim_node *n, sim_disk_what what, uint64_t cause)
 {
     sim_disk *d = &n->disk;
     sim_write *w = sim_disk_close(d);
@@ -32,21 +32,20 @@ SIM_INLINE void submit(sim *t, sim_node *n, const char *what, uint64_t cause)
         w->due = d->last_due;
     d->last_due = w->due;
     sim_event event;
-    sim_event_disk(&event, n->id, "submitted", w, cause);
-    event.as.disk.what = what;
+    sim_event_disk(&event, n->id, SIM_DISK_OP_SUBMITTED, what, w, cause);
     w->event_seq = sim_emit(t, &event);
     queue_disk(t, n);
 }
 
 void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
 {
-    submit(t, n, NULL, cause);
+    submit(t, n, SIM_DISK_WHAT_OTHER, cause);
 }
 
 /* The built-in core reports its membership before each write, so it needs no mark. */
 void sim_storage_submit_part(sim *t, sim_node *n, uint64_t cause)
 {
-    submit(t, n, t->hosted ? "continued" : NULL, cause);
+    submit(t, n, t->hosted ? SIM_DISK_WHAT_CONTINUED : SIM_DISK_WHAT_OTHER, cause);
 }
 
 /* Practice: failing disks.  Scenarios: log/failing_disk_stops_the_leader,
@@ -70,7 +69,7 @@ const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
     const sim_write *w = sim_disk_first(d);
     const char *why = why_fails(d, w);
     if (why) {
-        *seq = sim_emit_disk(t, n->id, "failed", w, w->event_seq);
+        *seq = sim_emit_disk(t, n->id, SIM_DISK_OP_FAILED, w, w->event_seq);
         return why;
     }
     if (d->queued_seq == w->seq)
@@ -79,7 +78,7 @@ const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
     sim_disk_complete(d, &low);
     const bool log = w->truncate || w->n || (w->snapshot_data && w->installs);
     sim_event event;
-    sim_event_disk(&event, n->id, "durable", w, w->event_seq);
+    sim_event_disk(&event, n->id, SIM_DISK_OP_DURABLE, SIM_DISK_WHAT_OTHER, w, w->event_seq);
     if (log) {
         event.state.changed = SIM_STATE_DURABLE;
         event.state.durable = sim_disk_last(d);

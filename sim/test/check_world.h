@@ -86,6 +86,7 @@ static inline void tell(world *w, sim_id id, sim_event_kind kind, sim_event n)
     n.seq = ++w->seq;
     n.kind = kind;
     n.node = id;
+    sim_event_identify(kind, &n.as);
     if (w->violated || sim_check_event(w->check, &n))
         return;
     w->violated = true;

@@ -45,6 +45,7 @@ foreach header : [
   'scenarios/lang/scenario.h', 'scenarios/run/run.h',
   'sim/app.h', 'sim/engine.h', 'sim/message.h', 'sim/options.h', 'sim/outbox.h', 'sim/sim.h',
   'sim/types.h', 'sim/engine_layout.h', 'sim/note.h', 'sim/event/event.h',
+  'sim/event/words.h', 'sim/message_kind.h',
   'sim/base/arena.h', 'sim/base/hints.h', 'sim/base/pool.h', 'sim/base/text.h',
   'tests/suite.h', # for docs/examples/partitioned_leader.c
   'traces/trace.h',

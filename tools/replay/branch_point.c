@@ -374,8 +374,8 @@ static bool split_settle(splitter *s)
 
 static bool split_time(splitter *s)
 {
-    const bool awaits = strcmp(s->command.verb, "await") == 0;
-    const bool never = strcmp(s->command.verb, "never") == 0;
+    const bool awaits = s->command.verb == SIM_VERB_AWAIT;
+    const bool never = s->command.verb == SIM_VERB_NEVER;
     sim_text line = {0};
     if (s->failed && s->seq == s->last && !never) { /* the rest gets the whole time again */
         add_timed(s, &line, true, s->command.amount);

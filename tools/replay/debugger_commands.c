@@ -367,7 +367,7 @@ bool debugger_explain_wait(debugger *d)
     trace_waiting why;
     const bool stuck = trace_ends_stuck(d->trace, &why) ||
                        (debugger_has_failure(d->trace) && !d->trace->first_failure &&
-                        trace_why_command_waits(d->trace, "elect", &why));
+                        trace_why_command_waits(d->trace, SIM_VERB_ELECT, &why));
     if (stuck)
         add_waiting(d, &why);
     return stuck;

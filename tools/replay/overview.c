@@ -22,11 +22,11 @@ static uint8_t look_of(const trace_node *node)
 {
     if (node->crashed || node->paused)
         return node->crashed ? DOWN : PAUSED;
-    if (strcmp(node->role, "follower") == 0)
+    if (node->role_id == SIM_FOLLOWER)
         return FOLLOWER;
-    if (strcmp(node->role, "leader") == 0)
+    if (node->role_id == SIM_LEADER)
         return LEADER;
-    if (strcmp(node->role, "learner") == 0)
+    if (node->role_id == SIM_LEARNER)
         return LEARNER;
     return node->unknown & SIM_STATE_ROLE ? UNKNOWN : CANDIDATE;
 }

@@ -61,9 +61,8 @@ static void refresh_view(probe *p, sim_id node, uint32_t changed)
 {
     const trace_node *from = &p->model_nodes[node - 1];
     sim_view *view = &p->nodes[node].view;
-    for (sim_role role = 0; changed & SIM_STATE_ROLE && role < SIM_ROLE_COUNT; role++)
-        if (strcmp(sim_role_name(role), from->crashed ? "follower" : from->role) == 0)
-            view->role = role;
+    if (changed & SIM_STATE_ROLE && (from->crashed || from->role_id != TRACE_ROLE_UNKNOWN))
+        view->role = from->crashed ? SIM_FOLLOWER : from->role_id;
     if (changed & (SIM_STATE_VOTE | SIM_STATE_LEADER)) {
         view->vote = id_of(p, from->vote);
         view->leader = id_of(p, from->leader);

@@ -151,7 +151,7 @@ static void add_crash(report *r)
 static bool ends_with_long_wait(const trace *t)
 {
     const trace_event *last = trace_last_command(t);
-    return (trace_command_is(last, "advance") || trace_command_is(last, "never")) &&
+    return (trace_verb(last) == SIM_VERB_ADVANCE || trace_verb(last) == SIM_VERB_NEVER) &&
            t->footer.at_us - last->at_us >= TRACE_STUCK_US;
 }
 

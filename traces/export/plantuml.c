@@ -65,7 +65,7 @@ static void put_label(writer *w, const statement *x, const char *style, const ch
 
 static const char *role_fill(const node_state *n)
 {
-    return fills[n->down ? LOOK_TROUBLE : look_of_role(n->role)];
+    return fills[n->down ? LOOK_TROUBLE : look_of_role(n->role_id)];
 }
 
 /* Every page repeats the participants, so with several pages the roles stand with the logs. */

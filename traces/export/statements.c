@@ -145,7 +145,7 @@ static bool is_outdated(const builder *b, const message *x)
         return false;
     const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
     return !then || now->down != then->down || now->term != then->term ||
-           strcmp(now->role, then->role) != 0;
+           now->role_id != then->role_id;
 }
 
 /* One arrow for all messages of the moment that come from this column. */

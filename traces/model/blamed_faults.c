@@ -83,7 +83,10 @@ static void remember_faults(fault_history *h, const trace_event *e)
     } else if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_RESUME) {
         server->started = e->seq;
     } else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write) {
-        server->disk = trace_disk_is(e, "ok") || trace_disk_is(e, "released") ? 0 : e->seq;
+        server->disk =
+            trace_disk_op(e) == SIM_DISK_OP_OK || trace_disk_op(e) == SIM_DISK_OP_RELEASED
+                ? 0
+                : e->seq;
     } else if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND) {
         server->heard = e->seq;
     } else if (e->kind == SIM_EVENT_DROP && entries_of(e)) {
@@ -169,8 +172,8 @@ static void blame_message_fault(fault_history *h, const trace_event *e)
 /* A clock has no events. Its faults can only explain what is decided by time: a lease. */
 static bool moves_clock_of_read(const fault_history *h, const trace_event *e)
 {
-    return (trace_command_is(e, "skew") || trace_command_is(e, "drift")) && h->d->facts[1] &&
-           h->t->events[h->d->facts[1] - 1].kind == SIM_EVENT_RESPONSE;
+    return (trace_verb(e) == SIM_VERB_SKEW || trace_verb(e) == SIM_VERB_DRIFT) &&
+           h->d->facts[1] && h->t->events[h->d->facts[1] - 1].kind == SIM_EVENT_RESPONSE;
 }
 
 void blamed_faults_add(const trace *t, trace_dependencies *d)

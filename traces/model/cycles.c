@@ -199,9 +199,9 @@ static void count_in_turn(const finder *f, trace_cycle *c, const trace_event *e)
     const bool elects = is_election(f, e, false);
     const trace_event *cause = elects && e->cause ? &f->t->events[e->cause - 1] : NULL;
     c->elections += elects;
-    c->timed_elections += elects && !trace_command_is(cause, "timeout") &&
-                          !trace_command_is(cause, "elect") &&
-                          !trace_command_is(cause, "campaign");
+    c->timed_elections += elects && trace_verb(cause) != SIM_VERB_TIMEOUT &&
+                          trace_verb(cause) != SIM_VERB_ELECT &&
+                          trace_verb(cause) != SIM_VERB_CAMPAIGN;
     c->attempts += e->kind == SIM_EVENT_REQUEST;
     if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
         c->term = e->as->term.to;
@@ -297,8 +297,10 @@ static const char *turn_detail(const trace_event *e)
     if (e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_NOTE)
         return e->kind == SIM_EVENT_NOTE ? as->text.text : as->snapshot.op;
     if (e->kind == SIM_EVENT_DISK)
-        return trace_disk_is(e, "submitted") || trace_disk_is(e, "durable") ? NULL
-                                                                            : as->disk.op;
+        return trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ||
+                       trace_disk_op(e) == SIM_DISK_OP_DURABLE
+                   ? NULL
+                   : as->disk.op;
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         return trace_or_empty(as->lifecycle.how);
     return e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_COMMIT ||
@@ -565,7 +567,7 @@ static bool is_requested_example(finder *f, const trace_event *e)
 {
     if (e->kind != SIM_EVENT_TIMER || !e->cause || !e->node_id ||
         sim_has(f->has_example, e->node_id) ||
-        !trace_command_is(&f->t->events[e->cause - 1], "heartbeat"))
+        trace_verb(&f->t->events[e->cause - 1]) != SIM_VERB_HEARTBEAT)
         return false;
     f->has_example |= sim_one(e->node_id);
     return !e->as->timer.ignored;
@@ -689,7 +691,7 @@ static bool is_timed_heartbeat(const finder *f, const exchange *x)
 {
     const trace_event *e = x->first;
     if (e->kind != SIM_EVENT_TIMER || !x->requests ||
-        (e->cause && trace_command_is(&f->t->events[e->cause - 1], "heartbeat")))
+        (e->cause && trace_verb(&f->t->events[e->cause - 1]) == SIM_VERB_HEARTBEAT))
         return false;
     return e->as->timer.timer == SIM_TIMER_HEARTBEAT ||
            (e->as->timer.timer == SIM_TIMER_WAKE && !x->beyond_beating);

@@ -209,6 +209,8 @@ static void keep_event(trace *t, const trace_record *record)
         kept.state.config = from->state.config;
     if (sim_event_is_message(from->kind))
         kept.as.message.message = from->as.message.message;
+    else
+        sim_event_identify(from->kind, &kept.as);
     if (from->kind == SIM_EVENT_SEND) {
         kept.as.message.claim = from->as.message.claim;
     } else if (from->kind == SIM_EVENT_CONFIG) {

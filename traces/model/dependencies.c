@@ -199,7 +199,7 @@ static void follow(const walk *w, const trace_event *e, uint32_t distance)
     follow_state(w, e, use_of(e), distance);
     if (e->seq == w->d->facts[0] || e->seq == w->d->facts[1])
         follow_state(w, e, USE_FACT, distance);
-    if (e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as->snapshot.op, "arrived") == 0)
+    if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED)
         follow_chunks(w, e, distance);
     if (e->kind == SIM_EVENT_CONFIG)
         follow_membership(w, e, distance);
@@ -266,7 +266,7 @@ static void start_at_repeats(const trace *t, trace_dependencies *d, uint64_t seq
         const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
         if (!m || m->head.from != last->head.from || m->head.to != last->head.to)
             continue;
-        if (strcmp(m->type, last->type) != 0 || m->answer != last->answer ||
+        if (!trace_same_type(m, last) || m->answer != last->answer ||
             m->rpc == TRACE_RPC_APPEND)
             return; /* appends also repeat in a healthy run */
         distance_lower(d, seq, DISTANCE_FAR);
@@ -310,7 +310,7 @@ static void find_end(const trace *t, trace_dependencies *d)
         stuck = stopped
                     ? !trace_engine_failure(t) && trace_why_waiting(t, t->events_n, &d->waiting)
                     : t->complete && t->header.bugs_n &&
-                          trace_why_command_waits(t, "never", &d->waiting);
+                          trace_why_command_waits(t, SIM_VERB_NEVER, &d->waiting);
     if (!stuck)
         d->waiting.lines_n = 0;
     if (!d->end && (stuck || stopped))

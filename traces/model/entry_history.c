@@ -119,7 +119,7 @@ static void follow_fact(entry_history *h, int fact, const trace_event *e)
         applied->n = position_of(applied, e->as->apply.from); /* a restart applies them anew */
         add_range(h, applied, e, e->as->apply.from, e->as->apply.to);
         note_effect(applied, e);
-    } else if (e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as->snapshot.op, "installed") == 0) {
+    } else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED) {
         applied->n = 0;
         h->installed[fact] = e;
     }
@@ -130,7 +130,7 @@ static bool answers_snapshot(const trace *t, const trace_event *response)
 {
     for (const trace_event *e = response; t->header.source_n && e-- > t->events;)
         if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
-            return e->cause && trace_command_is(&t->events[e->cause - 1], "snapshot");
+            return e->cause && trace_verb(&t->events[e->cause - 1]) == SIM_VERB_SNAPSHOT;
     return false;
 }
 

@@ -14,23 +14,20 @@ typedef enum command_reach {
     REACH_NONE,        /* it changes links, whatever state the servers are in */
 } command_reach;
 
-static const struct {
-    const char *verb;
-    command_reach reach;
-} commands[] = {
-    {"propose", REACH_SERVER_ONLY},
-    {"read", REACH_SERVER_ONLY},
-    {"heartbeat", REACH_SERVER_ONLY},
-    {"snapshot", REACH_SERVER_ONLY},
-    {"deliver", REACH_NAMED},
-    {"drop", REACH_NAMED},
-    {"duplicate", REACH_NAMED},
-    {"crash", REACH_NAMED},
-    {"restart", REACH_NAMED},
-    {"partition", REACH_NONE},
-    {"isolate", REACH_NONE},
-    {"cut", REACH_NONE},
-    {"heal", REACH_NONE},
+static const command_reach reaches[SIM_VERB_COUNT] = {
+    [SIM_VERB_PROPOSE] = REACH_SERVER_ONLY,
+    [SIM_VERB_READ] = REACH_SERVER_ONLY,
+    [SIM_VERB_HEARTBEAT] = REACH_SERVER_ONLY,
+    [SIM_VERB_SNAPSHOT] = REACH_SERVER_ONLY,
+    [SIM_VERB_DELIVER] = REACH_NAMED,
+    [SIM_VERB_DROP] = REACH_NAMED,
+    [SIM_VERB_DUPLICATE] = REACH_NAMED,
+    [SIM_VERB_CRASH] = REACH_NAMED,
+    [SIM_VERB_RESTART] = REACH_NAMED,
+    [SIM_VERB_PARTITION] = REACH_NONE,
+    [SIM_VERB_ISOLATE] = REACH_NONE,
+    [SIM_VERB_CUT] = REACH_NONE,
+    [SIM_VERB_HEAL] = REACH_NONE,
 };
 
 typedef struct link_state { /* from an event on */
@@ -94,10 +91,7 @@ static void add_condition(line_search *s, const trace_event *e)
 
 static command_reach reach_of(const trace_event *command)
 {
-    for (size_t i = 0; command->as->command.verb && i < sizeof commands / sizeof *commands; i++)
-        if (trace_command_is(command, commands[i].verb))
-            return commands[i].reach;
-    return REACH_ALL;
+    return command->as->command.verb ? reaches[trace_verb(command)] : REACH_ALL;
 }
 
 /* All servers if it names none, or selects a message by its number, which any send shifts. */

@@ -101,7 +101,7 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
 static void read_leader(succession *s, trace_leadership *l, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SEND && !l->ended &&
-        strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0) {
+        sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW)) {
         l->handover = e;
         l->heeded = false;
     }

@@ -272,13 +272,14 @@ static bool can_take_promises(const loss_search *s, const trace_event *e)
 static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART) {
-        if (strcmp(trace_or_empty(e->as->lifecycle.how), "wiped") == 0)
+        if (e->as->lifecycle.how_id == SIM_HOW_WIPED)
             return TRACE_LOSS_WIPE;
         return s->servers[e->node_id].damaged ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
     }
     if (e->kind == SIM_EVENT_CRASH)
-        return e->seq < s->t->events_n && trace_disk_is(e + 1, "torn") ? TRACE_LOSS_TORN_WRITE
-                                                                       : TRACE_LOSS_CRASH;
+        return e->seq < s->t->events_n && trace_disk_op(e + 1) == SIM_DISK_OP_TORN
+                   ? TRACE_LOSS_TORN_WRITE
+                   : TRACE_LOSS_CRASH;
     if (e->kind == SIM_EVENT_TRUNCATE)
         return TRACE_LOSS_TRUNCATION;
     if (e->kind == SIM_EVENT_APPEND)
@@ -308,7 +309,7 @@ static void record_damage(const trace *t, server_record *r, const trace_event *e
 {
     if (e->kind == SIM_EVENT_RESTART)
         r->damaged = 0;
-    if (trace_disk_is(e, "damaged") && e->as->disk.index &&
+    if (trace_disk_op(e) == SIM_DISK_OP_DAMAGED && e->as->disk.index &&
         (!r->damaged || e->as->disk.index < t->events[r->damaged - 1].as->disk.index))
         r->damaged = e->seq;
 }

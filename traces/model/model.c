@@ -134,17 +134,17 @@ static void show_disk(trace_node *n, const storage *s, const log_entry *last,
 
 static void apply_disk(trace_model *m, trace_node *n, storage *s, const trace_event *e)
 {
-    if (trace_disk_is(e, "submitted")) {
+    if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED) {
         s->writes = sim_grow(s->writes, &s->capacity, s->writes_n + 1, sizeof *s->writes);
         s->writes[s->writes_n++] = (pending_write){e->as, s->log};
         return;
     }
-    const bool torn = trace_disk_is(e, "torn");
+    const bool torn = trace_disk_op(e) == SIM_DISK_OP_TORN;
     for (size_t i = 0; e->as->disk.write && i < s->writes_n; i++) {
         pending_write *w = &s->writes[i];
         if (w->as->disk.write != e->as->disk.write)
             continue;
-        if (trace_disk_is(e, "durable") || (torn && w->as->disk.n))
+        if (trace_disk_op(e) == SIM_DISK_OP_DURABLE || (torn && w->as->disk.n))
             write_to_disk(m, s, w);
         memmove(w, w + 1, (--s->writes_n - i) * sizeof *w);
         break;
@@ -155,11 +155,18 @@ static void apply_disk(trace_model *m, trace_node *n, storage *s, const trace_ev
 
 /* ---- one event ------------------------------------------------------------------------ */
 
+static void set_role(trace_node *n, sim_role role)
+{
+    n->role_id = role;
+    n->role = role == TRACE_ROLE_UNKNOWN ? "unknown" : sim_role_name(role);
+}
+
 static void apply_state(const trace *t, trace_node *n, const sim_state *s)
 {
     const uint32_t c = n->changed = s->changed & SIM_STATE_RAFT;
     n->unknown &= ~(c & t->told);
-    n->role = c & ~n->unknown & SIM_STATE_ROLE ? sim_role_name(s->role) : n->role;
+    if (c & ~n->unknown & SIM_STATE_ROLE)
+        set_role(n, s->role);
     n->term = c & SIM_STATE_TERM ? s->term : n->term;
     n->vote = c & SIM_STATE_VOTE ? t->names[s->vote] : n->vote;
     n->leader = c & SIM_STATE_LEADER ? t->names[s->leader] : n->leader;
@@ -226,7 +233,8 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
 static void forget(trace_node *n, uint32_t values)
 {
     n->unknown |= values;
-    n->role = values & SIM_STATE_ROLE ? "unknown" : n->role;
+    if (values & SIM_STATE_ROLE)
+        set_role(n, TRACE_ROLE_UNKNOWN);
     n->leader = values & SIM_STATE_LEADER ? "" : n->leader;
 }
 
@@ -336,16 +344,20 @@ trace_model *trace_model_new(const trace *t)
     m->t = t;
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
         trace_node *n = &m->now.nodes[id - 1];
-        *n = (trace_node){
-            t->names[id],         "follower", "", "", trace_or_empty(t->header.members),
-            .members = t->members};
+        *n = (trace_node){t->names[id],
+                          "follower",
+                          "",
+                          "",
+                          trace_or_empty(t->header.members),
+                          .members = t->members,
+                          .role_id = SIM_FOLLOWER};
         if (t->foreign)
             n->unknown = TRACE_MAY_BE_UNKNOWN & ~(sim_has(t->new_nodes, id) ? t->told : 0);
         n->unknown |= t->imported ? SIM_STATE_LEADER : 0;
         if (sim_has(t->members.learners, id))
-            n->role = "learner";
+            set_role(n, SIM_LEARNER);
         else if (n->unknown & SIM_STATE_ROLE)
-            n->role = "unknown";
+            set_role(n, TRACE_ROLE_UNKNOWN);
         m->now.stored[id - 1].vote = "";
     }
     for (const trace_event *e = t->events;

@@ -103,7 +103,7 @@ static uint64_t reason_of_part(const trace *t, const trace_event *e,
                                const sim_condition_part *part)
 {
     if (!*part->about)
-        return strcmp(part->subject, "leader") == 0 ? reason_of_none(t, e) : 0;
+        return sim_role_named(part->subject) == SIM_LEADER ? reason_of_none(t, e) : 0;
     if (trace_node_of(t, part->about) < 0)
         return reason_of_request(t, e, part->about);
     const struct subject *subject = subject_named(part->subject);

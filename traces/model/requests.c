@@ -6,7 +6,7 @@ const char *trace_request_name(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
         return trace_or_empty(e->as->request.name);
-    return trace_command_is(e, "request") ? trace_command_request(e) : "";
+    return trace_verb(e) == SIM_VERB_REQUEST ? trace_command_request(e) : "";
 }
 
 void trace_request_update(trace_request *request, const trace_event *e)

@@ -102,26 +102,20 @@ const char *trace_result_word(const char *result)
     return strcmp(result, "no_progress") == 0 ? "failed" : "error";
 }
 
-const char *const trace_rpc_names[] = {"", "PreVote", "RequestVote", "AppendEntries",
-                                       "InstallSnapshot"};
 const char *const trace_rpc_answers[] = {"ok", "granted", "granted", "ok", "done"};
 
 sim_claim trace_classify(trace_envelope *m)
 {
-    size_t len = strlen(m->type);
-    m->reply = len >= strlen("Reply") && strcmp(m->type + len - strlen("Reply"), "Reply") == 0;
-    len -= m->reply ? strlen("Reply") : 0;
-    m->rpc = TRACE_RPC_COUNT - 1;
-    while (m->rpc &&
-           (strncmp(trace_rpc_names[m->rpc], m->type, len) || trace_rpc_names[m->rpc][len]))
-        m->rpc--;
+    m->kind = sim_message_classify(m->type);
+    m->rpc = m->kind.rpc < TRACE_RPC_COUNT ? m->kind.rpc : TRACE_RPC_OTHER;
+    m->reply = m->kind.reply;
     const trace_value *answer = trace_own(m, trace_rpc_answers[m->rpc], TRACE_TEXT);
     answer = answer || m->rpc ? answer : trace_own(m, "granted", TRACE_TEXT);
     m->answer = !answer                            ? TRACE_UNSAID
                 : strcmp(answer->text, "yes") == 0 ? TRACE_YES
                 : strcmp(answer->text, "no") == 0  ? TRACE_NO
                                                    : TRACE_UNSAID;
-    if (strncmp(m->type, "PreVote", strlen("PreVote")) == 0)
+    if (m->kind.topic == SIM_RPC_PRE_VOTE)
         return (sim_claim){.kind = SIM_CLAIM_FUTURE};
     if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
         return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->reply ? m->head.to : m->head.from};

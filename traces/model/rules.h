@@ -10,13 +10,13 @@ extern const sim_event_value trace_header_rows[], trace_source_rows[], trace_foo
     trace_common_rows[];
 /* More rows of a trace_record, which only the run of a hosted engine has. */
 extern const sim_event_value trace_library_rows[];
-/* The request of each trace_rpc, such as "RequestVote", and its reply's yes-or-no field. */
-extern const char *const trace_rpc_names[TRACE_RPC_COUNT],
-    *const trace_rpc_answers[TRACE_RPC_COUNT];
+/* The yes-or-no field of the reply to each trace_rpc. */
+extern const char *const trace_rpc_answers[TRACE_RPC_COUNT];
 
 /* Maps a runner's result to one of the four that a footer knows. */
 const char *trace_result_word(const char *result);
-/* Sets rpc, reply and answer from the type and the own fields. Returns the sender's promise. */
+/* Sets kind, rpc, reply and answer from the type and the own fields. Returns the sender's
+ * promise. */
 sim_claim trace_classify(trace_envelope *message);
 
 /* Each returns the end of what it has read, or NULL. */

@@ -40,8 +40,8 @@ static void join_ends_of_writes(const trace *t, uint64_t *step)
         does_more[step[e->seq]] |= e->kind != SIM_EVENT_DISK && e->kind != SIM_EVENT_SEND;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         const trace_event *first = &t->events[step[e->seq] - 1];
-        if (trace_disk_is(first, "durable") && !does_more[first->seq] && first->cause &&
-            t->events[first->cause - 1].node_id == first->node_id)
+        if (trace_disk_op(first) == SIM_DISK_OP_DURABLE && !does_more[first->seq] &&
+            first->cause && t->events[first->cause - 1].node_id == first->node_id)
             step[e->seq] = step[first->cause];
     }
     free(does_more);
@@ -91,13 +91,13 @@ static bool changes_part(const trace_event *e, state_part part)
     case PART_TRANSFER:
         return changed & SIM_STATE_TRANSFERRING;
     case PART_CHUNK:
-        return e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as->snapshot.op, "chunk") == 0;
+        return trace_snapshot_op(e) == SIM_SNAPSHOT_OP_CHUNK;
     case PART_LIFECYCLE:
         return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART;
     case PART_REQUEST:
         return e->kind == SIM_EVENT_REQUEST;
     case PART_DURABLE:
-        return changed & SIM_STATE_DURABLE || trace_disk_is(e, "notified");
+        return changed & SIM_STATE_DURABLE || trace_disk_op(e) == SIM_DISK_OP_NOTIFIED;
     case PART_SUPPORT:
         return e->kind == SIM_EVENT_DELIVER && !e->as->message.ignored &&
                trace_envelope_of(e)->reply && trace_envelope_of(e)->answer == TRACE_YES;

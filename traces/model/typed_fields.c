@@ -10,14 +10,6 @@
 
 /* ---- commands ---- */
 
-bool trace_command_is(const trace_event *e, const char *verb)
-{
-    if (!e || e->kind != SIM_EVENT_COMMAND)
-        return false;
-    const char *name = e->as->command.verb ? e->as->command.verb : e->as->text.text;
-    return strcspn(name, " ") == strlen(verb) && strncmp(name, verb, strlen(verb)) == 0;
-}
-
 const trace_event *trace_last_command(const trace *t)
 {
     for (uint64_t i = t->events_n; i--;)
@@ -203,10 +195,10 @@ static const char *item(const char *const *list, uint32_t n, uint32_t i)
 void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out)
 {
     const sim_event_data *as = e->as;
-    assert(e->kind == SIM_EVENT_EXPECT || trace_command_is(e, "elect") ||
-           trace_command_is(e, "never"));
+    assert(e->kind == SIM_EVENT_EXPECT || trace_verb(e) == SIM_VERB_ELECT ||
+           trace_verb(e) == SIM_VERB_NEVER);
     out->n = 0;
-    if (trace_command_is(e, "elect")) {
+    if (trace_verb(e) == SIM_VERB_ELECT) {
         add(out, (sim_condition_part){"leader", trace_command_on(e), "", "differs"});
     } else if (e->kind == SIM_EVENT_COMMAND && as->command.verb) {
         const sim_condition_part *part = &as->command.awaited;

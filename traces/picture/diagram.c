@@ -30,12 +30,12 @@ const char *script_words(sim_arena *a, const trace_event *e)
 /* A command whose effect no moment shows, or shows without its cause. */
 static bool is_setting(const trace_event *e)
 {
-    static const char *const verbs[] = {"skew", "drift", "step_down", "campaign"};
     if (e->kind != SIM_EVENT_COMMAND)
         return false;
-    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
-        if (trace_command_is(e, verbs[i]))
-            return true;
+    const sim_verb verb = trace_verb(e);
+    if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_STEP_DOWN ||
+        verb == SIM_VERB_CAMPAIGN)
+        return true;
     return *trace_let_choice(e) || e->as->text.op || e->as->command.loss ||
            e->as->command.latency || e->as->command.options;
 }

@@ -15,32 +15,33 @@ void pieces_add(pieces *p, look l, const char *text)
 /* ---- disks: what is worth a word ------------------------------------------------------- */
 
 static const struct {
-    const char *op, *what, *words; /* what NULL: any */
+    sim_disk_op op;
+    sim_disk_what what; /* 0: any */
+    const char *words;
     bool bad;
 } disks[] = {
-    {"held", "persisted", "disk does not report", false},
-    {"notified", NULL, "hears of its disk", false},
-    {"held", NULL, "disk held", false},
-    {"slow", NULL, "disk slow", false},
-    {"full", NULL, "disk full", true},
-    {"fail", NULL, "disk fails", true},
-    {"lost", NULL, "not yet on disk: lost", true},
-    {"failed", NULL, "disk failed", true},
-    {"torn", NULL, "torn write", true},
-    {"damaged", "vote", "vote damaged on disk", true},
-    {"damaged", "snapshot", "snapshot damaged on disk", true},
-    {"corrupt", "vote", "refuses to start: corrupt vote", true},
-    {"corrupt", "snapshot", "refuses to start: corrupt snapshot", true},
-    {"damaged", NULL, "disk damaged", true},
-    {"corrupt", NULL, "finds a corrupt entry", true},
+    {SIM_DISK_OP_HELD, SIM_DISK_WHAT_PERSISTED, "disk does not report", false},
+    {SIM_DISK_OP_NOTIFIED, 0, "hears of its disk", false},
+    {SIM_DISK_OP_HELD, 0, "disk held", false},
+    {SIM_DISK_OP_SLOW, 0, "disk slow", false},
+    {SIM_DISK_OP_FULL, 0, "disk full", true},
+    {SIM_DISK_OP_FAIL, 0, "disk fails", true},
+    {SIM_DISK_OP_LOST, 0, "not yet on disk: lost", true},
+    {SIM_DISK_OP_FAILED, 0, "disk failed", true},
+    {SIM_DISK_OP_TORN, 0, "torn write", true},
+    {SIM_DISK_OP_DAMAGED, SIM_DISK_WHAT_VOTE, "vote damaged on disk", true},
+    {SIM_DISK_OP_DAMAGED, SIM_DISK_WHAT_SNAPSHOT, "snapshot damaged on disk", true},
+    {SIM_DISK_OP_CORRUPT, SIM_DISK_WHAT_VOTE, "refuses to start: corrupt vote", true},
+    {SIM_DISK_OP_CORRUPT, SIM_DISK_WHAT_SNAPSHOT, "refuses to start: corrupt snapshot", true},
+    {SIM_DISK_OP_DAMAGED, 0, "disk damaged", true},
+    {SIM_DISK_OP_CORRUPT, 0, "finds a corrupt entry", true},
 };
 
 static int disk_row(const trace_event *e)
 {
-    const char *op = e->as->disk.op, *what = trace_or_empty(e->as->disk.what);
     for (size_t i = 0; i < sizeof disks / sizeof *disks; i++) {
-        if (strcmp(op, disks[i].op) == 0 &&
-            (!disks[i].what || strcmp(what, disks[i].what) == 0))
+        if (e->as->disk.op_id == disks[i].op &&
+            (!disks[i].what || e->as->disk.what_id == disks[i].what))
             return (int)i;
     }
     return -1;
@@ -65,7 +66,7 @@ bool effect_is_shown(const trace_event *e)
     case SIM_EVENT_VOTE: /* a candidate's own vote goes without saying */
         return e->as->vote.candidate != e->node_id;
     case SIM_EVENT_SNAPSHOT:
-        return strcmp(e->as->snapshot.op, "chunk") != 0;
+        return e->as->snapshot.op_id != SIM_SNAPSHOT_OP_CHUNK;
     case SIM_EVENT_DISK:
         return disk_row(e) >= 0;
     }
@@ -79,19 +80,17 @@ static const char *term_words(sim_arena *a, uint64_t term, bool unknown)
     return unknown ? "T?" : words_join(a, "T", words_number(a, term), NULL);
 }
 
-/* "pre-candidate" */
-static const char *role_words(sim_arena *a, const char *role)
+static const char *role_words(sim_role role)
 {
-    char *words = sim_arena_text(a, role, strlen(role));
-    for (char *c = words; (c = strchr(c, '_'));)
-        *c = '-';
-    return words;
+    return role == TRACE_ROLE_UNKNOWN  ? "unknown"
+           : role == SIM_PRE_CANDIDATE ? "pre-candidate"
+                                       : sim_role_name(role);
 }
 
 void effect_role(sim_arena *a, const node_state *n, pieces *out)
 {
-    pieces_add(out, n->down ? LOOK_FOLLOWER : look_of_role(n->role),
-               n->down ? "down" : role_words(a, n->role));
+    pieces_add(out, n->down ? LOOK_FOLLOWER : look_of_role(n->role_id),
+               n->down ? "down" : role_words(n->role_id));
     pieces_add(out, LOOK_STRONG, term_words(a, n->term, n->term_unknown));
 }
 
@@ -179,7 +178,7 @@ static void say_crash(excerpt *s, const effect *x, const char *how, pieces *out)
 static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *out)
 {
     const crash_states *crash = m->effects->crash;
-    if (!crash || !trace_disk_is(e, "lost") || !*crash_losses(s, crash))
+    if (!crash || trace_disk_op(e) != SIM_DISK_OP_LOST || !*crash_losses(s, crash))
         pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
                    disks[disk_row(e)].words);
 }
@@ -202,8 +201,8 @@ static void say_commit(excerpt *s, const effect *x, pieces *out)
 static void say_role(excerpt *s, const effect *x, pieces *out)
 {
     sim_arena *a = &s->arena;
-    const char *role = x->again ? "candidate" : sim_role_name(x->e->as->role.to);
-    pieces_add(out, look_of_role(role), role_words(a, role));
+    const sim_role role = x->again ? SIM_CANDIDATE : x->e->as->role.to;
+    pieces_add(out, look_of_role(role), role_words(role));
     pieces_add(out, LOOK_STRONG,
                term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM));
     const char *why = x->again ? x->again : x->e->as->role.why;

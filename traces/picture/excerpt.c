@@ -116,7 +116,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     uint32_t count;
     const trace_node *n = &trace_model_nodes(s->model, &count)[node - 1];
     node_state *now = &s->now[node];
-    now->role = n->role;
+    now->role_id = n->role_id;
     now->vote = n->vote;
     now->term = n->term;
     now->commit = n->commit;
@@ -136,7 +136,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     else if (e->kind == SIM_EVENT_TRUNCATE)
         now->log = log_now(s, node - 1U, e->as->truncate.index - 1);
     else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
-             trace_disk_is(e, "torn") || e->delta->changed & SIM_STATE_SNAPSHOT)
+             trace_disk_op(e) == SIM_DISK_OP_TORN || e->delta->changed & SIM_STATE_SNAPSHOT)
         now->log = log_now(s, node - 1U, n->last.index);
     if (e->kind == SIM_EVENT_CONFIG)
         now->config_index = e->as->config.index;
@@ -413,10 +413,11 @@ static moment *read_links(excerpt *s, const trace_event *e)
 /* What says more than something before it takes the place of that. */
 static bool replaces(const trace_event *e, const trace_event *before)
 {
-    return e->kind == before->kind &&
-           (e->kind == SIM_EVENT_CONFIG ||
-            (trace_disk_is(e, "lost") && trace_disk_is(before, "lost")) ||
-            (e->kind == SIM_EVENT_SNAPSHOT && !strcmp(before->as->snapshot.op, "arrived")));
+    return e->kind == before->kind && (e->kind == SIM_EVENT_CONFIG ||
+                                       (trace_disk_op(e) == SIM_DISK_OP_LOST &&
+                                        trace_disk_op(before) == SIM_DISK_OP_LOST) ||
+                                       (e->kind == SIM_EVENT_SNAPSHOT &&
+                                        before->as->snapshot.op_id == SIM_SNAPSHOT_OP_ARRIVED));
 }
 
 static void add_effect(moment *m, const trace_event *e, const node_state *before,
@@ -445,7 +446,7 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
         x->crash = states;
     }
     /* One that heard of the term becomes a follower. */
-    if (e->kind == SIM_EVENT_TERM && strcmp(before->role, "candidate") == 0 &&
+    if (e->kind == SIM_EVENT_TERM && before->role_id == SIM_CANDIDATE &&
         m->head.first->kind != SIM_EVENT_DELIVER && !s->t->imported)
         x->again =
             m->head.first->kind == SIM_EVENT_TIMER ? "election timeout again" : "stands again";
@@ -493,7 +494,7 @@ static bool is_told(excerpt *s, const trace_event *e, const node_state *before)
     if (e->kind == SIM_EVENT_CONFIG)
         return is_new_config(s, e, before) || fact_marks(s, e);
     if (s->t->imported && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_FOLLOWER &&
-        strcmp(before->role, "follower") == 0)
+        before->role_id == SIM_FOLLOWER)
         return false;
     return effect_is_shown(e) ||
            (fact_marks(s, e) && (e->kind == SIM_EVENT_VOTE || e->kind == SIM_EVENT_APPLY ||
@@ -754,7 +755,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     s->model = trace_model_new(t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
-        s->now[i] = (node_state){.role = "follower", .vote = ""};
+        s->now[i] = (node_state){.role_id = SIM_FOLLOWER, .vote = ""};
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
         take_node(s, id, NULL);

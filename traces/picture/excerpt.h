@@ -29,7 +29,8 @@ typedef struct log_link { /* an entry and all before it; never changed, so it ca
 } log_link;
 
 typedef struct node_state {
-    const char *role, *vote;
+    sim_role role_id; /* or TRACE_ROLE_UNKNOWN */
+    const char *vote;
     uint64_t term, commit;
     uint64_t written;      /* later entries of its log are not on disk */
     uint64_t seq;          /* of its latest event */

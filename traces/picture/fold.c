@@ -326,8 +326,9 @@ static bool is_traffic(const moment *m)
     bool traffic = m->kind == MOMENT_NODE && !m->script && !m->marks &&
                    (!m->received || message_is_append(m->received->send));
     for (const effect *x = m->effects; x; x = x->next)
-        traffic &= x->e->kind == SIM_EVENT_SEND || (x->e->kind == SIM_EVENT_COMMIT &&
-                                                    look_of_role(m->after.role) != LOOK_LEADER);
+        traffic &=
+            x->e->kind == SIM_EVENT_SEND ||
+            (x->e->kind == SIM_EVENT_COMMIT && look_of_role(m->after.role_id) != LOOK_LEADER);
     for (const message *x = m->sent; x; x = x->next_sent)
         traffic &= message_is_append(x->send);
     return traffic;

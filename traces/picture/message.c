@@ -16,8 +16,7 @@ bool message_is_refusal(const trace_event *send)
 
 bool message_is_append(const trace_event *send)
 {
-    return strncmp(trace_envelope_of(send)->type, "AppendEntries", strlen("AppendEntries")) ==
-           0;
+    return trace_envelope_of(send)->kind.topic == SIM_RPC_APPEND;
 }
 
 const trace_value *message_entries(const trace_event *send)
@@ -28,16 +27,16 @@ const trace_value *message_entries(const trace_event *send)
 
 look message_look(const trace_event *send)
 {
-    const char *type = trace_envelope_of(send)->type;
-    if (strstr(type, "Vote") || strcmp(type, "TimeoutNow") == 0)
+    const sim_message_kind kind = trace_envelope_of(send)->kind;
+    if (sim_is_about_votes(kind) || sim_is_request(kind, SIM_RPC_TIMEOUT_NOW))
         return LOOK_VOTE;
-    return strstr(type, "Snapshot") ? LOOK_SNAPSHOT : LOOK_APPEND;
+    return kind.topic == SIM_RPC_SNAPSHOT ? LOOK_SNAPSHOT : LOOK_APPEND;
 }
 
 bool message_same(const trace_event *a, const trace_event *b)
 {
     const trace_envelope *one = trace_envelope_of(a), *other = trace_envelope_of(b);
-    return strcmp(one->type, other->type) == 0 &&
+    return trace_same_type(one, other) &&
            (one->answer == other->answer || one->rpc == TRACE_RPC_SNAPSHOT) &&
            !message_entries(a) == !message_entries(b);
 }

@@ -28,9 +28,9 @@ static const char *bar_of(const node_state *n)
 {
     if (n->down)
         return "ln dot";
-    if (strcmp(n->role, "unknown") == 0)
+    if (n->role_id == TRACE_ROLE_UNKNOWN)
         return "ln";
-    switch ((int)look_of_role(n->role)) {
+    switch ((int)look_of_role(n->role_id)) {
     case LOOK_LEADER:
         return n->paused ? "lead thin" : "lead";
     case LOOK_CANDIDATE:

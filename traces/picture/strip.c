@@ -62,7 +62,7 @@ static piece status_of(const trace_node *n)
                                                   [LOOK_CANDIDATE] = "candidate",
                                                   [LOOK_LEADER] = "leader",
                                                   [LOOK_LEARNER] = "learner"};
-    const look role = look_of_role(n->role);
+    const look role = look_of_role(n->role_id);
     if (n->crashed || n->paused)
         return (piece){LOOK_TROUBLE, 0, n->crashed ? "down" : "paused"};
     return (piece){role == LOOK_LEADER ? LOOK_COMMIT : LOOK_DIM, 0, roles[role]};
@@ -264,7 +264,7 @@ static void draw_server(strip *s, const panel *p, sim_id id, int32_t x, int32_t 
     sim_text_put(o, "<g");
     svg_attribute(o, "data-node", n->name);
     sim_text_char(o, '>');
-    if (n->crashed || look_of_role(n->role) == LOOK_LEADER)
+    if (n->crashed || look_of_role(n->role_id) == LOOK_LEADER)
         svg_rect(o, n->crashed ? "halt" : "head", x + PX, y, p->width - 4 * PX, ROW - 2 * PX,
                  4 * PX);
     sim_text_put(o, n->crashed ? "<g class=\"half\">" : "<g>");

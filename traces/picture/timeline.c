@@ -186,11 +186,11 @@ static sample sample_of(const trace_node *n)
                                               [LOOK_CANDIDATE] = PHASE_CANDIDATE,
                                               [LOOK_LEADER] = PHASE_LEADER,
                                               [LOOK_LEARNER] = PHASE_LEARNER};
-    sample s = {of_role[look_of_role(n->role)], n->unknown & SIM_STATE_TERM ? 0 : n->term,
+    sample s = {of_role[look_of_role(n->role_id)], n->unknown & SIM_STATE_TERM ? 0 : n->term,
                 n->commit, !n->crashed && !(n->unknown & SIM_STATE_COMMIT), false};
     if (n->crashed || n->paused)
         s.phase = n->crashed ? PHASE_DOWN : PHASE_PAUSED;
-    else if (strcmp(n->role, "unknown") == 0)
+    else if (n->role_id == TRACE_ROLE_UNKNOWN)
         s.phase = PHASE_UNKNOWN;
     return s;
 }

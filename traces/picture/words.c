@@ -32,22 +32,14 @@ bool look_is_strong(look l)
     return looks[l].strong;
 }
 
-look look_of_role(const char *role)
+look look_of_role(sim_role role)
 {
-    static const struct {
-        const char *role;
-        look look;
-    } roles[] = {
-        {"pre_candidate", LOOK_PRE_CANDIDATE},
-        {"candidate", LOOK_CANDIDATE},
-        {"leader", LOOK_LEADER},
-        {"learner", LOOK_LEARNER},
+    static const look by_role[] = {
+        [SIM_FOLLOWER] = LOOK_FOLLOWER,   [SIM_PRE_CANDIDATE] = LOOK_PRE_CANDIDATE,
+        [SIM_CANDIDATE] = LOOK_CANDIDATE, [SIM_LEADER] = LOOK_LEADER,
+        [SIM_LEARNER] = LOOK_LEARNER,     [TRACE_ROLE_UNKNOWN] = LOOK_FOLLOWER,
     };
-    for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
-        if (strcmp(role, roles[i].role) == 0)
-            return roles[i].look;
-    }
-    return LOOK_FOLLOWER;
+    return by_role[role];
 }
 
 /* ---- texts ----------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
 #ifndef TRACES_PICTURE_WORDS_H
 #define TRACES_PICTURE_WORDS_H
 #include "sim/base/arena.h"
+#include "traces/trace.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -53,7 +54,7 @@ static inline bool look_is_box(look l)
 {
     return l >= LOOK_FOLLOWER;
 }
-look look_of_role(const char *role);
+look look_of_role(sim_role role);
 
 /* One text of several, up to the first NULL.  No label has room for more than
  * WORDS_BYTES_MAX: the rest is left out, with "…". */

@@ -164,7 +164,8 @@ static bool is_printed(const step_printer *p, const trace_event *e)
     if (e->kind == SIM_EVENT_SEND)
         return trace_envelope_of(e)->reply || trace_handles_request(p->d, p->d->step[e->seq]) ||
                (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e));
-    for (uint64_t at = trace_disk_is(e, "submitted") ? next : 0; at; at = p->d->next[at])
+    for (uint64_t at = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? next : 0; at;
+         at = p->d->next[at])
         if (p->t->events[at - 1].kind == SIM_EVENT_DISK && p->t->events[at - 1].cause == e->seq)
             return false;
     return true;
@@ -175,7 +176,7 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
     if (e->kind == SIM_EVENT_SEND && is_delivery_printed(p, e))
         sim_text_format(out, "send #%" PRIu64 " -> %s", e->as->message.id,
                         p->t->names[trace_envelope_of(e)->head.to]);
-    else if (trace_disk_is(e, "durable"))
+    else if (trace_disk_op(e) == SIM_DISK_OP_DURABLE)
         sim_text_put(out, "durable");
     else
         trace_event_words(p->t, e, out);

@@ -79,21 +79,22 @@ static void put_plain(const char *text, size_t columns_max, bool quoted, sim_tex
 /* The clauses show all that these do, so without one they have changed nothing. */
 static bool is_transparent(const trace_event *command)
 {
-    static const char *const verbs[] = {"advance", "await",     "converge",  "cut",     "delay",
-                                        "drop",    "duplicate", "heal",      "isolate", "let",
-                                        "link",    "never",     "partition", "settle",  "sync"};
-    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++)
-        if (trace_command_is(command, verbs[i]))
-            return true;
-    return false;
+    static const bool transparent[SIM_VERB_COUNT] = {
+        [SIM_VERB_ADVANCE] = true,   [SIM_VERB_AWAIT] = true,  [SIM_VERB_CONVERGE] = true,
+        [SIM_VERB_CUT] = true,       [SIM_VERB_DELAY] = true,  [SIM_VERB_DROP] = true,
+        [SIM_VERB_DUPLICATE] = true, [SIM_VERB_HEAL] = true,   [SIM_VERB_ISOLATE] = true,
+        [SIM_VERB_LET] = true,       [SIM_VERB_LINK] = true,   [SIM_VERB_NEVER] = true,
+        [SIM_VERB_PARTITION] = true, [SIM_VERB_SETTLE] = true, [SIM_VERB_SYNC] = true,
+    };
+    return transparent[trace_verb(command)];
 }
 
 static void add_command(tally *sum, const trace_event *e)
 {
     sum->command = e;
     sum->opaque |= !is_transparent(e);
-    sum->waits |= trace_command_is(e, "await");
-    sum->flows |= trace_command_is(e, "advance") || trace_command_is(e, "never");
+    sum->waits |= trace_verb(e) == SIM_VERB_AWAIT;
+    sum->flows |= trace_verb(e) == SIM_VERB_ADVANCE || trace_verb(e) == SIM_VERB_NEVER;
 }
 
 /* ---- requests ------------------------------------------------------------------------- */

@@ -8,14 +8,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { ROW_CRASHED = SIM_ROLE_COUNT, ROW_PAUSED }; /* the rows before these are by sim_role */
+
 const trace_short trace_shorts[] = {
-    {TRACE_SHORT_ROLE, "follower", "F", "follower"},
-    {TRACE_SHORT_ROLE, "pre_candidate", "P", "pre-candidate: asks whether it could win"},
-    {TRACE_SHORT_ROLE, "candidate", "C", "candidate"},
-    {TRACE_SHORT_ROLE, "leader", "L", "leader"},
-    {TRACE_SHORT_ROLE, "learner", "N", "learner: receives the log and has no vote"},
-    {TRACE_SHORT_ROLE, "crashed", "x", "crashed"},
-    {TRACE_SHORT_ROLE, "paused", "z", "paused"},
+    [SIM_FOLLOWER] = {TRACE_SHORT_ROLE, "follower", "F", "follower"},
+    [SIM_PRE_CANDIDATE] = {TRACE_SHORT_ROLE, "pre_candidate", "P",
+                           "pre-candidate: asks whether it could win"},
+    [SIM_CANDIDATE] = {TRACE_SHORT_ROLE, "candidate", "C", "candidate"},
+    [SIM_LEADER] = {TRACE_SHORT_ROLE, "leader", "L", "leader"},
+    [SIM_LEARNER] = {TRACE_SHORT_ROLE, "learner", "N",
+                     "learner: receives the log and has no vote"},
+    [ROW_CRASHED] = {TRACE_SHORT_ROLE, "crashed", "x", "crashed"},
+    [ROW_PAUSED] = {TRACE_SHORT_ROLE, "paused", "z", "paused"},
 
     {TRACE_SHORT_MESSAGE, "PreVote", "PV", "PreVote"},
     {TRACE_SHORT_MESSAGE, "RequestVote", "RV", "RequestVote"},
@@ -228,9 +232,9 @@ static void add_failure(condenser *c, const trace_event *e)
 /* Of a disk only what comes later than it was asked for, or not at all. */
 static bool is_shown(const condenser *c, const trace_event *e)
 {
-    if (trace_disk_is(e, "durable"))
+    if (trace_disk_op(e) == SIM_DISK_OP_DURABLE)
         return !e->cause || c->t->events[e->cause - 1].at_us != e->at_us;
-    return e->kind != SIM_EVENT_EXPECT && !trace_disk_is(e, "submitted");
+    return e->kind != SIM_EVENT_EXPECT && trace_disk_op(e) != SIM_DISK_OP_SUBMITTED;
 }
 
 static void add_event(condenser *c, const trace_event *e)
@@ -266,9 +270,9 @@ static void add_event(condenser *c, const trace_event *e)
 
 static const char *role_of(const trace_node *n)
 {
-    const char *role = n->crashed ? "crashed" : n->paused ? "paused" : n->role;
-    const trace_short *s = short_of(TRACE_SHORT_ROLE, role);
-    return s ? s->mark : "?";
+    const int row = n->crashed ? ROW_CRASHED : n->paused ? ROW_PAUSED : (int)n->role_id;
+    const bool is_unknown = !n->crashed && !n->paused && n->role_id == TRACE_ROLE_UNKNOWN;
+    return is_unknown ? "?" : trace_shorts[row].mark;
 }
 
 void trace_condensed_nodes(const trace_header *h, sim_set nodes, sim_text *out)
@@ -339,7 +343,7 @@ static void put_changes(sim_text *out, const trace_node *a, const trace_node *b)
     (void)snprintf(last, sizeof last, "%" PRIu64 "@%" PRIu64, b->last.index, b->last.term);
     put_number(out, "term", a->term, b->term);
     put_name(out, "vote", a->vote, b->vote);
-    if (strcmp(b->role, "leader") != 0) /* it follows nobody */
+    if (b->role_id != SIM_LEADER) /* it follows nobody */
         put_name(out, "leader", a->leader, b->leader);
     if (a->last.index != b->last.index || a->last.term != b->last.term)
         put_change(out, "last", last);

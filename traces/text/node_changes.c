@@ -15,13 +15,13 @@ void trace_comparison_reset(trace_node_comparison *c)
 /* Damage, or a start that it has prevented.  Both are over once the node starts. */
 static bool ends_at_restart(const sim_event_data *as)
 {
-    return strcmp(as->disk.op, "damaged") == 0 ||
-           (strcmp(as->disk.op, "corrupt") == 0 && as->disk.what);
+    return as->disk.op_id == SIM_DISK_OP_DAMAGED ||
+           (as->disk.op_id == SIM_DISK_OP_CORRUPT && as->disk.what);
 }
 
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
 {
-    if (trace_disk_is(e, "damaged"))
+    if (trace_disk_op(e) == SIM_DISK_OP_DAMAGED)
         c->damaged |= sim_one(e->node_id);
     else if (e->kind == SIM_EVENT_RESTART)
         c->damaged &= ~sim_one(e->node_id);
@@ -36,9 +36,9 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
     if (e->kind == SIM_EVENT_RESTART)
         history->restarted = true;
     else if (e->kind == SIM_EVENT_CRASH)
-        history->crash_how = e->as->lifecycle.how;
-    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write && !trace_disk_is(e, "notified") &&
-             !trace_disk_is(e, "torn"))
+        history->crash = e->as;
+    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write &&
+             trace_disk_op(e) != SIM_DISK_OP_NOTIFIED && trace_disk_op(e) != SIM_DISK_OP_TORN)
         history->disk = e->as;
 }
 
@@ -81,13 +81,12 @@ static bool is_same_entry(sim_entry_id a, sim_entry_id b)
 
 static bool is_leader(const trace_node *n)
 {
-    return !n->crashed && strcmp(n->role, sim_role_name(SIM_LEADER)) == 0;
+    return !n->crashed && n->role_id == SIM_LEADER;
 }
 
 static bool is_passive(const trace_node *n)
 {
-    return strcmp(n->role, sim_role_name(SIM_FOLLOWER)) == 0 ||
-           strcmp(n->role, sim_role_name(SIM_LEARNER)) == 0;
+    return n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER;
 }
 
 static uint32_t bit_if(bool condition, uint32_t bit)
@@ -119,13 +118,13 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
                      bit_if(!is_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT) |
                      bit_if(history->disk != NULL, SHOWS_DISK);
     /* How much of a torn write or a damaged log is whole shows only at the restart. */
-    const bool torn = history->crash_how && strcmp(history->crash_how, "torn") == 0;
+    const bool torn = history->crash && history->crash->lifecycle.how_id == SIM_HOW_TORN;
     if (is->crashed && (torn || damaged))
         shown &= ~(uint32_t)SIM_STATE_LAST;
     if (is->crashed)
         return shown | bit_if(!was->crashed || history->restarted, SHOWS_CRASH);
     const bool voted = strcmp(was->vote, is->vote) != 0 || was->term != is->term;
-    const bool new_role = strcmp(was->role, is->role) != 0 ||
+    const bool new_role = was->role_id != is->role_id ||
                           (was->term != is->term && !is_passive(is)) || history->restarted;
     shown |= shown_of_log(was, is) | bit_if(new_role, SIM_STATE_ROLE | SIM_STATE_TERM) |
              bit_if(history->restarted, SHOWS_RESTART | SIM_STATE_LAST) |
@@ -146,9 +145,9 @@ static void put_disk(const sim_event_data *as, sim_text *out)
     const char *op = as->disk.op, *what = as->disk.what;
     if (!what)
         sim_text_format(out, " disk %s", op);
-    else if (strcmp(what, "persisted") == 0)
+    else if (as->disk.what_id == SIM_DISK_WHAT_PERSISTED)
         sim_text_format(out, " persisted %s", op);
-    else if (strcmp(op, "corrupt") == 0)
+    else if (as->disk.op_id == SIM_DISK_OP_CORRUPT)
         sim_text_format(out, " refuses to start (corrupt %s)", what);
     else
         sim_text_format(out, " disk %s (%s)", op, what);
@@ -159,8 +158,8 @@ static void put_lifecycle(const trace_node *n, const trace_node_history *history
 {
     sim_text_put(out, shown & SHOWS_STILL ? " still" : "");
     sim_text_put(out, shown & SHOWS_CRASH ? " crashed" : "");
-    if (shown & SHOWS_CRASH && history->crash_how)
-        sim_text_format(out, " (%s)", history->crash_how);
+    if (shown & SHOWS_CRASH && history->crash && history->crash->lifecycle.how)
+        sim_text_format(out, " (%s)", history->crash->lifecycle.how);
     sim_text_put(out, shown & SHOWS_RESTART ? " restarted" : "");
     if (shown & SHOWS_PAUSE)
         sim_text_put(out, n->paused ? " paused" : " resumed");

@@ -6,7 +6,7 @@
 /* What happened to a node between the moments, as far as its state does not show it. */
 typedef struct trace_node_history {
     bool restarted;
-    const char *crash_how;      /* of its last crash, or NULL */
+    const sim_event_data *crash; /* its last crash, or NULL */
     const sim_event_data *disk; /* the last change of the disk itself, or NULL */
 } trace_node_history;
 

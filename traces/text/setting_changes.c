@@ -88,12 +88,16 @@ static void put_names(const trace_settings *s, sim_text *out)
 /* ---- properties of nodes -------------------------------------------------------------- */
 
 static const struct property_command {
-    const char *verb, *name, *value;
+    sim_verb verb;
+    const char *name, *value;
     const char *initial; /* NULL: it is an action */
 } property_commands[] = {
-    {"hold", "no-op", "held", "released"}, {"release", "no-op", "released", "released"},
-    {"fail", "app", "fails", "works"},     {"mend", "app", "works", "works"},
-    {"skew", "clock", "set", NULL},        {"drift", "clock rate", "set", NULL},
+    {SIM_VERB_HOLD, "no-op", "held", "released"},
+    {SIM_VERB_RELEASE, "no-op", "released", "released"},
+    {SIM_VERB_FAIL, "app", "fails", "works"},
+    {SIM_VERB_MEND, "app", "works", "works"},
+    {SIM_VERB_SKEW, "clock", "set", NULL},
+    {SIM_VERB_DRIFT, "clock rate", "set", NULL},
 };
 
 static property *property_named(const trace_settings *s, const char *name)
@@ -123,7 +127,7 @@ static void set_property(trace_settings *s, const trace_event *e,
         return;
     for (sim_id id = 0; (id = sim_next(nodes.voters, id));) {
         p->of[id - 1].is = change->value;
-        if (trace_command_is(e, "option")) /* set-up, so the node has always had it */
+        if (trace_verb(e) == SIM_VERB_OPTION) /* set-up, so the node has always had it */
             p->of[id - 1].was = change->value;
     }
 }
@@ -321,20 +325,21 @@ static bool has_effect_without_event(const trace *t, const trace_event *command)
 
 static void add_command(trace_settings *s, const trace_event *e)
 {
-    const bool holds = trace_command_is(e, "hold"), reorders = trace_command_is(e, "reorder");
+    const bool holds = trace_verb(e) == SIM_VERB_HOLD,
+               reorders = trace_verb(e) == SIM_VERB_REORDER;
     if (e->as->command.loss || e->as->command.latency) {
         set_links(s, e);
     } else if (e->as->command.options) {
         set_options(s, e);
-    } else if (e->as->text.op && (holds || trace_command_is(e, "release"))) {
+    } else if (e->as->text.op && (holds || trace_verb(e) == SIM_VERB_RELEASE)) {
         set_hold(s, e, holds);
-    } else if (reorders || trace_command_is(e, "corrupt")) {
+    } else if (reorders || trace_verb(e) == SIM_VERB_CORRUPT) {
         selection_of(s, reorders ? "reordered" : "corrupted", trace_command_on(e),
                      trace_command_messages(s->t, e))
             ->undone = false;
     } else {
         for (size_t i = 0; i < sizeof property_commands / sizeof *property_commands; i++)
-            if (trace_command_is(e, property_commands[i].verb))
+            if (trace_verb(e) == property_commands[i].verb)
                 set_property(s, e, &property_commands[i]);
     }
 }

@@ -238,7 +238,7 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     }
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.leads)
         form = "stores the leader {candidate} as its vote in term {term}";
-    if (trace_disk_is(e, "corrupt") && e->as->disk.what) {
+    if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what) {
         form = "refuses to start: corrupt {what}";
         f.next = record_field;
     }

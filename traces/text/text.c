@@ -21,13 +21,9 @@ const trace_role_colour trace_role_colours[] = {
 static const char dim[] = "\033[2m", bold[] = "\033[1m", red[] = "\033[31m",
                   plain[] = "\033[0m";
 
-static const char *role_colour(const char *role)
+static const char *role_colour(sim_role role)
 {
-    for (const trace_role_colour *c = trace_role_colours; c->role; c++) {
-        if (strcmp(c->role, role) == 0)
-            return c->ansi;
-    }
-    return "";
+    return role == TRACE_ROLE_UNKNOWN ? "" : trace_role_colours[role].ansi;
 }
 
 /* ---- one event ------------------------------------------------------------------------ */
@@ -56,7 +52,7 @@ static size_t name_columns(const trace *t)
 static const char *event_colour(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_ROLE)
-        return role_colour(sim_role_name(e->as->role.to));
+        return role_colour(e->as->role.to);
     if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_COMMAND)
         return bold;
     if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_CRASH || trace_is_failure(e))
@@ -226,7 +222,7 @@ static bool all_are_members(const trace_node *nodes, uint32_t n)
 static const char *cell_colour(const trace_node *n, int column)
 {
     if (columns[column].bit == SIM_STATE_ROLE && !n->crashed)
-        return role_colour(n->role);
+        return role_colour(n->role_id);
     return columns[column].form == LIFECYCLE && (n->crashed || n->paused) ? red : "";
 }
 

@@ -79,11 +79,12 @@ static void explain_membership(inquiry *q, const goal *g)
 
 static void explain_role(inquiry *q, const goal *g)
 {
-    if (!wait_node(q, g->id)->crashed && is(wait_node(q, g->id)->role, g->part->subject))
+    const sim_role wanted = sim_role_named(g->part->subject);
+    if (wait_role_is(q, g->id, wanted))
         return;
     if (wait_role_is(q, g->id, SIM_LEADER))
         wait_for_step_down(q, g->id);
-    else if (is(g->part->subject, "follower"))
+    else if (wanted == SIM_FOLLOWER)
         wait_for_contact(q, g->id);
     else
         wait_for_leadership(q, g->id);
@@ -150,7 +151,7 @@ static void explain_index(inquiry *q, const goal *g)
         g->stage == SIM_STATE_LAST && reached == g->number && q->leader;
     if (reached < g->number || may_be_other_term)
         wait_for_entry(q, g->id, g->stage, g->number);
-    else if (g->number && reached > g->number && trace_command_is(q->command, "await") &&
+    else if (g->number && reached > g->number && trace_verb(q->command) == SIM_VERB_AWAIT &&
              q->command->line == q->t->events[q->seq - 1].line)
         wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; try `at least`", n->name,
                  g->part->subject, g->number);
@@ -258,7 +259,8 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
     if (is(part->wanted, "leader")) /* a selector in a trace without typed fields */
         g.named = q->leader;
     if (is(part->found, "holds")) { /* it is negated */
-        if (is(part->subject, "leader") && g.id && wait_role_is(q, g.id, SIM_LEADER))
+        if (sim_role_named(part->subject) == SIM_LEADER && g.id &&
+            wait_role_is(q, g.id, SIM_LEADER))
             wait_for_step_down(q, g.id);
         return;
     }
@@ -279,7 +281,7 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
 static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
 {
     const bool in_command = q->command && q->command->line == e->line;
-    if (in_command && e->kind == SIM_EVENT_EXPECT && trace_command_is(q->command, "never"))
+    if (in_command && e->kind == SIM_EVENT_EXPECT && trace_verb(q->command) == SIM_VERB_NEVER)
         return true; /* it fails because something has happened */
     trace_parts parts;
     trace_parts_of(q->t, e, &q->arena, &parts);
@@ -375,10 +377,10 @@ bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out)
     return explain_moment(t, seq, failed ? e : NULL, out);
 }
 
-bool trace_why_command_waits(const trace *t, const char *verb, trace_waiting *out)
+bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out)
 {
     const trace_event *command = trace_last_command(t);
-    return trace_command_is(command, verb) && explain_moment(t, t->events_n, command, out);
+    return trace_verb(command) == verb && explain_moment(t, t->events_n, command, out);
 }
 
 /* ---- recordings ---- */

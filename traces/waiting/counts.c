@@ -43,7 +43,7 @@ typedef struct counter {
 
 static bool leads(const trace_node *n)
 {
-    return !n->crashed && strcmp(n->role, sim_role_name(SIM_LEADER)) == 0;
+    return !n->crashed && n->role_id == SIM_LEADER;
 }
 
 /* Whether a correct receiver must count this reply toward its election or its next commit. */
@@ -53,11 +53,11 @@ static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
     if (!m->reply || m->answer != TRACE_YES || m->rpc == TRACE_RPC_SNAPSHOT)
         return false;
     if (m->rpc == TRACE_RPC_PRE_VOTE)
-        return strcmp(n->role, sim_role_name(SIM_PRE_CANDIDATE)) == 0;
+        return n->role_id == SIM_PRE_CANDIDATE;
     if (m->head.term != n->term)
         return false;
     if (m->rpc == TRACE_RPC_VOTE)
-        return strcmp(n->role, sim_role_name(SIM_CANDIDATE)) == 0;
+        return n->role_id == SIM_CANDIDATE;
     const trace_value *match = trace_own(m, "match", TRACE_NUMBER);
     uint64_t term = 0;
     if (!leads(n) || !match || match->number <= n->commit)

@@ -37,21 +37,22 @@ static void set_links(inquiry *q, const trace_event *e, const sim_set *links,
 
 static void read_command(inquiry *q, const trace_event *e)
 {
-    const char *op = e->as->text.op, *nodes = e->as->text.nodes;
+    const sim_command_op op = e->as->command.op_id;
+    const char *nodes = e->as->text.nodes;
     q->command = e;
-    q->timers_run = trace_command_is(e, "advance") || trace_command_is(e, "await") ||
-                    trace_command_is(e, "never");
+    q->timers_run = trace_verb(e) == SIM_VERB_ADVANCE || trace_verb(e) == SIM_VERB_AWAIT ||
+                    trace_verb(e) == SIM_VERB_NEVER;
     if (e->as->command.loss || e->as->command.latency)
         note_change(q, e);
     if (e->as->text.links) {
         sim_set links[SIM_NODES_MAX] = {0};
         trace_parse_links(&q->t->header, e->as->text.links, links);
-        set_links(q, e, links, WAIT_HELD, wait_starts_with(op, "hold"));
+        set_links(q, e, links, WAIT_HELD, op == SIM_COMMAND_OP_HOLD);
     }
     sim_membership named;
     if (nodes && sim_membership_parse(nodes, strlen(nodes), q->t->names, &named))
         for (sim_id id = 0; (id = sim_next(named.voters, id));)
-            q->servers[id].fault[WAIT_APP_FAILS] = wait_starts_with(op, "fail_app") ? e : NULL;
+            q->servers[id].fault[WAIT_APP_FAILS] = op == SIM_COMMAND_OP_FAIL_APP ? e : NULL;
 }
 
 static void refuse_start(wait_server *s, const trace_event *e)
@@ -64,16 +65,16 @@ static void refuse_start(wait_server *s, const trace_event *e)
 
 static void read_disk(inquiry *q, wait_server *s, const trace_event *e)
 {
-    if (trace_disk_is(e, "held") || trace_disk_is(e, "released"))
+    if (trace_disk_op(e) == SIM_DISK_OP_HELD || trace_disk_op(e) == SIM_DISK_OP_RELEASED)
         s->fault[e->as->disk.what ? WAIT_REPORTS_HELD : WAIT_DISK_HELD] =
-            trace_disk_is(e, "held") ? e : NULL;
-    else if (trace_disk_is(e, "slow"))
+            trace_disk_op(e) == SIM_DISK_OP_HELD ? e : NULL;
+    else if (trace_disk_op(e) == SIM_DISK_OP_SLOW)
         s->fault[WAIT_DISK_SLOW] = e;
-    else if (trace_disk_is(e, "full") || trace_disk_is(e, "fail"))
+    else if (trace_disk_op(e) == SIM_DISK_OP_FULL || trace_disk_op(e) == SIM_DISK_OP_FAIL)
         s->broken_disk = e;
-    else if (trace_disk_is(e, "ok"))
+    else if (trace_disk_op(e) == SIM_DISK_OP_OK)
         s->fault[WAIT_DISK_SLOW] = s->broken_disk = NULL;
-    else if (trace_disk_is(e, "corrupt") && e->as->disk.what)
+    else if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what)
         refuse_start(s, e);
     else
         return;
@@ -322,7 +323,7 @@ static bool stopped_delivering(const inquiry *q)
         in_flight += e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->ends;
         in_flight -= e->kind == SIM_EVENT_HOLD;
     }
-    return trace_command_is(q->command, "settle") || (delivered && in_flight > 0);
+    return trace_verb(q->command) == SIM_VERB_SETTLE || (delivered && in_flight > 0);
 }
 
 inquiry *wait_open(const trace *t, uint64_t seq)

@@ -160,8 +160,7 @@ static inline sim_id wait_id(const inquiry *q, const char *name)
 }
 static inline bool wait_role_is(const inquiry *q, sim_id id, sim_role role)
 {
-    return !wait_node(q, id)->crashed &&
-           strcmp(wait_node(q, id)->role, sim_role_name(role)) == 0;
+    return !wait_node(q, id)->crashed && wait_node(q, id)->role_id == role;
 }
 static inline bool wait_campaigns(const inquiry *q, sim_id id)
 {

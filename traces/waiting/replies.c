@@ -187,7 +187,7 @@ static const trace_event *hold_command(inquiry *q, const trace_event *hold)
     const char *number = wait_format(q, "#%" PRIu64, hold->as->message.id);
     for (uint64_t seq = hold->seq; seq > 0; seq--) {
         const trace_event *e = &q->t->events[seq - 1];
-        if (!trace_command_is(e, "hold"))
+        if (trace_verb(e) != SIM_VERB_HOLD)
             continue;
         const char *filter = trace_command_messages(q->t, e);
         sim_set links[SIM_NODES_MAX] = {0}, any = 0;

@@ -101,7 +101,7 @@ void wait_say_failed_transfer(inquiry *q, wait_request r)
         if (e->kind == SIM_EVENT_APPEND && transfers)
             appended += e->as->append.n;
         if (e->kind == SIM_EVENT_SEND && !order &&
-            strcmp(trace_envelope_of(e)->type, "TimeoutNow") == 0)
+            sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW))
             order = e;
     }
     if (order) {

@@ -76,7 +76,7 @@ static bool follows_open_forward(const inquiry *q, const trace_event *forward)
     int64_t open = 0;
     for (const trace_event *e = q->t->events; e < forward; e++) {
         if (sends_own_type(e, m->head.from, false))
-            open += strcmp(trace_envelope_of(e)->type, m->type) == 0;
+            open += trace_same_type(trace_envelope_of(e), m);
         else if (sends_own_type(e, m->head.to, true))
             open -= trace_envelope_of(e)->head.to == m->head.from &&
                     wait_starts_with(trace_envelope_of(e)->type, m->type);
@@ -173,7 +173,7 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
         if (!sends_own_type(e, begun->node_id, false) ||
             trace_envelope_of(e)->head.to != target)
             continue;
-        if (strcmp(trace_envelope_of(e)->type, "TimeoutNow") != 0)
+        if (!sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW))
             return; /* the engine may have its own name for it */
         order = e;
     }
@@ -203,10 +203,10 @@ void wait_say_progress(inquiry *q, wait_request r)
     const sim_id id = r.attempt->node_id;
     const trace_event *command = wait_command_of(q, r.attempt);
     const sim_set target = trace_request_targets(q->t, r.attempt, 0);
-    if (trace_command_is(command, "transfer") && target && !q->servers[id].transfer)
+    if (trace_verb(command) == SIM_VERB_TRANSFER && target && !q->servers[id].transfer)
         wait_say_transfer_progress(q, r.attempt, sim_next(target, 0)); /* it reports none */
-    if (r.attempt->as->request.linearizable || trace_command_is(command, "transfer") ||
-        trace_command_is(command, "snapshot"))
+    if (r.attempt->as->request.linearizable || trace_verb(command) == SIM_VERB_TRANSFER ||
+        trace_verb(command) == SIM_VERB_SNAPSHOT)
         return;
     if (wait_seq(q->servers[id].appended) < r.attempt->seq)
         wait_say(q, WAIT_SUBJECT, "%s has appended no entry for it", r.attempt->node);

@@ -269,7 +269,7 @@ static const trace_event *request_for(const inquiry *q, const trace_event *e, si
     for (uint64_t seq = e->seq; seq > wait_seq(q->servers[id].elected); seq--) {
         const trace_event *r = &q->t->events[seq - 1];
         if (r->kind == SIM_EVENT_REQUEST && r->node_id == id &&
-            trace_command_is(wait_command_of(q, r), "transfer") == transfer &&
+            (trace_verb(wait_command_of(q, r)) == SIM_VERB_TRANSFER) == transfer &&
             sim_has(trace_request_targets(q->t, r, wait_voters(q, id)), target))
             return r;
     }
@@ -322,9 +322,9 @@ void wait_for_leadership(inquiry *q, sim_id id)
         explain_step_down(q, s->deposed);
     wait_for_election(q, sim_one(id));
     const wait_request failed = wait_failed_request(q);
-    const bool was_tried = failed.attempt &&
-                           trace_command_is(wait_command_of(q, failed.attempt), "transfer") &&
-                           trace_request_targets(q->t, failed.attempt, 0) == sim_one(id);
+    const bool was_tried =
+        failed.attempt && trace_verb(wait_command_of(q, failed.attempt)) == SIM_VERB_TRANSFER &&
+        trace_request_targets(q->t, failed.attempt, 0) == sim_one(id);
     if (was_tried && !q->awaited)
         q->awaited = failed.attempt;
     if (!q->leader || !q->timers_run || q->explained ||

@@ -54,9 +54,9 @@ static const char *receiver_of(inquiry *q, const trace_event *attempt)
 {
     inquiry *then = wait_open(q->t, attempt->seq - 1);
     const trace_node *n = wait_node(then, attempt->node_id);
-    const char *role = n->crashed                     ? "crashed server"
-                       : is(n->role, "pre_candidate") ? "pre-candidate"
-                                                      : n->role;
+    const char *role = n->crashed                        ? "crashed server"
+                       : n->role_id == SIM_PRE_CANDIDATE ? "pre-candidate"
+                                                         : n->role;
     const char *text = wait_format(q, "the %s %s", role, n->name);
     wait_close(then);
     return text;
@@ -65,16 +65,16 @@ static const char *receiver_of(inquiry *q, const trace_event *attempt)
 static const char *request_words(inquiry *q, const trace_event *command,
                                  const trace_event *attempt)
 {
-    if (trace_command_is(command, "request")) /* its client tries one server after another */
+    if (trace_verb(command) == SIM_VERB_REQUEST) /* its client tries one server after another */
         return "a client's request";
     const char *receiver = receiver_of(q, attempt);
-    if (trace_command_is(command, "read"))
+    if (trace_verb(command) == SIM_VERB_READ)
         return wait_format(q, "a read at %s", receiver);
-    if (trace_command_is(command, "propose"))
+    if (trace_verb(command) == SIM_VERB_PROPOSE)
         return wait_format(q, "a write at %s", receiver);
-    if (trace_command_is(command, "snapshot"))
+    if (trace_verb(command) == SIM_VERB_SNAPSHOT)
         return wait_format(q, "a request for a snapshot at %s", receiver);
-    if (!trace_command_is(command, "transfer"))
+    if (trace_verb(command) != SIM_VERB_TRANSFER)
         return wait_format(q, "the membership change \"%s\" at %s",
                            attempt->as->request.command, receiver);
     const sim_set target = trace_request_targets(q->t, attempt, 0);
@@ -95,7 +95,7 @@ bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out)
         (is_pending || (r.response && r.response->as->request.status != SIM_STATUS_OK));
     if (is_known) {
         const uint64_t waited_us = e->at_us - command->at_us;
-        const bool retries = trace_command_is(command, "request");
+        const bool retries = trace_verb(command) == SIM_VERB_REQUEST;
         sim_text_put(out, request_words(q, command, r.attempt));
         if (!is_pending)
             sim_text_format(out, " fails with \"%.60s\"", wait_answer(r.response));
@@ -118,7 +118,7 @@ static const char *role_words(inquiry *q, sim_id id)
         return wait_format(q, "%s is down", n->name);
     if (wait_role_is(q, id, SIM_LEADER))
         return wait_format(q, "%s is the leader of term %" PRIu64, n->name, n->term);
-    const char *role = is(n->role, "pre_candidate") ? "pre-candidate" : n->role;
+    const char *role = n->role_id == SIM_PRE_CANDIDATE ? "pre-candidate" : n->role;
     const char *leader = *n->leader              ? wait_format(q, " of %s", n->leader)
                          : wait_campaigns(q, id) ? ""
                                                  : " without a leader";
@@ -127,17 +127,15 @@ static const char *role_words(inquiry *q, sim_id id)
 
 static const char *state_words(inquiry *q, sim_condition_part part)
 {
-    static const char *const about_role[] = {"leader",        "follower", "candidate",
-                                             "pre_candidate", "follows",  "term"};
+    const sim_role role = sim_role_named(part.subject);
     const sim_id id = wait_id(q, part.about);
     if (!id)
-        return is(part.subject, "leader") && !q->leader && q->running == q->all
-                   ? "no server leads"
-                   : NULL;
+        return role == SIM_LEADER && !q->leader && q->running == q->all ? "no server leads"
+                                                                        : NULL;
     const trace_node *n = wait_node(q, id);
-    for (size_t i = 0; i < sizeof about_role / sizeof *about_role; i++)
-        if (is(part.subject, about_role[i]))
-            return role_words(q, id);
+    if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) || is(part.subject, "follows") ||
+        is(part.subject, "term"))
+        return role_words(q, id);
     if (n->crashed)
         return NULL;
     if (is(part.subject, "commit"))

@@ -56,11 +56,12 @@ static bool say_unanswered(inquiry *q, sim_id id, trace_rpc rpc)
     /* A server that has a leader may ignore candidates (thesis 4.2.3). */
     if (!callers || (rpc <= TRACE_RPC_VOTE && q->leader && *wait_node(q, id)->leader))
         return false;
-    wait_say(
-        q, WAIT_COUNTED, "%s received %s %s from %s %s and answered none with %s %sReply%s",
-        wait_name(q, id), wait_number(q, requests), trace_rpc_names[rpc],
-        wait_names(q, callers), since(q), rpc > TRACE_RPC_VOTE ? "an" : "a",
-        trace_rpc_names[rpc], outdated == requests ? "; all had a term below its own" : "");
+    wait_say(q, WAIT_COUNTED,
+             "%s received %s %s from %s %s and answered none with %s %sReply%s",
+             wait_name(q, id), wait_number(q, requests), sim_rpc_name((sim_rpc)rpc),
+             wait_names(q, callers), since(q), rpc > TRACE_RPC_VOTE ? "an" : "a",
+             sim_rpc_name((sim_rpc)rpc),
+             outdated == requests ? "; all had a term below its own" : "");
     return true;
 }
 
@@ -118,7 +119,7 @@ static bool say_unused_quorum(inquiry *q, sim_id id, trace_rpc rpc)
         return false;
     wait_say(q, WAIT_COUNTED,
              "%s received %s %sReply that %s %s, enough for a quorum, and never %s",
-             wait_name(q, id), wait_number(q, s->agreements[rpc]), trace_rpc_names[rpc],
+             wait_name(q, id), wait_number(q, s->agreements[rpc]), sim_rpc_name((sim_rpc)rpc),
              rpc == TRACE_RPC_APPEND ? "acknowledge an uncommitted entry" : "grant the vote",
              since(q),
              rpc == TRACE_RPC_PRE_VOTE ? "became a candidate"

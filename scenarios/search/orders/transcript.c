@@ -67,18 +67,19 @@ void orders_transcript_node(orders_transcript *to, const char *command, sim_id n
                         rest);
 }
 
-void orders_transcript_message(orders_transcript *to, const char *command, uint64_t id)
+void orders_transcript_message(orders_transcript *to, sim_verb verb, uint64_t id)
 {
     sim_queued_message queued;
     for (uint64_t cursor = 0; to && sim_queue_next(to->cluster, &cursor, &queued);) {
         const sim_message *m = queued.message;
         if (queued.id != id)
             continue;
-        sim_text_format(next_line(to), "  %s %s -> %s %s", command,
+        sim_text_format(next_line(to), "  %s %s -> %s %s",
+                        verb == SIM_VERB_DROP ? "drop" : "deliver",
                         sim_name(to->cluster, m->from), sim_name(to->cluster, m->to),
                         sim_engine_of(to->cluster)->types[m->type].name);
         /* Unlike a delivered message, a dropped one need not be the first of its link. */
-        if (strcmp(command, "drop") == 0)
+        if (verb == SIM_VERB_DROP)
             sim_text_format(&to->commands, " #%" PRIu64 ORDERS_ADDED, id);
         sim_text_char(&to->commands, '\n');
     }

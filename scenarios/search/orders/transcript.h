@@ -30,7 +30,7 @@ void orders_transcript_command(orders_transcript *to, const char *text);
 void orders_transcript_node(orders_transcript *to, const char *command, sim_id node,
                             const char *rest);
 /* Writes "deliver" or "drop" for a message that is still in flight. */
-void orders_transcript_message(orders_transcript *to, const char *command, uint64_t id);
+void orders_transcript_message(orders_transcript *to, sim_verb verb, uint64_t id);
 void orders_transcript_advance(orders_transcript *to, sim_us us);
 /* Until a call with 0, writes the timeouts and the transfer that `elect` uses for this node. */
 void orders_transcript_electing(orders_transcript *to, sim_id candidate);

@@ -66,7 +66,7 @@ static void hash_input(void *walk, const sim_event *e)
     else if (e->kind == SIM_EVENT_REQUEST)
         detail = e->as.request.id;
     else if (e->kind == SIM_EVENT_DISK)
-        detail = (uint8_t)e->as.disk.op[0];
+        detail = e->as.disk.op_id;
     else if (e->kind == SIM_EVENT_CRASH)
         *hash = 0;
     else if (e->kind == SIM_EVENT_RESTART)
@@ -299,7 +299,7 @@ static bool deliver(orders_walk *w, uint64_t id)
         w->outcome.result = SCENARIO_NO_PROGRESS;
         return false;
     }
-    orders_transcript_message(w->transcript, "deliver", id);
+    orders_transcript_message(w->transcript, SIM_VERB_DELIVER, id);
     sim_deliver(w->cluster, &(sim_filter){.id = id}, NULL);
     return continue_step(w);
 }
@@ -361,7 +361,7 @@ static bool make_move(orders_walk *w, orders_move move)
         return let_time_flow(w);
     case ORDERS_DROP:
         p->drops--;
-        orders_transcript_message(w->transcript, "drop", move.target);
+        orders_transcript_message(w->transcript, SIM_VERB_DROP, move.target);
         sim_drop_message(w->cluster, &(sim_filter){.id = move.target}, false, NULL);
         return continue_step(w);
     case ORDERS_STALL:

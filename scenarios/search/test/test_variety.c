@@ -114,7 +114,7 @@ static void watch(void *self, const sim_event *e)
     } else if (e->kind == SIM_EVENT_APPEND) {
         for (uint32_t i = 0; i < e->as.append.n; i++)
             n->terms[(e->as.append.index + i) % LOG_MAX] = e->as.append.entries[i].term;
-    } else if (e->kind == SIM_EVENT_SNAPSHOT && strcmp(e->as.snapshot.op, "taken") == 0) {
+    } else if (e->kind == SIM_EVENT_SNAPSHOT && e->as.snapshot.op_id == SIM_SNAPSHOT_OP_TAKEN) {
         n->snapshot = e->as.snapshot.last.index;
     } else if (e->kind == SIM_EVENT_DUPLICATE && w->copies_n < COPIES_MAX) {
         w->copied_after[w->copies_n] = w->elections;

@@ -83,7 +83,7 @@ END_TEST
 
 static void count_torn_writes(void *count, const sim_event *e)
 {
-    *(uint32_t *)count += e->kind == SIM_EVENT_DISK && strcmp(e->as.disk.op, "torn") == 0;
+    *(uint32_t *)count += e->kind == SIM_EVENT_DISK && e->as.disk.op_id == SIM_DISK_OP_TORN;
 }
 
 START_TEST(an_added_crash_can_tear_a_pending_write)
