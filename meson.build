@@ -189,6 +189,6 @@ elif craft_dep.found() and not meson.is_cross_build()
     dependencies: craft_dep, name_prefix: '', c_args: '-fPIC', link_args: '-shared')
 endif
 
-subdir('tests')
 subdir('docs')
+subdir('tests')
 subdir('bench')

@@ -3,5 +3,3 @@ bench_exe = executable('wavetank-bench', 'bench.c', 'clusters.c', 'scenarios.c',
 test('bench runs every case', bench_exe, args: ['--json', '--scale', '1000'], suite: 'bench')
 test('bench refuses what it does not know', find_program('sh'),
   args: ['-c', '! "$0" --fast', bench_exe], suite: 'bench')
-test('instructions are compared', python, args: files('test_instructions.py'), protocol: 'tap',
-  env: cross_env, suite: 'bench')

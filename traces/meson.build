@@ -106,9 +106,9 @@ trace_story = static_library('trace_story', files('test/story.c'),
   include_directories: root, build_by_default: false)
 trace_print_story = executable('print_story', files('test/print_story.c'),
   link_with: trace_story, dependencies: trace_dep, build_by_default: false)
+trace_print_tables = executable('print_tables', 'test/print_tables.c',
+  dependencies: [trace_dep, jansson], build_by_default: false)
 if check.found()
-  test('trace tables', find_program('python3'), suite: 'trace', args: [files('../tests/schema/from_tables.py'),
-    executable('print_tables', 'test/print_tables.c', dependencies: [trace_dep, jansson])])
   foreach t : run_command(find_tests, 'test/test_*.c', check: true).stdout().split()
     test(t.replace('test_', 'trace '),
       executable(t.replace('test_', 'test_trace_'), 'test' / t + '.c', link_with: trace_story,

@@ -1,13 +1,9 @@
-"""What docs/extending.md says of adding a command and a condition works as it stands there.
+"""Copies source files with the command and the condition that docs/extending.md adds to them.
 
-    additions.py write PAGE FILE COPY [FILE COPY…]   copies files with what the page adds to them
-    additions.py try WAVETANK PAGE                   runs the examples of what was added
+    additions.py PAGE FILE COPY [FILE COPY…]
 """
-import os
 import re
-import subprocess
 import sys
-import tempfile
 
 TABLE = "/* ---- the table"
 END = "    {0},\n"
@@ -34,34 +30,5 @@ def write(page, pairs):
             f.write(before + functions + "\n" + TABLE + rows + row + end + rest)
 
 
-def passes(wavetank, name, folder):
-    """Whether help knows the name, and its example is a scenario that passes."""
-    told = subprocess.run([wavetank, "help", name], capture_output=True, text=True, check=False)
-    example = told.stdout.partition("For example:\n\n")[2]
-    path = os.path.join(folder, name + ".scenario")
-    with open(path, "w", encoding="utf-8") as f:
-        f.write(example)
-    ran = subprocess.run([wavetank, "run", "--out", folder, path], capture_output=True, text=True,
-                         check=False)
-    for line in (told.stderr + ran.stdout + ran.stderr).splitlines():
-        print("#", line)
-    return name in example and ran.returncode == 0
-
-
-def main():
-    if sys.argv[1] == "write":
-        write(sys.argv[2], sys.argv[3:])
-        return 0
-    names = [re.search(r'\.name = "(\w+)"', row).group(1) for _, _, row in additions(sys.argv[3])]
-    bad = len(names) != 2
-    print(f"1..{len(names)}")
-    with tempfile.TemporaryDirectory() as folder:
-        for i, name in enumerate(names, 1):
-            well = passes(sys.argv[2], name, folder)
-            bad |= not well
-            print(f"{'ok' if well else 'not ok'} {i} - {name}, as the page adds it")
-    return bad
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    write(sys.argv[1], sys.argv[2:])

@@ -4,7 +4,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check
+import pytest
+from harness import PROGRAM, ROOT, check
 
 BINDING = Path(ROOT, "sim/engines/sdk/go")
 SHARED = ["-tags", "wavetank_library", "-buildmode=c-shared"]
@@ -13,7 +14,7 @@ SHARED = ["-tags", "wavetank_library", "-buildmode=c-shared"]
 def go(t, folder, *args, code=0, **env):
     """Returns all output. The proxy is off unless `env` says otherwise."""
     if not shutil.which("go"):
-        raise Skipped("Go is not installed")
+        pytest.skip("Go is not installed")
     env = {"GOPROXY": "off", "GOFLAGS": "-buildvcs=false", "WAVETANK": PROGRAM, **env}
     done = subprocess.run(
         ["go", *args],
@@ -42,9 +43,9 @@ def replace(t, path, old, new):
 def copy_module(t, adapter, module):
     """Copies a library to library/, and returns the options that build the adapter with it."""
     if not shutil.which("go"):
-        raise Skipped("Go is not installed")
+        pytest.skip("Go is not installed")
     if subprocess.run(["go", "mod", "download"], cwd=adapter, check=False).returncode:
-        raise Skipped("Go cannot fetch the modules")
+        pytest.skip("Go cannot fetch the modules")
     source = Path(go(t, adapter, "list", "-m", "-f", "{{.Dir}}", module).strip())
     for path in source.rglob("*"):  # the module cache is read-only, and so is a plain copy
         if path.suffix in (".go", ".mod"):

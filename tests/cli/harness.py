@@ -1,29 +1,21 @@
-"""harness.py - runs wavetank as a person would and says in TAP what came of it.
+"""harness.py - runs wavetank as a person would.
 
-    @test
-    def an_unknown_node_is_a_mistake(t):
+    def test_an_unknown_node_is_a_mistake(t):
         t.scenario("bad.scenario", "cluster 3\\ntimeout n7\\n")
         r = t.wavetank("run", "bad.scenario")
         r.expect(2, err="there is no node 'n7'")
 
-    main()
-
-Each test has a folder of its own as its current folder, which is removed when it passed.
-The program is $WAVETANK, the source tree $ROOT.
+`t` is a Case, from the fixture in tests/conftest.py.  build_folder.py chooses the program.
 """
 import os
 import re
 import resource
-import shutil
 import subprocess
-import sys
 import tempfile
-import traceback
 
-ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-PROGRAM = os.environ.get("WAVETANK") or os.path.join(ROOT, "build", "wavetank")
-# Set by a long check that has provided all that its tests need.
-NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
+import pytest
+from build_folder import PROGRAM, ROOT, built, has_target
+
 # Time flows, and one after the other is cut off or crashes.
 ROUGH = """
 cluster 3
@@ -44,25 +36,19 @@ section "One after the other is gone"
   end
   expect all state "24"
 """
-tests = []
-
-
-class Failed(Exception):
-    pass
-
-
-class Skipped(Exception):
-    pass
-
-
-def test(fn):
-    tests.append(fn)
-    return fn
 
 
 def check(condition, message):
+    __tracebackhide__ = True  # pytest shows the caller
     if not condition:
-        raise Failed(message)
+        raise AssertionError(message)
+
+
+def check_none(problems):
+    """Fails with one line for each problem."""
+    __tracebackhide__ = True
+    lines = [str(problem) for problem in problems]
+    check(not lines, "\n".join(lines))
 
 
 class Result:
@@ -79,6 +65,8 @@ class Result:
 
     def expect(self, code, out=None, err=None, not_out=None, not_err=None):
         """Exit code, and texts that must (or must not) be in the streams."""
+        __tracebackhide__ = True
+
         def texts(x):
             return [] if x is None else [x] if isinstance(x, str) else x
         check(self.code == code, f"expected exit code {code}\n{self.story()}")
@@ -106,9 +94,10 @@ class Case:
 
     def environment(self, **more):
         env = {k: v for k, v in os.environ.items()
-               if k not in ("NO_COLOR", "WAVETANK_FEATURES", "TERM")}
+               if k not in ("NO_COLOR", "WAVETANK_FEATURES", "TERM")
+               and not k.startswith("PYTEST_")}  # some tests start pytest themselves
         env.update(WAVETANK_FEATURES=os.path.join(ROOT, "features"), LC_ALL="C.UTF-8",
-                   TERM="xterm")
+                   TERM="xterm", WAVETANK=PROGRAM)
         env.update(more)
         return {k: v for k, v in env.items() if v is not None}
 
@@ -172,24 +161,6 @@ def without_ansi(text):
     return re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "", text)
 
 
-def run_one(number, fn):
-    """What TAP says of it."""
-    folder = tempfile.mkdtemp(prefix="wavetank-")
-    name = fn.__name__.replace("_", " ")
-    try:
-        fn(Case(folder))
-        return f"ok {number} - {name}"
-    except Skipped as reason:
-        if NO_SKIPS:
-            return f"not ok {number} - {name}\n# it must run here, but: {reason}"
-        return f"ok {number} - {name} # SKIP {reason}"
-    except Exception as problem:  # a test that breaks is a test that fails
-        text = str(problem) if isinstance(problem, Failed) else traceback.format_exc()
-        return "\n# ".join([f"not ok {number} - {name}", *text.splitlines()])
-    finally:
-        shutil.rmtree(folder, ignore_errors=True)
-
-
 def bugs_that_can_be(t):
     page = t.wavetank("help", "language").expect(0).out
     return re.findall(r"^  (\w+) ", page.split("Bugs that can be planted")[1], re.M)
@@ -203,7 +174,7 @@ def is_sanitized():
 
 def needs_bugs(t):
     if not bugs_that_can_be(t):
-        raise Skipped("built without bugs that could be planted")
+        pytest.skip("built without bugs that could be planted")
 
 
 def seed_that_finds(t, bug):
@@ -213,21 +184,10 @@ def seed_that_finds(t, bug):
             seeds = f"{seed}..{seed}"
             if t.wavetank("fuzz", "--bug", bug, "--seeds", seeds, cwd=folder).code == 1:
                 return seeds
-    raise Failed(f"no seed finds {bug}")
+    raise AssertionError(f"no seed finds {bug}")
 
 
-def main(at_once=1):
-    """Tests that wait, for programs that hang and the like, can do so at_once; none of them may ask
-    for CPU time then."""
-    wanted = sys.argv[1:]
-    chosen = [fn for fn in tests if not wanted or any(w in fn.__name__ for w in wanted)]
-    run_all = map
-    if at_once > 1:
-        from concurrent.futures import ThreadPoolExecutor  # which takes its time, too
-        run_all = ThreadPoolExecutor(at_once).map
-    print(f"1..{len(chosen)}", flush=True)
-    good = True
-    for said in run_all(run_one, range(1, len(chosen) + 1), chosen):
-        print(said, flush=True)
-        good = good and said.startswith("ok")
-    sys.exit(0 if good else 1)
+def craft_plugin():
+    if not has_target("craft.so"):
+        pytest.skip("Debian's libraft-dev was not there when this was built")
+    return built("craft.so")

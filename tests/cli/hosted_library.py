@@ -4,7 +4,8 @@ import os
 import re
 from pathlib import Path
 
-from harness import ROOT, Skipped, check
+import pytest
+from harness import ROOT, check
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
 READY_CASES = {
@@ -43,7 +44,7 @@ def built_engine(name, path):
     the tests of every build folder."""
     found = Path(ROOT, "build/engines", path)
     if not found.exists():
-        raise Skipped(f"`tools/engines {name}` has not built it")
+        pytest.skip(f"`tools/engines {name}` has not built it")
     return str(found)
 
 

@@ -4,7 +4,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check
+import pytest
+from harness import PROGRAM, ROOT, check
 
 STAND_IN = Path(ROOT, "tests/engines/lab_stand_in")
 FIRST = f"{ROOT}/sim/engines/new/first.scenario"
@@ -22,7 +23,7 @@ def replaced(files, *pairs):
 def layout(year):
     """Returns the files below src/, by path."""
     if not shutil.which("go"):
-        raise Skipped("Go is not installed")
+        pytest.skip("Go is not installed")
     files = {str(path.relative_to(STAND_IN)): path.read_text()
              for path in STAND_IN.rglob("*") if path.is_file()}
     if year == 2026:

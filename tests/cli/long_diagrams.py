@@ -7,7 +7,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from diagram_checks import pages_by_section
-from harness import ROOT, bugs_that_can_be, check, main, test
+from harness import ROOT, bugs_that_can_be, check
 from hosted_library import built_engine
 
 SEEDS = os.environ.get("SEEDS", "1..300")
@@ -19,8 +19,7 @@ def check_pages(t, least):
     check(len(pages) >= least and max(pages.values()) <= 3, pages.most_common(5))
 
 
-@test
-def no_random_finding_needs_more_than_three_pictures_for_a_section(t):
+def test_no_random_finding_needs_more_than_three_pictures_for_a_section(t):
     for bug in bugs_that_can_be(t):
         t.wavetank("fuzz", "--jobs", "1", "--bug", bug, "--seeds", SEEDS, "--found", f"found/{bug}")
         if t.exists(f"found/{bug}"):
@@ -31,8 +30,7 @@ def no_random_finding_needs_more_than_three_pictures_for_a_section(t):
     check_pages(t, 30)
 
 
-@test
-def nor_does_a_finding_in_c_raft_or_microraft(t):
+def test_nor_does_a_finding_in_c_raft_or_microraft(t):
     engines = {
         "craft": built_engine("craft", "craft.so"),
         "microraft": f"env -C {ROOT} java @{built_engine('microraft', 'microraft/engine')}",
@@ -42,8 +40,7 @@ def nor_does_a_finding_in_c_raft_or_microraft(t):
     check_pages(t, 15)
 
 
-@test
-def plantuml_draws_the_catalogue_without_a_warning_or_a_page_that_it_would_cut_off(t):
+def test_plantuml_draws_the_catalogue_without_a_warning_or_a_page_that_it_would_cut_off(t):
     t.wavetank("run", "-q", os.path.join(ROOT, "scenarios"))
     for i, jar in enumerate(os.environ["PLANTUML_JARS"].split(":")):
         t.wavetank(
@@ -60,6 +57,3 @@ def plantuml_draws_the_catalogue_without_a_warning_or_a_page_that_it_would_cut_o
             sizes.append((max(map(float, root.get("viewBox").split())), path.name))
         print(f"# {Path(jar).name}: the largest of {len(sizes)} pages is {max(sizes)}")
         check(len(sizes) > 700 and max(sizes)[0] <= 4096, max(sizes))
-
-
-main()

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from go_projects import BINDING, SHARED, copy_module, go, replace, template
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 ETCD, HASHICORP = Path(ROOT, "sim/engines/etcd"), Path(ROOT, "sim/engines/hashicorp")
 FAILURES = """switch os.Getenv("FAULT") {
@@ -31,8 +31,7 @@ def files_below(folder):
     return {path.relative_to(folder): path.read_bytes() for path in paths}
 
 
-@test
-def the_module_is_usable_from_a_local_git_url(t):
+def test_the_module_is_usable_from_a_local_git_url(t):
     shutil.copytree(BINDING, t.path("clone/sim/engines/sdk/go"))
     only_files = '[protocol]\nallow = never\n[protocol "file"]\nallow = always\n'
     t.write("gitconfig", f"[user]\nname = test\nemail = test@wavetank.invalid\n{only_files}")
@@ -57,8 +56,7 @@ def the_module_is_usable_from_a_local_git_url(t):
     t.wavetank("run", "--engine", "mine/engine", "mine/first.scenario").expect(0)
 
 
-@test
-def gos_test_cache_notices_scenarios_and_seeds(t):
+def test_gos_test_cache_notices_scenarios_and_seeds(t):
     mine = template(t)
 
     def is_cached(seeds="2", code=0):
@@ -79,8 +77,7 @@ def gos_test_cache_notices_scenarios_and_seeds(t):
     check(not is_cached(code=1), "a new scenario")
 
 
-@test
-def a_shared_library_fails_like_the_program(t):
+def test_a_shared_library_fails_like_the_program(t):
     mine, vote = template(t), "\t\tlast := r.last()\n"
     replace(t, "mine/raft/raft.go", vote, FAILURES + vote)
     replace(t, "mine/raft/raft.go", "\npackage raft\n", '\npackage raft\nimport ("os"; "time")\n')
@@ -107,8 +104,7 @@ def a_shared_library_fails_like_the_program(t):
         check(findings[0] == findings[1], findings)
 
 
-@test
-def etcd_has_the_same_traces_and_findings_as_a_shared_library(t):
+def test_etcd_has_the_same_traces_and_findings_as_a_shared_library(t):
     outputs = []
     for name, options in (("etcd", []), ("etcd.so", SHARED)):
         go(t, ETCD, "build", *options, "-o", t.path(name), GOPROXY=os.environ.get("GOPROXY"))
@@ -121,8 +117,7 @@ def etcd_has_the_same_traces_and_findings_as_a_shared_library(t):
     check(not different, different)
 
 
-@test
-def the_mode_ticks_notices_wrong_timeouts_of_etcd(t):
+def test_the_mode_ticks_notices_wrong_timeouts_of_etcd(t):
     modfile = copy_module(t, ETCD, "go.etcd.io/raft/v3")
     rule = "return r.electionElapsed >= r.randomizedElectionTimeout"
     t.scenario("elects.scenario", 'cluster 3\noption modes "ticks"\nawait leader within 5s\n')
@@ -133,8 +128,7 @@ def the_mode_ticks_notices_wrong_timeouts_of_etcd(t):
         t.wavetank("run", "--engine", "./etcd", "elects.scenario").expect(1, out=text)
 
 
-@test
-def each_broken_promise_of_etcd_is_an_assertion(t):
+def test_each_broken_promise_of_etcd_is_an_assertion(t):
     modfile = copy_module(t, ETCD, "go.etcd.io/raft/v3")
     for number, (file, old, new, words) in enumerate((
         ("rawnode.go", "rd.SoftState = &escapingSoftSt",
@@ -171,8 +165,7 @@ def each_broken_promise_of_etcd_is_an_assertion(t):
         t.wavetank("fuzz", "--engine", "./etcd.so", *search).expect(1, out=words)
 
 
-@test
-def three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
+def test_three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
     modfile = copy_module(t, HASHICORP, "github.com/hashicorp/raft")
     apply, restore = "resp = r.fsm.Apply(req.log)", "fsm.Restore(crc)"
     catalogue = [f"--scenarios={ROOT}/scenarios/{name}" for name in ("commands", "snapshots")]
@@ -187,6 +180,3 @@ def three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
         replace(t, "library/fsm.go", new, old)
         found = causes(t, "./hashicorp", "--seeds", "none", *catalogue)
         check(any(c["class"] == "safety" and words in json.dumps(c) for c in found), found)
-
-
-main()

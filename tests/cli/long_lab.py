@@ -2,7 +2,7 @@
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
 
 
@@ -12,8 +12,7 @@ def judge_variant(t, files, *options):
     return engine, result
 
 
-@test
-def the_printed_commands_accuse_only_planted_faults(t):
+def test_the_printed_commands_accuse_only_planted_faults(t):
     done = paste(t, new(t, write(t, "my lab", layout(2025)), "my adapters/x").expect(0), 3)
     check(done.returncode == 0 and "3A 3B 3C 3D" in done.stdout, done.stdout + done.stderr)
     engine = "'my adapters/x/engine'"
@@ -24,8 +23,7 @@ def the_printed_commands_accuse_only_planted_faults(t):
         check(any(text in cause["summary"] for cause in result["causes"]), result)
 
 
-@test
-def the_manuals_script_lists_every_student_and_can_be_repeated(t):
+def test_the_manuals_script_lists_every_student_and_can_be_repeated(t):
     manual = Path(ROOT, "docs/lab.md").read_text(encoding="utf-8")
     script = re.search(r"    engines=.*(\n    .*)+", manual)[0] + " --scenarios a --seeds none"
     t.scenario("a/a.scenario", "cluster 3\nelect n1\n")
@@ -39,8 +37,7 @@ def the_manuals_script_lists_every_student_and_can_be_repeated(t):
         check(done.returncode == 1 and re.search(rows, done.stdout), done)
 
 
-@test
-def a_rollback_that_needs_a_snapshot_is_found(t):
+def test_a_rollback_that_needs_a_snapshot_is_found(t):
     files = replaced(layout(2025), ("offered.rank() >= r.rank()",
                                     "(offered.rank() >= r.rank() || r.Base > 0)"),
                      ("offered.Base < r.Base", "offered.Base < r.Base && r.Base <= in.LastIndex"))
@@ -48,16 +45,14 @@ def a_rollback_that_needs_a_snapshot_is_found(t):
     check(any(cause["class"] == "safety" for cause in result["causes"]), result)
 
 
-@test
-def part_3a_alone_is_judged_on_elections(t):
+def test_part_3a_alone_is_judged_on_elections(t):
     _, result = judge_variant(t, replaced(
         layout(2026), ("r.disk.Save(state, image)", "_, _ = state, image"),
         ("r.Log = append(r.Log, item{r.CurrentTerm, command.(string)})", "fmt.Println(command)")))
     check(result["version"] == "3A" and result["safe"] > 10, result)
 
 
-@test
-def unusual_names_and_pointers_to_entries(t):
+def test_unusual_names_and_pointers_to_entries(t):
     engine, result = judge_variant(t, replaced(
         layout(2025), ("CurrentTerm", "Epoch"), ("RequestVote", "Canvass"), ("Log", "Diary"),
         ("AppendEntries", "Sync"), ("[]item", "[]*item"), (", item{", ", &item{"),
@@ -67,8 +62,7 @@ def unusual_names_and_pointers_to_entries(t):
     judge(t, [engine], [VOTE], "forgets_vote", code=1)
 
 
-@test
-def relative_imports_without_a_module_and_other_timers(t):
+def test_relative_imports_without_a_module_and_other_timers(t):
     files = replaced(
         layout(2024), ("6.824/labrpc", "../labrpc"), ('"os"', '"os"; "context"'),
         ("time.Sleep(20 * time.Millisecond)", """ticker := time.NewTicker(5 * time.Millisecond)
@@ -81,16 +75,14 @@ def relative_imports_without_a_module_and_other_timers(t):
     check(result["as_expected"] > 50, result)
 
 
-@test
-def a_saved_role_and_a_leader_in_voted_for_are_not_accused(t):
+def test_a_saved_role_and_a_leader_in_voted_for_are_not_accused(t):
     _, result = judge_variant(t, replaced(
         layout(2025), ("leads", "Leads"), ("offered := ", "r.VotedFor = in.From; offered := "),
         ("r.VotedFor < 0", "(r.VotedFor < 0 || r.VotedFor == in.From)")))
     check(result["safe"] > 50, result)
 
 
-@test
-def a_snapshot_may_be_saved_with_the_next_write(t):
+def test_a_snapshot_may_be_saved_with_the_next_write(t):
     engine, result = judge_variant(t, replaced(layout(2025), ("image}\n\tr.save()", "image}")))
     check(result["safe"] > 50, result)
     t.scenario("equal_snapshots.scenario", """
@@ -111,8 +103,7 @@ def a_snapshot_may_be_saved_with_the_next_write(t):
     t.wavetank("run", "--engine", engine, "equal_snapshots.scenario").expect(0)
 
 
-@test
-def a_runtime_that_cannot_be_seeded_still_judges(t):
+def test_a_runtime_that_cannot_be_seeded_still_judges(t):
     printed = new(t, write(t, "lab", layout(2025)), "x").expect(0)
     shell(t, ['mkdir cache2; ln -s "$(go env GOROOT)" cache2/go'])
     for cache, seeded in [("cache", True), ("cache2", False)]:
@@ -130,14 +121,9 @@ def a_runtime_that_cannot_be_seeded_still_judges(t):
     check(result["causes"][0]["class"] == "safety", result)
 
 
-@test
-def a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
+def test_a_compiler_error_points_into_the_solution_and_removes_the_old_engine(t):
     printed = new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x").expect(0)
     t.write("x/engine", "old")
     done = paste(t, printed, 2)
     check(done.returncode and "raft1/planted_faults.go:27: undefined: typo" in done.stderr, done)
     check(not t.exists("x/engine"), "the old engine is still there")
-
-
-if __name__ == "__main__":
-    main()

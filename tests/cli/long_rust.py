@@ -2,7 +2,7 @@
 
 import subprocess
 
-from harness import check, main, test
+from harness import check
 from rust_projects import replace
 
 CONNECTS = "pub fn main() { wavetank::connect_log!(log::LevelFilter::Info);"
@@ -20,8 +20,7 @@ LOGS = """
     let complete = """
 
 
-@test
-def records_belong_to_their_event_and_cost_a_search_nothing(t):
+def test_records_belong_to_their_event_and_cost_a_search_nothing(t):
     t.wavetank("new", "--engine", "rust", "mine").expect(0)
     replace(t.path("mine/Cargo.toml"), "[dependencies]", '[dependencies]\nlog = "0.4"')
     replace(t.path("mine/src/lib.rs"), "pub fn main() {", CONNECTS)
@@ -39,14 +38,10 @@ def records_belong_to_their_event_and_cost_a_search_nothing(t):
     t.wavetank("fuzz", "--engine", engine, "--seeds", "1..10").expect(0)
 
 
-@test
-def a_folder_may_have_the_name_of_a_dependency(t):
+def test_a_folder_may_have_the_name_of_a_dependency(t):
     t.wavetank("new", "--engine", "rust", "wavetank").expect(0)
     subprocess.run(
         ["cargo", "build", "-q", "--target-dir", "target"], cwd=t.path("wavetank"), check=True
     )
     engine = "wavetank/target/debug/wavetank"
     t.wavetank("run", "--engine", engine, "wavetank/first.scenario").expect(0, out="1 passed")
-
-
-main()

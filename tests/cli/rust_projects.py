@@ -7,7 +7,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from harness import PROGRAM, Skipped, check
+import pytest
+from harness import PROGRAM, check
 
 SCRATCH = Path(tempfile.mkdtemp(prefix="wavetank-rust-"))
 atexit.register(shutil.rmtree, SCRATCH, ignore_errors=True)
@@ -53,7 +54,7 @@ PLANTED = {
 
 def require_cargo():
     if not shutil.which("cargo"):
-        raise Skipped("cargo is not installed")
+        pytest.skip("cargo is not installed")
 
 
 def cargo(folder, *args, code=0, offline=True, **variables):

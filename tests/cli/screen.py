@@ -7,7 +7,8 @@ import select
 import struct
 import termios
 
-from harness import PROGRAM, Failed, Skipped, check, without_ansi
+import pytest
+from harness import PROGRAM, check, without_ansi
 
 # A busy machine splits the output anywhere. Short reads make that happen in every run.
 READ_BYTES = 7
@@ -20,7 +21,7 @@ class Screen:
         try:
             pid, self.fd = pty.fork()
         except OSError as reason:
-            raise Skipped(f"no terminal to be had: {reason}") from reason
+            pytest.skip(f"no terminal to be had: {reason}")
         if pid == 0:
             fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
             os.chdir(t.folder)
@@ -43,8 +44,8 @@ class Screen:
             try:
                 check(select.select([self.fd], [], [], 60)[0], "silence")
                 self.seen += self.read()
-            except (OSError, Failed) as reason:
-                raise Failed(f"waited for {text!r}: {reason}; saw:\n{self.seen}") from reason
+            except (OSError, AssertionError) as reason:
+                raise AssertionError(f"waited for {text!r}: {reason}; saw:\n{self.seen}") from reason
         return self.seen
 
     def press(self, keys, text):

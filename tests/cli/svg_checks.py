@@ -8,6 +8,7 @@ import os
 import subprocess
 from xml.etree import ElementTree
 
+from build_folder import built
 from harness import check
 
 SVG = "{http://www.w3.org/2000/svg}"
@@ -70,7 +71,7 @@ def measure(pieces):
     )
     told = (
         subprocess.run(
-            [os.environ["TEXT_WIDTHS"]], input=asked.encode(), capture_output=True, check=True
+            [built("tests/text_widths")], input=asked.encode(), capture_output=True, check=True
         )
         .stdout.decode()
         .split()

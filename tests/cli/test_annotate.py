@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, check, needs_bugs
 
 EXAMPLE = """cluster 3
 elect n1              # n1 leader T1 last 1@1 commit 1
@@ -45,37 +45,32 @@ def events(t):
     return t.lines("out/json/x.trace.jsonl")[1:]
 
 
-@test
-def each_line_gets_its_effect(t):
+def test_each_line_gets_its_effect(t):
     expect_annotated(t, EXAMPLE)
     check(bare(EXAMPLE) != EXAMPLE, "nothing was removed")
     r = t.wavetank("run", "--annotate", "--no-trace", "-", stdin=bare(EXAMPLE)).expect(0)
     check((r.out, r.err) == (EXAMPLE, ""), r.story())
 
 
-@test
-def the_manual_shows_real_output(t):
+def test_the_manual_shows_real_output(t):
     manual = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
     expect_annotated(t, manual.split("```scenario\n")[1].split("```")[0])
 
 
-@test
-def it_ends_at_the_failure(t):
+def test_it_ends_at_the_failure(t):
     failing = EXAMPLE + "expect n3 commit 2    # FAILED: found n3 commit 0\n"
     expect_annotated(t, failing + "crash n1\n", code=1)
     expect_annotated(t, failing + "crash n1              # n1 crashed\n", "-k", code=1)
     t.wavetank("run", "--annotate", "x.scenario").expect(1, err="line 8: expected n3 commit 2")
 
 
-@test
-def an_impossible_command_claims_no_effect(t):
+def test_an_impossible_command_claims_no_effect(t):
     held = "cluster 3\nhold n1 -> n2    # holding n1 -> n2\nhold n1 -> n2    # "
     expect_annotated(t, held + "FAILED: n1 -> n2 is held already\n", code=1)
     expect_annotated(t, held.replace("\n", "\ntolerant\n", 1) + "1 skipped\n")
 
 
-@test
-def a_violation_is_named(t):
+def test_a_violation_is_named(t):
     needs_bugs(t)
     text = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\ncrash n1\n"
     lines = annotate(t, text, code=1).splitlines()
@@ -85,8 +80,7 @@ def a_violation_is_named(t):
     check("VIOLATION" in lines[4] and lines[5] == "crash n1" and "# holds" in lines[6], lines)
 
 
-@test
-def loops_and_calls_show_their_total(t):
+def test_loops_and_calls_show_their_total(t):
     t.write("parts.inc", "define beat\n  heartbeat n1\n  settle\nend\n")
     wanted = """cluster 3
 include "parts.inc"
@@ -111,8 +105,7 @@ end
     expect_annotated(t, wanted, code=1)
 
 
-@test
-def followers_that_stay_behind_are_named(t):
+def test_followers_that_stay_behind_are_named(t):
     wanted = """cluster 3
 isolate n3    # cut n3 | n1 n2
 elect n1      # n1 leader T1 last 1@1 commit 1; n3 still T0 last 0@0; 2 lost
@@ -121,8 +114,7 @@ isolate n3    # nothing changes
     expect_annotated(t, wanted)
 
 
-@test
-def names_links_and_damage_are_shown(t):
+def test_names_links_and_damage_are_shown(t):
     wanted = """cluster 3
 option n1 heartbeat 20ms
 elect n2                       # n2 leader T1 last 1@1 commit 1
@@ -153,8 +145,7 @@ def expect_effects(t, *rows):
     check(annotate(t, found) == found, found)
 
 
-@test
-def a_block_shows_the_final_settings_that_differ(t):
+def test_a_block_shows_the_final_settings_that_differ(t):
     expect_effects(
         t,
         ("for n in n2 n3 n4 n5; link n1 -> $n loss 100%; end", "n1 -> n2 n3 n4 n5 loss 100%"),
@@ -178,8 +169,7 @@ def a_block_shows_the_final_settings_that_differ(t):
     )
 
 
-@test
-def cuts_and_heals_do_not_hide_other_faults(t):
+def test_cuts_and_heals_do_not_hide_other_faults(t):
     expect_effects(
         t,
         ("link n1 -> n2 loss 50%", "n1 -> n2 loss 50%"),
@@ -191,8 +181,7 @@ def cuts_and_heals_do_not_hide_other_faults(t):
     )
 
 
-@test
-def a_restart_shows_its_options_and_ends_a_refusal(t):
+def test_a_restart_shows_its_options_and_ends_a_refusal(t):
     up = "restarted follower T0 last 0@0"
     expect_effects(
         t,
@@ -204,8 +193,7 @@ def a_restart_shows_its_options_and_ends_a_refusal(t):
     )
 
 
-@test
-def comments_stay_and_old_annotations_go(t):
+def test_comments_stay_and_old_annotations_go(t):
     text = """cluster 3    # n1 leader
 elect n2    # n1 leader T1 last 1@1 commit 1  # the author's
 heartbeat n2 # healed
@@ -227,8 +215,7 @@ heal
         check(found == wanted, found)
 
 
-@test
-def files_keep_their_bytes_and_their_events(t):
+def test_files_keep_their_bytes_and_their_events(t):
     lines = [
         "\ufeffcluster 3",
         "app kv",
@@ -252,30 +239,26 @@ def files_keep_their_bytes_and_their_events(t):
         check(annotate(t, found, code=1) == found and events(t) == before, found)
 
 
-@test
-def a_line_at_the_limit_of_length_stays_valid(t):
+def test_a_line_at_the_limit_of_length_stays_valid(t):
     text = 'cluster 1\nelect n1\npropose n1 "' + "x" * (65536 - 14) + '"\n'
     check(annotate(t, annotate(t, text)).endswith('x"\n'), "the longest line has grown")
 
 
-@test
-def combinations_give_one_text_of_the_first_failure(t):
+def test_combinations_give_one_text_of_the_first_failure(t):
     text = "with cluster 3 5\nelect n1\ncrash n2 n3\nheartbeat n1\nexpect queue 2\n"
     t.write("x.scenario", text)
     r = t.wavetank("run", "--annotate", "x.scenario").expect(1, err="effects of x@cluster=5")
     check(bare(r.out) == text and "found queue 4" in r.out, r.story())
 
 
-@test
-def mistakes_print_no_scenario(t):
+def test_mistakes_print_no_scenario(t):
     t.write("x.scenario", "cluster 3\nsetle\n")
     check(not t.wavetank("run", "--annotate", "x.scenario").expect(2, err="'settle'").out, "text")
     for other in (["--tap"], ["--seeds", "1..2"], ["--every-order"], ["--golden", "g"]):
         t.wavetank("run", "--annotate", *other, "x.scenario").expect(2, err="cannot be combined")
 
 
-@test
-def any_engine_is_annotated(t):
+def test_any_engine_is_annotated(t):
     engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"
     lines = annotate(t, bare(EXAMPLE), "--engine", engine).splitlines()
     state = {}
@@ -291,8 +274,7 @@ def split_files(output):
     return dict(part.split(" <==\n", 1) for part in parts)
 
 
-@test
-def the_annotated_catalogue_has_the_same_events(t):
+def test_the_annotated_catalogue_has_the_same_events(t):
     needs_bugs(t)
     shutil.copytree(Path(ROOT, "scenarios"), t.path("scenarios"))
     first = t.wavetank("run", "--annotate", "--out", "before", "scenarios").expect(0).out
@@ -310,13 +292,9 @@ def the_annotated_catalogue_has_the_same_events(t):
         check(same, trace)
 
 
-@test
-def a_report_shows_the_lines_before_the_failure(t):
+def test_a_report_shows_the_lines_before_the_failure(t):
     t.write("x.scenario", bare(EXAMPLE) + "expect n1 leader\nexpect n3 commit 2\ncrash n1\n")
     wanted = [f"{i:5}  {line}\n" for i, line in enumerate(EXAMPLE.splitlines(), 1)][1:]
     for options in ([], ["--keep-going"]):
         r = t.wavetank("run", *options, "x.scenario")
         r.expect(1, out="What the last lines did\n" + "".join(wanted) + "\n")
-
-
-main()

@@ -5,7 +5,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 from scripted import play
 
 TEMPLATE = Path(ROOT, "sim/engines/new/c")
@@ -51,7 +52,7 @@ expect all applied equal
 
 def plugin(t, name, changes=None):
     if not shutil.which("cc"):
-        raise Skipped("cc is not installed")
+        pytest.skip("cc is not installed")
     texts = {file: (TEMPLATE / file).read_text() for file in ("raft.c", "my_raft.c")}
     for old, new in (changes or {}).items():
         (file,) = (file for file, text in texts.items() if old in text)
@@ -73,15 +74,13 @@ def fuzz(t, *arguments):
     return findings, summary
 
 
-@test
-def the_template_is_not_accused(t):
+def test_the_template_is_not_accused(t):
     shown = conformance(t, plugin(t, "right"), "--seeds", "1..200", "--json").expect(0)
     (result,) = json.loads(shown.out)["engines"]
     check(result["apply_path_judged"] and result["as_expected"] == 1, result)
 
 
-@test
-def each_break_is_a_safety_cause_of_conformance(t):
+def test_each_break_is_a_safety_cause_of_conformance(t):
     summaries = set()
     for name, (changes, _) in BREAKS.items():
         shown = conformance(t, plugin(t, name, changes), "--seeds", "none", "--json").expect(1)
@@ -92,8 +91,7 @@ def each_break_is_a_safety_cause_of_conformance(t):
     check(len(summaries) == len(BREAKS), summaries)
 
 
-@test
-def a_search_shrinks_each_break_and_the_repair_passes(t):
+def test_a_search_shrinks_each_break_and_the_repair_passes(t):
     right = plugin(t, "right")
     for name in ("twice", "skips", "loses_state"):
         changes, cause = BREAKS[name]
@@ -106,8 +104,7 @@ def a_search_shrinks_each_break_and_the_repair_passes(t):
         t.wavetank("run", "--no-trace", "--engine", right, finding["file"]).expect(0)
 
 
-@test
-def a_state_machine_that_lags_forever_is_stuck(t):
+def test_a_state_machine_that_lags_forever_is_stuck(t):
     engine = plugin(t, "lags", {"r->applied < r->commit &&": "r->applied + 1 < r->commit &&"})
     findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..60")
     check(["never gets a committed command" in f["cause"] for f in findings] == [True], findings)
@@ -115,8 +112,7 @@ def a_state_machine_that_lags_forever_is_stuck(t):
     t.wavetank("check", "--engine", engine).expect(1, out="neither `applied` nor `restored`")
 
 
-@test
-def conformance_says_what_it_has_not_judged(t):
+def test_conformance_says_what_it_has_not_judged(t):
     silent = {".can = SIM_CAN_APPLIED,": "", APPLY: "", RESTORE: ""}
     engine, sentence = plugin(t, "silent", silent), "The apply path was not judged"
     shown = conformance(t, engine, "--seeds", "none").expect(0)
@@ -127,8 +123,7 @@ def conformance_says_what_it_has_not_judged(t):
     conformance(t, "native", "--seeds", "none").expect(0, not_out="not judged")
 
 
-@test
-def reports_cannot_get_lost(t):
+def test_reports_cannot_get_lost(t):
     t.scenario("x.scenario", CATCH_UP)
     lacking = {".reports = reports,": ""}
     refused = t.wavetank("run", "--engine", plugin(t, "a", lacking), "x.scenario")
@@ -137,8 +132,7 @@ def reports_cannot_get_lost(t):
     t.wavetank("run", "--engine", engine, "x.scenario").expect(1, out="has no function 'reports'")
 
 
-@test
-def each_assertion_is_a_cause(t):
+def test_each_assertion_is_a_cause(t):
     asserts = """sim_outbox_always(&s->out, "rule 1", s->config.id != 1 || !s->raft->commit, "one");
         sim_outbox_always(&s->out, "rule 2", s->config.id != 2 || !s->raft->commit, NULL);"""
     engine = plugin(t, "asserts", {END: asserts + END})
@@ -151,8 +145,7 @@ def each_assertion_is_a_cause(t):
     )
 
 
-@test
-def an_assertion_may_fail_before_the_first_event(t):
+def test_an_assertion_may_fail_before_the_first_event(t):
     engine = plugin(t, "boots", {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END})
     for text in ("cluster 3\nelect n1\n", 'cluster 3\npreset log n1 "1@1"\nelect n1\n'):
         result = t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text))
@@ -160,8 +153,7 @@ def an_assertion_may_fail_before_the_first_event(t):
         t.wavetank("check", "out/json/x.trace.jsonl").expect(1)
 
 
-@test
-def situations_add_up_across_workers_and_shards(t):
+def test_situations_add_up_across_workers_and_shards(t):
     listed = '.sometimes = (const char *const[]){"five servers", "never", NULL},'
     reach = 'if (s->raft->servers_n == 5) sim_outbox_sometimes(&s->out, "five servers");'
     engine = "--engine", plugin(t, "mine", {ENGINE: ENGINE + listed, END: reach + END})
@@ -177,8 +169,7 @@ def situations_add_up_across_workers_and_shards(t):
     t.wavetank("fuzz", "--merge", "shards").expect(0, out='"never"', not_out="five servers")
 
 
-@test
-def every_order_finds_a_command_that_is_applied_twice(t):
+def test_every_order_finds_a_command_that_is_applied_twice(t):
     if_n3_is_first = "if (r->role == RAFT_LEADER && r->match[2] < r->applied) "
     engine = plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})
     scenario = t.scenario(
@@ -189,11 +180,7 @@ def every_order_finds_a_command_that_is_applied_twice(t):
     t.wavetank("run", "--every-order", "--engine", engine, scenario).expect(1, out="applied")
 
 
-@test
-def a_program_passes_its_situations_on(t):
+def test_a_program_passes_its_situations_on(t):
     reach = ("timeout n1", {"do": [{"do": "sometimes", "name": "b"}]})
     play(t, ["cluster 1", reach], sometimes=["a", "b"]).expect(0)
     check('reached \\"b\\"' in t.read("out/json/x.trace.jsonl"), "the trace does not show it")
-
-
-main(at_once=2)

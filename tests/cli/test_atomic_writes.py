@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from harness import PROGRAM, check, main, needs_bugs, seed_that_finds, test
+from harness import PROGRAM, check, needs_bugs, seed_that_finds
 
 SHORT = 'cluster 3\nsection "s"\nelect n1\n'
 ENDLESS = "cluster 3\nadvance 20000min\n"
@@ -46,8 +46,7 @@ def together(t, code, command):
     check(not hidden(t), hidden(t))
 
 
-@test
-def commands_can_share_their_folders(t):
+def test_commands_can_share_their_folders(t):
     needs_bugs(t)
     for i in range(12):
         t.write(f"s/{i}.scenario", SHORT)
@@ -58,8 +57,7 @@ def commands_can_share_their_folders(t):
     check(len(list(Path(t.path("found")).glob("*.scenario"))) == 1, "a second copy")
 
 
-@test
-def a_second_writer_does_not_disturb_the_first(t):
+def test_a_second_writer_does_not_disturb_the_first(t):
     t.write("x.scenario", ENDLESS)
     with start(t, "run", "x.scenario") as first:
         try:
@@ -74,8 +72,7 @@ def a_second_writer_does_not_disturb_the_first(t):
     check("20000min" in t.read(TRACE), "the last writer did not win")
 
 
-@test
-def a_failed_write_leaves_the_old_files(t):
+def test_a_failed_write_leaves_the_old_files(t):
     def limits():
         resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))
 
@@ -95,8 +92,7 @@ def a_failed_write_leaves_the_old_files(t):
         check(contents(t) == before, f"{command}: a file has changed, or a new one is left")
 
 
-@test
-def a_signal_leaves_the_cut_trace_in_its_place(t):
+def test_a_signal_leaves_the_cut_trace_in_its_place(t):
     t.write("x.scenario", ENDLESS)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         with start(t, "run", "x.scenario") as process:
@@ -107,8 +103,7 @@ def a_signal_leaves_the_cut_trace_in_its_place(t):
         Path(t.path(TRACE)).unlink()
 
 
-@test
-def a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
+def test_a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
     t.wavetank("run", "--csv", t.write("x.scenario", SHORT)).expect(0)
     t.write("x.scenario", ENDLESS)
     with start(t, "run", "x.scenario") as process:
@@ -118,8 +113,7 @@ def a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
     check("20000min" in t.read(TRACE) and not t.exists("out/csv/x.csv"), "the earlier run's files")
 
 
-@test
-def sigkill_leaves_the_old_trace(t):
+def test_sigkill_leaves_the_old_trace(t):
     t.wavetank("run", t.write("x.scenario", SHORT)).expect(0)
     before = t.read(TRACE)
     t.write("x.scenario", ENDLESS)
@@ -129,8 +123,7 @@ def sigkill_leaves_the_old_trace(t):
     check(t.read(TRACE) == before, "it is lost")
 
 
-@test
-def a_signal_removes_the_temporary_file_of_a_command_without_workers(t):
+def test_a_signal_removes_the_temporary_file_of_a_command_without_workers(t):
     t.write("a.jsonl", SERVER + '{"at_us":5,"kind":"note","text":"x"}\n' * 500_000)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         with start(t, "merge", "a.jsonl") as process:
@@ -139,8 +132,7 @@ def a_signal_removes_the_temporary_file_of_a_command_without_workers(t):
         check(not hidden(t), f"{number}: {hidden(t)}")
 
 
-@test
-def standard_output_is_written_through_even_if_it_is_a_file(t):
+def test_standard_output_is_written_through_even_if_it_is_a_file(t):
     t.write("x.scenario", SHORT)
     t.write("log", "earlier lines\n")
     with Path(t.path("log")).open("ab") as log:
@@ -151,12 +143,8 @@ def standard_output_is_written_through_even_if_it_is_a_file(t):
     t.wavetank("run", "--junit", "/dev/stdout", "x.scenario").expect(0, out="<testsuite")
 
 
-@test
-def a_loop_of_links_is_an_error(t):
+def test_a_loop_of_links_is_an_error(t):
     Path(t.path("loop")).symlink_to("loop")
     t.wavetank("run", "--junit", "loop", t.write("x.scenario", SHORT)).expect(
         4, err="cannot write loop"
     )
-
-
-main()

@@ -12,7 +12,8 @@ import time
 import unicodedata
 import xml.etree.ElementTree
 
-from harness import PROGRAM, Skipped, check, is_sanitized, main, test, version
+import pytest
+from harness import PROGRAM, check, is_sanitized, version
 from screen import Screen
 
 PASSING = 'scenario "x"\ncluster 3\ntimeout n1\nsettle\nexpect n1 leader\n'
@@ -27,8 +28,7 @@ def mistakes(t, text, *wanted):
     return r
 
 
-@test
-def unknown_names_get_the_nearest_one(t):
+def test_unknown_names_get_the_nearest_one(t):
     mistakes(t, "cluster 3\ndeliver n7 -> n2\n", "bad.scenario:2:9: error:", "there is no node 'n7'",
              "deliver n7 -> n2", "^~", "n1 n2 n3")
     mistakes(t, "cluster 3\nsettel\n", "settel", "settle")
@@ -41,8 +41,7 @@ def unknown_names_get_the_nearest_one(t):
              "re_electoin", "leader_election.re_election")
 
 
-@test
-def what_may_surprise_is_a_warning_of_check(t):
+def test_what_may_surprise_is_a_warning_of_check(t):
     text = "cluster 3\noption pre_vote on\n{}\ntimeout n1\ncut n1 -> n2\n"
     t.write("scenarios/half.scenario", text.format(""))
     t.wavetank("check", "scenarios/half.scenario").expect(
@@ -53,8 +52,7 @@ def what_may_surprise_is_a_warning_of_check(t):
     t.wavetank("check", "scenarios/half.scenario").expect(0, not_err="warning")
 
 
-@test
-def a_campaign_within_a_lease_is_refused(t):
+def test_a_campaign_within_a_lease_is_refused(t):
     text = "cluster 3\noption lease_reads on\npreset elected n1\n{}\nexpect n3 candidate\n"
     t.write("scenarios/lease.scenario", text.format("campaign n3"))
     t.wavetank("run", "scenarios/lease.scenario").expect(
@@ -64,15 +62,13 @@ def a_campaign_within_a_lease_is_refused(t):
     t.wavetank("run", "scenarios/lease.scenario").expect(0)
 
 
-@test
-def five_mistakes_get_five_messages(t):
+def test_five_mistakes_get_five_messages(t):
     r = mistakes(t, "cluster 3\noption x 1\ntimeout n9\nfrob\nexpect n1 termm 1\nadvance 5\n")
     lines = [n for n in re.findall(r"bad\.scenario:(\d+):\d+: error:", r.err)]
     check(len(set(lines)) == 5, r.err)
 
 
-@test
-def a_count_that_cannot_fail_is_a_warning_of_check(t):
+def test_a_count_that_cannot_fail_is_a_warning_of_check(t):
     t.write("scenarios/count.scenario",
             "cluster 3\npreset elected n1\nsection \"one\"\nexpect n1 leader and not sent TimeoutNow\n"
             "expect no message TimeoutNow\ntransfer n1 -> n2\nexpect not sent PreVote\n"
@@ -85,8 +81,7 @@ def a_count_that_cannot_fail_is_a_warning_of_check(t):
     t.wavetank("run", "scenarios/count.scenario").expect(0, not_err="warning")
 
 
-@test
-def impossible_values_are_refused(t):
+def test_impossible_values_are_refused(t):
     mistakes(t, "cluster 0\n", ":1:")
     mistakes(t, "cluster 65\n", "64")
     mistakes(t, "cluster 99999999999999999999999\n", ":1:")
@@ -102,8 +97,7 @@ def impossible_values_are_refused(t):
     mistakes(t, "cluster 3\nrepeat 2\nsettle\n", "end")
 
 
-@test
-def binary_junk_is_no_scenario_and_no_trace(t):
+def test_binary_junk_is_no_scenario_and_no_trace(t):
     junk = bytes((i * 167 + 13) % 256 for i in range(20000))
     t.write("scenarios/junk.scenario", junk)
     r = t.wavetank("run", "scenarios/junk.scenario").expect(2, err="junk.scenario:")
@@ -116,8 +110,7 @@ def binary_junk_is_no_scenario_and_no_trace(t):
     t.wavetank("run", "scenarios/zero.scenario").expect(2, err="zero.scenario:1:")
 
 
-@test
-def a_line_of_100_megabytes_is_refused_quickly(t):
+def test_a_line_of_100_megabytes_is_refused_quickly(t):
     with open(t.path("long.scenario"), "wb") as f:
         f.write(b"# " + b"x" * 1_000_000)
         f.truncate(100_000_000)  # the rest is a hole, which costs no time
@@ -129,14 +122,12 @@ def a_line_of_100_megabytes_is_refused_quickly(t):
     check(len(r.err) < 2000, "the line is not printed")
 
 
-@test
-def a_line_of_100_kilobytes_is_refused_with_its_place(t):
+def test_a_line_of_100_kilobytes_is_refused_with_its_place(t):
     r = mistakes(t, "cluster 3\n# " + "x" * 100_000 + "\n", "bad.scenario:2:")
     check(len(r.err) < 2000, "the line is not printed whole")
 
 
-@test
-def a_file_that_includes_itself_is_refused(t):
+def test_a_file_that_includes_itself_is_refused(t):
     mistakes(t, 'include "bad.scenario"\ncluster 3\n', "bad.scenario:1:", "include")
     t.write("scenarios/a.scenario", 'scenario "x"\ninclude "b.scenario"\ncluster 3\n')
     t.write("scenarios/b.scenario", 'include "./../scenarios/a.scenario"\n')
@@ -144,8 +135,7 @@ def a_file_that_includes_itself_is_refused(t):
     mistakes(t, 'include "nowhere.scenario"\ncluster 3\n', "bad.scenario:1:", "nowhere")
 
 
-@test
-def paths_that_are_not_there_or_cannot_be_read(t):
+def test_paths_that_are_not_there_or_cannot_be_read(t):
     t.wavetank("run", "nowhere").expect(
         4, err="cannot read nowhere: No such file or directory")
     t.write("empty/readme.txt", "x")
@@ -158,8 +148,7 @@ def paths_that_are_not_there_or_cannot_be_read(t):
     t.wavetank("replay", "a_folder.scenario").expect(4, err="Is a directory")
 
 
-@test
-def a_path_that_is_misspelt_gets_the_nearest_one(t):
+def test_a_path_that_is_misspelt_gets_the_nearest_one(t):
     t.write("scenarios/log/figure_7.scenario", PASSING)
     t.write("scenarios/log/other.scenario", PASSING)
     for given, meant in (("scenarios/log/figur_7.scenario", "scenarios/log/figure_7.scenario"),
@@ -168,20 +157,17 @@ def a_path_that_is_misspelt_gets_the_nearest_one(t):
             t.wavetank(command, given).expect(4, err=f"No such file or directory; there is {meant}\n")
 
 
-@test
-def a_name_that_is_empty_is_told_as_such(t):
+def test_a_name_that_is_empty_is_told_as_such(t):
     for command in ("run", "check", "render", "replay", "docs", "page", "merge"):
         t.wavetank(command, "").expect(4, err="cannot read '': No such file or directory")
 
 
-@test
-def nothing_on_standard_input_is_no_trace(t):
+def test_nothing_on_standard_input_is_no_trace(t):
     for command in ("replay", "render"):
         t.wavetank(command, "-").expect(2, err="-: error: the file is empty")
 
 
-@test
-def what_is_no_place_for_a_file_is_said(t):
+def test_what_is_no_place_for_a_file_is_said(t):
     t.write("scenarios/a.scenario", PASSING)
     for command, option in (("run", "--out"), ("run", "--junit"), ("page", "--out"),
                             ("docs", "--into")):  # of a variable that is not set
@@ -192,15 +178,13 @@ def what_is_no_place_for_a_file_is_said(t):
     t.wavetank("new", "--engine", "c", "mine/").expect(0, out="wrote mine\n")
 
 
-@test
-def a_folder_without_anything_to_do_is_a_mistake(t):
+def test_a_folder_without_anything_to_do_is_a_mistake(t):
     os.makedirs(t.path("empty"))
     t.wavetank("check", "empty").expect(2, err="there is no scenario, trace or feature below empty")
     t.wavetank("docs", "--from", "empty").expect(2, err="there is no trace below empty")
 
 
-@test
-def a_trace_is_no_scenario(t):
+def test_a_trace_is_no_scenario(t):
     t.write("scenarios/a.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(0)
     for command in ("run", "docs"):
@@ -211,8 +195,7 @@ def a_trace_is_no_scenario(t):
     t.wavetank("out/json/a.trace.jsonl").expect(2, err="= wavetank replay --step out/json/a.trace")
 
 
-@test
-def a_merge_that_fails_leaves_what_was_there(t):
+def test_a_merge_that_fails_leaves_what_was_there(t):
     t.write("n1.jsonl", "[]\n[]\n")
     t.write("notes", "of an earlier day\n")
     t.write("a.jsonl", '{"format":"wavetank-trace/1","node":"a","nodes":["a"]}\n')
@@ -228,7 +211,7 @@ def a_merge_that_fails_leaves_what_was_there(t):
     try:
         os.mknod(device, 0o666 | stat.S_IFCHR, os.makedev(1, 7))
     except PermissionError as reason:
-        raise Skipped("making a device needs more rights") from reason
+        pytest.skip("making a device needs more rights")
     t.wavetank("merge", "--out", "full", "n1.jsonl").expect(2)
     t.write("a.scenario", PASSING)
     t.wavetank("page", "--out", "full", "a.scenario").expect(
@@ -236,8 +219,7 @@ def a_merge_that_fails_leaves_what_was_there(t):
     check(stat.S_ISCHR(os.stat(device).st_mode), "the device was replaced by a file")
 
 
-@test
-def standard_output_that_is_full_is_told_with_its_reason(t):
+def test_standard_output_that_is_full_is_told_with_its_reason(t):
     t.write("a.scenario", PASSING)
     with open("/dev/full", "w", encoding="utf-8") as full:
         done = subprocess.run([PROGRAM, "page", "a.scenario"], cwd=t.folder, stdout=full,
@@ -261,23 +243,20 @@ def without_root(t, *args):
                       env={"WAVETANK_FEATURES": t.path("features")})
 
 
-@test
-def an_unreadable_scenario_is_named(t):
+def test_an_unreadable_scenario_is_named(t):
     os.chmod(t.path(t.write("secret.scenario", PASSING)), 0)
     without_root(t, "run", "--no-trace", "secret.scenario").expect(
         4, err="cannot read secret.scenario: Permission denied")
 
 
-@test
-def who_may_not_write_is_told_the_name_of_the_file(t):
+def test_who_may_not_write_is_told_the_name_of_the_file(t):
     os.makedirs(t.path("locked"))
     os.chmod(t.path("locked"), 0o555)
     without_root(t, "new", "locked/mine").expect(
         4, err="cannot write locked/mine.scenario: Permission denied")
 
 
-@test
-def an_output_folder_that_cannot_be_written(t):
+def test_an_output_folder_that_cannot_be_written(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", PASSING)
     t.write("a_file", "x")
@@ -300,8 +279,7 @@ def long_scenario(events):
             % (events // 14))
 
 
-@test
-def a_disk_that_fills_while_a_trace_is_written(t):
+def test_a_disk_that_fills_while_a_trace_is_written(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", long_scenario(20000))
     t.write("scenarios/c.scenario", PASSING)
@@ -318,14 +296,13 @@ def a_disk_that_fills_while_a_trace_is_written(t):
         cut.expect(0, err="cut short", out="the same as far as it goes")
 
 
-@test
-def a_full_disk_of_its_own(t):
+def test_a_full_disk_of_its_own(t):
     small = t.path("small")
     os.makedirs(small)
     if os.geteuid() != 0 or subprocess.run(
             ["mount", "-t", "tmpfs", "-o", "size=256k", "tmpfs", small],
             capture_output=True, check=False).returncode != 0:
-        raise Skipped("mounting needs more rights")
+        pytest.skip("mounting needs more rights")
     try:
         t.write("scenarios/a.scenario", PASSING)
         t.write("scenarios/b.scenario", long_scenario(20000))
@@ -339,8 +316,7 @@ def a_full_disk_of_its_own(t):
         subprocess.run(["umount", small], check=False)
 
 
-@test
-def half_a_picture_is_neither_kept_nor_named(t):
+def test_half_a_picture_is_neither_kept_nor_named(t):
     t.write("a.scenario", PASSING)
     t.wavetank("run", "a.scenario").expect(0)
 
@@ -352,8 +328,7 @@ def half_a_picture_is_neither_kept_nor_named(t):
     check(not t.exists("out/svg/a_1.svg"), "half of it is left")
 
 
-@test
-def a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
+def test_a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
     t.write("scenarios/a.scenario", PASSING)
     run = ("run", "--no-trace", "--golden", "golden", "scenarios")
     t.wavetank(*run, "--bless").expect(0, out="new golden trace")
@@ -371,10 +346,9 @@ def a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
     check(os.listdir(t.path("golden")) == [], "something is left of it")
 
 
-@test
-def no_memory_is_told(t):
+def test_no_memory_is_told(t):
     if is_sanitized():
-        raise Skipped("the address sanitizer wants all the memory there is")
+        pytest.skip("the address sanitizer wants all the memory there is")
     # only who reports or makes tables holds a run in memory
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nadvance 100min\nexpect n1 term 99\n')
 
@@ -437,8 +411,7 @@ def earlier_run(t, name, *options):
     t.wavetank("run", *options, t.write(f"earlier/scenarios/{name}.scenario", PASSING)).expect(0)
 
 
-@test
-def an_interrupt_keeps_what_was_finished(t):
+def test_an_interrupt_keeps_what_was_finished(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", 'scenario "long"\ncluster 3\nadvance 20000min\n')
     t.write("scenarios/c.scenario", PASSING)
@@ -466,8 +439,7 @@ def an_interrupt_keeps_what_was_finished(t):
         check(not os.path.exists(t.path(f"{out}/csv/b.csv")), "an old table stands beside it")
 
 
-@test
-def links_to_folders_are_followed_and_circles_end(t):
+def test_links_to_folders_are_followed_and_circles_end(t):
     t.write("elsewhere/more/a.scenario", PASSING)
     t.write("scenarios/b.scenario", PASSING)
     os.symlink("../elsewhere", t.path("scenarios/linked"))
@@ -482,8 +454,7 @@ def links_to_folders_are_followed_and_circles_end(t):
     t.wavetank("run", "deep").expect(0, out="1 passed, 0 failed")
 
 
-@test
-def no_worker_outlives_its_parent(t):
+def test_no_worker_outlives_its_parent(t):
     for name in "abc":
         t.write(f"scenarios/{name}.scenario", 'scenario "long"\ncluster 3\nadvance 20000min\n')
     running = start(t, "run", "--jobs", "2", "--no-trace", "scenarios")
@@ -495,8 +466,7 @@ def no_worker_outlives_its_parent(t):
     check(all(ended), "a worker went on")
 
 
-@test
-def an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
+def test_an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
     sections = 8000
     t.write("scenarios/a.scenario", 'scenario "many"\ncluster 3\nelect n1\n'
             f'repeat {sections}\n  section "s"\n  heartbeat n1\nend\n')
@@ -514,8 +484,7 @@ def an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
     t.wavetank("check", "out/json/a.trace.jsonl").expect(0)
 
 
-@test
-def an_interrupt_leaves_no_table_in_half(t):
+def test_an_interrupt_leaves_no_table_in_half(t):
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nelect n1\nadvance 20min\n')
     earlier_run(t, "a", "--digest-csv")
     running = start(t, "run", "--csv", "--digest-csv", "scenarios")
@@ -532,8 +501,7 @@ def an_interrupt_leaves_no_table_in_half(t):
         check(b'\n{"result":"passed"' in trace.read(), "the trace has no end")
 
 
-@test
-def mistakes_beyond_a_hundred_are_counted(t):
+def test_mistakes_beyond_a_hundred_are_counted(t):
     lines = "".join(f"deliver n{i} -> n2\n" for i in range(10, 112))
     t.write("many.scenario", 'scenario "x"\ncluster 3\n' + lines)
     r = t.wavetank("run", "many.scenario").expect(
@@ -550,8 +518,7 @@ def mistakes_beyond_a_hundred_are_counted(t):
         2, err="a line has 100 mistakes already; 3 more rounds of it were not looked at")
 
 
-@test
-def a_trace_that_is_too_long_is_refused_at_once(t):
+def test_a_trace_that_is_too_long_is_refused_at_once(t):
     with open(t.path("long.trace.jsonl"), "wb") as f:
         f.truncate((1 << 30) + 1)  # a hole: nobody reads it
     for command in (["replay"], ["replay", "--at", "3"], ["render"], ["check"]):
@@ -560,8 +527,7 @@ def a_trace_that_is_too_long_is_refused_at_once(t):
                     "jq, grep and tail read a trace of any length"])
 
 
-@test
-def a_trace_cut_in_half_is_used_as_far_as_it_goes(t):
+def test_a_trace_cut_in_half_is_used_as_far_as_it_goes(t):
     t.write("scenarios/a.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(0)
     whole = t.read("out/json/a.trace.jsonl")
@@ -576,8 +542,7 @@ def a_trace_cut_in_half_is_used_as_far_as_it_goes(t):
     t.wavetank("replay", "little.trace.jsonl").expect(2, err="little.trace.jsonl")
 
 
-@test
-def a_trace_that_was_changed_is_refused_or_found(t):
+def test_a_trace_that_was_changed_is_refused_or_found(t):
     t.write("scenarios/a.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(0)
     lines = t.lines("out/json/a.trace.jsonl")
@@ -608,8 +573,7 @@ def is_tame(text):
                 (unicodedata.category(c) == "Cc" or "\u202a" <= c <= "\u202e" or c == "\u2066")]
 
 
-@test
-def no_text_of_a_trace_moves_the_terminal(t):
+def test_no_text_of_a_trace_moves_the_terminal(t):
     t.write("scenarios/a.scenario", 'scenario "TITLE"\ncluster 3\nsection "SECTION"\n'
             '  note "NOTE"\n  propose n1 "add 1" as first\n')
     t.wavetank("run", "--quiet", "scenarios")
@@ -632,8 +596,7 @@ def no_text_of_a_trace_moves_the_terminal(t):
                if x in seen], repr(seen))
 
 
-@test
-def no_name_of_a_file_moves_the_terminal(t):
+def test_no_name_of_a_file_moves_the_terminal(t):
     name = "scenarios/a" + WILD.replace("/", "")
     t.write(name + ".scenario", PASSING.replace("expect n1 leader", "expect n1 term 9"))
     t.write(name + "2.scenario", "nonsense\n")
@@ -649,14 +612,10 @@ def no_name_of_a_file_moves_the_terminal(t):
                if x in seen], repr(seen))
 
 
-@test
-def junit_is_xml_whatever_the_texts_hold(t):
+def test_junit_is_xml_whatever_the_texts_hold(t):
     t.write("scenarios/a.scenario", 'scenario "x"\ncluster 3\nnonsense \ufffe \uffff \x85\n')
     t.write(b"scenarios/b\xff\xed\xa0\x80\x01.scenario".decode(errors="surrogateescape"),
             PASSING)
     t.wavetank("run", "--junit", "junit.xml", "scenarios").expect(2)
     suite = xml.etree.ElementTree.parse(t.path("junit.xml")).getroot()
     check([c.get("name") for c in suite] == ["a", "b?????"], [c.attrib for c in suite])
-
-
-main()

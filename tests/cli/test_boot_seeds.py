@@ -4,7 +4,7 @@ import json
 import shlex
 import sys
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 FOLDER = f"{ROOT}/tests/engines/seeded"
 ENGINE = ["--engine", shlex.join([sys.executable, "-S", f"{FOLDER}/seeded_engine.py"])]
@@ -19,22 +19,19 @@ def seeds(t, text):
     return found[: len(found) // 2]
 
 
-@test
-def other_events_do_not_change_the_seed_of_a_restart(t):
+def test_other_events_do_not_change_the_seed_of_a_restart(t):
     plain = seeds(t, f"cluster 2\n{RESTART}{RESTART}")
     observed = seeds(t, f"cluster 2\nexpect n1 term 0\n{RESTART}timeout n2\n{RESTART}")
     check(len(plain) == 4 and plain == observed, (plain, observed))
 
 
-@test
-def each_boot_of_each_node_and_run_has_its_own_seed(t):
+def test_each_boot_of_each_node_and_run_has_its_own_seed(t):
     text = f"cluster 2\n{RESTART}{RESTART}crash n2\nrestart n2\ncrash n1\nrestart n1 wiped\n"
     found = seeds(t, text) + seeds(t, f"seed 7\n{text}")
     check(len(set(found)) == 12, found)
 
 
-@test
-def an_older_trace_runs_again_with_its_old_seeds(t):
+def test_an_older_trace_runs_again_with_its_old_seeds(t):
     header, *events = t.lines(STORED)
     for version in ("0.1.0", "0.2.0"):
         t.write("old.jsonl", "\n".join([header.replace("0.2.0", version), *events, ""]))
@@ -43,10 +40,6 @@ def an_older_trace_runs_again_with_its_old_seeds(t):
     t.wavetank("replay", *ENGINE, "new.jsonl").expect(1, out="at_us")
 
 
-@test
-def a_new_trace_runs_again(t):
+def test_a_new_trace_runs_again(t):
     seeds(t, f"cluster 2\n{RESTART}timeout n1\n")
     t.wavetank("replay", *ENGINE, "out/json/x.trace.jsonl").expect(0, out="the same again")
-
-
-main()

@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from pathlib import Path
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 
 POINTS = int(os.environ.get("POINTS", "500"))
 SEED = int(os.environ.get("SEED", "1"))
@@ -49,8 +49,7 @@ def end_of_step(events, seq):
     return starts[0] - 1 if starts else len(events)
 
 
-@test
-def saved_branches_reproduce_their_state(t):
+def test_saved_branches_reproduce_their_state(t):
     rng = random.Random(SEED)
     traces = sample_traces(t, rng)
     points = []
@@ -86,8 +85,7 @@ def saved_branches_reproduce_their_state(t):
             check(of_cluster(resumed) == of_cluster(events), f"resumed otherwise: {where}")
 
 
-@test
-def conditions_on_a_trace_agree_with_the_simulator(t):
+def test_conditions_on_a_trace_agree_with_the_simulator(t):
     wrong, asked = [], 0
     for path, events in sample_traces(t, random.Random(SEED)).items():
         expects = [e for e in events if e["kind"] == "expect"]
@@ -100,6 +98,3 @@ def conditions_on_a_trace_agree_with_the_simulator(t):
             if not answer.startswith("true"):
                 wrong.append(f"{path} #{expect['seq']} {expect['condition']}: {answer}")
     check(asked > SCENARIOS and not wrong, "\n".join(wrong))
-
-
-main()

@@ -6,7 +6,10 @@ and `expect violation` lines, and with `await` for `never`."""
 import os
 import re
 
-from harness import ROOT, check, main, test
+import pytest
+from harness import ROOT, check
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 BUGS = os.path.join(ROOT, "scenarios/bugs")
 
@@ -33,8 +36,7 @@ def listed(page, heading):
     return re.findall(r"`([^`]+)`", part)
 
 
-@test
-def every_bug_has_a_scenario_that_is_called_like_it(t):
+def test_every_bug_has_a_scenario_that_is_called_like_it(t):
     bugs = listed(reference(t), "Bugs that can be planted")
     check(len(bugs) > 40, f"only {len(bugs)} bugs")
     for name in scenarios():
@@ -44,20 +46,17 @@ def every_bug_has_a_scenario_that_is_called_like_it(t):
     check(not missing, "no scenario catches " + ", ".join(missing))
 
 
-@test
-def every_scenario_says_how_it_ends(t):
+def test_every_scenario_says_how_it_ends(t):
     for name in scenarios():
         last = text_of(name).rstrip().splitlines()[-1].strip()
         check(re.match(r'(expect violation "|never )', last), f"{name} ends with: {last}")
 
 
-@test
-def every_bug_is_caught(t):
+def test_every_bug_is_caught(t):
     t.wavetank("run", "--out", t.path("out"), "--quiet", BUGS, cwd=ROOT).expect(0)
 
 
-@test
-def every_twin_passes(t):
+def test_every_twin_passes(t):
     os.makedirs(t.path("twins"))
     for name in scenarios():
         twin = re.sub(r"^bug .*\n|^ *expect violation .*\n", "", text_of(name), flags=re.M)
@@ -68,8 +67,7 @@ def every_twin_passes(t):
     t.wavetank("run", "--out", t.path("out"), "--quiet", t.path("twins")).expect(0)
 
 
-@test
-def every_invariant_is_tripped(t):
+def test_every_invariant_is_tripped(t):
     part = reference(t).split("## Invariants\n")[1].split("\n## ")[0]
     invariants = re.findall(r"^\| `([^`]+)`", part, re.M)
     check(len(invariants) > 10, f"only {invariants}")
@@ -124,11 +122,7 @@ end
 }
 
 
-@test
-def a_bug_at_an_unusual_moment_is_told(t):
+def test_a_bug_at_an_unusual_moment_is_told(t):
     for bug, text in UNUSUAL.items():
         t.write(f"{bug}.scenario", f"cluster 3\nbug {bug}\n{text}")
         t.wavetank("run", "--no-trace", t.path(f"{bug}.scenario")).expect(0)
-
-
-main()

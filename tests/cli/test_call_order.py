@@ -2,7 +2,7 @@
 
 import subprocess
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from scripted import append, config, members, noop, play, save, step
 
 VOTED = ["cluster 3", step("n2", save(1, "n1"))]
@@ -13,8 +13,7 @@ def grant(term, to, name="RequestVoteReply"):
     return {"do": "send", "to": to, "type": name, "term": term, "granted": True}
 
 
-@test
-def a_save_that_the_same_write_replaces_is_no_vote(t):
+def test_a_save_that_the_same_write_replaces_is_no_vote(t):
     ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2}
     for actions in (
         [save(2, "n1"), save(2), save(2, "n3"), grant(2, "n3")],  # the term first
@@ -28,8 +27,7 @@ def a_save_that_the_same_write_replaces_is_no_vote(t):
             play(t, steps, synchronous_writes=synchronous).expect(0, out="1 passed")
 
 
-@test
-def a_replaced_save_counts_if_a_message_carries_it(t):
+def test_a_replaced_save_counts_if_a_message_carries_it(t):
     for name in ("RequestVoteReply", "Ballot"):
         twice = step("n2", save(1, "n1"), grant(1, "n1", name), save(1, "n3"), grant(1, "n3", name))
         play(t, ["cluster 3", twice], messages={name: {"granted": "yesno"}}).expect(
@@ -40,20 +38,17 @@ def a_replaced_save_counts_if_a_message_carries_it(t):
     )
 
 
-@test
-def the_last_save_of_a_call_counts(t):
+def test_the_last_save_of_a_call_counts(t):
     play(t, [*VOTED, step("n2", save(1), save(1, "n3"))]).expect(1, out=TWO_VOTES)
 
 
-@test
-def a_replaced_save_counts_if_a_crash_can_expose_it(t):
+def test_a_replaced_save_counts_if_a_crash_can_expose_it(t):
     writes = [save(1, "n3"), append(1, noop(1)), append(1, noop(2)), save(2, "n3")]
     play(t, [*VOTED, step("n2", *writes)]).expect(1, out=TWO_VOTES)
     play(t, [*VOTED, step("n2", *writes)], synchronous_writes=True).expect(0, out="1 passed")
 
 
-@test
-def a_sole_voter_leads_the_term_that_it_saves_later_in_the_call(t):
+def test_a_sole_voter_leads_the_term_that_it_saves_later_in_the_call(t):
     stop = {"do": "timer", "timer": "heartbeat", "stop": True}
     before = ["cluster 1", step("n1", save(1, "n1"), role="leader"), "crash n1", "restart n1"]
     play(t, [*before, step("n1", stop, save(2, "n1"), role="leader")]).expect(0, out="1 passed")
@@ -73,8 +68,7 @@ REPLACED_CHANGE = [
 ]
 
 
-@test
-def the_membership_is_compared_after_the_last_write_of_a_call(t):
+def test_the_membership_is_compared_after_the_last_write_of_a_call(t):
     install = {"do": "install", "last": "2@2", "members": members("n1 n2 n3")}
     for writes in (
         [append(2), install],
@@ -88,8 +82,7 @@ def the_membership_is_compared_after_the_last_write_of_a_call(t):
         )
 
 
-@test
-def one_call_may_commit_before_and_after_a_change(t):
+def test_one_call_may_commit_before_and_after_a_change(t):
     log = [noop(1), config(1, "n1 n2 n3 n4"), noop(1)]
     four = {"voters": "n1 n2 n3 n4"}
     steps = [
@@ -104,8 +97,7 @@ def one_call_may_commit_before_and_after_a_change(t):
     play(t, [*steps[:3], change]).expect(1, out="began another change at index 4")
 
 
-@test
-def a_reply_follows_the_commit_that_needs_the_change(t):
+def test_a_reply_follows_the_commit_that_needs_the_change(t):
     lead = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")
     actions = append(2, config(1, "n1")), {"do": "done", "ticket": 1}
     remove = {"command": "remove n2 at n1 as gone", "voters": "n1"}
@@ -125,8 +117,7 @@ def plugin(t, *flags):
     return "./removing.so"
 
 
-@test
-def a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
+def test_a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
     text = 'cluster 4\nelect n1\npropose n1 "add 1"\n{}remove n4\nexpect n1 commit 2\n'
     two = t.scenario("two.scenario", text.format("settle only n1 n2\n"))
     one = t.scenario("one.scenario", text.format(""))
@@ -135,6 +126,3 @@ def a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
     t.wavetank("run", "--engine", plugin(t, "-DCOMMITS_ALONE"), one).expect(
         1, out="is durable only on n1; a quorum is 2 of 3"
     )
-
-
-main()

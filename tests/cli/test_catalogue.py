@@ -2,7 +2,10 @@
 import os
 import re
 
-from harness import ROOT, check, main, test
+import pytest
+from harness import ROOT, check
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 
 def scenarios():
@@ -12,8 +15,7 @@ def scenarios():
     return sorted(found)
 
 
-@test
-def it_holds_what_it_should(t):
+def test_it_holds_what_it_should(t):
     names = scenarios()
     check(len(names) >= 200, f"{len(names)} scenarios")
     for topic in ("elections", "commands", "partitions", "log", "membership", "snapshots",
@@ -21,15 +23,13 @@ def it_holds_what_it_should(t):
         check(any(f"/scenarios/{topic}/" in n for n in names), f"nothing under {topic}")
 
 
-@test
-def every_scenario_names_its_features_and_no_error_is_left(t):
+def test_every_scenario_names_its_features_and_no_error_is_left(t):
     r = t.wavetank("features", "--check", cwd=ROOT)
     check(r.code == 0, r.story())
     check(r.err == "", r.story())
 
 
-@test
-def every_feature_that_can_be_shown_is_shown(t):
+def test_every_feature_that_can_be_shown_is_shown(t):
     rows = t.wavetank("features", "--csv", cwd=ROOT).expect(0).out.splitlines()[1:]
     tested = {row.split(",")[0] for row in rows if row.endswith(",tests")}
     every = []
@@ -41,8 +41,7 @@ def every_feature_that_can_be_shown_is_shown(t):
     check(not holes, "no scenario tests: " + ", ".join(holes))
 
 
-@test
-def it_notices_every_planted_bug_by_itself(t):
+def test_it_notices_every_planted_bug_by_itself(t):
     """Without the folder that is about them: a rule that can be broken unseen is not shown."""
     page = t.wavetank("help", "--reference").expect(0).out
     part = page.split("## Bugs that can be planted\n")[1].split("\n## ")[0]
@@ -57,8 +56,7 @@ def it_notices_every_planted_bug_by_itself(t):
         folders.sort(key=lambda folder: folder != noticed)
 
 
-@test
-def it_runs_quickly_and_every_trace_replays(t):
+def test_it_runs_quickly_and_every_trace_replays(t):
     r = t.wavetank("run", "--jobs", "1", "--out", t.path("out"), "--quiet", "scenarios", cwd=ROOT)
     check(r.expect(0).cpu_s < 60, "even with sanitizers that is too long")
     traces = []
@@ -68,6 +66,3 @@ def it_runs_quickly_and_every_trace_replays(t):
     check(len(stories) == len(scenarios()), f"{len(traces)} traces")
     for trace in traces[::7]:
         t.wavetank("replay", trace).expect(0, out="the same again")
-
-
-main()

@@ -8,7 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import Skipped, check, main, needs_bugs, test
+import pytest
+from harness import check, needs_bugs
 
 ELECTED = "cluster 3\nelect n1\n"
 ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
@@ -59,7 +60,7 @@ STACKS = {
 def plugin(t, name, flags="-g -O2", **changes):
     """The C template.  Each change is a line's beginning and the text to put before it."""
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
     text = t.read(f"{name}/raft.c")
     for before, addition in changes.values():
@@ -84,8 +85,7 @@ def causes(t, engine, script, *options, seeds="none"):
     return [(cause["class"], cause["summary"].split(":")[0]) for cause in result["causes"]]
 
 
-@test
-def circling_messages_are_a_shrunk_finding(t):
+def test_circling_messages_are_a_shrunk_finding(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     engine = plugin(t, "echo", echo=echo)
     (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..80")
@@ -105,8 +105,7 @@ def circling_messages_are_a_shrunk_finding(t):
     check(found == [("differs", "a command reaches its limit of events")], found)
 
 
-@test
-def a_known_circle_hides_no_circle_of_other_messages(t):
+def test_a_known_circle_hides_no_circle_of_other_messages(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     again = (
         "if (m->type == RAFT_VOTED && !m->yes && r->role == RAFT_CANDIDATE)"
@@ -120,8 +119,7 @@ def a_known_circle_hides_no_circle_of_other_messages(t):
     check(findings[-1]["known"] and "AppendEntries" in findings[-1]["cause"], findings)
 
 
-@test
-def a_long_exchange_that_ends_does_not_circle(t):
+def test_a_long_exchange_that_ends_does_not_circle(t):
     script = "cluster 3\noption settle_limit 20\npreset elected n1\n"
     found = causes(
         t, "native", script + 'repeat 30\npropose n1 "add 1"\nheartbeat n1\nend\nsettle\n'
@@ -141,10 +139,9 @@ def two_crashes(t, flags):
     return engine, sorted(findings, key=lambda finding: finding["known"])
 
 
-@test
-def a_known_crash_hides_no_crash_at_another_line(t):
+def test_a_known_crash_hides_no_crash_at_another_line(t):
     if not shutil.which("addr2line"):
-        raise Skipped("addr2line is not installed")
+        pytest.skip("addr2line is not installed")
     engine, (new, known) = two_crashes(t, "-g -O0")
     lines = t.lines("mine/raft.c")
     for finding, condition in ((new, "r->term == 3"), (known, "r->last == 4")):
@@ -154,18 +151,16 @@ def a_known_crash_hides_no_crash_at_another_line(t):
     shown.expect(1, out=["Backtrace:", "at on_append (raft.c:", "at receive (mine.c:"])
 
 
-@test
-def the_templates_own_flags_keep_two_faults_apart(t):
+def test_the_templates_own_flags_keep_two_faults_apart(t):
     if not shutil.which("addr2line"):
-        raise Skipped("addr2line is not installed")
+        pytest.skip("addr2line is not installed")
     first = (ON_APPEND, "if (r->last == 4) abort();")
     engine = plugin(t, "mine", first=first, second=(ON_VOTE, "if (r->term == 3) abort();"))
     subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
     check(len(fuzz(t, "--engine", engine, "--seeds", "1..30")[0]) == 2, "they share a cause")
 
 
-@test
-def a_record_with_an_outdated_cause_still_matches_known_files(t):
+def test_a_record_with_an_outdated_cause_still_matches_known_files(t):
     engine = ("--engine", plugin(t, "mine", first=(ON_APPEND, "if (r->last == 4) abort();")))
     (finding,), _ = fuzz(t, *engine, "--seeds", "1..30", "--shard", "1/1", "--found", "shard")
     record = t.read("shard/shard-1-of-1.json").replace(finding["cause"], "engine failure: old")
@@ -174,14 +169,12 @@ def a_record_with_an_outdated_cause_still_matches_known_files(t):
     check(merged["known"] and merged["runs"] == finding["runs"], merged)
 
 
-@test
-def crashes_stay_apart_without_debug_information(t):
+def test_crashes_stay_apart_without_debug_information(t):
     _, (new, known) = two_crashes(t, "-O0 -s")
     check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
 
 
-@test
-def one_crash_in_two_calls_is_one_cause(t):
+def test_one_crash_in_two_calls_is_one_cause(t):
     save = "static void save(raft *r, uint64_t term, int vote)\n{\n"
     engine = plugin(t, "mine")
     t.write("mine/raft.c", t.read("mine/raft.c").replace(save, save + "if (r->id == 2) abort();"))
@@ -193,8 +186,7 @@ def one_crash_in_two_calls_is_one_cause(t):
     check(found == [("crash", "engine failure")], found)
 
 
-@test
-def a_programs_crash_has_the_place_of_its_stack_trace(t):
+def test_a_programs_crash_has_the_place_of_its_stack_trace(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
     options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
@@ -205,8 +197,7 @@ def a_programs_crash_has_the_place_of_its_stack_trace(t):
         check(re.fullmatch(f"engine failure: at {place} .*out of range", finding["cause"]), finding)
 
 
-@test
-def a_quoted_value_does_not_split_a_crash(t):
+def test_a_quoted_value_does_not_split_a_crash(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
     options = ("--json", "--engine", f"{shlex.quote(sys.executable)} -S mock.py", "a.scenario")
@@ -219,8 +210,7 @@ def a_quoted_value_does_not_split_a_crash(t):
     check(found[0] == found[1] != found[2], found)
 
 
-@test
-def no_progress_is_divided_by_what_blocks_it(t):
+def test_no_progress_is_divided_by_what_blocks_it(t):
     bugs = {
         "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),
         "commit an entry that a quorum has": (ON_REPLY, "if (r->last > 2) return;"),
@@ -238,8 +228,7 @@ def no_progress_is_divided_by_what_blocks_it(t):
     check(len(files) >= len(bugs), files)
 
 
-@test
-def an_engine_that_is_not_deterministic_is_a_crash_cause(t):
+def test_an_engine_that_is_not_deterministic_is_a_crash_cause(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
     check(causes(t, engine, ELECTED, seeds="1..2") == [], "the template is deterministic")
@@ -253,8 +242,7 @@ def an_engine_that_is_not_deterministic_is_a_crash_cause(t):
     check(causes(t, engine, ELECTED) == [], "it has declared that")
 
 
-@test
-def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
+def test_a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
     needs_bugs(t)
     script = "cluster 3\noption lease_reads on\n{}elect n1\nheartbeat n1\nsettle\n"
     script += "transfer n1 -> n2\ndeliver n1 -> n2\nisolate n1\nsettle\n{}"
@@ -270,16 +258,14 @@ def a_skipped_timer_of_the_answering_leader_is_a_clock_fault(t):
     check(found == fair, f"its timer fires: {found}")
 
 
-@test
-def a_skipped_timer_excuses_no_read_without_a_lease(t):
+def test_a_skipped_timer_excuses_no_read_without_a_lease(t):
     needs_bugs(t)
     script = "cluster 3\noption lease_reads on\npreset elected n1\nisolate n1\nelect n2\n"
     found = causes(t, "native", script + 'read n1 "get"\nsettle\n', "--bug", "read_unconfirmed")
     check(found == [("safety", "linearizable")], found)
 
 
-@test
-def a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
+def test_a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
     needs_bugs(t)
     bug = ("--bug", "lease_ignores_drift")
     (finding,), summary = fuzz(t, *bug, "--seeds", "1..500")
@@ -303,8 +289,7 @@ SNAPSHOT_MISTAKES = {
 }
 
 
-@test
-def two_common_snapshot_mistakes_show_in_many_runs(t):
+def test_two_common_snapshot_mistakes_show_in_many_runs(t):
     for name, changes in SNAPSHOT_MISTAKES.items():
         findings, _ = fuzz(t, "--engine", plugin(t, name, "-O0", **changes), "--seeds", "1..460")
         runs = sum(finding["runs"] for finding in findings)
@@ -312,8 +297,7 @@ def two_common_snapshot_mistakes_show_in_many_runs(t):
         check(runs >= 20, findings)
 
 
-@test
-def synchronous_writes_leave_no_write_to_tear(t):
+def test_synchronous_writes_leave_no_write_to_tear(t):
     engine = plugin(t, "mine")
     head = "const sim_engine wavetank_engine = {"
     unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
@@ -324,6 +308,3 @@ def synchronous_writes_leave_no_write_to_tear(t):
     subprocess.run(["make", "-sBC", t.path("mine")], check=True, capture_output=True)
     unreached = fuzz(t, "--engine", engine, "--seeds", "1..1", code=0)[1]["never_reached"]
     check(not {"a torn write", "a write lost in a crash"} & set(unreached), unreached)
-
-
-main(at_once=2)

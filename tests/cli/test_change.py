@@ -3,7 +3,7 @@ members has the place of the entry that answers it, and what is committed stands
 import os
 import sys
 
-from harness import ROOT, main, test
+from harness import ROOT
 
 # One server that leads at once; what it says of the entry of the change comes with WRITTEN.
 PROGRAM_TEXT = """
@@ -39,25 +39,19 @@ def run(t, written, expected):
     t.wavetank("run", "--engine", f"{sys.executable} alone.py", "a.scenario").expect(0)
 
 
-@test
-def a_leader_that_leaves_itself_out_has_done_it(t):
+def test_a_leader_that_leaves_itself_out_has_done_it(t):
     run(t, '{"commit": 2, "members": {"voters": ["n2"]}, "role": "follower", "leader": ""}',
         "expect gone ok and n1 follower\n")
 
 
-@test
-def a_change_whose_entry_is_replaced_has_failed(t):
+def test_a_change_whose_entry_is_replaced_has_failed(t):
     run(t, '{"term": 2, "vote": "", "role": "follower", "leader": "n2", "do": ['
         '{"do": "save", "term": 2, "vote": ""},'
         '{"do": "append", "index": 2, "entries": [{"term": 2, "kind": "noop"}]}]}',
         "expect gone failed and n1 follower\n")
 
 
-@test
-def what_replaces_an_entry_is_written_before_it_is_committed(t):
+def test_what_replaces_an_entry_is_written_before_it_is_committed(t):
     python = os.path.join(ROOT, "sim/engines/new/python/main.py")
     t.wavetank("run", "--engine", f"{sys.executable} {python}", os.path.join(
         ROOT, "scenarios/elections/leader_crashes_before_its_no_op_spreads.scenario")).expect(0)
-
-
-main()

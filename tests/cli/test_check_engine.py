@@ -3,10 +3,12 @@ import os
 import re
 import sys
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from build_folder import built
+from harness import ROOT, check
 
 GOOD = os.path.join(ROOT, "sim/engines/new/python/main.py")
-MISTAKEN = os.environ["MISTAKEN"]  # a plug-in that makes the mistake that $MISTAKE names
+MISTAKEN = "tests/mistaken.so"  # a plug-in that makes the mistake that $MISTAKE names
 
 # Runs the starting point for Python, and changes its answers on their way.
 BETWEEN = """
@@ -83,26 +85,23 @@ MISTAKES_OF_BEGINNERS = [
 
 def needs_good(_):
     if not os.path.exists(GOOD):
-        raise Skipped("there is no starting point for Python")
+        pytest.skip("there is no starting point for Python")
 
 
-@test
-def a_good_one_passes(t):
+def test_a_good_one_passes(t):
     needs_good(t)
     r = t.wavetank("check", "--engine", f"{PYTHON} {GOOD}", "--engine-log", "log")
     r.expect(0, out=["ok      start             three nodes boot as followers",
                      "-       transfer          not offered", "0 wrong"], not_out="wrong   ")
     check('"n4"' not in t.read("log"), "n4 waits to be added by an engine that cannot do that")
-    t.wavetank("check", "--quiet", "--engine", MISTAKEN).expect(0, not_out="ok")
+    t.wavetank("check", "--quiet", "--engine", built(MISTAKEN)).expect(0, not_out="ok")
 
 
-@test
-def our_own_can_all(t):
+def test_our_own_can_all(t):
     t.wavetank("check", "--engine", "native").expect(0, out="25 right, 0 wrong")
 
 
-@test
-def one_that_only_boots_has_no_messages_yet(t):
+def test_one_that_only_boots_has_no_messages_yet(t):
     needs_good(t)
     t.write("between.py",
             BETWEEN % (GOOD, "if call['call'] == 'hello': answer['messages'] = {}"))
@@ -125,23 +124,20 @@ def another(t, was, becomes):
     return t.path("another/main.py")
 
 
-@test
-def entries_may_wait_for_the_next_heartbeat(t):
+def test_entries_may_wait_for_the_next_heartbeat(t):
     waits = {"MISTAKE": "entries wait"}
-    t.wavetank("check", "--engine", MISTAKEN, env=waits).expect(0, out="0 wrong")
+    t.wavetank("check", "--engine", built(MISTAKEN), env=waits).expect(0, out="0 wrong")
     first = os.path.join(ROOT, "sim/engines/new/first.scenario")
-    t.wavetank("run", "--engine", MISTAKEN, first, env=waits).expect(0, out="1 passed")
+    t.wavetank("run", "--engine", built(MISTAKEN), first, env=waits).expect(0, out="1 passed")
 
 
-@test
-def a_leader_may_append_nothing_by_itself(t):
+def test_a_leader_may_append_nothing_by_itself(t):
     t.write("between.py", BETWEEN % (another(t, 'self.propose(b"")', "pass"),
                                      "if call['call'] == 'hello': answer['no_op'] = False"))
     t.wavetank("check", "--engine", f"{PYTHON} between.py").expect(0, out="0 wrong")
 
 
-@test
-def what_a_node_has_told_binds_it(t):
+def test_what_a_node_has_told_binds_it(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'receive': "
                                      "answer['do'] = [a for a in todo if a['do'] != 'save']"))
@@ -150,8 +146,7 @@ def what_a_node_has_told_binds_it(t):
     r.expect(1, out=["monotonic term is violated", "n2 told others of term 1"])
 
 
-@test
-def each_node_may_have_a_process_of_its_own(t):
+def test_each_node_may_have_a_process_of_its_own(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'hello': answer['processes'] = 'each'"))
     t.scenario("a.scenario", "cluster 3\nelect n1\ncrash n2\nrestart n2\nheartbeat n1\nsettle\n"
@@ -161,17 +156,15 @@ def each_node_may_have_a_process_of_its_own(t):
     check('"call":"stop"' not in t.read("log"), "a crash is a kill, and nobody is told of it")
 
 
-@test
-def each_mistake_is_told(t):
+def test_each_mistake_is_told(t):
     for mistake, trial, says in MISTAKES:
-        r = t.wavetank("check", "--engine", MISTAKEN, env={"MISTAKE": mistake})
+        r = t.wavetank("check", "--engine", built(MISTAKEN), env={"MISTAKE": mistake})
         r.expect(1, out=f"wrong   {trial}".ljust(26) + says)
         lines = re.findall("^wrong .*", r.out, re.M)
         check(all(line.count("is violated") < 2 for line in lines), "it is told twice\n" + r.out)
 
 
-@test
-def each_mistake_of_a_program_is_told(t):
+def test_each_mistake_of_a_program_is_told(t):
     needs_good(t)
     for change, trial, says in MISTAKES_OF_PROGRAMS:
         t.write("between.py", BETWEEN % (GOOD, change))
@@ -179,11 +172,7 @@ def each_mistake_of_a_program_is_told(t):
         r.expect(1, out=f"wrong   {trial}".ljust(26) + says)
 
 
-@test
-def each_mistake_of_a_beginner_is_told(t):
+def test_each_mistake_of_a_beginner_is_told(t):
     for was, becomes, trial, says in MISTAKES_OF_BEGINNERS:
         r = t.wavetank("check", "--engine", f"{PYTHON} {another(t, was, becomes)}")
         r.expect(1, out=f"wrong   {trial}".ljust(26) + says)
-
-
-main()

@@ -3,7 +3,7 @@
 import shlex
 import sys
 
-from harness import ROOT, main, test
+from harness import ROOT
 
 # The Python template with a statement before each answer, and one at a clean shutdown.
 ENGINE = f"""
@@ -40,27 +40,20 @@ def raise_term(number):
     return f"self.raft.ready.save_state = True; self.raft.term += {number} % 10**9"
 
 
-@test
-def messages_in_random_order_are_noticed(t):
+def test_messages_in_random_order_are_noticed(t):
     checked(t, SHUFFLE).expect(1, out=["wrong   deterministic", "1 wrong"])
 
 
-@test
-def a_difference_that_only_random_runs_reach_is_noticed(t):
+def test_a_difference_that_only_random_runs_reach_is_noticed(t):
     for number in ("random.getrandbits(64)", "PROCESS_SEED"):
         checked(t, shutdown=raise_term(number)).expect(
             1, out=["wrong   deterministic     random run", "differs from its event"]
         )
 
 
-@test
-def numbers_from_the_nodes_seed_are_deterministic(t):
+def test_numbers_from_the_nodes_seed_are_deterministic(t):
     checked(t, shutdown=raise_term("self.seed")).expect(0, out="ok      deterministic")
 
 
-@test
-def a_declared_difference_is_not_tried(t):
+def test_a_declared_difference_is_not_tried(t):
     checked(t, SHUFFLE, declared=False).expect(0, out="-       deterministic")
-
-
-main()

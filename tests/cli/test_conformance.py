@@ -12,7 +12,8 @@ import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import PROGRAM, ROOT, check, needs_bugs
 from stories import commands
 
 ELECTION = "cluster 3\nelect n1\n"
@@ -63,7 +64,7 @@ def program(t, name, method=TIMER, statement="pass"):
 def plugin(t, name, statement, definitions=""):
     """The C template, with a statement at the start of an election."""
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
     head = re.search(r"void raft_elect\(.*\n\{", t.read(f"{name}/raft.c"))[0]
     includes = "".join(f"#include <{header}.h>\n" for header in ("assert", "stdio", "unistd"))
@@ -72,8 +73,7 @@ def plugin(t, name, statement, definitions=""):
     return f"{name}/{name}.so"
 
 
-@test
-def a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
+def test_a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
     loading = "__attribute__((constructor)) static void load(void) { %s; }\n"
     engines = [
         plugin(t, "hangs", "", loading % "for (;;) pause()"),
@@ -85,8 +85,7 @@ def a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
     check(counts(native) == (1, 1, 0), native)
 
 
-@test
-def the_native_core_has_no_cause(t):
+def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
     keys = ["name", "version", "safe", "as_expected", "not_applicable", "causes"]
@@ -96,8 +95,7 @@ def the_native_core_has_no_cause(t):
     check(native["safe"] == native["as_expected"] > 200 and not native["causes"], native)
 
 
-@test
-def a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
+def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     needs_bugs(t)
     shown = t.wavetank("conformance", "native", "--bug", "vote_counted_twice", "--seeds", "none")
     shown.expect(1, out=["safety   Election Safety (1 trap)", "leader_election"], not_out="\033")
@@ -106,8 +104,7 @@ def a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     difference.expect(1, out="doubled_vote_replies_count_once")
 
 
-@test
-def random_runs_are_shrunk_and_jobs_change_nothing(t):
+def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     needs_bugs(t)
     options = ("native", "--bug", "vote_twice", *own(t, seeds="1..30", a=ELECTION))
     (alone,), page = judge(t, *options, "-j1"), t.read("out/conformance.html")
@@ -119,8 +116,7 @@ def random_runs_are_shrunk_and_jobs_change_nothing(t):
     t.wavetank("run", cause["scenarios"][0]).expect(0)
 
 
-@test
-def a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t):
+def test_a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t):
     needs_bugs(t)
     split = "timeout n1\ntimeout n2\nsettle\n"
     expected = 'expect violation "Election Safety"\n'
@@ -137,8 +133,7 @@ def a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t):
     replays(t, t.wavetank("conformance", *options).out)[0].expect(1, out="is violated")
 
 
-@test
-def faults_outside_the_model_only_differ(t):
+def test_faults_outside_the_model_only_differ(t):
     lease = "cluster 3\noption lease_reads on\npreset elected n1\n"
     stale = 'settle\nread n1 "get" lease\n'
     options = own(
@@ -158,16 +153,14 @@ def faults_outside_the_model_only_differ(t):
         check(re.match(f"outside Raft's model, [^:]*{fault}", cause["summary"]), cause)
 
 
-@test
-def a_clock_excuses_only_a_stale_read(t):
+def test_a_clock_excuses_only_a_stale_read(t):
     needs_bugs(t)
     text = "cluster 3\noption lease_reads on\nskew n1 +1ms\ntimeout n1\ntimeout n2\nsettle\n"
     (native,) = judge(t, "native", "--bug", "vote_twice", *own(t, a=text))
     check(classes(native) == ["safety"], native)
 
 
-@test
-def differences_are_grouped_by_the_first_and_none_is_stuck(t):
+def test_differences_are_grouped_by_the_first_and_none_is_stuck(t):
     options = own(
         t,
         a_long=ELECTION + "expect n1 leader commit 7\nawait n1 crashed within 1s\nrestart n1\n",
@@ -191,8 +184,7 @@ def differences_are_grouped_by_the_first_and_none_is_stuck(t):
     check(groups == wanted and counts(native) == (6, 0, 0), native)
 
 
-@test
-def an_engine_that_never_elects_is_stuck_and_given_up(t):
+def test_an_engine_that_never_elects_is_stuck_and_given_up(t):
     options = own(t, seeds="1..500", **dict.fromkeys("bcdefghijklmn", ELECTION))
     shown = t.wavetank("conformance", plugin(t, "idle", "return;"), *options)
     shown.expect(1, out=["stuck    no progress (13 scenarios)", "no leader is elected"])
@@ -200,8 +192,7 @@ def an_engine_that_never_elects_is_stuck_and_given_up(t):
     replays(t, shown.out)[0].expect(1, out="probe pending")
 
 
-@test
-def a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
+def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     dies = program(t, "dies", PROPOSE, "os._exit(3)")
     (died,) = judge(t, dies, *own(t, a=ELECTION + "expect n1 term 9\n"))
     check(classes(died) == ["crash"] and counts(died) == (1, 0, 0), died)
@@ -215,16 +206,14 @@ def a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     judge(t, "native", "--bug", "vote_twice", *own(t, a=intended), code=0)
 
 
-@test
-def endless_messages_are_stuck(t):
+def test_endless_messages_are_stuck(t):
     echo = "if self.raft.role == 'leader': self.raft.heartbeat()"
     engine = program(t, "echo", "def receive(self, message):", echo)
     (result,) = judge(t, engine, *own(t, a="cluster 2\noption settle_limit 50\nelect n1\n"))
     check(classes(result) == ["stuck"] and "circle" in result["causes"][0]["summary"], result)
 
 
-@test
-def a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
+def test_a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     panic = r"thread 'main' (77) panicked at src/raft.rs:1:2:\nlog is short\n"
     dies = program(t, "dies", PROPOSE, f'os.write(2, b"{panic}"); os._exit(3)')
     options = own(t, a=RESTART, b=ELECTION, c=ELECTION + "transfer n1\n")
@@ -236,8 +225,7 @@ def a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     check(counts(native) == (3, 3, 0), native)
 
 
-@test
-def the_path_of_a_program_needs_no_inner_quotes(t):
+def test_the_path_of_a_program_needs_no_inner_quotes(t):
     path = "Bo O'Neil/engine"
     t.write(path, f"#!/bin/sh\nexec {program(t, 'mine')}\n")
     Path(t.path(path)).chmod(0o755)
@@ -245,8 +233,7 @@ def the_path_of_a_program_needs_no_inner_quotes(t):
     check([counts(result) for result in results] == [(1, 1, 0)] * 2, results)
 
 
-@test
-def each_run_of_a_plugin_has_its_own_process(t):
+def test_each_run_of_a_plugin_has_its_own_process(t):
     fault = 'static int calls; puts("noise"); if (r->id == 3) _exit(7); assert(!calls++);'
     twice = ELECTION + "elect n2\n"
     options = own(t, a=ELECTION, b=twice, c="cluster 3\nelect n3\n", d=ELECTION, seeds="1..3")
@@ -257,8 +244,7 @@ def each_run_of_a_plugin_has_its_own_process(t):
     check("recur" not in summaries, summaries)
 
 
-@test
-def an_engine_that_always_hangs_is_given_up(t):
+def test_an_engine_that_always_hangs_is_given_up(t):
     engines = program(t, "one", TIMER, "signal.pause()"), plugin(t, "two", "for (;;) pause();")
     options = own(t, seeds="1..500", **dict.fromkeys("abcde", ELECTION))
     shown = t.wavetank("conformance", *engines, "--engine-timeout", "1", "-j4", *options)
@@ -266,8 +252,7 @@ def an_engine_that_always_hangs_is_given_up(t):
         check(shown.expect(1).out.count(text) == 2, shown.story())
 
 
-@test
-def an_engine_that_hangs_after_each_run_is_given_up(t):
+def test_an_engine_that_hangs_after_each_run_is_given_up(t):
     options = ("--engine-timeout", "1", "-j3", *own(t, **dict.fromkeys("abcde", ELECTION)))
     for call in ("stop", "reset"):
         engine, branch = program(t, call), 'if what in ("stop", "reset")'
@@ -277,15 +262,13 @@ def an_engine_that_hangs_after_each_run_is_given_up(t):
         shown.expect(1, out=["crash    engine hang", f"call '{call}'", "2 runs were left out"])
 
 
-@test
-def random_runs_end_early_if_they_keep_crashing(t):
+def test_random_runs_end_early_if_they_keep_crashing(t):
     options = (plugin(t, "mine", "_exit(7);"), *own(t, seeds="1..9999", a=ELECTION))
     one, many = (t.wavetank("conformance", "--json", jobs, *options) for jobs in ("-j1", "-j4"))
     many.expect(1, out=one.out, err=[one.err, "mine was given up after 1"])
 
 
-@test
-def a_signal_leaves_no_process_and_keeps_finished_engines(t):
+def test_a_signal_leaves_no_process_and_keeps_finished_engines(t):
     os.mkfifo(t.path("ready"))
     hold = "import fcntl; f = open('lock', 'w'); fcntl.flock(f, fcntl.LOCK_EX); "
     engine = program(t, "mine", TIMER, hold + "open('ready', 'w').close(); signal.pause()")
@@ -302,8 +285,7 @@ def a_signal_leaves_no_process_and_keeps_finished_engines(t):
     check([e["name"] for e in json.loads(out)["engines"]] == ["native"], out)
 
 
-@test
-def a_failure_that_does_not_recur_says_so(t):
+def test_a_failure_that_does_not_recur_says_so(t):
     once = "if not os.path.exists('mark'): os.mkdir('mark'); os._exit(3)"
     engine = program(t, "mine", START, once)
     (result,) = judge(t, engine, *own(t, a=ELECTION))
@@ -313,8 +295,7 @@ def a_failure_that_does_not_recur_says_so(t):
     check(classes(result) == ["crash"] and "not repeatable" in str(result), result)
 
 
-@test
-def what_an_engine_declines_is_not_applicable(t):
+def test_what_an_engine_declines_is_not_applicable(t):
     engine = program(t, "mine", "def answer(self, answer):", "answer.unsupported('do that')")
     (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=0)
     check(counts(result) == (0, 0, 1) and not result["causes"], result)
@@ -322,15 +303,13 @@ def what_an_engine_declines_is_not_applicable(t):
         t.wavetank("run", "--engine", engine, "own", *more).expect(0, out="1 not applicable")
 
 
-@test
-def a_scenario_that_names_an_engine_applies_to_no_other(t):
+def test_a_scenario_that_names_an_engine_applies_to_no_other(t):
     options = own(t, a="engine mine\n" + ELECTION, b="engine native\ncluster 3\nexpect leader\n")
     mine, native = judge(t, program(t, "mine"), "native", *options, code=0)
     check(counts(mine) == (1, 1, 1) and counts(native) == (1, 0, 1), (mine, native))
 
 
-@test
-def the_page_and_junit_hold_names_as_plain_text(t):
+def test_the_page_and_junit_hold_names_as_plain_text(t):
     engine = program(t, "mine", PROPOSE, "raise ValueError('<script>&')")
     differs = ELECTION + "crash n2 n3\nexpect n2 leader\n"  # no write probes a minority
     options = own(t, a=RESTART, b=differs, c="cluster 3\ntransfer n1\n")
@@ -347,8 +326,7 @@ def the_page_and_junit_hold_names_as_plain_text(t):
     check([suite.get("failures") for suite in suites] == ["1"] * 3, t.read("junit.xml"))
 
 
-@test
-def an_installed_program_finds_its_catalogue(t):
+def test_an_installed_program_finds_its_catalogue(t):
     t.scenario("usr/share/wavetank/scenarios/x/a.scenario", ELECTION + "expect n2 leader\n")
     Path(t.path("usr/bin")).mkdir()
     command = [shutil.copy(PROGRAM, t.path("usr/bin")), "conformance", "native", "--seeds", "none"]
@@ -359,8 +337,7 @@ def an_installed_program_finds_its_catalogue(t):
     check("/share/wavetank/scenarios/x/a.scenario\n" in out, out)
 
 
-@test
-def the_example_of_the_manual_is_true(t):
+def test_the_example_of_the_manual_is_true(t):
     needs_bugs(t)
     manual = Path(ROOT, "docs/conformance.md").read_text(encoding="utf-8")
     command, printed = re.search(r"    \$ wavetank (.*)\n((?:    .*\n|\n)+)", manual).groups()
@@ -371,8 +348,7 @@ def the_example_of_the_manual_is_true(t):
         check(any(re.fullmatch(pattern, line) for line in lines), f"{shown}\nis not in\n{out}")
 
 
-@test
-def mistakes_are_refused(t):
+def test_mistakes_are_refused(t):
     t.wavetank("conformance").expect(2, err="name at least one engine")
     t.wavetank("conformance", "native", "--seeds", "1..999999").expect(2, err="wavetank fuzz")
     t.wavetank("conformance", "native", *own(t, a="cluster 3\nelect n7\n")).expect(2, err="'n7'")
@@ -380,6 +356,3 @@ def mistakes_are_refused(t):
     t.wavetank("conformance", "native", *options).expect(4, out="0 causes", err="cannot make")
     needs_bugs(t)
     t.wavetank("conformance", "./x", "--bug", "vote_twice").expect(2, err="needs the engine")
-
-
-main(at_once=3)

@@ -3,7 +3,7 @@ import json
 import subprocess
 import sys
 
-from harness import ROOT, Result, check, main, test
+from harness import ROOT, Result, check
 
 # Covered and total lines.  Half of each file's branches are covered.
 FILES = {"core/a.c": (700, 700), "core/b.c": (200, 300), "core/small/c.c": (8, 10)}
@@ -30,32 +30,27 @@ def expect_failures(result, *wanted):
     check(failed == list(wanted) and result.code == int(bool(wanted)), result.story())
 
 
-@test
-def a_figure_that_equals_its_threshold_passes(t):
+def test_a_figure_that_equals_its_threshold_passes(t):
     expect_failures(gate(t))
 
 
-@test
-def one_line_less_fails_its_folder_alone(t):
+def test_one_line_less_fails_its_folder_alone(t):
     expect_failures(gate(t, files={**FILES, "core/small/c.c": (7, 10)}), "core/small lines")
     r = gate(t, files={**FILES, "core/b.c": (199, 300)})
     expect_failures(r, "core lines")
     r.expect(1, out="89.9 % of 1000, wanted 90 %")
 
 
-@test
-def branches_and_the_total_have_thresholds(t):
+def test_branches_and_the_total_have_thresholds(t):
     expect_failures(gate(t, THRESHOLDS.replace("50", "51")), "core branches")
     expect_failures(gate(t, THRESHOLDS.replace("89", "90")), "total lines")
 
 
-@test
-def a_folder_without_a_threshold_fails(t):
+def test_a_folder_without_a_threshold_fails(t):
     expect_failures(gate(t, files={**FILES, "pool/p.c": (5, 5)}), "pool lines")
 
 
-@test
-def a_folder_without_data_fails_unless_it_is_optional(t):
+def test_a_folder_without_data_fails_unless_it_is_optional(t):
     t.write("plugin/p.c", "")
     expect_failures(gate(t), "plugin lines")
     expect_failures(gate(t, THRESHOLDS + "plugin lines 50\n"), "plugin lines")
@@ -64,18 +59,13 @@ def a_folder_without_data_fails_unless_it_is_optional(t):
     expect_failures(gate(t, optional, {**FILES, "plugin/p.c": (0, 1)}), "plugin lines")
 
 
-@test
-def a_malformed_row_is_an_error(t):
+def test_a_malformed_row_is_an_error(t):
     gate(t, THRESHOLDS + "core 95\n").expect(1, err="coverage-thresholds.cfg:5: expected")
 
 
-@test
-def blessing_sets_each_threshold_a_little_below_its_figure(t):
+def test_blessing_sets_each_threshold_a_little_below_its_figure(t):
     old = "# Heading.\ncore branches 1\ngone lines 9\nplugin lines 70 optional\n"
     expect_failures(gate(t, old, bless="1"))
     rows = [" ".join(line.split()) for line in t.lines("tests/coverage-thresholds.cfg")]
     check(rows == ["# Heading.", "", "core branches 49", "core lines 89", "core/small lines 50",
                    "plugin lines 70 optional", "total lines 88"], rows)
-
-
-main()

@@ -5,44 +5,35 @@ expect exact messages, terms and counts of our own core, or what C-Raft cannot."
 import os
 import subprocess
 
-from harness import ROOT, ROUGH, Skipped, main, test
+import pytest
+from harness import ROOT, ROUGH, craft_plugin
 from hosted_library import check_cases, check_found, check_version, pass_list
 
-CRAFT = os.environ.get("CRAFT", "")
-
-
-def engine():
-    if not CRAFT:
-        raise Skipped("Debian's libraft-dev was not there when this was built")
-    return CRAFT
+pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 
 def craft(t, *args):
-    return t.wavetank(*args, "--engine", engine())
+    return t.wavetank(*args, "--engine", craft_plugin())
 
 
-@test
-def it_passes_what_it_has_passed(t):
-    paths = pass_list(t, engine(), "tests/golden/craft_passes.txt")
+def test_it_passes_what_it_has_passed(t):
+    paths = pass_list(t, craft_plugin(), "tests/golden/craft_passes.txt")
     craft(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
-@test
-def what_was_found_in_it_is_found_again(t):
-    check_found(t, engine(), "craft", {
+def test_what_was_found_in_it_is_found_again(t):
+    check_found(t, craft_plugin(), "craft", {
         "reply_without_a_leader": "a reply to an invalid server ID",
         "rollback_to_compacted_entry": "died in receive|AddressSanitizer: SEGV"})
 
 
-@test
-def it_reports_the_version_of_the_package(t):
-    check_version(t, engine(),
+def test_it_reports_the_version_of_the_package(t):
+    check_version(t, craft_plugin(),
                   subprocess.check_output(["pkg-config", "--modversion", "raft"], text=True).strip())
 
 
-@test
-def the_adapter_keeps_the_librarys_contract(t):
-    check_cases(t, engine(), {
+def test_the_adapter_keeps_the_librarys_contract(t):
+    check_cases(t, craft_plugin(), {
         "older_write_confirms_no_newer_entry": """
             cluster 3; preset elected n1; isolate n1; hold persisted n1; propose n1 "add 1"
             elect n2; heal; hold disk n1; heartbeat n2; settle; expect n1 last 2@3
@@ -61,8 +52,7 @@ def the_adapter_keeps_the_librarys_contract(t):
             await early refused within 10s; heal; add n4 as again; await again ok within 1s"""})
 
 
-@test
-def the_checkers_find_its_faults(t):
+def test_the_checkers_find_its_faults(t):
     """A follower acknowledges a tail that was never compared with the leader's log (thesis 3.5), so
     the leader commits what no majority holds. And a server that is the only voter leads when it
     starts, without a new term (thesis 3.4), so one term can have two leaders."""
@@ -74,8 +64,7 @@ def the_checkers_find_its_faults(t):
         craft(t, "run", "--no-trace", path).expect(1, out=told)
 
 
-@test
-def a_transfer_that_reports_its_abort_is_not_stuck(t):
+def test_a_transfer_that_reports_its_abort_is_not_stuck(t):
     t.scenario("abort.scenario", """
 cluster 2
 preset elected n1
@@ -87,8 +76,7 @@ await probe ok within 60s
     craft(t, "shrink", "abort.scenario").expect(1, out="failed expectation", not_out="no progress")
 
 
-@test
-def it_lives_through_crashes_and_partitions(t):
+def test_it_lives_through_crashes_and_partitions(t):
     t.scenario("rough.scenario", ROUGH.replace(
         "cluster 3\n", "cluster 3\noption pre_vote on\noption snapshot_every 10\n"))
     for seed in range(1, 11):
@@ -96,8 +84,7 @@ def it_lives_through_crashes_and_partitions(t):
             0, out="1 passed")
 
 
-@test
-def its_members_come_and_go(t):
+def test_its_members_come_and_go(t):
     t.scenario("members.scenario", """
 cluster 3
 spare n4
@@ -118,6 +105,3 @@ section "A fourth joins, and a follower leaves"
     for seed in range(1, 6):
         craft(t, "run", "--no-trace", "--seed", str(seed), "members.scenario").expect(
             0, out="1 passed")
-
-
-main()

@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
 from svg_checks import words_of
 
@@ -28,14 +28,12 @@ def count(events, **fields):
     return sum(fields.items() <= e.items() for e in events)
 
 
-@test
-def one_lost_heartbeat_is_not_all_of_them(t):
+def test_one_lost_heartbeat_is_not_all_of_them(t):
     (words,), _ = draw(t, 'cluster 3; elect n1; section "a"; advance 500ms; isolate n1')
     check("n1: 9 heartbeats, 1 of them with no answer from n2 n3, every 50ms" in words, words)
 
 
-@test
-def a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):
+def test_a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):
     (words,), _ = draw(
         t,
         'cluster 3; preset elected n1; cut n3 -> n1; section "a"; advance 520ms',
@@ -43,8 +41,7 @@ def a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):
     check("no answer from n3" in words and "all acknowledged" not in words, words)
 
 
-@test
-def a_failed_election_is_drawn_once_and_counted(t):
+def test_a_failed_election_is_drawn_once_and_counted(t):
     script = 'cluster 3; crash n2 n3; section "a"; advance 5s; settle'
     (words,), events = draw(t, script)
     elections = count(events, kind="timer", timer="election")
@@ -54,16 +51,14 @@ def a_failed_election_is_drawn_once_and_counted(t):
     check(abs(period_ms - 5000 / elections) < 30, words)
 
 
-@test
-def progress_is_never_a_repeat(t):
+def test_progress_is_never_a_repeat(t):
     logs = 'preset log n1 "1@1 2@2 3@3 4@4 5@5 6@6"; preset log n2 "1@1 2@1 3@2 4@3 5@4 6@5"'
     pages, events = draw(t, f'cluster 2; {logs}; section "a"; elect n1; converge')
     check(count(events, kind="send", ok="no") > 2, "the leader does not go back step by step")
     check("more ×" not in " ".join(pages), pages)
 
 
-@test
-def a_minute_of_retries_takes_one_picture(t):
+def test_a_minute_of_retries_takes_one_picture(t):
     needs_bugs(t)
     (words,), events = draw(t, TRANSFER, "--bug", "transfer_never_ends", code=1)
     label = re.search(r"(\d+) more elections and (\d+) more attempts", words)
@@ -73,8 +68,7 @@ def a_minute_of_retries_takes_one_picture(t):
     check(int(label[1]) + drawn == count(events, kind="timer", node="n3"), words)
 
 
-@test
-def messages_that_circle_without_a_timer_are_a_cycle(t):
+def test_messages_that_circle_without_a_timer_are_a_cycle(t):
     engine = built_engine("hashicorp", "hashicorp")
     text = Path(ROOT, "sim/engines/hashicorp/found/snapshot_sent_again_and_again.scenario")
     script = text.read_text("utf-8").split('section "A second later')[0]
@@ -83,8 +77,7 @@ def messages_that_circle_without_a_timer_are_a_cycle(t):
     check(int(label[1]) + 1 == count(events, kind="send", type="InstallSnapshot"), words)
 
 
-@test
-def a_table_has_the_same_label_as_the_picture(t):
+def test_a_table_has_the_same_label_as_the_picture(t):
     script = 'cluster 3; preset elected n1; section "a"; advance 5020ms'
     (words,), _ = draw(t, script)
     t.wavetank("docs", "--quiet", "a.scenario").expect(0)
@@ -93,8 +86,7 @@ def a_table_has_the_same_label_as_the_picture(t):
     check(label in page and "The table ends here" not in page, page)
 
 
-@test
-def a_recording_without_causes_is_folded_by_time(t):
+def test_a_recording_without_causes_is_folded_by_time(t):
     draw(t, "cluster 3; elect n1; advance 2s")
     header, *events, _ = map(json.loads, t.lines("out/json/a.trace.jsonl"))
     lines = [{key: header[key] for key in ("format", "nodes")}]
@@ -106,6 +98,3 @@ def a_recording_without_causes_is_folded_by_time(t):
     t.wavetank("render", "--out", "r", "r.jsonl").expect(0)
     (page,) = Path(t.path("r")).rglob("*.svg")
     check("heartbeats, all acknowledged, every 50ms" in words_of(str(page)), words_of(str(page)))
-
-
-main()

@@ -4,7 +4,8 @@ import os
 import re
 from pathlib import Path
 
-from harness import PROGRAM, Skipped, check, golden, main, needs_bugs, test, without_ansi
+import pytest
+from harness import PROGRAM, check, golden, needs_bugs, without_ansi
 from recorded import record
 from screen import Screen
 
@@ -58,8 +59,7 @@ def transcript(t, name, trace, script, code=0):
     golden(f"debugger/{name}.txt", text)
 
 
-@test
-def conditions_move_both_ways(t):
+def test_conditions_move_both_ways(t):
     script = """:until n1 leader
         :until n1 leader
         :until first committed
@@ -76,8 +76,7 @@ def conditions_move_both_ways(t):
     transcript(t, "until", traced(t, HEALTHY), script)
 
 
-@test
-def breakpoints_and_watches_stop(t):
+def test_breakpoints_and_watches_stop(t):
     script = """:break n1 leader
         :watch n1 role
         :watch n3 commit
@@ -92,8 +91,7 @@ def breakpoints_and_watches_stop(t):
     transcript(t, "stops", traced(t, HEALTHY), script)
 
 
-@test
-def every_field_can_be_watched(t):
+def test_every_field_can_be_watched(t):
     text = 'cluster 3\nelect n1\nrequest ann "add 1"\nsettle\nsnapshot n1\nremove n3\nsettle\n'
     trace = traced(t, text + "transfer n1 -> n2\nsettle\ncrash n1\n")
     fields = step(t, trace, ":watch n1").expect(2).out.split("choose from:")[1].split()
@@ -102,14 +100,12 @@ def every_field_can_be_watched(t):
     golden("debugger/watches.txt", "".join(re.findall(r"^watch .* -> .*\n", out, re.M)))
 
 
-@test
-def a_restarted_application_begins_anew(t):
+def test_a_restarted_application_begins_anew(t):
     trace = traced(t, HEALTHY + "crash n1\nrestart n1\n")
     step(t, trace, ">", ':print n1 state "0"').expect(0, out="true: ")
 
 
-@test
-def a_moment_is_inspected(t):
+def test_a_moment_is_inspected(t):
     script = """:until n1 leader
         :why
         :log n2
@@ -124,8 +120,7 @@ def a_moment_is_inspected(t):
     transcript(t, "inspect", traced(t, HEALTHY), script)
 
 
-@test
-def values_lines_and_the_words_of_gdb(t):
+def test_values_lines_and_the_words_of_gdb(t):
     script = """:break 9
         :break 3
         :break 99
@@ -149,8 +144,7 @@ def values_lines_and_the_words_of_gdb(t):
     check(step(t, trace, "g 30", "bt").out == step(t, trace, "g 30", ":why").out, "bt differs")
 
 
-@test
-def calls_and_loops_inside_blocks_take_breakpoints(t):
+def test_calls_and_loops_inside_blocks_take_breakpoints(t):
     text = """cluster 1
 define twice
   repeat 2
@@ -177,8 +171,7 @@ end
     step(t, trace, ":break 2").expect(2, out="no event of this run begins at line 2")
 
 
-@test
-def selectors_and_names_can_be_watched_and_printed(t):
+def test_selectors_and_names_can_be_watched_and_printed(t):
     text = "cluster 3\nelect n1\nlet old = leader\nelect n2\nlet old = leader\n"
     script = """:print old
         :print leader
@@ -201,8 +194,7 @@ def selectors_and_names_can_be_watched_and_printed(t):
     transcript(t, "selectors", traced(t, text), script, code=2)
 
 
-@test
-def a_branch_is_extended_resumed_saved_and_undone(t):
+def test_a_branch_is_extended_resumed_saved_and_undone(t):
     script = """:until n2 vote n1
         :do crash n3
         :do deliver
@@ -224,15 +216,13 @@ def a_branch_is_extended_resumed_saved_and_undone(t):
     t.wavetank("run", "short.scenario", "whole.scenario").expect(0)
 
 
-@test
-def a_stuck_run_is_explained_and_fixed(t):
+def test_a_stuck_run_is_explained_and_fixed(t):
     script = "f\n:why\n:do heal\n:resume\n:do timeout n1\n:resume\n:save fixed.scenario"
     transcript(t, "stuck", traced(t, STUCK), script)
     t.wavetank("run", "fixed.scenario").expect(0)
 
 
-@test
-def a_failed_command_is_tried_again_after_the_branch(t):
+def test_a_failed_command_is_tried_again_after_the_branch(t):
     for failing, remedy in (
         ("await leader within 1s", "note \"wait\""),
         ("expect n2 up", "note \"look\""),
@@ -248,8 +238,7 @@ def a_failed_command_is_tried_again_after_the_branch(t):
         t.wavetank("run", "same.scenario").expect(1)
 
 
-@test
-def a_mistake_gets_a_hint_and_loses_nothing(t):
+def test_a_mistake_gets_a_hint_and_loses_nothing(t):
     script = """:resume
         :until n1 leader
         :do crash n2
@@ -273,8 +262,7 @@ def a_mistake_gets_a_hint_and_loses_nothing(t):
     step(t, trace, ":save a.scenario/x").expect(2, out="cannot")
 
 
-@test
-def a_recording_answers_as_far_as_it_can(t):
+def test_a_recording_answers_as_far_as_it_can(t):
     events = [("a", "term", {"to": 7}), ("a", "role", {"to": "leader"}), ("b", "crash", {})]
     script = """:until a leader
         :print leader a
@@ -289,8 +277,7 @@ def a_recording_answers_as_far_as_it_can(t):
     transcript(t, "recording", record(t, events), script, code=2)
 
 
-@test
-def a_branch_needs_a_faithful_rerun(t):
+def test_a_branch_needs_a_faithful_rerun(t):
     text = t.read(traced(t, HEALTHY))
     for old, new, reason in (
         ('"engine":"native"', '"engine":"mine 1"', "--engine"),
@@ -302,8 +289,7 @@ def a_branch_needs_a_faithful_rerun(t):
         step(t, trace, ':print n1 state "0"').expect(2, out=reason, not_out="true")
 
 
-@test
-def a_saved_branch_carries_the_settings_of_its_run(t):
+def test_a_saved_branch_carries_the_settings_of_its_run(t):
     needs_bugs(t)
     t.write("parts.inc", 'define write\npropose leader "\\$1"\nadvance 9ms\nend\n')
     text = 'cluster 3\ninclude "parts.inc"\nawait leader within 2s\nrepeat 2\nwrite\nend\n'
@@ -315,23 +301,20 @@ def a_saved_branch_carries_the_settings_of_its_run(t):
     t.wavetank("diff", "--ignore-script", trace, "out/json/b c.trace.jsonl").expect(0)
 
 
-@test
-def a_saved_branch_is_one_combination(t):
+def test_a_saved_branch_is_one_combination(t):
     t.write("a.scenario", "with cluster 3 5\nelect n1\n")
     step(t, "a@cluster=5.scenario", "g 20", ":do crash n5", ":save b.scenario").expect(0)
     t.wavetank("run", "b.scenario").expect(0, out="1 passed, 0 failed")
 
 
-@test
-def a_run_that_kept_going_branches_after_its_failure(t):
+def test_a_run_that_kept_going_branches_after_its_failure(t):
     trace = traced(t, "cluster 3\nexpect leader\nelect n1\n", "--keep-going")
     lines = [":until n1 leader", ":do crash n2", ":print n1 leader and n2 crashed", ":save b"]
     step(t, trace, *lines).expect(0, out="true: ")
     check("--keep-going" in t.read("b"), t.read("b"))
 
 
-@test
-def a_violation_is_avoided_only_before_its_step(t):
+def test_a_violation_is_avoided_only_before_its_step(t):
     needs_bugs(t)
     trace = traced(t, BUGGY)
     step(t, trace, "f", ":do crash n2").expect(2, out="go back")
@@ -339,8 +322,7 @@ def a_violation_is_avoided_only_before_its_step(t):
     step(t, trace, "/settle", ":do crash n3", ":resume").expect(0, out="\nviolation: ")
 
 
-@test
-def piped_commands_may_come_from_any_editor(t):
+def test_piped_commands_may_come_from_any_editor(t):
     trace = traced(t, HEALTHY)
     plain = places(step(t, trace, ":until n1 leader"))
     for line in ("\ufeff:until n1 leader\r", " : until\u00a0n1\tleader ", "until n1 leader"):
@@ -359,15 +341,13 @@ def frame(t, columns, keys, *args):
     return "".join(line.rstrip() + "\n" for line in lines)
 
 
-@test
-def the_screen_shows_logs_overview_and_causes(t):
+def test_the_screen_shows_logs_overview_and_causes(t):
     trace = traced(t, HEALTHY)
     for columns in (80, 160):
         golden(f"debugger/screen{columns}.txt", frame(t, columns, ":until n2 last 3\rhq<o", trace))
 
 
-@test
-def a_failed_run_opens_at_its_readable_violation(t):
+def test_a_failed_run_opens_at_its_readable_violation(t):
     needs_bugs(t)
     trace = traced(t, BUGGY, name="vote_twice")
     long_fact = " ".join(f"word{i}" for i in range(30))
@@ -381,16 +361,14 @@ def a_failed_run_opens_at_its_readable_violation(t):
         result.expect(0, out="n1", not_out="vote_twice")
 
 
-@test
-def a_narrow_screen_keeps_the_reason_for_a_drop(t):
+def test_a_narrow_screen_keeps_the_reason_for_a_drop(t):
     for name in ("c", "a_server_with_a_long_name"):
         trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
         drops = re.findall(r".* drop #.*", frame(t, 80, "/drop\r", trace))
         check(len(drops) == 2 and all(line.endswith(": cut") for line in drops), drops)
 
 
-@test
-def answers_fit_80_columns_and_a_search_leaves_a_page(t):
+def test_answers_fit_80_columns_and_a_search_leaves_a_page(t):
     text = """cluster alexandria byzantium carthage damascus ephesus
 elect alexandria
 repeat 2
@@ -415,8 +393,7 @@ isolate damascus
     golden("debugger/narrow.txt", shown)
 
 
-@test
-def a_long_answer_scrolls(t):
+def test_a_long_answer_scrolls(t):
     trace = traced(t, 'cluster 1\nelect n1\nfor i in 1..40\npropose n1 "add $i"\nend\n')
     screen = Screen(t, 24, 80, "replay", "--step", trace)
     screen.wait_for("q quit")
@@ -429,10 +406,9 @@ def a_long_answer_scrolls(t):
     check(screen.end()[0] == 0, "Ctrl-C on the command line has ended the session")
 
 
-@test
-def the_command_line_has_history_and_completion(t):
+def test_the_command_line_has_history_and_completion(t):
     if b"el_gets" not in Path(PROGRAM).read_bytes():
-        raise Skipped("built without libedit")
+        pytest.skip("built without libedit")
     trace = traced(t, HEALTHY)
     for keys, wanted in (
         (":unt\tn1 lead\t\r", "n1    leader*"),
@@ -442,6 +418,3 @@ def the_command_line_has_history_and_completion(t):
     ):
         shown = frame(t, 80, keys, trace)
         check(wanted in shown, shown)
-
-
-main()

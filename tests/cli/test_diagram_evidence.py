@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
 from svg_checks import SVG, look_at, pictures, words_of
 
@@ -43,15 +43,13 @@ def draw_finding(t, name, path, scenario, *options, code=0):
     ).expect(code)
 
 
-@test
-def a_range_of_entries_has_no_gap(t):
+def test_a_range_of_entries_has_no_gap(t):
     script = "cluster 2; preset elected n1; " + 'propose n1 "add 1"; ' * 3
     all_say(draw(t, script + "settle"), "AppendEntries ×3 T1 +2@1…4@1", "ok ×3 match 2–4")
     all_say(draw(t, script + "drop #8; settle"), "AppendEntries ×2 T1 +2@1, +4@1")
 
 
-@test
-def an_entry_that_is_not_on_disk_looks_different(t):
+def test_an_entry_that_is_not_on_disk_looks_different(t):
     needs_bugs(t)
     script = "cluster 2; timeout n1; hold disk n1; settle"
     _, plantuml, mermaid = texts = draw(
@@ -64,8 +62,7 @@ def an_entry_that_is_not_on_disk_looks_different(t):
         check(boxes == [" mem", ""], f"{name}: {boxes}")
 
 
-@test
-def so_does_one_that_replaces_an_entry_on_disk(t):
+def test_so_does_one_that_replaces_an_entry_on_disk(t):
     logs = 'preset log n1 "1@1 2@2"; preset log n2 "1@1 2@1"; preset log n3 "1@1"'
     script = f'cluster 3; {logs}; section "a"; timeout n1; settle until n1 leader; '
     script += "hold disk n2; settle; "
@@ -76,8 +73,7 @@ def so_does_one_that_replaces_an_entry_on_disk(t):
     check("*" not in draw(t, script + "release disk n2")[2], t.read("out/mermaid/a_1.mmd"))
 
 
-@test
-def a_crash_says_what_it_loses(t):
+def test_a_crash_says_what_it_loses(t):
     start = "cluster 3; preset elected n1; hold disk n2; "
     for script, lost in (
         ('propose n1 "add 1"; propose n1 "add 2"; settle', "loses 2@1…3@1 (not on disk)"),
@@ -87,8 +83,7 @@ def a_crash_says_what_it_loses(t):
     check(not any("loses" in text for text in draw(t, start + "crash n2")), "a loss is invented")
 
 
-@test
-def entries_with_different_commands_differ(t):
+def test_entries_with_different_commands_differ(t):
     """The same server leads term 1 twice, because its disk is wiped."""
     header = {"format": "wavetank-trace/1", "nodes": ["a", "b"], "engine": "mine 1.2"}
     events = [
@@ -116,8 +111,7 @@ def entries_with_different_commands_differ(t):
         all_say([words_of(t.path("out/svg/a_1.svg"))], "1 1a", "1 1b", "mine 1.2")
 
 
-@test
-def so_they_do_in_the_term_that_etcd_leads_twice(t):
+def test_so_they_do_in_the_term_that_etcd_leads_twice(t):
     draw_finding(t, "etcd", "etcd", "led_twice")
     library = json.loads(t.lines("out/json/a.trace.jsonl")[0])["engine"]
     texts = texts_of(t, "a_3")
@@ -126,16 +120,14 @@ def so_they_do_in_the_term_that_etcd_leads_twice(t):
     check("n4: 1@1 2@1b n5: 1@1 2@1a" in texts[2], texts[2])
 
 
-@test
-def a_panic_is_one_band_with_its_message(t):
+def test_a_panic_is_one_band_with_its_message(t):
     draw_finding(t, "tikv", "rust/release/tikv", "sole_voter_with_pending_write", code=1)
     for text in texts_of(t, "a_1"):
         check(text.count("ended with code") == 1 and "Why it waits" not in text, text)
         check("The engine failed on n2" in text and "assertion" in text, text)
 
 
-@test
-def a_snapshot_that_is_sent_again_and_again_is_one_loop(t):
+def test_a_snapshot_that_is_sent_again_and_again_is_one_loop(t):
     draw_finding(t, "hashicorp", "hashicorp", "snapshot_sent_again_and_again")
     _, plantuml, mermaid = texts_of(t, "a_3")
     for text in plantuml, mermaid:
@@ -143,8 +135,7 @@ def a_snapshot_that_is_sent_again_and_again_is_one_loop(t):
         check(text.count(": InstallSnapshot 2@1") <= 3 and "newpage" not in text, text)
 
 
-@test
-def a_minute_of_retries_is_one_page_of_plantuml(t):
+def test_a_minute_of_retries_is_one_page_of_plantuml(t):
     needs_bugs(t)
     script = (
         "cluster 3; preset elected n1; transfer n1 -> n3; isolate n3; "
@@ -158,15 +149,13 @@ def a_minute_of_retries_is_one_page_of_plantuml(t):
     check(len(labels) == 1 and texts[1].count("\n") < 100 and "newpage" not in texts[1], texts[1])
 
 
-@test
-def a_transfer_is_not_folded_into_the_writes_around_it(t):
+def test_a_transfer_is_not_folded_into_the_writes_around_it(t):
     writes = 'propose n1 "add 1"; ' * 4
     texts = draw(t, f"cluster 3; preset elected n1; {writes}transfer n1 -> n2; settle")
     all_say(texts, "client asks ×4: add 1", "client asks: transfer n1 -> n2")
 
 
-@test
-def a_loop_of_the_script_counts_what_timers_do_in_it(t):
+def test_a_loop_of_the_script_counts_what_timers_do_in_it(t):
     script = "cluster 2; crash n2; repeat 12; advance 300ms; end"
     texts = draw(t, script)
     timers = t.read("out/json/a.trace.jsonl").count('"timer":"election"')
@@ -174,8 +163,7 @@ def a_loop_of_the_script_counts_what_timers_do_in_it(t):
     check(included + texts[0].count("election timeout") == timers, texts[0])
 
 
-@test
-def names_hold_in_later_sections(t):
+def test_names_hold_in_later_sections(t):
     script = 'cluster 3; section "a"; elect n2; let old = leader; section "b"; crash old'
     all_say(draw(t, script, section=2), "old = n2")
     t.wavetank("render", "-q", "--for", "slide", "out/json").expect(0)
@@ -183,15 +171,13 @@ def names_hold_in_later_sections(t):
     all_say([slides], "let old = leader (n2)", "old = n2")
 
 
-@test
-def links_that_a_folded_loop_leaves_cut_stay_cut(t):
+def test_links_that_a_folded_loop_leaves_cut_stay_cut(t):
     script = "cluster 5; elect n1; for n in n2 n3 n4 n5; cut n1 -> $n; end; heartbeat n1; settle"
     _, plantuml, _ = draw(t, script)
     check("loop" in plantuml and "cut [n1 → n2 n3 n4 n5]" in plantuml, plantuml)
 
 
-@test
-def a_slide_draws_every_cut(t):
+def test_a_slide_draws_every_cut(t):
     t.wavetank(
         "run", "-q", "--for", "slide", f"{ROOT}/scenarios/partitions/two_against_two.scenario"
     ).expect(0)
@@ -206,57 +192,49 @@ def a_slide_draws_every_cut(t):
     check([[lifelines.index(x) + 1 for x in cut] for cut in cuts] == [[1, 3], [2, 3], [2, 4]], cuts)
 
 
-@test
-def an_attempt_that_only_opens_a_session_says_so(t):
+def test_an_attempt_that_only_opens_a_session_says_so(t):
     texts = draw(t, 'cluster 2; preset elected n1; request c "add 1"; advance 40ms')
     t.wavetank("render", "-q", *FORMATS, "out/json").expect(0)
     for text in texts + texts_of(t, "a_1"):
         check(text.count("client asks") == 2 and text.count("first opens a session") == 1, text)
 
 
-@test
-def a_retry_stands_below_the_answer_that_caused_it(t):
+def test_a_retry_stands_below_the_answer_that_caused_it(t):
     script = 'cluster 3; preset elected n1; crash n1; request c "add 1" to n2; advance 1ms'
     for text in draw(t, script):
         check(0 < text.find("told: not_leader") < text.find("told: timeout"), text)
 
 
-@test
-def a_failure_names_its_request_if_a_later_one_could_be_meant(t):
+def test_a_failure_names_its_request_if_a_later_one_could_be_meant(t):
     script = 'cluster 2; preset elected n1; propose n1 "add 1" as one; propose n1 "add 2"; crash n1'
     for text in draw(t, script):
         check("for one: add 1" in text and "for add 2" not in text, text)
 
 
-@test
-def two_answers_are_no_range(t):
+def test_two_answers_are_no_range(t):
     script = 'cluster 2; preset elected n1; propose n1 "add 1"; propose n1 "add 2"; settle'
     all_say(draw(t, script), "client told ×2: 1, 3")
 
 
-@test
-def a_heartbeat_reply_without_an_index_claims_none(t):
+def test_a_heartbeat_reply_without_an_index_claims_none(t):
     script = "cluster 2; preset elected n1; inject n2 -> n1 AppendEntriesReply ok yes; settle"
     for text in draw(t, script):
         check("ok T1" in text and "match 0" not in text, text)
 
 
-@test
-def mermaid_is_left_to_wrap_the_label_of_a_loop(t):
+def test_mermaid_is_left_to_wrap_the_label_of_a_loop(t):
     draw(t, "cluster 3; preset elected n1; isolate n3; advance 2s")
     labels = re.findall(r"^ *loop (.*)", t.read("out/mermaid/a_1.mmd"), re.M)
     check(max(map(len, labels)) > 70 and "<br/>" not in "".join(labels), labels)
 
 
-@test
-def a_fold_does_not_lift_a_later_line_of_the_script(t):
+def test_a_fold_does_not_lift_a_later_line_of_the_script(t):
     script = "cluster 3; preset elected n1; advance 100ms; crash n1; advance 2s"
     picture = draw(t, script)[0]
     check(0 < picture.find("crash n1") < picture.find("advance 2s"), picture)
 
 
-@test
-def run_takes_a_theme(t):
+def test_run_takes_a_theme(t):
     for theme, light, dark in ("light", True, False), ("dark", False, True), ("auto", True, True):
         draw(t, "cluster 1", "--theme", theme)
         picture = t.read("out/svg/a_1.svg")
@@ -264,12 +242,8 @@ def run_takes_a_theme(t):
     t.wavetank("run", "--png", "--theme", "pink", "a.scenario").expect(2, err="light, dark or auto")
 
 
-@test
-def the_thumbnails_of_the_site_are_strips_of_logs(t):
+def test_the_thumbnails_of_the_site_are_strips_of_logs(t):
     t.wavetank("docs", "-q", t.scenario("a.scenario", "cluster 3\nelect n1\n")).expect(0)
     pages = "".join(path.read_text("utf-8") for path in Path(t.path("out/rst")).rglob("*.rst"))
     thumbnails = re.findall(r"image:: (\S+)\n +:width: \d+px", pages)
     check(thumbnails and all(path.endswith("logs/a.svg") for path in thumbnails), thumbnails)
-
-
-main()

@@ -10,7 +10,7 @@ from diagram_checks import (
     pages_by_section,
     replies_across_pages,
 )
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
 from svg_checks import look_at, pictures, words_of
 
@@ -35,8 +35,7 @@ def check_expectations(t, least, sizes):
         check(count >= least and not missing, f"{size}: {missing[:10]}")
 
 
-@test
-def a_long_expectation_or_one_of_many_is_not_cut_off(t):
+def test_a_long_expectation_or_one_of_many_is_not_cut_off(t):
     word, log = "x" * 450, " ".join(f"{i}@1" for i in range(1, 61))
     many = "".join(f"expect not n1 term {term}\n" for term in range(2, 80))
     t.scenario(
@@ -51,8 +50,7 @@ def a_long_expectation_or_one_of_many_is_not_cut_off(t):
     check("✓ no leader ×300" in words_of(t.path("svg/svg/a_1.svg")), "repeats are not counted")
 
 
-@test
-def the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
+def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
     t.wavetank("run", "-q", CATALOGUE)
     check_expectations(t, 1500, SIZES if WHOLE else ["svg", "slide"])
     for size in "svg", "slide":
@@ -71,8 +69,7 @@ def the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
             look_at(list(pictures(t.path(size))), compact=size in ("slide", "paper"))
 
 
-@test
-def the_election_of_the_readme_is_not_split_in_a_reply(t):
+def test_the_election_of_the_readme_is_not_split_in_a_reply(t):
     text = re.search(
         r'^    scenario "A partitioned.*?\n\n',
         Path(ROOT, "README.md").read_text("utf-8"),
@@ -91,14 +88,12 @@ def check_findings(t, least, *arguments):
     check(len(pages) >= least and max(pages.values()) <= 3, pages.most_common(3))
 
 
-@test
-def no_planted_bug_needs_more_than_three_pictures_for_a_section(t):
+def test_no_planted_bug_needs_more_than_three_pictures_for_a_section(t):
     needs_bugs(t)
     check_findings(t, 50, os.path.join(CATALOGUE, "bugs"))
 
 
-@test
-def nor_does_a_long_failure_without_repetition(t):
+def test_nor_does_a_long_failure_without_repetition(t):
     text = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 28
     for last, few in ("expect n1 leader\n", False), ("expect n2 leader\n", True):
         t.wavetank("run", "-q", "--svg", t.write("a.scenario", text + last))
@@ -109,19 +104,13 @@ def check_library(t, name, path):
     check_findings(t, 5, "--engine", built_engine(name, path), f"{ROOT}/sim/engines/{name}/found")
 
 
-@test
-def nor_does_a_finding_in_etcd(t):
+def test_nor_does_a_finding_in_etcd(t):
     check_library(t, "etcd", "etcd")
 
 
-@test
-def nor_one_in_raft_rs(t):
+def test_nor_one_in_raft_rs(t):
     check_library(t, "tikv", "rust/release/tikv")
 
 
-@test
-def nor_one_in_hashicorp(t):
+def test_nor_one_in_hashicorp(t):
     check_library(t, "hashicorp", "hashicorp")
-
-
-main()

@@ -7,7 +7,8 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as xml
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 JAR = os.environ.get("WAVETANK_PLANTUML_JAR") or "/usr/share/plantuml/plantuml.jar"
 MERMAID = os.path.join(ROOT, "build-mermaid/package/dist/mermaid.esm.min.mjs")
@@ -72,8 +73,7 @@ def in_order(text, *parts):
         check(at >= 0, f"no {part!r} at its place in\n{text}")
 
 
-@test
-def they_show_standing_partitions_leaders_and_expectations(t):
+def test_they_show_standing_partitions_leaders_and_expectations(t):
     plantuml, mermaid = both_dialects(t, 'cluster 3\nsection "A"\nelect n1\nisolate n1\nsection "B"\n'
                                       "elect n2\nexpect n2 leader\nheal\ncrash n1\n", 0, 2)
     in_order(plantuml, 'leader T1" as n1 #8FDBA3', "__**1@1**__", "(1@1)", "group #FFF8F8 cut [n1 | n2 n3]",
@@ -86,8 +86,7 @@ def they_show_standing_partitions_leaders_and_expectations(t):
     check("●" not in mermaid and "gray" not in plantuml, "a run that passed has causes")
 
 
-@test
-def they_mark_the_causes_of_a_failure(t):
+def test_they_mark_the_causes_of_a_failure(t):
     plantuml, mermaid = both_dialects(t, "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\n"
                                       "deliver n2 -> n3\nsettle\n", 1, 1)
     for text in plantuml, mermaid:
@@ -97,8 +96,7 @@ def they_mark_the_causes_of_a_failure(t):
     check(any(pale) and any(marked) and pale == [not x for x in marked], plantuml + mermaid)
 
 
-@test
-def a_repetition_is_one_loop(t):
+def test_a_repetition_is_one_loop(t):
     start = 'cluster 3\npreset elected n1\nheartbeat n1\nsettle\nsection "A"\n'
     for script, label in (
         ("advance 520ms\n", "loop n1: 10 heartbeats, all acknowledged, every 50ms\n"),
@@ -109,31 +107,27 @@ def a_repetition_is_one_loop(t):
             check(text.count(": heartbeat T1") == 2, text)
 
 
-@test
-def loops_that_overlap_in_time_say_so(t):
+def test_loops_that_overlap_in_time_say_so(t):
     for text in both_dialects(t, 'cluster 3\nelect n1\nisolate n1\nelect n2\nsection "A"\nadvance 1s\n', 0, 2):
         loops = re.findall(r"^ *loop .*", text, re.M)
         check(["meanwhile" in loop for loop in loops] == [False, True], text)
 
 
-@test
-def a_message_that_outlives_its_senders_role_says_so(t):
+def test_a_message_that_outlives_its_senders_role_says_so(t):
     for text in both_dialects(t, 'cluster 2\npreset elected n1\npropose n1 "add 1"\n'
                               "step_down n1\nsettle\n", 0, 1):
         in_order(text, "step_down n1", "follower T1", "AppendEntries T1 +2@1, sent earlier", "ok match 2")
         check(text.count("sent earlier") == 1, text)
 
 
-@test
-def they_say_why_a_run_is_stuck(t):
+def test_they_say_why_a_run_is_stuck(t):
     for text in both_dialects(t, "cluster 3\ncrash n2 n3\ntimeout n1\nsettle until n1 leader\n", 1, 1):
         check("n2" in text.partition("Why it waits")[2], text)
 
 
-@test
-def plantuml_draws_them(t):
+def test_plantuml_draws_them(t):
     if not os.path.exists(JAR) or not shutil.which("java"):
-        raise Skipped("no PlantUML, or no java")
+        pytest.skip("no PlantUML, or no java")
     t.write("scenarios/hostile.scenario", hostile_scenario())
     t.scenario("scenarios/long.scenario", long_scenario())
     t.wavetank("run", "--plantuml-svg", "scenarios/hostile.scenario", "scenarios/long.scenario",
@@ -152,12 +146,11 @@ def plantuml_draws_them(t):
     shows_all([e.text or "" for e in picture.iter("{http://www.w3.org/2000/svg}text")], "PlantUML")
 
 
-@test
-def mermaid_reads_them(t):
+def test_mermaid_reads_them(t):
     if not shutil.which("node"):
-        raise Skipped("no node")
+        pytest.skip("no node")
     if not os.path.exists(MERMAID):
-        raise Skipped("no Mermaid: tools/test --mermaid fetches it")
+        pytest.skip("no Mermaid: tools/test --mermaid fetches it")
     t.write("scenarios/hostile.scenario", hostile_scenario())
     r = t.wavetank("run", "--mermaid", "scenarios/hostile.scenario",
                    *a_section_of_each_kind()).expect(0)
@@ -173,6 +166,3 @@ def mermaid_reads_them(t):
     for file, result in zip(files, read):
         check("error" not in result, f"{file}: {result}\n{t.read(file)}")
     shows_all(read[files.index("out/mermaid/hostile_1.mmd")]["texts"], "Mermaid")
-
-
-main()

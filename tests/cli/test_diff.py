@@ -2,7 +2,7 @@
 
 import json
 
-from harness import check, golden, main, test
+from harness import check, golden
 from recorded import jsonl, lines_of
 
 START = "cluster 3\ntimeout n1\n"
@@ -13,8 +13,7 @@ def traced(t, name, text):
     return f"out/json/{name}.trace.jsonl"
 
 
-@test
-def both_states_are_shown(t):
+def test_both_states_are_shown(t):
     a = traced(t, "a", START + "deliver n1 -> n2\n")
     b = traced(t, "b", START + "deliver n1 -> n3\n")
     golden("debugger/diff.txt", t.wavetank("diff", a, b).expect(1).out)
@@ -23,22 +22,19 @@ def both_states_are_shown(t):
     check(result["a"]["nodes"][0]["role"] == "candidate", result)
 
 
-@test
-def equal_events_are_the_same_under_any_name(t):
+def test_equal_events_are_the_same_under_any_name(t):
     a, b = traced(t, "a", START), traced(t, "b", START)
     t.wavetank("diff", a, b).expect(0, out="the same")
     check(json.loads(t.wavetank("diff", "--json", a, b).expect(0).out)["same"], "not the same")
 
 
-@test
-def the_script_can_be_ignored(t):
+def test_the_script_can_be_ignored(t):
     a, b = traced(t, "a", START + "settle\n"), traced(t, "b", "cluster 3\n\nelect n1\n")
     t.wavetank("diff", a, b).expect(1)
     t.wavetank("diff", "--ignore-script", a, b).expect(0)
 
 
-@test
-def the_order_of_the_traces_does_not_matter(t):
+def test_the_order_of_the_traces_does_not_matter(t):
     whole = traced(t, "a", START)
     cut = t.write("cut.jsonl", "\n".join(t.lines(whole)[:5]) + "\n")
     unfinished = t.write("unfinished.jsonl", "\n".join(t.lines(whole)[:-1]) + "\n")
@@ -55,12 +51,8 @@ def the_order_of_the_traces_does_not_matter(t):
         t.wavetank("diff", b, a).expect(1, out=shown)
 
 
-@test
-def bad_input_is_not_a_difference(t):
+def test_bad_input_is_not_a_difference(t):
     a = traced(t, "a", START)
     t.wavetank("diff", a).expect(2, err="name two traces")
     t.wavetank("diff", a, t.write("b.jsonl", "nonsense\n")).expect(2, err="b.jsonl")
     t.wavetank("diff", "missing.jsonl", a).expect(4, err="missing.jsonl")
-
-
-main()

@@ -6,7 +6,8 @@ import shutil
 import subprocess
 import zlib
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 SPLIT = """scenario "A leader *alone* | `commits` nothing_"
 about \"\"\"
@@ -38,7 +39,7 @@ def sphinx(t, source, site, builder="html"):
     links all pages, and writes none."""
     program = shutil.which("sphinx-build")
     if not program:
-        raise Skipped("sphinx-build is not installed (Debian: python3-sphinx)")
+        pytest.skip("sphinx-build is not installed (Debian: python3-sphinx)")
     done = subprocess.run([program, "-q", "-C", "-W", "--keep-going", "-b", builder, t.path(source),
                            t.path(site)], capture_output=True, text=True, check=False)
     check(done.returncode == 0, done.stdout + done.stderr)
@@ -49,8 +50,7 @@ def write_two(t):
     t.scenario("scenarios/other.scenario", 'scenario "Another"\ncluster 3\nelect n2\n')
 
 
-@test
-def a_run_becomes_a_page_that_sphinx_builds(t):
+def test_a_run_becomes_a_page_that_sphinx_builds(t):
     write_two(t)
     make(t, out="pages written below o/rst")
     page = t.read("o/rst/partitions/split.rst")
@@ -92,8 +92,7 @@ def what_the_guide_adds_stands_in_site_index_and_matrix(t):
           "the feature is missing")
 
 
-@test
-def only_what_changed_is_made_again(t):
+def test_only_what_changed_is_made_again(t):
     write_two(t)
     make(t)
     r = make(t, out="0 of ")
@@ -110,8 +109,7 @@ def only_what_changed_is_made_again(t):
     check(not t.exists("o/rst/other.rst"), "nothing leads to this page any more")
 
 
-@test
-def stored_traces_become_the_same_pages(t):
+def test_stored_traces_become_the_same_pages(t):
     write_two(t)
     make(t)
     t.wavetank("docs", "--from", "o/json", "--out", "p").expect(0)
@@ -120,16 +118,14 @@ def stored_traces_become_the_same_pages(t):
     t.wavetank("docs", "--from", "o/json", "--out", "p").expect(0, out="0 of ")
 
 
-@test
-def a_recording_of_another_program_becomes_a_page(t):
+def test_a_recording_of_another_program_becomes_a_page(t):
     shutil.copy(os.path.join(ROOT, "docs/examples/recording.trace.jsonl"), t.path("x.trace.jsonl"))
     shutil.copytree(os.path.join(ROOT, "features/log_storage"), t.path("features/log_storage"))
     t.wavetank("docs", "--features", "features", "--from", "x.trace.jsonl", "--out", "p").expect(0)
     sphinx(t, "p/rst", "site", "dummy")
 
 
-@test
-def a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
+def test_a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
     t.write("scenarios/a.scenario", 'scenario "A"\nabout "First sentence. Second sentence."\n'
             'cluster 3\npreset elected n1\nsection "S"\nelect n2\n')
     make(t)
@@ -139,8 +135,7 @@ def a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
     check(places == sorted(places) and page.count("svg/a_1.svg") == 1, page)
 
 
-@test
-def pages_go_where_another_project_wants_them(t):
+def test_pages_go_where_another_project_wants_them(t):
     write_two(t)
     t.write("project/index.rst", "Their project\n=============\n\n:doc:`raft/splits/split`\n")
     make(t, "--into", "project", code=2, err=["wavetank.map", "elections/* raft/elections"])
@@ -151,8 +146,7 @@ def pages_go_where_another_project_wants_them(t):
     sphinx(t, "project", "site", "dummy")
 
 
-@test
-def a_page_of_others_is_never_replaced(t):
+def test_a_page_of_others_is_never_replaced(t):
     write_two(t)
     t.write("project/index.rst", "Ours\n====\n")
     t.write("project/wavetank.map", "* .\n")
@@ -161,8 +155,7 @@ def a_page_of_others_is_never_replaced(t):
     check(t.read("project/index.rst") == "Ours\n====\n", "it was replaced")
 
 
-@test
-def a_page_opens_its_scenario_in_a_playground(t):
+def test_a_page_opens_its_scenario_in_a_playground(t):
     write_two(t)
     make(t, "--playground", "https://example.org/play.html")
     link = re.search(r"<https://example.org/play.html#s=([\w\\-]+)>`__",
@@ -171,8 +164,7 @@ def a_page_opens_its_scenario_in_a_playground(t):
     check(zlib.decompress(packed, -15).decode() == SPLIT, "another text comes out")
 
 
-@test
-def a_failure_stands_on_the_page(t):
+def test_a_failure_stands_on_the_page(t):
     t.scenario("scenarios/bad.scenario", "cluster 3\nelect n1\nsection \"s\"\nexpect n2 leader\n")
     make(t, code=1, out="failed       bad")
     page = t.read("o/rst/bad.rst")
@@ -182,12 +174,8 @@ def a_failure_stands_on_the_page(t):
     make(t, code=2, err="did you mean")
 
 
-@test
-def what_is_asked_for_must_make_sense(t):
+def test_what_is_asked_for_must_make_sense(t):
     t.wavetank("docs").expect(2, err="for example: wavetank docs scenarios")
     t.wavetank("docs", "nowhere").expect(4, not_out="written")
     t.write("bad.trace.jsonl", "")  # and no other: there is no page of a run to be sorted
     t.wavetank("docs", "--from", "bad.trace.jsonl").expect(2, err="the file is empty")
-
-
-main()

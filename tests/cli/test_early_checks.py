@@ -5,7 +5,7 @@ import json
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 
 
 def event(kind, node, **fields):
@@ -62,23 +62,20 @@ heal
 """
 
 
-@test
-def a_snapshot_of_a_missing_entry_is_contrasted_with_the_log(t):
+def test_a_snapshot_of_a_missing_entry_is_contrasted_with_the_log(t):
     judge(t, *B_LAGS, event("snapshot", "b", op="taken", point="2@1")).expect(
         1, err=["the log of b ended at index 1", "b took a snapshot of its own up to 2@1"]
     )
 
 
-@test
-def a_restart_on_an_uncommitted_snapshot_is_contrasted_with_the_commit_index(t):
+def test_a_restart_on_an_uncommitted_snapshot_is_contrasted_with_the_commit_index(t):
     restart = event("restart", "b", state={"term": 1, "snapshot": "5@1", "last": "5@1"})
     judge(t, *B_LAGS, event("crash", "b"), restart).expect(
         1, err=["no node has committed more than index 2", "started on a snapshot up to 5@1"]
     )
 
 
-@test
-def a_long_membership_is_reduced_to_the_difference(t):
+def test_a_long_membership_is_reduced_to_the_difference(t):
     needs_bugs(t)
     run(t, "cluster 64\nbug config_at_commit_only\nelect n1\nremove n64\n").expect(
         1,
@@ -86,8 +83,7 @@ def a_long_membership_is_reduced_to_the_difference(t):
     )
 
 
-@test
-def facts_about_a_session_are_complete(t):
+def test_facts_about_a_session_are_complete(t):
     def applied(node, index, serial, took):
         return event("apply", node, to=index, session=1, serial=serial, took=took)
 
@@ -96,21 +92,18 @@ def facts_about_a_session_are_complete(t):
     judge(t, *first, applied("c", 1, 2, "no")).expect(1, err="another node applied request 2")
 
 
-@test
-def an_older_entry_is_not_committed_by_counting(t):
+def test_an_older_entry_is_not_committed_by_counting(t):
     judge(t, *OLDER_ENTRY, event("commit", "b", to=1)).expect(
         1, err=[":11: error: Leader Completeness", "c does not store it", "thesis 3.6.2"]
     )
 
 
-@test
-def an_older_entry_is_safe_on_every_voter_or_below_a_replicated_one(t):
+def test_an_older_entry_is_safe_on_every_voter_or_below_a_replicated_one(t):
     for safe in append("c", "1@1"), append("a", "2@2"):
         judge(t, *OLDER_ENTRY, safe, event("commit", "b", to=1)).expect(0)
 
 
-@test
-def an_acknowledgment_is_compared_with_both_logs(t):
+def test_an_acknowledgment_is_compared_with_both_logs(t):
     def reply(node, match, term=2):
         fields = {"from": node, "to": "b", "term": term, "ok": "yes", "match": match}
         return event("send", node, id=1, type="AppendEntriesReply", **fields)
@@ -131,8 +124,7 @@ def an_acknowledgment_is_compared_with_both_logs(t):
     judge(t, *history, reply("c", 2)).expect(1, err="the log of c ends at index 1")
 
 
-@test
-def the_reply_to_a_legal_injected_heartbeat_is_judged(t):
+def test_the_reply_to_a_legal_injected_heartbeat_is_judged(t):
     needs_bugs(t)
     run(t, STALE_TAIL + "inject n1 -> n3 AppendEntries prev 1@1\ndeliver\n").expect(0)
     t.wavetank("run", "--bug", "ack_unverified_tail", "x.scenario").expect(
@@ -141,8 +133,7 @@ def the_reply_to_a_legal_injected_heartbeat_is_judged(t):
     t.wavetank("check", "out/json/x.trace.jsonl").expect(1, err="n3 acknowledged")
 
 
-@test
-def replies_about_forged_entries_are_not_judged(t):
+def test_replies_about_forged_entries_are_not_judged(t):
     for fields in "prev 3@1", 'prev 3@1 entries "4@1"', 'prev 1@1 entries "2@2, 3@2"':
         script = f"inject n1 -> n3 AppendEntries {fields}\ndeliver\n"
         script += "expect sent n3 -> n1 AppendEntriesReply ok yes\n"
@@ -150,8 +141,7 @@ def replies_about_forged_entries_are_not_judged(t):
         t.wavetank("check", "out/json/x.trace.jsonl").expect(0)
 
 
-@test
-def a_scenario_can_expect_the_later_violation(t):
+def test_a_scenario_can_expect_the_later_violation(t):
     needs_bugs(t)
     text = bug_scenario("commit_old_term")
     run(t, text).expect(0)
@@ -159,8 +149,7 @@ def a_scenario_can_expect_the_later_violation(t):
     run(t, re.sub("expect violation.*", "", text)).expect(1, out="by counting replicas")
 
 
-@test
-def a_scenario_can_expect_the_early_violation(t):
+def test_a_scenario_can_expect_the_early_violation(t):
     needs_bugs(t)
     until_commit = bug_scenario("commit_old_term").split('section "(d)')[0]
     for text in (
@@ -171,6 +160,3 @@ def a_scenario_can_expect_the_early_violation(t):
         run(t, text).expect(0)
         t.wavetank("replay", "out/json/x.trace.jsonl").expect(0)
     run(t, until_commit + 'expect violation "Log Matching"\n').expect(1)
-
-
-main()

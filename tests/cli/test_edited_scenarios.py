@@ -6,7 +6,8 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import PROGRAM, Skipped, check, main, needs_bugs, seed_that_finds, test
+import pytest
+from harness import PROGRAM, check, needs_bugs, seed_that_finds
 
 RACE = "cluster 3\ntimeout n1\ntimeout n2\nsettle\nexpect n1 leader\n"
 FAILING = "cluster 3\nelect n1\nheartbeat n1\nsettle\nexpect n2 leader\n"
@@ -64,16 +65,14 @@ def beside(path, number=2):
     return path.replace(".scenario", f".{number}.scenario")
 
 
-@test
-def a_repetition_leaves_no_second_copy(t):
+def test_a_repetition_leaves_no_second_copy(t):
     for search, path, text in each_search(t):
         before = scenarios(t)
         search().expect(1, not_err="beside")
         check(scenarios(t) == before and t.read(path) == text, scenarios(t))
 
 
-@test
-def an_edited_finding_stays_and_the_second_file_is_reused(t):
+def test_an_edited_finding_stays_and_the_second_file_is_reused(t):
     for search, path, text in each_search(t):
         expected = scenarios(t) | {beside(path)}
         for _ in range(2):
@@ -87,8 +86,7 @@ def an_edited_finding_stays_and_the_second_file_is_reused(t):
         check(t.read(beside(path)) == text + "# mine too\n", "the second edit is lost")
 
 
-@test
-def every_edit_counts(t):
+def test_every_edit_counts(t):
     t.write("failing.scenario", FAILING)
     path = "found/failing-shrunk.scenario"
     t.wavetank("shrink", "failing.scenario").expect(1)
@@ -99,8 +97,7 @@ def every_edit_counts(t):
         check(t.read(path) == edit(text) != text, f"{name} is lost")
 
 
-@test
-def an_unedited_finding_is_replaced_by_another(t):
+def test_an_unedited_finding_is_replaced_by_another(t):
     for wanted in ("n2 leader", "n1 follower"):
         t.write("failing.scenario", FAILING.replace("n2 leader", wanted))
         t.wavetank("shrink", "failing.scenario").expect(1, not_err="beside")
@@ -108,8 +105,7 @@ def an_unedited_finding_is_replaced_by_another(t):
         check(f"expect {wanted}" in t.read(path), t.read(path))
 
 
-@test
-def a_finding_of_an_earlier_release_counts_only_if_it_is_equal(t):
+def test_a_finding_of_an_earlier_release_counts_only_if_it_is_equal(t):
     for search, path, text in each_search(t):
         before = scenarios(t)
         t.write(path, without_checksum(text))
@@ -121,8 +117,7 @@ def a_finding_of_an_earlier_release_counts_only_if_it_is_equal(t):
         check(t.read(path) == other and t.read(beside(path)) == text, "it is lost")
 
 
-@test
-def a_finding_goes_through_a_link_or_into_an_empty_file(t):
+def test_a_finding_goes_through_a_link_or_into_an_empty_file(t):
     t.write("failing.scenario", FAILING)
     link = Path(t.path(t.write("found/failing-shrunk.scenario", "")))
     t.wavetank("shrink", "failing.scenario").expect(1, not_err="beside")
@@ -133,8 +128,7 @@ def a_finding_goes_through_a_link_or_into_an_empty_file(t):
     check(t.read("failing.scenario") == FAILING and "expect n2 leader" in text, text)
 
 
-@test
-def seeds_write_no_scenario(t):
+def test_seeds_write_no_scenario(t):
     t.write("race.scenario", RACE.replace("n1 leader", "n3 leader"))
     t.wavetank("run", "--seeds", "1..3", "race.scenario").expect(1)
     check(len(list(Path(t.folder).rglob("*.scenario"))) == 1, "it needs the rules above")
@@ -153,8 +147,7 @@ def expect_kept(t, subject, name):
     check(t.read(name) == before, f"{name} has lost lines")
 
 
-@test
-def save_does_not_cut_the_scenario_that_is_replayed(t):
+def test_save_does_not_cut_the_scenario_that_is_replayed(t):
     t.write("race.scenario", RACE)
     t.write("with.scenario", "with cluster 3 5\n" + RACE.replace("cluster 3\n", ""))
     t.wavetank("run", "race.scenario").expect(0)
@@ -163,8 +156,7 @@ def save_does_not_cut_the_scenario_that_is_replayed(t):
     expect_kept(t, "with@cluster=5.scenario", "with.scenario")
 
 
-@test
-def save_does_not_cut_an_unedited_finding_either(t):
+def test_save_does_not_cut_an_unedited_finding_either(t):
     t.write("race.scenario", RACE)
     step(t, "race.scenario", ">", ":save own.scenario").expect(0)
     t.wavetank("run", "own.scenario").expect(0)
@@ -177,8 +169,7 @@ def save_does_not_cut_an_unedited_finding_either(t):
     check(t.read("copy.scenario").count("Checksum") == 1, t.read("copy.scenario"))
 
 
-@test
-def save_replaces_its_own_file_until_it_is_edited(t):
+def test_save_replaces_its_own_file_until_it_is_edited(t):
     t.write("race.scenario", RACE)
     save = ":save saved.scenario"
     step(t, "race.scenario", ":until n1 candidate", save, ":do crash n3", save).expect(0)
@@ -190,8 +181,7 @@ def save_replaces_its_own_file_until_it_is_edited(t):
     step(t, "race.scenario", ">", f":save {os.devnull}").expect(0, out="saved")
 
 
-@test
-def save_leaves_an_equal_file_of_the_user_as_it_is(t):
+def test_save_leaves_an_equal_file_of_the_user_as_it_is(t):
     """With a checksum, the next :save could replace it."""
     t.write("race.scenario", RACE)
     step(t, "race.scenario", ":until n1 candidate", ":save part.scenario").expect(0)
@@ -201,8 +191,7 @@ def save_leaves_an_equal_file_of_the_user_as_it_is(t):
     check(t.read("part.scenario") == text, t.read("part.scenario"))
 
 
-@test
-def forced_save_replaces_anything_but_the_trace(t):
+def test_forced_save_replaces_anything_but_the_trace(t):
     t.write("race.scenario", RACE)
     t.write("notes", "mine\n")
     t.wavetank("run", "race.scenario").expect(0)
@@ -218,8 +207,7 @@ def forced_save_replaces_anything_but_the_trace(t):
 # ---- a search of the folder that holds its findings ----
 
 
-@test
-def every_order_does_not_search_its_own_findings(t):
+def test_every_order_does_not_search_its_own_findings(t):
     t.write("race.scenario", RACE)
     t.wavetank("run", "--every-order", ".").expect(1, not_err="left out")
     t.wavetank("run", "--every-order", ".").expect(1, err="left out 1 scenario below found")
@@ -238,7 +226,7 @@ def await_polls(pid):
     """Waits until the watch has read the scenario often enough to have noticed any change."""
     counters = Path(f"/proc/{pid}/io")
     if not counters.exists():
-        raise Skipped("the system does not count a process's reads")
+        pytest.skip("the system does not count a process's reads")
 
     def bytes_read():
         return int(counters.read_text().split()[1])
@@ -248,8 +236,7 @@ def await_polls(pid):
         time.sleep(0.02)
 
 
-@test
-def watch_waits_for_an_edit(t):
+def test_watch_waits_for_an_edit(t):
     t.write("race.scenario", RACE)
     command = [PROGRAM, "run", "--watch", "--every-order", "."]
     streams = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
@@ -275,6 +262,3 @@ def watch_waits_for_an_edit(t):
         finally:
             process.send_signal(signal.SIGINT)
             process.communicate()
-
-
-main()

@@ -7,7 +7,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, check
 
 EDITORS = Path(ROOT, "tools/editors")
 MANUAL = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
@@ -63,7 +64,7 @@ def check_samples(samples, found, fits):
 
 def in_vim(t, command, expression):
     if not shutil.which("vim"):
-        raise Skipped("Vim is not installed")
+        pytest.skip("Vim is not installed")
     t.write("vim/syntax/wavetank.vim", t.wavetank("help", "--vim").expect(0).out)
     for kind in ("ftdetect", "ftplugin"):
         t.write(f"vim/{kind}/wavetank.vim", (EDITORS / f"{kind}.vim").read_text())
@@ -82,27 +83,24 @@ def in_vim(t, command, expression):
     return json.loads(t.read("result"))
 
 
-@test
-def vim_highlights_the_language(t):
+def test_vim_highlights_the_language(t):
     samples = write_samples(t)
     columns = "map(range(1, 60), {_, c -> synIDattr(synID(l, c, 1), 'name')})"
     found = in_vim(t, "+1", f"map(range(1, line('$')), {{_, l -> {columns}}})")
     check_samples(samples, found, lambda name, kind: name.removeprefix("wavetank") == kind)
 
 
-@test
-def vim_lists_mistakes_with_their_hints(t):
+def test_vim_lists_mistakes_with_their_hints(t):
     t.write("x.scenario", MISTAKES)
     found = in_vim(t, "+silent make", "getqflist()")
     check([(e["lnum"], e["col"]) for e in found] == [(2, 7), (3, 1)], found)
     check("did you mean 'settle'" in found[1]["text"], found)
 
 
-@test
-def the_textmate_grammar_highlights_the_language(t):
+def test_the_textmate_grammar_highlights_the_language(t):
     t.write("grammar.json", json.dumps(json.loads(t.wavetank("help", "--textmate").out)))
     if not Path(os.environ.get("NODE_PATH", ""), "vscode-textmate").exists():
-        raise Skipped("vscode-textmate is not in NODE_PATH")
+        pytest.skip("vscode-textmate is not in NODE_PATH")
     samples = write_samples(t)
     script = Path(ROOT, "tests/cli/textmate_scopes.cjs")
     output = subprocess.check_output(["node", script, "grammar.json", "x.scenario"], cwd=t.folder)
@@ -110,8 +108,7 @@ def the_textmate_grammar_highlights_the_language(t):
     check_samples(samples, found, lambda name, kind: name.startswith(SCOPES[kind]))
 
 
-@test
-def the_task_for_vs_code_finds_mistakes(t):
+def test_the_task_for_vs_code_finds_mistakes(t):
     task = json.loads(re.search(r"```json\n(.*?)```", MANUAL, re.S)[1])["tasks"][0]
     package = json.loads((EDITORS / "vscode-package.json").read_text())
     matcher = package["contributes"]["problemMatchers"][0]
@@ -122,6 +119,3 @@ def the_task_for_vs_code_finds_mistakes(t):
     first = re.match(pattern["regexp"], r.err, re.M)
     found = [first[pattern[part]] for part in ("file", "line", "column", "severity")]
     check(found == ["x.scenario", "2", "7", "error"], found)
-
-
-main()

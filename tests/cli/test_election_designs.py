@@ -4,7 +4,7 @@ import json
 import shlex
 import sys
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from scripted import append, noop, play, save, step
 
 ORDERED, STORES, RESUMES = "leaders_ordered_by_node", "stores_leader_as_vote", "leader_resumes"
@@ -48,8 +48,7 @@ def findings(t, variants, seeds):
     return found
 
 
-@test
-def a_higher_node_displaces_the_leader_of_its_term(t):
+def test_a_higher_node_displaces_the_leader_of_its_term(t):
     text = DISPLACED + RELEASE + 'propose n3 "add 2"\nconverge\n'
     text += "expect all term 1 commit 2 and first failed\n"
     expect(t, ORDERED, text, "passed")
@@ -57,15 +56,13 @@ def a_higher_node_displaces_the_leader_of_its_term(t):
     expect(t, f"{ORDERED} undeclared", text, "two_votes")
 
 
-@test
-def a_crash_brings_back_the_entry_of_the_displaced_leader(t):
+def test_a_crash_brings_back_the_entry_of_the_displaced_leader(t):
     text = DISPLACED + "hold disk n1\n" + RELEASE + REBOOT
     text += 'release disk n1\npropose n3 "add 2"\nconverge\nexpect all commit 2\n'
     expect(t, ORDERED, text, "passed")
 
 
-@test
-def bugs_of_ordered_leaders_are_found(t):
+def test_bugs_of_ordered_leaders_are_found(t):
     falls = "cluster 3\ntimeout n3\ntimeout n1\nsettle\n"
     expect(t, ORDERED, falls, "passed")
     expect(
@@ -78,8 +75,7 @@ def bugs_of_ordered_leaders_are_found(t):
     expect(t, f"{ORDERED} raises_unsaved", lowers, "restart_lowers_vote", "supports n3 in term 1")
 
 
-@test
-def a_follower_stores_its_leader(t):
+def test_a_follower_stores_its_leader(t):
     text = RIVALS + "settle\nexpect n1 leader and n3 vote n1\ncrash n3\nrestart n3\nconverge\n"
     expect(t, STORES, text, "passed")
     stored = [line for line in t.lines(TRACE) if '"leads":"yes"' in line]
@@ -89,24 +85,21 @@ def a_follower_stores_its_leader(t):
     expect(t, f"{STORES} undeclared", text, "two_votes")
 
 
-@test
-def a_second_vote_after_the_stored_leader_is_found(t):
+def test_a_second_vote_after_the_stored_leader_is_found(t):
     text = "cluster 5\ntimeout n1\ndeliver n1 -> n2\ndeliver n1 -> n3\ntimeout n4\ntimeout n5\n"
     text += "hold n5 -> n4\nhold disk n4\nsettle\nrelease n5 -> n4\nsettle\n"
     expect(t, STORES, text, "passed")
     expect(t, f"{STORES} votes_again", text, "two_votes", "n4 voted for n4", "n4 voted for n5")
 
 
-@test
-def a_leader_resumes_its_term(t):
+def test_a_leader_resumes_its_term(t):
     text = "cluster 3\nelect n1\n" + 2 * (REBOOT + 'propose n1 "add 1"\nconverge\n')
     expect(t, RESUMES, text + "expect n1 leader term 1 commit 5\n", "passed")
     check(t.read(TRACE).count('"why":"resumes its term after a restart"') == 2, t.read(TRACE))
     expect(t, f"{RESUMES} undeclared", text, "term_led_twice")
 
 
-@test
-def bugs_of_a_resumed_leader_are_found(t):
+def test_bugs_of_a_resumed_leader_are_found(t):
     loser = "cluster 3\ntimeout n1\nisolate n1\nelect n2\n" + REBOOT
     expect(t, RESUMES, loser, "passed")
     expect(t, f"{RESUMES} resumes_unelected", loser, "two_leaders")
@@ -120,8 +113,7 @@ def bugs_of_a_resumed_leader_are_found(t):
     expect(t, early, late + "release n1 -> n2\nsettle\n", "entry_content_differs")
 
 
-@test
-def a_resumed_leader_must_read_what_a_client_was_told(t):
+def test_a_resumed_leader_must_read_what_a_client_was_told(t):
     def read_after_restart(written):
         lead = [save(1, "n1"), append(1, noop(1))]
         entry = append(2, {"term": 1, "data": "1 add 1"})
@@ -136,11 +128,7 @@ def a_resumed_leader_must_read_what_a_client_was_told(t):
     read_after_restart(2).expect(1, out="linearizable is violated")
 
 
-@test
-def random_runs_accuse_no_design(t):
+def test_random_runs_accuse_no_design(t):
     for variants in (ORDERED, STORES, f"{ORDERED} {STORES} {RESUMES}"):
         found = findings(t, variants, "1..10")
         check(not found, found)
-
-
-main()

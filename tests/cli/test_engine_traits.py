@@ -10,7 +10,7 @@ import subprocess
 from collections import namedtuple
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from scripted import append, config, noop, play, save, step
 
 Trait = namedtuple("Trait", "key kind member value meaning")
@@ -49,8 +49,7 @@ def generated_table(name, marker, lines):
     generated(name, rewrite)
 
 
-@test
-def the_schema_follows_the_table(t):
+def test_the_schema_follows_the_table(t):
     def rewrite(text):
         schema = json.loads(text)
         fields = schema["$defs"]["greeting"]["properties"]
@@ -65,8 +64,7 @@ def the_schema_follows_the_table(t):
     generated("sim/engines/protocol/protocol.schema.json", rewrite)
 
 
-@test
-def the_manual_follows_the_table(t):
+def test_the_manual_follows_the_table(t):
     rows = [
         f'| `{x.member}` | `"{x.key}": {x.value}` | {x.meaning} |' for x in traits(t, "deviation")
     ]
@@ -80,8 +78,7 @@ def the_manual_follows_the_table(t):
     generated_table("docs/engine_protocol.md", "can", ["| Kind | Words |", "|---|---|", *rows])
 
 
-@test
-def every_template_can_declare_every_deviation(t):
+def test_every_template_can_declare_every_deviation(t):
     keys = [x.key for x in traits(t, "deviation")]
     for name in GREETINGS:
         source = Path(ROOT, "sim/engines/new", name).read_text(encoding="utf-8")
@@ -100,8 +97,7 @@ def after_removal(t, change, declared):
     return play(t, steps, stops_when_removed=declared, can=["change", "learners", "joint"])
 
 
-@test
-def a_server_that_stops_when_removed_cannot_be_added_again(t):
+def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
     for change in ("add n3", "add n3 learner", "reconfigure n1 n3"):
         after_removal(t, change, True).expect(0, out="cannot add a server again after its removal")
         after_removal(t, change, False).expect(0, out="1 passed")
@@ -109,11 +105,7 @@ def a_server_that_stops_when_removed_cannot_be_added_again(t):
         after_removal(t, change, True).expect(0, out="1 passed")
 
 
-@test
-def a_refused_transfer_leaves_no_target_in_an_answer_without_state(t):
+def test_a_refused_transfer_leaves_no_target_in_an_answer_without_state(t):
     refusal = step("n1", command="transfer n1 -> n2", refused="unknown_node")
     steps = ["cluster 2", refusal, "expect n1 transferring nobody"]
     play(t, steps, can=["transfer"]).expect(0, out="1 passed")
-
-
-main()

@@ -3,13 +3,12 @@ import os
 import shutil
 import subprocess
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 BASE = ("awk", "bash", "dirname", "env", "grep", "head", "mkdir", "mktemp", "rm", "sort")
 
 
-@test
-def what_is_missing_is_named_with_its_version(t):
+def test_what_is_missing_is_named_with_its_version(t):
     os.mkdir(t.path("bin"))
     for tool in BASE:
         os.symlink(shutil.which(tool), t.path(f"bin/{tool}"))
@@ -23,8 +22,7 @@ def what_is_missing_is_named_with_its_version(t):
         check(f"left out  {engine:9} it needs {needs}" in done.stdout, done.stdout + done.stderr)
 
 
-@test
-def names_select_engines(t):
+def test_names_select_engines(t):
     def engines(*names):
         return subprocess.run([os.path.join(ROOT, "tools/engines"), *names], cwd=t.folder,
                               capture_output=True, text=True, check=False)
@@ -34,6 +32,3 @@ def names_select_engines(t):
     wrong = engines("python", "consul")
     check(wrong.returncode == 2 and not wrong.stdout, wrong)
     check("no engine 'consul'" in wrong.stderr and "hashicorp" in wrong.stderr, wrong)
-
-
-main()

@@ -1,47 +1,39 @@
 """etcd's Raft library as an engine, where Go is and can fetch it."""
-import functools
 import os
 import shutil
 import subprocess
 import tempfile
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 from hosted_library import READY_CASES, check_cases, check_found, check_version, pass_list
 
 ETCD = os.path.join(ROOT, "sim/engines/etcd")
-FOLDER = tempfile.TemporaryDirectory(prefix="wavetank-etcd-")
 
 
 def go(*args, cwd):
     return subprocess.run(["go", *args], cwd=cwd, capture_output=True, text=True, check=False)
 
 
-@functools.cache
-def built():
-    """The program, and why there is none.  It ends before it would have garbage to collect."""
+@pytest.fixture(scope="module")
+def engine():
+    """The adapter as a program.  It ends before it would have garbage to collect."""
     if not shutil.which("go"):
-        return None, "Go is not installed"
+        pytest.skip("Go is not installed")
     fetched = go("mod", "download", cwd=ETCD)
     if fetched.returncode:
-        return None, f"Go cannot fetch the modules: {fetched.stderr.strip().splitlines()[-1]}"
-    program = os.path.join(FOLDER.name, "etcd")
-    done = go("build", "-buildvcs=false", "-o", program, ".", cwd=ETCD)
-    check(done.returncode == 0, done.stderr)
-    os.environ["GOGC"] = "off"
-    return program, None
+        pytest.skip(f"Go cannot fetch the modules: {fetched.stderr.strip().splitlines()[-1]}")
+    with tempfile.TemporaryDirectory(prefix="wavetank-etcd-") as folder:
+        program = os.path.join(folder, "etcd")
+        done = go("build", "-buildvcs=false", "-o", program, ".", cwd=ETCD)
+        check(done.returncode == 0, done.stderr)
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("GOGC", "off")
+            yield program
 
 
-def build():
-    program, missing = built()
-    if missing:
-        raise Skipped(missing)
-    return program
-
-
-@test
-def etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t):
-    engine = build()
+def test_etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t, engine):
     t.wavetank("check", "--engine", engine).expect(0)
     scenarios = pass_list(t, engine, "sim/engines/etcd/passes.txt")
     some = scenarios[::7]
@@ -60,19 +52,16 @@ NEEDS_ASYNCHRONOUS_WRITES = {
     "sole_voter_hears_late_of_its_disk", "receiver_hears_late_that_it_is_there"}
 
 
-@test
-def the_catalogue_also_passes_with_advance(t):
-    engine = build()
+def test_the_catalogue_also_passes_with_advance(t, engine):
     paths = [path for path in pass_list(t, engine, "sim/engines/etcd/passes.txt")
              if Path(path).stem not in NEEDS_ASYNCHRONOUS_WRITES]
     t.wavetank("run", "--no-trace", "--option", "modes=advance", "--engine", engine, *paths).expect(
         0, out=" 0 failed", not_out="not applicable")
 
 
-@test
-def each_mode_uses_the_library_in_its_way(t):
+def test_each_mode_uses_the_library_in_its_way(t, engine):
     removal = "preset elected n1; reconfigure n2; settle"
-    check_cases(t, build(), {
+    check_cases(t, engine, {
         "removed_leader_answers_a_stale_read": f"""
             cluster 2; {removal}; timeout n2; read n1 "get"; expect violation "linearizable" """,
         "removed_leader_is_restarted": f"""
@@ -153,29 +142,24 @@ def each_mode_uses_the_library_in_its_way(t):
     })
 
 
-@test
-def a_new_server_starts_without_a_configuration_if_the_application_stores_it(t):
+def test_a_new_server_starts_without_a_configuration_if_the_application_stores_it(t, engine):
     for mode, peers in (("applied_on_disk", "[]"), ("quotas", "[1,2]")):
         t.scenario("new.scenario", f'cluster 2\nspare n3\noption modes "{mode}"\n')
-        t.wavetank("run", "--engine", build(), "new.scenario",
+        t.wavetank("run", "--engine", engine, "new.scenario",
                    env={"WAVETANK_ENGINE_LOGS": mode}).expect(0)
         check(f"newRaft 3 [peers: {peers}," in t.read(f"{mode}/n3.log"), t.read(f"{mode}/n3.log"))
 
 
-@test
-def what_was_found_in_etcd_is_found_again(t):
-    check_found(t, build(), "etcd", {})
+def test_what_was_found_in_etcd_is_found_again(t, engine):
+    check_found(t, engine, "etcd", {})
 
 
-@test
-def it_reports_the_version_of_the_module(t):
-    engine = build()
+def test_it_reports_the_version_of_the_module(t, engine):
     module = go("list", "-m", "go.etcd.io/raft/v3", cwd=ETCD).stdout
     check_version(t, engine, module.split(" v")[1].strip())
 
 
-@test
-def the_adapter_keeps_the_librarys_contract(t):
+def test_the_adapter_keeps_the_librarys_contract(t, engine):
     # A follower answers the append that brings the commit index, so only a leader leaves it unsaved.
     unsaved = """
         cluster 3; preset elected n1; crash n1; restart n1; expect n1 commit 0; elect n2; settle
@@ -188,12 +172,10 @@ def the_adapter_keeps_the_librarys_contract(t):
     own = {"shutdown_saves_the_commit_index": unsaved, "reply_waits": reply_waits}
     own["removed_server_does_not_campaign"] = READY_CASES["removed_server_does_not_campaign"].replace(
         "tolerant", 'tolerant; option modes "step_down_on_removal"')
-    check_cases(t, build(), READY_CASES | own)
+    check_cases(t, engine, READY_CASES | own)
 
 
-@test
-def what_is_committed_with_a_change_is_counted_by_either_side(t):
-    engine = build()
+def test_what_is_committed_with_a_change_is_counted_by_either_side(t, engine):
     t.scenario("after.scenario", """
 cluster 4
 preset elected n1
@@ -225,25 +207,20 @@ expect one ok "1"
     t.wavetank("run", "--engine", engine, "after.scenario", "before.scenario").expect(0)
 
 
-@test
-def the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t):
+def test_the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t, engine):
     t.scenario("wrong.scenario", 'cluster 3\nisolate n3\nelect n1\nexpect n1 follower\n')
-    t.wavetank("run", "--engine", build(), "--engine-log", "calls", "wrong.scenario").expect(
+    t.wavetank("run", "--engine", engine, "--engine-log", "calls", "wrong.scenario").expect(
         1, out="INFO: 1 became leader at term 1")
     check('"match":{"n2":1,"n3":0}' in t.read("calls"), t.read("calls"))
 
 
-@test
-def each_server_writes_the_librarys_log_with_simulated_time(t):
+def test_each_server_writes_the_librarys_log_with_simulated_time(t, engine):
     t.scenario("logs.scenario",
                "cluster 3\noption election_timeout 200ms..200ms\nelect n1\ncrash n1\nadvance 5ms\nrestart n1\n")
-    t.wavetank("run", "--engine", build(), "logs.scenario",
+    t.wavetank("run", "--engine", engine, "logs.scenario",
                env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
     check(sorted(os.listdir(t.path("logs"))) == ["n1.log", "n2.log", "n3.log"], "one file each")
     lines = t.lines("logs/n1.log")
     for line in ("raft2000/01/01 00:00:00.200000 INFO: 1 became leader at term 1",
                  "raft2000/01/01 00:00:00.205000 INFO: 1 became follower at term 1"):
         check(lines.count(line) == 1, "\n".join(lines))
-
-
-main()

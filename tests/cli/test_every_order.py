@@ -3,7 +3,8 @@
 import re
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import PROGRAM, ROOT, check, needs_bugs
 
 ELECTION = "cluster 3\nelect n1\nexpect n1 leader\n"
 RACE = "cluster 3\ntimeout n1\ntimeout n2\nsettle\n"
@@ -25,14 +26,12 @@ def found(t, reason, *options):
     return [re.sub("# .*", "", line).strip() for line in t.lines("found/x.scenario")]
 
 
-@test
-def a_scenario_that_holds_writes_nothing(t):
+def test_a_scenario_that_holds_writes_nothing(t):
     check(states(search(t, ELECTION)) > 20, "too few states")
     check(not t.exists("found") and not t.exists("out"), "files were written")
 
 
-@test
-def a_failing_order_is_written_as_deliveries(t):
+def test_a_failing_order_is_written_as_deliveries(t):
     search(t, RACE + "expect n1 leader\n").expect(
         1, out="found/x.scenario", not_out="holds in every order"
     )
@@ -43,8 +42,7 @@ def a_failing_order_is_written_as_deliveries(t):
     t.wavetank("replay", "out/json/found/x.trace.jsonl").expect(0)
 
 
-@test
-def commands_that_fail_in_some_order_fail_in_the_file(t):
+def test_commands_that_fail_in_some_order_fail_in_the_file(t):
     for ending, reason in (
         ("timeout n2\nsettle until n1 leader", "expected n1 leader"),
         ("elect n2", "expected n2 leader"),
@@ -56,8 +54,7 @@ def commands_that_fail_in_some_order_fail_in_the_file(t):
         found(t, reason)
 
 
-@test
-def the_file_needs_no_include_and_no_option(t):
+def test_the_file_needs_no_include_and_no_option(t):
     t.write("parts.inc", "define stand who\n  timeout $who\nend\n")
     text = 'cluster 3\nseed 3\ninclude "parts.inc"\nsection "\\"\\$5\\""\n'
     text += 'note "\\$6"\nstand n1\nstand n2\nsettle\nexpect n1 leader\n'
@@ -66,16 +63,14 @@ def the_file_needs_no_include_and_no_option(t):
     check({"seed 9", 'note "\\$6"', 'section "\\"\\$5\\""'} <= set(commands), commands)
 
 
-@test
-def with_faults_only_invariants_are_judged(t):
+def test_with_faults_only_invariants_are_judged(t):
     text = WRITE + "expect n3 leader\nrestart n2\nawait n3 leader within 1ms\n"
     counts = [states(search(t, text, "--drops", n)) for n in "12"]
     check(states(search(t, WRITE)) < counts[0] < counts[1], counts)
     search(t, text, "--drops", "1", "--crashes", "1").expect(0, out="invariants only")
 
 
-@test
-def a_drop_reveals_a_bug(t):
+def test_a_drop_reveals_a_bug(t):
     needs_bugs(t)
     # If n2 misses the heartbeat, it leads with a lower commit index than n3 has.
     text = WRITE + "heartbeat n1\nsettle\nisolate n1\nelect n2\n"
@@ -85,8 +80,7 @@ def a_drop_reveals_a_bug(t):
     check(sum(c.startswith("drop ") for c in commands) == 1, commands)
 
 
-@test
-def a_crash_reveals_a_forgotten_vote(t):
+def test_a_crash_reveals_a_forgotten_vote(t):
     needs_bugs(t)
     bug = ("--bug", "vote_not_durable")
     states(search(t, RACE, *bug))
@@ -97,8 +91,7 @@ def a_crash_reveals_a_forgotten_vote(t):
         check(sum("crash " in c for c in commands) == 1, commands)
 
 
-@test
-def a_crash_can_interrupt_a_write(t):
+def test_a_crash_can_interrupt_a_write(t):
     needs_bugs(t)
     for bug in "reply_before_durable", "leader_counts_unwritten":
         states(search(t, WRITE, "--bug", bug))
@@ -106,8 +99,7 @@ def a_crash_can_interrupt_a_write(t):
         check(any(c.startswith("hold disk") for c in found(t, "Committed stays")), bug)
 
 
-@test
-def faults_are_added_while_time_flows(t):
+def test_faults_are_added_while_time_flows(t):
     needs_bugs(t)
     text = RACE.replace("timeout", "campaign").replace("settle", "advance 30ms")
     search(t, text, "--bug", "vote_not_durable").expect(0, out="only in the seed's order")
@@ -115,16 +107,14 @@ def faults_are_added_while_time_flows(t):
     check(sum(c.startswith("advance") for c in found(t, "Election Safety")) == 2, "not split")
 
 
-@test
-def an_expected_violation_must_come_in_every_order(t):
+def test_an_expected_violation_must_come_in_every_order(t):
     needs_bugs(t)
     text = RACE + 'expect violation "Election Safety"\n'
     states(search(t, text, "--bug", "vote_twice"))
     search(t, text).expect(1, out="no invariant was violated")
 
 
-@test
-def a_limit_is_named_and_exits_with_3(t):
+def test_a_limit_is_named_and_exits_with_3(t):
     needed = states(search(t, ELECTION))
     search(t, ELECTION, "--max-states", str(needed)).expect(0)
     for text, options, limit in (
@@ -135,8 +125,7 @@ def a_limit_is_named_and_exits_with_3(t):
         search(t, text, *options).expect(3, out=limit, not_out="holds")
 
 
-@test
-def mistakes_are_refused(t):
+def test_mistakes_are_refused(t):
     failing = RACE + "expect n1 leader\n"
     search(t, failing, "--found", ".").expect(2, out="would overwrite")
     check(t.read("x.scenario") == failing, "the scenario was changed")
@@ -154,17 +143,12 @@ def search_on(t, engine):
     found(t, "expected n3 last 2", "--engine", engine)
 
 
-@test
-def a_process_engine_is_searched(t):
+def test_a_process_engine_is_searched(t):
     search_on(t, f"python3 -B {ROOT}/sim/engines/new/python/main.py")
 
 
-@test
-def a_plug_in_is_searched(t):
+def test_a_plug_in_is_searched(t):
     craft = Path(PROGRAM).with_name("craft.so")
     if not craft.exists():
-        raise Skipped("C-Raft is not installed")
+        pytest.skip("C-Raft is not installed")
     search_on(t, str(craft))
-
-
-main()

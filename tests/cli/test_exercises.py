@@ -3,7 +3,7 @@ import glob
 import os
 import re
 
-from harness import ROOT, bugs_that_can_be, check, main, needs_bugs, test
+from harness import ROOT, bugs_that_can_be, check, needs_bugs
 
 FOLDER = os.path.join(ROOT, "docs", "exercises")
 GAP = re.compile(r"(?<=^# your lines\n).*?(?=^# end of your lines$)", re.M | re.S)
@@ -16,8 +16,7 @@ def solutions():
             for title, text in zip(parts[::2], parts[1::2])}
 
 
-@test
-def each_exercise_is_solved_by_its_solution_and_not_without(t):
+def test_each_exercise_is_solved_by_its_solution_and_not_without(t):
     needs_bugs(t)
     answers, bugs = solutions(), bugs_that_can_be(t)
     paths = sorted(glob.glob(os.path.join(FOLDER, "*.scenario")))
@@ -33,6 +32,3 @@ def each_exercise_is_solved_by_its_solution_and_not_without(t):
         t.write("solved.scenario", GAP.sub(lambda _, a=answers[title]: a, text))
         t.wavetank("run", "--no-trace", *options, "open.scenario").expect(1, out="failed")
         t.wavetank("run", "--no-trace", *options, "solved.scenario").expect(0, out="passed")
-
-
-main()

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 
 def events_of(t, *lines):
@@ -21,8 +21,7 @@ def changes(events, *names):
     return [tuple(e["state"][n] for n in names) for e in events if names[0] in e.get("state", {})]
 
 
-@test
-def an_election_and_a_commit_name_their_quorum(t):
+def test_an_election_and_a_commit_name_their_quorum(t):
     events = events_of(t, "cluster 5", "learner n6", "isolate n2", "elect n1", "hold disk n1",
                        'propose n1 "add 1"', "deliver n1 -> n6", "deliver n6 -> n1", "settle")
     got = [supporters(events, e) for e in events if "causes" in e]
@@ -31,8 +30,7 @@ def an_election_and_a_commit_name_their_quorum(t):
                   [*peers, ("deliver", "n5")]], got)
 
 
-@test
-def every_election_of_the_catalogue_names_a_majority(t):
+def test_every_election_of_the_catalogue_names_a_majority(t):
     t.wavetank("run", "-q", ROOT + "/scenarios/partitions").expect(0)
     judged = 0
     for path in Path(t.path("out/json")).rglob("*.jsonl"):
@@ -46,8 +44,7 @@ def every_election_of_the_catalogue_names_a_majority(t):
     check(judged > 50, judged)
 
 
-@test
-def a_refusal_has_its_reason(t):
+def test_a_refusal_has_its_reason(t):
     for story, reason in [
         (["timeout n1", "timeout n2"], "it has voted for itself"),
         (["timeout n1", "timeout n2"], "it has voted for another candidate"),
@@ -63,8 +60,7 @@ def a_refusal_has_its_reason(t):
         check(all(("why" in e) == ("no" in (e.get("ok"), e.get("granted"))) for e in sends), sends)
 
 
-@test
-def a_command_without_an_event_of_its_own_names_its_effect(t):
+def test_a_command_without_an_event_of_its_own_names_its_effect(t):
     events = events_of(t, "cluster 3", "elect n1", "hold leader -> others", "release n1 -> n2",
                        "hold n2 <-> n3", "hold disk n2", "fail app followers", "mend app n3")
     got = [(e["op"], e.get("links") or e["nodes"])
@@ -73,14 +69,10 @@ def a_command_without_an_event_of_its_own_names_its_effect(t):
                   ("fail_app", "n2 n3"), ("mend_app", "n3")], got)
 
 
-@test
-def a_leader_shows_what_it_waits_for(t):
+def test_a_leader_shows_what_it_waits_for(t):
     events = events_of(t, "cluster 3", "spare n4", "preset elected n1", "add n4", "settle",
                        "transfer n1", "settle", "transfer n2 -> n3", "crash n2")
     got = changes(events, "catching_up", "round", "rounds")
     check(got == [("n4", 1, 10), ("", 0, 0)], got)
     got = changes(events, "transferring")
     check(got == [("n2",), ("",), ("n3",), ("",)], got)
-
-
-main()

@@ -7,7 +7,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from harness import ROOT, bugs_that_can_be, check, main, needs_bugs, test
+from harness import ROOT, bugs_that_can_be, check, needs_bugs
 
 TWO_LEADERS = """scenario "%s"
 cluster 3
@@ -74,8 +74,7 @@ def hosted(t, *arguments):
     return text, script
 
 
-@test
-def it_has_all_that_a_maintainer_needs(t):
+def test_it_has_all_that_a_maintainer_needs(t):
     text, script = hosted(t)
     check("**Library:** forgetful 2.5 with Memory=short\n" in text, text)
     check(re.search(r"^\*\*Harm:\*\* [^.\n]*two leaders[^.\n]*\.$", text, re.M | re.I), text)
@@ -84,8 +83,7 @@ def it_has_all_that_a_maintainer_needs(t):
     repeat_as_stranger(t, text, script).expect(1, out="is violated")
 
 
-@test
-def a_crash_shows_its_stack_without_folders(t):
+def test_a_crash_shows_its_stack_without_folders(t):
     text, _ = hosted(t, "crash")
     check("**Harm:** A server fails" in text and "no room in …/engine.py" in text, text)
     check(re.search(r"^\*\*Harm.*; its message is: .*no room in …/", text, re.M), text)
@@ -94,8 +92,7 @@ def a_crash_shows_its_stack_without_folders(t):
     check('"call"' not in evidence and '"call"' in text.split("<details>")[1], text)
 
 
-@test
-def the_section_of_a_cause_is_drawn_too(t):
+def test_the_section_of_a_cause_is_drawn_too(t):
     needs_bugs(t)
     t.write("x.scenario", 'cluster 3\nsection "First"\ntimeout n1\n'
             'settle only n1 n2 until n1 leader\n'
@@ -106,8 +103,7 @@ def the_section_of_a_cause_is_drawn_too(t):
     check(len(diagrams) == 2 and "First" in diagrams[0] and "Violated" in diagrams[1], text)
 
 
-@test
-def includes_and_options_are_in_the_report(t):
+def test_includes_and_options_are_in_the_report(t):
     t.write("part.scenario", 'define finish\n  propose n1 "put /jobs/7 done"\nend\n')
     t.write("whole.scenario", 'scenario "Whole"\ninclude "part.scenario"\ncluster 3\napp kv\n'
             'preset elected n1\nfinish\nsettle\nexpect n1 commit 9\n')  # fmt: skip
@@ -117,8 +113,7 @@ def includes_and_options_are_in_the_report(t):
     repeat_as_stranger(t, text).expect(1, out="found n1 commit 2")
 
 
-@test
-def an_expected_violation_is_described_and_a_plain_pass_claims_no_harm(t):
+def test_an_expected_violation_is_described_and_a_plain_pass_claims_no_harm(t):
     text = report_of(t, t.write("fine.scenario", TWO_LEADERS % "Fine"), code=0)
     check("**Harm:** Wavetank judged none" in text, text)
     if "vote_twice" in bugs_that_can_be(t):
@@ -127,16 +122,14 @@ def an_expected_violation_is_described_and_a_plain_pass_claims_no_harm(t):
         check("planted bug vote_twice" in text and "judged none" not in text, text)
 
 
-@test
-def the_users_text_stays_plain(t):
+def test_the_users_text_stays_plain(t):
     title = "*a* <img src=x> [b](c) @team #12 _d_"
     text = report_of(t, t.write("x.scenario", TWO_LEADERS % title), code=0)
     heading = r"# \*a\* \<img src=x\> \[b\](c) @&#8203;team #&#8203;12 \_d_"
     check(text.splitlines()[0] == heading, text)
 
 
-@test
-def an_edited_report_is_not_replaced(t):
+def test_an_edited_report_is_not_replaced(t):
     t.write("x.scenario", TWO_LEADERS % "Two")
     text = report_of(t, "x.scenario", code=0)
     check(report_of(t, "x.scenario", code=0) == text, "it is not deterministic")
@@ -148,8 +141,7 @@ def an_edited_report_is_not_replaced(t):
 PROBE = 'cluster 1; preset elected n1; read n1 "get" as probe; await not probe pending within 5s'
 
 
-@test
-def a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
+def test_a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     needs_bugs(t)
     healthy = "although during the wait all servers run, no message is lost, and n1 leads."
     found = harm(t, PROBE, "--bug", "no_noop", "--seed", "9")
@@ -162,8 +154,7 @@ def a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     check(found.startswith('Line 5 of the scenario waits 5s for "not n1 leader"'), found)
 
 
-@test
-def another_failed_expectation_is_attributed_to_the_scenario(t):
+def test_another_failed_expectation_is_attributed_to_the_scenario(t):
     for script, wanted in {
         'crash n2 n3; propose n1 "add 1" as w; await w ok within 2s': (
             "A write at the leader n1 gets no answer in 2s, "
@@ -184,8 +175,7 @@ def another_failed_expectation_is_attributed_to_the_scenario(t):
         check(wanted in found and "although" not in found, found)
 
 
-@test
-def the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
+def test_the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
     script = t.write("talks.py", ENGINE.replace('self.raft.vote = ""', "pass"))
     engine = shlex.join([sys.executable, "-B", script])
     t.write("x.scenario", 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\n'
@@ -196,8 +186,7 @@ def the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
         check("RequestVote" not in block, text)
 
 
-@test
-def the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
+def test_the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     needs_bugs(t)
     script = 'scenario "A leader commits nothing"; cluster 3; elect n1; expect n1 commit 0'
     found = harm(t, script, "--bug", "no_noop", code=0)
@@ -209,16 +198,14 @@ def the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     check(found.startswith("Wavetank judged none"), found)
 
 
-@test
-def a_snapshot_acknowledges_no_entry(t):
+def test_a_snapshot_acknowledges_no_entry(t):
     needs_bugs(t)
     script = "cluster 3; option snapshot_chunk 20; isolate n2; elect n1; snapshot n1; heal; "
     found = harm(t, script + "heartbeat n1; heartbeat n1; settle", "--bug", "chunk_twice")
     check("up to the no-op 1@1" in found, found)
 
 
-@test
-def a_stranger_learns_how_to_build_the_adapter(t):
+def test_a_stranger_learns_how_to_build_the_adapter(t):
     t.write("x.scenario", "cluster 1\n")
     texts = {}
     for name, folder in (("etcd", "build/engines"), ("etcd", "mine"), ("own", "build/engines")):
@@ -233,8 +220,7 @@ def a_stranger_learns_how_to_build_the_adapter(t):
     check("reporter's adapter" in own and "tools/engines" not in own, own)
 
 
-@test
-def folders_stay_only_to_keep_two_reports_apart(t):
+def test_folders_stay_only_to_keep_two_reports_apart(t):
     for file in ("a/x", "a/y", "b/x", "scenarios/deep/z"):
         t.write(file + ".scenario", "cluster 1\n")
     for number, (paths, wanted) in enumerate((
@@ -248,6 +234,3 @@ def folders_stay_only_to_keep_two_reports_apart(t):
         folder = Path(t.path(f"{number}/report"))
         found = sorted(str(path.relative_to(folder)) for path in folder.rglob("*.md"))
         check(found == wanted, (paths, found))
-
-
-main()

@@ -13,7 +13,7 @@ from itertools import pairwise
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
@@ -212,8 +212,7 @@ def check_all(t, folder, wanted):
     check(set(wanted.split(", ")) <= set(checked), checked)
 
 
-@test
-def in_the_catalogue(t):
+def test_in_the_catalogue(t):
     wanted = (
         "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, client told"
     )
@@ -258,12 +257,8 @@ def random_scenario(seed):
     return "\n".join(lines) + "\n"
 
 
-@test
-def in_random_runs(t):
+def test_in_random_runs(t):
     for seed in range(FIRST_SEED, LAST_SEED + 1):
         t.write(f"runs/{seed}.scenario", random_scenario(seed))
     wanted = "rounds, no answer, elections, attempts, turns, included heartbeats, entries, terms"
     check_all(t, "runs", wanted)
-
-
-main()

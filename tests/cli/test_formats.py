@@ -12,7 +12,8 @@ import re
 import shutil
 import subprocess
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 CATALOGUE = os.path.join(ROOT, "scenarios/partitions")
 
@@ -32,10 +33,9 @@ def write_three(t):
     t.scenario("scenarios/wrong & <odd>.scenario", "cluster 3\nelct n1\n")
 
 
-@test
-def prove_reads_the_results(t):
+def test_prove_reads_the_results(t):
     if not shutil.which("prove"):
-        raise Skipped("prove is not installed (Debian: perl)")
+        pytest.skip("prove is not installed (Debian: perl)")
     write_three(t)
     t.write("results.tap", t.wavetank("run", "--tap", "scenarios").expect(2).out)
     read = subprocess.run(["prove", "results.tap"], capture_output=True, text=True, cwd=t.folder,
@@ -45,15 +45,14 @@ def prove_reads_the_results(t):
     check("Parse error" not in read.stdout, read.stdout)
 
 
-@test
-def junitparser_reads_the_results(t):
+def test_junitparser_reads_the_results(t):
     python = "/usr/bin/python3"  # Debian's, which has Debian's packages
     program = ("import junitparser; x = junitparser.JUnitXml.fromfile('x.xml'); "
                "cases = [c for s in ([x] if isinstance(x, junitparser.TestSuite) else x) for c in s]; "
                "print(*[(c.name, [type(r).__name__ for r in c.result]) for c in cases])")
     if subprocess.run([python, "-c", "import junitparser"], capture_output=True,
                       check=False).returncode:
-        raise Skipped("junitparser is not installed (Debian: python3-junitparser)")
+        pytest.skip("junitparser is not installed (Debian: python3-junitparser)")
     write_three(t)
     t.wavetank("run", "--junit", "x.xml", "scenarios").expect(2)
     read = subprocess.run([python, "-c", program], capture_output=True, text=True, cwd=t.folder,
@@ -62,8 +61,7 @@ def junitparser_reads_the_results(t):
         check(text in read.stdout, f"no {text} in {read.stdout}{read.stderr}")
 
 
-@test
-def the_states_of_a_trace_give_every_node_at_any_moment(t):
+def test_the_states_of_a_trace_give_every_node_at_any_moment(t):
     """Put together as traces.md says, and compared with the table of events."""
     catalogue = os.path.join(ROOT, "scenarios/membership")
     t.wavetank("run", "-q", "--out", "o", "--csv", catalogue).expect(0)
@@ -86,8 +84,7 @@ def the_states_of_a_trace_give_every_node_at_any_moment(t):
                               f"{path}: event {event['seq']}, {name}: {node}, {shown}")
 
 
-@test
-def shiviz_finds_every_event_and_every_clock_ticks(t):
+def test_shiviz_finds_every_event_and_every_clock_ticks(t):
     seen = 0
     for name, text in written(t, "shiviz"):
         pattern, executions, log = text.split("\n", 2)
@@ -108,8 +105,7 @@ def shiviz_finds_every_event_and_every_clock_ticks(t):
     check(seen > 1000, f"{seen} events")
 
 
-@test
-def trace_events_have_what_their_phase_needs(t):
+def test_trace_events_have_what_their_phase_needs(t):
     arrows = 0
     for name, text in written(t, "chrome"):
         events = json.loads(text)["traceEvents"]
@@ -133,6 +129,3 @@ def trace_events_have_what_their_phase_needs(t):
                 check(not open_until or end <= open_until[-1], f"{name}: slices cross at {begin}")
                 open_until.append(end)
     check(arrows > 500, f"{arrows} arrows")
-
-
-main()

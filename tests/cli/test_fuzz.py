@@ -14,7 +14,8 @@ import sys
 import time
 from xml.etree import ElementTree
 
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import PROGRAM, ROOT, check, craft_plugin, needs_bugs
 from stories import commands
 
 LOST_VOTE = ("--bug", "vote_not_durable")
@@ -42,7 +43,7 @@ def edit(t, path, old, new):
 def plugin(t, name, statement):
     """The C template, with a statement at the start of an election."""
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
     head = re.search(r"void raft_elect\(.*\n\{", t.read(f"{name}/raft.c"))[0]
     edit(t, f"{name}/raft.c", head, f"#include <assert.h>\n#include <unistd.h>\n{head}{statement}")
@@ -50,8 +51,7 @@ def plugin(t, name, statement):
     return "--engine", f"{name}/{name}.so"
 
 
-@test
-def the_correct_core_has_no_finding(t):
+def test_the_correct_core_has_no_finding(t):
     t.wavetank("fuzz", "--seeds", "1..3000").expect(
         0, out=["3000 runs", "0 new findings", "never reached: none"], not_out="\x1b"
     )
@@ -62,8 +62,7 @@ def the_correct_core_has_no_finding(t):
     check(fuzz(t, "--seeds", f"{top - 2}..{top}", code=0)[1]["runs"] == 3, "seeds wrapped around")
 
 
-@test
-def the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
+def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     needs_bugs(t)
     out = t.wavetank("fuzz", *LOST_VOTE, "--seeds", "1..500", "--found", "a b").expect(1).out
     command = shlex.split(out.splitlines()[-1])
@@ -73,8 +72,7 @@ def the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     check(not re.search("^(bug|expect)", text, re.MULTILINE) and len(commands(text)) <= 8, text)
 
 
-@test
-def no_progress_is_a_finding(t):
+def test_no_progress_is_a_finding(t):
     for bug in ("quorum_heard_once", "no_noop", "newcomer_counts_at_once", "transfer_to_lagging"):
         finding = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0][0]
         check(finding["title"] == "no progress", finding)
@@ -82,8 +80,7 @@ def no_progress_is_a_finding(t):
         t.wavetank("run", "--no-trace", finding["file"]).expect(0)
 
 
-@test
-def a_frequent_known_bug_hides_no_other(t):
+def test_a_frequent_known_bug_hides_no_other(t):
     frequent = ("--bug", "commit_regresses", "--seeds", "1..600")
     fuzz(t, *frequent, "--found", "known")
     t.wavetank("fuzz", *frequent, "--known", "known").expect(0, out="0 new findings, 1 known")
@@ -95,8 +92,7 @@ def a_frequent_known_bug_hides_no_other(t):
     t.wavetank("fuzz", "--seeds", "1..1", "--known", "known").expect(0, err="shows no finding")
 
 
-@test
-def a_scenario_that_expects_its_violation_can_be_known(t):
+def test_a_scenario_that_expects_its_violation_can_be_known(t):
     steps = 'timeout n1\ntimeout n2\nsettle\nexpect violation "Election Safety"\n'
     t.scenario("known/votes.scenario", f"cluster 3\nbug vote_twice\n{steps}")
     findings, _ = fuzz(t, "--bug", "vote_twice", "--seeds", "1..20", "--known", "known")
@@ -104,8 +100,7 @@ def a_scenario_that_expects_its_violation_can_be_known(t):
     check(known == ["known/votes.scenario"], findings)
 
 
-@test
-def shards_and_jobs_do_not_change_the_findings(t):
+def test_shards_and_jobs_do_not_change_the_findings(t):
     search = ("--bug", "term_not_durable", "--seeds", "5..120")
     whole, _ = fuzz(t, *search, "-j1", "--found", "whole")
     fuzz(t, *search, "-j3", "--found", "jobs")
@@ -124,8 +119,7 @@ def shards_and_jobs_do_not_change_the_findings(t):
     t.wavetank("fuzz", "--merge", "other").expect(2, err="not a valid shard record")
 
 
-@test
-def a_signal_keeps_the_findings(t):
+def test_a_signal_keeps_the_findings(t):
     needs_bugs(t)
     for number in (signal.SIGINT, signal.SIGTERM):
         folder = number.name
@@ -141,8 +135,7 @@ def a_signal_keeps_the_findings(t):
         t.wavetank("fuzz", "--merge", folder).expect(1, out="missing shard 1/1")
 
 
-@test
-def a_terminal_shows_progress(t):
+def test_a_terminal_shows_progress(t):
     ours, theirs = pty.openpty()
     shown = b""
     command = [PROGRAM, "fuzz", "-j1", "--for", "1min"]
@@ -158,8 +151,7 @@ def a_terminal_shows_progress(t):
     check(re.search(rb"searching +\d+ runs? in .*\r.*searching", shown), shown)
 
 
-@test
-def scenarios_are_starting_points(t):
+def test_scenarios_are_starting_points(t):
     t.scenario(
         "start.scenario", 'cluster x y z\napp kv\nelect x\npropose x "put a 1"\nexpect y leader\n'
     )
@@ -170,8 +162,7 @@ def scenarios_are_starting_points(t):
     t.wavetank("fuzz", f"{ROOT}/scenarios/bugs").expect(2, err="no 'bug' or")
 
 
-@test
-def each_assertion_of_a_plugin_is_a_finding(t):
+def test_each_assertion_of_a_plugin_is_a_finding(t):
     broken = plugin(
         t, "broken", "if (r->id == 1) assert(r->term != 2); else assert(!(r->term > 2 && r->id));"
     )
@@ -183,8 +174,7 @@ def each_assertion_of_a_plugin_is_a_finding(t):
     fuzz(t, *fixed, "--seeds", "1..500", code=0)
 
 
-@test
-def the_search_outlives_a_plugin_that_ends_the_process(t):
+def test_the_search_outlives_a_plugin_that_ends_the_process(t):
     engine = plugin(t, "mine", "if (r->term == 1) _exit(7);")
     (finding,), summary = fuzz(t, *engine, "--seeds", "1..10")
     check("exit code 7" in finding["message"] and finding["commands"] <= 3, finding)
@@ -192,22 +182,19 @@ def the_search_outlives_a_plugin_that_ends_the_process(t):
     t.wavetank("run", "--no-trace", *engine, "found").expect(1)
 
 
-@test
-def a_hang_is_a_finding_even_after_the_time_is_up(t):
+def test_a_hang_is_a_finding_even_after_the_time_is_up(t):
     engine = plugin(t, "mine", "for (;;) pause();")
     findings, _ = fuzz(t, *engine, "--engine-timeout", "1", "--for", "100ms", "-j1")
     check(findings[0]["title"] == "engine hang", findings)
 
 
-@test
-def a_failure_that_does_not_repeat_is_reported(t):
+def test_a_failure_that_does_not_repeat_is_reported(t):
     engine = plugin(t, "mine", "static int calls; assert(calls++);")
     findings, _ = fuzz(t, *engine, "--seeds", "1..3", "-j1")
     check([f["title"] for f in findings] == ["not repeatable"], findings)
 
 
-@test
-def a_program_that_offers_reset_serves_many_runs(t):
+def test_a_program_that_offers_reset_serves_many_runs(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
 
     def calls():
@@ -220,18 +207,14 @@ def a_program_that_offers_reset_serves_many_runs(t):
     check(reused[0] == [2, 4] and calls() == ([5, 0], reused[1]), reused)
 
 
-@test
-def the_false_acknowledgment_of_craft_is_found(t):
-    if not os.environ.get("CRAFT"):
-        raise Skipped("built without C-Raft")
-    findings, _ = fuzz(t, "--engine", os.environ["CRAFT"], "--seeds", "1..40")
+def test_the_false_acknowledgment_of_craft_is_found(t):
+    findings, _ = fuzz(t, "--engine", craft_plugin(), "--seeds", "1..40")
     files = [f["file"] for f in findings if "acknowledged that" in f["message"]]
-    t.wavetank("run", "--no-trace", "--engine", os.environ["CRAFT"], files[0]).expect(1)
+    t.wavetank("run", "--no-trace", "--engine", craft_plugin(), files[0]).expect(1)
     t.wavetank("run", "--no-trace", *files).expect(0)
 
 
-@test
-def bad_options_are_refused(t):
+def test_bad_options_are_refused(t):
     for options in (
         "--for 10",
         "--for 0s",
@@ -248,6 +231,3 @@ def bad_options_are_refused(t):
     t.wavetank("fuzz", "--known", "absent").expect(4, err="absent")
     t.wavetank("fuzz", t.scenario("bad.scenario", "cluster 3\ncrash n7\n")).expect(2, err="'n7'")
     t.wavetank("fuzz", "--shard", "1/2", "--found", "bad.scenario").expect(4)
-
-
-main()

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 from go_projects import BINDING, go, replace, template
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 RAFT = "mine/raft/raft.go"
 APPLY = "r.machine.Apply(r.at(r.applied), command)"
@@ -40,13 +40,11 @@ def results(output):
     return {name: word for word, name in re.findall(r"--- (\w+): TestRaft/(\S+)", output)}
 
 
-@test
-def its_own_tests_pass(t):
+def test_its_own_tests_pass(t):
     check("ok " in go(t, BINDING, "test", "-vet=off", "-count=1"), "no test has run")
 
 
-@test
-def scenarios_are_subtests_and_measure_the_library(t):
+def test_scenarios_are_subtests_and_measure_the_library(t):
     mine = template(t)
     t.scenario("mine/scenarios/deep/snapshot.scenario", SNAPSHOT)
     t.scenario("mine/found/transfer.scenario", "cluster 3\nelect n1\ntransfer n1 -> n2\n")
@@ -57,8 +55,7 @@ def scenarios_are_subtests_and_measure_the_library(t):
     check(not t.exists("mine/out"), "a test has written into the user's folder")
 
 
-@test
-def a_finding_is_saved_and_fails_until_the_repair(t):
+def test_a_finding_is_saved_and_fails_until_the_repair(t):
     mine, rule, broken = template(t), "yes > (len(r.Peers)+1)/2", "yes > 0"
 
     def run(*args, code, **env):
@@ -89,8 +86,7 @@ def a_finding_is_saved_and_fails_until_the_repair(t):
     check(results(run(code=0)) == dict.fromkeys(["first", "search", *saved], "PASS"), "repaired")
 
 
-@test
-def three_breaks_of_the_apply_path_are_safety_causes(t):
+def test_three_breaks_of_the_apply_path_are_safety_causes(t):
     mine, engines = template(t), []
     t.scenario("snapshot.scenario", SNAPSHOT)
     for rule, (old, new) in BREAKS.items():
@@ -105,13 +101,9 @@ def three_breaks_of_the_apply_path_are_safety_causes(t):
         check(cause["class"] == "safety" and words in json.dumps(cause), cause)
 
 
-@test
-def an_adapter_of_a_released_template_builds_with_this_binding(t):
+def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
     shutil.copytree(Path(ROOT, "tests/compat/frozen/5853071/new/my_go"), t.path("old"))
     shutil.rmtree(t.path("old/wavetank"))
     shutil.copytree(BINDING, t.path("old/wavetank"), ignore=shutil.ignore_patterns("go.mod"))
     go(t, "old", "build", "-ldflags=-w", "-o", "engine")
     t.wavetank("run", "--engine", "old/engine", "old/first.scenario").expect(0, out="1 passed")
-
-
-main()

@@ -10,7 +10,8 @@ import sys
 import zlib
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import PROGRAM, ROOT, check, needs_bugs
 from svg_checks import words_of
 
 sys.path.insert(0, os.path.join(ROOT, "bench"))
@@ -78,8 +79,7 @@ def pale_lines(t):
     return {int(g.get("data-line")) for g in groups if g.get("class") and g.get("data-line")}
 
 
-@test
-def a_snapshot_that_takes_the_entry_is_named(t):
+def test_a_snapshot_that_takes_the_entry_is_named(t):
     needs_bugs(t)
     all_say(t, SNAPSHOT_REPLACES_TAIL, "n1 loses 4@1 here: it installs a snapshot up to 3@1")
     t.wavetank("render", "out/json").expect(0)
@@ -89,8 +89,7 @@ def a_snapshot_that_takes_the_entry_is_named(t):
     check(not any("installed" in text and css == "pale" for text, css, _ in words), words)
 
 
-@test
-def faults_of_a_disk_are_named_with_their_line(t):
+def test_faults_of_a_disk_are_named_with_their_line(t):
     for fault, sentence in (
         ("crash n2\ncorrupt disk n2 entry 2\n", "n2 lost 2@1 with its disk (line 8): entry 2 was"),
         ("crash n2\nrestart n2 wiped\ncrash n2\n", "n2 lost 2@1 with its disk (line 8): the disk"),
@@ -101,8 +100,7 @@ def faults_of_a_disk_are_named_with_their_line(t):
     t.wavetank("help", "corrupt").expect(0, out="break safety")
 
 
-@test
-def planted_bugs_lose_entries_votes_and_terms(t):
+def test_planted_bugs_lose_entries_votes_and_terms(t):
     needs_bugs(t)
     for name, sentence in (
         ("stale_append_truncates", "n2 loses 3@1 here: it truncates its log from index 3"),
@@ -115,8 +113,7 @@ def planted_bugs_lose_entries_votes_and_terms(t):
         all_say(t, planted(name), sentence)
 
 
-@test
-def a_harmless_loss_is_not_named(t):
+def test_a_harmless_loss_is_not_named(t):
     """n1 rightly gives up 2@1. The violation is about 2@2, and the bystander plays no part."""
     needs_bugs(t)
     text = """cluster 5
@@ -138,8 +135,7 @@ settle
     t.wavetank("run", "a.scenario").expect(1, out="Election Safety", not_out="What was lost")
 
 
-@test
-def a_failed_expectation_names_the_loss_that_decides_it(t):
+def test_a_failed_expectation_names_the_loss_that_decides_it(t):
     text = """cluster 3
 preset elected n1
 isolate n1
@@ -152,17 +148,15 @@ expect write ok
     all_say(t, text, "n1 loses 2@1 here: it truncates its log from index 2")
 
 
-@test
-def a_hosted_engine_loses_its_entry_in_a_crash(t):
+def test_a_hosted_engine_loses_its_entry_in_a_crash(t):
     engine = os.path.join(ROOT, "build/engines/etcd")
     if not os.path.exists(engine):
-        raise Skipped("the adapter of etcd is not built")
+        pytest.skip("the adapter of etcd is not built")
     text = explanations.read_scenario(Path(ROOT, "sim/engines/etcd/found/led_twice.scenario"))
     all_say(t, text, "n1 loses term 1 and its vote for n1 here: it crashes", "--engine", engine)
 
 
-@test
-def a_trace_without_typed_fields_names_the_loss(t):
+def test_a_trace_without_typed_fields_names_the_loss(t):
     t.scenario(
         "a.scenario", COMMITTED_ON_TWO + "crash n2\ncorrupt disk n2 entry 2\n" + ELECTED_WITHOUT_IT
     )
@@ -176,8 +170,7 @@ def a_trace_without_typed_fields_names_the_loss(t):
     )
 
 
-@test
-def the_election_that_deposes_a_leader_is_not_pale(t):
+def test_the_election_that_deposes_a_leader_is_not_pale(t):
     needs_bugs(t)
     text = """cluster 2
 preset elected n2
@@ -193,8 +186,7 @@ request client_z "add 1" as probe
     check("candidate" not in pale and "leader" not in pale, pale)
 
 
-@test
-def only_lines_without_a_way_to_the_failure_are_pale(t):
+def test_only_lines_without_a_way_to_the_failure_are_pale(t):
     text = """cluster 3
 preset elected n1
 isolate n1
@@ -224,8 +216,7 @@ def random_scenario(dice):
     return "\n".join([*lines, f"expect n{dice.randint(1, 5)} {subject} 99\n"])
 
 
-@test
-def pale_commands_of_random_scenarios_can_be_deleted(t):
+def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     dice = random.Random(1)
     texts = {f"s{i}": random_scenario(dice) for i in range(200)}
     folder, score = Path(t.path("random")), explanations.Score()
@@ -235,8 +226,7 @@ def pale_commands_of_random_scenarios_can_be_deleted(t):
     check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
 
 
-@test
-def explanations_meet_their_targets_on_a_sample(t):
+def test_explanations_meet_their_targets_on_a_sample(t):
     """tests/long/explanations has all bugs and libraries."""
     needs_bugs(t)
     bugs = [f"--bug={bug}" for bug in explanations.planted_bugs()[::3]]
@@ -251,6 +241,3 @@ def explanations_meet_their_targets_on_a_sample(t):
     )
     check(done.returncode == 0, done.stdout + done.stderr)
     check(int(re.search(r"in all: (\d+)", done.stdout)[1]) >= 25, done.stdout)
-
-
-main()

@@ -7,7 +7,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, golden, main, needs_bugs, test
+import pytest
+from harness import ROOT, check, golden, needs_bugs
 from stuck_runs import paragraph
 
 TRACE = "out/json/x.trace.jsonl"
@@ -48,8 +49,7 @@ def conflict(t, one, other):
     return checked_harm(t, events)[0]
 
 
-@test
-def each_planted_bug_has_its_harm(t):
+def test_each_planted_bug_has_its_harm(t):
     needs_bugs(t)
     for path in Path(ROOT, "scenarios/bugs").glob("*.scenario"):
         text, cuts = re.subn(r"(?m)^ *expect violation .*\n", "", path.read_text("utf-8"))
@@ -64,8 +64,7 @@ def each_planted_bug_has_its_harm(t):
     golden("harm.txt", re.sub(r" \(event \d+\)", "", text))
 
 
-@test
-def every_rule_has_a_sentence_even_if_the_trace_has_no_details(t):
+def test_every_rule_has_a_sentence_even_if_the_trace_has_no_details(t):
     rules = re.findall(r"^    X\((\w+),", Path(ROOT, "sim/checker/rules.h").read_text(), re.M)
     check(len(rules) > 50, rules)
     facts = {"invariant": "Log Matching", "cite": "", "one": "x", "other": "y"}
@@ -78,8 +77,7 @@ def every_rule_has_a_sentence_even_if_the_trace_has_no_details(t):
         check(not re.search(r"  |\(null\)", " ".join(lines)), (rule, lines))
 
 
-@test
-def entries_of_every_kind_are_named(t):
+def test_entries_of_every_kind_are_named(t):
     cases = [
         ("noop", 'command "add 1"', 'a no-op on a and "add 1" on b'),
         ('config "a b"', 'config "a c"', "the membership a b on a and the membership a c on b"),
@@ -97,15 +95,13 @@ def entries_of_every_kind_are_named(t):
         check(line == f"1@1 is {wanted}.", line)
 
 
-@test
-def long_commands_are_shown_where_they_differ(t):
+def test_long_commands_are_shown_where_they_differ(t):
     line = conflict(t, *(f'command "put k {"é" * 500}{word}{"z" * 500}"' for word in ("A", "B")))
     check(re.fullmatch(r'1@1 is "…é+Az+…" \(1507 bytes\) on a and "…é+Bz+…" .* on b\.', line), line)
     check(len(line) < 200, line)
 
 
-@test
-def a_recording_has_no_invented_answer(t):
+def test_a_recording_has_no_invented_answer(t):
     events = [
         append("a", '1@1 command "set x"'),
         append("b", '1@1 command "set x"'),
@@ -122,8 +118,7 @@ def a_recording_has_no_invented_answer(t):
     check(lines == wanted, lines)
 
 
-@test
-def the_right_answer_of_a_read_is_that_of_the_new_leader(t):
+def test_the_right_answer_of_a_read_is_that_of_the_new_leader(t):
     needs_bugs(t)
     for app, write, query in (("kv", "append k v", "get k"), ("queue", "put t m", "length t")):
         start = f'cluster 3\napp {app}\nelect n1\nrequest anna "{write}"\nconverge\nisolate n1\n'
@@ -135,19 +130,17 @@ def the_right_answer_of_a_read_is_that_of_the_new_leader(t):
         t.wavetank("run", "--no-trace", "y.scenario").expect(0)
 
 
-@test
-def a_read_that_misses_only_a_no_op_is_not_called_wrong(t):
+def test_a_read_that_misses_only_a_no_op_is_not_called_wrong(t):
     needs_bugs(t)
     text = 'cluster 3\nelect n2\nisolate n2\nelect n1\nread n2 "get"\n'
     lines = harm(run(t, text, "--bug", "read_unconfirmed"))
     check("instead" not in lines[0] and lines[1] == "n2 had not applied the no-op 2@2.", lines)
 
 
-@test
-def different_states_of_etcd_are_named_by_their_commands(t):
+def test_different_states_of_etcd_are_named_by_their_commands(t):
     engine = Path(ROOT, "build/engines/etcd")
     if not engine.exists():
-        raise Skipped("etcd is not built")
+        pytest.skip("etcd is not built")
     text = Path(ROOT, "sim/engines/etcd/found/led_twice.scenario").read_text("utf-8")
     report = run(t, text, "--engine", str(engine))
     wanted = [
@@ -158,8 +151,7 @@ def different_states_of_etcd_are_named_by_their_commands(t):
     check(harm(report) == wanted and not re.search("[0-9a-f]{16}", report), report)
 
 
-@test
-def a_stored_trace_has_the_same_harm_and_replays_with_other_wording(t):
+def test_a_stored_trace_has_the_same_harm_and_replays_with_other_wording(t):
     needs_bugs(t)
     report = run(t, DEPOSED)
     seq = re.search(r"--at (\d+)", report)[1]
@@ -171,8 +163,7 @@ def a_stored_trace_has_the_same_harm_and_replays_with_other_wording(t):
     t.wavetank("replay", TRACE).expect(1)
 
 
-@test
-def a_cleared_vote_is_forgotten_and_not_blank(t):
+def test_a_cleared_vote_is_forgotten_and_not_blank(t):
     needs_bugs(t)
     text = "cluster 2\ntimeout n1\ncampaign n2\nstep_down n1\nsettle\n"
     report = run(t, text, "--bug", "vote_cleared_on_step_down", "--mermaid")
@@ -183,7 +174,7 @@ def a_cleared_vote_is_forgotten_and_not_blank(t):
 
 def wait_of_plugin(t, old, new, script):
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", "mine").expect(0)
     check(old in t.read("mine/raft.c"), old)
     t.write("mine/raft.c", t.read("mine/raft.c").replace(old, new))
@@ -191,8 +182,7 @@ def wait_of_plugin(t, old, new, script):
     return " ".join(paragraph(run(t, script, "--engine", os.path.join("mine", "mine.so"))))
 
 
-@test
-def a_refused_vote_shows_the_entry_as_the_request_carried_it(t):
+def test_a_refused_vote_shows_the_entry_as_the_request_carried_it(t):
     script = "cluster 3\npreset elected n1\ncrash n1\nawait leader within 2s\n"
     wait = wait_of_plugin(t, ".index_term = term_at(r, r->last)});", ".index_term = 0});", script)
     check("1@1 against 1@0" in wait, wait)
@@ -215,14 +205,10 @@ def refused(t, request, reply):
     return t.wavetank("replay", "--at", str(len(events)), record(t, events)).out
 
 
-@test
-def a_refused_append_shows_both_entries_and_the_fields_of_the_reply(t):
+def test_a_refused_append_shows_both_entries_and_the_fields_of_the_reply(t):
     report = refused(t, {"prev": "2@2"}, {"ok": "no", "match": 1, "retry_from": 2})
     wait = " ".join(paragraph(report))
     check("reason unknown; prev 2@2 against 2@1 in its log" in wait, report)
     check("match 1, retry_from 2" in wait and "not ok match 1 retry_from 2" in report, report)
     wait = " ".join(paragraph(refused(t, {"prev": "5@0"}, {"ok": "no", "match": 0})))
     check("prev 5@0 against its last entry 2@1)" in wait, wait)
-
-
-main()

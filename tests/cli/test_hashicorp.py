@@ -3,7 +3,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from hosted_library import built_engine, check_cases, check_found, pass_list
 
 ADAPTER = Path(ROOT, "sim/engines/hashicorp")
@@ -13,34 +13,29 @@ def engine():
     return built_engine("hashicorp", "hashicorp")
 
 
-@test
-def every_call_works_and_the_version_is_the_librarys(t):
+def test_every_call_works_and_the_version_is_the_librarys(t):
     version = re.findall(r"hashicorp/raft v(\S+)", (ADAPTER / "go.mod").read_text())[0]
     t.wavetank("check", "--engine", engine()).expect(0, out=[f"hashicorp {version}:", " 0 wrong"])
 
 
-@test
-def the_listed_scenarios_pass(t):
+def test_the_listed_scenarios_pass(t):
     paths = pass_list(t, engine(), "sim/engines/hashicorp/passes.txt")
     t.wavetank("run", "--no-trace", "--engine", engine(), *paths).expect(
         0, not_out="not applicable")
 
 
-@test
-def the_findings_are_found_again(t):
+def test_the_findings_are_found_again(t):
     check_found(t, engine(), "hashicorp", {})
 
 
-@test
-def a_repeated_snapshot_takes_no_entry_from_the_log(t):
+def test_a_repeated_snapshot_takes_no_entry_from_the_log(t):
     finding = ADAPTER / "found/snapshot_reverts_applied_state.scenario"
     t.wavetank("run", "--report", "--engine", engine(), str(finding)).expect(0)
     report = t.read(f"out/report/{finding.stem}.md")
     check("only its log keeps the later entries" in report and "loses" not in report, report)
 
 
-@test
-def the_adapter_times_and_ends_the_librarys_calls(t):
+def test_the_adapter_times_and_ends_the_librarys_calls(t):
     check_cases(t, engine(), {
         "round_trip_is_longer_than_a_heartbeat": """
             cluster 3; option latency 35ms; preset elected n1; propose n1 "add 1"; advance 2s
@@ -66,8 +61,7 @@ def the_adapter_times_and_ends_the_librarys_calls(t):
     })
 
 
-@test
-def the_snapshot_loop_has_one_cause_also_when_it_blocks_a_write(t):
+def test_the_snapshot_loop_has_one_cause_also_when_it_blocks_a_write(t):
     scenario = t.scenario("loop.scenario", """
 cluster 3
 option latency 40ms
@@ -92,8 +86,7 @@ await probe ok within 1min
                           "with TrailingLogs=0, PreVoteDisabled=true, "])
 
 
-@test
-def each_server_writes_the_librarys_log_in_simulated_time(t):
+def test_each_server_writes_the_librarys_log_in_simulated_time(t):
     t.scenario("logs.scenario", """
 cluster 3
 elect n1
@@ -111,14 +104,12 @@ restart n1
     check(boots == ["00", "03"], log)
 
 
-@test
-def the_report_has_the_librarys_log(t):
+def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")
 
 
-@test
-def a_go_with_another_runtime_is_named(t):
+def test_a_go_with_another_runtime_is_named(t):
     t.write("bin/go", f'#!/bin/sh\n[ "$2" = GOROOT ] && echo "{t.folder}" || echo go1.99.0\n')
     Path(t.path("bin/go")).chmod(0o755)
     t.write("src/runtime/select.go", "package runtime\n")
@@ -127,6 +118,3 @@ def a_go_with_another_runtime_is_named(t):
     done = subprocess.run([f"{ROOT}/tools/engines", "hashicorp"], env=env, capture_output=True,
                           text=True, check=False)
     check(done.returncode == 1 and "go1.99.0 does not fit" in done.stdout, done)
-
-
-main()

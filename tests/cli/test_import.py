@@ -9,7 +9,7 @@ import textwrap
 from datetime import timedelta
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, check, main, test
+from harness import PROGRAM, ROOT, check
 from invented_logs import (
     OUT,
     START,
@@ -26,15 +26,13 @@ LINES, LEADERS = history(etcd_election)
 DOCS = Path(ROOT, "docs")
 
 
-@test
-def every_consumer_takes_the_recording(t):
+def test_every_consumer_takes_the_recording(t):
     t.wavetank("import", *write_each(t, LINES), "--out", "x.trace.jsonl").expect(0, not_out="\x1b")
     for command in (["check"], ["render"], ["replay", "--step"], ["page"]):
         t.wavetank(*command, "x.trace.jsonl", stdin="q\n").expect(0)
 
 
-@test
-def each_statement_cites_its_line_and_time(t):
+def test_each_statement_cites_its_line_and_time(t):
     out = t.wavetank("import", *write_each(t, LINES)).expect(0).out
     statements = out.split("Who led when\n")[1].split("\n\n")[0].splitlines()
     check(len(statements) >= 3 * len(LEADERS), out)
@@ -43,8 +41,7 @@ def each_statement_cites_its_line_and_time(t):
         check(time in t.lines(name)[int(line) - 1], statement)
 
 
-@test
-def four_lines_say_why_it_waits(t):
+def test_four_lines_say_why_it_waits(t):
     texts = [
         "a became leader at term 4",
         "a stepped down to follower since quorum is not active",
@@ -65,8 +62,7 @@ def four_lines_say_why_it_waits(t):
     check([x["servers_without_leader"] for x in gaps] == [[], ["a"]], gaps)
 
 
-@test
-def a_handover_is_no_timeout(t):
+def test_a_handover_is_no_timeout(t):
     texts = [
         "a became leader at term 4",
         "a sends MsgTimeoutNow to b",
@@ -80,8 +76,7 @@ def a_handover_is_no_timeout(t):
     check('"timer"' not in t.read(OUT), "a timer fires")
 
 
-@test
-def a_leader_in_office_has_its_complaints_listed(t):
+def test_a_leader_in_office_has_its_complaints_listed(t):
     texts = [
         "failed to contact: server-id=b time=1s",
         "failed to contact: server-id=c time=1s",
@@ -94,8 +89,7 @@ def a_leader_in_office_has_its_complaints_listed(t):
     )
 
 
-@test
-def a_night_of_400_elections_fits_a_page_and_one_picture(t):
+def test_a_night_of_400_elections_fits_a_page_and_one_picture(t):
     files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
     out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out
     check(len(out.splitlines()) < 80 and "server s1 led " in out, out)
@@ -104,8 +98,7 @@ def a_night_of_400_elections_fits_a_page_and_one_picture(t):
     check(t.wavetank("import", "--all", *files).out.count("became leader") == 400, "not all")
 
 
-@test
-def a_period_begins_with_the_leader_in_office(t):
+def test_a_period_begins_with_the_leader_in_office(t):
     files = write_each(t, LINES)
     for since, until in [
         ("10:00:07", "10:00:15"),
@@ -118,8 +111,7 @@ def a_period_begins_with_the_leader_in_office(t):
         t.wavetank("import", *files, option, "noon").expect(2, err="noon")
 
 
-@test
-def input_without_a_raft_line_is_refused(t):
+def test_input_without_a_raft_line_is_refused(t):
     for text in (b"", b"GET /draft 200\n=== RUN   TestOther\n", bytes(range(256))):
         t.wavetank("import", t.write("x.log", text)).expect(
             2, err=["no Raft line", "etcd", "hashicorp", "kraft"]
@@ -128,8 +120,7 @@ def input_without_a_raft_line_is_refused(t):
     t.wavetank("import", "missing.log").expect(4, err="cannot read missing.log: No such")
 
 
-@test
-def no_input_is_overwritten(t):
+def test_no_input_is_overwritten(t):
     t.write("first.log", text_of(LINES))
     os.symlink(t.write("input", text_of(LINES)), t.path("link"))
     for out in ("input", "link", "first.log"):
@@ -137,15 +128,13 @@ def no_input_is_overwritten(t):
         check(t.read(out) == text_of(LINES), out)
 
 
-@test
-def an_earlier_recording_is_not_read_as_a_log(t):
+def test_an_earlier_recording_is_not_read_as_a_log(t):
     t.wavetank("import", *write_each(t, LINES), "--out", "earlier").expect(0)
     expect_leaders(imported(t, "."), LEADERS)
     t.wavetank("import", "earlier").expect(2, err="not a log")
 
 
-@test
-def log_text_stays_text(t):
+def test_log_text_stays_text(t):
     t.write(
         "own.format",
         "keywords raft\nmatch raft (?<server>.*) says (?<text>.*)\nleader term=1\nproblem",
@@ -162,8 +151,7 @@ def log_text_stays_text(t):
     check(pictures and "<script" not in "".join(pictures), "markup in a picture")
 
 
-@test
-def a_terminal_shows_progress(t):
+def test_a_terminal_shows_progress(t):
     screen, terminal = pty.openpty()
     with subprocess.Popen(
         [PROGRAM, "import", "-q", "-"],
@@ -179,8 +167,7 @@ def a_terminal_shows_progress(t):
     check(shown.startswith(b"reading the logs") and process.returncode == 0, shown)
 
 
-@test
-def limits_are_named(t):
+def test_limits_are_named(t):
     t.write("long.log", "raft" * 100_000 + "\n" + text_of(LINES))
     t.wavetank("import", "long.log").expect(
         0, out=["1 too long", "32 KiB", "long.log:1.", "term 13"]
@@ -197,21 +184,18 @@ def limits_are_named(t):
     t.wavetank("import", "-", stdin=crowd).expect(2, err="limit of 64 servers")
 
 
-@test
-def odd_long_lines_do_not_end_the_import(t):
+def test_odd_long_lines_do_not_end_the_import(t):
     odd = "raft/ INFO 1 " * 2400 + "\nraft: " + "}" * 15000 + " " * 15000 + "\n"
     expect_leaders(imported(t, t.write("odd.log", odd * 10 + text_of(LINES))), LEADERS)
 
 
-@test
-def a_repeated_complaint_keeps_its_first_and_last_line(t):
+def test_a_repeated_complaint_keeps_its_first_and_last_line(t):
     t.write("a.log", text_of([Line(START, 0, "a no leader at term 3; dropping proposal")] * 500))
     check(imported(t, "a.log")["lines"]["used"] == 500, "not all are counted")
     check(set(re.findall(r"a\.log:(\d+)", t.read(OUT))) == {"1", "500"}, t.read(OUT))
 
 
-@test
-def the_manual_shows_the_example_and_its_report(t):
+def test_the_manual_shows_the_example_and_its_report(t):
     manual = (DOCS / "logs.md").read_text("utf-8")
     example = DOCS / "examples/logs"
     out = (
@@ -228,8 +212,7 @@ def the_manual_shows_the_example_and_its_report(t):
         check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
 
 
-@test
-def the_reference_has_every_fact(_):
+def test_the_reference_has_every_fact():
     header = Path(ROOT, "traces/import/log_format.h").read_text("utf-8")
     reference = (DOCS / "reference/log_formats.md").read_text("utf-8")
     facts = re.findall(r'X\(\w+, "(.*)", "(.*)", "(.*)"\)', header)
@@ -239,8 +222,7 @@ def the_reference_has_every_fact(_):
         check(f"`{form}`" in reference, form)
 
 
-@test
-def mistakes_in_a_format_have_a_position_and_a_hint(t):
+def test_mistakes_in_a_format_have_a_position_and_a_hint(t):
     rows = [
         ("leader", ":1:1: error: 'leader' belongs to no pattern"),
         ("keywords raft ab", ":2:15: error: a keyword needs at least 4"),
@@ -258,8 +240,7 @@ def mistakes_in_a_format_have_a_position_and_a_hint(t):
     t.wavetank("import", "--format", "bad.format", "-").expect(2, err=[text for _, text in rows])
 
 
-@test
-def a_keyword_is_found_at_every_position(t):
+def test_a_keyword_is_found_at_every_position(t):
     t.write("own.format", "keywords raft leads\nmatch (?i)raft|leads\n  leader term=3")
     lines = [
         "." * i + word + "." * k for i in range(20) for k in range(20) for word in ("RaFt", "leads")
@@ -268,8 +249,7 @@ def a_keyword_is_found_at_every_position(t):
     check(counts["used"] == len(lines), counts)
 
 
-@test
-def own_patterns_match_what_pcre2_matches(t):
+def test_own_patterns_match_what_pcre2_matches(t):
     for pattern, line, time in [
         (r"elected|victory", "elected", None),
         (r"victoryx? now{0}(?:abcdefghijk)?", "victory no", None),
@@ -287,8 +267,7 @@ def own_patterns_match_what_pcre2_matches(t):
         check([x["from"]["time"] for x in report["leaderships"]] == [time], f"{pattern}: {report}")
 
 
-@test
-def paths_and_metrics_with_raft_are_not_examined(t):
+def test_paths_and_metrics_with_raft_are_not_examined(t):
     formats = "".join(x.read_text("utf-8") for x in Path(ROOT, "traces/import/formats").iterdir())
     keywords = re.findall(r"(?m)^keywords .*\n", formats)
     t.write("own.format", "".join(keywords) + "match .\n  leader")
@@ -297,15 +276,13 @@ def paths_and_metrics_with_raft_are_not_examined(t):
     check(counts["used"] == 1, counts)
 
 
-@test
-def a_failed_handover_does_not_end_a_leadership(t):
+def test_a_failed_handover_does_not_end_a_leadership(t):
     text = "a became leader at term 4\na sends MsgTimeoutNow to b\n"
     text += "a stepped down to follower since quorum is not active\n"
     t.wavetank("import", "-", stdin=text).expect(0, out="a lost its quorum", not_out="handed")
 
 
-@test
-def a_short_paste_names_the_servers_to_look_at(t):
+def test_a_short_paste_names_the_servers_to_look_at(t):
     text = "raft.node: a lost leader b at term 4\na became candidate at term 5\n"
     text += "a [logterm: 4, index: 9] sent MsgVote request to c at term 5\n"
     t.wavetank("import", "-", stdin=text).expect(
@@ -315,8 +292,7 @@ def a_short_paste_names_the_servers_to_look_at(t):
     t.wavetank("import", "-", stdin=text).expect(0, out="cannot reach b: no route")
 
 
-@test
-def a_quiet_period_has_its_leader(t):
+def test_a_quiet_period_has_its_leader(t):
     files = write_each(t, LINES)
     period = ["--since", "10:00:07", "--until", "10:00:08"]
     expect_leaders(imported(t, *files, *period), LEADERS[1:2])
@@ -327,8 +303,7 @@ def a_quiet_period_has_its_leader(t):
     t.wavetank("import", *files, "--since", "2025-02-29").expect(2, err="not a time")
 
 
-@test
-def a_period_invents_no_leader_and_no_silence(t):
+def test_a_period_invents_no_leader_and_no_silence(t):
     t.write("all.log", "".join(f"10:0{i}:00 a{i} became leader at term {i}\n" for i in (1, 3, 5)))
     t.wavetank("import", "all.log", "--since", "10:02", "--until", "10:04").expect(
         0, out=["cited with the time of --since", "Raft since this line", "line before --until"]
@@ -337,6 +312,3 @@ def a_period_invents_no_leader_and_no_silence(t):
     text = "10:00:04 raft: rejecting vote request since we have a leader: from=c leader=a\n"
     report = imported(t, "a.log", t.write("b.log", text), "--since", "10:00:03")
     check(not report["leaderships"], report)
-
-
-main()

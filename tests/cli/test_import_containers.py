@@ -13,7 +13,7 @@ import subprocess
 import tarfile
 import zipfile
 
-from harness import PROGRAM, check, main, test
+from harness import PROGRAM, check
 from invented_logs import etcd_election, expect_leaders, history, imported, text_of
 
 LINES, LEADERS = history(etcd_election)
@@ -68,8 +68,7 @@ def expect_all(report, case):
     check(not report["warnings"], f"{case}: {report['warnings']}")
 
 
-@test
-def plain_and_gzipped_logs_can_be_joined_in_any_order(t):
+def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
     pack = gzip.compress
     for case, joined in {
         "text, gzip": NEW + pack(OLD),
@@ -87,22 +86,19 @@ def plain_and_gzipped_logs_can_be_joined_in_any_order(t):
         expect_all(from_shell(t, 'cat all | "$0" import --json -'), f"{case}, piped")
 
 
-@test
-def a_signature_is_found_across_the_end_of_a_buffer(t):
+def test_a_signature_is_found_across_the_end_of_a_buffer(t):
     for before in range(BUFFER_BYTES - 16, BUFFER_BYTES + 2):
         text = (NEW + NOISE * 3000)[: before - 1] + b"\n"
         expect_all(imported(t, t.write("all", text + gzip.compress(OLD))), before)
         t.wavetank("import", t.write("all", text + FOREIGN["bzip2"])).expect(2, err="bzip2 -d")
 
 
-@test
-def a_pipe_may_deliver_one_byte_at_a_time(t):
+def test_a_pipe_may_deliver_one_byte_at_a_time(t):
     t.write("all", NEW + gzip.compress(OLD) + NOISE)
     expect_all(from_shell(t, 'dd bs=1 if=all | "$0" import --json -'), "dd")
 
 
-@test
-def text_after_a_damaged_member_is_read(t):
+def test_text_after_a_damaged_member_is_read(t):
     packed = bytearray(gzip.compress(OLD))
     packed[-6] ^= 1  # in the checksum
     report = imported(t, t.write("all", bytes(packed) + NOISE + NEW))
@@ -110,8 +106,7 @@ def text_after_a_damaged_member_is_read(t):
     check(any("all is a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
 
 
-@test
-def another_compression_is_refused_wherever_it_begins(t):
+def test_another_compression_is_refused_wherever_it_begins(t):
     line = NEW.count(b"\n") + 1
     for name, packed in {**FOREIGN, "gzip": gzip.compress(OLD)}.items():
         cases = [(gzip.compress(NEW + packed), f"all:{line}: ")]
@@ -126,8 +121,7 @@ def another_compression_is_refused_wherever_it_begins(t):
             t.wavetank("import", t.write("all", joined)).expect(2, err=[place, name, "unpack it"])
 
 
-@test
-def another_compression_in_a_folder_is_a_warning(t):
+def test_another_compression_in_a_folder_is_a_warning(t):
     alone = imported(t, t.write("logs/new.log", NEW))
     for name, packed in FOREIGN.items():
         t.write("logs/old.log.1", packed)
@@ -137,8 +131,7 @@ def another_compression_in_a_folder_is_a_warning(t):
         check("logs/old.log.1: " in warning and name in warning and "left out" in warning, warning)
 
 
-@test
-def other_content_that_is_not_text_is_named_with_its_line(t):
+def test_other_content_that_is_not_text_is_named_with_its_line(t):
     line = TEXT.count(b"\n") + 1
     for content, data in {
         "binary data": b"\x02\xc3" + random.Random(1).randbytes(4000),
@@ -151,8 +144,7 @@ def other_content_that_is_not_text_is_named_with_its_line(t):
         check(warning.startswith(f"all:{line} has {content}."), warning)
 
 
-@test
-def text_that_resembles_binary_data_gets_no_warning(t):
+def test_text_that_resembles_binary_data_gets_no_warning(t):
     for case in (bytes(3000), "größe".encode("latin-1") + b"\xfe", b"\x1f a \x01 b", b"BZh9"):
         expect_all(imported(t, t.write("all", OLD + case + b"\n" + NEW)), case[:9])
 
@@ -167,8 +159,7 @@ def add_irregular_files(t, folder, ending):
     return [f"{folder}/{name}{ending} is {kind}, and is left out" for name, kind in kinds.items()]
 
 
-@test
-def what_is_no_file_in_a_folder_of_logs_is_a_warning(t):
+def test_what_is_no_file_in_a_folder_of_logs_is_a_warning(t):
     t.write("logs/all.log", TEXT)
     expected = add_irregular_files(t, "logs", ".log")
     for name, target in (("gone", "nowhere"), ("loop", "loop")):
@@ -180,8 +171,7 @@ def what_is_no_file_in_a_folder_of_logs_is_a_warning(t):
     t.wavetank("import", "logs/gone").expect(4, err="cannot read logs/gone")
 
 
-@test
-def a_pipe_that_is_named_is_read(t):
+def test_a_pipe_that_is_named_is_read(t):
     t.write("old", OLD)
     t.write("logs/new.log", NEW)
     expect_all(from_shell(t, '"$0" import --json logs <(gzip <old)'), "process substitution")
@@ -190,8 +180,7 @@ def a_pipe_that_is_named_is_read(t):
     expect_all(from_shell(t, command), "also in a folder")
 
 
-@test
-def no_subcommand_waits_for_a_pipe_in_a_folder(t):
+def test_no_subcommand_waits_for_a_pipe_in_a_folder(t):
     t.scenario("cases/a.scenario", "cluster 3\nelect n1\n")
     t.wavetank("run", "cases").expect(0)
     scenarios = add_irregular_files(t, "cases", ".scenario")
@@ -210,6 +199,3 @@ def no_subcommand_waits_for_a_pipe_in_a_folder(t):
     t.wavetank("fuzz", "--seeds", "1..1", "--shard", "1/1", "--found", "shard").expect(0)
     records = add_irregular_files(t, "shard", ".json")
     t.wavetank("fuzz", "--merge", "shard").expect(0, err=records)
-
-
-main()

@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from harness import check, main, test
+from harness import check
 from invented_logs import (
     ADDRESSES,
     IDS,
@@ -40,15 +40,13 @@ def configuration(*servers):
     return f'initial configuration: index=1 servers="[{voters}]"'
 
 
-@test
-def two_leaders_of_a_term_are_a_violation_for_check_only(t):
+def test_two_leaders_of_a_term_are_a_violation_for_check_only(t):
     log(t, "all.log", "a became leader at term 5", "b became leader at term 5")
     t.wavetank("import", "all.log").expect(0, out=["conflict (all.log:1, ", "and all.log:2, "])
     t.wavetank("check", OUT).expect(1, err=["Election Safety", "all.log:2"], not_err="indirect")
 
 
-@test
-def a_third_servers_report_is_indirect(t):
+def test_a_third_servers_report_is_indirect(t):
     log(
         t,
         "c.log",
@@ -59,8 +57,7 @@ def a_third_servers_report_is_indirect(t):
     t.wavetank("check", OUT).expect(1, err=["Election Safety", "indirect: reported by c"])
 
 
-@test
-def an_id_and_an_address_are_no_double_vote(t):
+def test_an_id_and_an_address_are_no_double_vote(t):
     own = ["--format", t.write("own.format", OWN)]
     votes = ["c votes for a in 5.", "c votes for 10.0.0.1:80 in 5."]
     warnings = imported(t, *own, log(t, "c.log", *votes))["warnings"]
@@ -75,8 +72,7 @@ def an_id_and_an_address_are_no_double_vote(t):
     imported(t, *own, log(t, "c.log", *votes, "b listens on 10.0.0.1:80"), verdict=1)
 
 
-@test
-def a_shared_address_does_not_join_servers(t):
+def test_a_shared_address_does_not_join_servers(t):
     lines, leaders = history(hashicorp_election)
     lines = [Line(START, i, f"Node ID: '{IDS[i]}'") for i in range(3)] + lines
     for shared in ("127.0.0.1:8201", "[::]:8201"):
@@ -87,8 +83,7 @@ def a_shared_address_does_not_join_servers(t):
         expect_leaders(imported(t, *write_each(t, same)), leaders, shared)
 
 
-@test
-def a_restart_may_change_the_address(t):
+def test_a_restart_may_change_the_address(t):
     log(
         t,
         "pod.log",
@@ -100,15 +95,13 @@ def a_restart_may_change_the_address(t):
     check([s["aliases"] for s in report["servers"]] == [ADDRESSES[2:], ADDRESSES[:2]], report)
 
 
-@test
-def a_server_is_the_voter_that_it_does_not_call(t):
+def test_a_server_is_the_voter_that_it_does_not_call(t):
     calls = [f"failed to contact: server-id={x} time=1s" for x in IDS[1:]]
     log(t, "x.log", configuration(*zip(IDS, ADDRESSES)), "election won: term=4 tally=2", *calls)
     expect_leaders(imported(t, "x.log"), [(0, 4)])
 
 
-@test
-def mixed_lines_without_a_server_are_left_out(t):
+def test_mixed_lines_without_a_server_are_left_out(t):
     lines, leaders = history(hashicorp_election)
     report = imported(t, t.write("all.log", text_of(lines)))
     expect_leaders(report, leaders)
@@ -121,15 +114,13 @@ def mixed_lines_without_a_server_are_left_out(t):
     )
 
 
-@test
-def an_extract_is_not_a_second_leader(t):
+def test_an_extract_is_not_a_second_leader(t):
     won = "election won: term=4 tally=2"
     files = [log(t, "s1.log", won, hashicorp_state(0, "leader")), log(t, "extract.log", won)]
     expect_leaders(imported(t, *files), [(0, 4)])
 
 
-@test
-def a_stale_report_does_not_revive_a_leader(t):
+def test_a_stale_report_does_not_revive_a_leader(t):
     lines, leaders = history(hashicorp_election, terms=2)
     (old, _), (new, _) = leaders
     stale = "rejecting vote request since we have a leader: "
@@ -138,8 +129,7 @@ def a_stale_report_does_not_revive_a_leader(t):
     expect_leaders(imported(t, *write_each(t, lines)), leaders)
 
 
-@test
-def a_term_may_fall_only_with_a_restart(t):
+def test_a_term_may_fall_only_with_a_restart(t):
     lines = ["a became candidate at term 7", "a became follower at term 6"]
     imported(t, log(t, "a.log", *lines), verdict=1)
     warnings = imported(t, log(t, "a.log", *lines, start("a", 6)))["warnings"]
@@ -147,15 +137,13 @@ def a_term_may_fall_only_with_a_restart(t):
     imported(t, log(t, "a.log", "=== RUN   TestSetsTerm", *lines))
 
 
-@test
-def a_new_process_may_have_lost_its_last_term(t):
+def test_a_new_process_may_have_lost_its_last_term(t):
     text = "Mar  1 10:00:01 box etcd[7]: a became candidate at term 7\n"
     text += "Mar  1 10:00:09 box etcd[8]: a became follower at term 6\n"
     check("not judged" in imported(t, "-", stdin=text)["warnings"][0], "no warning")
 
 
-@test
-def a_cluster_that_is_made_again_is_judged_separately(t):
+def test_a_cluster_that_is_made_again_is_judged_separately(t):
     lines, leaders = [], []
     for seed in (1, 5):
         now = START + timedelta(hours=seed)
@@ -167,8 +155,7 @@ def a_cluster_that_is_made_again_is_judged_separately(t):
     check("without their data" in report["warnings"][0], report)
 
 
-@test
-def a_first_start_with_a_late_clock_begins_no_cluster(t):
+def test_a_first_start_with_a_late_clock_begins_no_cluster(t):
     lines, leaders = history(etcd_election)
     for i, name in enumerate(IDS):
         texts = [f"starting member {name} in cluster c1", start(name, 0, "")]
@@ -177,8 +164,7 @@ def a_first_start_with_a_late_clock_begins_no_cluster(t):
     expect_leaders(imported(t, *write_each(t, lines)), leaders)
 
 
-@test
-def unconnected_clusters_are_judged_separately(t):
+def test_unconnected_clusters_are_judged_separately(t):
     log(t, "a.log", start("a", 4), "a became leader at term 5")
     report = imported(
         t, "a.log", log(t, "d.log", start("d", 4, "d,e,f"), "d became leader at term 5")
@@ -189,13 +175,9 @@ def unconnected_clusters_are_judged_separately(t):
     )
 
 
-@test
-def a_term_that_is_not_logged_stays_unknown(t):
+def test_a_term_that_is_not_logged_stays_unknown(t):
     campaign = hashicorp_state(0, "candidate") + " term=5"
     log(t, "s1.log.1", campaign)
     log(t, "s1.log", hashicorp_state(0, "leader"), second=3600)
     log(t, "s2.log", "election won: term=5 tally=2", hashicorp_state(1, "leader"), second=1)
     expect_leaders(imported(t, "s1.log", "s1.log.1", "s2.log"), [(1, 5), (0, None)])
-
-
-main()

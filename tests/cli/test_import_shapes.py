@@ -5,7 +5,7 @@ import os
 import random
 from datetime import timedelta, timezone
 
-from harness import check, main, test
+from harness import check
 from invented_logs import (
     IDS,
     OUT,
@@ -29,8 +29,7 @@ LINES, LEADERS = history(etcd_election)
 NOISE = "2025-03-01T10:00:00.000Z [INFO]  http: GET /drafts/😀 200\n"
 
 
-@test
-def every_prefix_tells_the_servers_apart(t):
+def test_every_prefix_tells_the_servers_apart(t):
     lines, leaders = history(hashicorp_election)
     for name, style in PREFIXED.items():
         report = imported(t, t.write("all.log", text_of(lines, style)))
@@ -38,8 +37,7 @@ def every_prefix_tells_the_servers_apart(t):
         check(report["lines"]["used"] == len(lines) and not report["warnings"], f"{name}: {report}")
 
 
-@test
-def every_wrapping_and_stamp_is_read(t):
+def test_every_wrapping_and_stamp_is_read(t):
     for name, style in UNPREFIXED.items():
         report = imported(t, *write_each(t, LINES, style))
         expect_leaders(report, LEADERS, name)
@@ -47,8 +45,7 @@ def every_wrapping_and_stamp_is_read(t):
         check(time is None if name == "no time" else "10:00:05" in time, f"{name}: {time}")
 
 
-@test
-def encodings_and_line_ends_keep_the_line_numbers(t):
+def test_encodings_and_line_ends_keep_the_line_numbers(t):
     text = NOISE * 2400 + text_of(LINES)
     expected = imported(t, t.write("all.log", text))
     for encoding, end in [
@@ -61,8 +58,7 @@ def encodings_and_line_ends_keep_the_line_numbers(t):
         check(imported(t, "all.log") == expected, f"{encoding} {end!r}")
 
 
-@test
-def standard_input_and_folders_are_read(t):
+def test_standard_input_and_folders_are_read(t):
     report = imported(t, "-", stdin=text_of(LINES))
     expect_leaders(report, LEADERS)
     check(report["leaderships"][0]["from"]["source"].startswith("stdin:"), report)
@@ -72,8 +68,7 @@ def standard_input_and_folders_are_read(t):
     check([s["name"] for s in report["servers"]] == ["node0", "node1", "node2"], report)
 
 
-@test
-def repeated_lines_give_no_further_events(t):
+def test_repeated_lines_give_no_further_events(t):
     imported(t, t.write("all.log", text_of(LINES)))
     events = len(t.lines(OUT))
     t.write("twice.log", text_of(LINES + LINES[10:]))
@@ -82,8 +77,7 @@ def repeated_lines_give_no_further_events(t):
     check(len(t.lines(OUT)) == events, "events are repeated")
 
 
-@test
-def a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
+def test_a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
     packed = gzip.compress(text_of(LINES).encode(), compresslevel=0)
     report = imported(t, t.write("all.gz", packed[: packed.index(b"leader at term 12") + 16]))
     expect_leaders(report, LEADERS[:4])
@@ -91,8 +85,7 @@ def a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
     t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd..")).expect(2, err="zstd -d")
 
 
-@test
-def a_cut_line_invents_no_server_and_no_term(t):
+def test_a_cut_line_invents_no_server_and_no_term(t):
     text = text_of(LINES)
     head = text[: text.index("candidate at term 12") + 19]
     tail = text[text.index(" became leader at term 8") - 5 :]
@@ -104,22 +97,19 @@ def a_cut_line_invents_no_server_and_no_term(t):
     expect_leaders(imported(t, t.write("pasted.log", whole)), LEADERS[:5])
 
 
-@test
-def a_paste_may_end_with_a_repeated_pre_vote(t):
+def test_a_paste_may_end_with_a_repeated_pre_vote(t):
     begins = "INFO a became pre-candidate at term 3"
     asks = "INFO a [logterm: 3, index: 9] sent MsgPreVote request to b at term 3"
     report = imported(t, "-", stdin=f"{begins}\n{asks}\n{begins}")
     check(report["lines"]["used"] == 3, report)
 
 
-@test
-def the_newest_line_may_come_first(t):
+def test_the_newest_line_may_come_first(t):
     for style in (plain, journald):
         expect_leaders(imported(t, t.write("all.log", text_of(LINES[::-1], style))), LEADERS)
 
 
-@test
-def files_may_be_joined_with_cat_or_tail(t):
+def test_files_may_be_joined_with_cat_or_tail(t):
     lines, leaders = history(hashicorp_election)
     for heading in ("", "==> s{}.log <==\n", "Node name: 's{}'\n"):
         text = "".join(heading.format(i) + text_of(of_server(lines, i)) for i in range(3))
@@ -128,8 +118,7 @@ def files_may_be_joined_with_cat_or_tail(t):
         check(not report["warnings"], report)
 
 
-@test
-def zones_are_converted_or_found(t):
+def test_zones_are_converted_or_found(t):
     east = timezone(timedelta(hours=5, minutes=30))
     lines = [x._replace(time=x.time.astimezone(east)) if x.server == 1 else x for x in LINES]
     for style, shift in ((plain, 0), (whole_seconds, -19800 * 10**6)):
@@ -140,16 +129,14 @@ def zones_are_converted_or_found(t):
     check(first["wall_us"] == START.timestamp() * 10**6, first)
 
 
-@test
-def reports_without_a_term_show_the_skew(t):
+def test_reports_without_a_term_show_the_skew(t):
     lines, _ = history(hashicorp_election, terms=9, pauses=(20, 33, 71))
     lines = [x._replace(time=x.time - timedelta(minutes=10 * (x.server == 1))) for x in lines]
     shifts = [s["clock_shift_us"] for s in imported(t, *write_each(t, lines))["servers"]]
     check([round(x / 10**6) for x in shifts] == [0, 600, 0], shifts)
 
 
-@test
-def a_missing_year_is_not_invented(t):
+def test_a_missing_year_is_not_invented(t):
     for month, day, year, last in [
         (12, 31, 2023, "2024-01-01"),
         (2, 28, 2023, "2023-03-01"),
@@ -165,8 +152,7 @@ def a_missing_year_is_not_invented(t):
         check(report["leaderships"][-1]["from"]["time"].startswith(last), report)
 
 
-@test
-def a_clock_may_be_set_back(t):
+def test_a_clock_may_be_set_back(t):
     step = LINES[len(LINES) // 2].time
     for servers in ({1}, {0, 1, 2}):
         lines = [
@@ -176,8 +162,7 @@ def a_clock_may_be_set_back(t):
         expect_leaders(imported(t, *write_each(t, lines)), LEADERS, servers)
 
 
-@test
-def one_log_shows_the_other_leaders_indirectly(t):
+def test_one_log_shows_the_other_leaders_indirectly(t):
     report = imported(t, write_each(t, LINES)[0])
     expect_leaders(report, LEADERS)
     check(all(x["indirect"] == (x["server"] != IDS[0]) for x in report["leaderships"]), report)
@@ -199,8 +184,7 @@ def scatter(t, rng, lines):
     return name, files
 
 
-@test
-def leaders_and_split_brains_survive_any_shape(t):
+def test_leaders_and_split_brains_survive_any_shape(t):
     for seed in range(int(os.environ.get("IMPORT_SEEDS", "30"))):
         rng = random.Random(seed)
         election = rng.choice([etcd_election, hashicorp_election])
@@ -219,13 +203,9 @@ def leaders_and_split_brains_survive_any_shape(t):
             t.wavetank("check", OUT).expect(1, err=f"became leader of term {term}")
 
 
-@test
-def a_copy_without_stamps_is_left_out(t):
+def test_a_copy_without_stamps_is_left_out(t):
     expected = imported(t, t.write("all.log", text_of(LINES)))
     report = imported(t, t.write("copy.log", text_of(LINES, UNPREFIXED["no time"])), "all.log")
     check(report["leaderships"] == expected["leaderships"], report)
     check(report["lines"]["used"] == len(LINES), report)
     check("copy.log has no time stamps" in report["warnings"][0], report)
-
-
-main()

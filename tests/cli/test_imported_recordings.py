@@ -3,7 +3,7 @@ import os
 import re
 import xml.etree.ElementTree as ET
 
-from harness import check, main, test
+from harness import check
 from recorded import jsonl, lines_of, message, picture_words
 
 EVENING_US = 1766613600 * 10**6  # 2025-12-24 22:00:00 UTC
@@ -40,8 +40,7 @@ TWO_LEADERS = becomes("a", "leader", 5) + becomes("b", "leader", 5)
 CAMPAIGNS = [event for term in (6, 7, 8) for event in becomes("c", "candidate", term)]
 
 
-@test
-def a_third_servers_report_is_an_indirect_violation_in_every_output(t):
+def test_a_third_servers_report_is_an_indirect_violation_in_every_output(t):
     path = logged(t, TWO_REPORTS, logs="c")
     fact = "b became leader of term 5 (indirect: reported by c)"
     t.wavetank("check", path).expect(1, err=[
@@ -51,21 +50,18 @@ def a_third_servers_report_is_an_indirect_violation_in_every_output(t):
     check("Election Safety (indirect)" in timeline(t, path), "nor does the timeline")
 
 
-@test
-def the_servers_own_lines_make_it_direct(t):
+def test_the_servers_own_lines_make_it_direct(t):
     t.wavetank("check", logged(t, TWO_REPORTS + TWO_LEADERS)).expect(
         1, err=["a.log:4", "b.log:6"], not_err="indirect")
 
 
-@test
-def two_leaders_are_found_a_thousand_terms_apart(t):
+def test_two_leaders_are_found_a_thousand_terms_apart(t):
     between = [event for term in range(6, 1006) for event in becomes("c", "leader", term)]
     t.wavetank("check", logged(t, TWO_LEADERS[:2] + between + TWO_LEADERS[2:])).expect(
         1, err="b became leader of term 5")
 
 
-@test
-def gaps_in_logs_are_no_violation(t):
+def test_gaps_in_logs_are_no_violation(t):
     first = becomes("a", "leader", 5)
     for events in (
             first + first + observes("b", "leader", peer="a", term=5),
@@ -82,8 +78,7 @@ def gaps_in_logs_are_no_violation(t):
             0, out="not judged: Leader Append-Only, Log Matching")
 
 
-@test
-def a_vote_binds_after_a_restart_only_if_it_arrived(t):
+def test_a_vote_binds_after_a_restart_only_if_it_arrived(t):
     first, second = votes("c", "a", 5), votes("c", "b", 5)
     arrived = message(1, "c", "a", "RequestVoteReply", term=5, granted="yes")
     t.wavetank("check", logged(t, first + second)).expect(1, err="c voted for b in term 5")
@@ -95,14 +90,12 @@ def a_vote_binds_after_a_restart_only_if_it_arrived(t):
         1, err=["monotonic term", "c restarted in term 4"])
 
 
-@test
-def the_term_of_a_running_server_must_not_fall(t):
+def test_the_term_of_a_running_server_must_not_fall(t):
     events = becomes("a", "follower", 5) + becomes("a", "follower", 4)
     t.wavetank("check", logged(t, events)).expect(1, err="a is in term 4")
 
 
-@test
-def a_leader_whose_log_just_ends_is_lost(t):
+def test_a_leader_whose_log_just_ends_is_lost(t):
     events = (becomes("a", "leader", 5) + [("b", "crash", {})] + CAMPAIGNS
               + observes("c", "unreachable", "cannot reach a: timeout", peer="a")
               + observes("c", "unreachable", "cannot reach a", peer="a"))
@@ -112,28 +105,24 @@ def a_leader_whose_log_just_ends_is_lost(t):
         "c: cannot reach a: timeout (c.log:10"])
 
 
-@test
-def a_message_of_unknown_term_leaves_its_senders_term_known(t):
+def test_a_message_of_unknown_term_leaves_its_senders_term_known(t):
     events = (becomes("a", "candidate", 5) + message(1, "a", "b", "PreVote", term_known="no")
               + [("a", "role", {"to": "leader"})] + becomes("b", "follower", 6)
               + becomes("c", "candidate", 6))
     t.wavetank("check", logged(t, events)).expect(0, out="no leader after a")
 
 
-@test
-def a_reported_leader_that_campaigns_leads_no_more(t):
+def test_a_reported_leader_that_campaigns_leads_no_more(t):
     events = observes("b", "leader", peer="c") + CAMPAIGNS
     t.wavetank("check", logged(t, events)).expect(0, out="no leader after c")
 
 
-@test
-def one_isolated_follower_does_not_end_a_leadership(t):
+def test_one_isolated_follower_does_not_end_a_leadership(t):
     events = becomes("a", "leader", 5) + CAMPAIGNS + observes("a", "unreachable", peer="c")
     t.wavetank("check", logged(t, events)).expect(0, not_out="Why it waits")
 
 
-@test
-def one_log_does_not_give_a_quorum_or_a_cause(t):
+def test_one_log_does_not_give_a_quorum_or_a_cause(t):
     events = (observes("c", "unreachable", "solved", peer="a")
               + observes("c", "reachable", peer="a") + CAMPAIGNS)
     t.wavetank("check", logged(t, events, logs="c", date="no_year", zone="unknown")).expect(
@@ -142,8 +131,7 @@ def one_log_does_not_give_a_quorum_or_a_cause(t):
         not_out=["quorum", "solved", "logged none"])
 
 
-@test
-def what_may_have_changed_silently_is_unknown(t):
+def test_what_may_have_changed_silently_is_unknown(t):
     events = ([("c", "restart", {"state": {"term": 5, "last": "9@5", "commit": 9}})]
               + becomes("a", "leader", 5, witness="c") + becomes("c", "candidate", 6)
               + message(1, "c", "a", "RequestVote")[:1])
@@ -164,8 +152,7 @@ def timeline(t, path):
     return "|".join(ET.parse(files[0]).getroot().itertext())
 
 
-@test
-def a_night_is_one_timeline_with_a_wall_clock(t):
+def test_a_night_is_one_timeline_with_a_wall_clock(t):
     events = [event for term in range(1, 401) for role in ("candidate", "leader", "follower")
               for event in becomes("abc"[term % 3], role, term)]
     words = timeline(t, logged(t, events, seconds=12))
@@ -173,8 +160,7 @@ def a_night_is_one_timeline_with_a_wall_clock(t):
         check(part in words, f"{part} is missing")
 
 
-@test
-def the_text_of_a_log_stays_text(t):
+def test_the_text_of_a_log_stays_text(t):
     odd = "</script><b>&\x1b[2J\u202e"
     path = logged(t, CAMPAIGNS + observes("c", "problem", odd, quote=odd))
     for command in (["check", path], ["replay", path, "--at", "7"]):
@@ -186,10 +172,6 @@ def the_text_of_a_log_stays_text(t):
     check("</script><b>" not in page, "the page has the text as markup")
 
 
-@test
-def another_recordings_message_may_have_fields_of_the_same_names(t):
+def test_another_recordings_message_may_have_fields_of_the_same_names(t):
     t.write("x.trace.jsonl", jsonl(lines_of(message(1, "a", "b", "Ping", witness=7, quote="q"))))
     t.wavetank("replay", "x.trace.jsonl", "--at", "1").expect(0, out=["witness 7", "quote"])
-
-
-main()

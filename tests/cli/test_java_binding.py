@@ -4,8 +4,9 @@ import re
 import shutil
 from pathlib import Path
 
+import pytest
 from binding_checks import NOT_APPLICABLE, causes, command, edit, expect_unsafe
-from harness import ROOT, Skipped, check, main, test
+from harness import ROOT, check
 
 JUNIT = "/usr/share/java/junit4.jar"
 QUICK_START = ("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
@@ -16,14 +17,13 @@ RUN_JUNIT = ("java", *QUICK_START, "-Djava.io.tmpdir=..", "-cp", f"classes:{JUNI
 
 def new(t, with_junit=False):
     if not shutil.which("javac"):
-        raise Skipped("javac is not installed")
+        pytest.skip("javac is not installed")
     if with_junit and not Path(JUNIT).exists():
-        raise Skipped("junit4 is not installed")
+        pytest.skip("junit4 is not installed")
     t.wavetank("new", "--engine", "java", "mine").expect(0)
 
 
-@test
-def the_packages_own_tests_pass_and_junit_runs_scenarios(t):
+def test_the_packages_own_tests_pass_and_junit_runs_scenarios(t):
     new(t, with_junit=True)
     own = sorted(Path(ROOT, "sim/engines/sdk/java/src/test/java/wavetank").glob("*Test.java"))
     command(t, *JAVAC, "-cp", f".:{JUNIT}", "test/EngineTest.java", *map(str, own))
@@ -36,8 +36,7 @@ def the_packages_own_tests_pass_and_junit_runs_scenarios(t):
         check(text in printed, printed)
 
 
-@test
-def each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):
+def test_each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):
     """A property selects the broken line, so that one compilation serves all."""
     new(t)
     edit(t, "mine/tinyraft/Raft.java", "long index = applied + 1;",
@@ -56,6 +55,3 @@ def each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):
         expect_unsafe(t, f"{java} -D{fault}=true Main", fault)
     t.wavetank("run", "--no-trace", "--engine", f"{java} -Dthread=true Main", "snapshots.scenario"
                ).expect(1, out=["a thread failed: java.lang.NumberFormatException", "(Main.java:"])
-
-
-main()

@@ -2,7 +2,7 @@
 import subprocess
 import sys
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 FROZEN = '{"kind":"a","n":1,"list":[{"id":1,"tags":["x"]}],"end":null}\n{"kind":"b","ok":true}\n'
 ALLOWED = {
@@ -30,24 +30,18 @@ def compare(t, output, keys=("kind", "id")):
                           input=output, capture_output=True, text=True, check=False)
 
 
-@test
-def additions_and_other_values_are_allowed(t):
+def test_additions_and_other_values_are_allowed(t):
     for name, change in ALLOWED.items():
         done = compare(t, FROZEN.replace(*change))
         check(done.returncode == 0, f"{name}: {done.stderr}")
 
 
-@test
-def each_break_is_named(t):
+def test_each_break_is_named(t):
     for message, change in BROKEN.items():
         done = compare(t, FROZEN.replace(*change))
         check(done.returncode == 1 and message in done.stderr, f"{message}: {done.stderr}")
 
 
-@test
-def a_misspelled_key_is_an_error(t):
+def test_a_misspelled_key_is_an_error(t):
     done = compare(t, FROZEN, ["knid"])
     check(done.returncode == 1 and "no key knid" in done.stderr, done.stderr)
-
-
-main()

@@ -5,7 +5,10 @@ import json
 import os
 import re
 
-from harness import ROOT, check, main, test
+import pytest
+from harness import ROOT, check
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 SCENARIOS = os.path.join(ROOT, "scenarios")
 
@@ -25,8 +28,7 @@ def without_violation(text):
                                       for e in [lines[0]] + events)
 
 
-@test
-def a_trace_is_judged_as_its_run_was(t):
+def test_a_trace_is_judged_as_its_run_was(t):
     t.wavetank("run", SCENARIOS, "--quiet", "--out", "out").expect(0)
     expected = {}
     for folder, _, names in os.walk(os.path.join(t.folder, "out/json")):
@@ -46,8 +48,7 @@ def a_trace_is_judged_as_its_run_was(t):
                               if found.get(n) != i})
 
 
-@test
-def a_violation_that_the_scenario_expects_is_no_mistake(t):
+def test_a_violation_that_the_scenario_expects_is_no_mistake(t):
     t.wavetank("run", os.path.join(SCENARIOS, "bugs/vote_twice.scenario")).expect(0)
     t.wavetank("check", "out").expect(
         0, out="Election Safety is violated, as its scenario expects")
@@ -73,8 +74,7 @@ def recording(t, *changes, without=()):
     return t.wavetank("check", "x.trace.jsonl")
 
 
-@test
-def a_recording_is_judged_by_what_it_tells(t):
+def test_a_recording_is_judged_by_what_it_tells(t):
     recording(t).expect(0, out=["not judged: equal state, because `apply.hashes` is missing",
                                 "judged by the logs: what is on disks, because `disk` is missing"],
                         not_out="not judged: Election Safety")
@@ -91,8 +91,7 @@ def a_recording_is_judged_by_what_it_tells(t):
         1, err=["acknowledged is violated", "wavetank replay --step x.trace.jsonl, then f"])
 
 
-@test
-def what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
+def test_what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
     """c leads in a's term; its events behind that keep their causes."""
     recording(t, ('"to":"leader"}\n{"seq":12', '"to":"leader"}\n'
                   '{"seq":12,"kind":"term","node":"c","to":1}\n'
@@ -108,8 +107,7 @@ def what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
     t.wavetank("replay", "--at", "14", "x.trace.jsonl").expect(0, out="These two contradict")
 
 
-@test
-def what_a_recording_lacks_is_said_and_not_guessed(t):
+def test_what_a_recording_lacks_is_said_and_not_guessed(t):
     recording(t, without=["term"]).expect(
         0, out=["not judged: Election Safety, ", "because `term` is missing"])
     r = recording(t, without=["append"]).expect(
@@ -122,8 +120,7 @@ def what_a_recording_lacks_is_said_and_not_guessed(t):
     t.wavetank("check", "x.jsonl").expect(2, err=["x.jsonl:2:", "'seq' is missing"])
 
 
-@test
-def a_recording_says_from_when_on_members_count(t):
+def test_a_recording_says_from_when_on_members_count(t):
     """a leads a, b and c, and adds d: are two of them a majority still?"""
     def both(index, entry):
         return [{"kind": "append", "node": n, "entries": [f"{index}@1 {entry}"]} for n in "ab"]
@@ -151,8 +148,7 @@ def a_recording_says_from_when_on_members_count(t):
         2, err=["'members_count' cannot be 'later'", "known are appended durable applied"])
 
 
-@test
-def logs_that_are_older_than_the_recording_are_not_judged(t):
+def test_logs_that_are_older_than_the_recording_are_not_judged(t):
     first = '{"seq":1,"at_us":150000,"kind":"term","node":"a","to":1}'
     recording(t, (first, '{"seq":1,"kind":"append","node":"c","entries":["7@1 noop"]}\n' + first)
               ).expect(0, out=["Committed stays", "because `append` is missing",
@@ -160,8 +156,7 @@ def logs_that_are_older_than_the_recording_are_not_judged(t):
                        not_out="not judged: Election Safety")
 
 
-@test
-def every_crash_and_every_leader_of_a_recording_is_drawn(t):
+def test_every_crash_and_every_leader_of_a_recording_is_drawn(t):
     """However often they come, and whatever repeats itself between them."""
     events = [("role", "a", {"to": "leader"})]
     for n in range(1, 301):
@@ -183,8 +178,7 @@ def every_crash_and_every_leader_of_a_recording_is_drawn(t):
     check("times more" in picture, "nothing is folded")
 
 
-@test
-def a_recording_is_drawn_and_looked_at(t):
+def test_a_recording_is_drawn_and_looked_at(t):
     t.wavetank("replay", "--at", "21", EXAMPLE).expect(0, out="a     leader")
     t.wavetank("replay", EXAMPLE).expect(2, err="holds no scenario")
     t.wavetank("render", "--svg", "--plantuml", "--out", "out", EXAMPLE).expect(
@@ -194,8 +188,7 @@ def a_recording_is_drawn_and_looked_at(t):
         check("cut short" not in t.read("out/" + name), f"{name} misses an end")
 
 
-@test
-def the_page_says_what_each_invariant_needs(t):
+def test_the_page_says_what_each_invariant_needs(t):
     with open(os.path.join(ROOT, "sim/checker/invariants.h"), encoding="utf-8") as f:
         needs = re.findall(r'X\(\w+, "([^"]+)", "[^"]+",[\s\\]*"([^"]+)"', f.read())
     with open(os.path.join(ROOT, "docs/reference/recordings.md"), encoding="utf-8") as f:
@@ -204,6 +197,3 @@ def the_page_says_what_each_invariant_needs(t):
     for name, events in needs:
         row = "| " + name + " | " + " ".join(f"`{e}`" for e in events.split()) + " |"
         check(row in page, row)
-
-
-main()

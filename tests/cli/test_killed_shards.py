@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import PROGRAM, ROOT, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, check, needs_bugs
 
 BUGS = ("--bug", "term_not_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
 ENDLESS = ("--seeds", "1..1000000000")
@@ -41,8 +41,7 @@ def merge(t, *options):
     return {Path(finding["file"]).name for finding in findings}, summary
 
 
-@test
-def a_search_that_is_killed_at_random_moments_loses_no_finding(t):
+def test_a_search_that_is_killed_at_random_moments_loses_no_finding(t):
     draw = random.Random(1)
     for _ in range(12):
         seen = set()
@@ -63,8 +62,7 @@ def a_search_that_is_killed_at_random_moments_loses_no_finding(t):
             shutil.rmtree(t.path(folder))
 
 
-@test
-def only_the_same_search_inherits_the_findings_of_a_killed_one(t):
+def test_only_the_same_search_inherits_the_findings_of_a_killed_one(t):
     with start(t, "1/1", "shards") as search:
         search.stderr.readline()
         search.kill()
@@ -76,8 +74,7 @@ def only_the_same_search_inherits_the_findings_of_a_killed_one(t):
     check(not merged and summary["complete"], summary)
 
 
-@test
-def a_missing_shard_is_a_skipped_test(t):
+def test_a_missing_shard_is_a_skipped_test(t):
     t.wavetank("fuzz", "--seeds", "1..9", "--shard", "2/3", "--found", "shards").expect(0)
     merge(t, "--junit", "merge.xml")
     suite = ElementTree.parse(t.path("merge.xml")).getroot()
@@ -98,8 +95,7 @@ def step(workflow, name):
     return re.sub(r"\$\{\{ (\S+) \}\}", lambda found: values[found[1]], textwrap.dedent(script))
 
 
-@test
-def the_ci_recipe_survives_a_cancellation(t):
+def test_the_ci_recipe_survives_a_cancellation(t):
     needs_bugs(t)
     workflow = Path(ROOT, "docs/examples/many_machines/fuzz_matrix.yml").read_text("utf-8")
     script = step(workflow, "Search").replace(" fuzz ", f" fuzz {' '.join(BUGS)} ")
@@ -120,6 +116,3 @@ def the_ci_recipe_survives_a_cancellation(t):
         check(merged.returncode == 1 and seen and seen <= names(t, "found"), (seen, merged))
         for folder in ("shards", "found"):
             shutil.rmtree(t.path(folder))
-
-
-main()

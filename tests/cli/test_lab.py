@@ -1,7 +1,7 @@
 """A student's lab as an engine. tests/long/lab has the variants that need further builds."""
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from lab_variants import FIRST, SNAPSHOTS, VOTE, build, judge, layout, new, replaced, write
 
 EXPLANATIONS = [
@@ -58,8 +58,7 @@ def check_faults_and_habits(t, engine):
     check(result["not_applicable"] == 1, result)
 
 
-@test
-def a_class_with_three_layouts_is_judged_unchanged(t):
+def test_a_class_with_three_layouts_is_judged_unchanged(t):
     windows = {name: "\ufeff" + text.replace("\n", "\r\n") for name, text in layout(2024).items()}
     write(t, "class/anna's \"lab\"", windows)
     write(t, "class/ben", layout(2025))
@@ -78,8 +77,7 @@ def a_class_with_three_layouts_is_judged_unchanged(t):
     check_faults_and_habits(t, engines[1])
 
 
-@test
-def what_is_missing_is_named_with_its_option(t):
+def test_what_is_missing_is_named_with_its_option(t):
     write(t, "odd", replaced(layout(2025), ("VotedFor", "Ballot"), ("CurrentTerm", "Epoch"),
                              ("RequestVote", "Canvass")))
     new(t, "odd", "x").expect(2, not_err="exit status", err=[
@@ -95,8 +93,7 @@ def what_is_missing_is_named_with_its_option(t):
     check(not t.exists("x"), "a refused command left a folder")
 
 
-@test
-def mistakes_on_the_command_line(t):
+def test_mistakes_on_the_command_line(t):
     t.wavetank("new", "--engine", "lab", "x").expect(2, err="needs --from PATH")
     t.wavetank("new", "--from", ".", "x").expect(2, err="need --engine lab")
     new(t, "absent", "x").expect(2, err="cannot read absent")
@@ -105,10 +102,6 @@ def mistakes_on_the_command_line(t):
     new(t, ".", "taken").expect(2, err="is not overwritten")
 
 
-@test
-def without_go_the_adapter_is_still_written(t):
+def test_without_go_the_adapter_is_still_written(t):
     new(t, f"{ROOT}/tests/engines/lab_stand_in", "x", env={"PATH": t.folder}).expect(
         0, out=["go run ./builder", "conformance ./engine"], err="Go is not installed")
-
-
-main()

@@ -1,6 +1,6 @@
 """Lab solutions that the adapter could misread: false acknowledgments, enums, files and timers."""
 
-from harness import check, main, test
+from harness import check
 from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
 
 INSIDE_SNAPSHOT = """cluster 3
@@ -41,8 +41,7 @@ SENDS_ONLY_SNAPSHOTS = """if r.CurrentTerm == 1 && r.Base > 0 {
 """
 
 
-@test
-def a_yes_without_the_entries_is_reported_when_it_is_sent(t):
+def test_a_yes_without_the_entries_is_reported_when_it_is_sent(t):
     files = replaced(
         layout(2025),
         (KEEPS_THE_REST, STORES_NOTHING + KEEPS_THE_REST),
@@ -58,8 +57,7 @@ def a_yes_without_the_entries_is_reported_when_it_is_sent(t):
         t.wavetank(*run, env={"FAULT": habit}).expect(0, out="1 passed")
 
 
-@test
-def a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
+def test_a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     files = replaced(
         layout(2025),
         ("Yes  bool", "Yes string"),
@@ -90,8 +88,7 @@ def a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     check(t.exists("x/scratch/1/debug.log") and not t.exists("debug.log"), "not in its own folder")
 
 
-@test
-def a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
+def test_a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
     heartbeat, tick = 'r.ask("Raft.AppendEntries"', "func (r *Raft) tick"
     files = replaced(
         layout(2025), (heartbeat, SENDS_ONLY_SNAPSHOTS + heartbeat), (tick, INSTALLS + tick)
@@ -110,8 +107,7 @@ def a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
     t.wavetank("run", "--engine", engine, stalls).expect(1, out="term 2")
 
 
-@test
-def a_solution_that_does_not_build_is_not_judged(t):
+def test_a_solution_that_does_not_build_is_not_judged(t):
     done = paste(t, new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x"), 2)
     check(done.returncode, done)
     [result] = judge(t, ["x/engine"], [FIRST], code=1)
@@ -122,6 +118,3 @@ def a_solution_that_does_not_build_is_not_judged(t):
     check(done.returncode == 0 and not t.exists("x/build_errors.txt"), done)
     [result] = judge(t, ["x/engine"], [VOTE], "forgets_vote", code=1)
     check(result["parts"][2]["verdict"] == "unsafe", result)
-
-
-main()

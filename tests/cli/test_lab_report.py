@@ -6,7 +6,7 @@ import shlex
 import sys
 from xml.etree import ElementTree
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 ALL = "3A 3B 3C 3D"
 WRITE = 'cluster 3\nelect n1\npropose n1 "add 1"\nsettle\n'
@@ -52,8 +52,7 @@ def table(printed):
     return [re.split("  +", row) for row in rows]
 
 
-@test
-def a_fault_counts_against_the_part_that_it_needs(t):
+def test_a_fault_counts_against_the_part_that_it_needs(t):
     wanted = {
         "none": [P, P, P, P],
         "votes_twice": ["unsafe", P, "unsafe", P],
@@ -73,8 +72,7 @@ def a_fault_counts_against_the_part_that_it_needs(t):
     check(found == wanted, found)
 
 
-@test
-def a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
+def test_a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
     race = "timeout n2\ntimeout n3\nsettle\n"
     scenarios = {
         "short": "cluster 3\ncrash n1\nrestart n1\n" + race,
@@ -86,15 +84,13 @@ def a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
     check(verdicts(result) == ["unsafe", "not tried", U, "not tried"], result)
 
 
-@test
-def a_prepared_disk_needs_persistence(t):
+def test_a_prepared_disk_needs_persistence(t):
     scenarios = {"disk": "cluster 3\npreset term n1 2\nelect n1\n", "write": WRITE}
     [result] = judge(t, student("a", "dies_at_restart"), scenarios=scenarios)
     check(verdicts(result) == [P, P, "crash", "not tried"], result)
 
 
-@test
-def a_part_that_is_not_started_or_not_tried_does_not_pass(t):
+def test_a_part_that_is_not_started_or_not_tried_does_not_pass(t):
     run(t, student("a", parts="3A 3B"), code=0).expect(
         0, out=["3C persistence  not started", "Not tried: 2 runs", "data races"]
     )
@@ -104,28 +100,24 @@ def a_part_that_is_not_started_or_not_tried_does_not_pass(t):
     check(verdicts(result) == ["crash", *["not started"] * 3], result)
 
 
-@test
-def random_runs_try_parts_too(t):
+def test_random_runs_try_parts_too(t):
     idle = {"idle": "cluster 3\nsettle\n"}
     [result] = judge(t, student("a", parts="3A 3B 3C"), code=0, scenarios=idle, seeds="1..6")
     check(verdicts(result) == [P, P, P, "not started"], result)
 
 
-@test
-def no_part_passes_after_runs_were_left_out(t):
+def test_no_part_passes_after_runs_were_left_out(t):
     stalls = {f"stall{i}": WRITE + "expect n1 commit 2\n" for i in range(10)}
     [result] = judge(t, student("a", "never_commits"), scenarios=stalls, seeds="1..2")
     check(verdicts(result) == [U, "stuck", U, U], result)
 
 
-@test
-def no_part_passes_if_a_failure_has_no_known_part(t):
+def test_no_part_passes_if_a_failure_has_no_known_part(t):
     [result] = judge(t, student("a", "gambles"), scenarios={"write": WRITE})
     check(verdicts(result) == [U] * 4 and "part" not in result["causes"][0], result)
 
 
-@test
-def a_class_has_one_row_for_each_student_and_no_counts(t):
+def test_a_class_has_one_row_for_each_student_and_no_counts(t):
     for name in ("typo", "unbuilt", "panics"):
         t.write(f"{name}/lab.json", "{}")
     t.write("typo/build_errors.txt", "raft does not compile:\nraft.go:7: undefined: <typo>\n")
@@ -165,8 +157,7 @@ def a_class_has_one_row_for_each_student_and_no_counts(t):
     check("run -k --engine" in suites[1][2][0].text, suites[1][2][0].text)
 
 
-@test
-def differences_are_shown_only_on_request(t):
+def test_differences_are_shown_only_on_request(t):
     differs = {"a": WRITE + "expect n1 term 9\n"}
     title = "elections take another course"
     for options in ([], ["--differs"]):
@@ -185,8 +176,7 @@ def differences_are_shown_only_on_request(t):
     )
 
 
-@test
-def other_engines_keep_their_report(t):
+def test_other_engines_keep_their_report(t):
     write = {"write": WRITE + "expect n1 term 9\n"}
     others = [student(f"v{i}", parts=text) for i, text in enumerate(["3A.1", "3B", "3A 3C 3B"])]
     results = judge(t, *others, "missing/engine", scenarios=write)
@@ -196,6 +186,3 @@ def other_engines_keep_their_report(t):
     check([row.split()[0] for row in counts] == ["native", "./missing"], done.out)
     check([row[0] for row in table(done.out)] == ["ada"], done.out)
     check(done.out.count("\ndiffers  ") == 1, done.out)
-
-
-main()

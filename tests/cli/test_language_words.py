@@ -3,15 +3,14 @@
 import json
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 
 def run(t, *lines):
     return t.wavetank("run", "--no-trace", t.write("x.scenario", "\n".join(lines) + "\n"))
 
 
-@test
-def a_new_command_is_still_free_as_a_name(t):
+def test_a_new_command_is_still_free_as_a_name(t):
     for word in ("demote", "tolerant"):
         run(t, f"cluster {word} b c", f"elect {word}", f"expect {word} leader").expect(0)
         run(t, "cluster 1", "elect n1", f'propose n1 "add 1" as {word}',
@@ -20,14 +19,12 @@ def a_new_command_is_still_free_as_a_name(t):
             "expect n2 crashed").expect(0)
 
 
-@test
-def preset_term_takes_several_nodes(t):
+def test_preset_term_takes_several_nodes(t):
     run(t, "cluster 3", "preset term n1 n2 5", "expect n1 n2 term 5 and n3 term 0").expect(0)
     run(t, "cluster 3", "preset term n2 1", "preset term all 5").expect(2, err="'n2' is preset")
 
 
-@test
-def not_can_follow_one_node(t):
+def test_not_can_follow_one_node(t):
     start = ["cluster 3", "preset term n1 n2 5", "preset elected n1", "demote n3", "settle"]
     run(t, *start, "expect n2 not leader").expect(0)
     run(t, *start, "expect n1 not leader").expect(1, out="not n1 leader")
@@ -35,8 +32,7 @@ def not_can_follow_one_node(t):
         run(t, *start, "expect " + unclear).expect(2, err="expect not n2 leader")
 
 
-@test
-def slow_disks_elect_a_leader(t):
+def test_slow_disks_elect_a_leader(t):
     for ms in (160, 200, 250):
         for seed in range(1, 6):
             run(t, "cluster 3", f"seed {seed}", f"disk all slow {ms}ms",
@@ -45,8 +41,7 @@ def slow_disks_elect_a_leader(t):
         "crash n1", "restart n1", "pause n2 n3", "await n1 candidate within 1s").expect(0)
 
 
-@test
-def an_impossible_value_gets_one_warning(t):
+def test_an_impossible_value_gets_one_warning(t):
     for event, hint in [("disk n1 op nonsense", "submitted"), ("disk op durabel", "'durable'"),
                         ("snapshot op made", "taken"), ("crash how wiped", "torn"),
                         ("send granted true", "yes or no"), ("commit to two", "whole number"),
@@ -57,8 +52,7 @@ def an_impossible_value_gets_one_warning(t):
         check(r.err.count("warning") == 1 and any(h in r.err for h in hint.split("|")), r.story())
 
 
-@test
-def no_value_of_the_catalogue_gets_a_warning(t):
+def test_no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("run", "-q", ROOT + "/scenarios")
     seen = {f'expect event {e["kind"]} {field} "{e[field]}"'
             for path in Path(t.path("out/json")).rglob("*.jsonl")
@@ -69,8 +63,7 @@ def no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("check", "x.scenario").expect(0, not_err="warning")
 
 
-@test
-def released_words_for_disk_events_keep_their_meaning(t):
+def test_released_words_for_disk_events_keep_their_meaning(t):
     start = ["cluster 3", "preset elected n1", "hold disk n2", "hold persisted n1",
              'propose n1 "add 1"', "release persisted n1", "release disk n2"]
     for word in ("told", "muted", "unmuted"):
@@ -78,11 +71,7 @@ def released_words_for_disk_events_keep_their_meaning(t):
         run(t, *start, f"expect no event disk n2 op {word}").expect(0)
 
 
-@test
-def a_server_that_stays_behind_after_heal_suggests_a_heartbeat(t):
+def test_a_server_that_stays_behind_after_heal_suggests_a_heartbeat(t):
     start = ["cluster 3", "preset elected n1", "isolate n1", "elect n2", "heal", "settle"]
     run(t, *start, "expect n1 follower").expect(1, out="heartbeat n2")
     run(t, *start, "heartbeat n2", "settle", "expect n1 leader").expect(1, not_out="`heartbeat")
-
-
-main()

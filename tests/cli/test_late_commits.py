@@ -2,7 +2,6 @@
 
 import json
 
-from harness import main, test
 from scripted import append, config, noop, play, save, step
 
 FOUR = "n1 n2 n3 n4"
@@ -24,31 +23,26 @@ def changed(leader_log):
     ]
 
 
-@test
-def a_leader_may_report_a_commit_after_a_change(t):
+def test_a_leader_may_report_a_commit_after_a_change(t):
     play(t, [*changed(LOG), step("n1", commit=3)], **APPLIED).expect(0, out="1 passed")
 
 
-@test
-def an_entry_that_came_after_the_change_needs_the_new_quorum(t):
+def test_an_entry_that_came_after_the_change_needs_the_new_quorum(t):
     steps = [*changed(LOG[:2]), step("n1", append(3, noop(1))), step("n1", commit=3)]
     play(t, steps, **APPLIED).expect(1, out=TOO_FEW)
 
 
-@test
-def the_membership_of_an_earlier_term_does_not_count_for_a_leader(t):
+def test_the_membership_of_an_earlier_term_does_not_count_for_a_leader(t):
     steps = [*changed(LOG), step("n1", role="follower"), step("n1", save(2, "n1"), role="leader")]
     play(t, [*steps, step("n1", commit=3)], **APPLIED).expect(1, out=TOO_FEW)
 
 
-@test
-def a_follower_may_show_the_commit_first_in_a_later_term(t):
+def test_a_follower_may_show_the_commit_first_in_a_later_term(t):
     steps = [*changed(LOG), "crash n1", step("n2", commit=2, voters=FOUR), step("n2", save(2))]
     play(t, [*steps, step("n2", commit=3)], **APPLIED).expect(0, out="1 passed")
 
 
-@test
-def the_last_membership_of_a_former_leader_counts(t):
+def test_the_last_membership_of_a_former_leader_counts(t):
     """n2 has not applied the removal of n3 and n4 when it shows what n1 committed after it."""
     steps = [
         "cluster 4",
@@ -80,14 +74,12 @@ def older_term(voters, own_entry_on):
     ]
 
 
-@test
-def an_older_entry_is_safe_by_the_earlier_quorum_of_the_own_term(t):
+def test_an_older_entry_is_safe_by_the_earlier_quorum_of_the_own_term(t):
     play(t, older_term(5, "n2 n3 n4"), **APPLIED).expect(0, out="1 passed")
     play(t, older_term(5, "n2 n3"), **APPLIED).expect(1, out="by counting replicas")
 
 
-@test
-def an_older_entry_is_safe_if_all_earlier_voters_store_it(t):
+def test_an_older_entry_is_safe_if_all_earlier_voters_store_it(t):
     play(t, older_term(4, ""), **APPLIED).expect(0, out="1 passed")
 
 
@@ -103,14 +95,12 @@ def appended(commit):
     ]
 
 
-@test
-def an_appended_change_counts_from_its_own_entry_on(t):
+def test_an_appended_change_counts_from_its_own_entry_on(t):
     play(t, appended(2)).expect(0, out="1 passed")
     play(t, appended(3)).expect(1, out=TOO_FEW)
 
 
-@test
-def a_recording_without_config_events_is_judged_alike(t):
+def test_a_recording_without_config_events_is_judged_alike(t):
     for commit, code in ((2, 0), (3, 1)):
         play(t, appended(commit))
         header, *rest = map(json.loads, t.lines("out/json/x.trace.jsonl"))
@@ -121,6 +111,3 @@ def a_recording_without_config_events_is_judged_alike(t):
                 lines.append({"seq": len(lines), "kind": event["kind"], **fields})
         recording = t.write("r.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         t.wavetank("check", recording).expect(code, err=[TOO_FEW] * code)
-
-
-main()

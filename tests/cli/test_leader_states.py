@@ -6,7 +6,8 @@ import sys
 from pathlib import Path
 
 import browser
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, check
 from hosted_library import built_engine
 from invented_logs import OUT, imported
 
@@ -28,8 +29,7 @@ def leaders(report):
     return [(x["server"], x["term"]) for x in report["leaderships"]]
 
 
-@test
-def only_a_majority_proves_an_outage_in_every_output(t):
+def test_only_a_majority_proves_an_outage_in_every_output(t):
     a = campaigns(t, "a", until=40)
     for files, seconds, stuck in (
         ([a], [], False),
@@ -47,8 +47,7 @@ def only_a_majority_proves_an_outage_in_every_output(t):
         check(('class="ring"' in picture) == bool(seconds), "red does not mean proven")
 
 
-@test
-def lost_leaders_and_a_grown_log_are_evidence(t):
+def test_lost_leaders_and_a_grown_log_are_evidence(t):
     timeout = "heartbeat timeout reached, starting election: last-leader-addr={}:1"
     lines = [(1, timeout.format("ash")), (1, "entering candidate state: term=3")]
     lines += [(2, "entering follower state"), (900, timeout.format("elm"))]
@@ -68,8 +67,7 @@ def lost_leaders_and_a_grown_log_are_evidence(t):
     t.wavetank("import", log(t, "x.log", *lines)).expect(0, out=["10 to 90", "started 1 election"])
 
 
-@test
-def an_ending_cites_observations_and_the_summary_counts_them(t):
+def test_an_ending_cites_observations_and_the_summary_counts_them(t):
     lines = []
     for term in range(1, 5):
         lines += [(100 * term, f"a became leader at term {2 * term}")]
@@ -85,8 +83,7 @@ def an_ending_cites_observations_and_the_summary_counts_them(t):
     t.wavetank("import", log(t, "x.log", *enumerate(lines))).expect(0, out="shut down (x.log:2")
 
 
-@test
-def a_transfer_is_no_timeout_and_a_pointer_no_server(t):
+def test_a_transfer_is_no_timeout_and_a_pointer_no_server(t):
     transfer = "starting leadership transfer: id={0} address={0}"
     lines = ["election won: term=2 tally=2", transfer.format("<nil>"), transfer.format("0x1b3b")]
     a = log(t, "a.log", *enumerate(lines))
@@ -98,8 +95,7 @@ def a_transfer_is_no_timeout_and_a_pointer_no_server(t):
     check(report["leaderships"][0]["ended"] == "b began an election", report)
 
 
-@test
-def an_obstacle_counts_only_while_it_applies(t):
+def test_an_obstacle_counts_only_while_it_applies(t):
     refusal = "a [logterm: 8, index: 5, vote: c] ignored MsgVote from b [logterm: 8, index: 5]"
     lines = [refusal + " at term 8: lease is not expired", "a became candidate at term 10"]
     lines += ['rejected connection (error "x509: certificate has expired")']
@@ -108,21 +104,18 @@ def an_obstacle_counts_only_while_it_applies(t):
     )
 
 
-@test
-def a_line_whose_role_is_unread_is_not_understood(t):
+def test_a_line_whose_role_is_unread_is_not_understood(t):
     line = "[RaftManager id=1] Completed transition to Novel(epoch=6, voters=[1, 2]) from Leader"
     report = imported(t, log(t, "x.log", (1, line + "(epoch=5, x)")))
     check((report["lines"]["used"], report["lines"]["not_understood"]) == (0, 1), report)
 
 
-@test
-def a_line_with_no_break_spaces_is_read(t):
+def test_a_line_with_no_break_spaces_is_read(t):
     path = log(t, "x.log", (1, "a\u00a0became leader at\u00a0term\u00a08"))
     check(leaders(imported(t, path)) == [("a", 8)], "not read")
 
 
-@test
-def groups_are_judged_separately(t):
+def test_groups_are_judged_separately(t):
     line = "I250301 02:00:00.100000 raft/raft.go:1  [n1,s1,r{}/1:/T] {} became leader at term 6\n"
     t.write("x.log", line.format(10, 1) + line.format(11, 2))
     check([x["name"] for x in imported(t, "x.log")["groups"]] == ["10", "11"], "groups")
@@ -144,8 +137,7 @@ def won(t):
     return log(t, "a.log", (0, f"a {VOTERS}"), (0, "a became leader at term 4"))
 
 
-@test
-def a_stop_at_the_end_of_a_log_proves_nothing_much_later(t):
+def test_a_stop_at_the_end_of_a_log_proves_nothing_much_later(t):
     b = log(t, "b.log", (1, "b became follower at term 4"), (9, "received signal; shutting down"))
     missed = [(s, "peer b became inactive") for s in range(10, 600, 30)]
     for begin, before, stuck in ((20, [], True), (600, [], False), (600, missed, True)):
@@ -155,15 +147,13 @@ def a_stop_at_the_end_of_a_log_proves_nothing_much_later(t):
         check(any("b is down" in line for line in report["why_it_waits"]) == stuck, report)
 
 
-@test
-def a_campaign_in_an_earlier_term_does_not_end_a_leadership(t):
+def test_a_campaign_in_an_earlier_term_does_not_end_a_leadership(t):
     for term, ends in ((3, False), (4, True)):
         report = imported(t, won(t), log(t, "b.log", (3, f"b became pre-candidate at term {term}")))
         check(bool(report["leaderships"][0]["ended"]) == ends, report)
 
 
-@test
-def the_target_of_a_transfer_shows_one_leadership_before_its_own(t):
+def test_the_target_of_a_transfer_shows_one_leadership_before_its_own(t):
     lines = ["a [term 6] received MsgTimeoutNow from b and starts", "a became candidate at term 7"]
     lines += ["raft.node: a lost leader b at term 7", "a became leader at term 7"]
     report = imported(t, log(t, "x.log", *((1, x) for x in lines)))
@@ -178,16 +168,14 @@ def the_target_of_a_transfer_shows_one_leadership_before_its_own(t):
     check('"timer"' not in t.read(OUT), "the excerpt may begin after the order's arrival")
 
 
-@test
-def a_change_of_leader_shows_the_former_one(t):
+def test_a_change_of_leader_shows_the_former_one(t):
     lines = ["a [term: 8] received a MsgHeartbeat message with higher term from c [term: 12]"]
     lines += ["a became follower at term 12", "raft.node: a changed leader from b to c at term 12"]
     report = imported(t, log(t, "x.log", *((1, x) for x in lines)))
     check(sorted(leaders(report)) == [("b", 8), ("c", 12)] and not report["why_it_waits"], report)
 
 
-@test
-def an_ending_says_no_more_than_its_line(t):
+def test_an_ending_says_no_more_than_its_line(t):
     seen = log(t, "b.log", (1, "raft.node: b elected leader a at term 4"))
     for lines, ending in (
         (["a became leader at term 4", "a became follower at term 4"], "was no longer the leader"),
@@ -203,8 +191,7 @@ def an_ending_says_no_more_than_its_line(t):
     check(first["may_continue"] and first["ended"] == "b named a leader that may be newer", first)
 
 
-@test
-def a_restart_cites_what_preceded_the_last_line(t):
+def test_a_restart_cites_what_preceded_the_last_line(t):
     for line, topic in (
         ("write 0.wal: no space left on device", "a full disk"),
         ("alarm NOSPACE raised by peer a", "a full disk"),
@@ -220,8 +207,7 @@ def follower(number, leader=""):
     return f'entering follower state: follower="{node}" leader-address={leader}'
 
 
-@test
-def an_announced_name_is_linked_only_by_the_winner(t):
+def test_an_announced_name_is_linked_only_by_the_winner(t):
     announced = "New leader elected: payload=elm"
     lines = [follower(1), "election won: term=2 tally=2", announced]
     for second, servers in ((1.2, 1), (30, 2)):
@@ -238,16 +224,14 @@ def an_announced_name_is_linked_only_by_the_winner(t):
     check(len(report["warnings"]) == 1, report)
 
 
-@test
-def an_unknown_time_does_not_span_the_line_that_names_a_leader(t):
+def test_an_unknown_time_does_not_span_the_line_that_names_a_leader(t):
     start = "initial configuration: index=1 servers=[]"
     lines = [start, follower(2), "New leader elected: payload=elm", start, follower(2)]
     report = imported(t, log(t, "x.log", *zip((0, 0, 5, 200, 200), lines)))
     check([x["duration_us"] // 10**6 for x in report["leader_unknown"]] == [5, 195], report)
 
 
-@test
-def the_leader_is_unknown_just_before_its_successor_wins(t):
+def test_the_leader_is_unknown_just_before_its_successor_wins(t):
     lines = [f"a {VOTERS}", "a became leader at term 4", "peer c became inactive"]
     a = log(t, "a.log", *zip((0, 0, 9.01), lines), (20, "a became follower at term 5"))
     b = log(t, "b.log", (9, "b became candidate at term 5"), (9.05, "b became leader at term 5"))
@@ -255,8 +239,7 @@ def the_leader_is_unknown_just_before_its_successor_wins(t):
     check([x["duration_us"] for x in periods] == [50_000], periods)
 
 
-@test
-def pre_votes_that_only_the_time_pairs_do_not_delay_an_election(t):
+def test_pre_votes_that_only_the_time_pairs_do_not_delay_an_election(t):
     grant = (
         "{} [logterm: 1, index: 1, vote: 0] cast MsgPreVote for {} [logterm: 1, index: 1] at term 4"
     )
@@ -272,8 +255,7 @@ def pre_votes_that_only_the_time_pairs_do_not_delay_an_election(t):
         check(election["at_us"] == 1_005_000, election)
 
 
-@test
-def a_lost_leader_led_within_the_gap_only_after_a_change_of_role(t):
+def test_a_lost_leader_led_within_the_gap_only_after_a_change_of_role(t):
     timeout = "heartbeat timeout reached, starting election: last-leader-addr={}:1"
     lost = [(900, timeout.format("elm")), (900, "entering candidate state: term=4")]
     lines = [(1, timeout.format("ash")), (1, "entering candidate state: term=3")]
@@ -287,8 +269,7 @@ def a_lost_leader_led_within_the_gap_only_after_a_change_of_role(t):
     )
 
 
-@test
-def adjacent_unknown_periods_are_one_gap(t):
+def test_adjacent_unknown_periods_are_one_gap(t):
     lines = ["a became candidate at term 4", "a became leader at term 4"]
     lines += ["a stepped down to follower since quorum is not active"]
     lines += ["a became candidate at term 5", "a became leader at term 5"]
@@ -300,8 +281,7 @@ def adjacent_unknown_periods_are_one_gap(t):
     check(len(imported(t, path)["leader_unknown"]) == 3, "--json keeps the parts")
 
 
-@test
-def a_gap_that_took_no_time_is_not_counted(t):
+def test_a_gap_that_took_no_time_is_not_counted(t):
     lines = []
     for term, start, end in ((4, 0.5, 1.5), (5, 10.5, 10.5), (6, 20.5, 22.5)):
         lines += [(start, f"a became candidate at term {term}")]
@@ -312,8 +292,7 @@ def a_gap_that_took_no_time_is_not_counted(t):
     )
 
 
-@test
-def a_log_that_has_grown_ends_a_gap(t):
+def test_a_log_that_has_grown_ends_a_gap(t):
     ask = "a [logterm: 8, index: {}] sent MsgPreVote request to b at term 8"
     role = "a became pre-candidate at term 8"
     lines = [role, ask.format(10), "a became follower at term 8", role, ask.format(90)]
@@ -322,8 +301,7 @@ def a_log_that_has_grown_ends_a_gap(t):
     )
 
 
-@test
-def every_campaigning_server_is_named(t):
+def test_every_campaigning_server_is_named(t):
     def tries(server, seconds):
         lines = [(s, f"{server} became pre-candidate at term 4") for s in seconds]
         return log(t, f"{server}.log", *lines)
@@ -337,8 +315,7 @@ def every_campaigning_server_is_named(t):
     )
 
 
-@test
-def why_it_waits_names_the_other_groups_that_wait(t):
+def test_why_it_waits_names_the_other_groups_that_wait(t):
     line = "[02:00:0{}Z INFO  raft::raft] became {} at term {}, raft_id: {}, region_id: {}\n"
     lines = [line.format(0, "leader", 3, group, group) for group in range(1, 31)]
     for waiting, others in (((29,), None), ((2, 28, 29), "2, 28. --group explains each.")):
@@ -350,16 +327,14 @@ def why_it_waits_names_the_other_groups_that_wait(t):
     check(imported(t, "x.log")["why_it_waits"][-1].endswith(others), "--json lacks them")
 
 
-@test
-def a_step_down_after_the_announcement_is_part_of_the_shutdown(t):
+def test_a_step_down_after_the_announcement_is_part_of_the_shutdown(t):
     lines = ["election won: term=6 tally=2", "core: marked as sealed", "entering follower state"]
     t.wavetank("import", log(t, "x.log", *enumerate(lines))).expect(
         0, out="stepped down during its shutdown (x.log:3", not_out="stepped down later"
     )
 
 
-@test
-def an_ending_cites_each_server_and_counts_the_topic_once(t):
+def test_an_ending_cites_each_server_and_counts_the_topic_once(t):
     def cited(*files):
         report = imported(t, *files)
         check({x["leaderships"] for x in report["observations"]} == {1}, report)
@@ -377,10 +352,9 @@ def an_ending_cites_each_server_and_counts_the_topic_once(t):
     check(len(many) == 5 and expected[0] in many, many)
 
 
-@test
-def the_page_opens_on_the_timeline(t):
+def test_the_page_opens_on_the_timeline(t):
     if not browser.find():
-        raise Skipped("Chromium is not installed")
+        pytest.skip("Chromium is not installed")
     imported(t, campaigns(t, "a"), campaigns(t, "b"))
     t.wavetank("page", OUT, "--out", "x.html").expect(0)
     with browser.Browser(t.path("profile")) as window:
@@ -395,19 +369,13 @@ def compare_with_truth(t, name, path):
     check(done.returncode == 0, done.stdout + done.stderr)
 
 
-@test
-def logs_of_etcd_agree_with_the_simulator(t):
+def test_logs_of_etcd_agree_with_the_simulator(t):
     compare_with_truth(t, "etcd", "etcd")
 
 
-@test
-def logs_of_hashicorp_agree_with_the_simulator(t):
+def test_logs_of_hashicorp_agree_with_the_simulator(t):
     compare_with_truth(t, "hashicorp", "hashicorp")
 
 
-@test
-def logs_of_raft_rs_agree_with_the_simulator(t):
+def test_logs_of_raft_rs_agree_with_the_simulator(t):
     compare_with_truth(t, "tikv", "rust/release/tikv")
-
-
-main()

@@ -6,7 +6,8 @@ import signal
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, check
 
 sys.path.insert(0, os.path.join(ROOT, "bench/library_bugs"))
 import detection
@@ -36,12 +37,12 @@ func (p *T) step(a int) {
 
 def needs_tomllib():
     if sys.version_info < (3, 11):
-        raise Skipped("the benchmarks need Python 3.11")
+        pytest.skip("the benchmarks need Python 3.11")
 
 
 def detector(t, unchanged=()):
     if not Path("/proc/self/stat").exists():
-        raise Skipped("there is no /proc")
+        pytest.skip("there is no /proc")
     detection.limit_memory = lambda: None  # a sanitizer reserves more than the limit
     made = Detector(Path(PROGRAM).resolve(), unchanged, Path(t.folder, "work"))
     made.unchanged_cpu_s = 0.1
@@ -56,8 +57,7 @@ def refusal(function, *arguments):
     return "no error"
 
 
-@test
-def edits_insert_replace_and_delete_at_the_original_lines(t):
+def test_edits_insert_replace_and_delete_at_the_original_lines(t):
     files = {"a.go": b"one\ntwo two\nthree\n", "b.go": b"other\n"}
     edits = [
         Edit("a.go", "f", 1, checksum("one"), text="new\nlines"),
@@ -68,8 +68,7 @@ def edits_insert_replace_and_delete_at_the_original_lines(t):
     check(result == {"a.go": b"new\nlines\none\n2 two\n\n", "b.go": b"other\n"}, result)
 
 
-@test
-def an_edit_of_a_changed_library_is_refused(t):
+def test_an_edit_of_a_changed_library_is_refused(t):
     files = {"a.go": b"one\n"}
     for edit, text in [
         (Edit("a.go", "f", 1, checksum("uno")), "a.go:1 has changed; find its place in f"),
@@ -79,8 +78,7 @@ def an_edit_of_a_changed_library_is_refused(t):
         check(text in refusal(edited, files, [edit]), edit)
 
 
-@test
-def the_scratch_copy_forgets_an_edit_and_keeps_other_files_untouched(t):
+def test_the_scratch_copy_forgets_an_edit_and_keeps_other_files_untouched(t):
     folder = Path(t.folder, "copy")
     write_files(folder, {"a/same": b"1", "edited": b"2", "extra": b"3"})
     os.utime(folder / "a/same", (1, 1))
@@ -89,15 +87,13 @@ def the_scratch_copy_forgets_an_edit_and_keeps_other_files_untouched(t):
     check((folder / "a/same").stat().st_mtime == 1, "an unchanged file was written")
 
 
-@test
-def only_go_code_with_an_effect_is_mutated(t):
+def test_only_go_code_with_an_effect_is_mutated(t):
     lines = [[m.new.strip() for m in mutants] for mutants in go_mutants.by_line("p.go", GO)]
     conditions = [f"if b := f(a); {start} (b) {{ // a == 3" for start in ("true ||", "false &&")]
     check(lines == [conditions, ["p.n = max(a, p.n)", ""]], lines)
 
 
-@test
-def a_seed_chooses_the_mutants_and_each_is_one_edit(t):
+def test_a_seed_chooses_the_mutants_and_each_is_one_edit(t):
     source = "func f() {\n" + "".join(f"\tx += {i}\n" for i in range(30)) + "}\n"
     t.write("p.go", source)
     samples = [go_mutants.draw(Path(t.folder), ["p.go"], seed) for seed in (1, 1, 2)]
@@ -108,8 +104,7 @@ def a_seed_chooses_the_mutants_and_each_is_one_edit(t):
         check(result["p.go"].decode() == mutant.apply(source) != source, mutant)
 
 
-@test
-def a_scenario_counts_only_if_the_edit_makes_it_fail(t):
+def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
     judge = detector(t)
     for text, counts in [
         (SPLIT_VOTE, True),
@@ -121,23 +116,20 @@ def a_scenario_counts_only_if_the_edit_makes_it_fail(t):
         check(judge.tells_apart(BUG, scenario) == counts, text)
 
 
-@test
-def a_search_stops_at_the_first_finding_that_counts(t):
+def test_a_search_stops_at_the_first_finding_that_counts(t):
     result = detector(t).fuzz("bug", BUG, 100)
     check(result.finding and result.cpu_s < 100 and not result.shared_cause, result)
     check(result.finding.endswith("-shrunk.scenario"), result)
     t.wavetank("run", "--no-trace", *BUG, result.finding).expect(1)
 
 
-@test
-def findings_of_the_unchanged_library_do_not_count(t):
+def test_findings_of_the_unchanged_library_do_not_count(t):
     result = detector(t, unchanged=BUG).fuzz("same", BUG, 1)
     check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")
     check(not result.finding and result.cpu_s >= 1, result)
 
 
-@test
-def conformance_counts_a_violation_but_no_difference(t):
+def test_conformance_counts_a_violation_but_no_difference(t):
     judge = detector(t)
     for name, text, bug, counts in [
         ("unsafe", SPLIT_VOTE, "vote_twice", True),
@@ -150,15 +142,13 @@ def conformance_counts_a_violation_but_no_difference(t):
         check(bool(result.finding) == counts, result)
 
 
-@test
-def the_time_of_an_engine_counts(t):
+def test_the_time_of_an_engine_counts(t):
     detector(t)
     process = detection.run(["sh", "-c", "(while :; do :; done) & wait"], Path(t.folder), 0.2)
     check(process.code == -signal.SIGKILL and process.cpu_s >= 0.2, process)
 
 
-@test
-def a_measurement_is_resumed_and_a_name_is_measured_anew(t):
+def test_a_measurement_is_resumed_and_a_name_is_measured_anew(t):
     path = Path(t.folder, "results.json")
     missed, found = Result("fuzz", 60, "old"), Result("fuzz", 2, "new", "a/cause.scenario")
     Results(path).get("bug", False, lambda: missed)
@@ -168,8 +158,7 @@ def a_measurement_is_resumed_and_a_name_is_measured_anew(t):
     check(Results(path).read() == {"bug": found}, path.read_text())
 
 
-@test
-def a_mutant_is_harmful_unless_its_label_says_otherwise(t):
+def test_a_mutant_is_harmful_unless_its_label_says_otherwise(t):
     needs_tomllib()
     from etcd_mutants import read_labels, score
 
@@ -181,8 +170,7 @@ def a_mutant_is_harmful_unless_its_label_says_otherwise(t):
         check(label.keys() == {"harmful", "why"} and isinstance(label["harmful"], bool), name)
 
 
-@test
-def each_bug_has_its_fix_and_a_valid_scenario(t):
+def test_each_bug_has_its_fix_and_a_valid_scenario(t):
     needs_tomllib()
     from real_bugs import HERE, read_bugs
 
@@ -193,6 +181,3 @@ def each_bug_has_its_fix_and_a_valid_scenario(t):
         check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
         check(bug.harm in ("safety", "crash", "liveness"), bug)
     t.wavetank("check", str(HERE / "scenarios")).expect(0)
-
-
-main()

@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from scripted import play
 
 SETTINGS = [
@@ -37,8 +37,7 @@ def only_cause(result):
     return cause
 
 
-@test
-def a_cause_has_the_settings_of_its_own_run(t):
+def test_a_cause_has_the_settings_of_its_own_run(t):
     for option, library in {
         "": "variant 1 with Trailing=0, Beat=usual",
         "option lease_reads on": "variant 1 with Trailing=0, Lease=true, Beat=usual",
@@ -48,8 +47,7 @@ def a_cause_has_the_settings_of_its_own_run(t):
         check(only_cause(result)["library"] == library, result.story())
 
 
-@test
-def the_terminal_and_the_page_show_the_settings_as_plain_text(t):
+def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     text = DEPOSED.format("") + LEASE_READ
     result = conformance(t, text, *READER, "Tag=<b>\x1b", options=())
     result.expect(1, out="\n  variant 1 with Tag=<b>?\n")
@@ -57,14 +55,12 @@ def the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     conformance(t, text, *READER, options=()).expect(1, out="\n  variant 1\n")
 
 
-@test
-def long_settings_are_visibly_cut(t):
+def test_long_settings_are_visibly_cut(t):
     result = conformance(t, DEPOSED.format("") + LEASE_READ, *READER, "Long=" + "é" * 400)
     check(only_cause(result)["library"].endswith("éé..."), result.story())
 
 
-@test
-def a_finding_names_its_library_also_after_a_merge(t):
+def test_a_finding_names_its_library_also_after_a_merge(t):
     line = "variant 1 with Trailing=0"
     search = ["--engine", engine("never_saves_term", "Trailing=0"), "--seeds", "1..3"]
     t.wavetank("fuzz", *search, "--shard", "1/1", "--found", "shard").expect(1, out=f" {line}\n")
@@ -74,15 +70,13 @@ def a_finding_names_its_library_also_after_a_merge(t):
     check(f"\n# {line}\n" in t.read(finding["file"]), t.read(finding["file"]))
 
 
-@test
-def the_built_in_core_names_no_library(t):
+def test_the_built_in_core_names_no_library(t):
     scenario = t.scenario("x.scenario", "cluster 3\nexpect n1 leader\n")
     t.wavetank("shrink", "--json", scenario).expect(1, not_out='"library"')
     check("native" not in t.read("found/x-shrunk.scenario"), "the file names the core")
 
 
-@test
-def a_malformed_setting_is_refused(t):
+def test_a_malformed_setting_is_refused(t):
     for settings, reason in [
         ("A=1", "no list of strings"),
         ([1], "no list of strings"),
@@ -97,8 +91,7 @@ def a_malformed_setting_is_refused(t):
         play(t, ["cluster 1"], settings=settings).expect(2, err=reason)
 
 
-@test
-def a_plug_in_declares_settings_too(t):
+def test_a_plug_in_declares_settings_too(t):
     template = Path(ROOT, "sim/engines/new/c")
     source = (template / "my_raft.c").read_text(encoding="utf-8")
     scenario = t.scenario("x.scenario", "cluster 3\nexpect n1 leader\n")
@@ -115,8 +108,7 @@ def a_plug_in_declares_settings_too(t):
     shrink("Beat={beat}").expect(2, err="the setting 'Beat={beat}' is wrong")
 
 
-@test
-def a_stale_lease_read_differs_only_if_the_library_documents_it(t):
+def test_a_stale_lease_read_differs_only_if_the_library_documents_it(t):
     for option in ("", "option lease_reads on"):
         text = DEPOSED.format(option) + LEASE_READ
         conformance(t, text, *READER, "stale_lease_reads", options=()).expect(
@@ -127,8 +119,7 @@ def a_stale_lease_read_differs_only_if_the_library_documents_it(t):
         check(only_cause(conformance(t, text, *READER))["class"] == "safety", "it is excused")
 
 
-@test
-def no_other_violation_is_documented(t):
+def test_no_other_violation_is_documented(t):
     leased = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     for text, variant in [
         (leased + 'isolate n1\nadvance 2s\nread n1 "get"\n', "all_reads"),
@@ -140,8 +131,7 @@ def no_other_violation_is_documented(t):
         check(cause["class"] == "safety" and "leases" not in cause["summary"], result.story())
 
 
-@test
-def a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
+def test_a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
     text = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     text += 'isolate n1\nelect n2\nread n1 "get"\n'
     for traits, wanted in (([], "safety"), (["leases_all_reads"], "differs")):
@@ -149,8 +139,7 @@ def a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
         check(only_cause(result)["class"] == wanted, result.story())
 
 
-@test
-def fuzz_counts_a_documented_read_and_reports_any_other(t):
+def test_fuzz_counts_a_documented_read_and_reports_any_other(t):
     def fuzz(read, *words):
         start = t.scenario("start.scenario", DEPOSED.format("") + read)
         search = ["--engine", engine(*READER, *words), "--seeds", "1..5", "--jobs", "1"]
@@ -161,6 +150,3 @@ def fuzz_counts_a_documented_read_and_reports_any_other(t):
     fuzz(LEASE_READ, "stale_lease_reads").expect(0, out="which the library documents as possible")
     summary = json.loads(t.wavetank("fuzz", "--json", "--merge", "shard").out)
     check(summary["documented"] > 0 and summary["excused"] == 0, str(summary))
-
-
-main()

@@ -7,7 +7,8 @@ import shutil
 import subprocess
 import sys
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 from scripted import append, noop, play, save, step
 
 TRACE = "out/json/x.trace.jsonl"
@@ -61,8 +62,7 @@ def prints(node, *pieces, **answer):
     return step(node, prints=pieces, **answer)
 
 
-@test
-def each_call_has_its_event(t):
+def test_each_call_has_its_event(t):
     run(t, 'timeout n1; propose n2 "add 1"; crash n2; restart n2').expect(0)
     found = [(kind, re.sub(r" in \d+", "", text)) for kind, text in outputs(t)]
     boots = "".join(f"n{i} at start: start of n{i}\n" for i in (1, 2, 3))
@@ -80,8 +80,7 @@ def each_call_has_its_event(t):
     )
 
 
-@test
-def a_report_has_the_output_of_the_guilty_steps(t):
+def test_a_report_has_the_output_of_the_guilty_steps(t):
     for commands in (
         "timeout n1; timeout n2; timeout n1",
         "timeout n1; timeout n2; expect n1 term 2",
@@ -92,8 +91,7 @@ def a_report_has_the_output_of_the_guilty_steps(t):
     check(re.search(r"n3  election timer\n.*timer of n3.*\n +\| it gives up", shown), shown)
 
 
-@test
-def a_report_shows_a_stack_once(t):
+def test_a_report_shows_a_stack_once(t):
     t.write("mock.py", MOCK.replace('"it gives up"', '"top\\nframe 1\\nframe 2\\nbottom"'))
     t.scenario("x.scenario", "cluster 3\ntimeout n3\n")
     report = t.wavetank("run", "--engine", engine(), "x.scenario").expect(1).out
@@ -101,8 +99,7 @@ def a_report_shows_a_stack_once(t):
     check("| bottom" in section(report, "What the library printed last"), report)
 
 
-@test
-def the_debugger_and_the_page_show_it(t):
+def test_the_debugger_and_the_page_show_it(t):
     run(t, "timeout n2; timeout n1").expect(0)
     seq = next(json.loads(line)["seq"] for line in t.lines(TRACE) if "timer of n1" in line)
     t.wavetank("replay", "--at", str(seq), TRACE).expect(0, out="| timer of n1", not_out="of n2")
@@ -110,8 +107,7 @@ def the_debugger_and_the_page_show_it(t):
     shown.expect(0, out="election timer\n  | timer of n1")
 
 
-@test
-def no_comparison_sees_it(t):
+def test_no_comparison_sees_it(t):
     run(t, "timeout n1", "--golden", "golden", "--bless").expect(0)
     check("library_output" not in t.read("golden/x.trace.jsonl"), "a golden trace has output")
     first = t.write("first.trace.jsonl", t.read(TRACE))
@@ -121,8 +117,7 @@ def no_comparison_sees_it(t):
     t.wavetank("replay", "--engine", engine(), first).expect(0, out="the same again")
 
 
-@test
-def a_search_asks_for_no_log(t):
+def test_a_search_asks_for_no_log(t):
     run(t, "timeout n1").expect(0)
     check(set(t.read("flags").split()) == {"True"}, t.read("flags"))
     t.write("flags", "")
@@ -130,8 +125,7 @@ def a_search_asks_for_no_log(t):
     check(set(t.read("flags").split()) == {"False"}, t.read("flags"))
 
 
-@test
-def it_is_plain_text(t):
+def test_it_is_plain_text(t):
     hostile = "\x1b[1;31mred\x1b[0m\ta\r\n\x1b]0;title\x07\x1b[2J\xff\xc2\x9b\r</script><b>&\n"
     plain = "red    a\n\\x1b]0;title\\x07\\x1b[2J\\xff\\xc2\\x9b\\x0d</script><b>&\n"
     steps = ["cluster 1", prints("n1", [hostile, 1], term=1), step("n1", term=0)]
@@ -141,8 +135,7 @@ def it_is_plain_text(t):
     t.wavetank("replay", "--at", "3", "edited.trace.jsonl").expect(0, out="\\x1b[2Jred")
 
 
-@test
-def an_event_keeps_the_beginning_and_the_end(t):
+def test_an_event_keeps_the_beginning_and_the_end(t):
     pieces = ["first\n", 1], ["\xc3\xa9", 100_000], ["\nlast\n", 1]
     play(t, ["cluster 1", prints("n1", *pieces)]).expect(0)
     ((_, text),) = outputs(t)
@@ -152,8 +145,7 @@ def an_event_keeps_the_beginning_and_the_end(t):
     check(kept < 8192 and kept + int(mark[1]) == 200_012, (kept, mark[1]))
 
 
-@test
-def a_run_keeps_its_beginning_and_its_failure(t):
+def test_a_run_keeps_its_beginning_and_its_failure(t):
     noise = [prints("n1", [f"{i} " + "x" * 77 + "\n", 100]) for i in range(800)]
     lead = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")
     steps = ["cluster 1", *noise, lead, prints("n1", ["the end\n", 1], term=0)]
@@ -167,7 +159,7 @@ def a_run_keeps_its_beginning_and_its_failure(t):
 def plugin(t, statement, *more_flags):
     """The C template, with a statement at the start of an election."""
     if not shutil.which("cc"):
-        raise Skipped("cc is not installed")
+        pytest.skip("cc is not installed")
     template = f"{ROOT}/sim/engines/new/c"
     head = "const sim_engine wavetank_engine = {"
     elect = f"({{ {statement}; }}), raft_elect(r)"
@@ -184,8 +176,7 @@ def plugin(t, statement, *more_flags):
     return "--engine", "./mine.so"
 
 
-@test
-def both_streams_of_a_plugin_are_kept(t):
+def test_both_streams_of_a_plugin_are_kept(t):
     flood = 'for (int i = 0; i < 9000; i++) puts("more than a pipe holds")'
     mine = plugin(t, f'if (logs) {{ {flood}; fputs("error\\n", stderr); printf("no newline"); }}')
     t.wavetank("run", *mine, "x.scenario").expect(1, out=["| error", "| no newline", "more lines"])
@@ -195,8 +186,7 @@ def both_streams_of_a_plugin_are_kept(t):
     shown.expect(0, out=["  | error\n", "no newline", "bytes left out"], not_out="\nmore than")
 
 
-@test
-def a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
+def test_a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
     mine = plugin(t, 'fputs(logs ? "requested\\n" : "unasked\\n", stderr)')
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
     t.wavetank("run", *mine, "x.scenario").expect(0, not_err="requested")
@@ -204,23 +194,18 @@ def a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
     t.wavetank("run", "--no-trace", *mine, "x.scenario").expect(0, err="unasked")
 
 
-@test
-def the_last_words_of_a_plugin_outlive_the_process(t):
+def test_the_last_words_of_a_plugin_outlive_the_process(t):
     mine = plugin(t, 'void _exit(int); fputs("last words\\n", stderr); _exit(9)')
     t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")
 
 
-@test
-def a_preloaded_sanitizer_checks_a_plugin(t):
+def test_a_preloaded_sanitizer_checks_a_plugin(t):
     read = "char *p = malloc(1); free(p); if (s->config.id == 2) putchar(*p)"
     runtime = subprocess.getoutput("cc -print-file-name=libasan.so")
     if not runtime.startswith("/"):
-        raise Skipped("cc has no libasan.so")
+        pytest.skip("cc has no libasan.so")
     mine = plugin(t, read, "-w", "-fsanitize=address")
     env = {"LD_PRELOAD": runtime, "ASAN_OPTIONS": "symbolize=0"}
     scenarios = [t.scenario(f"{n}.scenario", f"cluster 3\nelect {n}\n") for n in ("n1", "n2")]
     shown = t.wavetank("run", *mine, *scenarios, env=env)
     shown.expect(1, out=["1 passed, 1 failed", "heap-use-after-free"], not_err="LeakSanitizer")
-
-
-main(at_once=2)

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from harness import check, main, test
+from harness import check
 from scripted import append, config, noop, play, save, step
 
 CAN = ["applied", "snapshot", "change"]
@@ -174,15 +174,13 @@ def events(t):
     return [json.loads(line) for line in lines[1:]]
 
 
-@test
-def what_a_library_may_do_passes(t):
+def test_what_a_library_may_do_passes(t):
     for name, steps in ALLOWED.items():
         result = play(t, STORED + steps, can=CAN)
         check(result.code == 0 and "1 passed" in result.out, (name, result.out))
 
 
-@test
-def each_mistake_has_its_rule_and_its_report(t):
+def test_each_mistake_has_its_rule_and_its_report(t):
     for rule, steps, texts in FORBIDDEN:
         play(t, STORED + steps, can=CAN).expect(1, out=[*texts, "The harm", "How it came to this"])
         violation = events(t)[-2]
@@ -191,8 +189,7 @@ def each_mistake_has_its_rule_and_its_report(t):
         check((guilty["kind"], guilty["node"]) == ("timer", violation["node"]), guilty)
 
 
-@test
-def an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
+def test_an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
     for keeps_log in (False, True):
         install = {"do": "install", "last": "2@1", "keeps_log": keeps_log}
         install["members"] = {"voters": ["n1", "n2"]}
@@ -203,8 +200,7 @@ def an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
         check(("n2 loses" in out) == ("log now ends at 2@1" in out) == (not keeps_log), out)
 
 
-@test
-def reports_change_no_event(t):
+def test_reports_change_no_event(t):
     digests = []
     for reports in ([], ALL):
         play(t, [*STORED, on("n1", commit=4), on("n1", *reports)], can=CAN).expect(0)
@@ -212,15 +208,13 @@ def reports_change_no_event(t):
     check(digests[0] == digests[1], digests)
 
 
-@test
-def an_entry_may_be_applied_before_it_is_durable_there(t):
+def test_an_entry_may_be_applied_before_it_is_durable_there(t):
     steps = [*STORED[1:], on("n1", commit=4), "hold disk n3"]
     follower = step("n3", save(1), append(1, *ENTRIES), *ALL, commit=4)
     play(t, ["cluster 3", *steps, follower], can=CAN).expect(0, out="1 passed")
 
 
-@test
-def the_substitute_noop_may_be_reported_or_left_out(t):
+def test_the_substitute_noop_may_be_reported_or_left_out(t):
     steps = [
         "cluster 1",
         step("n1", save(1, "n1"), role="leader"),
@@ -232,15 +226,13 @@ def the_substitute_noop_may_be_reported_or_left_out(t):
         play(t, [*steps, last], can=CAN, no_op=False).expect(0, out="1 passed")
 
 
-@test
-def a_call_that_a_synchronous_write_ends_reports_nothing(t):
+def test_a_call_that_a_synchronous_write_ends_reports_nothing(t):
     steps = ["cluster 1", STORED[1], "disk n1 fail", propose(2, ALL[0])]
     steps[-1][1]["commit"] = 2
     play(t, [*steps, "expect n1 crashed"], can=CAN, synchronous_writes=True).expect(0)
 
 
-@test
-def a_wrong_report_is_the_engines_mistake(t):
+def test_a_wrong_report_is_the_engines_mistake(t):
     for action, greeting, text in (
         (ALL[0], {}, 'Add "applied" to `can`'),
         (applied(0), {"can": CAN}, "A log begins at index 1"),
@@ -260,8 +252,7 @@ def a_wrong_report_is_the_engines_mistake(t):
         play(t, ["cluster 1"], sometimes=names).expect(2, err=text)
 
 
-@test
-def a_program_exposes_match_indexes(t):
+def test_a_program_exposes_match_indexes(t):
     def expects(match, *lines, can=("match",)):
         leader = step("n1", save(1, "n1"), append(1, noop(1)), role="leader", match=match)
         return play(t, ["cluster 3", leader, on("n1"), *lines], can=can)
@@ -273,6 +264,3 @@ def a_program_exposes_match_indexes(t):
     expects({"n2": 1}, "expect n1 sees n2 match 1", can=()).expect(0, out="not applicable")
     expects({"n9": 1}).expect(1, out="'n9' where the name of a node belongs: in match")
     expects([1]).expect(1, out="a 'match' that is no object")
-
-
-main()

@@ -7,7 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, check
 
 TEMPLATE = shlex.join([sys.executable, "-B", f"{ROOT}/sim/engines/new/python/main.py"])
 FIRST = f"{ROOT}/sim/engines/new/first.scenario"
@@ -18,7 +19,7 @@ RARE = '"type":"RequestVoteReply"'
 
 def build(t):
     if not os.path.exists("/proc/self/cmdline"):
-        raise Skipped("the test library reads /proc")
+        pytest.skip("the test library reads /proc")
     source = f"{ROOT}/tests/engines/relay_library.c"
     flags = ["-shared", "-fPIC", "-D_GNU_SOURCE"]
     subprocess.run(["cc", *flags, "-o", t.path(LIBRARY), source], check=True)
@@ -41,8 +42,7 @@ def search(t, engine, found, **fault):
     return ran, counts, files
 
 
-@test
-def its_trace_is_that_of_the_program(t):
+def test_its_trace_is_that_of_the_program(t):
     build(t)
     for engine, out in ((LIBRARY, "library"), (TEMPLATE, "program")):
         call(t, "run", "--engine", engine, "--out", out, FIRST).expect(0)
@@ -51,8 +51,7 @@ def its_trace_is_that_of_the_program(t):
     check(set(t.lines("loaded")) == {"host"}, "only a search loads it")
 
 
-@test
-def a_search_calls_it_directly(t):
+def test_a_search_calls_it_directly(t):
     build(t)
     ran, counts, _ = search(t, LIBRARY, "library")
     ran.expect(0)
@@ -60,8 +59,7 @@ def a_search_calls_it_directly(t):
     check(counts == search(t, TEMPLATE, "program")[1], ran.out)
 
 
-@test
-def failures_are_reported_as_for_a_program(t):
+def test_failures_are_reported_as_for_a_program(t):
     build(t)
     for fault, words in (("panic", "index out of range"), ("garbage", "no object of JSON")):
         ran, counts, files = search(t, LIBRARY, fault, fault=fault, at='"call":"start"')
@@ -71,16 +69,14 @@ def failures_are_reported_as_for_a_program(t):
         check(files and (counts, files) == (same_counts, same_files), ran.out)
 
 
-@test
-def a_hang_is_reported(t):
+def test_a_hang_is_reported(t):
     build(t)
     ran = call(t, "fuzz", "--engine", LIBRARY, "--engine-timeout", "1", "--seeds", "1..1", "--for",
                "1s", fault="hang", at='"call":"start"')  # fmt: skip
     ran.expect(1, out="has not answered for 1 s")
 
 
-@test
-def a_failure_that_does_not_recur_is_not_lost(t):
+def test_a_failure_that_does_not_recur_is_not_lost(t):
     build(t)
     search(t, LIBRARY, "out", fault="panic once")[0].expect(1, out="not repeatable")
     ran = call(t, "conformance", LIBRARY, "--seeds", "1..1", "--scenarios", FIRST,
@@ -88,10 +84,6 @@ def a_failure_that_does_not_recur_is_not_lost(t):
     ran.expect(1, out="not deterministic")
 
 
-@test
-def a_library_that_cannot_be_loaded_says_why(t):
+def test_a_library_that_cannot_be_loaded_says_why(t):
     t.write("broken.so", "wavetank_line\0")
     t.wavetank("run", "--engine", "./broken.so", FIRST).expect(2, err="broken.so: file too short")
-
-
-main()

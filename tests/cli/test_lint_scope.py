@@ -4,7 +4,8 @@ import shutil
 import subprocess
 import sys
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 
 def git(t, *args):
@@ -20,7 +21,7 @@ def lint(t, *args):
 def release(t, *tools):
     for tool in ("git", *tools):
         if not shutil.which(tool):
-            raise Skipped(f"{tool} is not installed")
+            pytest.skip(f"{tool} is not installed")
     git(t, "init")
     t.write("old.h", "#define TWICE(x)   x + x\n")
     t.write("moves.py", "import os\n")
@@ -30,8 +31,7 @@ def release(t, *tools):
     git(t, "tag", "c5ea910")
 
 
-@test
-def only_new_files_are_checked(t):
+def test_only_new_files_are_checked(t):
     release(t)
     git(t, "mv", "moves.py", "moved.py")
     git(t, "add", t.write("committed", "#!/bin/sh\n"), t.write("tests/compat/frozen/x.c", "x"))
@@ -43,8 +43,7 @@ def only_new_files_are_checked(t):
     check(listed == ["committed", "staged.c", "untracked.go"], listed)
 
 
-@test
-def a_warning_fails_unless_an_old_header_causes_it(t):
+def test_a_warning_fails_unless_an_old_header_causes_it(t):
     release(t, "clang-tidy", "clang-format", "shellcheck")
     t.write("good.c", '#include "old.h"\n\nint four(void) { return TWICE(2); }\n')
     check(lint(t).returncode == 0, lint(t).stdout)
@@ -53,6 +52,3 @@ def a_warning_fails_unless_an_old_header_causes_it(t):
                                 ("script", "#!/bin/sh\nls $1\n", "SC2086")]:
         done = lint(t, t.write(name, text))
         check(done.returncode == 1 and finding in done.stdout, done.stdout)
-
-
-main()

@@ -9,7 +9,7 @@ import json
 from collections import defaultdict
 from pathlib import Path
 
-from harness import ROOT, check, golden, main, test
+from harness import ROOT, check, golden
 
 LOGS = Path(ROOT, "tests/logs")
 FORMATS = Path(ROOT, "traces/import/formats")
@@ -55,8 +55,7 @@ def imported(t, name, *options):
     return json.loads(result.out), [json.loads(line) for line in t.lines("x.jsonl")]
 
 
-@test
-def every_log_has_its_leaders_and_no_violation(t):
+def test_every_log_has_its_leaders_and_no_violation(t):
     for name, expected in (WRITTEN | CAPTURED).items():
         report, _ = imported(t, name)
         found = " ".join(f"{led['server']}@{led['term'] or '?'}" for led in report["leaderships"])
@@ -67,8 +66,7 @@ def every_log_has_its_leaders_and_no_violation(t):
         t.wavetank("check", "x.jsonl").expect(0)
 
 
-@test
-def every_written_line_gives_its_events(t):
+def test_every_written_line_gives_its_events(t):
     text = ""
     for name in WRITTEN:
         report, events = imported(t, name)
@@ -84,8 +82,7 @@ def every_written_line_gives_its_events(t):
     golden("log_wordings.txt", text)
 
 
-@test
-def every_pattern_matches_a_line(t):
+def test_every_pattern_matches_a_line(t):
     """Replaces each rule's facts by a note with the rule's line number."""
     for path in FORMATS.glob("*.format"):
         probe, unmatched = "", {}
@@ -103,8 +100,7 @@ def every_pattern_matches_a_line(t):
         check(not unmatched, "\n".join([f"{path.name}: no test line for", *unmatched.values()]))
 
 
-@test
-def a_new_wording_is_shown_as_not_understood(t):
+def test_a_new_wording_is_shown_as_not_understood(t):
     for name, known in (
         ("etcd-3-text", "became leader"),
         ("etcd-3-json", "became leader"),
@@ -117,12 +113,8 @@ def a_new_wording_is_shown_as_not_understood(t):
         t.wavetank("import", "new.log").expect(0, out="was crowned", not_out=" 0 not understood")
 
 
-@test
-def long_repetitive_lines_stay_within_the_limit_for_patterns(t):
+def test_long_repetitive_lines_stay_within_the_limit_for_patterns(t):
     pieces = ("raft: 1 ", "raft: election won: ", "raft: vote granted: from= ")
     noise = "".join(piece * (32000 // len(piece)) + "\n" for piece in pieces)
     t.write("long.log", noise * 4 + files_of("hashicorp-1.7")[0].read_text())
     t.wavetank("import", "long.log").expect(0, out="leader of term 3")
-
-
-main()

@@ -7,12 +7,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, check
 from lsp_session import ask, changed, hints, opened, problems, session
 
 
-@test
-def effects_and_failures_have_utf16_positions(t):
+def test_effects_and_failures_have_utf16_positions(t):
     text = 'cluster 3\r\nelect n1 # é😀\r\nlet old = leader\r\nexpect old term 2\r\n'
     found, shown, mistake = session(
         t, opened(t, text), ask(t, "inlayHint"), changed(t, 'cluster 3\npropose n1 "😀" oops\n')
@@ -24,8 +24,7 @@ def effects_and_failures_have_utf16_positions(t):
     check(not os.listdir(t.folder), "a file was written")
 
 
-@test
-def half_typed_lines_keep_the_earlier_hints(t):
+def test_half_typed_lines_keep_the_earlier_hints(t):
     line = 'propose n1 "add 1" as w'
     messages = [opened(t, "")]
     for end in range(1, len(line) + 1):
@@ -101,16 +100,14 @@ def at_the_end_of(t, lines, method, back=0):
     return zip(lines, (r["result"] for r in session(t, *messages)[1::2]), strict=True)
 
 
-@test
-def completion_offers_what_can_follow(t):
+def test_completion_offers_what_can_follow(t):
     for line, items in at_the_end_of(t, COMPLETIONS, "completion"):
         labels = {item["label"] for item in items}
         wanted, unwanted = (set(part.split()) for part in COMPLETIONS[line].split("|"))
         check(wanted <= labels and not unwanted & labels, f"{line!r}: {sorted(labels)}")
 
 
-@test
-def completion_offers_the_words_of_the_examples_in_the_help(t):
+def test_completion_offers_the_words_of_the_examples_in_the_help(t):
     """This fails when the forms of a new command have something that completion cannot read."""
     reference = t.wavetank("help", "--reference").expect(0).out
     messages, words = [], []
@@ -134,22 +131,19 @@ def completion_offers_the_words_of_the_examples_in_the_help(t):
     check(len(words) > 200 and not missing, (len(words), missing))
 
 
-@test
-def hover_explains_a_word_as_what_it_means_in_its_line(t):
+def test_hover_explains_a_word_as_what_it_means_in_its_line(t):
     for line, result in at_the_end_of(t, HOVERS, "hover", back=1):
         check(result["contents"]["value"].startswith(HOVERS[line]), f"{line!r}: {result}")
 
 
-@test
-def sections_are_symbols(t):
+def test_sections_are_symbols(t):
     text = 'cluster 3\nprepare "P"\nelect n1\nsection "S"\n'
     symbols = session(t, opened(t, text), ask(t, "documentSymbol"))[1]["result"]
     ends = [(s["name"], s["range"]["end"]["line"]) for s in symbols]
     check(ends == [("P", 2), ("S", 3)], symbols)
 
 
-@test
-def links_restarts_and_damaged_disks_have_hints(t):
+def test_links_restarts_and_damaged_disks_have_hints(t):
     lines = {
         "link old -> c loss 20%": "a -> c loss 20%",
         "isolate c": "cut c | a b",
@@ -166,8 +160,7 @@ def links_restarts_and_damaged_disks_have_hints(t):
     check(problems(found) == [(13, 0, "expected c up, found c crashed")], found)
 
 
-@test
-def includes_come_from_the_editor_or_the_disk(t):
+def test_includes_come_from_the_editor_or_the_disk(t):
     t.write("my parts.inc", "define go\n  elect n2\nend\n")
     os.mkfifo(t.path("pipe"))
     replies = session(
@@ -183,25 +176,22 @@ def includes_come_from_the_editor_or_the_disk(t):
     check("cannot be included" in problems(replies[4])[0][2], replies[4])
 
 
-@test
-def an_endless_scenario_stops_at_the_budget(t):
+def test_an_endless_scenario_stops_at_the_budget(t):
     text = "cluster 3\nelect n1\nadvance 1000h\n"
     found, shown = session(t, opened(t, text), ask(t, "inlayHint"))
     check("budget of 100000 events" in problems(found)[0][2], found)
     check(hints(shown)[1][2].endswith("STOPPED here"), shown)
 
 
-@test
-def the_budget_is_for_all_combinations_together(t):
+def test_the_budget_is_for_all_combinations_together(t):
     text = "with seed {}\ncluster 3\nelect n1\nadvance 4min\n"
     one, four = session(t, opened(t, text.format("1")), changed(t, text.format("1 2 3 4")))
     check(not problems(one) and "budget of 100000 events" in problems(four)[0][2], (one, four))
 
 
-@test
-def no_program_is_started_and_no_plug_in_is_loaded(t):
+def test_no_program_is_started_and_no_plug_in_is_loaded(t):
     if not shutil.which("cc"):
-        raise Skipped("there is no C compiler")
+        pytest.skip("there is no C compiler")
     t.write("engine.sh", "#!/bin/sh\nmkdir started\n")
     os.chmod(t.path("engine.sh"), 0o755)
     t.write(
@@ -223,8 +213,7 @@ def no_program_is_started_and_no_plug_in_is_loaded(t):
         os.rmdir(t.path("started"))
 
 
-@test
-def it_has_help_completion_and_a_manual_page(t):
+def test_it_has_help_completion_and_a_manual_page(t):
     t.wavetank("--help").expect(0, out="\n  lsp ")
     t.wavetank("lsp", "--help").expect(0, out=["Usage: wavetank lsp", "100,000", "  wavetank lsp"])
     t.wavetank("help", "--man").expect(0, out='.SS "lsp')
@@ -237,8 +226,7 @@ def it_has_help_completion_and_a_manual_page(t):
     t.wavetank("lsp", "x.scenario").expect(2, err="it takes no file")
 
 
-@test
-def the_benchmark_measures_only_scenarios_that_run_to_their_end(t):
+def test_the_benchmark_measures_only_scenarios_that_run_to_their_end(t):
     def benchmark(text):
         t.write("x.scenario", text)
         command = [sys.executable, Path(ROOT, "bench/hint_latency.py"), PROGRAM, t.folder]
@@ -250,8 +238,7 @@ def the_benchmark_measures_only_scenarios_that_run_to_their_end(t):
     check(done.returncode == 1 and "expected n2 leader" in done.stderr and not done.stdout, done)
 
 
-@test
-def malformed_messages_get_errors_and_the_session_goes_on(t):
+def test_malformed_messages_get_errors_and_the_session_goes_on(t):
     replies = session(
         t,
         b"Content-Length: 3\r\n\r\n{x}",
@@ -266,6 +253,3 @@ def malformed_messages_get_errors_and_the_session_goes_on(t):
     check(codes == [-32700, -32700, -32600, -32601, -32602], replies)
     check(not problems(replies[-1]), replies[-1])
     t.wavetank("lsp").expect(1)
-
-
-main()

@@ -5,7 +5,7 @@ import os
 import re
 import time
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 NODES = ["a", "b", "c"]
 
@@ -40,8 +40,7 @@ def merged(t, files, *said):
     return [json.loads(line) for line in t.lines("out/merged.trace.jsonl")][1:]
 
 
-@test
-def clocks_that_differ_change_nothing(t):
+def test_clocks_that_differ_change_nothing(t):
     right = merged(t, election(t), "of 3 servers", "1 message never arrived",
                    "1 message arrived once more")
     kinds = [(e["node"], e["kind"]) for e in right]
@@ -54,8 +53,7 @@ def clocks_that_differ_change_nothing(t):
               f"another order with {ahead_us}")
 
 
-@test
-def lost_and_doubled_messages_are_shown_as_such(t):
+def test_lost_and_doubled_messages_are_shown_as_such(t):
     events = merged(t, election(t))
     drop, = [e for e in events if e["kind"] == "drop"]
     sends = {e["id"]: e for e in events if e["kind"] == "send"}
@@ -69,8 +67,7 @@ def lost_and_doubled_messages_are_shown_as_such(t):
     check("lossy" in picture and picture.count("granted") >= 2, picture)
 
 
-@test
-def each_event_has_what_led_to_it(t):
+def test_each_event_has_what_led_to_it(t):
     events = merged(t, election(t))
     role = next(e for e in events if e.get("to") == "leader")
     answer = events[role["cause"] - 1]
@@ -78,8 +75,7 @@ def each_event_has_what_led_to_it(t):
     check([answer["kind"], send["kind"], send["node"]] == ["deliver", "send", "b"], (answer, send))
 
 
-@test
-def a_kill_costs_the_line_that_was_being_written(t):
+def test_a_kill_costs_the_line_that_was_being_written(t):
     files = election(t)
     part(t, "c", (10, "term", {"to": 0}), file="later")
     with open(t.path("c.jsonl"), "a", encoding="utf-8") as f:
@@ -90,8 +86,7 @@ def a_kill_costs_the_line_that_was_being_written(t):
     t.wavetank("merge", *files).expect(2, err="c.jsonl:4: error: the line is no JSON object")
 
 
-@test
-def a_server_that_starts_again_was_down_before(t):
+def test_a_server_that_starts_again_was_down_before(t):
     files = election(t)
     start = {"state": {"term": 0, "vote": "", "last": "0@0"}}
     part(t, "c", (0, "restart", start), (1, "timer", {"timer": "election"}), (600, "restart", start))
@@ -101,8 +96,7 @@ def a_server_that_starts_again_was_down_before(t):
     check(next(e for e in events if e["kind"] == "drop")["reason"] == "crashed", events)
 
 
-@test
-def what_does_not_fit_is_refused_with_its_place(t):
+def test_what_does_not_fit_is_refused_with_its_place(t):
     files = election(t)
     t.wavetank("merge").expect(2, err="name the recordings of all servers")
     t.wavetank("merge", *files[:2]).expect(2, err="the recording of c is missing")
@@ -119,8 +113,7 @@ def what_does_not_fit_is_refused_with_its_place(t):
     check(not t.exists("out/merged.trace.jsonl"), "a recording that is half written stays")
 
 
-@test
-def messages_that_wait_for_each_other_are_refused(t):
+def test_messages_that_wait_for_each_other_are_refused(t):
     nodes = ["a", "b"]
     for node, other, mine, its in (("a", "b", 1, 2), ("b", "a", 2, 1)):
         part(t, node, (0, "deliver", {"id": its}), (1, "send", {"id": mine, "to": other, "type": "X"}),
@@ -128,16 +121,14 @@ def messages_that_wait_for_each_other_are_refused(t):
     t.wavetank("merge", "a.jsonl", "b.jsonl").expect(2, err="arrives before it can have been sent")
 
 
-@test
-def what_nobody_has_sent_is_left_out_and_said(t):
+def test_what_nobody_has_sent_is_left_out_and_said(t):
     files = election(t)
     part(t, "c", (600, "deliver", {"id": 5}), (601, "term", {"to": 1}))
     events = merged(t, files, "1 message arrived that nobody recorded as sent")
     check(events[-1]["kind"] == "term" and events[-1]["cause"] == 0, events)
 
 
-@test
-def the_page_shows_how_a_server_records_itself(t):
+def test_the_page_shows_how_a_server_records_itself(t):
     with open(os.path.join(ROOT, "docs/reference/recordings.md"), encoding="utf-8") as f:
         code = re.search(r"^```python\n(.*?)^```", f.read(), re.M | re.S).group(1)
     names = {"json": json, "time": time}
@@ -153,6 +144,3 @@ def the_page_shows_how_a_server_records_itself(t):
             recording.file.close()
     t.wavetank("merge", "a.jsonl", "b.jsonl", "c.jsonl").expect(0, out="15 events of 3 servers")
     t.wavetank("check", "out/merged.trace.jsonl").expect(0)
-
-
-main()

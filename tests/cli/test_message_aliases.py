@@ -1,6 +1,6 @@
 """An engine's own name for some messages of a type, as raft-rs has for heartbeats."""
 
-from harness import check, main, test
+from harness import check
 from scripted import play, step
 
 GREETING = {
@@ -17,8 +17,7 @@ def passes(t, *steps):
     return play(t, ["cluster 2", *steps], "--engine-log", "log", **GREETING).expect(0)
 
 
-@test
-def the_type_selects_the_messages_of_its_alias(t):
+def test_the_type_selects_the_messages_of_its_alias(t):
     passes(
         t,
         sends("TimeoutNow", "Heartbeat", "AppendEntries"),
@@ -34,8 +33,7 @@ def the_type_selects_the_messages_of_its_alias(t):
     check('"from":"n1","type":"Heartbeat"' in t.read("log"), "the engine must get its own name")
 
 
-@test
-def the_alias_selects_only_its_own_messages(t):
+def test_the_alias_selects_only_its_own_messages(t):
     passes(
         t,
         sends("AppendEntries"),
@@ -51,20 +49,15 @@ def the_alias_selects_only_its_own_messages(t):
     )
 
 
-@test
-def holds_follow_the_same_rule(t):
+def test_holds_follow_the_same_rule(t):
     for word, held in (("AppendEntries", 4), ("Heartbeat", 2)):
         three = sends("AppendEntries", "Heartbeat", "TimeoutNow")
         hold = [three, f"hold {word}", three, "settle", f"expect queue {held}"]
         passes(t, *hold, f"release {word}", "settle", "expect queue 0")
 
 
-@test
-def an_alias_needs_a_declared_type_and_a_free_name(t):
+def test_an_alias_needs_a_declared_type_and_a_free_name(t):
     for aliases in ({"Heartbeat": "Append"}, {"TimeoutNow": "AppendEntries"}):
         play(t, ["cluster 2"], **(GREETING | {"aliases": aliases})).expect(
             2, err="'messages' must have the second name, and not the first"
         )
-
-
-main()

@@ -2,7 +2,7 @@
 import json
 import os
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from hosted_library import built_engine
 
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
@@ -161,26 +161,22 @@ def expect_passes(t, paths):
     check(result["as_expected"] >= len(paths) > 0 and not result["not_applicable"], str(result))
 
 
-@test
-def every_call_is_answered_well(t):
+def test_every_call_is_answered_well(t):
     t.wavetank("check", "--engine", engine()).expect(0, out="0 wrong")
 
 
-@test
-def it_passes_what_it_has_passed_before(t):
+def test_it_passes_what_it_has_passed_before(t):
     with open(os.path.join(SOURCE, "passes.txt"), encoding="utf-8") as f:
         names = [line.strip() for line in f if not line.startswith("#")]
     expect_passes(t, [os.path.join(ROOT, "scenarios", f"{name}.scenario") for name in names])
 
 
-@test
-def what_was_found_in_microraft_is_found_again(t):
+def test_what_was_found_in_microraft_is_found_again(t):
     t.wavetank("run", "--no-trace", "--engine", engine(), os.path.join(SOURCE, "found")).expect(
         1, out=["4 passed, 1 failed", "NullPointerException", "TransferLeadershipTask.java"])
 
 
-@test
-def its_engine_file_works_anywhere_and_reports_the_apply_path_and_the_log(t):
+def test_its_engine_file_works_anywhere_and_reports_the_apply_path_and_the_log(t):
     argument_file = built_engine("microraft", "microraft/engine")
     t.scenario("x.scenario", 'cluster 1\npropose n1 "add 1"\nsettle\n')
     t.wavetank("run", "--engine", f"java '@{argument_file}'", "--engine-log", "calls",
@@ -189,28 +185,22 @@ def its_engine_file_works_anywhere_and_reports_the_apply_path_and_the_log(t):
     check("We are the LEADER" in t.read("out/json/x.trace.jsonl"), "the trace lacks the log")
 
 
-@test
-def a_stale_lease_read_is_a_documented_difference(t):
+def test_a_stale_lease_read_is_a_documented_difference(t):
     path = os.path.join(ROOT, "scenarios/reads/lease_outlives_a_crash_of_its_voter.scenario")
     t.wavetank("conformance", "--seeds", "none", "--scenarios", path, engine()).expect(
         0, out=["differs  the library documents its lease reads as not linearizable",
                 "microraft 0.9 with maxLogEntryCountToKeepAfterSnapshot=1"])
 
 
-@test
-def the_adapter_adds_no_faults(t):
+def test_the_adapter_adds_no_faults(t):
     for name, text in ADAPTER_SCENARIOS.items():
         t.scenario(f"{name}.scenario", text)
     expect_passes(t, [f"{name}.scenario" for name in ADAPTER_SCENARIOS])
 
 
-@test
-def a_removed_server_cannot_rejoin_until_the_next_run(t):
+def test_a_removed_server_cannot_rejoin_until_the_next_run(t):
     join = "cluster 2\nspare n3\npreset elected n1\nadd n3\nconverge\nexpect n3 config n1 n2 n3\n"
     t.scenario("first.scenario", join + "remove n3\nconverge\nadd n3\n")
     t.scenario("second.scenario", join)
     result = conformance(t, ["first.scenario", "second.scenario"])
     check((result["not_applicable"], result["as_expected"]) == (1, 1), str(result))
-
-
-main()

@@ -1,13 +1,11 @@
 """A library may hand a confirmed read to the wrong server. Its client then gets no answer."""
 
-from harness import main, test
 from scripted import play, step
 
 READY = {"do": "ready", "ticket": 1, "index": 0}
 
 
-@test
-def only_the_node_that_was_asked_answers_a_read(t):
+def test_only_the_node_that_was_asked_answers_a_read(t):
     steps = [
         "cluster 2",
         'read n1 "get" as query',
@@ -17,6 +15,3 @@ def only_the_node_that_was_asked_answers_a_read(t):
         'expect query ok "0"',
     ]
     play(t, steps, can=["read"]).expect(0)
-
-
-main()

@@ -4,7 +4,8 @@ import os
 import sys
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 sys.path.insert(0, os.path.join(ROOT, "tools/testing"))
 from mutants import by_line, draw
@@ -23,14 +24,12 @@ void f(int a)
 """
 
 
-@test
-def only_code_is_mutated(t):
+def test_only_code_is_mutated(t):
     lines = [[m.new.strip() for m in mutants] for mutants in by_line("f.c", SOURCE)]
     check(lines == [["if (a != 7)", "if (a == 8)", "if (true)", "if (false)"], [";"]], lines)
 
 
-@test
-def a_sample_depends_on_its_seed_and_survives_an_edit(t):
+def test_a_sample_depends_on_its_seed_and_survives_an_edit(t):
     def sample(seed):
         return [m.new for m in draw(Path(t.folder), ["f.c"], seed)]
 
@@ -42,13 +41,9 @@ def a_sample_depends_on_its_seed_and_survives_an_edit(t):
     check(sample(1) == first, sample(1))
 
 
-@test
-def a_command_ends_at_the_limit_of_all_its_processes(t):
+def test_a_command_ends_at_the_limit_of_all_its_processes(t):
     if not Path("/proc/self/stat").exists():
-        raise Skipped("there is no /proc")
+        pytest.skip("there is no /proc")
     endless = "echo begun; while :; do sh -c 'ulimit -t 1; while :; do :; done'; done"
     result = run(["sh", "-c", endless], 0, t.folder, dict(os.environ))
     check(result == (-9, b"begun\n"), result)
-
-
-main()

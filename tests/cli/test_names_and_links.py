@@ -4,7 +4,8 @@ import json
 import os
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import ROOT, check, needs_bugs
 
 TRAP = os.path.join(ROOT, "scenarios/partitions/any_leader_is_replaced.scenario")
 WITH_NAMES = [TRAP] + [os.path.join(ROOT, "scenarios", name + ".scenario") for name in (
@@ -41,24 +42,21 @@ def events(t, text, *options):
 def etcd():
     program = os.path.join(ROOT, "build/engines/etcd")
     if not os.path.exists(program):
-        raise Skipped("run tools/engines etcd")
+        pytest.skip("run tools/engines etcd")
     return program
 
 
-@test
-def scenarios_with_names_hold_for_1000_seeds(t):
+def test_scenarios_with_names_hold_for_1000_seeds(t):
     t.wavetank("run", "--no-trace", "--seeds", "1..1000", *WITH_NAMES).expect(
         0, out="holds with 1000 seeds")
 
 
-@test
-def the_leader_trap_holds_for_100_seeds_on_etcd(t):
+def test_the_leader_trap_holds_for_100_seeds_on_etcd(t):
     t.wavetank("run", "--no-trace", "--seeds", "1..100", "--engine", etcd(), TRAP).expect(
         0, out="holds with 100 seeds")
 
 
-@test
-def a_program_gets_each_servers_own_options(t):
+def test_a_program_gets_each_servers_own_options(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = "python3 " + t.path("mine/main.py")
     run(t, """cluster 3; option n2 election_timeout 60ms..70ms; await n2 candidate within 70ms
@@ -66,8 +64,7 @@ await n2 leader within 50ms; crash n2; restart n3 with election_timeout 80ms
 await n3 candidate within 80ms""", "--engine", engine).expect(0)
 
 
-@test
-def a_name_keeps_its_node_and_works_wherever_a_node_does(t):
+def test_a_name_keeps_its_node_and_works_wherever_a_node_does(t):
     run(t, """cluster 4; spare n5; elect n2; let old = leader; let a = any n1; let b = n3
 let rest = followers other than a b; let pair = a b
 expect leader old and old leader and rest others follower and a not leader
@@ -87,15 +84,13 @@ repeat 2; let old = leader; isolate old; heal old; end; expect old leader and le
 """).expect(0)
 
 
-@test
-def the_seed_chooses_among_the_running_voters_that_follow(t):
+def test_the_seed_chooses_among_the_running_voters_that_follow(t):
     text = "cluster 5; spare n6; learner n7; elect n1; crash n2; let x = any follower other than n3"
     chosen = [events(t, text, "--seed", str(seed))[-1]["on"] for seed in [*range(1, 17), 1]]
     check(set(chosen) == {"n4", "n5"} and chosen[0] == chosen[-1], chosen)
 
 
-@test
-def a_let_without_a_node_fails_or_is_skipped_with_its_uses(t):
+def test_a_let_without_a_node_fails_or_is_skipped_with_its_uses(t):
     run(t, "cluster 3; let old = leader").expect(1, out="there is no leader")
     run(t, "cluster 1; elect n1; let x = any follower").expect(1, out="no followers")
     run(t, "cluster 3; elect n1; let x = any follower other than n2 n3").expect(
@@ -105,15 +100,13 @@ def a_let_without_a_node_fails_or_is_skipped_with_its_uses(t):
     run(t, "cluster 3; define unused n; let x = $n; crash x; end; elect n1").expect(0)
 
 
-@test
-def heal_of_a_node_removes_only_its_cuts(t):
+def test_heal_of_a_node_removes_only_its_cuts(t):
     run(t, """cluster 3; elect n1; isolate n3; cut n1 -> n2; link n3 -> n1 loss 100%; heal n3
 heal n3; heartbeat n1; expect message n1 -> n3 and no message n1 -> n2 and event heal 1 times
 settle; expect event drop from n3 reason lossy""").expect(0)
 
 
-@test
-def a_link_loses_its_share_of_later_messages_in_manual_mode(t):
+def test_a_link_loses_its_share_of_later_messages_in_manual_mode(t):
     run(t, """cluster 3; elect n1; heartbeat n1; link n1 -> n2 loss 100%; expect queue 2; settle
 link n1 -> n2 loss 20%; repeat 1000; heartbeat n1; settle; end
 expect event drop to n2 reason lossy at least 150 times and event drop at most 250 times
@@ -123,8 +116,7 @@ expect no event drop to n3 and no event drop from n2""").expect(0)
                "expect queue 2").expect(0)
 
 
-@test
-def a_link_has_its_own_latency_until_it_is_reset(t):
+def test_a_link_has_its_own_latency_until_it_is_reset(t):
     all_events = events(t, """cluster 3; elect n1; link n1 -> n2 latency 50ms..60ms
 link n1 -> n2 loss 0%; advance 1s; heal; advance 1s""")
     healed = next(e["seq"] for e in all_events if e["kind"] == "heal")
@@ -140,8 +132,7 @@ link n1 -> n2 loss 0%; advance 1s; heal; advance 1s""")
     check(seen == {True, False}, seen)
 
 
-@test
-def a_nodes_own_option_outlasts_restarts_and_overrides(t):
+def test_a_nodes_own_option_outlasts_restarts_and_overrides(t):
     run(t, """cluster 3; option n1 n2 pre_vote on; option n2 election_timeout 20ms..30ms
 await n2 pre_candidate within 30ms; settle; crash all; restart all; timeout n1; timeout n3
 expect n1 pre_candidate and n3 candidate; restart n1 with pre_vote off heartbeat 10ms
@@ -149,8 +140,7 @@ expect event crash n1 how shutdown; crash n1; restart n1; timeout n1; expect n1 
         "--option", "election_timeout=1s..2s").expect(0)
 
 
-@test
-def a_damaged_record_keeps_the_server_down_until_it_is_wiped(t):
+def test_a_damaged_record_keeps_the_server_down_until_it_is_wiped(t):
     for record in ("vote", "snapshot"):
         start = f"""cluster 3; preset elected n1; snapshot n3; corrupt disk n3 {record}
 expect n3 up; crash n3; restart n3; restart all; expect n3 crashed and no event restart; """
@@ -164,8 +154,7 @@ corrupt disk n3 snapshot; elect n2; converge; snapshot n3; crash n3; restart n3
 expect n3 up""").expect(0)
 
 
-@test
-def reports_name_the_line_that_a_run_waits_for(t):
+def test_reports_name_the_line_that_a_run_waits_for(t):
     start = "cluster 3; preset elected n1; "
     run(t, start + 'link n1 -> others loss 100%; propose n1 "add 1" as w; '
                    "await w ok within 100ms").expect(1, out="lossy link, line 3")
@@ -176,8 +165,7 @@ def reports_name_the_line_that_a_run_waits_for(t):
         1, out="election_timeout of n1 n2 n3, line 2")
 
 
-@test
-def a_trace_has_typed_fields_and_every_tool_reads_it(t):
+def test_a_trace_has_typed_fields_and_every_tool_reads_it(t):
     all_events = events(t, EVERY_WORD)
     for wanted in ({"op": "option", "on": "n1", "options": "election_timeout 20ms..30ms"},
                    {"op": "let", "name": "old", "on": "n1"},
@@ -193,8 +181,7 @@ def a_trace_has_typed_fields_and_every_tool_reads_it(t):
                trace_path(t)).expect(0)
 
 
-@test
-def diagrams_show_names_settings_and_a_refused_start(t):
+def test_diagrams_show_names_settings_and_a_refused_start(t):
     run(t, """cluster 3; section "one"; elect n2; for n in n1 n3; let x = any $n; end
 let old = leader; link old -> x loss 20%; restart n1 with pre_vote on; section "two"; crash x
 corrupt disk x vote; restart x""").expect(0)
@@ -209,16 +196,14 @@ corrupt disk x vote; restart x""").expect(0)
         0, out=["> let old = leader (n2)", "n3  refuses to start: corrupt vote"])
 
 
-@test
-def the_debugger_knows_the_names(t):
+def test_the_debugger_knows_the_names(t):
     run(t, "cluster 3; elect n2; let old = leader; isolate old; elect n1; heal; converge").expect(0)
     typed = ":until old follower\n:do crash old\n:do let new = leader\n:do isolate new\n"
     t.wavetank("replay", "--step", trace_path(t), stdin=typed).expect(
         0, out=["leader -> follower", "n2  crash"], not_out="no node", not_err="no node")
 
 
-@test
-def every_order_tells_states_apart_that_differ_only_in_a_name(t):
+def test_every_order_tells_states_apart_that_differ_only_in_a_name(t):
     # Either node can lead first, and n3 leads in the end.
     text = """cluster 3; timeout n1; timeout n2; settle; let x = leader; expect {}"""
     for node in ("n1", "n2"):
@@ -228,8 +213,7 @@ def every_order_tells_states_apart_that_differ_only_in_a_name(t):
            "crash x; expect x crashed", "--every-order").expect(0)
 
 
-@test
-def old_scenarios_can_use_the_new_words_as_names(t):
+def test_old_scenarios_can_use_the_new_words_as_names(t):
     for word in ("let", "link", "any", "with", "other", "than", "loss", "latency", "heartbeat"):
         run(t, f"""cluster a {word} c; option heartbeat 40ms; option latency 2ms; elect {word}
 expect leader {word}; crash a {word}; restart a {word}; crash {word}; restart {word} wiped
@@ -244,8 +228,7 @@ let x = {word}; restart a {word} with pre_vote on; timeout x; expect {word} pre_
     run(t, "cluster with pre_vote on; crash all; restart on with pre_vote; expect all up").expect(0)
 
 
-@test
-def a_mistake_has_its_position_and_a_hint(t):
+def test_a_mistake_has_its_position_and_a_hint(t):
     for lines, column, text, hint in [
             ("let", 4, "a name is missing", "let NAME = NODES"),
             ("let x leader", 7, "'=' must stand here", "let NAME = NODES"),
@@ -293,8 +276,7 @@ def conformance(t, text, *options):
                       *options)
 
 
-@test
-def unequal_timeouts_excuse_a_stale_lease_read(t):
+def test_unequal_timeouts_excuse_a_stale_lease_read(t):
     text = """cluster 3; option lease_reads on; option n1 election_timeout 2s..3s; elect n1
 advance 200ms; isolate n1; await leader other than n1 within 1s; propose leader "add 1" as w
 await w ok within 100ms; read n1 "get" lease"""
@@ -302,8 +284,7 @@ await w ok within 100ms; read n1 "get" lease"""
     conformance(t, text).expect(0, out="unequal timing")
 
 
-@test
-def standing_faults_are_not_a_stuck_engine(t):
+def test_standing_faults_are_not_a_stuck_engine(t):
     probe = 'request client_z "add 1" as probe; await probe ok within 1min'
     for fault in ("link all <-> all loss 100%", "link all <-> all latency 10s",
                   "option n1 n2 election_timeout 10min; option n3 election_timeout 9min",
@@ -311,11 +292,7 @@ def standing_faults_are_not_a_stuck_engine(t):
         conformance(t, f"cluster 3; {fault}; {probe}").expect(0, out="differs")
 
 
-@test
-def a_damaged_record_excuses_no_bug(t):
+def test_a_damaged_record_excuses_no_bug(t):
     needs_bugs(t)
     conformance(t, """cluster 3; preset term all 1; corrupt disk n3 vote; timeout n1; timeout n2
 settle""", "--bug", "vote_twice").expect(1, out="safety")
-
-
-main()

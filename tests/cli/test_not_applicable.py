@@ -4,7 +4,7 @@ import subprocess
 import sys
 import xml.etree.ElementTree
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 LEADER = 'cluster 3\nelect n1\n'
 NEEDS = {  # what is said of a scenario that has this line behind an election, or before it
@@ -40,8 +40,7 @@ def engine(t):
     return built
 
 
-@test
-def what_it_lacks_is_the_reason(t):
+def test_what_it_lacks_is_the_reason(t):
     for i, line in enumerate(NEEDS):
         setup = line.startswith(("bug", "option"))
         text = f"{line}\n{LEADER}" if setup else f"{LEADER}{line}\n"
@@ -65,8 +64,7 @@ def what_it_lacks_is_the_reason(t):
         .expect(0, out="ok 1 - needs_00 # SKIP not applicable: line 3: the engine 'my_raft'")
 
 
-@test
-def a_mistake_stays_one(t):
+def test_a_mistake_stays_one(t):
     t.write("scenarios/typo.scenario", LEADER + "transfer n1 -> n2\nexpct n1 leader\n")
     t.write("scenarios/named.scenario", "engine my_raft\n" + LEADER + "transfer n1 -> n2\n")
     so = engine(t)
@@ -77,8 +75,7 @@ def a_mistake_stays_one(t):
     t.wavetank("run", "scenarios/typo.scenario").expect(2, err="there is no command 'expct'")
 
 
-@test
-def a_program_hears_of_the_limits_that_it_keeps(t):
+def test_a_program_hears_of_the_limits_that_it_keeps(t):
     t.write("keeps.py", """
 import json, sys
 for line in sys.stdin:
@@ -92,6 +89,3 @@ for line in sys.stdin:
                "x.scenario").expect(0, out="1 passed")
     start = json.loads(next(line[2:] for line in t.lines("said") if '"start"' in line))
     check(start["limits"] == {"batch_max": 2, "log_max": 0} and start["disruption_guard"], start)
-
-
-main()

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from hosted_library import built_engine, check_cases, check_found, check_version, pass_list
 
 FAILING_TASK = """
@@ -39,31 +39,26 @@ def engine():
     return built_engine("openraft", "openraft.so")
 
 
-@test
-def every_call_is_answered_well(t):
+def test_every_call_is_answered_well(t):
     t.wavetank("check", "--engine", engine()).expect(0, out="0 wrong")
 
 
-@test
-def it_passes_what_it_has_passed_before(t):
+def test_it_passes_what_it_has_passed_before(t):
     paths = pass_list(t, engine(), "sim/engines/openraft/passes.txt")
     result = t.wavetank("run", "--quiet", "--no-trace", "--engine", engine(), *paths)
     result.expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
-@test
-def what_was_found_in_it_is_found_again(t):
+def test_what_was_found_in_it_is_found_again(t):
     check_found(t, engine(), "openraft", {})
 
 
-@test
-def it_reports_the_version_of_the_crate(t):
+def test_it_reports_the_version_of_the_crate(t):
     lock = t.read(Path(ROOT, "sim/engines/openraft/Cargo.lock"))
     check_version(t, engine(), re.search(r'"openraft"\nversion = "(.*)"', lock)[1])
 
 
-@test
-def its_design_is_not_accused(t):
+def test_its_design_is_not_accused(t):
     cases = {
         "higher_node_wins_the_same_term": """
             cluster 3; timeout n1; timeout n3; settle; expect n3 leader term 1 and n1 vote n3""",
@@ -86,8 +81,7 @@ def its_design_is_not_accused(t):
     check_cases(t, engine(), cases)
 
 
-@test
-def the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
+def test_the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     engine()  # its build has downloaded tokio
     ignored = shutil.ignore_patterns("target", "Cargo.lock")
     folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
@@ -105,8 +99,7 @@ def the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     )
 
 
-@test
-def two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
+def test_two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
     text = """cluster 3
         option modes "ticks"
         preset elected n3
@@ -122,8 +115,7 @@ def two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
     t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", text)).expect(0)
 
 
-@test
-def a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
+def test_a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
     text = """cluster 2
         seed 13648
         option latency 1ms..40ms
@@ -138,8 +130,7 @@ def a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
     shrunk.expect(1, out="expect", not_out="an idle leader refuses")
 
 
-@test
-def a_leader_that_has_just_resumed_may_refuse_a_change(t):
+def test_a_leader_that_has_just_resumed_may_refuse_a_change(t):
     text = """cluster 3
         preset elected n2
         demote n1 at n2
@@ -153,6 +144,3 @@ def a_leader_that_has_just_resumed_may_refuse_a_change(t):
         expect probe ok"""
     shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
     shrunk.expect(1, out="expect", not_out="an idle leader refuses")
-
-
-main()

@@ -1,7 +1,7 @@
 """The web page that the program writes: what stands in the file, and what a person does with it
 by keys and clicks in a browser."""
-import atexit
 import base64
+import contextlib
 import gzip
 import json
 import os
@@ -14,23 +14,32 @@ import time
 import xml.etree.ElementTree as xml
 
 import browser
-from harness import PROGRAM, ROOT, Skipped, check, main, needs_bugs, test
+import pytest
+from harness import PROGRAM, ROOT, check, needs_bugs
 
 WASM = os.path.join(os.path.dirname(PROGRAM), "tools", "web", "wavetank.wasm")
 RECORDING = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
 shared = None
+closing = contextlib.ExitStack()
+
+
+@pytest.fixture(scope="module", autouse=True)
+def close_the_browser():
+    global shared  # pylint: disable=global-statement
+    with closing:
+        yield
+    shared = None
 
 
 def window():
     """One browser for all tests, as wide as a desk."""
     global shared  # pylint: disable=global-statement
     if not browser.find():
-        raise Skipped("Chromium is not installed")
+        pytest.skip("Chromium is not installed")
     if not shared:
         profile = tempfile.mkdtemp(prefix="wavetank-browser-")
-        atexit.register(shutil.rmtree, profile, ignore_errors=True)
-        shared = browser.Browser(profile)
-        atexit.register(shared.__exit__)
+        closing.callback(shutil.rmtree, profile, ignore_errors=True)
+        shared = closing.enter_context(browser.Browser(profile))
     shared.size(1500, 1000)
     shared.prefers("light")
     shared.problems.clear()
@@ -40,7 +49,7 @@ def window():
 def playground(t, text=None):
     """A page in which scenarios run: with this one, or with the catalogue."""
     if not os.path.exists(WASM):
-        raise Skipped("Wavetank was not built as WebAssembly")
+        pytest.skip("Wavetank was not built as WebAssembly")
     b = window()
     names = [t.scenario("a.scenario", text)] if text else []
     t.wavetank("page", "--quiet", "--out", "page.html", *names).expect(0)
@@ -82,8 +91,7 @@ def ask(b, command):
 # ---- the file -----------------------------------------------------------------------------------
 
 
-@test
-def a_page_needs_nothing_beside_it(t):
+def test_a_page_needs_nothing_beside_it(t):
     t.scenario("a.scenario", ELECTS)
     t.wavetank("page", "--out", "x/page.html", "a.scenario").expect(0, out="x/page.html")
     page = t.read("x/page.html")
@@ -97,8 +105,7 @@ def data_of(page):
     return json.loads(gzip.decompress(data) if data[0] == 0x1F else data)
 
 
-@test
-def it_holds_what_the_trace_says(t):
+def test_it_holds_what_the_trace_says(t):
     t.scenario("a.scenario", ELECTS + 'propose n1 "add 5"\nsettle\ncrash n3\n')
     t.wavetank("run", "--html", "a.scenario").expect(0)
     run, = data_of(t.read("out/html/a.html"))["documents"]
@@ -121,8 +128,7 @@ def it_holds_what_the_trace_says(t):
     check(shown and shown <= drawn, f"not in the picture: {shown - drawn}")
 
 
-@test
-def another_engine_has_run_before_the_page_is_written(t):
+def test_another_engine_has_run_before_the_page_is_written(t):
     t.scenario("a.scenario", ELECTS)
     engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"
     t.wavetank("page", "--quiet", "--engine", engine, "--out", "a.html", "a.scenario").expect(0)
@@ -130,25 +136,22 @@ def another_engine_has_run_before_the_page_is_written(t):
     check("events" in shown, "the page would run the scenario with our own core")
 
 
-@test
-def a_page_is_written_without_gzip(t):
+def test_a_page_is_written_without_gzip(t):
     t.wavetank("page", "--quiet", "--out", "a.html", RECORDING, env={"PATH": t.folder}).expect(0)
     t.wavetank("page", "--quiet", "--out", "b.html", RECORDING).expect(0)
     check(data_of(t.read("a.html")) == data_of(t.read("b.html")), "the two differ")
     check(os.path.getsize(t.path("a.html")) > os.path.getsize(t.path("b.html")), "it was packed")
 
 
-@test
-def the_catalogue_fits_into_a_small_page(t):
+def test_the_catalogue_fits_into_a_small_page(t):
     if not os.path.exists(WASM):
-        raise Skipped("Wavetank was not built as WebAssembly")
+        pytest.skip("Wavetank was not built as WebAssembly")
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
     check(size < 750_000, f"{size} bytes")
 
 
-@test
-def what_is_missing_is_said_and_the_run_is_shown(t):
+def test_what_is_missing_is_said_and_the_run_is_shown(t):
     os.makedirs(t.path("bin"))
     shutil.copy(PROGRAM, t.path("bin/wavetank"))  # nothing stands beside it
     t.scenario("a.scenario", ELECTS)
@@ -164,8 +167,7 @@ def what_is_missing_is_said_and_the_run_is_shown(t):
     check(not b.problems, b.problems)
 
 
-@test
-def a_run_that_expects_its_violation_is_not_simply_passed(t):
+def test_a_run_that_expects_its_violation_is_not_simply_passed(t):
     needs_bugs(t)
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/vote_twice.scenario")).expect(0)
     b = window()
@@ -175,8 +177,7 @@ def a_run_that_expects_its_violation_is_not_simply_passed(t):
     check(shown == ["violation reproduced", "warn"], shown)
 
 
-@test
-def mistakes_are_told_and_no_page_is_written(t):
+def test_mistakes_are_told_and_no_page_is_written(t):
     t.scenario("bad.scenario", "cluster 3\ntimeout n7\n")
     t.write("bad.trace.jsonl", "{}\n")
     t.wavetank("page", "--out", "page.html", "bad.scenario").expect(2, err="there is no node 'n7'")
@@ -185,8 +186,7 @@ def mistakes_are_told_and_no_page_is_written(t):
     check(not t.exists("page.html"), "a page was written")
 
 
-@test
-def render_and_run_write_the_explorer(t):
+def test_render_and_run_write_the_explorer(t):
     t.scenario("a.scenario", ELECTS)
     t.wavetank("run", "--html", "a.scenario").expect(0)
     r = t.wavetank("render", "--html", "--out", "again", "out/json/a.trace.jsonl")
@@ -197,8 +197,7 @@ def render_and_run_write_the_explorer(t):
 # ---- writing a scenario -------------------------------------------------------------------------
 
 
-@test
-def each_key_runs_the_scenario(t):
+def test_each_key_runs_the_scenario(t):
     b = playground(t, ELECTS)
     check(mark(b, 5) == "✓", "the expectation has no ✓")
     put_caret(b, 6)
@@ -231,8 +230,7 @@ def annotations(t):
             if "# " in text and not text.startswith("expect")}
 
 
-@test
-def effects_stand_beside_the_lines_and_follow_an_edit(t):
+def test_effects_stand_beside_the_lines_and_follow_an_edit(t):
     b = playground(t, TRAP + "expect n1 commit 2\nrepeat 2\nheartbeat n1\nsettle\nend\n")
     check(effects(b) == annotations(t) and 10 in effects(b), (effects(b), annotations(t)))
     check(b.value("document.querySelector('.idle').parentNode.textContent") == "settlenothing changes",
@@ -245,8 +243,7 @@ def effects_stand_beside_the_lines_and_follow_an_edit(t):
     check(not b.problems, b.problems)
 
 
-@test
-def a_stored_run_has_its_effects(t):
+def test_a_stored_run_has_its_effects(t):
     t.scenario("a.scenario", TRAP)
     t.wavetank("run", "--html", "a.scenario").expect(0)
     b = window()
@@ -287,8 +284,7 @@ expect n2 crashed
 """
 
 
-@test
-def names_links_and_damaged_disks_work_as_on_the_command_line(t):
+def test_names_links_and_damaged_disks_work_as_on_the_command_line(t):
     b = playground(t, NEW_WORDS)
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
     check(effects(b) == annotations(t), (effects(b), annotations(t)))
@@ -301,8 +297,7 @@ def names_links_and_damaged_disks_work_as_on_the_command_line(t):
     check(not b.problems, b.problems)
 
 
-@test
-def commands_can_be_chosen(t):
+def test_commands_can_be_chosen(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
     b.wait("!!document.querySelector('#help button[title^=partition]')")
@@ -312,8 +307,7 @@ def commands_can_be_chosen(t):
     b.wait("$('help').textContent.startsWith('partition - ')")
 
 
-@test
-def a_line_and_its_picture_light_each_other_up(t):
+def test_a_line_and_its_picture_light_each_other_up(t):
     b = playground(t, ELECTS)
     put_caret(b, 4)
     b.wait("document.querySelectorAll('#pictures .mine').length > 3")
@@ -321,8 +315,7 @@ def a_line_and_its_picture_light_each_other_up(t):
     b.wait("document.querySelector('.row.here').textContent.startsWith('timeout n1')")
 
 
-@test
-def a_scenario_is_a_link(t):
+def test_a_scenario_is_a_link(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
     b.type('note "♥"')
@@ -339,8 +332,7 @@ def a_scenario_is_a_link(t):
     b.wait(RESULT + " == 'passed'")
 
 
-@test
-def what_is_written_is_not_lost(t):
+def test_what_is_written_is_not_lost(t):
     b = playground(t)
     other = "document.querySelector('#documents').selectedOptions[0].text"
     put_caret(b, 1)
@@ -360,8 +352,7 @@ def what_is_written_is_not_lost(t):
     b.wait("$('text').value === documents[0].text")
 
 
-@test
-def what_a_scenario_includes_comes_along(t):
+def test_what_a_scenario_includes_comes_along(t):
     t.write("lib/two.inc", 'include "one.inc"\ndefine two\n  one\nend')
     t.write("lib/one.inc", "define one\n  elect n1\nend\n")
     b = playground(t, 'cluster 3\n  include "lib/two.inc"\ntwo\nexpect n1 leader\n')
@@ -378,8 +369,7 @@ def what_a_scenario_includes_comes_along(t):
     b.wait(RESULT + " == 'failed'")
 
 
-@test
-def a_run_that_goes_on_and_on_is_stopped(t):
+def test_a_run_that_goes_on_and_on_is_stopped(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
     b.type("advance 10000000s")
@@ -389,18 +379,16 @@ def a_run_that_goes_on_and_on_is_stopped(t):
     b.wait(RESULT + " == 'passed'")
 
 
-@test
-def a_run_that_takes_long_waits_for_a_pause(t):
+def test_a_run_that_takes_long_waits_for_a_pause(t):
     b = playground(t, ELECTS + 'repeat 300\npropose n1 "add 1"\nsettle\nend\n')
     typed = "for (const c of '# why') { $('text').value += c; edited(); }"
     check(b.value(f"lasted = 1000; {typed} !started && !waiting"), "it runs while one types")
     b.wait(f"shown.text === $('text').value && {RESULT} == 'passed'")
 
 
-@test
-def a_stored_run_that_is_long_can_be_changed(t):
+def test_a_stored_run_that_is_long_can_be_changed(t):
     if not os.path.exists(WASM):
-        raise Skipped("Wavetank was not built as WebAssembly")
+        pytest.skip("Wavetank was not built as WebAssembly")
     t.scenario("a.scenario", 'cluster 5\nelect n1\nrepeat 1200\npropose n1 "add 1"\nsettle\nend\n')
     t.wavetank("run", "a.scenario").expect(0)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)
@@ -413,8 +401,7 @@ def a_stored_run_that_is_long_can_be_changed(t):
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
 
 
-@test
-def planted_bugs_break_what_they_should(t):
+def test_planted_bugs_break_what_they_should(t):
     with open(os.path.join(ROOT, "scenarios/bugs/vote_twice.scenario"), encoding="utf-8") as f:
         text = f.read()
     b = playground(t, re.sub(r"^\s*expect violation.*", "", text, flags=re.M))
@@ -422,8 +409,7 @@ def planted_bugs_break_what_they_should(t):
     check("Election Safety" in b.value("$('report').textContent"), "no report")
 
 
-@test
-def exercises_are_solved_in_the_gap(t):
+def test_exercises_are_solved_in_the_gap(t):
     with open(os.path.join(ROOT, "docs/exercises/09_hidden_bug.scenario"), encoding="utf-8") as f:
         text = f.read()
     b = playground(t)
@@ -445,8 +431,7 @@ def exercises_are_solved_in_the_gap(t):
 # ---- stepping through a run ---------------------------------------------------------------------
 
 
-@test
-def keys_step_through_the_run(t):
+def test_keys_step_through_the_run(t):
     b = playground(t, ELECTS)
     b.click("#main")
     b.press("Home")
@@ -470,8 +455,7 @@ def keys_step_through_the_run(t):
     check(b.value("document.activeElement.textContent == 'n1'"), "the focus is lost")
 
 
-@test
-def debugger_commands_print_stop_and_list(t):
+def test_debugger_commands_print_stop_and_list(t):
     b = playground(t, TRAP)
     check(ask(b, ":print n1 commit") == "n1 commit 2", "at the end")
     ask(b, "break 5")
@@ -494,8 +478,7 @@ def debugger_commands_print_stop_and_list(t):
     check(b.value("$('reply').hidden") and not b.problems, b.problems)
 
 
-@test
-def debugger_commands_are_about_the_run_that_is_shown(t):
+def test_debugger_commands_are_about_the_run_that_is_shown(t):
     b = playground(t, "with cluster 3 5\nelect n1\nexpect n1 leader\n")
     check("no node 'n5'" in ask(b, "print n5 term"), "the first combination has three nodes")
     b.value("$('combination').value = 'cluster=5'; $('combination').onchange()")
@@ -519,8 +502,7 @@ def debugger_commands_are_about_the_run_that_is_shown(t):
     check(not b.problems, b.problems)
 
 
-@test
-def a_failure_can_be_read_to_its_end(t):
+def test_a_failure_can_be_read_to_its_end(t):
     b = window()
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/learner_counts.scenario")).expect(0)
     b.open(t.path("out/html/bugs/learner_counts.html"))
@@ -532,8 +514,7 @@ def a_failure_can_be_read_to_its_end(t):
         check(b.value("$('now').scrollWidth <= $('now').clientWidth"), f"it is cut off in {width} pixels")
 
 
-@test
-def a_failure_is_shown_first_and_found_again(t):
+def test_a_failure_is_shown_first_and_found_again(t):
     t.scenario("a.scenario", ELECTS + "expect n3 leader\nexpect n1 leader\n")
     t.wavetank("run", "a.scenario").expect(1)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)
@@ -550,8 +531,7 @@ def a_failure_is_shown_first_and_found_again(t):
     check(not b.problems, b.problems)
 
 
-@test
-def the_line_that_failed_is_in_view(t):
+def test_the_line_that_failed_is_in_view(t):
     t.scenario("a.scenario", ELECTS + "\n" * 60 + "expect n3 leader\n")
     t.wavetank("run", "a.scenario").expect(1)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)
@@ -576,8 +556,7 @@ advance 1min
 """
 
 
-@test
-def the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
+def test_the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
     b = playground(t, ROLLS_BACK)
     b.click("#to_failure")
     loss = "n1 loses 4@1 here"
@@ -590,8 +569,7 @@ def the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
     check(loss in marked and "InstallSnapshotReply" not in marked, marked)
 
 
-@test
-def the_harm_says_which_commands_differ(t):
+def test_the_harm_says_which_commands_differ(t):
     with open(os.path.join(ROOT, "scenarios/bugs/deposed_appends.scenario"), encoding="utf-8") as f:
         b = playground(t, f.read())
     harm = '3@2 is "add 1" on n1 and "add 5" on n2.'
@@ -604,8 +582,7 @@ def the_harm_says_which_commands_differ(t):
     check(harm in b.value("$('harm').innerText") and not b.value("$('harm').hidden"), "it is not stored")
 
 
-@test
-def a_recording_is_explored_by_its_events(t):
+def test_a_recording_is_explored_by_its_events(t):
     t.wavetank("page", "--quiet", "--out", "page.html", RECORDING).expect(0)
     b = window()
     b.open(t.path("page.html"))
@@ -617,8 +594,7 @@ def a_recording_is_explored_by_its_events(t):
     check(not b.problems, b.problems)
 
 
-@test
-def of_a_long_run_only_what_is_seen_is_there(t):
+def test_of_a_long_run_only_what_is_seen_is_there(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\nrepeat 400\npropose n1 'add 1'\nsettle\nend\n"
                .replace("'", '"'))
     t.wavetank("run", "a.scenario").expect(0)
@@ -669,8 +645,7 @@ def downloaded(t, b, label, ending):
     raise TimeoutError(f"no download: {names} {b.problems}")
 
 
-@test
-def clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
+def test_clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
     b = ring(t, ELECTS)
     act(b, "#new", "5 servers")
     b.wait("shown?.nodes.length == 5")
@@ -703,8 +678,7 @@ def clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
     check(not b.problems, b.problems)
 
 
-@test
-def the_ring_works_by_keys(t):
+def test_the_ring_works_by_keys(t):
     b = ring(t, "cluster 3\n")
     for keys in (["r", "Tab", "Enter", "Enter"], ["Tab"] * 3 + ["Enter", "ArrowDown", "Enter"],
                  ["Tab", "Tab", "Enter", "h", "Enter"], ["Enter", "r", "Enter"],
@@ -720,8 +694,7 @@ def the_ring_works_by_keys(t):
     check(not b.problems, b.problems)
 
 
-@test
-def the_ring_and_the_logs_follow_the_slider(t):
+def test_the_ring_and_the_logs_follow_the_slider(t):
     b = ring(t, ELECTS)
     place = "document.querySelector('[data-part=\"message 2\"] circle').cy.baseVal.value"
     b.value("go(traffic.messages[1].sent)")
@@ -737,8 +710,7 @@ def the_ring_and_the_logs_follow_the_slider(t):
     check(b.value("$('logs').querySelectorAll('.slot').length") == 3, "not one entry in each log")
 
 
-@test
-def actions_in_the_ring_go_where_they_take_effect(t):
+def test_actions_in_the_ring_go_where_they_take_effect(t):
     b = ring(t, ELECTS + "expect n3 crashed\n")
     act(b, "server 2", "crash")
     b.value("go(traffic.messages[2].sent)")
@@ -748,8 +720,7 @@ def actions_in_the_ring_go_where_they_take_effect(t):
                         "expect n3 crashed\n") and b.value(RESULT) == "passed", text)
 
 
-@test
-def a_menu_exports_each_view_and_diagram(t):
+def test_a_menu_exports_each_view_and_diagram(t):
     b = ring(t, 'cluster 3\nsection "One"\nelect n1\nsection "Two"\nisolate n1\nelect n2\n')
     t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
     for view, words in ("ring", ["leader"]), ("logs", ["noop"]), ("diagram", ["One", "Two", "fill:"]):
@@ -765,8 +736,7 @@ def a_menu_exports_each_view_and_diagram(t):
     check(not b.problems, b.problems)
 
 
-@test
-def a_menu_plants_and_removes_a_bug(t):
+def test_a_menu_plants_and_removes_a_bug(t):
     b = playground(t, 'about """\nTwo candidates.\n"""\ncluster 3\ntimeout n1\ntimeout n2\nsettle\n')
     act(b, "#plant", "vote_twice")
     check("cluster 3\nbug vote_twice\n" in b.value("$('text').value"), b.value("$('text').value"))
@@ -775,8 +745,7 @@ def a_menu_plants_and_removes_a_bug(t):
     check(b.value(RESULT) == "passed", b.value(RESULT))
 
 
-@test
-def an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
+def test_an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
     b = ring(t)
     stale = b.value("$('documents').focus(); $('documents').value = 1; $('documents').onchange()"
                     f".then(() => {RESULT} + $('ring').textContent + $('pictures').textContent)")
@@ -795,8 +764,7 @@ def an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
     check(not b.problems, b.problems)
 
 
-@test
-def a_half_typed_word_is_flagged_when_the_caret_leaves(t):
+def test_a_half_typed_word_is_flagged_when_the_caret_leaves(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
     b.value("$('text').addEventListener('input', () => clearTimeout(typingTimer))")  # no pause
@@ -807,8 +775,7 @@ def a_half_typed_word_is_flagged_when_the_caret_leaves(t):
     b.wait(RESULT + " == 'mistakes'")
 
 
-@test
-def help_is_wrapped_once(t):
+def test_help_is_wrapped_once(t):
     b = playground(t, ELECTS)
     put_caret(b, 5)
     b.wait("$('help').textContent.startsWith('expect - ')")
@@ -816,8 +783,7 @@ def help_is_wrapped_once(t):
     check("\n" in forms and "\n" not in prose and len(prose) > 200, (forms, prose))
 
 
-@test
-def filters_conditions_and_combinations_run_in_the_ring(t):
+def test_filters_conditions_and_combinations_run_in_the_ring(t):
     b = ring(t, "with cluster 3 5\nhold n1 -> n2 RequestVote\ntimeout n1\nsettle\n"
              'release n1 -> n2 RequestVote\npropose n1 "add 5" as five\ndrop all n1 -> n2 n3\n'
              "converge\nshow n1 log\nexpect n1 commit at most 3\nexpect n2 leader or n1 leader\n"
@@ -829,8 +795,7 @@ def filters_conditions_and_combinations_run_in_the_ring(t):
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
 
 
-@test
-def a_phone_shows_a_legible_picture_first(t):
+def test_a_phone_shows_a_legible_picture_first(t):
     b = playground(t, ELECTS.replace("3", "5"))
     b.size(390, 844, narrow=True)
     b.open(t.path("page.html"))
@@ -852,10 +817,9 @@ expect n1 state "<img src=x onerror=window.broken=1>"
 """
 
 
-@test
-def a_stored_run_can_be_changed(t):
+def test_a_stored_run_can_be_changed(t):
     if not os.path.exists(WASM):
-        raise Skipped("Wavetank was not built as WebAssembly")
+        pytest.skip("Wavetank was not built as WebAssembly")
     t.scenario("a.scenario", "cluster 3\nadvance 1s\n")
     t.wavetank("run", "--seed", "7", "a.scenario").expect(0)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)
@@ -869,8 +833,7 @@ def a_stored_run_can_be_changed(t):
     check(b.value("JSON.stringify(shown.events)") == events, "it runs with another seed")
 
 
-@test
-def hostile_text_stays_text(t):
+def test_hostile_text_stays_text(t):
     t.write("a.scenario", HOSTILE)
     t.wavetank("run", "a.scenario").expect(1)
     pages = [["out/json/a.trace.jsonl"]] + ([["a.scenario"]] if os.path.exists(WASM) else [])
@@ -886,8 +849,7 @@ def hostile_text_stays_text(t):
         check(not b.problems, b.problems)
 
 
-@test
-def everything_has_a_name_and_can_be_reached_by_keys(t):
+def test_everything_has_a_name_and_can_be_reached_by_keys(t):
     b = playground(t, ELECTS)
     tree = b.call("Accessibility.getFullAXTree")["nodes"]
     roles = {"button", "tab", "textbox", "combobox", "slider", "listbox", "main", "tabpanel",
@@ -904,8 +866,7 @@ def everything_has_a_name_and_can_be_reached_by_keys(t):
         check(name in reached, f"Tab does not reach {name}: {reached}")
 
 
-@test
-def light_and_dark_follow_the_reader_or_the_button(t):
+def test_light_and_dark_follow_the_reader_or_the_button(t):
     b = playground(t, ELECTS)
     colour = "getComputedStyle(document.querySelector('.picture .bg')).fill"
     light = b.value(colour)
@@ -915,8 +876,7 @@ def light_and_dark_follow_the_reader_or_the_button(t):
     b.wait(f"{colour} == {light!r}")
 
 
-@test
-def a_phone_shows_all_without_scrolling_aside(t):
+def test_a_phone_shows_all_without_scrolling_aside(t):
     b = playground(t, ELECTS)
     b.size(390, 844, narrow=True)
     b.wait("innerWidth == 390 && document.scrollingElement.scrollWidth <= 390")
@@ -925,8 +885,7 @@ def a_phone_shows_all_without_scrolling_aside(t):
     check(b.value("at") > 1, "the buttons do nothing")
 
 
-@test
-def combinations_can_be_chosen_and_show_is_printed(t):
+def test_combinations_can_be_chosen_and_show_is_printed(t):
     b = playground(t, "with cluster 3 5\ntimeout n1\nhold #1\nshow queue\nexpect queue at most 2\n")
     b.wait(RESULT + " === 'passed'")
     check("#1 n1 -> n2 RequestVote term 1, held" in b.value("$('report').innerText"), "no output")
@@ -937,8 +896,7 @@ def combinations_can_be_chosen_and_show_is_printed(t):
     check(b.value("$('why').textContent").startswith("cluster=5: line 6"), "the name is missing")
 
 
-@test
-def an_edited_trace_keeps_the_settings_of_its_run(t):
+def test_an_edited_trace_keeps_the_settings_of_its_run(t):
     b = playground(t, "cluster 3\ntimeout n1\nexpect n1 candidate\nexpect leader\n")
     t.wavetank("run", "--keep-going", "--option", "pre_vote=on", "a.scenario").expect(1)
     t.wavetank("page", "--out", "trace.html", "out/json/a.trace.jsonl").expect(0)
@@ -948,6 +906,3 @@ def an_edited_trace_keeps_the_settings_of_its_run(t):
     put_caret(b, 1)
     b.type(" ")
     b.wait("/n1 pre_candidate[^]*no leader/.test($('report').textContent)")
-
-
-main()

@@ -3,7 +3,7 @@
 import csv
 import json
 
-from harness import check, main, test
+from harness import check
 from recorded import jsonl, message, picture_words, record
 
 RUNNING = {"term": 7, "vote": "a", "last": "100@7", "commit": 100}
@@ -29,8 +29,7 @@ def double_vote(name="RequestVoteReply", **answer):
     ]
 
 
-@test
-def no_spelling_hides_a_double_vote(t):
+def test_no_spelling_hides_a_double_vote(t):
     for yes in ("yes", "Yes", "true", "TRUE", 1, 1.0, "1"):
         t.wavetank("check", record(t, double_vote(granted=yes))).expect(1, err="Election Safety")
     for no in ("no", "false", 0):
@@ -50,8 +49,7 @@ def no_spelling_hides_a_double_vote(t):
     )
 
 
-@test
-def no_spelling_hides_a_lost_acknowledged_entry(t):
+def test_no_spelling_hides_a_lost_acknowledged_entry(t):
     for answer in ({"ok": "yes", "match": 1}, {"ok": "true", "match": "1"}):
         events = [
             *(append(node, "1@1 noop") for node in "abc"),
@@ -62,8 +60,7 @@ def no_spelling_hides_a_lost_acknowledged_entry(t):
         t.wavetank("check", record(t, events)).expect(1, err="Committed stays")
 
 
-@test
-def a_missing_answer_is_drawn_as_unknown(t):
+def test_a_missing_answer_is_drawn_as_unknown(t):
     events = [
         ("a", "term", {"to": 1}),
         ("b", "term", {"to": 1}),
@@ -80,8 +77,7 @@ def a_missing_answer_is_drawn_as_unknown(t):
     shows(t.read("out/rst/x.rst"), ["RV?", "AE?"], ["RV+", "AE+"])
 
 
-@test
-def heartbeats_without_answers_are_not_called_acknowledged(t):
+def test_heartbeats_without_answers_are_not_called_acknowledged(t):
     events = []
     for i in range(1, 6):
         events += [
@@ -91,8 +87,7 @@ def heartbeats_without_answers_are_not_called_acknowledged(t):
     shows(picture_words(t, record(t, events, "ab")), ["5 heartbeats"], ["acknowledged"])
 
 
-@test
-def a_server_without_events_is_unknown_in_every_output(t):
+def test_a_server_without_events_is_unknown_in_every_output(t):
     path = record(
         t,
         [
@@ -115,8 +110,7 @@ def a_server_without_events_is_unknown_in_every_output(t):
         shows(t.read("out/" + name), ["unknown"], ["follower", "term 0", "T0"])
 
 
-@test
-def a_recording_can_begin_in_the_middle(t):
+def test_a_recording_can_begin_in_the_middle(t):
     for kind, fields in (
         ("restart", {"state": {**RUNNING, "snapshot": "100@7"}}),
         ("restart", {"state": {**RUNNING, "snapshot": "60@3", "commit": 70}}),
@@ -144,16 +138,14 @@ def a_recording_can_begin_in_the_middle(t):
             t.wavetank("check", record(t, events)).expect(1, err=invariant)
 
 
-@test
-def a_running_leader_is_drawn_and_judged_without_a_restart(t):
+def test_a_running_leader_is_drawn_and_judged_without_a_restart(t):
     leader = {"text": "recording starts", "state": {**RUNNING, "role": "leader"}}
     shows(picture_words(t, record(t, [("a", "note", leader)])), ["a leader T7"], ["restart"])
     events = [("a", "note", leader), ("b", "term", {"to": 7}), ("b", "role", {"to": "leader"})]
     t.wavetank("check", record(t, events)).expect(1, err="Election Safety")
 
 
-@test
-def unknown_values_prove_no_violation(t):
+def test_unknown_values_prove_no_violation(t):
     far = 10**12
     for events in (
         [
@@ -187,15 +179,13 @@ def reads(answers):
     ]
 
 
-@test
-def different_answers_are_not_folded_as_the_same(t):
+def test_different_answers_are_not_folded_as_the_same(t):
     for answers in ("12345", "12222", "11211"):
         shows(picture_words(t, record(t, reads(answers), "a")), ["different answers"], ["the same"])
     shows(picture_words(t, record(t, reads("11111"), "a")), ["the same 4 times more"])
 
 
-@test
-def check_says_when_it_judged_nothing(t):
+def test_check_says_when_it_judged_nothing(t):
     for options in ([], ["-q"]):
         t.wavetank("check", *options, record(t, reads("12"), "a")).expect(
             0, err="nothing could be judged"
@@ -203,8 +193,7 @@ def check_says_when_it_judged_nothing(t):
     t.wavetank("check", "-q", record(t, [("a", "term", {"to": 1})])).expect(0, not_err="judged")
 
 
-@test
-def merge_keeps_wall_clock_and_source(t):
+def test_merge_keeps_wall_clock_and_source(t):
     now = 1766570000000005
     t.write(
         "a.jsonl",
@@ -231,8 +220,7 @@ def merge_keeps_wall_clock_and_source(t):
     t.wavetank("replay", "--at", "2", "m.jsonl").expect(0, out=origin)
 
 
-@test
-def an_inserted_violation_renumbers_causes_and_messages(t):
+def test_an_inserted_violation_renumbers_causes_and_messages(t):
     path = record(
         t,
         [
@@ -245,6 +233,3 @@ def an_inserted_violation_renumbers_causes_and_messages(t):
     t.wavetank("replay", "--step", path, stdin=">\np\n").expect(
         0, out=["its quorum #1 #5", "because of #4", "why 3 source 4"]
     )
-
-
-main()

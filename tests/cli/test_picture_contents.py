@@ -4,7 +4,7 @@ import json
 import os
 import re
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 from svg_checks import SVG, letters, look_at, pictures, words_of
 
 FIGURE = "log/figure_3_7_old_entry_is_not_committed"
@@ -49,8 +49,7 @@ def rows(root, server):
     return [g for g in root.iter(SVG + "g") if g.get("data-node") == server]
 
 
-@test
-def the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
+def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
     text = "cluster 7\npreset elected n1\ncrash n7\ncrash n1\nelect n2\nexpect n2 term 2\n"
     run_text(t, "--svg", text)
     check(not having(load(t, "svg/a_1"), "pale"), "a run that passed has pale parts")
@@ -63,8 +62,7 @@ def the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
     check(not having(load(t, "svg/a_1"), "pale"), "--all leaves pale parts")
 
 
-@test
-def heartbeats_before_the_cause_are_pale(t):
+def test_heartbeats_before_the_cause_are_pale(t):
     text = "cluster 3\npreset elected n1\nadvance 1s\ncrash n1\nadvance 1s\nexpect no leader\n"
     run_text(t, "--svg", text, 1)
     root = load(t, "svg/a_1")
@@ -73,8 +71,7 @@ def heartbeats_before_the_cause_are_pale(t):
     check(folds and folds <= pale and "crash" not in pale, f"{folds} {pale}")
 
 
-@test
-def every_planted_bug_shows_both_facts_or_why_it_waits(t):
+def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
     needs_bugs(t)
     run_catalogue(t, "--svg --logs", "bugs")
     files = os.listdir(t.path("out/svg/bugs"))
@@ -107,8 +104,7 @@ def every_planted_bug_shows_both_facts_or_why_it_waits(t):
     check(span(write)[1] < span(read)[0], "the stale read does not begin after the write")
 
 
-@test
-def a_stuck_run_says_why_even_in_its_preparation(t):
+def test_a_stuck_run_says_why_even_in_its_preparation(t):
     run_text(
         t,
         "--svg",
@@ -118,8 +114,7 @@ def a_stuck_run_says_why_even_in_its_preparation(t):
     check("down" in says(t, "svg/a_2", "Why it waits").split("Why it waits")[1][:200], "no reason")
 
 
-@test
-def frames_and_arrows_show_the_cuts_of_earlier_sections(t):
+def test_frames_and_arrows_show_the_cuts_of_earlier_sections(t):
     for cut, caption, groups, arrows in (
         ("partition n1 n2 | n3 n4", "n1 n2 | n3 n4", ["n1 n2", "n3 n4"], 0),
         ("isolate n2", "n1 n3 n4 | n2 group n1 n3 n4", ["n1", "n2", "n3 n4"], 0),
@@ -136,14 +131,12 @@ def frames_and_arrows_show_the_cuts_of_earlier_sections(t):
         check(framed == groups and len(having(root, "y")) == arrows, f"{cut}: {framed}")
 
 
-@test
-def a_configuration_is_shown_once(t):
+def test_a_configuration_is_shown_once(t):
     run_text(t, "--svg", "cluster 4\npreset elected n1\nremove n4\nsettle\n")
     check(says(t, "svg/a_1").count("members n1 n2 n3") == 1, says(t, "svg/a_1"))
 
 
-@test
-def the_strip_reads_like_figure_8_of_the_paper(t):
+def test_the_strip_reads_like_figure_8_of_the_paper(t):
     run_catalogue(t, "--logs", FIGURE)
     root = load(t, "logs/" + FIGURE)
     check(float(root.get("width")) <= 1000 and float(root.get("height")) <= 600, root.attrib)
@@ -162,8 +155,7 @@ def the_strip_reads_like_figure_8_of_the_paper(t):
     )
 
 
-@test
-def overviews_of_a_long_run_stay_small(t):
+def test_overviews_of_a_long_run_stay_small(t):
     run_text(
         t,
         "--logs --timeline",
@@ -179,8 +171,7 @@ def overviews_of_a_long_run_stay_small(t):
     check(len(t.read("out/timeline/a.svg")) < 20000, "the timeline grows with the run")
 
 
-@test
-def overviews_of_a_recording_invent_no_state(t):
+def test_overviews_of_a_recording_invent_no_state(t):
     lines = [
         {"format": "wavetank-trace/1", "nodes": ["a", "b"]},
         {"seq": 1, "at_us": 0, "kind": "role", "node": "a", "from": "candidate", "to": "leader"},
@@ -192,8 +183,7 @@ def overviews_of_a_recording_invent_no_state(t):
     check(texts(rows(load(t, "logs/r"), "b")[0]) == ["T?"], says(t, "logs/r"))
 
 
-@test
-def slides_and_papers_have_large_text(t):
+def test_slides_and_papers_have_large_text(t):
     needs_bugs(t)
     names = [
         FIGURE,
@@ -216,17 +206,12 @@ def slides_and_papers_have_large_text(t):
             )
 
 
-@test
-def a_message_from_the_previous_page_names_its_sender(t):
+def test_a_message_from_the_previous_page_names_its_sender(t):
     run_catalogue(t, "--for paper", "commands/twenty_commands_while_time_flows")
     says(t, "svg/commands/twenty_commands_while_time_flows_2-2", "(from n")
 
 
-@test
-def a_wrong_medium_is_refused(t):
+def test_a_wrong_medium_is_refused(t):
     for command in "run", "render":
         t.wavetank(command, "--for", "poster", "x").expect(2, err="slide or paper")
     t.wavetank("render", "--for", "slide", "--width", "500", "x").expect(2, err="--width")
-
-
-main()

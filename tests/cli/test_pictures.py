@@ -4,12 +4,11 @@ import os
 import re
 import xml.etree.ElementTree as ElementTree
 
-from harness import ROOT, check, golden, main, test
+from harness import ROOT, check, golden
 from svg_checks import SVG, look_at, pictures, words_of
 
 
-@test
-def all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
+def test_all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
     t.wavetank("run", "--quiet", "--svg", "--logs", "--out", "o", os.path.join(ROOT, "scenarios"))
     paths = [*pictures(t.path("o/svg")), *pictures(t.path("o/logs"))]
     check(len(paths) > 300, f"only {len(paths)} pictures")
@@ -21,8 +20,7 @@ def all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
             check(one.read() == two.read(), f"{path} is another one when it is drawn again")
 
 
-@test
-def the_options_of_writers_leave_no_text_over_another_either(t):
+def test_the_options_of_writers_leave_no_text_over_another_either(t):
     t.wavetank("run", "--quiet", "--out", "o", os.path.join(ROOT, "scenarios/partitions")).expect(0)
     for i, options in enumerate((["--width", "400"], ["--width", "1600"], ["--nodes", "n2,n3"],
                                  ["--events", "40..90"], ["--prepare", "--theme", "dark"])):
@@ -34,8 +32,7 @@ KEPT = ["partitions/partitioned_leader_steps_down", "elections/split_vote", "log
         "bugs/vote_twice", "snapshots/by_size_of_the_log", "elections/sixty_four_nodes"]
 
 
-@test
-def some_pictures_are_as_they_were(t):
+def test_some_pictures_are_as_they_were(t):
     for name in KEPT:
         source = os.path.join(ROOT, "scenarios", name + ".scenario")
         t.wavetank("run", "--quiet", "--out", "o", source)
@@ -47,8 +44,7 @@ def some_pictures_are_as_they_were(t):
         golden("pictures/" + os.path.basename(path), text)
 
 
-@test
-def a_disk_that_does_not_report_is_not_one_that_is_held(t):
+def test_a_disk_that_does_not_report_is_not_one_that_is_held(t):
     t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(
         ROOT, "scenarios/log/leader_hears_late_of_its_disk.scenario")).expect(0)
     drawn = "".join(open(path, encoding="utf-8").read() for path in pictures(t.path("o/svg")))
@@ -56,8 +52,7 @@ def a_disk_that_does_not_report_is_not_one_that_is_held(t):
         check(words in drawn, f"no picture says '{words}'")
 
 
-@test
-def the_readme_opens_with_what_is_drawn_now(t):
+def test_the_readme_opens_with_what_is_drawn_now(t):
     title = "A leader is cut off, and the other servers elect a new one"
     words, picture = drawn(t, f"""scenario "{title}"
 cluster 3
@@ -106,8 +101,7 @@ def drawn(t, text):
     return words_of(t.path("o/svg/a_1.svg")), t.read("o/svg/a_1.svg")
 
 
-@test
-def of_many_nodes_those_that_are_cut_off_stand_apart(t):
+def test_of_many_nodes_those_that_are_cut_off_stand_apart(t):
     words, _ = drawn(t, "cluster 64\npreset elected n7\npartition n1 n2 n3 n4 n5 n6 n7 n8 | others\n"
                         "propose n7 \"add 1\"\nsettle\n")
     for told in ("n1…n8 ×7", "n9…n64 ×56", "cut n1–n8 | n9–n64", "AppendEntries → n9–n64 cut"):
@@ -117,8 +111,7 @@ def of_many_nodes_those_that_are_cut_off_stand_apart(t):
     check('class="cut"' not in picture, "11 nodes are shaded because one of them is cut off")
 
 
-@test
-def a_command_that_cannot_be_carried_out_ends_the_picture(t):
+def test_a_command_that_cannot_be_carried_out_ends_the_picture(t):
     t.scenario("a.scenario", "cluster 3\nsection \"Nothing is in flight\"\n  deliver n1 -> n2\n")
     t.wavetank("run", "--quiet", "--svg", "--mermaid", "--out", "o", "a.scenario").expect(1)
     look_at([t.path("o/svg/a_1.svg")])
@@ -128,14 +121,12 @@ def a_command_that_cannot_be_carried_out_ends_the_picture(t):
     check(f"note over n1, n3 : The scenario ends here<br/>{why}" in t.read("o/mermaid/a_1.mmd"), t.read("o/mermaid/a_1.mmd"))
 
 
-@test
-def only_what_is_held_is_told_to_be(t):
+def test_only_what_is_held_is_told_to_be(t):
     words, _ = drawn(t, "cluster 3\npreset elected n1\nhold n1 -> n2\npropose n1 \"add 1\"\n")
     check("AppendEntries → n2 held" in words and "AppendEntries → n3 in flight" in words, words)
 
 
-@test
-def long_names_and_titles_become_small_before_they_are_cut(t):
+def test_long_names_and_titles_become_small_before_they_are_cut(t):
     names = ["frankfurt-db-01", "frankfurt-db-02", "dublin-db-01", "dublin-db-02", "stockholm-witness"]
     title = "A title that says in so many words what the picture is about that it hardly fits above it"
     words, _ = drawn(t, f'scenario "{title}"\ncluster {" ".join(names)}\nelect {names[0]}\n')
@@ -143,8 +134,7 @@ def long_names_and_titles_become_small_before_they_are_cut(t):
         check(told in words, f"{told!r} is not told:\n{words}")
 
 
-@test
-def a_cut_link_ends_at_its_nodes_whatever_they_are_called(t):
+def test_a_cut_link_ends_at_its_nodes_whatever_they_are_called(t):
     nodes = ["db-1", "db-2", "db-3", "db-4"]
     drawn(t, f"cluster {' '.join(nodes)}\npreset elected db-1\ncut db-2 -> db-3\nisolate db-4\nheartbeat db-1\nsettle\n")
     root = ElementTree.parse(t.path("o/svg/a_1.svg")).getroot()
@@ -155,8 +145,7 @@ def a_cut_link_ends_at_its_nodes_whatever_they_are_called(t):
     check(at["db-3"] < at["cut  db-4 | db-1 db-2 db-3"] < at["db-4"] - 9, "its words stand on a lifeline")
 
 
-@test
-def words_that_belong_together_share_a_line(t):
+def test_words_that_belong_together_share_a_line(t):
     drawn(t, "cluster 9\npreset elected n1\npropose n1 \"add 1\"\nisolate n9\nsettle\n")
     root = ElementTree.parse(t.path("o/svg/a_1.svg")).getroot()
     lines = ["".join(x.itertext()) for x in root.iter(SVG + "text")]
@@ -164,8 +153,7 @@ def words_that_belong_together_share_a_line(t):
         check(line in lines, f"{line!r} has no line of its own: {lines}")
 
 
-@test
-def what_repeats_itself_is_told_once(t):
+def test_what_repeats_itself_is_told_once(t):
     for name, told in TOLD.items():
         scenario = name.rsplit("_", 1)[0]
         t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(ROOT, "scenarios", scenario + ".scenario"))
@@ -183,8 +171,7 @@ section "n1 is elected"
 HOSTILE = '</text><script>alert(1)</script><!-- &amp; "\' ]]> \u202e\u2066 \u0001\u007f \ufffe 漢字 🌊 '
 
 
-@test
-def texts_of_a_trace_are_never_markup(t):
+def test_texts_of_a_trace_are_never_markup(t):
     t.scenario("scenarios/s.scenario", STORY)
     t.wavetank("run", "--out", "o", "scenarios").expect(0)
     hostile = HOSTILE + "long " * 2000
@@ -203,8 +190,7 @@ def texts_of_a_trace_are_never_markup(t):
         check("\u202e" not in ElementTree.tostring(root, "unicode"), "a text turns its neighbours")
 
 
-@test
-def a_long_run_has_pages_and_no_end_of_memory(t):
+def test_a_long_run_has_pages_and_no_end_of_memory(t):
     t.scenario("scenarios/long.scenario", """cluster 3
 section "Much"
   elect n1
@@ -223,8 +209,7 @@ section "Much"
         check(os.path.getsize(path) < 200000, f"{path} is too large for a page")
 
 
-@test
-def each_page_says_which_events_it_shows(t):
+def test_each_page_says_which_events_it_shows(t):
     t.wavetank("run", "--quiet", "--svg", "--out", "o", os.path.join(
         ROOT, "scenarios/applications/queue_each_server_killed_in_turn.scenario")).expect(0)
     words = " ".join(map(words_of, pictures(t.path("o/svg"))))
@@ -233,8 +218,7 @@ def each_page_says_which_events_it_shows(t):
     check(all(b[1] == a[2] + 1 for a, b in zip(shown, shown[1:])), shown)
 
 
-@test
-def a_section_and_a_node_that_are_not_there_are_mistakes(t):
+def test_a_section_and_a_node_that_are_not_there_are_mistakes(t):
     t.scenario("scenarios/s.scenario", STORY)
     t.wavetank("run", "--out", "o", "scenarios").expect(0)
     trace = "o/json/s.trace.jsonl"
@@ -247,8 +231,7 @@ def a_section_and_a_node_that_are_not_there_are_mistakes(t):
     t.wavetank("render", "--theme", "pink", trace).expect(2, err="light, dark or auto")
 
 
-@test
-def png_needs_a_program_that_is_named_when_it_is_missing(t):
+def test_png_needs_a_program_that_is_named_when_it_is_missing(t):
     t.scenario("scenarios/s.scenario", STORY)
     t.wavetank("run", "--out", "o", "scenarios").expect(0)
     t.wavetank("render", "--png", "--out", "o", "o/json", env={"PATH": t.folder}).expect(
@@ -260,8 +243,7 @@ def png_needs_a_program_that_is_named_when_it_is_missing(t):
     check("o/svg/s_1.svg" in t.read("o/png/s_1.png"), "it did not get the SVG")
 
 
-@test
-def png_is_drawn_for_the_longest_names(t):
+def test_png_is_drawn_for_the_longest_names(t):
     names = ["ä" * 118 + "a", "ö" + "ä" * 117 + "a"]  # they differ only at the start
     t.write("rsvg-convert", '#!/bin/sh\necho "$*" >"$3"\n')
     os.chmod(t.path("rsvg-convert"), 0o755)
@@ -273,8 +255,7 @@ def png_is_drawn_for_the_longest_names(t):
     check(len(os.listdir(t.path("out/png"))) == 2, os.listdir(t.path("out/png")))
 
 
-@test
-def png_of_one_section_leaves_those_of_the_others(t):
+def test_png_of_one_section_leaves_those_of_the_others(t):
     t.scenario("scenarios/s.scenario", STORY + 'section "More"\n  heartbeat n1\n  settle\n')
     t.write("rsvg-convert", '#!/bin/sh\necho "$*" >"$3"\n')
     os.chmod(t.path("rsvg-convert"), 0o755)
@@ -284,6 +265,3 @@ def png_of_one_section_leaves_those_of_the_others(t):
     t.wavetank("render", "--png", "--section", "2", "--out", "o", "o/json",
                env={"PATH": t.folder}).expect(0)
     check(sorted(os.listdir(t.path("o/png"))) == drawn, os.listdir(t.path("o/png")))
-
-
-main()

@@ -5,7 +5,8 @@ import re
 import shlex
 import subprocess
 
-from harness import Skipped, bugs_that_can_be, check, main, needs_bugs, test
+import pytest
+from harness import bugs_that_can_be, check, needs_bugs
 
 VOTES = '''scenario "Two candidates"
 cluster 3
@@ -31,16 +32,14 @@ def next_commands(r):
     return dict(re.findall(r"^  (replay to it|step to it|draw it) +wavetank (.*)$", r.out, re.M))
 
 
-@test
-def a_bug_is_planted_from_the_command_line(t):
+def test_a_bug_is_planted_from_the_command_line(t):
     needs_bugs(t)
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "scenarios").expect(0)
     planted(t).expect(1, out="Election Safety is violated")
 
 
-@test
-def several_bugs_are_planted_and_written_down_in_the_order_of_the_table(t):
+def test_several_bugs_are_planted_and_written_down_in_the_order_of_the_table(t):
     needs_bugs(t)
     planted(t, "--bug=two_changes", "--bug", "vote_not_durable", "--bug", "vote_twice").expect(1)
     keys = header(t, "out/json/votes.trace.jsonl")
@@ -50,8 +49,7 @@ def several_bugs_are_planted_and_written_down_in_the_order_of_the_table(t):
     check(metadata["bugs"] == keys["bugs"], metadata)
 
 
-@test
-def they_come_to_the_scenarios_own(t):
+def test_they_come_to_the_scenarios_own(t):
     needs_bugs(t)
     planted(t, "--bug", "two_changes", text=OWN).expect(1)
     check(header(t, "out/json/votes.trace.jsonl")["bugs"] == ["vote_twice", "two_changes"], "")
@@ -59,16 +57,14 @@ def they_come_to_the_scenarios_own(t):
     check(header(t, "out/json/votes.trace.jsonl")["bugs"] == ["vote_twice"], "its own")
 
 
-@test
-def a_header_without_bugs_does_not_speak_of_them(t):
+def test_a_header_without_bugs_does_not_speak_of_them(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "scenarios").expect(0)
     check("bugs" not in header(t, "out/json/votes.trace.jsonl"), "an empty list")
     check("bugs" not in json.loads(t.read("out/metadata/votes.json")), "an empty list")
 
 
-@test
-def a_trace_replays_with_its_bugs_and_without_the_scenario(t):
+def test_a_trace_replays_with_its_bugs_and_without_the_scenario(t):
     needs_bugs(t)
     planted(t).expect(1)
     os.remove(t.path("scenarios/votes.scenario"))
@@ -81,8 +77,7 @@ def a_trace_replays_with_its_bugs_and_without_the_scenario(t):
     t.wavetank("check", trace).expect(1, err="Election Safety is violated")
 
 
-@test
-def a_trace_that_leaves_it_to_its_source_replays(t):
+def test_a_trace_that_leaves_it_to_its_source_replays(t):
     needs_bugs(t)
     planted(t, text=OWN).expect(1)
     trace = "out/json/votes.trace.jsonl"
@@ -95,8 +90,7 @@ def a_trace_that_leaves_it_to_its_source_replays(t):
     t.wavetank("replay", "changed.trace.jsonl").expect(1, out="differ from event 5")
 
 
-@test
-def the_printed_commands_work_as_printed(t):
+def test_the_printed_commands_work_as_printed(t):
     needs_bugs(t)
     for more in ([], ["--no-trace"], ["--no-trace", "--seed", "4", "--bug", "two_changes"]):
         commands = next_commands(planted(t, *more).expect(1))
@@ -106,14 +100,12 @@ def the_printed_commands_work_as_printed(t):
                 0, out=["VIOLATION of Election Safety", "vote_twice"])
 
 
-@test
-def a_bug_that_the_scenario_expects_lets_it_pass(t):
+def test_a_bug_that_the_scenario_expects_lets_it_pass(t):
     needs_bugs(t)
     planted(t, text=VOTES + '  expect violation "Election Safety"\n').expect(0)
 
 
-@test
-def replay_takes_bugs_for_a_scenario_only(t):
+def test_replay_takes_bugs_for_a_scenario_only(t):
     needs_bugs(t)
     planted(t).expect(1)
     t.wavetank("replay", "--bug", "vote_twice", "scenarios/votes.scenario").expect(
@@ -122,8 +114,7 @@ def replay_takes_bugs_for_a_scenario_only(t):
         2, err="--bug goes with a scenario")
 
 
-@test
-def an_unknown_bug_gets_the_nearest_name(t):
+def test_an_unknown_bug_gets_the_nearest_name(t):
     needs_bugs(t)
     for command in ("run", "replay"):
         t.wavetank(command, "--bug", "vote_twise", "x.scenario").expect(
@@ -135,8 +126,7 @@ def an_unknown_bug_gets_the_nearest_name(t):
     t.wavetank("run", *many, "x.scenario").expect(2, err="more than 256 options, at --bug")
 
 
-@test
-def a_trace_with_an_unknown_bug_can_be_looked_at_only(t):
+def test_a_trace_with_an_unknown_bug_can_be_looked_at_only(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "scenarios").expect(0)
     text = t.read("out/json/votes.trace.jsonl")
@@ -146,18 +136,16 @@ def a_trace_with_an_unknown_bug_can_be_looked_at_only(t):
         0, out="planted bug: of_tomorrow\n")
 
 
-@test
-def a_build_without_bugs_says_so(t):
+def test_a_build_without_bugs_says_so(t):
     if bugs_that_can_be(t):
-        raise Skipped("built with bugs that can be planted")
+        pytest.skip("built with bugs that can be planted")
     t.scenario("x.scenario", "cluster 1\n")
     t.wavetank("run", "--bug", "vote_twice", "x.scenario").expect(
         2, err=["--bug vote_twice: this wavetank is built without bugs that could be planted",
                 "RAFT_PLANTED_BUGS=0"])
 
 
-@test
-def each_is_explained(t):
+def test_each_is_explained(t):
     needs_bugs(t)
     for name in bugs_that_can_be(t):
         t.wavetank("help", name).expect(0, out=[f"bug {name} - ", "What catches it: ", "--bug"])
@@ -165,8 +153,7 @@ def each_is_explained(t):
     t.wavetank("help", "vote_twic").expect(2, err="did you mean 'vote_twice'?")
 
 
-@test
-def the_shell_completes_them(t):
+def test_the_shell_completes_them(t):
     needs_bugs(t)
     script = t.wavetank("help", "--completion").expect(0).out
     done = subprocess.run(
@@ -174,6 +161,3 @@ def the_shell_completes_them(t):
          '_wavetank; echo "${COMPREPLY[@]}"'], cwd=t.folder, capture_output=True, text=True,
         check=False)
     check(done.stdout.split() == ["vote_twice"], done.stdout + done.stderr)
-
-
-main()

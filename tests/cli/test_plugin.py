@@ -6,7 +6,8 @@ import shutil
 import signal
 import subprocess
 
-from harness import PROGRAM, ROOT, ROUGH, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, ROUGH, check
 
 
 def run(t, folder, command):
@@ -18,7 +19,7 @@ def run(t, folder, command):
 
 def needs_compiler():
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
 
 
 def build(t, name, old="", new=""):
@@ -35,8 +36,7 @@ def build(t, name, old="", new=""):
     return f"{name}/{name}.so"
 
 
-@test
-def from_nothing_to_a_picture_of_an_election(t):
+def test_from_nothing_to_a_picture_of_an_election(t):
     """What docs/engines.md tells to type."""
     needs_compiler()
     with open(os.path.join(ROOT, "docs/engines.md"), encoding="utf-8") as f:
@@ -48,8 +48,7 @@ def from_nothing_to_a_picture_of_an_election(t):
     check("n1 is elected" in t.read("mine/out/svg/first_1.svg"), "the election has no picture")
 
 
-@test
-def a_starting_point_has_a_name_and_overwrites_nothing(t):
+def test_a_starting_point_has_a_name_and_overwrites_nothing(t):
     t.wavetank("new", "--engine", "c", "deep/mine").expect(0, out="wrote deep/mine")
     check("my_raft" not in t.read("deep/mine/mine.c"), "it has its name everywhere")
     t.wavetank("new", "--engine", "c", "deep/mine").expect(2, err="exists and is not overwritten")
@@ -57,8 +56,7 @@ def a_starting_point_has_a_name_and_overwrites_nothing(t):
     t.wavetank("new", "--engine", "cobol", "x").expect(2, err=["in 'cobol'", "c, go, java, python, rust"])
 
 
-@test
-def a_plug_in_lives_through_rough_weather(t):
+def test_a_plug_in_lives_through_rough_weather(t):
     t.scenario("rough.scenario", ROUGH)
     plug_in = build(t, "mine")
     for seed in range(1, 6):
@@ -88,8 +86,7 @@ const sim_engine wavetank_engine = {
 """
 
 
-@test
-def optional_calls_reach_the_server_of_a_plug_in(t):
+def test_optional_calls_reach_the_server_of_a_plug_in(t):
     plug_in = build(t, "mine", "const sim_engine wavetank_engine = {", OPTIONAL_CALLS)
     t.scenario("all/disk.scenario", "cluster 3\nhold disk n1\n")
     t.scenario("all/calls.scenario", """cluster 3
@@ -105,8 +102,7 @@ expect violation "monotonic term"
     t.wavetank("run", "--engine", plug_in, "all").expect(0, out=["1 passed", "1 not applicable"])
 
 
-@test
-def a_trace_names_its_engine_and_replay_asks_for_it(t):
+def test_a_trace_names_its_engine_and_replay_asks_for_it(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
     plug_in = build(t, "mine")
     t.wavetank("run", "--engine", plug_in, "x.scenario").expect(0)
@@ -121,8 +117,7 @@ def a_trace_names_its_engine_and_replay_asks_for_it(t):
         1, err="made with version 0.0 of the engine 'mine', this is 0.1")
 
 
-@test
-def a_scenario_names_an_engine_that_was_given(t):
+def test_a_scenario_names_an_engine_that_was_given(t):
     t.scenario("x.scenario", "cluster 3\nengine mine\nelect n1\n")
     plug_in = build(t, "mine")
     t.wavetank("run", "x.scenario").expect(2, err=["there is no engine 'mine'", "native"])
@@ -131,8 +126,7 @@ def a_scenario_names_an_engine_that_was_given(t):
         2, err="there is an engine 'mine' already")
 
 
-@test
-def what_is_no_plug_in_is_told(t):
+def test_what_is_no_plug_in_is_told(t):
     def refuse(plug_in, *texts):
         t.wavetank("check", "--engine", plug_in, ".").expect(2, err=list(texts))
     refuse("./mine.so", "mine.so", "No such file")
@@ -153,8 +147,7 @@ def what_is_no_plug_in_is_told(t):
            "undefined symbol: nobody_has_this")
 
 
-@test
-def a_plug_in_that_breaks_ends_its_own_scenario(t):
+def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\npropose n1 \"add 1\"\nsettle\n")
     t.scenario("b.scenario", "cluster 3\nelect n1\nexpect n1 leader\n")
     begin = "uint64_t raft_propose(raft *r, const void *data, size_t bytes)\n{\n"
@@ -174,8 +167,7 @@ def a_plug_in_that_breaks_ends_its_own_scenario(t):
         r.expect(1, out=["1 passed, 1 failed", words + "its last words\n"] + told)
 
 
-@test
-def what_a_plug_in_leaves_wrongly_is_told(t):
+def test_what_a_plug_in_leaves_wrongly_is_told(t):
     begin = "    sim_outbox_begin(&s->out);\n    raft_receive("
     for name, was, becomes, told in (
             ("again", begin, "    raft_receive(",
@@ -190,21 +182,16 @@ def what_a_plug_in_leaves_wrongly_is_told(t):
             1, out=f"the engine '{name}' {told}")
 
 
-@test
-def a_plug_in_that_takes_wavetank_down_is_named(t):
+def test_a_plug_in_that_takes_wavetank_down_is_named(t):
     plug_in = build(t, "turned", "s->config.election_min,", "s->config.election_max + 1,")
     t.wavetank("check", "--engine", plug_in).expect(
         -signal.SIGABRT, err="wavetank died of what the engine 'turned' left in start() of n1")
 
 
-@test
-def what_a_plug_in_prints_comes_out(t):
+def test_what_a_plug_in_prints_comes_out(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\n")
     plug_in = build(t, "talks", "static void save(raft *r, uint64_t term, int vote)\n{\n",
                     "#include <stdio.h>\nstatic void save(raft *r, uint64_t term, int vote)\n{\n"
                     '    printf("%d votes\\n", r->id);\n')
     t.wavetank("run", "--tap", "--engine", plug_in, "a.scenario").expect(0, out="\n# 1 votes\n")
     t.wavetank("run", "--engine", plug_in, "a.scenario").expect(0, err="1 votes\n2 votes\n")
-
-
-main(at_once=4)

@@ -4,13 +4,14 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 
 
 def run_with_header(t, header, old, new):
     """Builds the starting point for C against a changed copy of one header, and runs it."""
     if not shutil.which("cc"):
-        raise Skipped("cc is not installed")
+        pytest.skip("cc is not installed")
     text = Path(ROOT, header).read_text()
     check(old in text, f"{header} lacks {old!r}")
     shutil.rmtree(t.path("sim"), ignore_errors=True)
@@ -22,8 +23,7 @@ def run_with_header(t, header, old, new):
     return t.wavetank("run", "--no-trace", "--engine", "./x.so", "x.scenario")
 
 
-@test
-def the_interface_grows_at_its_end(t):
+def test_the_interface_grows_at_its_end(t):
     run_with_header(t, "sim/engine.h", "} sim_engine;",
                     "void (*later)(void); } sim_engine;").expect(0, out="1 passed")
     t.scenario("y.scenario", "cluster 3\nelect n1\ndemote n2\n")
@@ -31,8 +31,7 @@ def the_interface_grows_at_its_end(t):
         0, out="cannot make a voter a learner")
 
 
-@test
-def another_layout_is_refused(t):
+def test_another_layout_is_refused(t):
     changes = [("sim/engine.h", f"}} {name};", f"uint64_t more; }} {name};")
                for name in ("sim_message", "sim_durable", "sim_message_type")]
     changes += [("sim/types.h", "} sim_entry;", "uint64_t more; } sim_entry;"),
@@ -42,6 +41,3 @@ def another_layout_is_refused(t):
     for change in changes:
         run_with_header(t, *change).expect(2, err="another version of the interface",
                                            not_out="violated")
-
-
-main()

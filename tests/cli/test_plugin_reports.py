@@ -5,7 +5,8 @@ import re
 import shutil
 import subprocess
 
-from harness import Skipped, check, main, needs_bugs, test
+import pytest
+from harness import check, needs_bugs
 
 WRITE = 'cluster 3\nsection "Write"\ntimeout n1\nsettle\npropose n1 "add 1"\nsettle\n'
 NO_CLAIMS = (".message_claim = claim,", "")
@@ -15,7 +16,7 @@ COMMITS_ALONE = ("if (n > r->servers_n / 2)", "if (n > 0)")
 
 def build(t, *edits, name="mine"):
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
     for old, new in edits:
         [file] = [f for f in (f"{name}/{name}.c", f"{name}/raft.c") if old in t.read(f)]
@@ -36,20 +37,17 @@ def quorums(text):
     return set(re.findall(r"(?:elected by|quorum|supported by) (n\d(?: n\d)*)", text))
 
 
-@test
-def standard_names_give_the_quorum_without_claims(t):
+def test_standard_names_give_the_quorum_without_claims(t):
     text = report(t, build(t, NO_CLAIMS), WRITE, 0)
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
 
 
-@test
-def the_templates_claims_give_the_quorum_under_any_names(t):
+def test_the_templates_claims_give_the_quorum_under_any_names(t):
     text = report(t, build(t, *OWN_NAMES), WRITE, 0)
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
 
 
-@test
-def unknown_supporters_are_left_out(t):
+def test_unknown_supporters_are_left_out(t):
     unreadable = [('"granted"', '"agrees"'), ('"match"', '"upto"')]
     for name, edits in (("types", OWN_NAMES), ("fields", unreadable)):
         engine = build(t, NO_CLAIMS, *edits, name=name)
@@ -60,15 +58,13 @@ def unknown_supporters_are_left_out(t):
     check(quorums(text) == {"n1"}, text)
 
 
-@test
-def a_commit_without_a_majority_is_shown(t):
+def test_a_commit_without_a_majority_is_shown(t):
     for name, edits in (("standard", []), ("own", OWN_NAMES)):
         text = report(t, build(t, NO_CLAIMS, COMMITS_ALONE, *edits, name=name), WRITE, 1)
         check(re.search(r"commits 1, quorum n1$", text, re.M), text)
 
 
-@test
-def a_negative_count_is_the_engines_mistake(t):
+def test_a_negative_count_is_the_engines_mistake(t):
     for name, edit, wanted in (
         ("send", ("(r->last + 1 - next)", "(r->last - 1 - next)"), "asks for a message of"),
         ("lasting", ("    s->config = *config;", "config->take_lasting(config->arena, -8);"),
@@ -80,8 +76,7 @@ def a_negative_count_is_the_engines_mistake(t):
         check(wanted in text and "by a negative count" in text, text)
 
 
-@test
-def an_engine_that_ends_the_process_gets_a_report(t):
+def test_an_engine_that_ends_the_process_gets_a_report(t):
     last_words = 'for (int i = 0; i < 999; i++) fprintf(stderr, "line %d of /my/secret/log\\n", i);'
     engine = build(
         t,
@@ -99,8 +94,7 @@ def an_engine_that_ends_the_process_gets_a_report(t):
     check(t.read("out/report/x.md") == "Hello!\n" + text, "it was replaced")
 
 
-@test
-def endless_elections_are_folded(t):
+def test_endless_elections_are_folded(t):
     silent = "if (r->servers[i] != r->id)\n            replicate"
     engine = build(t, (silent, silent.replace(")\n", " && r->match[r->servers[i]] < r->last)")))
     text = report(t, engine, "cluster 2\nelect n1\nawait all applied equal within 20s\n", 1)
@@ -108,8 +102,7 @@ def endless_elections_are_folded(t):
     check(len(text.splitlines()) < 250, text)
 
 
-@test
-def a_long_diagram_loses_its_middle(t):
+def test_a_long_diagram_loses_its_middle(t):
     script = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 60 + "expect n1 commit 0\n"
     text = report(t, "native", script, 1, "--mermaid")
     diagram = text.split("```mermaid")[1].split("```")[0]
@@ -119,14 +112,10 @@ def a_long_diagram_loses_its_middle(t):
     check("left out" not in t.read("out/mermaid/" + file), "--mermaid draws no more")
 
 
-@test
-def a_finding_cites_no_event_of_another_text(t):
+def test_a_finding_cites_no_event_of_another_text(t):
     needs_bugs(t)
     for options in ([], ["--json"]):
         out = t.wavetank("fuzz", "--bug", "vote_twice", "--seeds", "1..100", *options).expect(1).out
         check("voted for" in out and "(event" not in out, out)
     for file in os.listdir(t.path("found")):
         check("(event" not in t.read("found/" + file), t.read("found/" + file))
-
-
-main()

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from harness import check, main, needs_bugs, test
+from harness import check, needs_bugs
 
 ELECTED = "cluster 3; preset elected n1; "
 FIVE = 'propose n1 "add 5" as five; '
@@ -19,8 +19,7 @@ def passes(t, *stories):
         t.wavetank("replay", "out/json/x.trace.jsonl").expect(0, out="the same again")
 
 
-@test
-def holds_by_type_and_number_are_independent(t):
+def test_holds_by_type_and_number_are_independent(t):
     start = "cluster 3; hold n1 -> n2 RequestVote; timeout n1; "
     passes(
         t,
@@ -41,8 +40,7 @@ def holds_by_type_and_number_are_independent(t):
     run(t, start + "hold #9").expect(1, out="no message #9 is in flight")
 
 
-@test
-def faults_take_several_nodes(t):
+def test_faults_take_several_nodes(t):
     start = "cluster 4; timeout n1; timeout n1; "
     passes(
         t,
@@ -54,8 +52,7 @@ def faults_take_several_nodes(t):
     run(t, start + "drop all n2 n3 -> n1").expect(1, out="is in flight")
 
 
-@test
-def converge_reaches_what_can_be_reached(t):
+def test_converge_reaches_what_can_be_reached(t):
     passes(
         t,
         "cluster 1; elect n1; converge",
@@ -70,8 +67,7 @@ def converge_reaches_what_can_be_reached(t):
     run(t, "cluster 3; tolerant; converge").expect(0)
 
 
-@test
-def every_order_searches_inside_converge(t):
+def test_every_order_searches_inside_converge(t):
     race = "cluster 3; timeout n1; timeout n2; converge; expect all follows n1"
     run(t, race).expect(0)
     run(t, race, "--every-order").expect(1, out="fails in the order of")
@@ -79,8 +75,7 @@ def every_order_searches_inside_converge(t):
     run(t, race + " or all follows n2", "--every-order").expect(0)
 
 
-@test
-def show_prints_conditions_and_draws_notes(t):
+def test_show_prints_conditions_and_draws_notes(t):
     start = ELECTED + FIVE + "snapshot n2; crash n3; hold n1 -> n2; "
     r = run(t, start + "show all log; show nodes; show queue", "--svg")
     r.expect(0, out=['n1 log "1@1 2@1" commit 1', "n1 -> n2 AppendEntries term 1, held"])
@@ -94,8 +89,7 @@ def show_prints_conditions_and_draws_notes(t):
     run(t, start + "show nodes", "-q").expect(0, not_out="n3 crashed")
 
 
-@test
-def conditions_are_true_and_false(t):
+def test_conditions_are_true_and_false(t):
     start = ELECTED + "isolate n3; " + FIVE + 'settle; propose n1 "add 1" as six; expect '
     for true, false in [
         ("n1 commit at most 2", "n1 commit at most 1"),
@@ -113,8 +107,7 @@ def conditions_are_true_and_false(t):
         run(t, start + false).expect(1, out="actual")
 
 
-@test
-def a_request_is_followed_through_snapshots_and_crashes(t):
+def test_a_request_is_followed_through_snapshots_and_crashes(t):
     passes(
         t,
         ELECTED + "isolate n1; " + FIVE + 'elect n2; propose n2 "add 1" as one; settle; '
@@ -127,16 +120,14 @@ def a_request_is_followed_through_snapshots_and_crashes(t):
     )
 
 
-@test
-def one_of_several_violations_can_be_expected(t):
+def test_one_of_several_violations_can_be_expected(t):
     needs_bugs(t)
     start = "cluster 3; bug vote_twice; timeout n1; timeout n2; settle; expect violation "
     run(t, start + "log_matching or violation election_safety").expect(0)
     run(t, start + "log_matching or violation leader_completeness").expect(1)
 
 
-@test
-def new_words_are_still_names(t):
+def test_new_words_are_still_names(t):
     for word in (
         "or",
         "most",
@@ -162,8 +153,7 @@ def new_words_are_still_names(t):
     run(t, "cluster A B PreVote; hold A -> B PreVote; timeout A; settle; expect queue 2").expect(0)
 
 
-@test
-def misuse_gets_position_and_hint(t):
+def test_misuse_gets_position_and_hint(t):
     for line, column, hint in [
         ("hold n1 -> n2 RequestVot", 15, "did you mean 'RequestVote'"),
         ("release", 8, "write: release"),
@@ -186,6 +176,3 @@ def misuse_gets_position_and_hint(t):
         ("with seed 1 2", 1, "move it up"),
     ]:
         run(t, ELECTED + FIVE + line).expect(2, err=[f"x.scenario:4:{column}:", "= " + hint])
-
-
-main()

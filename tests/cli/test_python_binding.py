@@ -6,8 +6,9 @@ import shlex
 import sys
 from pathlib import Path
 
+import pytest
 from binding_checks import NOT_APPLICABLE, causes, command, edit, expect_unsafe
-from harness import ROOT, Skipped, check, main, test
+from harness import ROOT, check
 
 PYTHON = f"{shlex.quote(sys.executable)} -S"
 ASYNCIO_RAFT = f"{PYTHON} {shlex.quote(ROOT)}/tests/engines/asyncio_engine.py"
@@ -67,7 +68,7 @@ section "A heartbeat"
 def needs(*modules):
     for module in modules:
         if not importlib.util.find_spec(module):
-            raise Skipped(f"{module} is not installed")
+            pytest.skip(f"{module} is not installed")
 
 
 def new(t):
@@ -86,22 +87,19 @@ def run_adapter(t, source, scenario):
     return t.wavetank("run", "--no-trace", "--engine", f"{PYTHON} mine/other.py", path)
 
 
-@test
-def the_packages_own_tests_pass(t):
+def test_the_packages_own_tests_pass(t):
     needs("pytest")
     command(t, *PYTEST, folder=Path(ROOT, "sim/engines/sdk/python"))
 
 
-@test
-def the_template_in_the_checkout_has_the_binding_on_its_path(t):
+def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
     template = str(Path(ROOT, "sim/engines/new/python"))
     code = "import wavetank_asyncio, wavetank.aio; print(wavetank.now(), wavetank.__file__)"
     printed = command(t, sys.executable, "-S", "-c", code, folder="", PYTHONPATH=template)
     check(printed.startswith("0 ") and "/sdk/python/wavetank/" in printed, printed)
 
 
-@test
-def each_fault_of_the_apply_path_is_unsafe(t):
+def test_each_fault_of_the_apply_path_is_unsafe(t):
     new(t)
     engine = f"{PYTHON} -B mine/main.py"
     check(causes(t, engine) == [], "the template has a cause")
@@ -116,8 +114,7 @@ def each_fault_of_the_apply_path_is_unsafe(t):
         t.write(f"mine/{path}", source)
 
 
-@test
-def pytest_saves_a_finding_that_fails_until_the_repair(t):
+def test_pytest_saves_a_finding_that_fails_until_the_repair(t):
     needs("pytest", "pytest_cov")
     new(t)
     t.scenario("mine/scenarios/more/transfer.scenario", NOT_APPLICABLE)
@@ -135,8 +132,7 @@ def pytest_saves_a_finding_that_fails_until_the_repair(t):
     check("wavetank/" not in printed.split("Stmts")[1] and not t.exists("mine/out"), printed)
 
 
-@test
-def a_hint_quotes_the_programs_path(t):
+def test_a_hint_quotes_the_programs_path(t):
     t.wavetank("new", "--engine", "python", "my $raft/x").expect(0)
     code = ("import runpy, sys; sys.stdin.isatty = lambda: True; sys.path.insert(0, 'my $raft/x');"
             "runpy.run_path('my $raft/x/main.py', run_name='__main__')")
@@ -146,19 +142,16 @@ def a_hint_quotes_the_programs_path(t):
     check(shlex.split(engine) == ["python3", "my $raft/x/main.py"], printed)
 
 
-@test
-def a_task_that_dies_fails_the_engine(t):
+def test_a_task_that_dies_fails_the_engine(t):
     run_adapter(t, DYING_TASK, "cluster 3\ntimeout n1\nsettle\n").expect(
         1, out=["in check_invariant", "n2 failed at the call 'receive': ValueError: the task dies"])
 
 
-@test
-def timers_in_a_loop_fire_only_when_the_scenario_says(t):
+def test_timers_in_a_loop_fire_only_when_the_scenario_says(t):
     run_adapter(t, LOOP_TIMERS, TIMERS).expect(0, out="1 passed")
 
 
-@test
-def an_asyncio_raft_is_repeatable_and_safe(t):
+def test_an_asyncio_raft_is_repeatable_and_safe(t):
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, t.scenario("x.scenario", TIMERS),
                t.scenario("y.scenario", "cluster 2\nelect n1\nexpect n1 sees n2 match 1\n")
                ).expect(0, out="2 passed")
@@ -166,13 +159,9 @@ def an_asyncio_raft_is_repeatable_and_safe(t):
     check(found == [], found)
 
 
-@test
-def an_asyncio_raft_that_awaits_no_write_is_caught(t):
+def test_an_asyncio_raft_that_awaits_no_write_is_caught(t):
     steps = "cluster 3; hold disk n2; timeout n1; settle; crash n2; release disk n2; restart n2"
     path = t.scenario("x.scenario", steps.replace("; ", "\n"))
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, path).expect(0, out="1 passed")
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT + " hasty", path).expect(
         1, out="is violated")
-
-
-main()

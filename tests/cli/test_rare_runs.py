@@ -1,5 +1,4 @@
 """Shrunk random runs that failed about once in ten million seeds."""
-from harness import main, test
 
 LATE_REFUSAL = """cluster 2
 option batch_max 1
@@ -45,16 +44,11 @@ await n2 state "{total}" within 5s
 """
 
 
-@test
-def replication_resumes_after_a_needless_snapshot(t):
+def test_replication_resumes_after_a_needless_snapshot(t):
     t.wavetank("run", t.scenario("a.scenario", LATE_REFUSAL)).expect(0)
 
 
-@test
-def a_disk_with_a_replaced_and_compacted_entry_is_no_violation(t):
+def test_a_disk_with_a_replaced_and_compacted_entry_is_no_violation(t):
     for entries in (1, 60, 61, 62, 70):  # the checkers keep the first 64 indexes for good
         t.scenario(f"all/{entries}.scenario", OLD_DISK.format(entries=entries, total=entries + 1))
     t.wavetank("run", "all").expect(0, out="5 passed")
-
-
-main()

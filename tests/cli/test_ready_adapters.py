@@ -4,7 +4,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, Skipped, check, main, test
+import pytest
+from harness import ROOT, check
 from hosted_library import built_engine, check_cases
 
 ETCD = Path(ROOT, "sim/engines/etcd")
@@ -37,27 +38,24 @@ def go(*args):
 
 def etcd(t, *flags):
     if not shutil.which("go") or go("mod", "download").returncode:
-        raise Skipped("Go is not installed, or cannot fetch the modules")
+        pytest.skip("Go is not installed, or cannot fetch the modules")
     built = go("build", "-buildvcs=false", *flags, "-o", t.path("etcd"), ".")
     check(built.returncode == 0, built.stderr)
     return t.path("etcd")
 
 
-@test
-def etcd_is_not_blamed(t):
+def test_etcd_is_not_blamed(t):
     check_cases(t, etcd(t), CASES)
 
 
-@test
-def raft_rs_is_not_blamed(t):
+def test_raft_rs_is_not_blamed(t):
     own_names = """
         cluster 3; elect n1; propose n1 "add 1"; heartbeat n1; deliver n1 -> n2 Heartbeat
         expect n2 last 1 and message n2 -> n1 HeartbeatReply; deliver HeartbeatReply"""
     check_cases(t, built_engine("tikv", "rust/release/tikv"), CASES | {"own_names": own_names})
 
 
-@test
-def a_finding_of_etcd_ends_when_the_library_is_repaired(t):
+def test_a_finding_of_etcd_ends_when_the_library_is_repaired(t):
     module, finding = "go.etcd.io/raft/v3", str(ETCD / "found/etcd_higher_term_unheard.scenario")
     t.wavetank("run", "--no-trace", "--engine", etcd(t), finding).expect(0)
     source = go("list", "-m", "-f", "{{.Dir}}", module).stdout.strip()
@@ -71,6 +69,3 @@ def a_finding_of_etcd_ends_when_the_library_is_repaired(t):
     shutil.copy(ETCD / "go.sum", t.folder)
     repaired = etcd(t, "-modfile", t.path("go.mod"))
     t.wavetank("run", "--no-trace", "--engine", repaired, finding).expect(1, out="one ok")
-
-
-main()

@@ -4,7 +4,7 @@ import re
 import shlex
 import sys
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 # Passes lines to the Python template, counts them, and changes the answers.
 RELAY = f"""
@@ -40,26 +40,20 @@ def search(t, declared, change="pass", expectation="expect n3 term 1"):
     return ran, len(t.read("calls"))
 
 
-@test
-def the_search_is_the_same_with_fewer_calls(t):
+def test_the_search_is_the_same_with_fewer_calls(t):
     (plain, plain_calls), (remembered, calls) = search(t, False), search(t, True)
     states = [re.search(r"[\d,]+ states", r.expect(0).out).group() for r in (plain, remembered)]
     check(states[0] == states[1], states)
     check(calls * 2 < plain_calls, f"{calls} and {plain_calls} calls")
 
 
-@test
-def a_failing_order_is_the_same(t):
+def test_a_failing_order_is_the_same(t):
     for declared in (False, True):
         search(t, declared, expectation="expect n1 leader")[0].expect(1)
     found = [t.read(f"{declared}/race.scenario").splitlines() for declared in (False, True)]
     check(len({tuple(x for x in lines if not x.startswith("#")) for lines in found}) == 1, found)
 
 
-@test
-def a_false_declaration_is_noticed(t):
+def test_a_false_declaration_is_noticed(t):
     ran, _ = search(t, True, change='answer["unknown_field"] = count')
     ran.expect(1, out="declares independent_nodes, but")
-
-
-main()

@@ -5,7 +5,7 @@ import os
 import shutil
 import stat
 
-from harness import check, main, test
+from harness import check
 
 STORY = """cluster 3
 section "n1 is elected"
@@ -47,14 +47,12 @@ def prepare(t, **env):
 TRACE = "o/json/deep/story.trace.jsonl"
 
 
-@test
-def a_scenario_is_no_trace(t):
+def test_a_scenario_is_no_trace(t):
     t.scenario("a.scenario", "cluster 3\n")
     t.wavetank("render", "a.scenario").expect(2, err=["a.scenario is a scenario", "run --svg"])
 
 
-@test
-def texts_are_written_and_their_paths_printed(t):
+def test_texts_are_written_and_their_paths_printed(t):
     prepare(t)
     no_java = {"PATH": t.folder, "JAVA_HOME": None}
     r = t.wavetank("render", "--out", "o", TRACE, env=no_java).expect(0)
@@ -68,8 +66,7 @@ def texts_are_written_and_their_paths_printed(t):
     t.wavetank("render").expect(2, err="name a trace")
 
 
-@test
-def an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):
+def test_an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):
     t.scenario("cut.scenario", "cluster 3\nelect n1\nsection \"n3 is cut off\"\n"
                "  partition n3 | n1 n2\n  heartbeat n1\n  settle\n  crash n2\n")
     t.wavetank("run", "--plantuml", "--mermaid", "cut.scenario").expect(0)
@@ -85,8 +82,7 @@ def an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):
             check(part in text, f"no {part!r} in\n{text}")
 
 
-@test
-def a_diagram_begins_where_its_section_does(t):
+def test_a_diagram_begins_where_its_section_does(t):
     t.scenario("a.scenario", "cluster 3\npreset elected n1\nsection \"n2 is gone\"\n  crash n2\n")
     t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
     for name in "plantuml/a_1.puml", "mermaid/a_1.mmd":
@@ -95,8 +91,7 @@ def a_diagram_begins_where_its_section_does(t):
         check("RequestVote" not in text, f"the preset stands in the section:\n{text}")
 
 
-@test
-def one_jvm_draws_all_texts(t):
+def test_one_jvm_draws_all_texts(t):
     env = prepare(t)
     t.scenario("scenarios/other.scenario", STORY)
     t.wavetank("run", "--out", "o", "scenarios").expect(0)
@@ -110,24 +105,21 @@ def one_jvm_draws_all_texts(t):
     check("a picture" in t.read("o/plantuml/deep/story_2.svg"), "no picture")
 
 
-@test
-def further_pages_of_plantuml_are_named_like_those_of_a_picture(t):
+def test_further_pages_of_plantuml_are_named_like_those_of_a_picture(t):
     for pages, more in ("yes", ["story_1-2.svg", "story_2-2.svg"]), ("", []):
         t.wavetank("render", "--plantuml-svg", "--out", "p", TRACE, env=prepare(t, PAGES=pages)).expect(0)
         left = sorted(os.listdir(t.path("p/plantuml/deep")))
         check(left == sorted(["story_1.puml", "story_1.svg", "story_2.puml", "story_2.svg", *more]), left)
 
 
-@test
-def without_java_it_says_how_to_get_it(t):
+def test_without_java_it_says_how_to_get_it(t):
     env = prepare(t, JAVA_HOME=None, PATH=t.folder)
     t.wavetank("render", "--plantuml-svg", "--out", "p", TRACE, env=env).expect(
         4, out="p/plantuml/deep/story_1.puml", err=["java is needed", "apt-get install"])
     check(t.exists("p/plantuml/deep/story_1.puml"), "the texts are kept")
 
 
-@test
-def a_jar_that_is_not_there_is_named(t):
+def test_a_jar_that_is_not_there_is_named(t):
     env = prepare(t)
     t.wavetank("render", "--plantuml-svg", "--jar", "nowhere.jar", TRACE, env=env).expect(
         4, err=["there is no PlantUML jar at nowhere.jar", "--jar"])
@@ -136,8 +128,7 @@ def a_jar_that_is_not_there_is_named(t):
         4, err=["gone.jar", "$WAVETANK_PLANTUML_JAR"])
 
 
-@test
-def what_plantuml_says_when_it_fails_is_passed_on(t):
+def test_what_plantuml_says_when_it_fails_is_passed_on(t):
     env = prepare(t, BROKEN="story_2.puml")
     t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(
         4, out="story_1.puml", err=["Error line 3 in file: o/plantuml/deep/story_2.puml",
@@ -146,16 +137,14 @@ def what_plantuml_says_when_it_fails_is_passed_on(t):
     t.wavetank("render", "--plantuml-svg", TRACE, env=env).expect(4, err="Fontconfig head is null")
 
 
-@test
-def half_a_picture_is_a_failure_whatever_plantuml_returns(t):
+def test_half_a_picture_is_a_failure_whatever_plantuml_returns(t):
     env = prepare(t, TORN="story_2.puml")
     t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(
         4, out="story_1.svg", not_out="story_2.svg",
         err="PlantUML did not finish o/plantuml/deep/story_2.svg")
 
 
-@test
-def diagrams_of_sections_that_are_gone_are_removed(t):
+def test_diagrams_of_sections_that_are_gone_are_removed(t):
     env = prepare(t)
     t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(0)
     for name in ("story_9.puml", "story_9.svg", "story_long_9.svg"):
@@ -166,8 +155,7 @@ def diagrams_of_sections_that_are_gone_are_removed(t):
                    "story_long_9.svg"], left)
 
 
-@test
-def a_bad_trace_does_not_keep_the_others_from_being_drawn(t):
+def test_a_bad_trace_does_not_keep_the_others_from_being_drawn(t):
     prepare(t)
     t.write("bad.jsonl", '{"format":"wavetank-trace/1"\n')
     t.wavetank("render", "--out", "o", "bad.jsonl", TRACE).expect(
@@ -177,8 +165,7 @@ def a_bad_trace_does_not_keep_the_others_from_being_drawn(t):
     t.wavetank("render", "empty").expect(2, err="there is no trace below empty")
 
 
-@test
-def a_trace_that_was_cut_short_is_drawn_and_says_so(t):
+def test_a_trace_that_was_cut_short_is_drawn_and_says_so(t):
     prepare(t)
     lines = t.read(TRACE).splitlines(keepends=True)
     t.write("cut.jsonl", "".join(lines[:30]) + lines[30][:40])
@@ -188,8 +175,7 @@ def a_trace_that_was_cut_short_is_drawn_and_says_so(t):
         check("the run was cut short here" in t.read("p/" + name), f"{name} does not say it")
 
 
-@test
-def a_trace_cannot_write_outside_the_output_folder(t):
+def test_a_trace_cannot_write_outside_the_output_folder(t):
     prepare(t)
     lines = t.read(TRACE).splitlines(keepends=True)
     lines[0] = lines[0].replace('"deep/story.scenario"', '"/../../../x/../evil.scenario"')
@@ -198,12 +184,8 @@ def a_trace_cannot_write_outside_the_output_folder(t):
     check(r.out.startswith("a/b/c/svg/x/evil_1.svg\n"), r.story())
 
 
-@test
-def two_traces_of_one_scenario_do_not_overwrite_each_other(t):
+def test_two_traces_of_one_scenario_do_not_overwrite_each_other(t):
     prepare(t)
     shutil.copy(t.path(TRACE), t.path("second.jsonl"))
     t.wavetank("render", "--out", "p", TRACE, "second.jsonl").expect(
         2, err="second.jsonl is a second trace of deep/story")
-
-
-main()

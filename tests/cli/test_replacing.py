@@ -12,7 +12,7 @@ import zlib
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 EARLIER = Path(ROOT, "tests/cli/earlier_output")
 LAST_RELEASE = EARLIER / "5853071"
@@ -198,15 +198,13 @@ def kind_of(sample):
     return sample.name.partition("-")[0]
 
 
-@test
-def a_users_file_is_refused(t):
+def test_a_users_file_is_refused(t):
     for output, path in each_output(t):
         for content in ["my notes\n", b"\x7fELF\2\1\1\0\0", *OTHERS[output.kind]]:
             expect_refusal(t, output, path, content)
 
 
-@test
-def output_of_another_kind_is_refused(t):
+def test_output_of_another_kind_is_refused(t):
     """One output of each kind meets all other kinds, and the rest meet one."""
     seen = set()
     for output, path in each_output(t):
@@ -218,8 +216,7 @@ def output_of_another_kind_is_refused(t):
     check(seen == {kind_of(s) for s in LAST_RELEASE.iterdir()} == set(OTHERS), seen)
 
 
-@test
-def its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
+def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)
         old = path.read_bytes() + b"\n"
@@ -233,8 +230,7 @@ def its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
         check(stat.S_IMODE(path.stat().st_mode) == 0o662, f"{output}: other permissions")
 
 
-@test
-def output_of_every_release_is_replaced(t):
+def test_output_of_every_release_is_replaced(t):
     for output, path in each_output(t):
         samples = [s for s in sorted(EARLIER.glob("*/*")) if kind_of(s) == output.kind]
         check(samples, f"no sample of {output.kind}")
@@ -267,8 +263,7 @@ def through_pipe(t, output, path):
     return received
 
 
-@test
-def empty_files_devices_and_pipes_are_written(t):
+def test_empty_files_devices_and_pipes_are_written(t):
     for output, path in each_output(t):
         path.touch()
         attempt(t, output).expect(0)
@@ -283,8 +278,7 @@ def empty_files_devices_and_pipes_are_written(t):
             check(path.is_fifo(), f"{output}: the pipe is gone")
 
 
-@test
-def a_link_stays_and_the_rules_apply_to_its_target(t):
+def test_a_link_stays_and_the_rules_apply_to_its_target(t):
     for output, path in each_output(t):
         target = Path(t.path(t.write("elsewhere/target", "")))
         path.symlink_to(os.path.relpath(target, path.parent))
@@ -300,8 +294,7 @@ def a_link_stays_and_the_rules_apply_to_its_target(t):
         check(path.is_symlink() and target.read_bytes() != old, f"{output}: not through the link")
 
 
-@test
-def the_table_has_every_option_that_writes(t):
+def test_the_table_has_every_option_that_writes(t):
     """A new export or a new FILE option must get a row above."""
     commands = " ".join(output.command for output in OUTPUTS).split()
     only_read = {"--jar", "--format"}
@@ -315,8 +308,7 @@ def the_table_has_every_option_that_writes(t):
             check(option in commands, f"{option} has no row")
 
 
-@test
-def a_refusal_comes_before_the_work(t):
+def test_a_refusal_comes_before_the_work(t):
     """Each of these commands would run the engine, which leaves a file."""
     prepare(t)
     t.write("mine.so", b"\x7fELF")
@@ -337,8 +329,7 @@ def a_refusal_comes_before_the_work(t):
         check(t.read("mine.so") == "\x7fELF" and t.read("engine").endswith(ENGINE), command)
 
 
-@test
-def a_glob_after_out_costs_no_log(t):
+def test_a_glob_after_out_costs_no_log(t):
     logs = [t.write(f"controller.log.{day}", LOG) for day in ("2025-03-01", "2025-03-02")]
     t.wavetank("import", "--out", *logs).expect(2, err=f"would overwrite {logs[0]}")
     check(t.read(logs[0]) == LOG, "the first log is lost")
@@ -346,15 +337,13 @@ def a_glob_after_out_costs_no_log(t):
         t.wavetank("import", "--out", "recording.log", *logs).expect(0)
 
 
-@test
-def a_refusal_costs_only_its_own_scenario(t):
+def test_a_refusal_costs_only_its_own_scenario(t):
     names = [t.write(f"{name}.scenario", "cluster 1\n") for name in "abc"]
     t.write("out/json/a.trace.jsonl", SERVER)
     t.wavetank("run", "--jobs", "1", *names).expect(2, out="2 passed")
 
 
-@test
-def only_its_own_outdated_files_are_removed(t):
+def test_only_its_own_outdated_files_are_removed(t):
     prepare(t)
     t.wavetank("run", "--csv", "--svg", "--logs", "x.scenario").expect(0)
     own = ["out/csv/x.csv", "out/logs/x.svg", t.write("out/svg/x_7.svg", t.read("out/svg/x_1.svg"))]
@@ -366,8 +355,7 @@ def only_its_own_outdated_files_are_removed(t):
     check(all(t.exists(name) for name in users), "a user's file is lost")
 
 
-@test
-def output_is_recognized_whatever_its_title_and_options(t):
+def test_output_is_recognized_whatever_its_title_and_options(t):
     event = '{"seq":1,"kind":"term","node":"a","to":1}\n'
     for title in ("", "two\\nlines", "<&>\\u0001größer", "long " * 20000):
         t.write("r.trace.jsonl", f'{HEADER}"nodes":["a"],"title":"{title}"}}\n{event}')
@@ -383,13 +371,9 @@ def output_is_recognized_whatever_its_title_and_options(t):
         t.wavetank("run", "x.scenario").expect(0)
 
 
-@test
-def new_replaces_nothing(t):
+def test_new_replaces_nothing(t):
     t.wavetank("new", "x").expect(0)
     t.write("empty.scenario", "")
     Path(t.path("link.scenario")).symlink_to("x.scenario")
     for name in ("x", "empty", "link"):
         t.wavetank("new", name).expect(2, err="is not overwritten")
-
-
-main()

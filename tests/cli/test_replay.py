@@ -6,7 +6,8 @@ import signal
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, golden, main, test, without_ansi
+import pytest
+from harness import PROGRAM, ROOT, check, golden, without_ansi
 from screen import Screen
 
 SCENARIO = '''scenario "Two sections"
@@ -29,8 +30,7 @@ def traced(t, text=SCENARIO):
     return "out/json/a.trace.jsonl"
 
 
-@test
-def a_trace_and_a_scenario_replay(t):
+def test_a_trace_and_a_scenario_replay(t):
     trace = traced(t)
     t.wavetank("replay", trace).expect(0, out=["the same again", "passed", "digest"])
     os.remove(t.path("scenarios/a.scenario"))
@@ -40,8 +40,7 @@ def a_trace_and_a_scenario_replay(t):
     t.wavetank("replay", "--seed", "5", trace).expect(2, err="--seed goes with a scenario")
 
 
-@test
-def the_first_difference_is_explained(t):
+def test_the_first_difference_is_explained(t):
     trace = traced(t)
     lines = t.lines(trace)
     at = next(i for i, line in enumerate(lines) if '"kind":"deliver"' in line.replace(" ", ""))
@@ -53,8 +52,7 @@ def the_first_difference_is_explained(t):
     check(r.err == "", r.err)
 
 
-@test
-def another_header_or_footer_is_shown(t):
+def test_another_header_or_footer_is_shown(t):
     trace = traced(t)
     lines = t.lines(trace)
     changed = lines[:-1] + [re.sub(r'"digest": ?"[0-9a-f]{4}', '"digest":"0000', lines[-1])]
@@ -65,8 +63,7 @@ def another_header_or_footer_is_shown(t):
     t.wavetank("replay", "header.trace.jsonl").expect(1, out="differ in the header")
 
 
-@test
-def any_moment_can_be_shown(t):
+def test_any_moment_can_be_shown(t):
     trace = traced(t)
     n = len(t.lines(trace)) - 2
     for seq in (0, 1, n // 2, n):
@@ -77,8 +74,7 @@ def any_moment_can_be_shown(t):
     golden("moment.txt", t.wavetank("replay", "--at", "10", trace).expect(0).out)
 
 
-@test
-def stepping_takes_commands_line_by_line(t):
+def test_stepping_takes_commands_line_by_line(t):
     trace = traced(t)
     n = len(t.lines(trace)) - 2
     r = t.wavetank("replay", "--step", trace, stdin="n\n\np\ng 9\nN\nP\ns\nS\nc\nq\nn\n")
@@ -96,8 +92,7 @@ def stepping_takes_commands_line_by_line(t):
     t.wavetank("replay", "--step", trace, stdin="f\n").expect(0, out="nothing failed")
 
 
-@test
-def stepping_searches_and_wraps_around(t):
+def test_stepping_searches_and_wraps_around(t):
     trace = traced(t)
     r = t.wavetank("replay", "--step", trace, stdin="/ add 1\n/\n/ nothing like it\n").expect(
         0, out="'nothing like it' is nowhere")
@@ -107,8 +102,7 @@ def stepping_searches_and_wraps_around(t):
         0, out="searched on from the start")
 
 
-@test
-def stepping_goes_to_the_failure_and_its_cause(t):
+def test_stepping_goes_to_the_failure_and_its_cause(t):
     trace = traced(t, FAILING)
     n = len(t.lines(trace)) - 2
     r = t.wavetank("replay", "--step", trace, stdin="f\nc\n").expect(0)
@@ -117,8 +111,7 @@ def stepping_goes_to_the_failure_and_its_cause(t):
     t.wavetank("replay", "--step", "--at", "12", trace).expect(0, out=f"event 12 of {n}")
 
 
-@test
-def why_an_expectation_failed_is_an_event(t):
+def test_why_an_expectation_failed_is_an_event(t):
     cases = [("n3 term 9", "n3  term 0 -> 1"),
              ("n2 follower vote n3", "n2  votes for n1 in term 1"),
              ("first failed", "response #1 first ok"),
@@ -138,8 +131,7 @@ def why_an_expectation_failed_is_an_event(t):
         check(told == [reason] or (not told and why == "the script"), (reason, told))
 
 
-@test
-def the_report_tells_why_what_was_awaited_never_came(t):
+def test_the_report_tells_why_what_was_awaited_never_came(t):
     t.scenario("a.scenario", "cluster 3\npartition n1 | others\nawait leader n1 within 1s\n")
     t.wavetank("run", "a.scenario").expect(
         1, out=["How it came to this", "  leader n2", "n2  candidate -> leader"])
@@ -148,8 +140,7 @@ def the_report_tells_why_what_was_awaited_never_came(t):
         1, out=["it came to hold: leader n2", "How it came to this", "n2  candidate -> leader"])
 
 
-@test
-def what_failed_is_told_where_it_failed(t):
+def test_what_failed_is_told_where_it_failed(t):
     """In the picture and in the debugger, also of what was awaited and of a command."""
     for line, found in (("await leader n1 within 1s", "expect leader n1: FAILED, leader n2"),
                         ("settle until n1 leader", "expect n1 leader: FAILED, n1 follower"),
@@ -161,23 +152,20 @@ def what_failed_is_told_where_it_failed(t):
         check("FAILED" not in found or "Expectation failed" in t.read("out/svg/a_1.svg"), line)
 
 
-@test
-def a_recorded_message_came_from_its_sender(t):
+def test_a_recorded_message_came_from_its_sender(t):
     recording = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
     r = t.wavetank("replay", "--step", recording, stdin="/deliver\nc\nc\n").expect(
         0, out=["because of what was not recorded", "its cause was not recorded"])
     check(re.search(r"  deliver #(\d+) .*\n  because of #\d+ .*  send #\1 ", r.out), r.out)
 
 
-@test
-def a_scenario_steps_without_being_written(t):
+def test_a_scenario_steps_without_being_written(t):
     t.write("scenarios/a.scenario", FAILING)
     t.wavetank("replay", "--step", "scenarios/a.scenario", stdin="f\n").expect(0, out="term 9")
     check(not t.exists("out"), "it was written")
 
 
-@test
-def the_screen_is_walked_with_keys(t):
+def test_the_screen_is_walked_with_keys(t):
     trace = traced(t, FAILING)
     n = len(t.lines(trace)) - 2
     s = Screen(t, 24, 80, "replay", "--step", "--at", "1", trace)
@@ -200,8 +188,7 @@ def the_screen_is_walked_with_keys(t):
     check("\x1b[?1049l" in rest and "\x1b[?25h" in rest, f"the terminal is not restored: {rest!r}")
 
 
-@test
-def the_screen_fits_its_terminal(t):
+def test_the_screen_fits_its_terminal(t):
     trace = traced(t)
     for rows, columns in ((24, 80), (10, 40), (50, 200), (6, 40), (3, 10), (1, 10)):
         s = Screen(t, rows, columns, "replay", "--step", trace)
@@ -220,8 +207,7 @@ def the_screen_fits_its_terminal(t):
             check(rows < 5 or lines[3][:1] == "#", f"{rows}x{columns}: no event in {lines}")
 
 
-@test
-def a_table_too_wide_is_squeezed(t):
+def test_a_table_too_wide_is_squeezed(t):
     trace = traced(t, 'scenario "x"\ncluster 3\noption pre_vote on\nelect n1\nsection "cut"\n'
                       '  partition n1 n2 | n3\n  timeout n3\n')
     for columns, wanted in ((80, "durable is cut to"), (120, "durable  is  cut to")):
@@ -233,8 +219,7 @@ def a_table_too_wide_is_squeezed(t):
         check("n1 n2" in table, table)
 
 
-@test
-def of_64_nodes_the_one_that_acts_is_shown(t):
+def test_of_64_nodes_the_one_that_acts_is_shown(t):
     trace = traced(t, 'scenario "x"\ncluster 64\ntimeout n50\n')
     s = Screen(t, 24, 80, "replay", "--step", trace)
     s.wait_for("and 57 more nodes")
@@ -243,8 +228,7 @@ def of_64_nodes_the_one_that_acts_is_shown(t):
     s.end()
 
 
-@test
-def signals_restore_the_terminal(t):
+def test_signals_restore_the_terminal(t):
     trace = traced(t)
     for number, wanted in ((signal.SIGTERM, 130), (signal.SIGINT, 130), (signal.SIGABRT, -6)):
         s = Screen(t, 24, 80, "replay", "--step", trace)
@@ -266,10 +250,9 @@ int poll(struct pollfd *fds, nfds_t n, int ms)
 """
 
 
-@test
-def a_signal_just_before_the_wait_for_a_key_is_not_lost(t):
+def test_a_signal_just_before_the_wait_for_a_key_is_not_lost(t):
     if not shutil.which("cc") or b"/ld-linux" not in Path(PROGRAM).read_bytes():
-        raise Skipped("this needs cc and glibc's dynamic loader")
+        pytest.skip("this needs cc and glibc's dynamic loader")
     subprocess.run(["cc", "-shared", "-fPIC", "-o", "early.so", t.write("early.c", EARLY_SIGNAL)],
                    cwd=t.folder, check=True)
     s = Screen(t, 24, 80, "replay", "--step", traced(t),
@@ -278,8 +261,7 @@ def a_signal_just_before_the_wait_for_a_key_is_not_lost(t):
     check(s.end()[0] == 130, "another exit code")
 
 
-@test
-def who_is_a_member_is_known_from_the_start(t):
+def test_who_is_a_member_is_known_from_the_start(t):
     t.scenario("scenarios/a.scenario",
                "cluster 3\nlearner n4\nspare n5\nelect n1\nexpect n4 learner\n")
     t.wavetank("run", "--csv", "scenarios").expect(0)
@@ -290,6 +272,3 @@ def who_is_a_member_is_known_from_the_start(t):
     header, first = (line.split(",") for line in t.lines("out/csv/a.csv")[:2])
     check(first[header.index("n4_role")] == "learner", "the table has another role")
     check(first[header.index("n5_role")] == "follower", "the table has another role")
-
-
-main()

@@ -2,7 +2,7 @@
 trace, and the cluster goes on."""
 import json
 
-from harness import check, main, test
+from harness import check
 
 # The name, and a scenario in which the request `it` is refused so.  n1 leads when it starts;
 # {} stands for what must be set up before.
@@ -79,8 +79,7 @@ def text_of(name, act):
                              .replace("release ", "release n")))
 
 
-@test
-def every_refusal_reaches_the_client_and_the_trace(t):
+def test_every_refusal_reaches_the_client_and_the_trace(t):
     wanted = {}
     for name, acts in REFUSALS.items():
         for i, act in enumerate(acts):
@@ -96,14 +95,10 @@ def every_refusal_reaches_the_client_and_the_trace(t):
               f"{path}: {answers[-1]}")
 
 
-@test
-def every_refusal_is_tried_here_and_explained(t):
+def test_every_refusal_is_tried_here_and_explained(t):
     page = t.wavetank("help", "--reference").out.split("\n## Refusals\n")[1].split("\n## ")[0]
     names = [line.split("`")[1] for line in page.splitlines() if line.startswith("| `")]
     check(sorted(names) == sorted(REFUSALS), f"{names} are documented, {list(REFUSALS)} tried")
     for name in names:
         t.wavetank("help", name).expect(0, out=f"expect NAME refused {name}")
     t.wavetank("help", "last_votr").expect(2, err="last_voter")
-
-
-main()

@@ -4,7 +4,7 @@ import os
 import re
 import xml.etree.ElementTree
 
-from harness import ROOT, check, golden, main, test
+from harness import ROOT, check, golden
 from screen import Screen
 
 PASSING = '''scenario "A leader"
@@ -18,8 +18,7 @@ section "An election"
 FAILING = PASSING.replace("term 1", "term 9")
 
 
-@test
-def the_catalogue_is_at_hand_in_every_folder(t):
+def test_the_catalogue_is_at_hand_in_every_folder(t):
     t.wavetank("run", "scenarios/applications").expect(
         0, out=["passed       applications/", "0 failed"])
     t.write("scenarios/applications/mine.scenario", PASSING)
@@ -27,8 +26,7 @@ def the_catalogue_is_at_hand_in_every_folder(t):
     t.wavetank("run", "scenarios/nothing").expect(4, err="cannot read scenarios/nothing: No such")
 
 
-@test
-def a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
+def test_a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
     t.write("scenarios/elections/a.scenario", PASSING)
     r = t.wavetank("run", "scenarios").expect(
         0, out=["passed", "elections/a", "1 passed, 0 failed"])
@@ -52,8 +50,7 @@ def a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
     check(header["format"] == "wavetank-trace/1", header["format"])
 
 
-@test
-def the_same_run_writes_the_same_bytes(t):
+def test_the_same_run_writes_the_same_bytes(t):
     t.write("scenarios/a.scenario", PASSING)
     t.wavetank("run", "--out", "one", "scenarios").expect(0)
     elsewhere = t.path("elsewhere/scenarios/a.scenario")
@@ -64,8 +61,7 @@ def the_same_run_writes_the_same_bytes(t):
     check(t.folder not in t.read("one/json/a.trace.jsonl"), "a path of this machine")
 
 
-@test
-def names_come_from_the_scenario_root(t):
+def test_names_come_from_the_scenario_root(t):
     t.write("other/x.scenario", PASSING)
     t.write("scenarios/deep/scenarios/y.scenario", PASSING)
     t.write("far/z.scenario", PASSING)
@@ -80,8 +76,7 @@ def names_come_from_the_scenario_root(t):
     check(t.exists("here/more/json/z.trace.jsonl"), "below the folder that was named")
 
 
-@test
-def a_failure_is_told_with_all_that_a_person_needs(t):
+def test_a_failure_is_told_with_all_that_a_person_needs(t):
     t.write("scenarios/a.scenario", FAILING)
     r = t.wavetank("run", "scenarios/a.scenario").expect(1, out=[
         "scenarios/a.scenario:7:", "expect n1 leader term 9", "^", "Nodes after event", "Queue",
@@ -96,22 +91,19 @@ def a_failure_is_told_with_all_that_a_person_needs(t):
     check(footer["result"] == "failed", footer)
 
 
-@test
-def a_command_that_cannot_be_done_fails_the_scenario(t):
+def test_a_command_that_cannot_be_done_fails_the_scenario(t):
     t.write("scenarios/a.scenario", 'scenario "x"\ncluster 3\ndeliver n1 -> n2\nexpect n1 leader\n')
     t.wavetank("run", "scenarios").expect(1, out=["a.scenario:3:", "Nodes after event",
                                                   "0 passed, 1 failed"])
 
 
-@test
-def no_progress_has_an_exit_code_of_its_own(t):
+def test_no_progress_has_an_exit_code_of_its_own(t):
     t.write("scenarios/a.scenario",
             'scenario "x"\ncluster 3\noption settle_limit 3\ntimeout n1\nsettle\n')
     t.wavetank("run", "scenarios").expect(3, out="1 without progress")
 
 
-@test
-def a_file_with_mistakes_runs_nothing_and_the_others_still_run(t):
+def test_a_file_with_mistakes_runs_nothing_and_the_others_still_run(t):
     t.write("scenarios/bad.scenario", 'scenario "x"\ncluster 3\ndelivr n1 -> n2\ntimeout n7\n')
     t.write("scenarios/good.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(
@@ -122,8 +114,7 @@ def a_file_with_mistakes_runs_nothing_and_the_others_still_run(t):
     check(t.exists("out/json/good.trace.jsonl"), "the good one did not run")
 
 
-@test
-def the_worst_exit_code_wins(t):
+def test_the_worst_exit_code_wins(t):
     t.write("scenarios/a.scenario", FAILING)
     t.write("scenarios/b.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(1)
@@ -134,8 +125,7 @@ def the_worst_exit_code_wins(t):
     t.wavetank("run", "scenarios").expect(2)
 
 
-@test
-def jobs_change_nothing_but_time(t):
+def test_jobs_change_nothing_but_time(t):
     for i in range(12):
         t.write(f"scenarios/s{i:02}.scenario", FAILING if i % 5 == 0 else PASSING)
     outs = [re.sub(r"\d+\.\d+ s\)", "TIME)", t.wavetank(
@@ -146,16 +136,14 @@ def jobs_change_nothing_but_time(t):
     check(names == sorted(names) and len(names) == 12, names)
 
 
-@test
-def a_filter_chooses_and_an_empty_choice_is_a_mistake(t):
+def test_a_filter_chooses_and_an_empty_choice_is_a_mistake(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", FAILING)
     t.wavetank("run", "--filter", "a.scen", "scenarios").expect(0, out="1 passed")
     t.wavetank("run", "--filter", "zzz", "scenarios").expect(2, err="no scenario has 'zzz'")
 
 
-@test
-def a_seed_from_outside_goes_into_the_trace(t):
+def test_a_seed_from_outside_goes_into_the_trace(t):
     t.write("scenarios/a.scenario", PASSING)
     for seed in ("12345", "18446744073709551615"):
         t.wavetank("run", "--seed", seed, "scenarios").expect(0)
@@ -164,23 +152,20 @@ def a_seed_from_outside_goes_into_the_trace(t):
         t.wavetank("replay", "out/json/a.trace.jsonl").expect(0, out="the same again")
 
 
-@test
-def no_trace_writes_nothing(t):
+def test_no_trace_writes_nothing(t):
     t.write("scenarios/a.scenario", FAILING)
     t.wavetank("run", "--no-trace", "scenarios").expect(
         1, out="wavetank replay --step scenarios/a.scenario")
     check(not t.exists("out"), "something was written")
 
 
-@test
-def quiet_prints_only_what_did_not_pass(t):
+def test_quiet_prints_only_what_did_not_pass(t):
     t.write("scenarios/a.scenario", PASSING)
     r = t.wavetank("run", "--quiet", "scenarios").expect(0, not_out="elections")
     check(r.out.count("\n") <= 1, r.out)
 
 
-@test
-def junit_tells_every_kind_of_result(t):
+def test_junit_tells_every_kind_of_result(t):
     t.write("scenarios/g/good.scenario", PASSING.replace("A leader", 'A <leader> & "more"'
                                                          .replace('"', "'")))
     t.write("scenarios/g/bad.scenario", FAILING)
@@ -195,8 +180,7 @@ def junit_tells_every_kind_of_result(t):
     check(cases["wrong"].find("error") is not None, "mistakes are errors")
 
 
-@test
-def tap_is_all_that_is_on_standard_output(t):
+def test_tap_is_all_that_is_on_standard_output(t):
     t.write("scenarios/a.scenario", FAILING)
     t.write("scenarios/b.scenario", PASSING)
     r = t.wavetank("run", "--tap", "scenarios").expect(1)
@@ -206,8 +190,7 @@ def tap_is_all_that_is_on_standard_output(t):
     check(all(re.match(r"TAP|1\.\.|ok|not ok|#", line) for line in lines), r.out)
 
 
-@test
-def golden_traces_are_compared_and_blessed(t):
+def test_golden_traces_are_compared_and_blessed(t):
     t.write("scenarios/a.scenario", PASSING)
     run = ("run", "--golden", "golden", "scenarios")
     t.wavetank(*run).expect(1, out="there is no golden trace golden/a.trace.jsonl")
@@ -221,8 +204,7 @@ def golden_traces_are_compared_and_blessed(t):
     t.wavetank(*run).expect(0)
 
 
-@test
-def old_diagrams_do_not_stay_behind(t):
+def test_old_diagrams_do_not_stay_behind(t):
     two = PASSING + 'section "More"\n  heartbeat n1\n  settle\n'
     t.write("scenarios/a.scenario", two)
     t.write("out/plantuml/a_b_2.puml", "another scenario's")
@@ -234,8 +216,7 @@ def old_diagrams_do_not_stay_behind(t):
     check(t.exists("out/plantuml/a_b_2.puml"), "a diagram of another scenario went")
 
 
-@test
-def diagrams_of_a_scenario_whose_name_ends_in_a_number_stay(t):
+def test_diagrams_of_a_scenario_whose_name_ends_in_a_number_stay(t):
     two = PASSING + 'section "More"\n  heartbeat n1\n  settle\n'
     t.write("scenarios/a.scenario", two)
     t.write("scenarios/a_2.scenario", two)
@@ -254,8 +235,7 @@ def diagrams_of_a_scenario_whose_name_ends_in_a_number_stay(t):
     check("svg/a_2-2.svg" in t.read("out/rst/a.rst"), "the second page is not on a's page")
 
 
-@test
-def a_report_is_no_longer_than_a_person_reads(t):
+def test_a_report_is_no_longer_than_a_person_reads(t):
     t.write("a.scenario", "cluster 3\nelect n1\nhold n1 -> others\n"
             "repeat 99\n  heartbeat n1\nend\nexpect n2 commit 1\n")
     r = t.wavetank("run", "a.scenario").expect(
@@ -263,8 +243,7 @@ def a_report_is_no_longer_than_a_person_reads(t):
     check(len(r.out.splitlines()) < 70, r.out)
 
 
-@test
-def the_line_in_the_summary_is_one_of_the_scenario(t):
+def test_the_line_in_the_summary_is_one_of_the_scenario(t):
     """Also when the file that it includes is at fault."""
     t.write("a.scenario", 'include "b.inc"\ncluster 3\nlead n1\n')
     t.write("b.inc", "# what leaders do\n\n\ndefine lead n\n  elect $n\n  expect $n term 9\nend\n")
@@ -274,16 +253,14 @@ def the_line_in_the_summary_is_one_of_the_scenario(t):
     t.wavetank("run", "a.scenario").expect(2, out="a  b.inc:2:3: there is no command 'elct'")
 
 
-@test
-def two_scenarios_with_one_name_are_refused(t):
+def test_two_scenarios_with_one_name_are_refused(t):
     t.write("one/scenarios/a.scenario", PASSING)
     t.write("two/scenarios/a.scenario", PASSING)
     t.wavetank("run", "one", "two").expect(2, err="would both write the trace a")
     t.wavetank("run", "one", "one/scenarios/a.scenario").expect(0, out="1 passed")
 
 
-@test
-def includes_travel_with_the_trace(t):
+def test_includes_travel_with_the_trace(t):
     t.write("scenarios/lib/defs.scenario",
             "define lead node\n  timeout $node\n  settle\nend\n")
     t.write("scenarios/a.scenario",
@@ -296,8 +273,7 @@ def includes_travel_with_the_trace(t):
     t.wavetank("replay", "out/json/a.trace.jsonl").expect(0, out="the same again")
 
 
-@test
-def a_terminal_shows_one_line_that_is_rewritten(t):
+def test_a_terminal_shows_one_line_that_is_rewritten(t):
     for i in range(6):
         t.write(f"scenarios/s{i}.scenario", FAILING if i == 3 else PASSING)
     code, seen = Screen(t, 24, 80, "run", "--jobs", "1", "scenarios").end()
@@ -313,8 +289,7 @@ def a_terminal_shows_one_line_that_is_rewritten(t):
     check("passed       s1" in seen and "\x1b" not in seen, f"not for a dumb terminal: {seen!r}")
 
 
-@test
-def diagrams_are_written_when_asked_for(t):
+def test_diagrams_are_written_when_asked_for(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", FAILING)
     t.wavetank("run", "scenarios").expect(1)
@@ -323,8 +298,7 @@ def diagrams_are_written_when_asked_for(t):
         "out/plantuml/a_1.puml", "out/mermaid/b_1.mmd", "1 passed, 1 failed"])
 
 
-@test
-def includes_from_beside_the_root_work_too(t):
+def test_includes_from_beside_the_root_work_too(t):
     t.write("lib/defs.scenario", "define lead node\n  elect $node\nend\n")
     t.write("scenarios/deep/a.scenario",
             'scenario "x"\ninclude "./../../lib/defs.scenario"\ncluster 3\nlead n2\n')
@@ -335,14 +309,10 @@ def includes_from_beside_the_root_work_too(t):
     t.wavetank("replay", "out/json/deep/a.trace.jsonl").expect(0, out="the same again")
 
 
-@test
-def features_are_found_and_unknown_ones_are_mistakes(t):
+def test_features_are_found_and_unknown_ones_are_mistakes(t):
     t.write("scenarios/a.scenario", PASSING.replace("all_yes_votes", "all_yes_vote"))
     t.wavetank("run", "scenarios").expect(
         2, err=["leader_election.all_yes_vote", "leader_election.all_yes_votes"])
     t.wavetank("run", "--features", os.path.join(ROOT, "features"), "scenarios",
                env={"WAVETANK_FEATURES": None}).expect(2)
     t.wavetank("run", "--features", "nowhere", "scenarios").expect(4, err="nowhere")
-
-
-main()

@@ -5,7 +5,7 @@ import signal
 import subprocess
 import sys
 
-from harness import PROGRAM, ROOT, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, check, needs_bugs
 
 STORY = "with cluster 3 5\nwith pre_vote on off\ntimeout n1\nexpect queue 2 or n1 candidate\n"
 NAMES = [f"x@cluster={n},pre_vote={switch}" for n in (3, 5) for switch in ("on", "off")]
@@ -18,8 +18,7 @@ def header(t, name):
     return json.loads(t.lines(trace)[0])
 
 
-@test
-def each_combination_has_its_own_result_and_trace(t):
+def test_each_combination_has_its_own_result_and_trace(t):
     t.write("x.scenario", STORY)
     r = t.wavetank("run", "--junit", "j.xml", "x.scenario")
     r.expect(1, out=["3 passed, 1 failed", "failed       " + FAILING, "x.scenario:4:1"])
@@ -35,8 +34,7 @@ def each_combination_has_its_own_result_and_trace(t):
     t.wavetank("run", "x.scenario").expect(1, out="3 passed, 1 failed")
 
 
-@test
-def other_subcommands_take_combinations(t):
+def test_other_subcommands_take_combinations(t):
     t.write("x.scenario", STORY)
     t.wavetank("run", "--every-order", "x.scenario").expect(1, out="3 passed, 1 failed")
     t.wavetank("run", f"found/{FAILING}.scenario").expect(1, out="0 passed, 1 failed")
@@ -49,8 +47,7 @@ def other_subcommands_take_combinations(t):
     check(all(t.exists(f"out/rst/{name}.rst") for name in NAMES), "a page is missing")
 
 
-@test
-def mistakes_in_any_combination_stop_all(t):
+def test_mistakes_in_any_combination_stop_all(t):
     many = " ".join(map(str, range(1, 21)))
     for text, place, message in [
         ("with cluster 5 3\ncrash n5", "2:7", "no node 'n5'"),
@@ -69,8 +66,7 @@ def mistakes_in_any_combination_stop_all(t):
             check(r.err.count("error:") == 1 and not t.exists("out"), r.story())
 
 
-@test
-def only_what_an_engine_lacks_is_not_applicable(t):
+def test_only_what_an_engine_lacks_is_not_applicable(t):
     engine = f"{sys.executable} -B {ROOT}/sim/engines/new/python/main.py"
     t.write("x.scenario", "cluster 3\nwith pre_vote on off\nelect n1\nconverge\n")
     t.write("y.scenario", "cluster 3\nelect n1\nexpect n1 sees n2 match 1\n")
@@ -78,8 +74,7 @@ def only_what_an_engine_lacks_is_not_applicable(t):
     r.expect(0, out=["1 passed, 0 failed, 2 not applicable", "a leader's view"])
 
 
-@test
-def an_option_is_overridden_and_recorded(t):
+def test_an_option_is_overridden_and_recorded(t):
     t.write("y.scenario", "cluster 3\noption pre_vote off\ntimeout n1\nexpect n1 candidate\n")
     t.wavetank("run", "--option", "pre_vote=on", "y.scenario").expect(1, out="n1 pre_candidate")
     h = header(t, "y")
@@ -97,8 +92,7 @@ def an_option_is_overridden_and_recorded(t):
         t.wavetank("run", "--option", wrong, "x.scenario").expect(2, err=hint)
 
 
-@test
-def keep_going_reports_every_failure(t):
+def test_keep_going_reports_every_failure(t):
     t.write(
         "x.scenario",
         "cluster 3\nexpect leader\nconverge\nnever leader within 1s\n"
@@ -113,8 +107,7 @@ def keep_going_reports_every_failure(t):
     t.wavetank("run", "-k", "x.scenario").expect(1, out=places[:2], not_out=places[2])
 
 
-@test
-def keep_going_reaches_a_later_violation(t):
+def test_keep_going_reaches_a_later_violation(t):
     needs_bugs(t)
     story = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nexpect queue 0\nsettle\n"
     t.wavetank("run", "-", stdin=story).expect(1, not_out="Election Safety")
@@ -124,8 +117,7 @@ def keep_going_reaches_a_later_violation(t):
     t.wavetank("run", "-k", "-", stdin=story + "expect violation election_safety\n").expect(1)
 
 
-@test
-def watch_runs_again_after_each_change(t):
+def test_watch_runs_again_after_each_change(t):
     t.wavetank("run", "--watch", "-").expect(2, err="standard input")
     t.write("s/x.scenario", 'include "../a.inc"\ncluster 3\nact\nexpect leader\n')
     with subprocess.Popen(
@@ -158,6 +150,3 @@ def watch_runs_again_after_each_change(t):
         finally:
             process.send_signal(signal.SIGINT)
         check(process.wait() == 130, "an interrupt must end it")
-
-
-main()

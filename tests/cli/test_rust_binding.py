@@ -5,15 +5,14 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness import ROOT, check, main, test, version
+from harness import ROOT, check, version
 from rust_projects import cargo, replace, require_cargo
 
 SDK = Path(ROOT, "sim/engines/sdk/rust")
 RELEASED = Path(ROOT, "tests/compat/frozen/5853071/new/my_rust")
 
 
-@test
-def its_own_tests_pass(t):
+def test_its_own_tests_pass(t):
     folder = shutil.copytree(SDK, t.path("sdk"), ignore=shutil.ignore_patterns("target"))
     # Cargo would look up even an optional dependency. test_openraft.py tests that feature.
     manifest = Path(folder, "Cargo.toml")
@@ -22,13 +21,11 @@ def its_own_tests_pass(t):
     check(sum(map(int, passed)) > 10, passed)
 
 
-@test
-def it_has_the_version_of_wavetank(t):
+def test_it_has_the_version_of_wavetank(t):
     check(f'\nversion = "{version()}"\n' in t.read(SDK / "Cargo.toml"), "the versions differ")
 
 
-@test
-def a_released_adapter_runs_with_it_as_a_module(t):
+def test_a_released_adapter_runs_with_it_as_a_module(t):
     folder = Path(shutil.copytree(RELEASED, t.path("old")))
     shutil.copytree(SDK / "src", folder / "src/wavetank", dirs_exist_ok=True)
     (folder / "src/wavetank/lib.rs").replace(folder / "src/wavetank/mod.rs")
@@ -39,8 +36,7 @@ def a_released_adapter_runs_with_it_as_a_module(t):
     )
 
 
-@test
-def a_project_can_take_it_from_a_git_repository(t):
+def test_a_project_can_take_it_from_a_git_repository(t):
     require_cargo()
     repository = t.path("repository")
     ignored = shutil.ignore_patterns("target", "Cargo.lock")
@@ -54,6 +50,3 @@ def a_project_can_take_it_from_a_git_repository(t):
     replace(t.path("mine/Cargo.toml"), 'path = "./wavetank"', f'git = "file://{repository}"')
     packages = cargo(t.path("mine"), "tree", offline=False).stdout
     check(f"wavetank v{version()} (file://" in packages, packages)
-
-
-main()

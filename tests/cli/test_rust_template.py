@@ -4,7 +4,7 @@ import re
 import shutil
 from pathlib import Path
 
-from harness import check, main, test
+from harness import check
 from rust_projects import cargo, shared_template
 
 PASSES = 'scenario "Passes"\ncluster 3\nelect n1\n'
@@ -27,8 +27,7 @@ def results(output):
     return dict(re.findall(r"^test (.+?) \.\.\. (\w+)", output, re.MULTILINE))
 
 
-@test
-def each_scenario_is_a_test(t):
+def test_each_scenario_is_a_test(t):
     folder = folder_without_scenarios(t)
     check(results(cargo_test(folder)) == {"first": "ok", "search": "ok"}, "a new folder fails")
     t.write(folder / "scenarios/a b/deep.scenario", PASSES)
@@ -56,8 +55,7 @@ def each_scenario_is_a_test(t):
     check(not (folder / "out").exists(), "the tests have left output in the folder")
 
 
-@test
-def a_finding_is_saved_and_fails_until_the_repair(t):
+def test_a_finding_is_saved_and_fails_until_the_repair(t):
     folder = folder_without_scenarios(t)
     output = cargo_test(folder, "search", code=101, FAULT="twice")
     (finding,) = (folder / "found").rglob("*.scenario")
@@ -72,8 +70,7 @@ def a_finding_is_saved_and_fails_until_the_repair(t):
     check(len([*(folder / "found").rglob("*.*")]) == 2, "the finding is not saved beside it")
 
 
-@test
-def a_missing_program_and_bad_settings_are_explained(t):
+def test_a_missing_program_and_bad_settings_are_explained(t):
     folder = folder_without_scenarios(t)
     for text, args, variables in (
         ("set WAVETANK to its absolute path", [], {"WAVETANK": t.path("absent")}),
@@ -84,8 +81,7 @@ def a_missing_program_and_bad_settings_are_explained(t):
         check(text in output, output)
 
 
-@test
-def a_broken_apply_path_is_a_safety_cause(t):
+def test_a_broken_apply_path_is_a_safety_cause(t):
     engine = str(shared_template(t)[1])
     t.scenario(
         "cases/catch_up.scenario",
@@ -123,8 +119,7 @@ def failure(t, engine, fault):
     return result.expect(1, out=["ended with code 1", "n2 failed at the call 'receive'"]).out
 
 
-@test
-def program_and_library_report_a_panic_alike(t):
+def test_program_and_library_report_a_panic_alike(t):
     program, library = shared_template(t)
     for fault, thread in (("panic", "main"), ("caught_panic", "main"), ("thread_panic", "helper")):
         report = failure(t, program, fault)
@@ -139,14 +134,12 @@ def program_and_library_report_a_panic_alike(t):
         check(other.split("What next")[0] == report.split("What next")[0], report + other)
 
 
-@test
-def a_deep_stack_does_not_hide_the_message(t):
+def test_a_deep_stack_does_not_hide_the_message(t):
     report = failure(t, shared_template(t)[0], "deep_panic")
     check("no such vote" in report and "    ...\n" in report, report)
 
 
-@test
-def program_and_library_give_the_same_traces_and_findings(t):
+def test_program_and_library_give_the_same_traces_and_findings(t):
     results = []
     for engine in shared_template(t):
         t.wavetank(
@@ -161,6 +154,3 @@ def program_and_library_give_the_same_traces_and_findings(t):
         for folder in ("out", "found"):
             shutil.rmtree(t.path(folder))
     check(len(results[0]) > 1 and results[0] == results[1], results)
-
-
-main()

@@ -7,7 +7,8 @@ import shutil
 import subprocess
 from xml.etree import ElementTree
 
-from harness import Skipped, check, main, test
+import pytest
+from harness import check
 
 SCENARIO = """scenario "Größe"
 cluster 3
@@ -48,8 +49,7 @@ def place(t, rules):
     return t.wavetank("docs", "--features", "features", "--into", "site", "scenarios")
 
 
-@test
-def a_scenario_runs_however_it_was_saved(t):
+def test_a_scenario_runs_however_it_was_saved(t):
     for save in SAVED.values():
         run(t, save(SCENARIO)).expect(0, out="1 expectation", not_err="warning")
     run(t, SCENARIO.replace("cluster 3", "cluster 3.0")).expect(0)
@@ -57,8 +57,7 @@ def a_scenario_runs_however_it_was_saved(t):
     run(t, SAVED["cr"](SCENARIO + "  größe\n")).expect(2, err=["x.scenario:8:3", "'größe'"])
 
 
-@test
-def a_scenario_is_found_in_upper_case_and_on_standard_input(t):
+def test_a_scenario_is_found_in_upper_case_and_on_standard_input(t):
     t.write("scenarios/X.SCENARIO", SCENARIO)
     t.wavetank("run", "scenarios").expect(0, out="1 passed")
     check(t.exists("out/json/X.trace.jsonl"), "the extension is no part of the name")
@@ -67,8 +66,7 @@ def a_scenario_is_found_in_upper_case_and_on_standard_input(t):
     t.wavetank("replay", "out/json/stdin.trace.jsonl").expect(0)
 
 
-@test
-def another_encoding_is_one_error(t):
+def test_another_encoding_is_one_error(t):
     cases = [(save(SCENARIO), "this is UTF-16; save it as UTF-8") for save in UTF16.values()]
     cases += [(SCENARIO.encode("utf-32"), "UTF-32"), (gzip.compress(SCENARIO.encode()), "gzip")]
     for data, cause in cases:
@@ -76,23 +74,20 @@ def another_encoding_is_one_error(t):
         check(r.err.count("error:") == 1, r.story())
 
 
-@test
-def a_character_that_looks_like_another_is_named(t):
+def test_a_character_that_looks_like_another_is_named(t):
     run(t, "scenario “x”\ncluster 3\n").expect(2, err=[":1:10", "write straight quotes"])
     run(t, "cluster 1\u200b0\n").expect(2, err=[":1:10", "a zero-width space (U+200B)"])
     run(t, SCENARIO.replace('"1"', '"1\u00a0"')).expect(1, out="(U+00A0) stands in column 19")
 
 
-@test
-def a_space_inside_a_valid_value_is_kept_with_a_warning(t):
+def test_a_space_inside_a_valid_value_is_kept_with_a_warning(t):
     run(t, 'cluster 1\napp kv\nelect n1\npropose n1 "put k a\u00a0b"\n').expect(
         0, err=["warning", "a no-break space (U+00A0) stands in column 20"])
     events = map(json.loads, t.lines("out/json/x.trace.jsonl"))
     check(any(e.get("command") == "put k a\u00a0b" for e in events), "the value was changed")
 
 
-@test
-def a_feature_reads_the_same_however_it_was_saved(t):
+def test_a_feature_reads_the_same_however_it_was_saved(t):
     t.write("scenarios/x.scenario", SCENARIO)
 
     def shown(data):
@@ -107,54 +102,45 @@ def a_feature_reads_the_same_however_it_was_saved(t):
     t.wavetank("check", "features/ops/stop.MD").expect(2, err=[":5", "UTF-16"])
 
 
-@test
-def a_map_reads_the_same_however_it_was_saved(t):
+def test_a_map_reads_the_same_however_it_was_saved(t):
     for name, save in (SAVED | UTF16).items():
         place(t, save("ops/* raft  # ours\nlegend .\n")).expect(0, not_err="warning")
         check(t.exists("site/raft/my case.rst") and t.exists("site/legend.rst"), name)
 
 
-@test
-def a_wrong_line_of_a_map_is_named(t):
+def test_a_wrong_line_of_a_map_is_named(t):
     for line, cause in [("ops/*", "names no folder"), ("ops/* my docs", "has more than"),
                         ("ops/* -> raft", "has more than"), ('ops/* "a', "has no closing quote")]:
         place(t, line + "\nlegend raft\n").expect(2, err="line 1 " + cause, not_out="site/")
     place(t, "opps/* raft\nlegend raft\n").expect(0, err="line 1 fits no page")
 
 
-@test
-def sphinx_finds_pictures_and_pages_with_blanks(t):
+def test_sphinx_finds_pictures_and_pages_with_blanks(t):
     place(t, '* "my docs"\n').expect(0, out="site/my docs/ops/ops-my case_1.svg")
     check("my\\ case_1.svg" in t.read("out/rst/ops/my case.rst"), "the blank is escaped")
     if not shutil.which("sphinx-build"):
-        raise Skipped("sphinx-build is not installed (Debian: python3-sphinx)")
+        pytest.skip("sphinx-build is not installed (Debian: python3-sphinx)")
     t.write("site/index.rst", "Ours\n====\n")
     for folder in ("out/rst", "site"):
         subprocess.run(["sphinx-build", "-q", "-E", "-C", "-W", "-b", "dummy", folder, "built"],
                        cwd=t.folder, check=True)
 
 
-@test
-def a_scenario_cannot_take_the_name_of_a_shared_page(t):
+def test_a_scenario_cannot_take_the_name_of_a_shared_page(t):
     for name in ("matrix", "legend", "index", "elections/index"):
         t.wavetank("docs", t.write(f"scenarios/{name}.scenario", SCENARIO)).expect(
             2, err=f"this name is taken by the shared page '{name}'")
 
 
-@test
-def a_name_is_no_tap_directive(t):
+def test_a_name_is_no_tap_directive(t):
     t.write("scenarios/late # SKIP\nok 2.scenario", "cluster 3\nexpect leader\n")
     t.wavetank("run", "--tap", "scenarios").expect(1, out="not ok 1 - late \\# SKIP ok 2\n")
 
 
-@test
-def strict_junit_has_only_what_the_xunit_schema_allows(t):
+def test_strict_junit_has_only_what_the_xunit_schema_allows(t):
     t.write("x.scenario", SCENARIO)
     for options, extra in (([], {"file"}), (["--junit-strict"], set())):
         t.wavetank("run", "--junit", "j.xml", *options, "x.scenario").expect(0)
         suite = ElementTree.parse(t.path("j.xml")).getroot()
         check(set(suite[0].attrib) == {"classname", "name", "time"} | extra, suite[0].attrib)
         check(all(re.fullmatch(r"\d+\.\d{3}", e.get("time")) for e in suite.iter()), "decimals")
-
-
-main()

@@ -6,7 +6,7 @@ import gzip
 import json
 import os
 
-from harness import check, main, test
+from harness import check
 from recorded import jsonl, message, record
 
 TRACE = "out/json/x.trace.jsonl"
@@ -42,8 +42,7 @@ def run(t, text=ELECTION, *options):
     return [json.loads(line) for line in t.lines(TRACE)]
 
 
-@test
-def every_subcommand_reads_every_encoding(t):
+def test_every_subcommand_reads_every_encoding(t):
     text = jsonl(run(t))
     for name, save in READABLE.items():
         for command in READERS:
@@ -57,8 +56,7 @@ def every_subcommand_reads_every_encoding(t):
         )
 
 
-@test
-def a_file_of_many_pieces_keeps_its_line_numbers(t):
+def test_a_file_of_many_pieces_keeps_its_line_numbers(t):
     path = record(t, [("a", "term", {"to": term}) for term in [*range(1, 5000), 1]])
     for name, line in (("CRLF", 5002), ("CR", 5001), ("UTF-16", 5001)):
         t.wavetank("check", t.write("y.jsonl", READABLE[name](t.read(path)))).expect(
@@ -66,8 +64,7 @@ def a_file_of_many_pieces_keeps_its_line_numbers(t):
         )
 
 
-@test
-def other_layouts_are_refused_with_their_cause(t):
+def test_other_layouts_are_refused_with_their_cause(t):
     lines = run(t)
     for cause, save in REFUSED:
         for command in READERS:
@@ -75,8 +72,7 @@ def other_layouts_are_refused_with_their_cause(t):
         t.wavetank("merge", t.write("a.jsonl", save(SERVER))).expect(2, err=cause)
 
 
-@test
-def a_dash_is_standard_input(t):
+def test_a_dash_is_standard_input(t):
     text = jsonl(run(t))
     for command in READERS:
         t.wavetank(*command, "-", stdin=text).expect(0)
@@ -87,8 +83,7 @@ def a_dash_is_standard_input(t):
     t.wavetank("check", "-", stdin=t.read(falls)).expect(1, err="monotonic term")
 
 
-@test
-def diagnostics_show_the_text_and_the_allowed_values(t):
+def test_diagnostics_show_the_text_and_the_allowed_values(t):
     for events, said in (
         ([("节点é", "crash", {})], "there is no node '节点é'"),
         ([("a\u00a0", "crash", {})], "'a<U+00A0>'"),
@@ -98,8 +93,7 @@ def diagnostics_show_the_text_and_the_allowed_values(t):
     t.wavetank("check", record(t, message(0, "a", "b", "X"))).expect(0)
 
 
-@test
-def merge_takes_no_whole_line_for_a_cut_one(t):
+def test_merge_takes_no_whole_line_for_a_cut_one(t):
     t.wavetank("merge", "-o", "m.jsonl", t.write("a.jsonl", jsonl(SERVER))).expect(0)
     earlier = t.read("m.jsonl")
     send = {"kind": "send", "to": "a", "type": "X"}
@@ -118,8 +112,7 @@ def merge_takes_no_whole_line_for_a_cut_one(t):
         t.wavetank("merge", "a.jsonl").expect(0, out="4 events", not_out="arrived")
 
 
-@test
-def unknown_fields_give_one_warning(t):
+def test_unknown_fields_give_one_warning(t):
     lines = [
         line if line.get("kind") == "send" else {**line, "host": {"load": 0.5}} for line in run(t)
     ]
@@ -133,8 +126,7 @@ def unknown_fields_give_one_warning(t):
     check(t.wavetank("merge", "a.jsonl").expect(0).err.count("a.jsonl:1: warning") == 1, "merge")
 
 
-@test
-def comparisons_use_the_stored_fields(t):
+def test_comparisons_use_the_stored_fields(t):
     def compare(lines, code):
         t.wavetank("replay", t.write("golden/x.trace.jsonl", jsonl(lines))).expect(code)
         t.wavetank("run", "--golden", "golden", "x.scenario").expect(code)
@@ -152,8 +144,7 @@ def comparisons_use_the_stored_fields(t):
     compare(lines, 1)
 
 
-@test
-def retired_render_options_work_and_are_hidden(t):
+def test_retired_render_options_work_and_are_hidden(t):
     run(t)
     t.wavetank("render", "--puml-only", "--heartbeats", "--messages", "9", TRACE).expect(
         0, out="x_1.puml", not_out=".svg", err=["--heartbeats has no", "--messages has no"]
@@ -161,8 +152,7 @@ def retired_render_options_work_and_are_hidden(t):
     t.wavetank("render", "--help").expect(0, not_out=["--puml-only", "--heartbeats", "--messages"])
 
 
-@test
-def no_csv_cell_is_a_formula(t):
+def test_no_csv_cell_is_a_formula(t):
     events = [
         ("=a", "vote", {"candidate": "@b"}),
         ("=a", "role", {"to": "leader"}),
@@ -174,8 +164,7 @@ def no_csv_cell_is_a_formula(t):
         check("'=a" in cells and not any(c.strip().startswith(tuple("=+-@")) for c in cells), cells)
 
 
-@test
-def a_large_seed_survives_a_reader_with_doubles(t):
+def test_a_large_seed_survives_a_reader_with_doubles(t):
     for seed in (2**53, 2**53 + 1, 2**64 - 1):
         run(t, ELECTION, "--seed", str(seed))
         for text in (t.lines(TRACE)[0], t.read("out/metadata/x.json")):
@@ -183,8 +172,7 @@ def a_large_seed_survives_a_reader_with_doubles(t):
         t.wavetank("replay", TRACE).expect(0)
 
 
-@test
-def the_script_has_a_track_and_a_host_of_its_own(t):
+def test_the_script_has_a_track_and_a_host_of_its_own(t):
     run(
         t,
         "cluster network script n3\ncut network -> n3\ntimeout network\nsettle\n",
@@ -199,8 +187,7 @@ def the_script_has_a_track_and_a_host_of_its_own(t):
         check(json.loads(clock)[host] == counts[host], (host, clock))
 
 
-@test
-def diagrams_escape_what_their_parsers_misread(t):
+def test_diagrams_escape_what_their_parsers_misread(t):
     run(
         t,
         'cluster 3\nnote "Code style:a;b"\nnote "nowrap: compacted"\nnote "]]>"\n',
@@ -212,20 +199,15 @@ def diagrams_escape_what_their_parsers_misread(t):
     check("<U+003E>" in t.read("out/plantuml/x_1.puml"), "PlantUML")
 
 
-@test
-def a_table_past_its_limit_is_an_error(t):
+def test_a_table_past_its_limit_is_an_error(t):
     t.scenario("x.scenario", "cluster 9\nadvance 110min\n")
     os.makedirs(t.path("out/json"))
     os.symlink(os.devnull, t.path(TRACE))
     t.wavetank("run", "--csv", "x.scenario").expect(2, err="no tables")
 
 
-@test
-def run_reads_only_the_features_that_it_needs(t):
+def test_run_reads_only_the_features_that_it_needs(t):
     t.write("features/a/used.md", "Used\ncite: Raft thesis 3.4\n\nText.\n")
     t.write("features/a/too_large.md", "x" * (2 << 20))
     t.scenario("x.scenario", 'cluster 3\nsection "s"\ntests a.used\nelect n1\n')
     t.wavetank("run", "--features", "features", "x.scenario").expect(0, not_err="too_large")
-
-
-main()

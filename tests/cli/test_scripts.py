@@ -8,7 +8,7 @@ import re
 import shutil
 import subprocess
 
-from harness import PROGRAM, ROOT, Result, check, main, test
+from harness import PROGRAM, ROOT, Result, check
 
 BASH = os.environ.get("TEST_BASH") or shutil.which("bash")
 BASIC = "awk basename cat dirname find grep ln mkdir mv rm sed sort tail tee touch xargs"
@@ -47,8 +47,7 @@ def script(t, *args, **variables):
     return Result(args, done.returncode, done.stdout, done.stderr, 0)
 
 
-@test
-def each_package_manager_gets_the_line_for_what_is_missing(t):
+def test_each_package_manager_gets_the_line_for_what_is_missing(t):
     prepare(t, ninja=None)
     lines = [
         "dnf install ninja-build jansson-devel\n",
@@ -67,15 +66,13 @@ def each_package_manager_gets_the_line_for_what_is_missing(t):
         os.remove(t.path(manager))
 
 
-@test
-def a_missing_optional_package_is_named_and_the_script_continues(t):
+def test_a_missing_optional_package_is_named_and_the_script_continues(t):
     prepare(t, dnf="")
     command = "source tools/common.sh; need meson zlib1g-dev valgrind"
     script(t, "-c", command, NO_LIBRARY="zlib").expect(0, out="dnf install zlib-devel valgrind\n")
 
 
-@test
-def the_demo_is_short_on_a_complete_system_and_can_run_again(t):
+def test_the_demo_is_short_on_a_complete_system_and_can_run_again(t):
     prepare(t, dnf="")
     for _ in range(2):
         done = script(t, "tools/demo").expect(
@@ -84,29 +81,25 @@ def the_demo_is_short_on_a_complete_system_and_can_run_again(t):
         check(len(done.out.splitlines()) < 40 and not done.err, done.story())
 
 
-@test
-def the_demo_compiles_once(t):
+def test_the_demo_compiles_once(t):
     prepare(t, ninja='echo "$*" >>compiled\n' + STUBS["ninja"])
     script(t, "tools/demo").expect(0)
     check(t.lines("compiled") == ["-C build wavetank"], t.read("compiled"))
 
 
-@test
-def the_demo_survives_java_without_plantuml(t):
+def test_the_demo_survives_java_without_plantuml(t):
     prepare(t, apk="", java="")
     script(t, "tools/demo", WAVETANK_PLANTUML_JAR="none.jar").expect(
         0, out=["apk add plantuml", "skipped: PlantUML"]
     )
 
 
-@test
-def a_compiler_error_is_shown_and_ends_the_demo(t):
+def test_a_compiler_error_is_shown_and_ends_the_demo(t):
     prepare(t, ninja="echo '[ 50%] Compiling'; echo 'x.c:1: error: no'; exit 1")
     script(t, "tools/demo").expect(1, out=" 50%\nx.c:1: error: no\n", not_out="Running")
 
 
-@test
-def long_checks_are_found_and_summarized(t):
+def test_long_checks_are_found_and_summarized(t):
     prepare(t)
     for name, code in (("bad", 255), ("good", 0), ("unable", 77)):
         stub(t, f"tests/long/{name}", f"echo log of {name}; exit {code}")
@@ -118,8 +111,7 @@ def long_checks_are_found_and_summarized(t):
     script(t, ".ci/long", "data.txt").expect(2, err=".ci/long --help")
 
 
-@test
-def no_script_uses_syntax_of_bash_4(t):
+def test_no_script_uses_syntax_of_bash_4(t):
     newer = re.compile(
         r"\b(mapfile|readarray|coproc|globstar|wait -n|(declare|local) -\w*[Ang])\b"
         r"|\$\{\w+(,|\^|@\w|\[-\d)|\|&|&>>|;&|\[ -v "
@@ -131,6 +123,3 @@ def no_script_uses_syntax_of_bash_4(t):
     for path in scripts:
         check(not newer.search(t.read(path)), f"{path}: {newer.search(t.read(path))}")
         script(t, "-n", path).expect(0)
-
-
-main()

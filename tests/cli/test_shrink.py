@@ -2,7 +2,8 @@
 
 import json
 
-from harness import Skipped, check, is_sanitized, main, needs_bugs, test
+import pytest
+from harness import check, is_sanitized, needs_bugs
 from stories import commands
 
 SHORT = "found/long-shrunk.scenario"
@@ -37,40 +38,35 @@ def shrink(t, text, *options):
     return commands(t.read(SHORT))
 
 
-@test
-def blocks_options_and_nodes_go(t):
+def test_blocks_options_and_nodes_go(t):
     needs_bugs(t)
     lines = shrink(t, LOST_VOTE, "--bug", "vote_not_durable")
     check(lines[0] == "cluster 2" and len(lines) <= 6, lines)
     t.wavetank("run", SHORT).expect(0)
 
 
-@test
-def it_does_not_slip_to_a_simpler_bug_of_the_same_invariant(t):
+def test_it_does_not_slip_to_a_simpler_bug_of_the_same_invariant(t):
     needs_bugs(t)
     shrink(t, LOST_VOTE, "--bug", "vote_not_durable", "--bug", "vote_twice")
     t.wavetank("run", SHORT, "--bug", "vote_not_durable").expect(1)
 
 
-@test
-def only_the_necessary_bug_line_stays(t):
+def test_only_the_necessary_bug_line_stays(t):
     needs_bugs(t)
     lines = shrink(t, "bug no_dedupe\nbug vote_not_durable\n" + LOST_VOTE)
     check([line for line in lines if line.startswith("bug")] == ["bug vote_not_durable"], lines)
 
 
-@test
-def a_failed_expectation_keeps_its_actual_value(t):
+def test_a_failed_expectation_keeps_its_actual_value(t):
     work = 'repeat 30\npropose n1 "add 1"\nheal\nend\nsettle\n'
     lines = shrink(t, f"cluster 3\nelect n1\n{work}expect n1 commit 99\n")
     check("repeat 30" in lines and "heal" not in lines, lines)
     t.wavetank("run", SHORT).expect(1, out="found n1 commit 31")
 
 
-@test
-def it_says_when_it_has_reached_its_limit(t):
+def test_it_says_when_it_has_reached_its_limit(t):
     if is_sanitized():
-        raise Skipped("it takes a minute with sanitizers")
+        pytest.skip("it takes a minute with sanitizers")
     work = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(1000))
     t.write("long.scenario", f"cluster 3\nelect n1\n{work}expect n1 commit 1\n")
     shown = t.wavetank("shrink", "--json", "long.scenario").expect(1, err="reached its limit")
@@ -78,27 +74,21 @@ def it_says_when_it_has_reached_its_limit(t):
     check("# Shrinking reached its limit." in t.lines(SHORT), t.lines(SHORT)[:3])
 
 
-@test
-def sections_that_counts_depend_on_and_dollar_signs_survive(t):
+def test_sections_that_counts_depend_on_and_dollar_signs_survive(t):
     start = 'cluster 1\napp kv\nelect n1\nsection "b"\n'
     shrink(t, start + "expect event role n1\n")
     lines = shrink(t, start + 'propose n1 "put a \\$5"\nexpect n1 state "a=6"\n')
     check('propose n1 "put a \\$5"' in lines, lines)
 
 
-@test
-def an_impossible_command_stays_impossible(t):
+def test_an_impossible_command_stays_impossible(t):
     lines = shrink(t, "cluster a b c\nelect a\ncrash b\nheal\ntimeout b\nsettle\n")
     check(lines == ["cluster a b c", "crash b", "timeout b"], lines)
     t.wavetank("shrink", "long.scenario").expect(1, out=["2 commands", f"wavetank run {SHORT}\n"])
 
 
-@test
-def a_scenario_that_passes_or_has_mistakes_is_refused(t):
+def test_a_scenario_that_passes_or_has_mistakes_is_refused(t):
     t.wavetank("shrink", t.scenario("a.scenario", "cluster 3\nelect n1\n")).expect(2, err="passes")
     t.wavetank("shrink", t.scenario("b.scenario", "cluster 3\nelect n7\n")).expect(2, err="'n7'")
     t.wavetank("shrink").expect(2, err="one failing scenario")
     check(not t.exists("found"), "nothing is to be written")
-
-
-main()

@@ -2,7 +2,7 @@
 
 import json
 
-from harness import check, main, test
+from harness import check
 from scripted import append, config, noop, play, save, step
 
 FIRST, SECOND, THIRD = "n1 n2 n3 n4", "n1 n2 n3", "n1 n2"
@@ -18,8 +18,7 @@ def given(t, steps, members_count):
     return {(call["last"], " ".join(call["members"]["voters"])) for call in snapshots}
 
 
-@test
-def a_lagging_application_gets_the_membership_of_its_own_index(t):
+def test_a_lagging_application_gets_the_membership_of_its_own_index(t):
     """The application of n2 fails at the command, and its library applies both changes."""
     for position, wanted in ((1, ("1@1", FIRST)), (3, ("3@1", SECOND))):
         log = [*LOG[:position], {"term": 1, "data": "1 add 1"}, *LOG[position:]]
@@ -35,8 +34,7 @@ def a_lagging_application_gets_the_membership_of_its_own_index(t):
         check(found == {wanted}, found)
 
 
-@test
-def an_appended_change_does_not_enter_an_earlier_snapshot(t):
+def test_an_appended_change_does_not_enter_an_earlier_snapshot(t):
     nodes = ("n1", "n2", "n3")
     steps = [step(node, save(1), append(1, *LOG[:3]), voters=SECOND) for node in nodes]
     steps += [step("n1", commit=3), step("n1", append(4, LOG[3]), voters=THIRD), "snapshot n1"]
@@ -44,8 +42,7 @@ def an_appended_change_does_not_enter_an_earlier_snapshot(t):
     check(found == {("3@1", SECOND)}, found)
 
 
-@test
-def a_change_that_a_node_skipped_is_known_from_another_node_or_not_at_all(t):
+def test_a_change_that_a_node_skipped_is_known_from_another_node_or_not_at_all(t):
     others = [step(node, save(1), append(1, *LOG[:3]), voters=SECOND) for node in ("n2", "n3")]
     silent = [step(node, save(1), append(1, *LOG), voters=THIRD) for node in ("n2", "n3")]
     skips = [step("n1", save(1), append(1, *LOG), voters=THIRD), step("n1", commit=3)]
@@ -53,6 +50,3 @@ def a_change_that_a_node_skipped_is_known_from_another_node_or_not_at_all(t):
     check(found == {("3@1", SECOND)}, found)
     found = given(t, [*silent, *skips, "snapshot n1", "expect n1 snapshot 0@0"], "appended")
     check(not found, found)
-
-
-main()

@@ -7,12 +7,8 @@ import shutil
 import subprocess
 import sys
 
-from harness import PROGRAM, ROOT, Skipped, check, main, test
-
-# A page's python3 is the one that runs this, whatever else is called so; and Cargo does not spend its
-# time on a program that is as quick as the next one.
-os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
-os.environ.update(CARGO_PROFILE_RELEASE_OPT_LEVEL="0", CARGO_PROFILE_RELEASE_INCREMENTAL="true")
+import pytest
+from harness import PROGRAM, ROOT, check
 
 # Of the catalogue; what the others lack is no fault of a tiny library, or is a matter of pace.
 SCENARIOS = """
@@ -46,10 +42,19 @@ section "One after the other is cut off, and crashes"
 """
 
 
+@pytest.fixture(autouse=True)
+def quick_tools(monkeypatch):
+    """A page's python3 is the one that runs this, whatever else is called so; and Cargo does not
+    spend its time on a program that is as quick as the next one."""
+    monkeypatch.setenv("PATH", os.path.dirname(sys.executable), prepend=os.pathsep)
+    monkeypatch.setenv("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
+    monkeypatch.setenv("CARGO_PROFILE_RELEASE_INCREMENTAL", "true")
+
+
 def page(t, language, tool):
     """Runs the commands of the template's README; gives what is written behind --engine."""
     if not shutil.which(tool):
-        raise Skipped(f"{tool} is not installed")
+        pytest.skip(f"{tool} is not installed")
     with open(os.path.join(ROOT, f"sim/engines/new/{language}/README.md"), encoding="utf-8") as f:
         readme = f.read().replace("my_raft", "mine")
     typed = [f"wavetank new --engine {language} mine", "cd mine",
@@ -91,18 +96,16 @@ def breaks(t, engine, error):
         1, out=["ended with code 1", "printed by the library", error, "n2 failed at the call"])
 
 
-@test
-def c_can_what_the_others_can(t):
+def test_c_can_what_the_others_can(t):
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", "mine").expect(0)
     subprocess.run(["make"], cwd=t.path("mine"), env=t.environment(), check=True,
                    capture_output=True)
     live(t, "./mine.so")
 
 
-@test
-def python_from_nothing_to_an_election(t):
+def test_python_from_nothing_to_an_election(t):
     engine = page(t, "python", "python3")
     live(t, engine)
     said_again(t, engine)
@@ -115,8 +118,7 @@ def python_from_nothing_to_an_election(t):
     breaks(t, engine, "AssertionError: no such vote")
 
 
-@test
-def coroutines_live_in_the_time_of_the_simulator(t):
+def test_coroutines_live_in_the_time_of_the_simulator(t):
     t.write("sleeps.py", """
 import asyncio, wavetank, wavetank_asyncio
 loop, woke = wavetank_asyncio.Loop(), []
@@ -135,8 +137,7 @@ print(woke)
     check(done.stdout == "[(0, 0), (0.1, 100000), (3600, 3600000000)]\n", done.stdout + done.stderr)
 
 
-@test
-def rust_from_nothing_to_an_election(t):
+def test_rust_from_nothing_to_an_election(t):
     engine = page(t, "rust", "cargo")
     live(t, engine)
     said_again(t, engine)
@@ -150,8 +151,7 @@ def rust_from_nothing_to_an_election(t):
     breaks(t, engine, "no such vote")
 
 
-@test
-def go_from_nothing_to_an_election(t):
+def test_go_from_nothing_to_an_election(t):
     engine = page(t, "go", "go")
     live(t, engine)
     said_again(t, engine)
@@ -171,8 +171,7 @@ def go_from_nothing_to_an_election(t):
     breaks(t, engine, "no such vote")
 
 
-@test
-def java_from_nothing_to_an_election(t):
+def test_java_from_nothing_to_an_election(t):
     engine = page(t, "java", "javac")
     live(t, engine, SCENARIOS[::6])  # each starts Java twice
     said_again(t, engine)
@@ -185,6 +184,3 @@ def java_from_nothing_to_an_election(t):
     subprocess.run(["javac", "-d", "classes", "Main.java"], cwd=t.path("mine"),
                    env=t.environment(), check=True)
     breaks(t, engine, "no such vote")
-
-
-main()

@@ -13,7 +13,7 @@ import sys
 import time
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, bugs_that_can_be, check, main, needs_bugs, test
+from harness import PROGRAM, ROOT, bugs_that_can_be, check, needs_bugs
 from stories import commands, sections, title
 
 SEEDS = os.environ.get("STORY_SEEDS", "1..40")
@@ -78,8 +78,7 @@ def check_time(t, text, bug, cause):
             yield False
 
 
-@test
-def the_findings_of_all_planted_bugs_are_stories(t):
+def test_the_findings_of_all_planted_bugs_are_stories(t):
     needs_bugs(t)
     count, wasteful = 0, []
     for bug in bugs_that_can_be(t):
@@ -111,8 +110,7 @@ def the_findings_of_all_planted_bugs_are_stories(t):
     check(count >= 20 and len(wasteful) <= count // 20, (count, wasteful))
 
 
-@test
-def a_wait_is_spelled_out_or_cut(t):
+def test_a_wait_is_spelled_out_or_cut(t):
     needs_bugs(t)
     slow = "cluster 2\noption latency 100ms..140ms\noption election_timeout 150ms..200ms\n"
     lines = commands(shrink(t, slow + "advance 1min\n", "--bug", "vote_twice"))
@@ -122,8 +120,7 @@ def a_wait_is_spelled_out_or_cut(t):
     check(re.search(r"advance [12]\d0ms +# n\d is elected", text), text)
 
 
-@test
-def a_stuck_run_keeps_its_whole_wait(t):
+def test_a_stuck_run_keeps_its_whole_wait(t):
     needs_bugs(t)
     text = 'cluster 3\npreset elected n1\nadvance 1min\nread n1 "get" as probe\n'
     text = shrink(t, text + "await not probe pending within 5s\n", "--bug", "no_noop")
@@ -132,8 +129,7 @@ def a_stuck_run_keeps_its_whole_wait(t):
     t.wavetank("run", "--no-trace", SHORT).expect(0)
 
 
-@test
-def a_users_title_and_sections_stay(t):
+def test_a_users_title_and_sections_stay(t):
     needs_bugs(t)
     text = 'scenario "The \\"cluster 9\\" costs \\$5"\ncluster 5\nsection "Noise"\npause n5\n'
     text += 'resume n5\nprepare "Rivals"\nheal\ntimeout n2\ntimeout n3\nsection "n3 forgets"\n'
@@ -147,8 +143,7 @@ def a_users_title_and_sections_stay(t):
     check(title(text) == "Mine" and len(sections(text)) == 3, text)
 
 
-@test
-def a_finding_gets_new_titles_when_it_is_shrunk_again(t):
+def test_a_finding_gets_new_titles_when_it_is_shrunk_again(t):
     needs_bugs(t)
     bug = "--bug", "vote_not_durable"
     first = shrink(t, LOST_VOTE, *bug)
@@ -161,15 +156,13 @@ def a_finding_gets_new_titles_when_it_is_shrunk_again(t):
         check(again.split("\nscenario")[1][:-18] == first.split("\nscenario")[1][:-18], again)
 
 
-@test
-def no_section_is_added_where_a_condition_counts(t):
+def test_no_section_is_added_where_a_condition_counts(t):
     text = shrink(t, "cluster 2\ntimeout n1\ncrash n1\nexpect event role n1 0 times\n")
     check(len(sections(text)) == 1, text)
     t.wavetank("run", "--no-trace", SHORT).expect(1)
 
 
-@test
-def lossy_links_names_and_upgrades_are_shrunk(t):
+def test_lossy_links_names_and_upgrades_are_shrunk(t):
     text = "cluster 4\noption n4 batch_max 1\nelect n1\nlet old = leader\nrestart n3 with pre_vote"
     text += ' on\nlink old -> all loss 100%\npropose old "add 1" as w\nsettle\nexpect w ok\n'
     text = shrink(t, text.replace("settle\nexpect w ok", "settle\nawait w ok within 10ms"))
@@ -178,8 +171,7 @@ def lossy_links_names_and_upgrades_are_shrunk(t):
     t.wavetank("run", "--no-trace", SHORT).expect(1)
 
 
-@test
-def conformance_and_every_order_write_stories(t):
+def test_conformance_and_every_order_write_stories(t):
     needs_bugs(t)
     t.write("race.scenario", "cluster 3\ntimeout n1\ntimeout n2\nsettle\nexpect n1 leader\n")
     args = "--bug", "vote_twice", "--seeds", "1..30", "--scenarios", "race.scenario"
@@ -193,8 +185,7 @@ def conformance_and_every_order_write_stories(t):
     check("'n1 leader' fails" in title(order) and "RequestVote to n3 is late" in order, order)
 
 
-@test
-def an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
+def test_an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     t.write("x.scenario", "cluster 3\nadvance 1000h\n")
     engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -207,11 +198,7 @@ def an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
     check(running.returncode == 130 and "interrupted" in said and not t.exists("found"), said)
 
 
-@test
-def every_rule_has_a_clause(t):
+def test_every_rule_has_a_clause(t):
     rules = re.findall(r"(?m)^    X\((\w+),", Path(ROOT, "sim/checker/rules.h").read_text("utf-8"))
     source = Path(ROOT, "scenarios/search/failure_words.c").read_text("utf-8")
     check(re.findall(r"\[RULE_([a-z_]+)\] =", source) == rules, t.folder)
-
-
-main()

@@ -6,7 +6,7 @@ import re
 import shlex
 import subprocess
 
-from harness import PROGRAM, Result, check, main, needs_bugs, test
+from harness import PROGRAM, Result, check, needs_bugs
 
 NAMES = [
     "my $(touch expanded) `x` *",
@@ -46,8 +46,7 @@ def scenario(t, name):
     return t.write(f"{name}.scenario", f'scenario "x"\n{FAILING}')
 
 
-@test
-def the_next_steps_after_a_failed_run(t):
+def test_the_next_steps_after_a_failed_run(t):
     for name in NAMES:
         scenario(t, name)
         for options, columns in ((["--out", name], None), (["--no-trace"], "40")):
@@ -59,15 +58,13 @@ def the_next_steps_after_a_failed_run(t):
                 check(done.code in (0, 1) and done.out and not done.err, done.story())
 
 
-@test
-def a_file_in_place_of_the_subcommand(t):
+def test_a_file_in_place_of_the_subcommand(t):
     for name in [*NAMES, "long name " * 20]:
         hint = t.wavetank(scenario(t, name)).expect(2).err
         paste(t, *suggestions(r"^ += (.*)", hint, 1)).expect(1, out="1 failed")
 
 
-@test
-def a_new_scenario_or_engine(t):
+def test_a_new_scenario_or_engine(t):
     for name in NAMES:
         out = t.wavetank("new", "--", f"{name}/first").expect(0).out
         paste(t, *suggestions(r"^run it: (.*)", out, 1)).expect(0, out="1 passed")
@@ -75,8 +72,7 @@ def a_new_scenario_or_engine(t):
         paste(t, suggestions(r"^    (cd .*)", out, 1)[0] + " && ls main.py").expect(0)
 
 
-@test
-def a_finding_of_a_search(t):
+def test_a_finding_of_a_search(t):
     needs_bugs(t)
     for name in NAMES:
         search = ["--bug", "vote_twice", "--seeds", "1..20"]
@@ -84,16 +80,14 @@ def a_finding_of_a_search(t):
         paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out="is violated")
 
 
-@test
-def a_cause_of_conformance(t):
+def test_a_cause_of_conformance(t):
     for name in NAMES:
         options = ["--seeds", "none", "--scenarios", scenario(t, name)]
         out = t.wavetank("conformance", "native", *options, "--out", name).out
         paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out="1 failed")
 
 
-@test
-def the_next_steps_after_import_and_check(t):
+def test_the_next_steps_after_import_and_check(t):
     t.write("s.log", "".join(UNNAMED.format(1, f"{x} became leader at term 2") for x in "ab"))
     for name in NAMES:
         out = t.wavetank("import", "s.log", "--out", f"{name}.trace.jsonl").expect(0).out
@@ -105,8 +99,7 @@ def the_next_steps_after_import_and_check(t):
             paste(t, command).expect(0)
 
 
-@test
-def the_server_options_of_import(t):
+def test_the_server_options_of_import(t):
     address = 'entering follower state: follower="Node at 10.0.0.{}:8300 [Follower]"'
     timeout = UNNAMED.format(1, "heartbeat timeout reached, starting election")
     follows = UNNAMED.format(2, address.format(1) + " leader-address=10.0.0.2:8300")
@@ -128,6 +121,3 @@ def the_server_options_of_import(t):
                 check(option.split(" ", 1)[1] + "\n" in out, f"{option} is not whole in:\n{out}")
             done = paste(t, f'wavetank import {option} -- "$LOGS"', LOGS=folder)
             done.expect(0, out="\n  NAME", not_out="--server")
-
-
-main()

@@ -2,7 +2,7 @@
 import os
 import re
 
-from harness import ROOT, main, test
+from harness import ROOT
 from hosted_library import (READY_CASES, built_engine, check_cases, check_found, check_version,
                             pass_list)
 
@@ -15,33 +15,28 @@ def tikv(t, *args):
     return t.wavetank(*args, "--engine", engine())
 
 
-@test
-def every_call_is_answered_well(t):
+def test_every_call_is_answered_well(t):
     tikv(t, "check").expect(0, out="0 wrong")
 
 
-@test
-def it_passes_what_it_has_passed_before(t):
+def test_it_passes_what_it_has_passed_before(t):
     paths = pass_list(t, engine(), "sim/engines/tikv/passes.txt")
     tikv(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
-@test
-def what_was_found_in_it_is_found_again(t):
+def test_what_was_found_in_it_is_found_again(t):
     check_found(t, engine(), "tikv", {
         "batch_follows_the_wrong_entry": "at 3@1, and it stands at 2@1 already",
         "sole_voter_with_pending_write": "assertion `left == right` failed",
         "timeout_during_snapshot_write": "unexpected error getting unapplied entries"})
 
 
-@test
-def it_reports_the_version_of_the_crate(t):
+def test_it_reports_the_version_of_the_crate(t):
     lock = t.read(os.path.join(ROOT, "sim/engines/tikv/Cargo.lock"))
     check_version(t, engine(), re.search(r'"raft"\nversion = "(.*)"', lock)[1])
 
 
-@test
-def the_adapter_keeps_the_librarys_contract(t):
+def test_the_adapter_keeps_the_librarys_contract(t):
     check_cases(t, engine(), {
         **READY_CASES,
         "vote_request_follows_on_persist_ready": """
@@ -52,8 +47,7 @@ def the_adapter_keeps_the_librarys_contract(t):
             heal n1 <-> n3; heartbeat n1; settle; expect n3 snapshot 1@1"""})
 
 
-@test
-def a_server_that_a_pending_change_removes_need_not_follow_a_leader(t):
+def test_a_server_that_a_pending_change_removes_need_not_follow_a_leader(t):
     text = """cluster 3
         timeout n1
         isolate n2
@@ -63,6 +57,3 @@ def a_server_that_a_pending_change_removes_need_not_follow_a_leader(t):
         await n1 n2 n3 follows leader within 1min"""
     shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
     shrunk.expect(1, out="expect", not_out="no progress")
-
-
-main()

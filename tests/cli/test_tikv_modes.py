@@ -4,7 +4,7 @@ import json
 import shutil
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from hosted_library import built_engine, check_cases
 
 MODES = (
@@ -52,14 +52,12 @@ def actions(lines, kind):
     return [action for line in lines for action in line.get("do", []) if action["do"] == kind]
 
 
-@test
-def a_cluster_lives_in_each_mode_and_in_all(t):
+def test_a_cluster_lives_in_each_mode_and_in_all(t):
     cases = {mode: scenario(mode, LIFE) for mode in MODES.split()}
     check_cases(t, library(), {**cases, "all": scenario(MODES, LIFE)})
 
 
-@test
-def each_mode_has_its_effect(t):
+def test_each_mode_has_its_effect(t):
     check_cases(t, library(), {mode: scenario(mode, text) for mode, text in EFFECTS.items()})
     plain = [
         t.scenario(f"plain/{mode}.scenario", scenario("", text).replace(";", "\n"))
@@ -70,8 +68,7 @@ def each_mode_has_its_effect(t):
     )
 
 
-@test
-def ticks_decide_all_timeouts_while_time_flows(t):
+def test_ticks_decide_all_timeouts_while_time_flows(t):
     commands = """option check_quorum on; await leader within 1s; advance 1s
         partition n1 | n2 | n3; advance 1s; expect no leader"""
     calls = {
@@ -80,8 +77,7 @@ def ticks_decide_all_timeouts_while_time_flows(t):
     check("wake" in calls and "timer" not in calls, calls)
 
 
-@test
-def a_durable_state_machine_gets_no_entry_again(t):
+def test_a_durable_state_machine_gets_no_entry_again(t):
     commands = 'elect n1; propose n1 "add 1"; settle; shutdown n2; restart n2'
     for modes, restored, applied in (("durable_state", [2], []), ("", [], [1, 2])):
         lines = exchange(t, modes, commands)
@@ -92,15 +88,13 @@ def a_durable_state_machine_gets_no_entry_again(t):
         check(found == [restored, applied], found)
 
 
-@test
-def an_unreachable_follower_is_probed_again(t):
+def test_an_unreachable_follower_is_probed_again(t):
     commands = 'elect n1; repeat 20; propose n1 "add 1"; end'
     plain, failing = (len(actions(exchange(t, m, commands), "send")) for m in ("", "unreachable"))
     check(failing < plain, f"{failing} messages, and {plain} without the mode")
 
 
-@test
-def the_digest_travels_in_a_snapshot(t):
+def test_the_digest_travels_in_a_snapshot(t):
     lines = exchange(t, "", LIFE)
     digests = {action["index"]: action["digest"] for action in actions(lines, "applied")}
     restored = actions(lines, "restored")
@@ -109,8 +103,7 @@ def the_digest_travels_in_a_snapshot(t):
     check(any(line.get("match", {}).get("n2", 0) > 2 for line in lines), "no match indexes")
 
 
-@test
-def program_and_library_give_the_same_traces(t):
+def test_program_and_library_give_the_same_traces(t):
     found, traces = str(Path(ROOT, "sim/engines/tikv/found")), []
     for engine in (built_engine("tikv", "rust/release/tikv"), library()):
         t.wavetank("run", "--engine", engine, found).expect(1, out="panicked at raft-")
@@ -118,6 +111,3 @@ def program_and_library_give_the_same_traces(t):
         traces.append([t.read(path).replace(engine, "ENGINE") for path in paths])
         shutil.rmtree(t.path("out"))
     check(traces[0] and traces[0] == traces[1], "the traces differ")
-
-
-main()

@@ -8,7 +8,8 @@ import subprocess
 import sys
 import time
 
-from harness import PROGRAM, check, main, test
+import pytest
+from harness import PROGRAM, check
 
 # Three followers for ever; at the call `timer` comes the trouble.  A shell starts sooner than others.
 PROGRAM_TEXT = """
@@ -160,56 +161,46 @@ def nothing_is_left(t):
     check(False, f"processes {left} are left")
 
 
-def add_trouble(name, does, says):
-    def a_program(t):
-        two_scenarios(t, does)
-        timeout = "2" if "not answered" in says else "30" # other machines are busy, too
-        r = t.wavetank("run", "--engine-timeout", timeout, "--engine", ENGINE, "a.scenario",
-                       "b.scenario")
-        r.expect(1, out=[f"line 3: the engine 'bad' {says}", "passed       b",
-                         '  > {"call":"timer","node":"n1"', "these were its last words",
-                         "1 passed, 1 failed"])
-        nothing_is_left(t)
-    a_program.__name__ = f"a program {name}"
-    test(a_program)
+@pytest.mark.parametrize("trouble", TROUBLES)
+def test_a_program(t, trouble):
+    does, says = TROUBLES[trouble]
+    two_scenarios(t, does)
+    timeout = "2" if "not answered" in says else "30" # other machines are busy, too
+    r = t.wavetank("run", "--engine-timeout", timeout, "--engine", ENGINE, "a.scenario",
+                   "b.scenario")
+    r.expect(1, out=[f"line 3: the engine 'bad' {says}", "passed       b",
+                     '  > {"call":"timer","node":"n1"', "these were its last words",
+                     "1 passed, 1 failed"])
+    nothing_is_left(t)
 
 
-for name, (does, says) in TROUBLES.items():
-    add_trouble(name, does, says)
-
-
-@test
-def a_wrong_answer_is_told_in_plain_words(t):
+def test_a_wrong_answer_is_told_in_plain_words(t):
     for line, says in ANSWERS.items():
         two_scenarios(t, answer(line))
         r = t.wavetank("run", "--engine", ENGINE, "a.scenario")
         r.expect(1, out=[f"line 3: the engine 'bad' {says}", "these were its last words"])
 
 
-@test
-def a_program_may_give_the_reason_of_a_refusal(t):
+def test_a_program_may_give_the_reason_of_a_refusal(t):
     two_scenarios(t, answer('{"do": [{"do": "send", "to": "n2", "type": "Hello", "why": "a witness"}]}'))
     t.scenario("c.scenario", 'cluster 3\ntimeout n1\nexpect event send n1 why "a witness"\n')
     t.wavetank("run", "--engine", ENGINE, "c.scenario").expect(0, out="1 passed")
 
 
-@test
-def a_program_may_claim_what_it_likes(t):
+def test_a_program_may_claim_what_it_likes(t):
     two_scenarios(t, answer('{"commit": 9007199254740992, "members": {"voters": ["n1"]}}'))
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
         1, out=["the log of n1 ends at index 0", "n1 committed up to index 9007199254740992"])
 
 
-@test
-def what_to_type_next_names_the_engine_again(t):
+def test_what_to_type_next_names_the_engine_again(t):
     two_scenarios(t, "exit 0")
     r = t.wavetank("run", "--no-trace", "--engine", ENGINE, "a.scenario")
     typed = re.search(r"replay to it +(\S+) (.*)", r.out).group(2)
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 
 
-@test
-def what_to_type_next_names_every_engine(t):
+def test_what_to_type_next_names_every_engine(t):
     two_scenarios(t, "exit 0")
     t.write("other.sh", t.read("bad.sh").replace('"bad"', '"other"'))
     t.write("a.scenario", t.read("a.scenario").replace("cluster", "engine other\ncluster"))
@@ -219,32 +210,28 @@ def what_to_type_next_names_every_engine(t):
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 
 
-@test
-def a_command_is_no_read_that_can_be_ready(t):
+def test_a_command_is_no_read_that_can_be_ready(t):
     two_scenarios(t, answer('{"do": [{"do": "ready", "ticket": 1, "index": 0}]}'))
     t.scenario("a.scenario", 'scenario "a"\ncluster 3\npropose n1 "add 1" as one\ntimeout n1\n'
                              'expect one pending\n')
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(0, out="passed       a")
 
 
-@test
-def a_program_that_writes_again_whenever_it_has_written_is_stopped(t):
+def test_a_program_that_writes_again_whenever_it_has_written_is_stopped(t):
     two_scenarios(t, answer('{"do": [{"do": "save", "term": 1, "vote": "n1"}]}'))
     t.write("bad.sh", t.read("bad.sh").replace('"timer"\'*', '"timer"\'* | *\'"written"\'*'))
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
         1, out="the engine 'bad' writes again each time it hears that it has written: n1 did so")
 
 
-@test
-def a_wrong_greeting_ends_it_before_anything_runs(t):
+def test_a_wrong_greeting_ends_it_before_anything_runs(t):
     t.scenario("b.scenario", 'scenario "b"\ncluster 3\nexpect n1 follower\n')
     for greeting, says in GREETINGS.items():
         t.write("bad.sh", f"read -r line; {answer(greeting)}; read -r line")
         t.wavetank("run", "--engine", ENGINE, "b.scenario").expect(2, err=says, not_out="passed")
 
 
-@test
-def a_program_that_is_not_there_is_a_mistake(t):
+def test_a_program_that_is_not_there_is_a_mistake(t):
     t.scenario("b.scenario", 'scenario "b"\ncluster 3\nexpect n1 follower\n')
     r = t.wavetank("run", "--engine", "./no/such/program at all", "b.scenario")
     r.expect(2, err=["./no/such/program cannot be started: No such file or directory",
@@ -260,8 +247,7 @@ def a_program_that_is_not_there_is_a_mistake(t):
 BY_THE_CLOCK = """echo '{"do": [{"do": "save", "vote": "n1", "term": 1'$(date +%N)'}]}'"""
 
 
-@test
-def an_engine_is_held_to_its_word_that_it_is_deterministic(t):
+def test_an_engine_is_held_to_its_word_that_it_is_deterministic(t):
     two_scenarios(t, BY_THE_CLOCK)
     r = t.wavetank("run", "--engine", ENGINE, "a.scenario", "b.scenario")
     r.expect(1, out=["failed       a  the engine 'bad' is not deterministic: the same run took "
@@ -269,8 +255,7 @@ def an_engine_is_held_to_its_word_that_it_is_deterministic(t):
                      "passed       b"])
 
 
-@test
-def one_that_says_it_is_not_runs_once(t):
+def test_one_that_says_it_is_not_runs_once(t):
     two_scenarios(t, BY_THE_CLOCK)
     t.write("bad.sh", t.read("bad.sh").replace('"version"', '"deterministic": false, "version"'))
     t.wavetank("run", "--engine", ENGINE, "--engine-log", "log", "a.scenario").expect(0)
@@ -280,8 +265,7 @@ def one_that_says_it_is_not_runs_once(t):
     r.expect(1, err="was made with an engine that is not deterministic")
 
 
-@test
-def it_needs_no_standard_input_of_its_own(t):
+def test_it_needs_no_standard_input_of_its_own(t):
     two_scenarios(t, "echo {}")
     r = t.wavetank("run", "--engine", ENGINE, "b.scenario", limits=lambda: os.close(0))
     r.expect(0, out="passed       b")
@@ -302,8 +286,7 @@ def hanging(t):
     check(False, "it does not hang")
 
 
-@test
-def an_interrupt_ends_the_program_too(t):
+def test_an_interrupt_ends_the_program_too(t):
     p = hanging(t)
     p.send_signal(signal.SIGINT)
     out = p.communicate(timeout=60)[0]
@@ -311,12 +294,8 @@ def an_interrupt_ends_the_program_too(t):
     nothing_is_left(t)
 
 
-@test
-def a_program_outlives_nobody(t):
+def test_a_program_outlives_nobody(t):
     p = hanging(t)
     p.kill()
     p.communicate(timeout=60)
     nothing_is_left(t)
-
-
-main(at_once=8)

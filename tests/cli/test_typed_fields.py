@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, needs_bugs, test
+from harness import ROOT, check, needs_bugs
 
 TRACE = "out/json/x.trace.jsonl"
 TYPED = {
@@ -35,8 +35,7 @@ def remove_typed_fields(t):
     t.write(TRACE, lines)
 
 
-@test
-def a_command_has_its_verb_and_resolved_nodes(t):
+def test_a_command_has_its_verb_and_resolved_nodes(t):
     for line, wanted in {
         "crash followers": {"verb": "crash", "on": "n2 n3"},
         "cut leader <-> others": {"verb": "cut", "on": "n1 <-> n2 n3"},
@@ -58,8 +57,7 @@ def a_command_has_its_verb_and_resolved_nodes(t):
         check(last_fields(t, "command") == wanted, (line, last_fields(t, "command")))
 
 
-@test
-def an_expectation_has_the_parts_that_decide_it(t):
+def test_an_expectation_has_the_parts_that_decide_it(t):
     for condition, wanted in {
         "leader term 1 commit at least 5": [("commit", "n1", "5", "differs")],
         "n1 up and all last 2@1": [("last", "n2", "2", "differs")],
@@ -76,22 +74,19 @@ def an_expectation_has_the_parts_that_decide_it(t):
         check(parts == wanted, (condition, parts))
 
 
-@test
-def a_violation_has_its_rule_and_indexes(t):
+def test_a_violation_has_its_rule_and_indexes(t):
     needs_bugs(t)
     run(t, "cluster 3; bug read_unconfirmed; elect n1; isolate n1; elect n2; read n1 \"get\"")
     found = last_fields(t, "violation")
     check(found == {"rule": "stale_read", "one_index": 2, "other_index": 1}, found)
 
 
-@test
-def a_hold_by_selector_is_named_as_the_cause(t):
+def test_a_hold_by_selector_is_named_as_the_cause(t):
     script = "cluster 3; elect n1; hold leader -> n2 AppendEntries; "
     run(t, script + 'propose n1 "add 1"; settle; expect n2 last 2').expect(1, out="held (line 3)")
 
 
-@test
-def a_trace_without_them_has_the_same_explanation(t):
+def test_a_trace_without_them_has_the_same_explanation(t):
     cases = Path(ROOT, "tests/golden/waiting.txt").read_text("utf-8")
     for script in re.findall(r"^\w+: (.*(?:expect|await|until) .*)$", cases, re.MULTILINE):
         run(t, script).expect(1)
@@ -101,8 +96,7 @@ def a_trace_without_them_has_the_same_explanation(t):
         check(t.wavetank("replay", "--at", seq, TRACE).expect(0).out == typed, script)
 
 
-@test
-def a_trace_without_them_has_the_same_pictures(t):
+def test_a_trace_without_them_has_the_same_pictures(t):
     needs_bugs(t)
 
     def pictures(folder):
@@ -116,6 +110,3 @@ def a_trace_without_them_has_the_same_pictures(t):
         typed = pictures(f"typed_{bug}")
         remove_typed_fields(t)
         check(typed and pictures(f"plain_{bug}") == typed, bug)
-
-
-main()

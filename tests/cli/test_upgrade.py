@@ -6,8 +6,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from binding_checks import command
-from harness import ROOT, Skipped, check, main, test, version
+from harness import ROOT, check, version
 
 FROZEN = Path(ROOT, "tests/compat/frozen/5853071")
 LANGUAGES = ("go", "java", "python", "rust")
@@ -40,8 +41,7 @@ def upgrades_cleanly(t, folder):
     check(contents(t, folder) == after, f"a second upgrade changed {folder}")
 
 
-@test
-def every_binding_has_the_programs_version(t):
+def test_every_binding_has_the_programs_version(t):
     for path, pattern in {
         "go/wavetank.go": r'const Version = "(.*)"',
         "java/pom.xml": r"(?m)^  <version>(.*)<",
@@ -54,8 +54,7 @@ def every_binding_has_the_programs_version(t):
         check(found == version(), f"{path} has {found}")
 
 
-@test
-def a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
+def test_a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
     for language in LANGUAGES:
         t.wavetank("new", "--engine", language, language).expect(0)
         fresh = contents(t, language)
@@ -65,8 +64,7 @@ def a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
         check(contents(t, language) == fresh, language)
 
 
-@test
-def folders_of_the_last_release_get_the_new_binding(t):
+def test_folders_of_the_last_release_get_the_new_binding(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", language)
         upgrades_cleanly(t, language)
@@ -77,30 +75,27 @@ def folders_of_the_last_release_get_the_new_binding(t):
                "python/first.scenario").expect(0, out="1 passed")
 
 
-@test
-def the_last_releases_java_adapter_compiles_against_the_new_binding(t):
+def test_the_last_releases_java_adapter_compiles_against_the_new_binding(t):
     """tests/long/own-repository also builds those in Go and Rust."""
     if not shutil.which("javac"):
-        raise Skipped("javac is not installed")
+        pytest.skip("javac is not installed")
     released(t, "new/my_java")
     upgrade(t).expect(0)
     command(t, "javac", "-J-XX:TieredStopAtLevel=1", "-d", "classes", "Main.java")
 
 
-@test
-def folders_of_the_first_release_count_as_unchanged(t):
+def test_folders_of_the_first_release_count_as_unchanged(t):
     git = ["git", "-C", ROOT, "-c", f"safe.directory={ROOT}", "archive", "c5ea910:sim/engines/new"]
     archive = shutil.which("git") and subprocess.run(git, capture_output=True, check=False).stdout
     if not archive:
-        raise Skipped("this tree has no history")
+        pytest.skip("this tree has no history")
     subprocess.run(["tar", "-x"], input=archive, cwd=t.folder, check=True)
     t.write("rust/src/wavetank/mod.rs", t.read("rust/src/wavetank/mod.rs").replace("my_raft", "r2"))
     for language in LANGUAGES:
         upgrades_cleanly(t, language)
 
 
-@test
-def a_lab_gets_the_new_adapter_and_keeps_its_settings(t):
+def test_a_lab_gets_the_new_adapter_and_keeps_its_settings(t):
     released(t, "lab/anna")
     settings = t.read("mine/lab.json")
     t.write("mine/adapter/notes.txt", "mine")
@@ -110,8 +105,7 @@ def a_lab_gets_the_new_adapter_and_keeps_its_settings(t):
     check(not t.exists("mine/kit") and "=> ./wavetank" in t.read("mine/go.mod"), "the old binding")
 
 
-@test
-def a_changed_file_of_the_binding_is_kept_beside_it(t):
+def test_a_changed_file_of_the_binding_is_kept_beside_it(t):
     released(t, "new/my_python")
     first = t.read("mine/wavetank.py") + "# mine\n"
     t.write("mine/wavetank.py", first)
@@ -126,8 +120,7 @@ def a_changed_file_of_the_binding_is_kept_beside_it(t):
     check([t.read(f"mine/{name}") for name in names] == [first, "second", "", current], "lost")
 
 
-@test
-def the_lock_file_tells_an_older_file_from_a_changed_one(t):
+def test_the_lock_file_tells_an_older_file_from_a_changed_one(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     fresh, lock = contents(t), t.read("mine/wavetank.lock")
     checksum = re.search(r"(\w+) wavetank_asyncio.py", lock)[1]
@@ -141,8 +134,7 @@ def the_lock_file_tells_an_older_file_from_a_changed_one(t):
     check(t.exists("outside.py"), "a file outside the folder was removed")
 
 
-@test
-def a_users_file_or_a_link_in_the_way_stops_everything(t):
+def test_a_users_file_or_a_link_in_the_way_stops_everything(t):
     released(t, "new/my_java")
     t.write("mine/wavetank/Scenarios.java", "// mine")
     before = contents(t)
@@ -156,8 +148,7 @@ def a_users_file_or_a_link_in_the_way_stops_everything(t):
     check(contents(t, "shared") == before, "it wrote through a link")
 
 
-@test
-def other_folders_and_options_are_refused(t):
+def test_other_folders_and_options_are_refused(t):
     t.write("other/main.py", "import wavetank")
     upgrade(t, "other").expect(2, err=["other is no engine's folder", "wavetank new --engine"])
     upgrade(t, "other/main.py").expect(2, err="there is no folder other/main.py")
@@ -167,8 +158,7 @@ def other_folders_and_options_are_refused(t):
     check(list(contents(t, ".")) == ["other/main.py"], "a refusal wrote files")
 
 
-@test
-def an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
+def test_an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
     for language in ("go", "rust"):
         t.wavetank("new", "--engine", language, f"{language}/wavetank").expect(0)
         before = contents(t, language)
@@ -181,8 +171,7 @@ def an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
         check(contents(t, f"own{number}") == {path: b"mine"}, path)
 
 
-@test
-def a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t):
+def test_a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", f"old_{language}")
         t.wavetank("new", "--engine", language, language).expect(0)
@@ -193,20 +182,15 @@ def a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t)
             upgrade(t, folder).expect(0, out=["kept", "now has"])
 
 
-@test
-def names_that_cannot_work_are_refused(t):
+def test_names_that_cannot_work_are_refused(t):
     for language, name in (("c", "raft"), ("python", "native"), ("rust", "build")):
         t.wavetank("new", "--engine", language, name).expect(2, err=f"'{name}' is no name")
         check(not t.exists(name), f"{name} was written")
     t.wavetank("new", "--engine", "go", "raft").expect(0)
 
 
-@test
-def a_plugin_has_nothing_to_renew(t):
+def test_a_plugin_has_nothing_to_renew(t):
     released(t, "new/my_c")
     before = contents(t)
     upgrade(t).expect(0, out="has no copy of a binding")
     check(contents(t) == before, "a file changed")
-
-
-main()

@@ -2,16 +2,14 @@
 import os
 import subprocess
 
-from harness import PROGRAM, ROOT, bugs_that_can_be, check, main, needs_bugs, test, version
+from harness import PROGRAM, ROOT, bugs_that_can_be, check, needs_bugs, version
 
 
-@test
-def no_subcommand_prints_the_overview_and_is_a_mistake(t):
+def test_no_subcommand_prints_the_overview_and_is_a_mistake(t):
     t.wavetank().expect(2, out=["Usage: wavetank", "run ", "replay", "Exit codes:"])
 
 
-@test
-def help_is_everywhere(t):
+def test_help_is_everywhere(t):
     overview = t.wavetank("--help").expect(0, out="Usage: wavetank").out
     check(overview == t.wavetank("help").out, "--help and help differ")
     for name in ("run", "replay", "render", "check", "features", "explain", "new", "help",
@@ -22,21 +20,18 @@ def help_is_everywhere(t):
         check("--help" in one, "the options miss --help")
 
 
-@test
-def an_unknown_subcommand_gets_the_nearest_name(t):
+def test_an_unknown_subcommand_gets_the_nearest_name(t):
     t.wavetank("rnu", "x").expect(2, err=["there is no subcommand 'rnu'", "did you mean 'run'?"])
     t.wavetank("zzzzzz").expect(2, err=["there is no subcommand 'zzzzzz'", "wavetank help"])
 
 
-@test
-def an_unknown_option_gets_the_nearest_name(t):
+def test_an_unknown_option_gets_the_nearest_name(t):
     t.wavetank("run", "--flter", "x", "y").expect(2, err=["there is no option --flter",
                                                           "did you mean --filter?"])
     t.wavetank("run", "-Z", "y").expect(2, err=["there is no option -Z", "--help"])
 
 
-@test
-def options_with_wrong_values_say_what_they_want(t):
+def test_options_with_wrong_values_say_what_they_want(t):
     t.wavetank("run", "x", "--out").expect(2, err="--out wants a value: --out DIR")
     t.wavetank("run", "x", "--quiet=yes").expect(2, err="--quiet takes no value")
     t.wavetank("run", "x", "--jobs", "0").expect(2, err="--jobs wants a whole number from 1")
@@ -50,8 +45,7 @@ def options_with_wrong_values_say_what_they_want(t):
     t.wavetank("new").expect(2, err="give one name")
 
 
-@test
-def no_scenario_is_written_over_when_the_name_of_a_file_is_forgotten(t):
+def test_no_scenario_is_written_over_when_the_name_of_a_file_is_forgotten(t):
     text = "cluster 3\n"
     t.write("a.scenario", text)
     t.write("b.scenario", text)
@@ -60,8 +54,7 @@ def no_scenario_is_written_over_when_the_name_of_a_file_is_forgotten(t):
         check(t.read("a.scenario") == text, args)
 
 
-@test
-def each_script_tells_what_it_does_before_it_does_anything(t):
+def test_each_script_tells_what_it_does_before_it_does_anything(t):
     folder = os.path.join(ROOT, "tools")
     scripts = [n for n in os.listdir(folder) if os.access(os.path.join(folder, n), os.X_OK) and
                os.path.isfile(os.path.join(folder, n))]
@@ -74,14 +67,12 @@ def each_script_tells_what_it_does_before_it_does_anything(t):
                   f"{name} {option}: {done.returncode}\n{done.stdout}{done.stderr}")
 
 
-@test
-def the_version_is_one_line(t):
+def test_the_version_is_one_line(t):
     r = t.wavetank("version").expect(0, out=f"wavetank {version()} ")
     check(r.out == t.wavetank("--version").out and r.out.count("\n") == 1, r.out)
 
 
-@test
-def words_of_the_language_are_explained(t):
+def test_words_of_the_language_are_explained(t):
     t.wavetank("help", "partition").expect(0, out=["partition", "|"])
     t.wavetank("help", "election_timeout").expect(0, out="150ms..300ms")
     t.wavetank("help", "language").expect(0, out=["deliver", "settle", "expect", "pre_vote",
@@ -92,8 +83,7 @@ def words_of_the_language_are_explained(t):
     t.wavetank("help", "partitoin").expect(2, err="did you mean 'partition'?")
 
 
-@test
-def the_reference_pages_are_up_to_date(t):
+def test_the_reference_pages_are_up_to_date(t):
     needs_bugs(t)
     for option, page in (("--reference", "language.md"), ("--commands", "program.md")):
         now = t.wavetank("help", option).expect(0).out
@@ -107,8 +97,7 @@ def the_reference_pages_are_up_to_date(t):
                                    f"wavetank help {option} > docs/reference/{page}")
 
 
-@test
-def completion_is_bash_that_completes(t):
+def test_completion_is_bash_that_completes(t):
     script = t.write("completion.bash", t.wavetank("help", "--completion").expect(0).out)
 
     def complete(*words):
@@ -126,15 +115,13 @@ def completion_is_bash_that_completes(t):
     check("partition" in complete("wavetank", "help", "parti"), "words of the language")
 
 
-@test
-def the_manual_page_names_every_option(t):
+def test_the_manual_page_names_every_option(t):
     page = t.wavetank("help", "--man").expect(0, out=[".TH WAVETANK 1", "EXIT STATUS"]).out
     check(".B \\-\\-junit FILE" in page, "an option is missing")
     check(".SS \"replay " in page, "a subcommand is missing")
 
 
-@test
-def options_can_be_written_in_every_usual_way(t):
+def test_options_can_be_written_in_every_usual_way(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
     t.wavetank("run", "-qo", "one", "-j2", "x.scenario").expect(0)
     t.wavetank("run", "x.scenario", "-q", "--out=two", "-j", "1").expect(0)
@@ -146,8 +133,7 @@ def options_can_be_written_in_every_usual_way(t):
     t.wavetank("run", "--", "--out").expect(4, err="cannot read --out")
 
 
-@test
-def check_looks_without_running(t):
+def test_check_looks_without_running(t):
     t.write("scenarios/good.scenario", 'scenario "x"\ncluster 3\nexpect n1 leader\n')
     t.write("features/a/good.md", "A good thing\ncite: Raft thesis 3\n\nIt happens.\n")
     t.write("features/README.md", "No feature, but a page about them.\n")
@@ -163,8 +149,7 @@ def check_looks_without_running(t):
     t.wavetank("check", "--features", "nowhere", "scenarios").expect(4, err="nowhere")
 
 
-@test
-def only_pages_in_a_folder_of_features_are_checked_as_features(t):
+def test_only_pages_in_a_folder_of_features_are_checked_as_features(t):
     t.scenario("scenarios/good.scenario", "cluster 3\n")
     t.write("scenarios/README.md", "# What stands here\n")
     t.write("features/a/good.md", "A good thing\ncite: Raft thesis 3\n\nIt happens.\n")
@@ -176,8 +161,7 @@ def only_pages_in_a_folder_of_features_are_checked_as_features(t):
     t.wavetank("check", "--features", "others", "others").expect(2, err="others/a/bad.md:1:")
 
 
-@test
-def the_folder_of_features_is_found(t):
+def test_the_folder_of_features_is_found(t):
     t.write("features/a/only.md", "The only one\ncite: Raft thesis 3\n\nIt happens.\n")
     t.write("deep/down/x.scenario", 'scenario "x"\ncluster 3\nsection "s"\n  tests a.only\n')
     env = {"WAVETANK_FEATURES": None}
@@ -193,15 +177,13 @@ def the_folder_of_features_is_found(t):
     check(r.code == (there if os.path.isdir(beside) else 4), r.story())
 
 
-@test
-def colour_needs_a_terminal(t):
+def test_colour_needs_a_terminal(t):
     t.scenario("x.scenario", "cluster 3\nexpect n1 leader\n")
     r = t.wavetank("run", "x.scenario").expect(1)
     check("\x1b" not in r.out + r.err, "colour in a pipe")
 
 
-@test
-def a_full_standard_output_is_told(t):
+def test_a_full_standard_output_is_told(t):
     with open("/dev/full", "wb") as full:
         done = subprocess.run([PROGRAM, "help", "language"], stdout=full,
                               stderr=subprocess.PIPE, check=False)
@@ -209,8 +191,7 @@ def a_full_standard_output_is_told(t):
     check(b"cannot write to standard output" in done.stderr, done.stderr.decode())
 
 
-@test
-def a_reader_that_has_enough_is_no_failure(t):
+def test_a_reader_that_has_enough_is_no_failure(t):
     needs_bugs(t)
     running = subprocess.Popen([PROGRAM, "features"], stdout=subprocess.PIPE,
                                stderr=subprocess.PIPE, env=t.environment(), cwd=ROOT)
@@ -219,8 +200,7 @@ def a_reader_that_has_enough_is_no_failure(t):
     check(running.wait() == 0 and err == "", f"exit code {running.returncode}: {err}")
 
 
-@test
-def the_core_explains_its_tables(t):
+def test_the_core_explains_its_tables(t):
     both = t.wavetank("explain").expect(0, out=["follower", "leader", "AppendEntries", "3."]).out
     roles = t.wavetank("explain", "roles").expect(0, out="candidate").out
     handlers = t.wavetank("explain", "handlers").expect(0, out=["RequestVote", "ignore"]).out
@@ -229,8 +209,7 @@ def the_core_explains_its_tables(t):
     t.wavetank("explain", "--engine", "nativ").expect(2, err=["no engine 'nativ'", "native"])
 
 
-@test
-def a_new_scenario_passes_and_is_not_overwritten(t):
+def test_a_new_scenario_passes_and_is_not_overwritten(t):
     t.wavetank("new", "mine/first_try").expect(0, out="wrote mine/first_try.scenario")
     check("First try" in t.read("mine/first_try.scenario"), "the title comes from the name")
     t.wavetank("run", "mine/first_try.scenario").expect(0, out="1 passed, 0 failed")
@@ -239,8 +218,7 @@ def a_new_scenario_passes_and_is_not_overwritten(t):
     check(t.read("mine/first_try.scenario") == before, "it was overwritten")
 
 
-@test
-def features_are_shown_and_named(t):
+def test_features_are_shown_and_named(t):
     needs_bugs(t)
     t.wavetank("features").expect(0, out=["leader_election", "split_vote_scenario"])
     t.wavetank("features", "leader_election.re_election").expect(
@@ -255,16 +233,14 @@ def features_are_shown_and_named(t):
     t.wavetank("features", "--features", "nowhere").expect(4, err="no folder of features")
 
 
-@test
-def features_are_found_by_a_word(t):
+def test_features_are_found_by_a_word(t):
     t.wavetank("features", "Conflict").expect(
         0, out="log_replication.conflict_resolution: ", not_out="leader_election.re_election")
     for nothing in ("conflcit", ""):
         t.wavetank("features", nothing).expect(2, err=f"there is no feature '{nothing}'")
 
 
-@test
-def features_check_finds_holes_and_errors(t):
+def test_features_check_finds_holes_and_errors(t):
     t.write("features/a/good.md", "A good thing\ncite: Raft thesis 3\n\nIt happens.\n")
     t.write("features/a/hole.md", "A hole\ncite: Raft thesis 3\n\nNobody tests it.\n")
     t.write("scenarios/one.scenario",
@@ -274,6 +250,3 @@ def features_check_finds_holes_and_errors(t):
     check(r.out.startswith(t.wavetank("features", "--matrix", env=env).out), "the matrix is not there")
     t.write("scenarios/two.scenario", 'scenario "Two"\ncluster 3\ntimeout n1\n')
     t.wavetank("features", "--check", env=env).expect(2, out=["error: two: ", "1 error"])
-
-
-main()

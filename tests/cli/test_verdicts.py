@@ -2,7 +2,7 @@
 
 import json
 
-from harness import check, main, needs_bugs, test
+from harness import check, needs_bugs
 
 ELECTED = "cluster 3\npreset elected n1\n"
 
@@ -18,8 +18,7 @@ def causes(t, text, *args):
     return found
 
 
-@test
-def a_clock_fault_excuses_only_a_read_that_needs_it(t):
+def test_a_clock_fault_excuses_only_a_read_that_needs_it(t):
     needs_bugs(t)
     script = "cluster 3\noption lease_reads on\n{}preset elected n1\nheartbeat n1\nsettle\n{}"
     script += 'isolate n1\n{}settle\nread n1 "get" lease\n'
@@ -32,8 +31,7 @@ def a_clock_fault_excuses_only_a_read_that_needs_it(t):
     check([grade for grade, _ in found] == ["differs"] and "clock" in found[0][1], found)
 
 
-@test
-def a_selector_does_not_excuse_a_double_vote(t):
+def test_a_selector_does_not_excuse_a_double_vote(t):
     needs_bugs(t)
     script = ELECTED + 'hold disk n1\npropose n1 "add 1"\ntorn crash leader\nrelease disk n1\n'
     script += "restart n1\ndrop all\ntimeout n2\ntimeout n3\nsettle\n"
@@ -41,8 +39,7 @@ def a_selector_does_not_excuse_a_double_vote(t):
     check(found == [("safety", "Election Safety")], found)
 
 
-@test
-def a_difference_is_named_after_the_part_that_fails(t):
+def test_a_difference_is_named_after_the_part_that_fails(t):
     for line, title in {
         "expect n1 commit at least 1 term 2": "elections take another course",
         "expect leader term 1 commit 2": "entries are committed or applied at another moment",
@@ -53,6 +50,3 @@ def a_difference_is_named_after_the_part_that_fails(t):
     }.items():
         found = causes(t, f"{ELECTED}{line}\n")
         check(found == [("differs", title)], (line, found))
-
-
-main()

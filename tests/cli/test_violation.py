@@ -8,7 +8,10 @@ import os
 import re
 import shlex
 
-from harness import ROOT, check, golden, main, test
+import pytest
+from harness import ROOT, check, golden
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 BUGS = os.path.join(ROOT, "scenarios/bugs")
 VOTES = '''scenario "Two candidates"
@@ -55,8 +58,7 @@ def violation_of(t, name):
     return found[0]
 
 
-@test
-def each_planted_bug_has_its_rule_and_facts(t):
+def test_each_planted_bug_has_its_rule_and_facts(t):
     """An event is named by its node and kind, because its number changes too easily."""
     text = ""
     for name in reports(t):
@@ -70,8 +72,7 @@ def each_planted_bug_has_its_rule_and_facts(t):
     golden("violations.txt", text)
 
 
-@test
-def the_record_names_the_events_of_both_facts(t):
+def test_the_record_names_the_events_of_both_facts(t):
     for name in reports(t):
         v = violation_of(t, name)
         check(v["cite"].startswith("Raft thesis "), v)
@@ -80,8 +81,7 @@ def the_record_names_the_events_of_both_facts(t):
             check(v[fact].endswith(f"(event {v[fact + '_seq']})"), v)
 
 
-@test
-def the_report_shows_the_facts_and_the_events_in_words(t):
+def test_the_report_shows_the_facts_and_the_events_in_words(t):
     for name, report in reports(t).items():
         v = violation_of(t, name)
         block = report.split("\nNodes after event")[0]
@@ -98,8 +98,7 @@ def the_report_shows_the_facts_and_the_events_in_words(t):
         check(len(re.findall(r"^  [ >] #", steps, re.M)) <= 14, steps)
 
 
-@test
-def every_command_of_the_report_works_as_printed(t):
+def test_every_command_of_the_report_works_as_printed(t):
     for name, report in reports(t).items():
         seq = violation_of(t, name)["seq"]
         commands = dict(re.findall(r"^  (replay to it|step to it|draw it) +wavetank (.*)$", report,
@@ -112,8 +111,7 @@ def every_command_of_the_report_works_as_printed(t):
         t.wavetank(*shlex.split(commands["step to it"])).expect(0, out=f"event {seq} of")
 
 
-@test
-def the_diagram_tells_it(t):
+def test_the_diagram_tells_it(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "--plantuml", "scenarios").expect(1)
     text = t.read("out/plantuml/votes_1.puml")
@@ -122,8 +120,7 @@ def the_diagram_tells_it(t):
     check(text.count("① ") == text.count("② ") == 2 and "\\n② " in told[0], text)
 
 
-@test
-def the_table_has_the_facts_and_their_events(t):
+def test_the_table_has_the_facts_and_their_events(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "--csv", "--digest-csv", "scenarios").expect(1)
     for kind in ("csv", "digest_csv"):
@@ -133,8 +130,7 @@ def the_table_has_the_facts_and_their_events(t):
             check(text in row["detail"], row["detail"])
 
 
-@test
-def stepping_goes_to_what_caused_each_fact(t):
+def test_stepping_goes_to_what_caused_each_fact(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "scenarios").expect(1)
     trace = "out/json/votes.trace.jsonl"
@@ -149,8 +145,7 @@ def stepping_goes_to_what_caused_each_fact(t):
         0, out="nothing is violated in this trace")
 
 
-@test
-def a_fact_without_an_event_was_so_from_the_start(t):
+def test_a_fact_without_an_event_was_so_from_the_start(t):
     t.write("scenarios/votes.scenario", VOTES)
     t.wavetank("run", "scenarios").expect(1)
     text = t.read("out/json/votes.trace.jsonl")
@@ -161,6 +156,3 @@ def a_fact_without_an_event_was_so_from_the_start(t):
     t.wavetank("replay", "--step", "start.trace.jsonl", stdin="1\n").expect(
         0, out="it was so from the start")
     t.wavetank("render", "start.trace.jsonl").expect(0)
-
-
-main()

@@ -10,7 +10,7 @@ import shlex
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, Skipped, check, golden, main, needs_bugs, test
+from harness import PROGRAM, ROOT, check, craft_plugin, golden, needs_bugs
 from stuck_runs import paragraph, verify
 
 CASES = dict(
@@ -27,8 +27,7 @@ def run(t, script, *args, **options):
     return t.wavetank("run", "x.scenario", *args, **options)
 
 
-@test
-def each_case_has_its_explanation(t):
+def test_each_case_has_its_explanation(t):
     text = ""
     for name, script in CASES.items():
         lines = paragraph(run(t, script, "--no-trace").expect(1).out)
@@ -36,8 +35,7 @@ def each_case_has_its_explanation(t):
     golden("waiting.txt", text)
 
 
-@test
-def a_stored_trace_gives_the_same_explanation(t):
+def test_a_stored_trace_gives_the_same_explanation(t):
     for name in (
         "one_way_cut",
         "undelivered",
@@ -53,8 +51,7 @@ def a_stored_trace_gives_the_same_explanation(t):
             check(paragraph(out) == paragraph(report.split("Nodes after")[0]), out)
 
 
-@test
-def a_server_that_answers_without_progress_is_named(t):
+def test_a_server_that_answers_without_progress_is_named(t):
     needs_bugs(t)
     script = "cluster 3; bug probe_stuck; preset elected n1; isolate n3; propose n1 'add 1'; "
     script += "settle; snapshot n1; propose n1 'add 1'; settle; heal; await n3 last 3 within 2s"
@@ -62,24 +59,19 @@ def a_server_that_answers_without_progress_is_named(t):
     check(lines[-1].startswith("n1 sent the same InstallSnapshot to n3 40 times"), lines)
 
 
-@test
-def a_read_index_beyond_the_leaders_log_is_named(t):
+def test_a_read_index_beyond_the_leaders_log_is_named(t):
     needs_bugs(t)
     script = 'cluster 2; bug no_noop; preset elected n2; read n1 "get" as r; await r ok within 1s'
     lines = paragraph(run(t, script, "--no-trace").expect(1).out)
     check(lines[-1] == "The leader n2 has no entry 1.", lines)
 
 
-@test
-def another_engine_gets_the_same_explanation(t):
-    if not os.environ.get("CRAFT"):
-        raise Skipped("built without C-Raft")
-    out = run(t, CASES["one_way_cut"], "--engine", os.environ["CRAFT"]).expect(1).out
+def test_another_engine_gets_the_same_explanation(t):
+    out = run(t, CASES["one_way_cut"], "--engine", craft_plugin()).expect(1).out
     check(paragraph(out) == EXAMPLE, out)
 
 
-@test
-def the_named_lines_alone_keep_random_runs_stuck(t):
+def test_the_named_lines_alone_keep_random_runs_stuck(t):
     check(*verify([PROGRAM, "run"], count=120, seed=24, seconds=3))
 
 
@@ -96,8 +88,7 @@ def check_recorded(t, script, kinds="term vote role append commit send deliver")
     return t.wavetank("check", "r.jsonl")
 
 
-@test
-def check_explains_a_recording_that_ends_stuck(t):
+def test_check_explains_a_recording_that_ends_stuck(t):
     write = 'propose n1 "add 1"; advance 2s'
     for script, wanted in {
         "crash n2; cut n1 -> n3; advance 3s": ["n2 is silent", "to n3 never arrived"],
@@ -114,8 +105,7 @@ def check_explains_a_recording_that_ends_stuck(t):
     t.wavetank("check", "--quiet", "r.jsonl").expect(0, not_out="Why it waits")
 
 
-@test
-def a_leader_that_waits_for_its_own_disk_is_named(t):
+def test_a_leader_that_waits_for_its_own_disk_is_named(t):
     """The built-in core commits without the leader's disk, but etcd does not."""
     script = 'cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle until n1 commit 2'
     run(t, script).expect(0)
@@ -129,8 +119,7 @@ def a_leader_that_waits_for_its_own_disk_is_named(t):
     check("n1 cannot write: its disk is held (line 3)." in paragraph(shown.out), shown.story())
 
 
-@test
-def a_recording_without_messages_is_explained_as_far_as_it_goes(t):
+def test_a_recording_without_messages_is_explained_as_far_as_it_goes(t):
     for script, wanted in {
         "elect n1; crash n1 n2; advance 3s": "n1 and n2 are silent",
         "timeout n1; timeout n2; timeout n3": "the others had voted for themselves",
@@ -139,8 +128,7 @@ def a_recording_without_messages_is_explained_as_far_as_it_goes(t):
         check_recorded(t, "cluster 3; " + script, "term vote role").expect(0, out=wanted)
 
 
-@test
-def a_recording_that_stops_in_the_middle_of_its_work_is_not_stuck(t):
+def test_a_recording_that_stops_in_the_middle_of_its_work_is_not_stuck(t):
     for script in (
         "advance 3s",
         "timeout n1",
@@ -166,8 +154,7 @@ def cut_before(t, script, kind, **fields):
     return t.wavetank("replay", "--at", str(end), "cut.jsonl").out
 
 
-@test
-def a_pending_request_is_followed_as_far_as_it_got(t):
+def test_a_pending_request_is_followed_as_far_as_it_got(t):
     read, transfer = 'read n2 "get" as r', "transfer n1 -> n2 as r"
     for request, kind, fields, wanted in (
         (read, "send", {"type": "ReadIndex"}, "n2 has not forwarded it."),
@@ -200,8 +187,7 @@ wavetank.run(wavetank.About("refusing", "1", main.MESSAGES), Server)
 """
 
 
-@test
-def a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
+def test_a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
     for reason, wanted in {
         "log_full": "the log of n1 had 1 entry, and no log_max is set",
         "not_leader": "n1 was the leader of term 1",
@@ -221,8 +207,7 @@ def violation(t):
     return next(e for e in map(json.loads, t.lines(TRACE)) if e.get("kind") == "violation")
 
 
-@test
-def a_violation_is_stated_once_and_names_its_request(t):
+def test_a_violation_is_stated_once_and_names_its_request(t):
     needs_bugs(t)
     named = set()
     for path in sorted(Path(ROOT, "scenarios/bugs").glob("*.scenario")):
@@ -243,8 +228,7 @@ def a_violation_is_stated_once_and_names_its_request(t):
     check(named == {"linearizable", "exactly once", "acknowledged"}, named)
 
 
-@test
-def a_report_fits_the_width_and_loses_no_word(t):
+def test_a_report_fits_the_width_and_loses_no_word(t):
     script = "cluster 5; option pre_vote on; elect n1; cut n1 <-> n3 n4; crash n5; "
     script += "await n3 leader within 2s"
     folder = ["--out", "a b"]
@@ -255,6 +239,3 @@ def a_report_fits_the_width_and_loses_no_word(t):
         check(set(out.split("What next")[0].split()) == words, out)
         command = re.search(r"replay to it +wavetank (.*)", out.replace("\\\n", ""))[1]
         t.wavetank(*shlex.split(command)).expect(0, out="Why it waits")
-
-
-main()

@@ -5,7 +5,7 @@ import shlex
 import subprocess
 import sys
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 from scripted import append, members, noop, play, save, step
 
 TRACE = "out/json/x.trace.jsonl"
@@ -59,8 +59,7 @@ def write(vote, index, *texts):
     return step("n1", save(1) | {"extra": vote}, append(index, *entries))
 
 
-@test
-def wake_ups_follow_the_nodes_clock_while_time_flows(t):
+def test_wake_ups_follow_the_nodes_clock_while_time_flows(t):
     cases = {
         "settle\nadvance 35ms\nsettle\n": [10, 20, 30],
         "drift n1 50%\nadvance 21ms\n": [10, 20, 30],
@@ -73,8 +72,7 @@ def wake_ups_follow_the_nodes_clock_while_time_flows(t):
         check(wake_times(t, text) == wanted, (text, t.read("log")))
 
 
-@test
-def a_request_replaces_or_cancels_the_earlier_one(t):
+def test_a_request_replaces_or_cancels_the_earlier_one(t):
     def wake(**fields):
         return step("n1", {"do": "wake", **fields})
 
@@ -86,24 +84,21 @@ def a_request_replaces_or_cancels_the_earlier_one(t):
     play(t, ["cluster 1", wake()]).expect(1, out="asks to 'wake' without 'at' or 'stop'")
 
 
-@test
-def idle_wake_ups_leave_no_event_and_pass_no_limit(t):
+def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
     waker(t, "now + 1000", "option advance_limit 10\nadvance 1s\n").expect(0, out="1 passed")
     check(len(calls(t, "wake")) == 2000 and '"timer"' not in t.read(TRACE), t.read(TRACE))
     stuck = waker(t, "now + 10000", "await leader within 2s\n").expect(1)
     check("wake" not in stuck.out.replace("waker", ""), stuck.out)
 
 
-@test
-def an_engine_that_never_lets_time_pass_fails(t):
+def test_an_engine_that_never_lets_time_pass_fails(t):
     past = "asked 1000 times in a row to be woken at a time that is not in the future"
     for next_time in ("now", "0"):
         waker(t, next_time, "advance 1s\n").expect(1, out=[past, "Skip the ticks"])
     waker(t, "now + 10", "advance 1h\n").expect(1, out="in less than 100us, and did nothing")
 
 
-@test
-def ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
+def test_ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
     text = TICKS + "await leader within 1s\nadvance 1s\nheartbeat leader\n"
     run(t, text).expect(0, out="1 passed")
     events = [json.loads(line) for line in t.lines(TRACE)]
@@ -117,15 +112,13 @@ def ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
     run(t, TICKS + "elect n1\nadvance 60ms\nexpect n1 leader\n", "--every-order").expect(0)
 
 
-@test
-def a_stuck_run_does_not_blame_the_timer_that_ticks_replace(t):
+def test_a_stuck_run_does_not_blame_the_timer_that_ticks_replace(t):
     text = TICKS + 'elect n1\nisolate n1\nrequest c "add 1" to n1 as one\npause n2 n3\n'
     result = run(t, text + "await one ok within 20s\n").expect(1, not_out="never fired")
     check(len(result.out.splitlines()) < 80, result.out)
 
 
-@test
-def modes_reach_the_engine_and_others_are_not_applicable(t):
+def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     run(t, 'cluster 1\nwith modes "" "spare ticks"\n', "--engine-log", "log").expect(0, "2 passed")
     check({" ".join(c["modes"]) for c in calls(t, "start")} <= {"", "ticks spare"}, t.read("log"))
     run(t, "cluster 1\n", "--engine-log", "log", "--option", "modes=spare ticks").expect(0)
@@ -144,8 +137,7 @@ def modes_reach_the_engine_and_others_are_not_applicable(t):
     play(t, ["cluster 1"], modes=["two words"]).expect(2, err="a mode is a word")
 
 
-@test
-def extras_are_exactly_as_durable_as_their_write(t):
+def test_extras_are_exactly_as_durable_as_their_write(t):
     first, second = write('é"1', 1, "a", "", "c"), write("2", 4, "d", "e")
     reboot = ["crash n1", "restart n1"]
     before, after = ('é"1', ["a", None, "c"]), ("2", ["a", None, "c", "d", "e"])
@@ -167,8 +159,7 @@ def extras_are_exactly_as_durable_as_their_write(t):
     check(torn in (("2", after[1][:3]), ("2", after[1][:4])), torn)
 
 
-@test
-def a_snapshot_keeps_its_extra(t):
+def test_a_snapshot_keeps_its_extra(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     lead = step("n1", save(1, "n1"), append(1, *entries), role="leader")
     taken = [lead, step("n1", commit=1), "snapshot n1"]
@@ -180,8 +171,7 @@ def a_snapshot_keeps_its_extra(t):
     check(calls(t, "start")[-1]["disk"]["snapshot"]["extra"] == "installed", t.read("log"))
 
 
-@test
-def an_installed_snapshot_can_keep_the_entries_after_it(t):
+def test_an_installed_snapshot_can_keep_the_entries_after_it(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     taken = [step("n1", save(1, "n1"), append(1, *entries), role="leader", commit=0)]
     taken += [step("n1", commit=1), "snapshot n1", step("n2", save(1), append(1, *entries))]
@@ -192,8 +182,7 @@ def an_installed_snapshot_can_keep_the_entries_after_it(t):
         check(extras(calls(t, "start")[-1]["disk"])[1] == wanted, t.read("log"))
 
 
-@test
-def a_plug_in_has_all_three(t):
+def test_a_plug_in_has_all_three(t):
     source = f"{ROOT}/tests/engines/waking_plugin.c"
     subprocess.run(
         ["cc", "-shared", "-fPIC", f"-I{ROOT}", source, "-o", t.path("w.so")], check=True
@@ -202,6 +191,3 @@ def a_plug_in_has_all_three(t):
     t.scenario("on.scenario", f"cluster 1\noption modes ticks\n{text}303\n")
     t.scenario("off.scenario", f"cluster 1\n{text}0\n")
     t.wavetank("run", "--engine", "./w.so", "on.scenario", "off.scenario").expect(0, "2 passed")
-
-
-main()

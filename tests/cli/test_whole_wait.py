@@ -5,15 +5,16 @@ import re
 import shutil
 import subprocess
 
+import pytest
 from broken_template import template_runs
-from harness import PROGRAM, Skipped, check, main, needs_bugs, test
+from harness import PROGRAM, check, needs_bugs
 from screen import Screen
 from waiting_claims import blames, explain, false_claims, score
 
 
 def needs_compiler():
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
 
 
 def why(t, script, *arguments):
@@ -31,15 +32,13 @@ def plugin(t, before, addition):
     return "--engine", "mine/mine.so"
 
 
-@test
-def a_broken_template_is_blamed_with_true_counts(t):
+def test_a_broken_template_is_blamed_with_true_counts(t):
     needs_compiler()
     stuck, missed, wrong = score(template_runs(PROGRAM, t.path("."), 48, seed=3))
     check(stuck >= 20 and len(missed) * 10 <= stuck and not wrong, (stuck, missed, wrong))
 
 
-@test
-def the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
+def test_the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
     engine = plugin(t, "    uint32_t known = 0;", "if (r->last == 1) return;")
     script = 'cluster 2\nelect n1\nrequest client "add 1" as w\nawait w ok within 3s\n'
     text, events = explain(PROGRAM, t.path("."), script, *engine)
@@ -49,8 +48,7 @@ def the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
     check(false_claims(text.replace("n2 received ", "n2 received 1"), events), "any count passes")
 
 
-@test
-def a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
+def test_a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
     needs_bugs(t)
     for leader, other in (("n1", "n2"), ("n2", "n1"), ("n3", "n2")):
         script = f"cluster 3; spare {other}; preset elected {leader}; snapshot {leader}; "
@@ -58,8 +56,7 @@ def a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
         check(f"{leader} sent the same InstallSnapshot to {other}" in text, text)
 
 
-@test
-def retries_of_a_client_do_not_split_a_count(t):
+def test_retries_of_a_client_do_not_split_a_count(t):
     engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
     script = 'cluster 2; elect n1; request client "add 1" as w; await w ok within 3s'
     check("n1 received" in why(t, script, *engine), "the leader ignores acknowledgments")
@@ -70,8 +67,7 @@ def retries_of_a_client_do_not_split_a_count(t):
     check(count and int(count[1].replace(",", "")) > 50 and "n2 refused it" in text, text)
 
 
-@test
-def a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
+def test_a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
     sends_once = """static uint64_t sent[8];
         if (sent[to] == r->last) { send(r, (raft_message){.type = RAFT_APPEND, .to = to}); return; }
         sent[to] = r->last;"""
@@ -93,8 +89,7 @@ def a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
         check(f"the AppendEntries before them was dropped (line {line})" in text, text)
 
 
-@test
-def a_loss_is_denied_only_if_there_was_none(t):
+def test_a_loss_is_denied_only_if_there_was_none(t):
     engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
     script = 'cluster 2; elect n1; propose n1 "add 1" as w; deliver n1 -> n2; '
     wait = "await w ok within 3s"
@@ -103,8 +98,7 @@ def a_loss_is_denied_only_if_there_was_none(t):
     check("No acknowledgment" not in text and "dropped" not in text, text)
 
 
-@test
-def a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
+def test_a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
     engine = plugin(t, "    uint32_t known = 0;", "yes = yes && m->index >= r->snapshot.index;")
     script = "cluster 3; preset elected n2; snapshot n3; cut n2 -> n3; elect n3; heartbeat n3; "
     script += 'settle; snapshot n2; heal; crash n1; propose n3 "add 1" as w; await w ok within 2s'
@@ -113,8 +107,7 @@ def a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
     check("although n2 refused it (AppendEntriesReply" in text and "none" not in text, text)
 
 
-@test
-def of_two_followers_that_refuse_the_awaited_one_is_named(t):
+def test_of_two_followers_that_refuse_the_awaited_one_is_named(t):
     engine = plugin(t, "    uint32_t known = 0;", "yes = yes && r->last < 1;")
     for node in ("n2", "n3"):
         script = f'cluster 3; elect n1; propose n1 "add 1"; await {node} last 2 within 1s'
@@ -122,8 +115,7 @@ def of_two_followers_that_refuse_the_awaited_one_is_named(t):
         check(f"although {node} refused it" in text, text)
 
 
-@test
-def endless_messages_are_counted_and_settle_is_not_advised(t):
+def test_endless_messages_are_counted_and_settle_is_not_advised(t):
     again = "if (r->last > 1) { replicate(r, m->from); return; }"
     engine = plugin(t, "    if (m->yes && m->index > r->match", again)
     script = 'cluster 2\noption settle_limit 200\nelect n1\npropose n1 "add 1" as w\n'
@@ -134,36 +126,31 @@ def endless_messages_are_counted_and_settle_is_not_advised(t):
         check("n1 sent the same AppendEntries to n2" in report and "try `" not in report, report)
 
 
-@test
-def a_candidate_that_asked_some_voters_is_not_said_to_have_asked_none(t):
+def test_a_candidate_that_asked_some_voters_is_not_said_to_have_asked_none(t):
     engine = plugin(t, "    m.from = r->id;", "if (m.to > 2) return;")
     text = why(t, "cluster 4; timeout n1; settle; expect n1 leader", *engine)
     check("no vote request has been sent to n3 and n4 yet" in text, text)
 
 
-@test
-def a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
+def test_a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
     text = why(t, 'cluster 3; elect n1; isolate n1; elect n2; read n1 "get" as r; '
                "await r ok within 1s")
     check("n1 still leads" in text and "n2 still leads" not in text, text)
 
 
-@test
-def a_value_that_was_passed_is_no_unknown_cause(t):
+def test_a_value_that_was_passed_is_no_unknown_cause(t):
     text = why(t, 'cluster 3; elect n1; propose n1 "add 1"; settle; await n1 commit 1 within 1s')
     check(text == "n1 has passed commit 1; try `at least`.", text)
 
 
-@test
-def votes_that_restart_timers_are_named_with_their_cut(t):
+def test_votes_that_restart_timers_are_named_with_their_cut(t):
     script = "cluster 3; option election_timeout 150ms..200ms; cut n2 n3 -> n1; drift n1 50%; "
     text = why(t, script + "await n2 leader or n3 leader within 5s")
     check("n2 and n3 keep voting for n1" in text and "(cut, line 3)" in text, text)
     check("election_timeout" not in text, text)
 
 
-@test
-def a_lost_message_of_a_forwarded_read_is_named(t):
+def test_a_lost_message_of_a_forwarded_read_is_named(t):
     for link, kind in (("n1 -> n2", "ReadIndexReply"), ("n2 -> n1", "ReadIndex")):
         script = 'cluster 3; preset elected n1; read n2 "get" as one; '
         script += f"settle until message {link} {kind}; drop {link} {kind}; settle; expect one ok"
@@ -171,16 +158,14 @@ def a_lost_message_of_a_forwarded_read_is_named(t):
         check(text.endswith(f"The {kind} to {link[-2:]} was dropped (line 5)."), text)
 
 
-@test
-def an_earlier_request_is_named_with_its_reason(t):
+def test_an_earlier_request_is_named_with_its_reason(t):
     script = "cluster 2; spare n2; preset elected n1; isolate n2; add n2; advance 9s; heal; "
     text = why(t, script + "await n2 leader within 1s")
     check("request 'add n2' to n1 (line 5) failed with" in text, text)
     check(text.endswith("n2 does not hear n1 (cut, line 4)."), text)
 
 
-@test
-def an_option_is_cited_from_the_header(t):
+def test_an_option_is_cited_from_the_header(t):
     script = "cluster 3; option election_timeout 2s..3s; option heartbeat 1s; "
     text = why(t, script + "await leader within 1s")
     check("(option election_timeout, line 2)" in text, text)
@@ -188,23 +173,20 @@ def an_option_is_cited_from_the_header(t):
     check(sorted(header["option_lines"]) == ["election_timeout=2", "heartbeat=3"], header)
 
 
-@test
-def a_lost_refusal_is_reported_as_a_refusal(t):
+def test_a_lost_refusal_is_reported_as_a_refusal(t):
     script = 'cluster 2; preset log n1 "1@1 2@1"; timeout n2; deliver n2 -> n1; drop all; '
     text = why(t, script + "expect n2 leader")
     check("n1 refuses" in text and "dropped" not in text, text)
 
 
-@test
-def a_leader_that_resigns_has_heard_no_leader(t):
+def test_a_leader_that_resigns_has_heard_no_leader(t):
     resign = "if (r->last == 2) r->role = RAFT_FOLLOWER;"
     engine = plugin(t, "    if (m->yes && m->index > r->match", resign)
     t.scenario("x.scenario", 'cluster 2\nelect n1\npropose n1 "add 1"\nsettle\nexpect n1 leader\n')
     t.wavetank("run", *engine, "x.scenario").expect(1, out="gave up", not_out="heard the leader")
 
 
-@test
-def the_last_events_begin_with_the_cycle_of_the_wait(t):
+def test_the_last_events_begin_with_the_cycle_of_the_wait(t):
     t.scenario("x.scenario", "cluster 3\ncrash n2 n3\nawait leader within 5s\n")
     out = t.wavetank("run", "x.scenario").expect(1).out
     found = re.search(r"Last events\n  repeated from #\d+: n1: (\d+) more × RequestVote", out)
@@ -212,13 +194,9 @@ def the_last_events_begin_with_the_cycle_of_the_wait(t):
     check(found and timers - 2 <= int(found[1]) < timers, (timers, out))
 
 
-@test
-def the_debugger_opens_on_the_explanation(t):
+def test_the_debugger_opens_on_the_explanation(t):
     t.scenario("x.scenario", 'cluster 3\nelect n1\ncrash n2 n3\npropose n1 "add 1" as w\n'
                "await w ok within 1s\n")
     t.wavetank("run", "x.scenario").expect(1)
     screen = Screen(t, 40, 100, "replay", "--step", "out/json/x.trace.jsonl")
     check("Why it waits" in screen.wait_for("n2 and n3 are down"), "no heading")
-
-
-main(at_once=2)

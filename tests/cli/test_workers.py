@@ -12,7 +12,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import PROGRAM, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, check
 
 ELECTION = "cluster 3\ntimeout n1\n"
 BLOCK = "sigset_t all; sigfillset(&all); sigprocmask(SIG_SETMASK, &all, 0);"
@@ -37,7 +38,7 @@ for line in sys.stdin:
 def plugin(t, statement, addition="", name="mine"):
     """The C template, with a statement at the start of an election."""
     if not shutil.which("cc") or not shutil.which("make"):
-        raise Skipped("cc and make are not both installed")
+        pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
     text = t.read(f"{name}/raft.c")
     head = re.search(r"void raft_elect\(.*\n\{", text)[0]
@@ -65,8 +66,7 @@ def commands(t, engine, timeout):
     }
 
 
-@test
-def a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
+def test_a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
     engine = plugin(t, f'fputs("last words\\n", stderr); {BLOCK} {WAIT}')
     all_four = commands(t, engine, 1)
     all_four["fuzz"] = (*all_four["fuzz"][:-2], "--for", "100ms", "-j1")
@@ -78,8 +78,7 @@ def a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
     t.wavetank(*all_four["run"][:-1], str(finding)).expect(1, out="engine hang")
 
 
-@test
-def a_hang_costs_only_its_own_scenario(t):
+def test_a_hang_costs_only_its_own_scenario(t):
     engine = plugin(t, f"if (r->id == 1) {{ {BLOCK} {WAIT} }}")
     t.scenario("b.scenario", "cluster 3\nelect n2\n")
     t.wavetank(*commands(t, engine, 1)["run"], "b.scenario", "-j1").expect(
@@ -87,15 +86,13 @@ def a_hang_costs_only_its_own_scenario(t):
     )
 
 
-@test
-def a_long_run_of_calls_within_the_timeout_is_no_hang(t):
+def test_a_long_run_of_calls_within_the_timeout_is_no_hang(t):
     engine = plugin(t, f"{BLOCK} usleep(100000);")
     t.scenario("slow.scenario", "cluster 3\nrepeat 12\ntimeout n1\nend\n")
     t.wavetank("run", "--engine", engine, "--engine-timeout", "2", "slow.scenario").expect(0)
 
 
-@test
-def a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
+def test_a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
     loading = "__attribute__((constructor)) static void load(void) { %s }\n"
     hangs = plugin(t, "", loading % (BLOCK + WAIT), "hangs")
     dies = plugin(t, "", loading % 'fputs("no licence\\n", stderr); _exit(7);', "dies")
@@ -104,14 +101,12 @@ def a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
         t.wavetank(*commands(t, dies, 9)[name]).expect(2, err=["code 7", "no licence"])
 
 
-@test
-def a_plugin_that_hangs_at_the_exit_is_a_hang(t):
+def test_a_plugin_that_hangs_at_the_exit_is_a_hang(t):
     engine = plugin(t, "", f"__attribute__((destructor)) static void end(void) {{ {WAIT} }}\n")
     t.wavetank(*commands(t, engine, 1)["run"]).expect(1, out="1 passed", err="engine hang")
 
 
-@test
-def a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
+def test_a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
     engine = program(t, "open('lock', 'w'); open('ready', 'w').close(); signal.pause()")
     arguments = commands(t, engine, 100000)["run"]
     t.wavetank("run", "a.scenario").expect(0)
@@ -120,8 +115,7 @@ def a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
     check(t.read("out/json/a.trace.jsonl") == before, "the trace is lost")
 
 
-@test
-def output_to_a_standard_stream_keeps_what_else_goes_there(t):
+def test_output_to_a_standard_stream_keeps_what_else_goes_there(t):
     t.write("log", "precious\n")
     run = shlex.join([PROGRAM, *commands(t, program(t, "pass"), 500)["run"]])
     script = f"{run} --engine-log /dev/stderr 2>>log; {run} -q --junit /dev/stdout >both"
@@ -132,15 +126,13 @@ def output_to_a_standard_stream_keeps_what_else_goes_there(t):
     )
 
 
-@test
-def a_folder_is_refused_as_a_report_before_the_work(t):
+def test_a_folder_is_refused_as_a_report_before_the_work(t):
     for folder in (".", "new/"):
         shown = t.wavetank("run", "--junit", folder, t.scenario("a.scenario", ELECTION))
         shown.expect(4, err="Is a directory", not_out="passed")
 
 
-@test
-def a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
+def test_a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
     engine = plugin(t, f"if (fork()) _exit(7); {WAIT}")
     t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="ended with code 7")
 
@@ -158,8 +150,7 @@ def signal_while_it_hangs(t, arguments, number):
     Path(t.path("ready")).unlink()
 
 
-@test
-def no_program_outlives_its_parent(t):
+def test_no_program_outlives_its_parent(t):
     engine = program(
         t,
         "f = open('lock', 'w'); fcntl.flock(f, fcntl.LOCK_SH); "
@@ -171,8 +162,7 @@ def no_program_outlives_its_parent(t):
             signal_while_it_hangs(t, arguments, number)
 
 
-@test
-def no_plugin_and_no_child_of_it_outlives_its_parent(t):
+def test_no_plugin_and_no_child_of_it_outlives_its_parent(t):
     loading = f"__attribute__((constructor)) static void load(void) {{ {BLOCK} }}\n"
     engine = plugin(t, f"{BLOCK} if (!fork()) {{ {HOLD} }} {WAIT}", loading)
     for arguments in commands(t, engine, 100000).values():
@@ -180,8 +170,7 @@ def no_plugin_and_no_child_of_it_outlives_its_parent(t):
             signal_while_it_hangs(t, arguments, number)
 
 
-@test
-def only_the_end_of_a_programs_output_is_kept(t):
+def test_only_the_end_of_a_programs_output_is_kept(t):
     engine = program(
         t,
         "[os.write(2, b'x' * 1023 + b'\\n') for _ in range(64 << 10)]; "
@@ -192,8 +181,7 @@ def only_the_end_of_a_programs_output_is_kept(t):
     check(held <= 2 << 20 and len(shown.out) < 20_000, (held, len(shown.out)))
 
 
-@test
-def only_the_end_of_a_plugins_output_is_kept(t):
+def test_only_the_end_of_a_plugins_output_is_kept(t):
     flood = (
         "static char line[1024]; memset(line, 'x', 1023); line[1023] = 10; "
         "for (int i = 0; i < 8 << 10; i++) assert(write(2, line, 1024) == 1024); "
@@ -206,8 +194,7 @@ def only_the_end_of_a_plugins_output_is_kept(t):
     check("last words" in finding["cause"], finding)
 
 
-@test
-def earlier_output_is_no_part_of_a_crash(t):
+def test_earlier_output_is_no_part_of_a_crash(t):
     engine = plugin(t, 'if (r->id == 1) puts("Error: harmless"); else raise(SIGABRT);')
     t.scenario("b.scenario", "cluster 3\ntimeout n1\ntimeout n2\n")
     # One worker tries both `timeout n1` alone, which only prints, and `timeout n2` alone.
@@ -216,12 +203,8 @@ def earlier_output_is_no_part_of_a_crash(t):
     t.wavetank("run", "--engine", engine, noisy["file"]).expect(1, out="harmless")
 
 
-@test
-def more_jobs_than_descriptors_only_means_fewer_jobs(t):
+def test_more_jobs_than_descriptors_only_means_fewer_jobs(t):
     def limit():
         resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
 
     t.wavetank("fuzz", "--seeds", "1..200", "-j500", limits=limit).expect(0, out="200 runs")
-
-
-main(at_once=4)

@@ -3,12 +3,11 @@
 import subprocess
 from pathlib import Path
 
-from harness import check, main, test
+from harness import check
 from installation import PATH, from_manual, install
 
 
-@test
-def neovim_shows_diagnostics_hints_help_completions_and_sections(t):
+def test_neovim_shows_diagnostics_hints_help_completions_and_sections(t):
     install(t)
     t.write("config/nvim/init.lua", from_manual(t, "lua"))
     homes = {f"XDG_{x.upper()}_HOME": t.path(x) for x in ("config", "data", "state", "cache")}
@@ -18,6 +17,3 @@ def neovim_shows_diagnostics_hints_help_completions_and_sections(t):
         check=False,
     )  # fmt: skip
     check(done.returncode == 0 and done.stdout == "finished\n", done.stdout + done.stderr)
-
-
-main()

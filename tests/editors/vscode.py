@@ -4,7 +4,7 @@ import json
 import subprocess
 from pathlib import Path
 
-from harness import PROGRAM, check, main, test
+from harness import PROGRAM, check
 from installation import PATH, from_manual, install
 
 
@@ -21,8 +21,7 @@ def install_with_library(t):
     subprocess.run(["sh", "-ec", from_manual(t, "sh")], check=True, stdout=subprocess.PIPE)
 
 
-@test
-def the_extension_shows_what_the_server_finds(t):
+def test_the_extension_shows_what_the_server_finds(t):
     install_with_library(t)
     for settings in ({}, {"path": PROGRAM}):
         shown = use(t, "wavetank-vscode", **settings)
@@ -33,23 +32,20 @@ def the_extension_shows_what_the_server_finds(t):
         check(shown["symbols"] == ["Élection 😀"], shown)
 
 
-@test
-def a_missing_or_old_program_gives_one_warning(t):
+def test_a_missing_or_old_program_gives_one_warning(t):
     install_with_library(t)
     for program in (t.path("missing"), "false"):
         (message,) = use(t, "wavetank-vscode", path=program)["messages"]
         check(f'"{program} lsp" does not run. Set wavetank.path' in message, message)
 
 
-@test
-def a_missing_library_gives_one_warning(t):
+def test_a_missing_library_gives_one_warning(t):
     install(t)
     (message,) = use(t, "editors/vscode")["messages"]
     check(f'Run "npm install" in {t.path("editors/vscode")}' in message, message)
 
 
-@test
-def highlighting_is_declared_also_for_untrusted_folders(t):
+def test_highlighting_is_declared_also_for_untrusted_folders(t):
     """VS Code disables an extension with code there, unless it says that it is safe."""
     install(t)
     package = json.loads(t.read("editors/vscode/package.json"))
@@ -57,6 +53,3 @@ def highlighting_is_declared_also_for_untrusted_folders(t):
     check(package["capabilities"]["untrustedWorkspaces"]["supported"] is True, package)
     setting = package["contributes"]["configuration"]["properties"]["wavetank.path"]
     check(setting["scope"] == "machine", "a folder's settings could choose the program")
-
-
-main()

@@ -6,7 +6,7 @@ A figure is recognized by its wording. Whether it is still right needs a quiet m
 import re
 from pathlib import Path
 
-from harness import ROOT, check, main, test
+from harness import ROOT, check
 
 PAGES = [Path(ROOT, "README.md"), *sorted(Path(ROOT, "docs").rglob("*.md"))]
 NUMBER = r"\d(?:[\d,.]*\d)?"
@@ -69,36 +69,31 @@ def in_all_pages(find):
     return [f"{page.name}: {x}" for page in PAGES for x in find(page.read_text("utf-8"))]
 
 
-@test
-def every_measured_figure_has_its_command(t):
+def test_every_measured_figure_has_its_command(t):
     found = in_all_pages(figures_without_command)
     check(not found, "name the script that prints these, or remove them:\n" + "\n".join(found))
 
 
-@test
-def the_commands_exist(t):
+def test_the_commands_exist(t):
     named = {x for page in PAGES for x in COMMAND.findall(page.read_text("utf-8"))}
     check(len(named) > 5, named)
     missing = [x for x in named - {"bench/wavetank-bench"} if not Path(ROOT, x).exists()]
     check(not missing, missing)
 
 
-@test
-def the_speeds_of_the_readme_are_those_of_the_manual(t):
+def test_the_speeds_of_the_readme_are_those_of_the_manual(t):
     speed = PAGES[0].read_text("utf-8").split("## Speed")[1].split("##")[0]
     measured = re.findall(NUMBER, Path(ROOT, "docs/performance.md").read_text("utf-8"))
     quoted = re.findall(NUMBER, speed)
     check(quoted and set(quoted) <= set(measured), set(quoted) - set(measured))
 
 
-@test
-def no_example_output_counts_the_catalogue(t):
+def test_no_example_output_counts_the_catalogue(t):
     found = in_all_pages(catalogue_counts)
     check(not found, "write … for these counts:\n" + "\n".join(found))
 
 
-@test
-def the_checks_find_what_they_look_for(t):
+def test_the_checks_find_what_they_look_for(t):
     command = "# Speed\n\nRun `bench/log_speed.py`.\n\n"
     for figure in ("9,000 runs per second", "2.5 µs", "3% more", "Peak memory is 14", "takes 2 s"):
         row = f"| Case |\n|---|\n| {figure} |\n"
@@ -108,6 +103,3 @@ def the_checks_find_what_they_look_for(t):
     for line in ("242 passed, 0 failed", "safety (9 scenarios, 1 trap)", "native 239 227 227 0"):
         check(catalogue_counts(f"It prints:\n\n    {line}\n"), line)
         check(catalogue_counts(f"```text\nfirst\n\n{line}\n```\n"), line)
-
-
-main()

@@ -1,16 +1,17 @@
-"""hygiene.py - the tree is what it should be: no paths of one machine, the folders of the
-house and nothing else at the top, files of a size to read, clean text, scripts that run."""
+"""hygiene.py - the tree is what it should be: no paths of one machine, only the known folders
+at the top, files of a size to read, clean text, scripts that run."""
 import functools
 import os
 import re
 import shutil
 import subprocess
-import sys
 
-ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
+import pytest
+from harness import ROOT, check_none
+
 TOP = {
     ".ci", ".clang-format", ".clang-tidy", ".editorconfig", ".gitignore", ".gitattributes",
-    ".ruff.toml",
+    ".pytest.ini", ".ruff.toml",
     "LICENSE", "README.md", "bench", "docs", "features", "meson.build",
     "raft", "scenarios", "sim", "tests", "tools", "traces",
 }
@@ -18,6 +19,7 @@ TEXT = (".c", ".h", ".py", ".md", ".build", ".txt", ".scenario", ".cfg", ".ini",
 LINES_MAX = 800
 
 
+@functools.cache
 def tracked():
     git = ["git", "-C", ROOT, "-c", f"safe.directory={ROOT}", "ls-files", "-z"]
     done = subprocess.run(git, capture_output=True, check=False) if shutil.which("git") else None
@@ -161,30 +163,22 @@ def missing_commands(_):
             yield f"README.md does not show {command}"
 
 
-def main():
-    paths = tracked()
-    checks = [
-        ("no path of one machine", machine_paths),
-        ("the top level holds the house and nothing else", top_level),
-        (f"no source file past {LINES_MAX} lines", long_files),
-        ("text ends its lines cleanly", untidy),
-        ("nothing is marked as unfinished", unfinished),
-        ("scripts can be run", not_executable),
-        ("links in the documentation lead somewhere", dead_links),
-        ("names of C in the documentation are in the code", unknown_names),
-        ("every event and effect of the core is explained", missing_events),
-        ("the manual maps versions to commits once", commit_hashes),
-        ("the README shows both commands", missing_commands),
-    ]
-    print(f"1..{len(checks)}")
-    good = len(paths) > 50
-    for i, (title, fn) in enumerate(checks):
-        found = list(fn(paths))
-        good = good and not found
-        print(f"{'not ok' if found else 'ok'} {i + 1} - {title}")
-        for line in found[:20]:
-            print(f"# {line}")
-    sys.exit(0 if good else 1)
+CHECKS = {
+    "no path of one machine": machine_paths,
+    "the top level has only the known files and folders": top_level,
+    f"no source file past {LINES_MAX} lines": long_files,
+    "text ends its lines cleanly": untidy,
+    "nothing is marked as unfinished": unfinished,
+    "scripts can be run": not_executable,
+    "links in the documentation lead somewhere": dead_links,
+    "names of C in the documentation are in the code": unknown_names,
+    "every event and effect of the core is explained": missing_events,
+    "the manual maps versions to commits once": commit_hashes,
+    "the README shows both commands": missing_commands,
+}
 
 
-main()
+@pytest.mark.parametrize("title", CHECKS)
+def test_the_tree(title):
+    assert len(tracked()) > 50
+    check_none(CHECKS[title](tracked()))

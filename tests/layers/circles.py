@@ -1,19 +1,20 @@
 """circles.py - the files of a folder use each other in one direction only.
 
-    circles.py NM LIBRARY…
-
 Reads from each library which file defines what, and which file uses it, and says which files use
 each other in a circle.
 """
-import os
 import re
+import shutil
 import subprocess
-import sys
+
+import pytest
+from build_folder import introspection
+from harness import check_none
 
 
-def uses(nm, library):
+def uses(library):
     """For each file of the library the other files of it that it uses."""
-    listed = subprocess.run([nm, "-A", library], capture_output=True, text=True, check=True).stdout
+    listed = subprocess.run(["nm", "-A", library], capture_output=True, text=True, check=True).stdout
     defined, wanted = {}, {}
     for line in listed.splitlines():
         found = re.search(r"([^:/]+)\.o:\s*[0-9a-f]* ([A-Za-z]) (\S+)$", line)
@@ -40,21 +41,14 @@ def circles(graph):
         left = {file: others - ends for file, others in left.items() if file not in ends}
 
 
-def main():
-    nm, *libraries = sys.argv[1:]
-    bad = False
-    print(f"1..{len(libraries)}")
-    for i, library in enumerate(libraries, 1):
-        graph = uses(nm, library)
-        found = circles(graph)
-        well = not found and sum(map(len, graph.values())) > len(graph)
-        bad |= not well
-        print(f"{'ok' if well else 'not ok'} {i} - no circle among the {len(graph)} files of "
-              f"{os.path.basename(library)}")
-        for file in found:
-            print(f"# {file} uses {' '.join(sorted(graph[file] & set(found)))}")
-    return bad
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("name", ["scenario", "sim", "trace_data"])
+def test_no_circle_among_the_files_of(name):
+    if not shutil.which("nm"):
+        pytest.skip("nm is not installed")
+    libraries = {target["name"]: target["filename"][0] for target in introspection("targets")
+                 if target["type"] == "static library"}
+    # A release build joins the files of libsim.a into one, and keeps them apart in libsim_files.a.
+    graph = uses(libraries.get(name + "_files") or libraries[name])
+    assert sum(map(len, graph.values())) > len(graph)
+    found = circles(graph)
+    check_none(f"{file} uses {' '.join(sorted(graph[file] & set(found)))}" for file in found)

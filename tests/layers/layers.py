@@ -1,16 +1,14 @@
-"""layers.py - includes point down only (DESIGN, "The house").
+"""layers.py - includes point down only (docs/developers.md, "Layout").
 
 Reads every #include of the tree and says which ones point up, sideways, or at what a floor
-must not know.  With a folder as argument, of that tree instead of this one; a second test
-plants bad includes in a copy and expects each to be found.
+must not know.  A second test plants bad includes in a copy and expects each to be found.
 """
 import os
 import re
 import shutil
-import sys
-import tempfile
 
-ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
+import pytest
+from harness import ROOT, check_none
 
 # What every room of sim/ speaks of: the files beside the rooms, and the events.
 DATA = ["sim", "sim/base", "sim/event/event."]
@@ -146,18 +144,6 @@ def circles(root, folder="sim/node", header="node.h"):
     return found
 
 
-def finds_circle():
-    copy = tempfile.mkdtemp(prefix="layers-")
-    try:
-        os.makedirs(os.path.join(copy, "sim/node"))
-        shutil.copy(os.path.join(ROOT, "sim/node/node.h"), os.path.join(copy, "sim/node"))
-        with open(os.path.join(copy, "sim/node/storage.c"), "w", encoding="utf-8") as f:
-            f.write("    sim_input_start(t, n, 0);\n")
-        return len(circles(copy)) == 1
-    finally:
-        shutil.rmtree(copy)
-
-
 PLANTED = [
     ("raft/planted.c", '#include "sim/sim.h"', "raft/ must not know sim/"),
     ("raft/planted.c", "#include <unistd.h>", "standard headers only"),
@@ -181,42 +167,23 @@ PLANTED = [
 ]
 
 
-def finds_planted(line_of):
-    path, line, why = line_of
-    copy = tempfile.mkdtemp(prefix="layers-")
-    try:
-        target = os.path.join(copy, path)
-        os.makedirs(os.path.dirname(target))
-        with open(target, "w", encoding="utf-8") as f:
-            f.write(line + "\n")
-        found = problems(copy)
-        return len(found) == 1 and why in found[0]
-    finally:
-        shutil.rmtree(copy)
+def test_includes_point_down():
+    assert len({path for path, *_ in includes(ROOT)}) > 20
+    check_none(problems(ROOT))
 
 
-def main():
-    total = 3 + len(PLANTED)
-    print(f"1..{total}")
-    found = problems(ROOT)
-    read = len({path for path, *_ in includes(ROOT)})
-    good = not found and read > 20
-    print(f"{'ok' if good else 'not ok'} 1 - includes point down ({read} files read)")
-    for line in found:
-        print(f"# {line}")
-    for i, planted in enumerate(PLANTED):
-        ok = finds_planted(planted)
-        good = good and ok
-        print(f"{'ok' if ok else 'not ok'} {i + 2} - a planted include is found: "
-              f"{planted[1]} in {planted[0]}".replace("#", ""))
-    found = circles(ROOT)
-    for line in found:
-        print(f"# {line}")
-    for i, (ok, what) in enumerate([(not found, "no circle among the files of sim/node/"),
-                                    (finds_circle(), "a planted circle is found")]):
-        good = good and ok
-        print(f"{'ok' if ok else 'not ok'} {total - 1 + i} - {what}")
-    sys.exit(0 if good else 1)
+@pytest.mark.parametrize(("path", "line", "why"), PLANTED)
+def test_a_planted_include_is_found(t, path, line, why):
+    t.write(path, line + "\n")
+    found = problems(t.folder)
+    assert len(found) == 1 and why in found[0]
 
 
-main()
+def test_no_circle_among_the_files_of_sim_node():
+    check_none(circles(ROOT))
+
+
+def test_a_planted_circle_is_found(t):
+    t.write("sim/node/storage.c", "    sim_input_start(t, n, 0);\n")
+    shutil.copy(os.path.join(ROOT, "sim/node/node.h"), t.path("sim/node"))
+    assert len(circles(t.folder)) == 1

@@ -4,12 +4,12 @@ A function reads such a text if it passes the text, or a variable that holds it,
 inspects strings: one of the C library's, or one in the same file.  Printing and copying are fine.
 """
 
-import os
+import functools
 import re
-import sys
 from pathlib import Path
 
-ROOT = Path(os.environ.get("ROOT") or Path(__file__).resolve().parents[2])
+from harness import ROOT, check_none
+
 TEXT = (
     r"(?:\bas(?:\.|->)text\.text|\bcommand\.text|\bexpect\.(?:condition|actual)|\bwhere\.text"
     r"|\bviolation(?:\.|->)(?:one|other)|\bverdict->message|\bsim_failure\(\w+\)(?=[,;]))(?!\w)"
@@ -52,24 +52,35 @@ def readers(source):
     return found
 
 
+@functools.cache
 def readers_in_tree():
+    found = []
     for folder in ("scenarios", "traces", "tools"):
-        for path in sorted((ROOT / folder).rglob("*.c")):
+        for path in sorted(Path(ROOT, folder).rglob("*.c")):
             name = path.relative_to(ROOT).as_posix()
             if "/test/" not in name:
-                yield from ((name, function) for function in readers(path.read_text("utf-8")))
+                found += [(name, function) for function in readers(path.read_text("utf-8"))]
+    return found
 
 
 def function(body, name="planted"):
     return f"static bool {name}(const trace_event *e)\n{{\n    return {body};\n}}\n"
 
 
-def main():
-    found = list(readers_in_tree())
-    unexpected = [f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,))]
-    files = {path for path, _ in found}
-    stale = [reader for reader in READERS if not any(path.startswith(reader) for path in files)]
-    helper = function("strchr(e, '@')", "helper")
+HELPER = function("strchr(e, '@')", "helper")
+
+
+def test_no_other_file_reads_scenario_text_or_a_report():
+    found = readers_in_tree()
+    check_none(f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,)))
+
+
+def test_each_listed_reader_still_reads():
+    files = {path for path, _ in readers_in_tree()}
+    check_none(reader for reader in READERS if not any(path.startswith(reader) for path in files))
+
+
+def test_planted_readers_are_found():
     planted = [
         function('strncmp(e->as->text.text, "crash", 5)'),
         function('strstr(e->as->violation.other, "durable")'),
@@ -78,21 +89,10 @@ def main():
         function('strncmp(e->as->request.command, "add ", 4)'),
         function('search_line_is(line, "torn")'),
         function('strstr(flat, "\\nbug ")'),
-        helper + function("helper(e->as->expect.actual)"),
+        HELPER + function("helper(e->as->expect.actual)"),
     ]
-    missed = [source for source in planted if readers(source) != ["planted"]]
-    results = {
-        "no other file reads scenario text or a report": unexpected,
-        "each listed reader still reads": stale,
-        "planted readers are found": missed,
-        "printing is no reading": readers(helper + function("puts(e->as->text.text)")),
-    }
-    print(f"1..{len(results)}")
-    for number, (name, problems) in enumerate(results.items(), 1):
-        print(f"{'not ok' if problems else 'ok'} {number} - {name}")
-        for problem in problems:
-            print(f"# {problem!r}")
-    sys.exit(any(results.values()))
+    check_none(source for source in planted if readers(source) != ["planted"])
 
 
-main()
+def test_printing_is_no_reading():
+    check_none(readers(HELPER + function("puts(e->as->text.text)")))

@@ -1,13 +1,6 @@
-"""Both JSON schemas and the reference tables follow from the tables in the C code.
-
-    from_tables.py PRINT_TABLES
-
-Fails if a file is out of date. With BLESS=1 it rewrites the file."""
+"""Both JSON schemas and the reference tables follow from the tables in the C code."""
 import json
-import os
 import re
-import subprocess
-import sys
 from pathlib import Path
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs/reference"
@@ -149,8 +142,8 @@ def markdown(tables, name):
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 
 
-def main():
-    tables = json.loads(subprocess.run([sys.argv[1]], capture_output=True, check=True).stdout)
+def generated_files(tables):
+    """The content that each file of REFERENCE should have, given the output of print_tables."""
     wanted = {f"{name}.schema.json": layout(schema(tables, name == "recording")) + "\n"
               for name in ("trace", "recording")}
     for page in ("traces.md", "recordings.md"):
@@ -159,11 +152,4 @@ def main():
             lambda m: f"{m[1]}\n{markdown(tables, m[2])}\n{m[3]}",
             (REFERENCE / page).read_text("utf-8"), flags=re.S)
         assert found, f"{page} has no generated table"
-    for name, content in wanted.items():
-        if os.environ.get("BLESS"):
-            (REFERENCE / name).write_text(content, "utf-8")
-        elif (REFERENCE / name).read_text("utf-8") != content:
-            sys.exit(f"{name} is out of date: BLESS=1 meson test -C build 'trace tables'")
-
-
-main()
+    return wanted

@@ -29,6 +29,12 @@ cached() {
     ) 9>"$folder.lock"
 }
 
+# run_pytest ARGUMENT… : runs Python tests against $WAVETANK.  A skipped case fails.
+run_pytest() {
+    need python3-pytest
+    WAVETANK_NO_SKIPS=1 /usr/bin/python3 -m pytest --verbose --tb=short "$@"
+}
+
 # What the adapters of all six libraries need.
 need_toolchains() {
     local tool

@@ -23,6 +23,8 @@ python3-myst-parser    module:myst_parser        python3-myst-parser py3-myst-pa
 python3-pandas         module:pandas             python3-pandas      py3-pandas        python-pandas        -
 python3-pytest         module:pytest             python3-pytest      py3-pytest        python-pytest        -
 python3-pytest-cov     module:pytest_cov         python3-pytest-cov  py3-pytest-cov    python-pytest-cov    -
+python3-pytest-timeout module:pytest_timeout     python3-pytest-timeout py3-pytest-timeout python-pytest-timeout -
+python3-pytest-xdist   module:xdist              python3-pytest-xdist py3-pytest-xdist python-pytest-xdist  -
 junit4                 file:/usr/share/java/junit4.jar -             -                 -                    -
 python3-sphinx         command:sphinx-build      python3-sphinx      py3-sphinx        python-sphinx        sphinx-doc
 furo                   module:furo               python3-furo        -                 python-sphinx-furo   -

@@ -1,17 +1,17 @@
 """docs/reference/thesis.md: for each section of Ongaro's thesis the code that carries it out,
 the scenarios that show it, and the planted bugs that break it.
 
-    thesis.py WAVETANK            checks citations, and that the page is what the sources say
-    BLESS=1 thesis.py WAVETANK    writes the page
-
+The tests check the citations, and that the page is what the sources say.  BLESS=1 writes the page.
 The rules themselves, a few sentences each, stand in rules.py; sources.py reads the rest.
 """
 import difflib
+import functools
 import os
 import re
-import sys
 
+import pytest
 import sources
+from harness import PROGRAM, check_none
 from rules import OTHER_SOURCES, RULES
 from sources import ROOT
 
@@ -203,7 +203,7 @@ OPENING = """\
 
 *This page is made from the sources: comments of the core, cites of scenarios and features, and
 the list of planted bugs. A test fails when it is out of date, and when a rule has no code, no
-scenario or no bug. `BLESS=1 meson test -C build thesis` writes it again.*
+scenario or no bug. `BLESS=1 pytest tests/thesis` writes it again.*
 
 The Raft that the simulator ships follows Diego Ongaro's thesis, "Consensus: Bridging Theory and
 Practice" (2014). For each section: the rule in our words; the functions whose comments cite it;
@@ -313,29 +313,25 @@ def page_is_fresh(facts):
     before = sources.read(PAGE) if os.path.exists(path) else ""
     if before != now:
         yield f"{PAGE} is not what the sources say; write it again, and read the diff:"
-        yield "BLESS=1 meson test -C build thesis"
+        yield "BLESS=1 pytest tests/thesis"
         lines = difflib.unified_diff(before.splitlines(), now.splitlines(), "old", "new", "", "", 0)
         yield from list(lines)[:10]
 
 
-def main():
-    facts = Facts(os.path.abspath(sys.argv[1]))
-    checks = [
-        ("every cite names what there is", cites_that_parse),
-        ("scenarios that the code names cite its sections", code_names_scenarios),
-        ("every planted bug stands at the rule that it breaks", bugs_break_their_rule),
-        ("every rule has code, a scenario and a bug", rules_are_whole),
-        (f"{PAGE} is up to date", page_is_fresh),
-    ]
-    print(f"1..{len(checks)}")
-    good = True
-    for i, (title, fn) in enumerate(checks):
-        found = list(fn(facts))
-        good = good and not found
-        print(f"{'not ok' if found else 'ok'} {i + 1} - {title}")
-        for line in found:
-            print(f"# {line}")
-    sys.exit(0 if good else 1)
+CHECKS = {
+    "every cite names what there is": cites_that_parse,
+    "scenarios that the code names cite its sections": code_names_scenarios,
+    "every planted bug stands at the rule that it breaks": bugs_break_their_rule,
+    "every rule has code, a scenario and a bug": rules_are_whole,
+    f"{PAGE} is up to date": page_is_fresh,
+}
 
 
-main()
+@functools.cache
+def all_facts():
+    return Facts(PROGRAM)
+
+
+@pytest.mark.parametrize("title", CHECKS)
+def test_citations(planted_bugs, title):
+    check_none(CHECKS[title](all_facts()))

@@ -1,14 +1,10 @@
-"""What the headers and docs/from_c.md show in C compiles as it stands.
-
-    compiles.py COMPILER…
-"""
+"""What the headers and docs/from_c.md show in C compiles as it stands."""
 import os
 import re
 import subprocess
-import sys
-import tempfile
 
-ROOT = os.environ["ROOT"]
+import pytest
+from build_folder import ROOT, compiler
 
 # A header whose first comment shows its smallest use, and what that use takes for granted.
 HEADERS = {
@@ -61,31 +57,18 @@ def programs():
     yield "the table of docs/from_c.md", ["sim/sim.h"], TAKEN, "\n".join(calls_of_the_table())
 
 
-def main():
-    bad = 0
-    cases = list(programs())
-    print(f"1..{len(cases)}")
-    with tempfile.TemporaryDirectory() as folder:
-        path = os.path.join(folder, "example.c")
-        for i, (name, headers, taken, body) in enumerate(cases, 1):
-            includes = re.findall(r"^#include .*$", body, re.M)
-            body = re.sub(r"^#include .*$", "", body, flags=re.M)
-            lines = [f'#include "{h}"' for h in headers] + includes
-            lines += [body] if "int main(" in body else [
-                "#include <assert.h>", "#include <stdio.h>",
-                "void example(void);", "void example(void)", "{", taken, body, "}", ""]
-            with open(path, "w", encoding="utf-8") as f:
-                f.write("\n".join(lines))
-            done = subprocess.run([*sys.argv[1:], "-std=c17", "-fsyntax-only",
-                                   "-Werror=implicit-function-declaration",
-                                   "-Werror=incompatible-pointer-types", "-I", ROOT, path],
-                                  capture_output=True, text=True, check=False)
-            well = done.returncode == 0 and len(body.strip()) > 0
-            bad += not well
-            print(f"{'ok' if well else 'not ok'} {i} - {name}")
-            if not well:
-                print("\n".join("# " + line for line in (done.stderr + body).splitlines()))
-    return bad > 0
-
-
-sys.exit(main())
+@pytest.mark.parametrize(("headers", "taken", "body"),
+                         [pytest.param(*program, id=name) for name, *program in programs()])
+def test_it_compiles(t, headers, taken, body):
+    includes = re.findall(r"^#include .*$", body, re.M)
+    body = re.sub(r"^#include .*$", "", body, flags=re.M)
+    lines = [f'#include "{h}"' for h in headers] + includes
+    lines += [body] if "int main(" in body else [
+        "#include <assert.h>", "#include <stdio.h>",
+        "void example(void);", "void example(void)", "{", taken, body, "}", ""]
+    path = t.path(t.write("example.c", "\n".join(lines)))
+    done = subprocess.run([*compiler(), "-std=c17", "-fsyntax-only",
+                           "-Werror=implicit-function-declaration",
+                           "-Werror=incompatible-pointer-types", "-I", ROOT, path],
+                          capture_output=True, text=True, check=False)
+    assert done.returncode == 0 and body.strip(), done.stderr + body

@@ -1,7 +1,5 @@
 """Follows a page of the documentation: what it says to type works, and what it shows comes.
 
-    follow.py WAVETANK PAGE…
-
 Of the blocks that are indented or fenced,
 - one that begins with a command is pasted into a shell, whole, unless it takes long or installs something;
 - the next one, if it is none of these, is what the shell must print, in its order; "…" stands for
@@ -15,14 +13,27 @@ A page that needs a program that is not installed is skipped, with the reason.
 import os
 import re
 import subprocess
-import sys
-import tempfile
 
-ROOT = os.environ["ROOT"]
-PROGRAM = os.path.abspath(sys.argv[1])
+import pytest
+from harness import PROGRAM, ROOT, needs_bugs
+
+PAGES = [
+    "README.md",
+    "docs/tour.md",
+    "docs/raft.md",
+    "docs/bugs.md",
+    "docs/guide.md",
+    "docs/flaky_tests.md",
+    "docs/every_order.md",
+    "docs/many_machines.md",
+    "docs/debugger.md",
+    "docs/waiting.md",
+    "docs/reference/pictures.md",
+    "docs/reference/recordings.md",
+    "docs/reference/traces.md",
+]
 PASTED = re.compile(r"(build/wavetank|sphinx-build|python3|cat|for|head|sed) ")
 LEFT_OUT = re.compile(r"\./tools/|(apt-get|meson|ninja|export|cd|wavetank|jq) ")
-SKIPPED = 77  # for meson
 
 
 def blocks(text):
@@ -71,8 +82,7 @@ def needs(command):
                                    ("python3 ", "python3 -c 'import pandas'", "python3-pandas"),
                                    ("jq ", "jq --version", "jq")):
         if word in command and paste(attempt)[0]:
-            print(f"skipped: {package} is not installed")
-            sys.exit(SKIPPED)
+            pytest.skip(f"{package} is not installed")
 
 
 def words(text):
@@ -102,11 +112,13 @@ def save(path, text):
         file.write(text + "\n")
 
 
-def follow(page):
+@pytest.mark.parametrize("page", PAGES)
+def test_the_page_can_be_followed(t, monkeypatch, page):
+    if page in ("README.md", "docs/bugs.md", "docs/raft.md"):
+        needs_bugs(t)
     with open(os.path.join(ROOT, page), encoding="utf-8") as file:
         found = blocks(file.read())
-    folder = tempfile.TemporaryDirectory(prefix="follow-")  # as long as this runs
-    os.chdir(folder.name)
+    monkeypatch.chdir(t.folder)
     for there in ("scenarios", "docs", "tests"):
         os.symlink(os.path.join(ROOT, there), there)
     os.mkdir("build")
@@ -125,8 +137,3 @@ def follow(page):
             if not any(name.startswith(word) for word in typed):
                 type_in(f"build/wavetank run --no-trace {name}", "")
     assert scenarios or typed, f"{page} shows nothing to do"
-    print(f"{page} can be followed: {scenarios} scenarios")
-
-
-for one in sys.argv[2:]:
-    follow(one)

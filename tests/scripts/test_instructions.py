@@ -1,12 +1,12 @@
-"""test_instructions.py - the script that counts instructions finds what has grown, and gives no
+"""The script that counts instructions finds what has grown, and gives no
 verdict where there is none: with a valgrind that is played, so that it takes no time."""
 import os
 import shutil
 import subprocess
-import sys
-import tempfile
 
-ROOT = os.environ["ROOT"]
+import pytest
+from harness import ROOT
+
 PLAYED = {
     "meson": '#!/bin/sh\nmkdir -p "$2"\n',
     "ninja": "#!/bin/sh\n",
@@ -58,7 +58,12 @@ class Stage:
             assert line in " ".join(out.split()), f"no {line!r} in:\n{out}"
 
 
-def more_than_two_per_cent_fail(stage):
+@pytest.fixture
+def stage(t):
+    return Stage(t.folder)
+
+
+def test_more_than_two_per_cent_fail(stage):
     stage.expect(1000, ["--bless"], 0, "a command - 1000 new")
     stage.expect(1020, [], 0, "a heartbeat round 100 102 +2.0 %", "passed")
     stage.expect(1021, [], 1, "a command 1000 1021 +2.1 %", "failed")
@@ -66,32 +71,12 @@ def more_than_two_per_cent_fail(stage):
     stage.expect(1021, [], 0, "+0.0 %", "passed")
 
 
-def another_compiler_gets_no_verdict(stage):
+def test_another_compiler_gets_no_verdict(stage):
     stage.expect(1000, ["--bless"], 0)
     stage.write("bin/readelf", PLAYED["readelf"].replace("12.2.0\'", "13.1.0\'"))
     stage.expect(2000, [], 0, "+100.0 %", "no verdict", "GCC 12.2.0")
 
 
-def what_cannot_be_counted_is_said(stage):
+def test_what_cannot_be_counted_is_said(stage):
     stage.write("bin/valgrind", "#!/bin/sh\necho no ptrace here >&2\nexit 1\n")
     stage.expect(1000, [], 4, "no ptrace here", "valgrind cannot run the case flow-3")
-
-
-def main():
-    tests = (more_than_two_per_cent_fail, another_compiler_gets_no_verdict,
-             what_cannot_be_counted_is_said)
-    print(f"1..{len(tests)}")
-    failed = 0
-    for i, test in enumerate(tests, 1):
-        with tempfile.TemporaryDirectory() as folder:
-            try:
-                test(Stage(folder))
-                print(f"ok {i} - {test.__name__}")
-            except AssertionError as e:
-                failed += 1
-                print(f"not ok {i} - {test.__name__}")
-                print("# " + str(e).replace("\n", "\n# "))
-    sys.exit(failed > 0)
-
-
-main()

@@ -1,4 +1,4 @@
-"""bank.py - the bank of docs/examples: three servers in processes of their own are killed and
+"""The bank of docs/examples: three servers in processes of their own are killed and
 started again while a client moves money; what they have recorded is merged, judged and drawn.
 
 Nothing here depends on time: each kill waits for what the client has done."""
@@ -14,10 +14,11 @@ import struct
 import subprocess
 import time
 
-from harness import ROOT, check, main, test
+from build_folder import built
+from harness import ROOT, check
 from validate import Validator
 
-SERVER, CLIENT = os.environ["BANK_SERVER"], os.environ["BANK_CLIENT"]
+SERVER, CLIENT = "docs/bank-server", "docs/bank-client"
 NAMES = ("n1", "n2", "n3")
 
 
@@ -58,7 +59,7 @@ class Bank:
             self.kill(name)
 
     def start(self, name):
-        self.running[name] = subprocess.Popen([SERVER, name[1:], self.t.folder, *self.ports],
+        self.running[name] = subprocess.Popen([built(SERVER), name[1:], self.t.folder, *self.ports],
                                               preexec_fn=end_with_parent)
 
     def kill(self, name):
@@ -69,7 +70,7 @@ class Bank:
 
     def client(self, transfers):
         """Yields whenever a hundred more transfers are made; the client counts in the end."""
-        with subprocess.Popen([CLIENT, str(transfers), *self.ports], stdout=subprocess.PIPE,
+        with subprocess.Popen([built(CLIENT), str(transfers), *self.ports], stdout=subprocess.PIPE,
                               text=True, preexec_fn=end_with_parent) as client:
             try:
                 for line in client.stdout:
@@ -89,8 +90,7 @@ class Bank:
         return merged
 
 
-@test
-def killed_servers_lose_no_money_and_their_recording_shows_it(t):
+def test_killed_servers_lose_no_money_and_their_recording_shows_it(t):
     with Bank(t) as bank:
         down, killed = None, 0
         for _ in bank.client(1200):
@@ -190,14 +190,12 @@ def forgets(t, damage, *story):
     t.wavetank("check", "run.trace.jsonl").expect(1, err=[s.replace("WHO", name) for s in story])
 
 
-@test
-def a_server_that_does_not_sync_is_found_out(t):
+def test_a_server_that_does_not_sync_is_found_out(t):
     forgets(t, lose_ten_entries, "Committed stays is violated", "WHO told ",
             " that it holds the log up to ", "WHO restarted with a log that ends at ")
 
 
-@test
-def a_server_that_forgets_its_term_and_vote_is_found_out(t):
+def test_a_server_that_forgets_its_term_and_vote_is_found_out(t):
     forgets(t, os.remove, "monotonic term is violated", "WHO told others of term ",
             "WHO restarted in term 0")
 
@@ -231,7 +229,7 @@ def boot(t, journal):
     t.write("n1.journal", journal)
     os.mkfifo(t.path("n1.jsonl"))  # the recording, so that the test can wait for its first event
     with open(t.path("n1.jsonl"), "r+b", buffering=0) as recording, subprocess.Popen(
-            [SERVER, "1", t.folder, *free_ports(3)], stdout=subprocess.PIPE,
+            [built(SERVER), "1", t.folder, *free_ports(3)], stdout=subprocess.PIPE,
             stderr=subprocess.PIPE, text=True, preexec_fn=end_with_parent) as server:
         state = None
         while state is None and recording in select.select([recording, server.stdout], [], [])[0]:
@@ -251,8 +249,7 @@ def refuses(t, journal, position, case):
     check(f"n1.journal: the record at byte {position} is damaged" in error, f"{case}: {error}")
 
 
-@test
-def a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
+def test_a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
     start = 0
     for data, _, _ in RECORDS:
         for at in range(start, start + len(data)):
@@ -262,8 +259,7 @@ def a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
         start += len(data)
 
 
-@test
-def wider_damage_is_not_taken_for_a_torn_record(t):
+def test_wider_damage_is_not_taken_for_a_torn_record(t):
     first, second, third = (data for data, _, _ in RECORDS[:3])
     overlong = second[:16] + b"checksum" + struct.pack("=I", 5000) + second[28:]
     refuses(t, first + overlong + third, 32, "checksum and length")
@@ -274,8 +270,7 @@ def wider_damage_is_not_taken_for_a_torn_record(t):
     refuses(t, first + third, 32, "a missing record")
 
 
-@test
-def a_journal_of_any_length_loses_only_its_torn_last_record(t):
+def test_a_journal_of_any_length_loses_only_its_torn_last_record(t):
     whole, term, index = 0, 0, 0
     for data, next_term, next_index in [*RECORDS, (b"?", None, None)]:
         for length in range(whole, whole + len(data)):
@@ -287,12 +282,8 @@ def a_journal_of_any_length_loses_only_its_torn_last_record(t):
         whole, term, index = whole + len(data), next_term, next_index
 
 
-@test
-def zeros_after_a_power_loss_are_a_torn_record(t):
+def test_zeros_after_a_power_loss_are_a_torn_record(t):
     long = JOURNAL + record(b"A", 3, 2, payload=b"x" * 400)
     for journal in (JOURNAL + bytes(4096), long[:512] + bytes(len(long) - 512)):
         state, error, after = boot(t, journal)
         check(state and state["last"] == "2@2" and after == JOURNAL, f"{state} {error}")
-
-
-main()

@@ -1,13 +1,12 @@
-"""determinism.py - the script that compares builds finds the one that differs, says what it
+"""The script that compares builds finds the one that differs, says what it
 left out, and asks only for packages that are missing: with compilers, meson, ninja and dpkg
 that are played, so that it takes no time."""
 import os
 import shutil
 import subprocess
-import sys
-import tempfile
 
-ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
+from harness import ROOT
+
 COMPILERS = ("gcc", "clang", "i686-linux-gnu-gcc", "aarch64-linux-gnu-gcc", "s390x-linux-gnu-gcc")
 WORKING = """#!/bin/sh
 while [ "$1" != -o ]; do
@@ -75,53 +74,53 @@ def expect(code, out, wanted, *lines):
         assert line in out, f"no {line!r} in:\n{out}"
 
 
-def the_one_that_differs_is_named(folder):
-    code, out = Stage(folder, ("gcc", "clang")).run("--quick", DIFFERS="clang-O3")
+def test_the_one_that_differs_is_named(t):
+    code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", DIFFERS="clang-O3")
     expect(code, out, 1, "DIFFERS   clang-O3 ", "a.trace.jsonl differ",
            "3 builds give the same traces, 1 do not")
 
 
-def a_run_that_fails_is_named(folder):
-    code, out = Stage(folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
+def test_a_run_that_fails_is_named(t):
+    code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
     expect(code, out, 1, "FAILED    gcc-O3", "the catalogue does not pass",
            "3 builds give the same traces, 1 do not")
 
 
-def what_is_not_there_is_left_out(folder):
-    code, out = Stage(folder, ("gcc",)).run()
+def test_what_is_not_there_is_left_out(t):
+    code, out = Stage(t.folder, ("gcc",)).run()
     expect(code, out, 0, "left out, not installed: clang\n",
            "left out, not installed: WebAssembly (", "left out, not installed: i686 (",
            "left out, not installed: m32 (", "left out, not installed: arm64 (",
            "left out, not installed: s390x (", "4 builds give the same traces, 0 do not")
 
 
-def a_compiler_without_sanitizers_is_used_without(folder):
-    stage = Stage(folder, ("gcc",))
+def test_a_compiler_without_sanitizers_is_used_without(t):
+    stage = Stage(t.folder, ("gcc",))
     stage.play("clang", WORKING.replace("-m32)", "-fsanitize*)"))
     code, out = stage.run()
     expect(code, out, 0, "the same  clang-O3 ", "left out, not installed: clang's sanitizers")
 
 
-def equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(folder):
-    stage = Stage(folder, ("gcc", "clang"))
+def test_equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(t):
+    stage = Stage(t.folder, ("gcc", "clang"))
     code, out = stage.run("--quick")
     expect(code, out, 0, "first     gcc-O0", "the same  clang-O3",
            "the same  webassembly", "4 builds give the same traces, 0 do not")
     assert "left out" not in out and "apt-get" not in out, out
     expect(*stage.run("--quick"), 0, "4 builds give the same traces")
-    with open(os.path.join(folder, "meson.calls"), encoding="utf-8") as calls:
+    with open(os.path.join(t.folder, "meson.calls"), encoding="utf-8") as calls:
         calls = calls.read().splitlines()
     assert [c.split()[0] for c in calls] == ["setup"] * 4 + ["configure"] * 4, calls
     assert calls[0] == "setup build-determinism/gcc-O0 --buildtype=debug", calls
     script = "source tools/common.sh; mkdir x; touch x/build.ninja; configure x --cross-file f -Da=b"
-    subprocess.run(["bash", "-c", script], cwd=folder, check=True,
+    subprocess.run(["bash", "-c", script], cwd=t.folder, check=True,
                    env={**os.environ, "PATH": stage.bin + ":" + os.environ["PATH"]})
-    with open(os.path.join(folder, "meson.calls"), encoding="utf-8") as calls:
+    with open(os.path.join(t.folder, "meson.calls"), encoding="utf-8") as calls:
         assert calls.read().splitlines()[-1] == "configure x -Da=b"
 
 
-def what_can_be_had_is_installed(folder):
-    stage = Stage(folder, ("gcc", "clang"))
+def test_what_can_be_had_is_installed(t):
+    stage = Stage(t.folder, ("gcc", "clang"))
     stage.play("dpkg-query", "#!/bin/sh\n")  # nothing is installed
     stage.play("apt-get", """#!/bin/sh
 case "$*" in *s390x*) echo 'E: you have held broken packages'; exit 100 ;; esac
@@ -130,32 +129,7 @@ echo "$*" >>apt-get.calls
     code, out = stage.run("--install")
     expect(code, out, 0, "held broken packages", "could not install gcc-s390x-linux-gnu",
            "left out, not installed: s390x (")
-    with open(os.path.join(folder, "apt-get.calls"), encoding="utf-8") as calls:
+    with open(os.path.join(t.folder, "apt-get.calls"), encoding="utf-8") as calls:
         calls = calls.read()
     for package in ("clang", "qemu-user", "libjansson-dev:i386", "gcc-aarch64-linux-gnu"):
         assert package in calls, f"{package} was not installed:\n{calls}"
-
-
-TESTS = [the_one_that_differs_is_named, a_run_that_fails_is_named,
-         what_is_not_there_is_left_out, a_compiler_without_sanitizers_is_used_without,
-         equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there,
-         what_can_be_had_is_installed]
-
-
-def main():
-    print(f"1..{len(TESTS)}")
-    bad = 0
-    for n, test in enumerate(TESTS, 1):
-        title = test.__name__.replace("_", " ")
-        with tempfile.TemporaryDirectory() as folder:
-            try:
-                test(folder)
-                print(f"ok {n} - {title}")
-            except AssertionError as reason:
-                bad = 1
-                print(f"not ok {n} - {title}")
-                print("\n".join("# " + line for line in str(reason).splitlines()))
-    sys.exit(bad)
-
-
-main()

@@ -1,29 +1,18 @@
-"""schema.py - traces fit docs/reference/trace.schema.json, and what is broken does not.
+"""Traces fit docs/reference/trace.schema.json, and what is broken does not.
 
-    schema.py STORY [WAVETANK]
-
-STORY prints a trace with every kind of event.  With WAVETANK the scenarios of the
-catalogue are run too and each line of their traces is validated."""
+The story is a short trace with every kind of event."""
 import copy
 import glob
 import json
 import os
 import re
 import subprocess
-import sys
-import tempfile
 
+import pytest
+from build_folder import built
+from from_tables import REFERENCE, generated_files
+from harness import PROGRAM, ROOT, check, check_none
 from validate import Validator
-
-ROOT = os.environ.get("ROOT") or os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-results = []
-
-
-def test(name, problems):
-    results.append(not problems)
-    print(f"{'ok' if not problems else 'not ok'} {len(results)} - {name}")
-    for problem in problems[:10]:
-        print("# " + str(problem))
 
 
 def no_twins(pairs):
@@ -108,40 +97,62 @@ def catalogue(wavetank, folder):
     return sorted(glob.glob(os.path.join(folder, "**", "*.trace.jsonl"), recursive=True))
 
 
-def main():
-    with open(os.path.join(ROOT, "docs/reference/trace.schema.json"), encoding="utf-8") as f:
-        schema = json.load(f, object_pairs_hook=no_twins)
-    validator = Validator(schema)
-    done = subprocess.run([sys.argv[1]], capture_output=True, check=True)
-    text = done.stdout.decode("utf-8")
-    story = lines_of(text)
+def schema_file(name):
+    return json.loads((REFERENCE / name).read_text("utf-8"), object_pairs_hook=no_twins)
 
-    print(f"1..{6 if len(sys.argv) > 2 else 5}")
-    known = {name[len("event_"):] for name in schema["$defs"] if name.startswith("event_")}
+
+@pytest.fixture(scope="module")
+def validator():
+    return Validator(schema_file("trace.schema.json"))
+
+
+@pytest.fixture(scope="module")
+def story():
+    return subprocess.check_output([built("traces/print_story")]).decode("utf-8")
+
+
+def kinds_of_the_schema(schema):
+    return {name[len("event_"):] for name in schema["$defs"] if name.startswith("event_")}
+
+
+def test_the_schema_has_every_kind_of_event_and_no_other():
+    schema = schema_file("trace.schema.json")
     named = {choice["$ref"].split("event_")[-1] for choice in schema["oneOf"][2:]}
-    test("the schema has every kind of event, and no other",
-         sorted(known ^ set(kinds_of_the_tank())) + sorted(known ^ named))
-    test("the story has every kind of event",
-         sorted(known - {line.get("kind") for line in story}))
-    test("every line of the story fits", list(misfits(validator, text, "story", set())))
-    taken = [f"{line.get('kind', 'header or footer')} {what}" for line in story
-             for what, bad in broken(validator, copy.deepcopy(line))
-             if not validator.errors(bad)]
-    test("a broken line does not fit", taken)
-    with open(os.path.join(ROOT, "docs/reference/recording.schema.json"), encoding="utf-8") as f:
-        small = Validator(json.load(f, object_pairs_hook=no_twins))
+    assert kinds_of_the_schema(schema) == set(kinds_of_the_tank()) == named
+
+
+def test_the_story_has_every_kind_of_event(story):
+    known = kinds_of_the_schema(schema_file("trace.schema.json"))
+    check_none(known - {line.get("kind") for line in lines_of(story)})
+
+
+def test_every_line_of_the_story_fits(validator, story):
+    check_none(misfits(validator, story, "story", set()))
+
+
+def test_a_broken_line_does_not_fit(validator, story):
+    check_none(f"{line.get('kind', 'header or footer')} {what}" for line in lines_of(story)
+               for what, bad in broken(validator, copy.deepcopy(line))
+               if not validator.errors(bad))
+
+
+def test_the_recording_that_was_written_by_hand_fits():
+    small = Validator(schema_file("recording.schema.json"))
     with open(os.path.join(ROOT, "docs/examples/recording.trace.jsonl"), encoding="utf-8") as f:
-        test("the recording that was written by hand fits",
-             list(misfits(small, f.read(), "recording", set())))
-    if len(sys.argv) > 2:
-        with tempfile.TemporaryDirectory(prefix="schema-") as folder:
-            problems, traces, seen = [], catalogue(sys.argv[2], folder), set()
-            for path in traces:
-                with open(path, encoding="utf-8") as f:
-                    problems += misfits(validator, f.read(), os.path.relpath(path, folder), seen)
-        test(f"every line of the catalogue's traces fits, {len(traces)} of them",
-             problems + ([] if traces else ["there is no trace"]))
-    sys.exit(0 if all(results) else 1)
+        check_none(misfits(small, f.read(), "recording", set()))
 
 
-main()
+def test_every_line_of_the_catalogues_traces_fits(t, validator):
+    traces, seen = catalogue(PROGRAM, t.folder), set()
+    assert traces
+    for path in traces:
+        check_none(misfits(validator, t.read(path), os.path.relpath(path, t.folder), seen))
+
+
+def test_the_schemas_and_the_reference_follow_from_the_tables():
+    tables = json.loads(subprocess.check_output([built("traces/print_tables")]))
+    for name, content in generated_files(tables).items():
+        if os.environ.get("BLESS"):
+            (REFERENCE / name).write_text(content, "utf-8")
+        check((REFERENCE / name).read_text("utf-8") == content,
+              f"{name} is out of date: BLESS=1 pytest tests/schema")

@@ -1,7 +1,5 @@
 """What docs/extending.md says of adding a subcommand and an export works as it stands.
 
-    adds.py NINJA BUILD
-
 Each block of the page follows the name of its file: a whole new file, or lines that are added to
 one that there is.  What they change is compiled as the program was, and linked with the rest of it.
 """
@@ -9,11 +7,9 @@ import os
 import re
 import shlex
 import subprocess
-import sys
-import tempfile
 
-ROOT = os.environ["ROOT"]
-NINJA, BUILD = sys.argv[1:]
+from build_folder import BUILD, ROOT
+
 SCENARIO = 'scenario "x"\ncluster 3\nelect n1\nelect n2\n'
 
 
@@ -48,14 +44,13 @@ def steps():
 
 def run(*command, cwd):
     done = subprocess.run(command, cwd=cwd, capture_output=True, text=True, check=False)
-    if done.returncode:
-        sys.exit(f"{shlex.join(command)}\n{done.stdout}{done.stderr}")
+    assert done.returncode == 0, f"{shlex.join(command)}\n{done.stdout}{done.stderr}"
     return done.stdout
 
 
 def commands():
     """How the program's files are compiled, by their place in the tree, and how it is linked."""
-    lines = run(NINJA, "-t", "commands", "wavetank", cwd=BUILD).splitlines()
+    lines = run("ninja", "-t", "commands", "wavetank", cwd=BUILD).splitlines()
     compiled = {}
     for words in map(shlex.split, lines):
         if "-c" in words:
@@ -88,25 +83,22 @@ def build(folder, files):
     run(*link, cwd=BUILD)
 
 
-def main():
-    with tempfile.TemporaryDirectory() as folder:
-        files = dict(steps())
-        for path, text in files.items():
-            write(folder, path, text)
-            room, name = path.split("/", 1)
-            assert (os.path.exists(os.path.join(ROOT, path)) or
-                    f"'{name}'" in files[room + "/meson.build"]), f"nobody builds {path}"
-        build(folder, files)
-        write(folder, "scenarios/a.scenario", SCENARIO)
-        program = os.path.join(folder, "wavetank")
-        for _ in range(2):
-            run(program, "run", "--leaders", "scenarios", cwd=folder)
-        with open(os.path.join(folder, "out/leaders/a.txt"), encoding="utf-8") as f:
-            leaders = [line.split()[1] for line in f]
-        assert leaders == ["leader", "n1", "n2"], leaders
-        count = run(program, "count", "--kind", "section", "out/json/a.trace.jsonl", cwd=folder)
-        assert count == "1\n", count
-        assert "count the events" in run(program, "help", cwd=folder)
-
-
-main()
+def test_a_subcommand_and_an_export_are_added_as_the_page_says(t):
+    folder = t.folder
+    files = dict(steps())
+    for path, text in files.items():
+        write(folder, path, text)
+        room, name = path.split("/", 1)
+        assert (os.path.exists(os.path.join(ROOT, path)) or
+                f"'{name}'" in files[room + "/meson.build"]), f"nobody builds {path}"
+    build(folder, files)
+    write(folder, "scenarios/a.scenario", SCENARIO)
+    program = os.path.join(folder, "wavetank")
+    for _ in range(2):
+        run(program, "run", "--leaders", "scenarios", cwd=folder)
+    with open(os.path.join(folder, "out/leaders/a.txt"), encoding="utf-8") as f:
+        leaders = [line.split()[1] for line in f]
+    assert leaders == ["leader", "n1", "n2"], leaders
+    count = run(program, "count", "--kind", "section", "out/json/a.trace.jsonl", cwd=folder)
+    assert count == "1\n", count
+    assert "count the events" in run(program, "help", cwd=folder)

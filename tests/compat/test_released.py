@@ -1,0 +1,85 @@
+"""Checks that files and commands written for a released state still work.
+
+frozen/RELEASE/commands.txt holds one test per paragraph: a title, then shell commands that
+must each exit with 0.  They run in a copy of that folder.  The release itself wrote the traces,
+findings, shard records, JSON, .out files and engine folders; only absolute paths were replaced.
+Never edit a frozen file to make a test pass.
+
+A line `needs TOOL…` skips the test if a tool is missing.  A line `slow` marks it as slow.
+FUNCTIONS defines two more commands.
+
+To validate a new frozen file, set ROOT to a checkout of the release and WAVETANK to its program.
+"""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from build_folder import BUILD, ROOT, compiler, option
+from harness import check
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
+
+HERE = Path(__file__).resolve().parent
+FUNCTIONS = """
+exits() { local wanted=$1; shift; "$@"; test $? = "$wanted"; }
+json_contains() { "$PYTHON" "$JSON_CONTAINS" "$@"; }
+"""
+
+
+def require(tools):
+    for tool in tools:
+        if not shutil.which(tool):
+            pytest.skip(f"{tool} is not installed")
+
+
+def variables():
+    """A program that links this build's libraries needs the same instrumentation."""
+    words = [*compiler(), *option("c_link_args"), *["--coverage"] * option("b_coverage")]
+    sanitizers = option("b_sanitize")  # a list since Meson 1.8
+    if sanitizers not in ("none", ["none"], []):
+        names = sanitizers if isinstance(sanitizers, str) else ",".join(sanitizers)
+        words.append("-fsanitize=" + names)
+    return {
+        "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
+        "ROOT": ROOT,
+        "CC": f"{' '.join(words)} -std=c17 -Wall -Wextra -Werror -no-pie -I../root",
+        "PLUGIN_CC": f"{' '.join(words)} -std=c17 -shared -fPIC",
+        "PYTHON": sys.executable,
+        "JSON_CONTAINS": str(HERE / "json_contains.py"),
+        "CARGO_PROFILE_RELEASE_OPT_LEVEL": "0",
+    }
+
+
+def paragraphs():
+    for release in sorted((HERE / "frozen").iterdir()):
+        for paragraph in (release / "commands.txt").read_text(encoding="utf-8").split("\n\n"):
+            title, *lines = paragraph.splitlines()
+            name = f"{release.name}: {title.removeprefix('# ')}"
+            marks = [pytest.mark.slow] if "slow" in lines else []
+            commands = [line for line in lines if line != "slow"]
+            yield pytest.param(release, commands, id=name, marks=marks)
+
+
+@pytest.mark.parametrize(("release", "commands"), list(paragraphs()))
+def test_still_works(t, release, commands):
+    os.symlink(ROOT, t.path("root"))
+    os.symlink(BUILD, t.path("build"))
+    folder = shutil.copytree(release, t.path("work"))
+    for command in commands:
+        if command.startswith("needs "):
+            require(command.split()[1:])
+            continue
+        done = subprocess.run(
+            ["bash", "-o", "pipefail", "-c", FUNCTIONS + command],
+            cwd=folder,
+            env=t.environment(**variables()),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        check(done.returncode == 0, f"$ {command}\n{done.stdout}{done.stderr}")

@@ -1,0 +1,55 @@
+"""What all Python tests share: the fixture `t`, the folder of a failed test, and rules for skips."""
+
+import os
+import shutil
+import tempfile
+
+import pytest
+from build_folder import PROGRAM, has_planted_bugs
+from harness import Case
+
+# Set by a long check that has provided all that its tests need.
+NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
+FOLDER = pytest.StashKey[str]()
+FAILED = pytest.StashKey[bool]()
+
+# The engines in Python that the tests start must leave no __pycache__ in the templates.
+os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+
+
+def pytest_report_header():
+    return f"program: {PROGRAM}"
+
+
+def pytest_sessionstart():
+    if not os.path.exists(PROGRAM):
+        raise pytest.UsageError(f"{PROGRAM} is not built; see docs/developers.md")
+
+
+@pytest.fixture
+def t(request):
+    """A test's own folder, in which it runs the program.  It is kept if the test fails.
+
+    pytest's `tmp_path` would not do: other users cannot enter it, and pytest removes it after three
+    later sessions, which some of these tests start themselves."""
+    folder = request.node.stash[FOLDER] = tempfile.mkdtemp(prefix="wavetank-")
+    yield Case(folder)
+    if not request.node.stash.get(FAILED, False):
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+@pytest.fixture
+def planted_bugs():
+    if not has_planted_bugs():
+        pytest.skip("built without bugs that could be planted")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    if report.skipped and NO_SKIPS:
+        report.outcome, report.longrepr = "failed", f"it must run here, but: {report.longrepr[2]}"
+    if report.failed and FOLDER in item.stash:
+        item.stash[FAILED] = True
+        report.sections.append(("The folder of this test is kept", item.stash[FOLDER]))
+        item.user_properties.append(("folder", item.stash[FOLDER]))  # for the JUnit file
