@@ -67,9 +67,15 @@ endif
 # Each folder is one static library that links only to those below it, so that an include
 # that points up fails to link.
 tap = ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent', 'CK_DEFAULT_TIMEOUT=0']
-# A test that hangs is ended by meson alone, after 30 seconds times this: no machine is so busy.
+# `meson test` runs every case; `--setup fast` and `--setup slow` choose by the mark "slow", which is
+# a tag in Check and a marker in pytest.  A unit test that hangs is ended by meson alone, after
+# 30 seconds times the multiplier: no machine is so busy.
 if is_top
-  add_test_setup('patient', timeout_multiplier: 20, is_default: true)
+  add_test_setup('all', timeout_multiplier: 20, is_default: true)
+  add_test_setup('fast', timeout_multiplier: 20,
+    env: ['CK_EXCLUDE_TAGS=slow', 'PYTEST_ADDOPTS=-m "not slow"'])
+  add_test_setup('slow', timeout_multiplier: 20,
+    env: ['CK_INCLUDE_TAGS=slow', 'PYTEST_ADDOPTS=-m slow'])
 endif
 subdir('raft')
 subdir('sim')

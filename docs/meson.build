@@ -25,7 +25,7 @@ endif
 if meson.can_run_host_binaries()
   foreach option, place : {'man': [get_option('mandir') / 'man1', 'wavetank.1'],
       'completion': [get_option('datadir') / 'bash-completion/completions', 'wavetank']}
-    docs_programs += custom_target(option, command: [wavetank, 'help', '--' + option], capture: true,
+    custom_target(option, command: [wavetank, 'help', '--' + option], capture: true,
       output: place[1], install: true, install_dir: place[0])
   endforeach
 endif

@@ -35,7 +35,14 @@ def option(name):
 
 
 def compiler():
-    return introspection("compilers")["host"]["c"]["exelist"]
+    program = next(row for row in introspection("targets") if row["id"] == "wavetank@exe")
+    return program["target_sources"][0]["compiler"]
+
+
+def sanitizers():
+    """Such as "address,undefined", or empty.  Since Meson 1.8, the option is a list."""
+    value = option("b_sanitize") if (BUILD / "meson-info").exists() else ""
+    return (value if isinstance(value, str) else ",".join(value)).replace("none", "")
 
 
 def has_planted_bugs():

@@ -166,12 +166,6 @@ def bugs_that_can_be(t):
     return re.findall(r"^  (\w+) ", page.split("Bugs that can be planted")[1], re.M)
 
 
-def is_sanitized():
-    """Newer versions of meson set ASAN_OPTIONS for every test, so the program itself must tell."""
-    with open(PROGRAM, "rb") as program:
-        return b"__asan_init" in program.read()
-
-
 def needs_bugs(t):
     if not bugs_that_can_be(t):
         pytest.skip("built without bugs that could be planted")

@@ -13,7 +13,8 @@ import unicodedata
 import xml.etree.ElementTree
 
 import pytest
-from harness import PROGRAM, check, is_sanitized, version
+from build_folder import sanitizers
+from harness import PROGRAM, check, version
 from screen import Screen
 
 PASSING = 'scenario "x"\ncluster 3\ntimeout n1\nsettle\nexpect n1 leader\n'
@@ -210,7 +211,7 @@ def test_a_merge_that_fails_leaves_what_was_there(t):
     device = t.path("full")
     try:
         os.mknod(device, 0o666 | stat.S_IFCHR, os.makedev(1, 7))
-    except PermissionError as reason:
+    except PermissionError:
         pytest.skip("making a device needs more rights")
     t.wavetank("merge", "--out", "full", "n1.jsonl").expect(2)
     t.write("a.scenario", PASSING)
@@ -347,7 +348,7 @@ def test_a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
 
 
 def test_no_memory_is_told(t):
-    if is_sanitized():
+    if sanitizers():
         pytest.skip("the address sanitizer wants all the memory there is")
     # only who reports or makes tables holds a run in memory
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nadvance 100min\nexpect n1 term 99\n')

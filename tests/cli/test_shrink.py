@@ -3,7 +3,8 @@
 import json
 
 import pytest
-from harness import check, is_sanitized, needs_bugs
+from build_folder import sanitizers
+from harness import check, needs_bugs
 from stories import commands
 
 SHORT = "found/long-shrunk.scenario"
@@ -65,7 +66,7 @@ def test_a_failed_expectation_keeps_its_actual_value(t):
 
 
 def test_it_says_when_it_has_reached_its_limit(t):
-    if is_sanitized():
+    if sanitizers():
         pytest.skip("it takes a minute with sanitizers")
     work = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(1000))
     t.write("long.scenario", f"cluster 3\nelect n1\n{work}expect n1 commit 1\n")

@@ -7,9 +7,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import ROOT, Result, Skipped, check, main, test
+import pytest
+from harness import PROGRAM, ROOT, Result, check
 
 GOOD = "test('good', find_program('true'), suite: 'some')\n"
+SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", Path(ROOT, "meson.build").read_text(), re.S))
 CI_TOOLS = ("lint", "determinism", "instructions", "docs")
 
 
@@ -29,8 +31,8 @@ def stub(t, path, text=""):
 def checkout(t, tests, languages=""):
     """The real scripts, which install nothing here."""
     if not shutil.which("meson"):
-        raise Skipped("meson is not in PATH")
-    t.write("meson.build", f"project('example'{languages})\n{tests}")
+        pytest.skip("meson is not in PATH")
+    t.write("meson.build", f"project('example'{languages})\n{SETUPS}{tests}")
     shutil.copytree(Path(ROOT, "tools/testing"), t.path("tools/testing"), dirs_exist_ok=True)
     for path in ("tools/test", ".ci/run", "tests/long/every-case", "tests/systems/long_check.sh"):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
@@ -61,8 +63,7 @@ def stages(result):
     return [re.fullmatch(r" *\d+ s  (.*)", line)[1] for line in section(result, "Times")]
 
 
-@test
-def cases_are_counted_and_each_skip_is_named(t):
+def test_cases_are_counted_and_each_skip_is_named(t):
     r = run_tests(t, GOOD + "".join([
         tap("mixed", "1..3", "ok 1 - runs", "ok 2 - needs Go # SKIP no Go", r"ok 3 - a \# SKIP"),
         tap("only skips", "1..2", "ok 1 - one # SKIP no Java", "ok 2 - two # skip"),
@@ -77,8 +78,7 @@ def cases_are_counted_and_each_skip_is_named(t):
     r.expect(0, not_out="== Failures")
 
 
-@test
-def failed_cases_are_repeated_before_the_counts(t):
+def test_failed_cases_are_repeated_before_the_counts(t):
     r = run_tests(t, GOOD + "".join([
         tap("cases", "1..3", "ok 1 - first", "not ok 2 - second", "# too wide", "not ok 3 - third",
             code=1),
@@ -91,8 +91,7 @@ def failed_cases_are_repeated_before_the_counts(t):
         check(text in failures, r.story())
 
 
-@test
-def a_failure_outside_the_cases_counts(t):
+def test_a_failure_outside_the_cases_counts(t):
     r = run_tests(t, "".join([
         tap("leaks at the exit", "1..1", "ok 1 - fine", code=99),
         tap("ends early", "1..3", "not ok 1 - bad", code=1),
@@ -102,15 +101,13 @@ def a_failure_outside_the_cases_counts(t):
     r.expect(1, out="Meson's result: TIMEOUT")
 
 
-@test
-def a_failed_build_is_named(t):
+def test_a_failed_build_is_named(t):
     r = run_tests(t, GOOD + "error('broken')\n")
     expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
     check(section(r, "Failures")[0] == "Building without sanitizers (build-test)", r.story())
 
 
-@test
-def a_project_without_tests_fails(t):
+def test_a_project_without_tests_fails(t):
     expect_end(run_tests(t, ""), 1, "0 passed, 1 failed, 0 skipped")
 
 
@@ -124,8 +121,7 @@ def ci_checkout(t, **scripts):
         stub(t, f"tools/{name}", scripts.get(name, ""))
 
 
-@test
-def ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
+def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ci_checkout(t, instructions="exit 4", docs="exit 1", storm="exit 1")
     r = run(t, ".ci/run")
     expect_end(r, 1, "2 passed, 2 failed, 1 skipped")
@@ -138,22 +134,19 @@ def ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ], r.story())
 
 
-@test
-def too_many_instructions_alone_fail_ci(t):
+def test_too_many_instructions_alone_fail_ci(t):
     ci_checkout(t, instructions="exit 1")
     expect_end(run(t, ".ci/run"), 1, "2 passed, 1 failed, 0 skipped")
 
 
-@test
-def ci_ends_with_the_summary_after_an_early_failure(t):
+def test_ci_ends_with_the_summary_after_an_early_failure(t):
     ci_checkout(t, determinism="exit 3")
     r = run(t, ".ci/run")
     expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
     check(stages(r) == ["Linters", "Comparing builds (failed)", "in total"], r.story())
 
 
-@test
-def a_cancelled_ci_names_the_stage(t):
+def test_a_cancelled_ci_names_the_stage(t):
     ci_checkout(t, lint="echo started; exec sleep 600")
     with subprocess.Popen([t.path(".ci/run")], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
                           text=True, start_new_session=True) as ci:
@@ -165,17 +158,19 @@ def a_cancelled_ci_names_the_stage(t):
 
 
 def every_case(t, tests):
-    """The test 'wavetank plant' runs only in the second build."""
-    checkout(t, tests + """test('wavetank plant', find_program('sh'), args: ['-c',
-        'exit ' + ('-DRAFT_PLANTED_BUGS=0' in get_option('c_args') ? '0' : '77')])""", ", 'c'")
+    """The case test_plant runs only in the second build."""
+    plant = """import os, pytest
+def test_plant():
+    if "no-bugs" not in os.environ["BUILD"]: pytest.skip("built with bugs")
+"""
+    checkout(t, tests + python_tests(t, plant, "test_plant.py"), ", 'c'")
     for tool in ("go", "cargo", "javac", "mvn", "vim", "npm"):
         stub(t, f"bin/{tool}")
     stub(t, "tools/engines", 'mkdir -p build/engines && cd build/engines && touch "$@"')
     return run(t, "tests/long/every-case")
 
 
-@test
-def the_long_check_builds_each_engine_that_a_test_asks_for(t):
+def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
     wanted = {name for path in Path(ROOT, "tests/cli").glob("test_*.py")
               for name in re.findall(r'built_engine\("(\w+)"', path.read_text(encoding="utf-8"))}
     check(len(wanted) >= 3, wanted)
@@ -184,50 +179,114 @@ def the_long_check_builds_each_engine_that_a_test_asks_for(t):
     every_case(t, "".join(tests)).expect(0, out=f"{len(wanted) + 1} cases ran, 0 never ran")
 
 
-@test
-def the_long_check_fails_for_any_case_that_never_runs(t):
+def test_the_long_check_fails_for_any_case_that_never_runs(t):
     every_case(t, tap("new test", "1..2", "ok 1 - one", "ok 2 - two # SKIP no Zig")).expect(
         1, out=["never ran: new test: two: no Zig", "1 never ran"])
 
 
-@test
-def the_long_check_fails_for_a_failed_case(t):
+def test_the_long_check_fails_for_a_failed_case(t):
     every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
 
 
-SKIPPING = ("from harness import Skipped, main, test\n"
-            "@test\ndef lazy(t):\n    raise Skipped('no Go')\nmain()\n")
+CASES = """
+import pytest
+def test_fast(t): t.write("note.txt", "fast")
+@pytest.mark.slow
+def test_slow(): pass
+def test_lazy(): pytest.skip("no Go")
+"""
+UNIT_TEST = """
+#include "tests/suite.h"
+START_TEST(passes) { ck_assert(true); } END_TEST
+int main(void)
+{
+    Suite *suite = suite_create("unit");
+    TCase *fast = tcase_create("fast");
+    tcase_add_test(fast, passes);
+    suite_add_tcase(suite, fast);
+    tcase_add_test(suite_slow_cases(suite), passes);
+    return suite_main(suite);
+}
+"""
 
 
-@test
-def a_long_check_can_forbid_skips_in_one_file(t):
-    t.write("skips.py", SKIPPING)
-    for value, code, line in (("", 0, "\nok 1 - lazy # SKIP no Go"), ("1", 1, "\nnot ok 1 - lazy")):
-        done = subprocess.run(
-            [sys.executable, "-B", t.path("skips.py")], capture_output=True, text=True, check=False,
-            env=t.environment(PYTHONPATH=f"{ROOT}/tests/cli", WAVETANK_NO_SKIPS=value))
-        check(done.returncode == code and line in done.stdout and "no Go" in done.stdout, done)
+def python_tests(t, cases, name="test_example.py"):
+    """Writes one test file with our configuration, and returns the Meson test that runs it."""
+    for path in (".pytest.ini", "tests/conftest.py", "tests/cli/harness.py",
+                 "tests/cli/build_folder.py"):
+        t.write(path, Path(ROOT, path).read_bytes())
+    t.write(f"tests/cli/{name}", cases)
+    return f"""test('pytest', find_program('{sys.executable}'), workdir: meson.project_source_root(),
+        env: {{'WAVETANK': '{PROGRAM}', 'TMPDIR': '{t.folder}',
+        'PYTEST_DISABLE_PLUGIN_AUTOLOAD': '1', 'BUILD': meson.project_build_root()}},
+        args: ['-m', 'pytest', '--junitxml',
+        meson.project_build_root() / 'meson-logs/pytest.junit.xml'])\n"""
 
 
-@test
-def tests_that_nothing_starts_are_named(t):
-    t.write("build/meson-info/intro-targets.json", "[]")
-    t.write("build/meson-info/intro-tests.json", f'["{t.path("tests/cli/test_late.py")}"]')
-    t.write("tests/long/slow", "python3 tests/cli/long_used.py\n")
-    t.write("tests/cli/long_used.py", SKIPPING)
-    unstarted = {
-        "tests/cli/long_unused.py": SKIPPING.replace("main()", "if __name__:\n    main()"),
-        "tests/cli/test_without_main.py": SKIPPING.replace("main()", ""),
-        "tests/cli/test_late.py": SKIPPING + "@test\ndef after_main(t): pass\n",
-        "a/b/c/test/deep.c": "int main(void) {}\n",
-    }
-    for name, text in unstarted.items():
-        t.write(name, text)
-    done = subprocess.run([sys.executable, f"{ROOT}/tests/found/found.py", "--in", t.path("build")],
-                          env=t.environment(ROOT=t.folder), capture_output=True, text=True,
-                          check=False)
-    named = re.findall(r"^#   (\S+)", done.stdout, re.M)
-    check(done.returncode == 1 and sorted(named) == sorted(unstarted), done)
+@pytest.mark.parametrize(("options", "counts", "left_out"), [
+    ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
+    (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
+    (["--mermaid"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
+    (["--all"], "6 passed, 0 failed, 2 skipped", None),
+], ids=["default", "quick", "mermaid", "all"])
+def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, counts, left_out):
+    if subprocess.run(["pkg-config", "--exists", "check"], check=False).returncode:
+        pytest.skip("Check is not installed")
+    t.write("unit.c", UNIT_TEST)
+    t.write("tests/suite.h", Path(ROOT, "tests/suite.h").read_bytes())
+    stub(t, "bin/npm", "exit 1")
+    checkout(t, python_tests(t, CASES) + """test('unit', executable('unit', 'unit.c',
+        dependencies: dependency('check')), protocol: 'tap',
+        env: ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent'])""", ", 'c'")
+    r = run(t, "tools/test", *options)
+    expect_end(r, 0, counts)
+    assert section(r, "Left out") == [f"{left_out}. To run them: ./tools/test --all"] * bool(left_out)
+    assert section(r, "Skipped")[0].startswith("tests/cli/test_example.py::test_lazy: no Go [")
 
 
-main(at_once=2)
+def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
+    failing = 'def test_wide(t):\n    t.write("note.txt", "wide")\n    assert False, "too wide"\n'
+    r = run_tests(t, python_tests(t, CASES + failing))
+    expect_end(r, 1, "2 passed, 1 failed, 1 skipped")
+    (kept,) = Path(t.folder).glob("wavetank-*")
+    assert (kept / "note.txt").read_text() == "wide"
+    failures = section(r, "Failures")
+    assert failures[0] == "build-test: tests/cli/test_example.py::test_wide"
+    assert "too wide" in failures[1] and failures[-1] == f"    its folder is kept: {kept}"
+
+
+@pytest.mark.parametrize(("cases", "named"), [
+    ("import nothing_of_this_name\n", "build-test: tests/cli/test_example.py"),
+    ("import os\ndef test_exits(): os._exit(3)\n", "build-test: pytest"),
+    ("", "build-test: pytest"),
+], ids=["cannot be imported", "ends pytest", "has no case"])
+def test_a_broken_python_file_counts_as_a_failure(t, cases, named):
+    r = run_tests(t, GOOD + python_tests(t, cases))
+    expect_end(r, 1, "1 passed, 1 failed, 0 skipped")
+    assert section(r, "Failures")[0] == named
+
+
+def run_pytest(t, *args, **variables):
+    env = t.environment(PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", ROOT=None, TMPDIR=t.folder, **variables)
+    done = subprocess.run([sys.executable, "-m", "pytest", "-rs", *args], cwd=t.folder, env=env,
+                          capture_output=True, text=True, check=False)
+    return Result(args, done.returncode, done.stdout, done.stderr, 0)
+
+
+def test_a_long_check_can_forbid_skips_in_one_file(t):
+    python_tests(t, CASES)
+    run_pytest(t).expect(0, out=["no Go", "1 skipped"])
+    run_pytest(t, WAVETANK_NO_SKIPS="1").expect(1, out=["it must run here", "no Go", "1 failed"])
+
+
+def test_one_case_runs_against_the_newest_build_and_names_its_folder(t):
+    python_tests(t, 'def test_which(t): t.wavetank().expect(0, out="this is build-work")\n')
+    case = "tests/cli/test_example.py::test_which"
+    run_pytest(t, case, WAVETANK=None).expect(4, err="build/wavetank is not built")
+    for age, folder in enumerate(["build-work", "build", "build-test"]):
+        stub(t, f"{folder}/wavetank", f"echo this is {folder}")
+        os.utime(t.path(f"{folder}/wavetank"), (0, 1000 - age))
+    run_pytest(t, case, WAVETANK=None).expect(0, out=["build-work/wavetank", "1 passed"])
+    failed = run_pytest(t, case, WAVETANK="build/wavetank").expect(1, out="this is build\n")
+    (kept,) = Path(t.folder).glob("wavetank-*")
+    assert str(kept) in failed.out

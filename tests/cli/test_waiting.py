@@ -4,7 +4,6 @@ tests/golden/waiting.txt holds the cases: a scenario on one line, then its expla
 """
 
 import json
-import os
 import re
 import shlex
 import sys

@@ -18,7 +18,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from build_folder import BUILD, ROOT, compiler, option
+from build_folder import BUILD, ROOT, compiler, option, sanitizers
 from harness import check
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
@@ -39,10 +39,8 @@ def require(tools):
 def variables():
     """A program that links this build's libraries needs the same instrumentation."""
     words = [*compiler(), *option("c_link_args"), *["--coverage"] * option("b_coverage")]
-    sanitizers = option("b_sanitize")  # a list since Meson 1.8
-    if sanitizers not in ("none", ["none"], []):
-        names = sanitizers if isinstance(sanitizers, str) else ",".join(sanitizers)
-        words.append("-fsanitize=" + names)
+    if sanitizers():
+        words.append("-fsanitize=" + sanitizers())
     return {
         "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
         "ROOT": ROOT,

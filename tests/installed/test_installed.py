@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from build_folder import BUILD, PROGRAM, ROOT, built
+from build_folder import BUILD, PROGRAM, ROOT, built, introspection
 from harness import check_none
 
 CONSUMER = os.path.join(ROOT, "tests/installed/consumer.c")
@@ -53,8 +53,9 @@ def contents(folder):
 
 @pytest.fixture(scope="module")
 def prefix():
-    for target in ("tools/install/libwavetank.a", "docs/wavetank.1", "docs/wavetank"):
-        built(target)
+    for target in introspection("targets"):
+        if target["installed"] and target["id"] != "wavetank@exe":
+            built(os.path.relpath(target["filename"][0], BUILD.resolve()))
     with tempfile.TemporaryDirectory(prefix="installed with a space-") as folder:
         out = succeeds("meson", "install", "-C", BUILD, "--no-rebuild", "--destdir", folder)
         programs = list(Path(folder).rglob("bin/wavetank"))

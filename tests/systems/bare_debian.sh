@@ -36,9 +36,9 @@ run_demo() {
     inside 'su tester -c "first_steps /srv/wavetank/build/wavetank"'
 }
 
-# The README's second command.  The sanitizers double its time, and .ci/run covers them.
+# The README's second command.
 run_tests() {
-    local option=--quick
-    [ -z "${WAVETANK_LONG_SANITIZERS-}" ] || option=
+    local option=
+    [ -z "${WAVETANK_LONG_SANITIZERS-}" ] || option=--all
     inside "cd /srv/wavetank && ./tools/test $option"
 }

@@ -1,10 +1,15 @@
-"""Reads the test cases of a build folder from the log of `meson test`."""
+"""Reads the test cases of a build folder after `meson test`.
+
+Meson's log has one result for each program. The cases of a unit test are in the TAP that Check
+prints, and those of the test "pytest" are in its JUnit file.
+"""
 
 import json
 import re
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
+from xml.etree import ElementTree
 
 Verdict = Literal["passed", "failed", "skipped"]
 
@@ -17,14 +22,15 @@ SKIP = re.compile(r"(.*?) *(?<!\\)# *SKIP\S* *(.*)", re.I)
 
 @dataclass(frozen=True)
 class Case:
-    test: str  # the name of the Meson test, which is usually one file
+    test: str  # the name of the Meson test, or the file of a Python test
     name: str  # empty if the case stands for the whole test
     verdict: Verdict
     detail: tuple[str, ...] = ()  # why it failed or was skipped
 
     @property
     def title(self) -> str:
-        return f"{self.test}: {self.name}" if self.name else self.test
+        separator = "::" if self.test.endswith(".py") else ": "  # pytest takes this as an argument
+        return f"{self.test}{separator}{self.name}" if self.name else self.test
 
 
 def tap_case(test: str, status: str, number: str, text: str, comments: str) -> Case:
@@ -52,13 +58,41 @@ def cases_of_test(test: str, result: str, stdout: str, stderr: str) -> list[Case
     return cases
 
 
+def junit_case(element: ElementTree.Element) -> Case:
+    """A file that pytest cannot import has its module in the place of the case's name."""
+    module, name = element.get("classname", ""), element.get("name", "")
+    if not module:
+        module, name = name, ""
+    file = module.replace(".", "/") + ".py"
+    for problem in element.findall("failure") + element.findall("error"):
+        text = problem.get("message", "") if name else problem.text or ""
+        folders = {kept.get("value") for kept in element.findall("*/property[@name='folder']")}
+        kept = [f"its folder is kept: {folder}" for folder in folders]
+        return Case(file, name, "failed", (*text.splitlines()[:DETAIL_LINES_MAX], *kept))
+    for skip in element.findall("skipped"):
+        return Case(file, name, "skipped", (skip.get("message", ""),))
+    return Case(file, name, "passed")
+
+
+def cases_of_pytest(junit: Path, result: str, stdout: str, stderr: str) -> list[Case]:
+    elements = ElementTree.parse(junit).iter("testcase") if junit.exists() else iter([])
+    cases = [junit_case(element) for element in elements]
+    if result != "OK" and not any(case.verdict == "failed" for case in cases):
+        cases += cases_of_test("pytest", result, "", stdout + stderr)
+    return cases
+
+
 def read_cases(folder: Path) -> list[Case]:
-    """Returns no case if the tests did not start."""
-    log = folder / "meson-logs/testlog.json"
+    """Returns the cases of the last run, or none if the tests did not start."""
+    logs = sorted(folder.glob("meson-logs/testlog*.json"), key=lambda log: log.stat().st_mtime)
     cases: list[Case] = []
-    for line in log.read_bytes().splitlines() if log.exists() else []:
+    for line in logs[-1].read_bytes().splitlines() if logs else []:
         test = json.loads(line)
         # Meson puts the project and the suite before the name; how depends on its version.
         name = re.sub(r"^\S+ / |^\S+ - [^\s:]+:|^[^\s:]+:(?=\S)", "", test["name"])
-        cases += cases_of_test(name, test["result"], test.get("stdout", ""), test.get("stderr", ""))
+        outcome = test["result"], test.get("stdout", ""), test.get("stderr", "")
+        if name == "pytest":
+            cases += cases_of_pytest(folder / "meson-logs/pytest.junit.xml", *outcome)
+        else:
+            cases += cases_of_test(name, *outcome)
     return cases

@@ -4,6 +4,7 @@
 STAGES=${WAVETANK_STAGES:-$(mktemp)}
 unset WAVETANK_STAGES # the tests of these scripts must not add to this file
 stage_title='' stage_folder='' stage_start=0
+LEFT_OUT='' # a sentence for the summary
 
 end_stage() { # EXIT_CODE
     local seconds=$((SECONDS - stage_start))
@@ -25,12 +26,12 @@ stage() {
     [ $code -eq 0 ] || [ $code -eq 77 ]
 }
 
-# test_stage TITLE FOLDER [TEST…] : runs tests of a build folder.  The summary counts their cases.
+# test_stage TITLE FOLDER [OPTION…] : runs tests of a build folder.  The summary counts their cases.
 test_stage() {
     local title=$1
     stage_folder=$2
     shift 2
-    rm -f "$stage_folder/meson-logs/testlog.json"
+    rm -f "$stage_folder"/meson-logs/{testlog*.json,pytest.junit.xml}
     stage "$title" meson test -C "$stage_folder" --no-rebuild --print-errorlogs "$@"
 }
 
@@ -38,7 +39,7 @@ summarize() {
     local code=$? verdict=0
     [ -z "$stage_title" ] || end_stage 130
     if command -v python3 >/dev/null; then
-        python3 -B "$ROOT/tools/testing/summary.py" "$STAGES" || verdict=$?
+        python3 -B "$ROOT/tools/testing/summary.py" "$STAGES" "$LEFT_OUT" || verdict=$?
     else # installing it was the stage that failed
         echo "0 passed, 1 failed, 0 skipped"
         verdict=1

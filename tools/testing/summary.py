@@ -1,8 +1,9 @@
 """Prints the end of tools/test and .ci/run: times, skipped cases, failures and the counts.
 
-    summary.py STAGES_FILE
+    summary.py STAGES_FILE LEFT_OUT
 
-stages.sh writes that file. Failures come last, because a CI system may keep only a log's end.
+stages.sh writes that file. LEFT_OUT is a sentence about the cases that were not asked for, or empty.
+Failures come late, because a CI system may keep only a log's end.
 """
 
 import sys
@@ -70,7 +71,8 @@ def main() -> int:
     stages = read_stages(Path(sys.argv[1]))
     results = [(stage.folder, case) for stage in stages for case in cases_of_stage(stage)]
     for heading, lines in (("Times", time_lines(stages)), ("Skipped", skip_lines(results)),
-                           ("Failures", failure_lines(results))):
+                           ("Failures", failure_lines(results)),
+                           ("Left out", sys.argv[2].splitlines())):
         if lines:
             print(f"\n== {heading}", *lines, sep="\n")
     count = Counter(case.verdict for _, case in results)
