@@ -21,6 +21,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import mutation_workload
 from cpu_time import session
@@ -35,7 +36,9 @@ CAUGHT, SURVIVED, SAME, INVALID = "caught", "survived", "no change shown", "does
 
 @dataclass(frozen=True)
 class Part:
-    """Source files, the name of their workload, and their tests, as NAME or NAME:CASE."""
+    """Source files, the name of their workload, and their tests.
+
+    A test is the name of a Meson test, or arguments for pytest that begin with a file in tests/."""
 
     files: str
     workload: str
@@ -49,10 +52,10 @@ PARTS = [
         "checkers",
         "sim check rules,sim check logs,sim check elections,sim check members,sim check clients,"
         "sim check snapshots,sim check forgets,sim check words,catalogue,"
-        "wavetank violation:planted_bug,sim check persisted",
-        "wavetank violation,wavetank early_checks,wavetank judge,wavetank partial_recordings,"
-        "search verdicts,sim check storm,sim check twins,every order against brute force,"
-        "wavetank every_order,wavetank typed_fields",
+        "cli/test_violation.py -k planted_bug,sim check persisted",
+        "cli/test_violation.py,cli/test_early_checks.py,cli/test_judge.py,"
+        "cli/test_partial_recordings.py,search verdicts,sim check storm,sim check twins,"
+        "every order against brute force,cli/test_every_order.py,cli/test_typed_fields.py",
     ),
     Part(
         "scenarios/search/verdict.c scenarios/search/fairness.c scenarios/search/blockers.c "
@@ -60,16 +63,22 @@ PARTS = [
         "scenarios/search/probe_matcher.c scenarios/search/probes.c scenarios/search/majority.c",
         "verdicts",
         "search verdicts,search fairness,search blockers,search stopped_servers,"
-        "wavetank verdicts,wavetank causes:stack_trace",
-        "random search,search goals,search spellings,wavetank causes",
+        "cli/test_verdicts.py,cli/test_causes.py -k stack_trace",
+        "random search,search goals,search spellings,cli/test_causes.py",
     ),
-    Part("tools/conformance/classify.c", "verdicts", "wavetank verdicts", "wavetank conformance"),
-    Part("scenarios/search/shrinker.c", "shrinker", "search shrinker", "wavetank shrink"),
+    Part(
+        "tools/conformance/classify.c",
+        "verdicts",
+        "cli/test_verdicts.py",
+        "cli/test_conformance.py",
+    ),
+    Part("scenarios/search/shrinker.c", "shrinker", "search shrinker", "cli/test_shrink.py"),
     Part(
         "traces/waiting/*.c",
         "waiting",
-        "wavetank waiting,wavetank whole_wait,wavetank imported_recordings",
-        "docs/waiting.md,wavetank debugger,wavetank typed_fields,wavetank import",
+        "cli/test_waiting.py,cli/test_whole_wait.py,cli/test_imported_recordings.py",
+        "tour/test_follow.py -k waiting,cli/test_debugger.py,cli/test_typed_fields.py,"
+        "cli/test_import.py",
     ),
 ]
 
@@ -122,6 +131,15 @@ class Build:
         self.passes_unchanged = functools.cache(self.original.passes)
         self.output_unchanged = functools.cache(self.original.output)
 
+    def test(self, name: str) -> dict[str, Any]:
+        """Meson's description of a test.  pytest runs in one process, up to the first failure."""
+        if ".py" not in name:
+            return dict(self.tests[name])
+        test = self.tests["pytest"]
+        command = [test["cmd"][0], "-m", "pytest", "--exitfirst", "--tb=no"]
+        env = {**test["env"], "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+        return {**test, "cmd": command + f"tests/{name}".split(), "env": env}
+
 
 class Variant:
     """The programs with one mutant, or the original ones.  Each is linked on its first use."""
@@ -164,13 +182,12 @@ class Variant:
 
     def passes(self, name: str, cpu_s: int) -> bool:
         """Runs a test up to its first failing case."""
-        name, _, case = name.partition(":")
-        test = self.build.tests[name]
+        test = self.build.test(name)
         env = {**os.environ, **test["env"], "TMPDIR": str(self.folder)}
         env.pop("BLESS", None)
         if "WAVETANK" in test["env"]:
             env["WAVETANK"] = self.program(env["WAVETANK"])
-        command = [self.program(word) for word in test["cmd"]] + case.split()
+        command = [self.program(word) for word in test["cmd"]]
         if "--out" in command:
             command[command.index("--out") + 1] = f"{self.folder}/out"
         code, output = run(command, cpu_s, test["workdir"] or self.build.folder, env)
