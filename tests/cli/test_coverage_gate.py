@@ -10,18 +10,22 @@ FILES = {"core/a.c": (700, 700), "core/b.c": (200, 300), "core/small/c.c": (8, 1
 THRESHOLDS = "core lines 90\ncore branches 50\ncore/small lines 80\ntotal lines 89\n"
 
 
-def gate(t, thresholds=THRESHOLDS, files=FILES, bless=""):
+def summary(t, name, files):
+    return t.write(name, json.dumps({"files": [
+        {"filename": path, "line_covered": covered, "line_total": total, "branch_covered": 100,
+         "branch_total": 200} for path, (covered, total) in files.items()]}))
+
+
+def gate(t, thresholds=THRESHOLDS, files=FILES, bless="", fast=None):
     for name in [*files, "core/test/unit.c", "build-x/generated.c"]:
         t.write(name, "")
     t.write("tests/coverage-exclusions.cfg", "# Tests.\nexclude .*/test/.*\n")
     t.write("tests/coverage-thresholds.cfg", thresholds)
-    t.write("summary.json", json.dumps({"files": [
-        {"filename": name, "line_covered": covered, "line_total": total, "branch_covered": 100,
-         "branch_total": 200} for name, (covered, total) in files.items()]}))
+    args = [summary(t, "summary.json", files), *([summary(t, "fast.json", fast)] if fast else [])]
     done = subprocess.run(
-        [sys.executable, f"{ROOT}/tools/testing/coverage_gate.py", "summary.json"], cwd=t.folder,
+        [sys.executable, f"{ROOT}/tools/testing/coverage_gate.py", *args], cwd=t.folder,
         env=t.environment(BLESS=bless), capture_output=True, text=True, check=False)
-    return Result(["summary.json"], done.returncode, done.stdout, done.stderr, 0)
+    return Result(args, done.returncode, done.stdout, done.stderr, 0)
 
 
 def expect_failures(result, *wanted):
@@ -39,6 +43,11 @@ def test_one_line_less_fails_its_folder_alone(t):
     r = gate(t, files={**FILES, "core/b.c": (199, 300)})
     expect_failures(r, "core lines")
     r.expect(1, out="89.9 % of 1000, wanted 90 %")
+
+
+def test_the_fast_cases_must_reach_most_of_what_all_cases_reach(t):
+    gate(t, fast={**FILES, "core/a.c": (655, 700)}).expect(0, out="95.0 % of 908, wanted 95 %")
+    expect_failures(gate(t, fast={**FILES, "core/a.c": (654, 700)}), "fast cases,")
 
 
 def test_branches_and_the_total_have_thresholds(t):

@@ -1,9 +1,9 @@
 """Compares measured coverage with tests/coverage-thresholds.cfg, from the top of the tree.
 
-    coverage_gate.py SUMMARY
+    coverage_gate.py SUMMARY [FAST_SUMMARY]
 
 SUMMARY is the output of `gcovr --json-summary`. With BLESS=1, the thresholds are first rewritten
-from it.
+from it. FAST_SUMMARY is that of the fast cases alone, which must reach most of the same lines.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ TOTAL = "total"
 ROW = re.compile(r"(\S+) +(lines|branches) +(\d+)( +optional)? *")
 # Signals and timeouts reach slightly different code in each run.
 MARGIN_PERCENT, MARGIN_COUNT = 1, 3
+FAST_PERCENT = 95  # of the lines that all cases reach
 
 Key = tuple[str, str]  # a folder or TOTAL, and "lines" or "branches"
 
@@ -107,6 +108,12 @@ def main() -> int:
     for key in sorted(required | set(thresholds)):
         verdict, explanation = judge(figures.get(key), thresholds.get(key))
         print(f"{verdict:8} {key[0]:27} {key[1]:8} {explanation}")
+        verdicts.append(verdict)
+    if len(sys.argv) > 2:
+        fast = read_figures(Path(sys.argv[2]))[TOTAL, "lines"]
+        share = Figure(fast.covered, figures[TOTAL, "lines"].covered)
+        verdict, explanation = judge(share, Threshold(FAST_PERCENT))
+        print(f"{verdict:8} {'fast cases, of all reached':27} {'lines':8} {explanation}")
         verdicts.append(verdict)
     return 1 if "failed" in verdicts else 0
 
