@@ -62,6 +62,6 @@ foreach plugin, args : {'xdist': ['--numprocesses=auto', '--dist=loadfile'],
   endif
 endforeach
 test('pytest', pytest_python, args: pytest_args, workdir: meson.project_source_root(),
-  env: {'WAVETANK': wavetank.full_path()}, priority: 10, timeout: 0,
+  env: {'WAVETANK': wavetank.full_path()}, priority: 10, timeout: 0, suite: 'cli',
   depends: [wavetank, wavetank_lib, text_widths, mistaken, trace_print_story, trace_print_tables,
     craft, docs_programs])
