@@ -99,6 +99,7 @@ static bool read_event(trace_reader *p, sim_json *line)
         recording_complete(p, &record);
     trace_footer_count(&p->counts, e);
     p->section = e->section;
+    sim_event_identify(e->kind, &record.is.as); /* for the visitor */
     trace_add(p->t, &record, !p->visit);
     if (p->visit)
         p->visit(p->self, p->t, &record);
