@@ -5,8 +5,8 @@ must each exit with 0.  They run in a copy of that folder.  The release itself w
 findings, shard records, JSON, .out files and engine folders; only absolute paths were replaced.
 Never edit a frozen file to make a test pass.
 
-A line `needs TOOL…` skips the test if a tool is missing.  A line `slow` marks it as slow.
-FUNCTIONS defines two more commands.
+A line `needs TOOL…` skips the test if a tool, or a file with an absolute path, is missing.  A line
+`slow` marks it as slow.  FUNCTIONS defines two more commands.
 
 To validate a new frozen file, set ROOT to a checkout of the release and WAVETANK to its program.
 """
@@ -32,7 +32,7 @@ json_contains() { "$PYTHON" "$JSON_CONTAINS" "$@"; }
 
 def require(tools):
     for tool in tools:
-        if not shutil.which(tool):
+        if not (os.path.exists(tool) if os.path.isabs(tool) else shutil.which(tool)):
             pytest.skip(f"{tool} is not installed")
 
 
@@ -49,6 +49,8 @@ def variables():
         "PYTHON": sys.executable,
         "JSON_CONTAINS": str(HERE / "json_contains.py"),
         "CARGO_PROFILE_RELEASE_OPT_LEVEL": "0",
+        "CARGO_PROFILE_DEV_DEBUG": "false",
+        "CARGO_INCREMENTAL": "0",
     }
 
 

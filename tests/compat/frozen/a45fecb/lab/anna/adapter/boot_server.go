@@ -1,0 +1,94 @@
+package adapter
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"time"
+
+	"wavetank"
+)
+
+func start(node *wavetank.Node) *server {
+	d := disks[node.Name]
+	restarts := d != nil && d.equals(node.Disk)
+	unsupported := ""
+	switch {
+	case len(node.Members.Voters) < 2:
+		unsupported = "run as a single server, which the lab does not require"
+	case !slices.Contains(node.Members.Voters, node.Name):
+		unsupported = "run a server outside the cluster"
+	case node.Disk.Term > 0 && !solution.Persists:
+		unsupported = "start from a disk before part 3C is written"
+	case !restarts:
+		if d = prepareDisk(node); d == nil {
+			unsupported = "start from this prepared or damaged disk"
+		}
+	}
+	if unsupported != "" {
+		return &server{trouble: trouble{unsupported: unsupported}}
+	}
+	disks[node.Name] = d
+	s := boot(node, d)
+	if d.term > 0 && !s.hasTrouble() {
+		s.compareWithDisk()
+	}
+	return s
+}
+
+func (d *disk) equals(other wavetank.Disk) bool {
+	return d.term == other.Term && d.vote == other.Vote &&
+		(other.Snapshot == nil) == (d.base.Index == 0) &&
+		slices.EqualFunc(forSimulator(d.log), other.Entries, func(a, b wavetank.Entry) bool {
+			return a.Term == b.Term && bytes.Equal(a.Data, b.Data)
+		})
+}
+
+// boot calls Make.
+func boot(node *wavetank.Node, d *disk) *server {
+	s := &server{node: node, disk: d, restartElection: true}
+	s.peers, s.lastCalled = map[any]string{}, map[string]time.Duration{}
+	s.clock.Elapsed = time.Duration(node.Seed % uint64(time.Hour)) // solutions seed from the time
+	if s.snapshot = s.savedSnapshot(); s.snapshot == nil {
+		s.snapshot = &wavetank.Snapshot{}
+	}
+	s.lastIndex, s.delivered, s.commit = int(s.snapshot.Last.Index), s.snapshot.Last.Index, d.base.Index
+	s.digest, s.digests = wavetank.InitialDigest, map[uint64]string{}
+	if s.snapshot.Last.Index > 0 { // the lab's service reads the persister's snapshot itself
+		s.applied = []application{{index: s.lastIndex, snapshot: s.snapshot}}
+	}
+	s.Pass(0)
+	parameter := makeRaft.Type().In
+	ends := reflect.Zero(parameter(0))
+	for _, name := range node.Members.Voters {
+		end := newValue(parameter(0).Elem())
+		ends, s.peers[end.Interface()] = reflect.Append(ends, end), name
+	}
+	me := reflect.ValueOf(slices.Index(node.Members.Voters, node.Name)).Convert(parameter(1))
+	applyChannel := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, parameter(3).Elem()), 0)
+	go s.readApplyChannel(applyChannel)
+	s.finish(spawn("Make", func() {
+		made := makeRaft.Call([]reflect.Value{ends, me, d.persister, applyChannel})[0]
+		s.raft, s.clock.DelaysLoops = reflect.ValueOf(made.Interface()), true
+		if d.term == 0 {
+			d.hasDummy = len(readEntries(s.raft, solution.Log)) > 0
+		}
+	}))
+	return s
+}
+
+// compareWithDisk handles what a restart has lost, apart from log entries.
+func (s *server) compareWithDisk() {
+	s.readRole()
+	d, term := s.disk, s.term
+	switch {
+	case term < d.term && term >= d.announcedTerm:
+		// This loss is harmless, but the simulator believes that the term was durable.
+		s.unsupported = "restart without a term that it neither saved nor sent"
+	case term == d.term && s.leads && d.leads && slices.Equal(s.readLog(d.base), d.log):
+		// This is as safe as a pause, but the checkers would count a second election.
+		s.unsupported = "restart a leader as a follower"
+	case term == d.term && s.votedFor() != d.votedFor:
+		d.save(s.node.Answer, term, "")
+	}
+}

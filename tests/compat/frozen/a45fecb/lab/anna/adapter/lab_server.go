@@ -1,0 +1,244 @@
+// Package adapter runs a solution of the 6.5840 Raft lab as a Wavetank engine.
+//
+// The simulator decides when a timer expires, but a solution has no timeout handler to call. So
+// each server has a private clock, which stands still between calls. For a timeout, the adapter
+// runs that clock until the solution acts. It does the same when a solution has work left for a
+// polling loop or for its next heartbeat. Raft's safety does not depend on clocks, so every such
+// run is a legal one. A crashed server's clock never runs again.
+package adapter
+
+import (
+	"errors"
+	"os"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"time"
+
+	"lab/hooks"
+	"lab/shape"
+	"wavetank"
+)
+
+// Limits on a server's own clock.
+const (
+	pollMax      = 100 * time.Millisecond // for a polling loop; below any usable election timeout
+	heartbeatMax = 200 * time.Millisecond // for the next heartbeat
+	electionMax  = 5 * time.Second        // for an election timeout; the lab's limit for a new leader
+)
+
+var (
+	solution                shape.Solution
+	makeRaft, makePersister reflect.Value
+	handlers                = map[string]reflect.Value{}
+	running                 *server // the server whose goroutines may be runnable
+)
+
+// Run serves the simulator. It takes the solution's Make, and MakePersister or nil.
+func Run[Raft any](described shape.Solution, raftConstructor, persisterConstructor any) {
+	solution = described
+	makeRaft, makePersister = reflect.ValueOf(raftConstructor), reflect.ValueOf(persisterConstructor)
+	for _, rpc := range solution.RPCs {
+		method, _ := reflect.TypeFor[*Raft]().MethodByName(rpc.Method)
+		handlers[rpc.Method] = method.Func
+	}
+	hooks.DrainsTimers = solution.DrainsTimers
+	hooks.Call = func(end any, method string, args, reply any) bool {
+		return running.call(running.peers[end], method, args, reply)
+	}
+	os.Stdout = hooks.Answers
+	about := wavetank.About{Name: solution.Name, Version: solution.Parts(), Messages: messageTypes,
+		Can: []string{"applied"}, NoNoop: solution.Replicates,
+		SynchronousWrites: true, Unrepeatable: solution.Unrepeatable}
+	if solution.Snapshots {
+		wavetank.Run(about, func(n *wavetank.Node) snapshotter { return snapshotter{start(n)} })
+	} else {
+		wavetank.Run(about, start)
+	}
+}
+
+// server is one life of a node, from Make to a crash.
+type server struct {
+	node  *wavetank.Node
+	disk  *disk
+	raft  reflect.Value // what Make returned
+	clock hooks.Clock
+	network
+	service
+	trouble
+
+	term          uint64
+	leads         bool
+	leader        leadership // the last one in this life; without a name if it was this server
+	stoodIn       uint64     // the last term in which it requested votes
+	stateQuery    *task      // a GetState that has not returned
+	oldestHandler *task      // reveals a deadlock that does not block GetState
+	awaitedCommit uint64     // the highest index that a leader was given time to apply
+	// The simulator's timers.
+	restartElection, heartbeatRuns, reportedLeads bool
+
+	silentFor time.Duration // spent in consecutive election timeouts without an election
+
+	now          time.Duration // the simulator's time
+	lagging      bool          // it has heard its leader since it last accepted an AppendEntries
+	laggingSince time.Duration // in the simulator's time
+}
+
+// Pass precedes every call. The simulator's time does not move the server's clock.
+func (s *server) Pass(now time.Duration) {
+	running, hooks.Current, s.now = s, &s.clock, now
+	collectGarbage()
+}
+
+var callCount int
+
+// collectGarbage collects only at fixed points, because a collection reorders goroutines.
+func collectGarbage() {
+	if callCount++; callCount == 1 {
+		debug.SetGCPercent(-1)
+		debug.SetMemoryLimit(1 << 30)
+	} else if callCount%1024 == 0 {
+		runtime.GC()
+	}
+}
+
+func (s *server) currentTerm() uint64 { return number(s.raft, solution.Term) }
+
+func (s *server) votedFor() int64 { return integer(fieldAt(s.raft, solution.Vote)) }
+
+func (s *server) Written(wavetank.EntryID) error { return nil }
+
+func (s *server) Timer(timer wavetank.Timer) error {
+	if timer == wavetank.Heartbeat {
+		s.heartbeatRuns = false
+		s.failBlockingCalls(silenceMax)
+		if !s.runUntilAllCalled(heartbeatMax) && len(s.outbox) == 0 {
+			return errors.New("the solution sent no heartbeat")
+		}
+		return nil
+	}
+	s.restartElection, s.lagging = true, false
+	stands := func() bool { return s.stoodIn > s.term || s.hasSent(shape.PreVote) }
+	if len(s.calls) == 0 || !s.clock.RunUntil(electionMax/2, stands) {
+		s.failBlockingCalls(0)
+		if !s.clock.RunUntil(electionMax, func() bool { return stands() || s.hasSent(shape.Vote) }) {
+			// After a silent minute, only a message restarts the timer.
+			s.silentFor += electionMax
+			s.restartElection = s.silentFor < blockedMax
+			return errors.New("the solution started no election within 5 s")
+		}
+	}
+	s.silentFor = 0
+	return nil
+}
+
+func (s *server) Propose(data []byte) error {
+	if !solution.Replicates {
+		if s.leads {
+			s.unsupported = "replicate commands before part 3B is written"
+		}
+		return wavetank.NotLeader
+	}
+	proposal, accepted := &command{text: string(data)}, false
+	commands[proposal.text] = proposal
+	s.finish(spawn("Start", func() {
+		results := invoke(s.raft, "Start", proposal.text)
+		proposal.promised, accepted = int(integer(results[0])), results[2].Bool()
+	}))
+	if !accepted {
+		return wavetank.NotLeader
+	}
+	// Many solutions send a new entry only with the next heartbeat.
+	s.clock.RunUntil(heartbeatMax, func() bool { return len(s.outbox) > 0 })
+	return nil
+}
+
+// invoke calls a method whose exact signature depends on the skeleton.
+func invoke(owner reflect.Value, name string, args ...any) []reflect.Value {
+	method := owner.MethodByName(name)
+	values := make([]reflect.Value, len(args))
+	for i, arg := range args {
+		values[i] = reflect.ValueOf(arg).Convert(method.Type().In(i))
+	}
+	return method.Call(values)
+}
+
+// readRole updates term and leads. A solution may hold its lock during an RPC; GetState then
+// stays pending until the reply arrives.
+func (s *server) readRole() {
+	if s.stateQuery == nil || s.stateQuery.done {
+		s.stateQuery = spawn("GetState", func() {
+			_, s.leads = s.raft.Interface().(interface{ GetState() (int, bool) }).GetState()
+		})
+	}
+	if len(s.calls) == 0 || s.clock.Elapsed-s.stateQuery.started > callTimeout {
+		s.finish(s.stateQuery)
+	}
+	if term := s.currentTerm(); term != s.term {
+		s.term, s.leads = term, s.leads && s.stateQuery.done
+	}
+	if !s.stateQuery.done && s.stoodIn == s.term && s.hasSent(shape.Append) {
+		s.leads = true
+	}
+}
+
+// catchUp gives polling loops the time to act on what the server has just learned.
+func (s *server) catchUp() {
+	if !s.leads && s.hasJustWon() {
+		s.clock.RunUntil(heartbeatMax, func() bool { return s.hasSent(shape.Append) })
+	} else if s.leads && !s.reportedLeads {
+		s.clock.RunUntil(electionMax, func() bool { return s.hasSent(shape.Append) })
+	} else if index := s.replicatedIndex(); s.leads && index > s.awaitedCommit {
+		s.awaitedCommit = index
+		s.clock.RunUntil(heartbeatMax, func() bool { return s.appliedIndex() >= index })
+	}
+}
+
+func (s *server) Answer(a *wavetank.Answer) {
+	if !s.hasTrouble() {
+		if s.oldestHandler != nil && s.clock.Elapsed-s.oldestHandler.started > callTimeout {
+			s.finish(s.oldestHandler)
+		}
+		s.readRole()
+		before := s.clock.Elapsed
+		if s.catchUp(); s.clock.Elapsed != before {
+			s.readRole()
+		}
+	}
+	if !s.hasTrouble() {
+		s.reportTermAndVote(a)
+		s.reportLog(a)
+		s.reportApplied(a)
+	}
+	if s.reportTrouble(a) {
+		return
+	}
+	s.reportMessages(a)
+	s.reportTimers(a)
+	state := wavetank.State{Role: wavetank.Follower, Term: s.term, Vote: s.disk.vote, Commit: s.commit}
+	if s.leads {
+		state.Role, state.Leader = wavetank.Leader, s.node.Name
+		s.leader = leadership{term: s.term}
+	} else if s.leader.term == s.term {
+		state.Leader = s.leader.name
+	} else if s.stoodIn == s.term {
+		state.Role = wavetank.Candidate
+	}
+	a.State(state)
+}
+
+func (s *server) reportTimers(a *wavetank.Answer) {
+	switch {
+	case s.leads && !s.reportedLeads:
+		a.StopTimer(wavetank.Election)
+	case !s.leads && s.reportedLeads:
+		a.StopTimer(wavetank.Heartbeat)
+		a.StartTimer(wavetank.Election)
+	case !s.leads && s.restartElection:
+		a.StartTimer(wavetank.Election)
+	}
+	if s.leads && !s.heartbeatRuns {
+		a.StartTimer(wavetank.Heartbeat)
+	}
+	s.restartElection, s.heartbeatRuns, s.reportedLeads = false, s.leads, s.leads
+}

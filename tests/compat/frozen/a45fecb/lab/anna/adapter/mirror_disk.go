@@ -1,0 +1,142 @@
+package adapter
+
+import (
+	"reflect"
+	"slices"
+
+	"lab/shape"
+	"wavetank"
+)
+
+// disk is what outlives a crash: the student's persister, and a copy of what the simulator has
+// been told. The persister's format is unknown, so the simulator is told the state in memory.
+// Whatever the solution has not saved disappears at the restart, where the checkers see the loss.
+type disk struct {
+	persister reflect.Value
+	term      uint64
+	vote      string
+	base      wavetank.EntryID // the snapshot's last entry
+	log       []entry          // after base
+	commit    uint64
+
+	announcedTerm uint64     // the highest term in a message that it sent
+	votedFor      int64      // the solution's field, in its own encoding
+	followed      leadership // the last leader that it heard
+	leads         bool       // at its last answer
+	hasDummy      bool       // its log starts with a dummy entry
+}
+
+type leadership struct {
+	name string
+	term uint64
+}
+
+var disks = map[string]*disk{}
+
+func (d *disk) lastIndex() uint64 { return d.base.Index + uint64(len(d.log)) }
+
+// entryAt returns the zero entry for an index outside the log.
+func (d *disk) entryAt(index uint64) entry {
+	if index == d.base.Index {
+		return entry{term: d.base.Term}
+	} else if index < d.base.Index || index > d.lastIndex() {
+		return entry{}
+	}
+	return d.log[index-d.base.Index-1]
+}
+
+func (d *disk) save(a *wavetank.Answer, term uint64, vote string) {
+	if term != d.term || vote != d.vote {
+		d.term, d.vote = term, vote
+		a.Save(term, vote)
+	}
+}
+
+// reportTermAndVote takes votes from the messages. Solutions also store the leader in votedFor, or
+// clear it when the election is over, and neither is a vote.
+func (s *server) reportTermAndVote(a *wavetank.Answer) {
+	d := s.disk
+	for i, out := range s.outbox {
+		if out.Type == shape.Vote && out.term >= d.term {
+			d.save(a, out.term, s.node.Name)
+		} else if out.Type == shape.Vote+"Reply" && out.accepted && out.Term >= d.term {
+			s.restartElection = true
+			if out.Term == d.term && d.vote != "" && d.vote != out.To && d.followed == (leadership{out.To, out.Term}) {
+				s.outbox[i].accepted = false // a late request from the winner decides nothing
+			} else {
+				d.save(a, out.Term, out.To)
+			}
+		}
+	}
+	if s.term != d.term {
+		d.save(a, s.term, "")
+	}
+	d.votedFor, d.leads = s.votedFor(), s.leads
+}
+
+// readLog returns the solution's entries after its snapshot.
+func (s *server) readLog(base wavetank.EntryID) []entry {
+	log := readEntries(s.raft, solution.Log)
+	first := 0
+	if len(log) > 0 && log[0].command == nil && (log[0].term <= base.Term || s.disk.hasDummy) {
+		first = 1
+	}
+	for i, e := range log {
+		if e.command != nil && e.command.index != 0 && e.command.index <= base.Index {
+			first = i + 1
+		}
+	}
+	log = slices.DeleteFunc(log[first:], isDummy)
+	for i, e := range log {
+		if index := base.Index + uint64(i) + 1; e.command != nil && e.command.index == 0 {
+			e.command.index = index
+		} else if e.command != nil && e.command.index != index {
+			s.fail("an entry has moved in the log, or the saved snapshot does not fit the log\n"+
+				"entry %d is now at index %d, counted from the saved snapshot's index %d",
+				e.command.index, index, base.Index)
+		}
+	}
+	return log
+}
+
+func (s *server) reportLog(a *wavetank.Answer) {
+	d := s.disk
+	saved := s.savedSnapshot()
+	if saved == nil && (s.saved != nil || s.snapshot.Last.Index < d.base.Index) {
+		s.fail("the persister has lost its snapshot\neach Save must pass the current snapshot again")
+	} else if saved != s.saved {
+		s.snapshot, s.saved = saved, saved
+	}
+	base := s.snapshot.Last
+	log := s.readLog(base)
+	if s.hasTrouble() {
+		return
+	}
+	if base.Index > d.base.Index {
+		if s.snapshot == s.offered && s.offered == saved {
+			a.Compact(base)
+			d.log, d.base = d.log[base.Index-d.base.Index:], base
+		} else if d.entryAt(base.Index).term != base.Term ||
+			base.Index == d.lastIndex() && base.Index > max(s.commit, s.delivered) {
+			a.Install(s.snapshot)
+			d.log, d.base = nil, base
+		}
+		// Otherwise the simulator keeps the entries: an install would discard acknowledged ones
+		// after the snapshot, or roll the application back.
+		s.commit = max(s.commit, base.Index)
+	}
+	s.offered = nil
+	if base.Index+uint64(len(log)) < d.base.Index {
+		s.fail("a snapshot was replaced by an older one\n"+
+			"it covered index %d, and the log now ends at %d", d.base.Index, base.Index+uint64(len(log)))
+		return
+	}
+	same := max(base.Index, d.base.Index)
+	for log = log[same-base.Index:]; len(log) > 0 && log[0] == d.entryAt(same+1); log = log[1:] {
+		same++
+	}
+	if len(log) > 0 || same < d.lastIndex() {
+		a.Append(same+1, forSimulator(log)...)
+		d.log = append(d.log[:same-d.base.Index], log...)
+	}
+}

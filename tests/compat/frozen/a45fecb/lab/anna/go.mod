@@ -1,0 +1,7 @@
+module lab
+
+go 1.22
+
+require wavetank v0.3.0
+
+replace wavetank => ./wavetank

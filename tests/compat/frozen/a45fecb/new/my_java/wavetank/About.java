@@ -1,0 +1,192 @@
+package wavetank;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What Wavetank should know about your library. */
+public final class About {
+    final Map<String, Map<String, String>> messages = new LinkedHashMap<>();
+    final List<String> can = new ArrayList<>();
+    final Map<String, Object> fields = new LinkedHashMap<>();
+    Runnable forgetRun = () -> {};
+
+    /** name: one word, by which scenarios know it. */
+    public About(String name, String version) {
+        fields.put("name", name);
+        fields.put("version", version);
+    }
+
+    /**
+     * A type of message, and its values, each with its kind: "prev entry", "commit number".
+     *
+     * <p>Wavetank shows them in pictures and reports. With the names of the thesis (RequestVote,
+     * AppendEntries, ...) scenarios know them, too. Kinds and their types: number long, yesno
+     * boolean, entry {@link EntryId}, entries a list of {@link Entry}, members {@link Members}, bytes
+     * byte[].
+     */
+    public About message(String type, String... values) {
+        Map<String, String> kinds = new LinkedHashMap<>();
+        for (String value : values) {
+            String[] two = value.trim().split(" +");
+            if (two.length != 2) {
+                throw new IllegalArgumentException(
+                        type + ": \"" + value + "\" is not a name and a kind, such as \"commit number\"");
+            }
+            kinds.put(two[0], two[1]);
+        }
+        messages.put(type, kinds);
+        return this;
+    }
+
+    /**
+     * What else your {@link Server} does: campaign, step_down, transfer, change, read, snapshot; and
+     * learners, joint, pre_vote, check_quorum, lease_read, forged, disruption_guard. And the limits
+     * that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
+     * catch_up_rounds. With shutdown, {@link Server#shutdown} is called. With busy, {@link
+     * Server#answer} is called only after the last message of a busy server. With applied, answers
+     * have {@link Answer#applied} and {@link Answer#restored}; with match, a leader's have {@link
+     * Answer#match}. With follower_reads, a follower answers a read itself.
+     */
+    public About can(String... words) {
+        can.addAll(List.of(words));
+        return this;
+    }
+
+    /** A change of members counts once its entry is "appended" (as without this), "durable" or "applied". */
+    public About membersCount(String when) {
+        fields.put("members_count", when);
+        return this;
+    }
+
+    /** A leader begins its term without an entry of its own: Wavetank proposes one. */
+    public About hasNoNoop() {
+        fields.put("no_op", false);
+        return this;
+    }
+
+    /** A node that hears a leader never votes for another (thesis 4.2.3), and that cannot be switched off. */
+    public About alwaysGuardsLeader() {
+        fields.put("always_guards_leader", true);
+        return this;
+    }
+
+    /** All state is in the servers, so one process can serve many runs of a search. */
+    public About reset() {
+        fields.put("reset", true);
+        return this;
+    }
+
+    /** The same for an adapter with state outside the servers, which forget clears after each run. */
+    public About reset(Runnable forget) {
+        forgetRun = forget;
+        return reset();
+    }
+
+    /** A leader that hears no majority steps down (thesis 6.2), and that cannot be switched off. */
+    public About alwaysChecksQuorum() {
+        fields.put("always_checks_quorum", true);
+        return this;
+    }
+
+    /** Each write is durable before the next action of the same answer. */
+    public About synchronousWrites() {
+        fields.put("synchronous_writes", true);
+        return this;
+    }
+
+    /** A link may lose messages, but never reorders or duplicates them, as with TCP. */
+    public About orderedLinks() {
+        fields.put("ordered_links", true);
+        return this;
+    }
+
+    /** Pre-vote (thesis 9.6) cannot be switched off. */
+    public About alwaysPreVote() {
+        fields.put("always_pre_vote", true);
+        return this;
+    }
+
+    /** Half of an even number of voters can commit an entry. */
+    public About commitsWithHalf() {
+        fields.put("commits_with_half", true);
+        return this;
+    }
+
+    /** A server shuts down when it learns of its removal. */
+    public About stopsWhenRemoved() {
+        fields.put("stops_when_removed", true);
+        return this;
+    }
+
+    /** With lease reads on, the library uses its lease for every read. */
+    public About leasesAllReads() {
+        fields.put("leases_all_reads", true);
+        return this;
+    }
+
+    /** The library documents its lease reads as not linearizable. */
+    public About staleLeaseReads() {
+        fields.put("stale_lease_reads", true);
+        return this;
+    }
+
+    /** Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on". */
+    public About settings(String... settings) {
+        fields.put("settings", List.of(settings));
+        return this;
+    }
+
+    /** A node's answers depend only on the calls to it since it started, so Wavetank may remember them. */
+    public About independentNodes() {
+        fields.put("independent_nodes", true);
+        return this;
+    }
+
+    /** A term may have several leaders, ordered by their nodes. */
+    public About leadersOrderedByNode() {
+        fields.put("leaders_ordered_by_node", true);
+        return this;
+    }
+
+    /** A follower stores its leader as its vote. */
+    public About storesLeaderAsVote() {
+        fields.put("stores_leader_as_vote", true);
+        return this;
+    }
+
+    /** A leader may continue to lead its term after a restart. */
+    public About leaderResumes() {
+        fields.put("leader_resumes", true);
+        return this;
+    }
+
+    /** Other legal ways to use the library (at most 12 words), which {@link Node#modes} turns on. */
+    public About modes(String... modes) {
+        fields.put("modes", List.of(modes));
+        return this;
+    }
+
+    /** All names that {@link Wavetank#sometimes} is called with (at most 64). */
+    public About sometimes(String... names) {
+        fields.put("sometimes", List.of(names));
+        return this;
+    }
+
+    /** The same calls may get other answers the next time. Without this Wavetank compares two runs. */
+    public About isUnrepeatable() {
+        fields.put("deterministic", false);
+        return this;
+    }
+
+    Map<String, Object> greeting() {
+        Map<String, Object> greeting = new LinkedHashMap<>();
+        greeting.put("protocol", 1L);
+        greeting.put("processes", "one");
+        greeting.putAll(fields);
+        greeting.put("can", can);
+        greeting.put("messages", messages);
+        return greeting;
+    }
+}

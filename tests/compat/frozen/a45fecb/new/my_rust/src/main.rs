@@ -1,0 +1,4 @@
+//! The engine as a program. The adapter is in lib.rs.
+fn main() {
+    engine::main();
+}

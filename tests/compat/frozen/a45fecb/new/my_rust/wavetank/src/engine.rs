@@ -1,0 +1,109 @@
+//! Passes each call to the server of its node.
+use super::call::Call;
+use super::value::same_name;
+use super::{current, About, Answer, Done, Server, Snapshot, Timer};
+
+struct Running<S> {
+    name: String,
+    server: S,
+    /// It remembers the state that Wavetank knows.
+    answer: Answer,
+    logs: bool,
+}
+
+/// The servers of a cluster, without any input or output. [`run()`](super::run()) uses one, and so
+/// can a unit test of an adapter. Only one in a process may answer at a time.
+pub struct Engine<S> {
+    greeting: String,
+    batches: bool,
+    nodes: Vec<Running<S>>,
+}
+
+impl<S: Server> Engine<S> {
+    /// An engine without running nodes.
+    pub fn new(about: About) -> Self {
+        let greeting = format!("{}\n", about.greeting());
+        Engine { greeting, batches: about.can.contains(&"busy"), nodes: Vec::new() }
+    }
+
+    /// Answers a line of the engine protocol with a line of JSON, which ends with a newline.
+    #[inline(never)] // the stack of a panic ends here
+    pub fn answer(&mut self, line: &str) -> &[u8] {
+        let mut call = Call::read(line);
+        current::begin(&call.node, &call.name, call.now);
+        match &*call.name {
+            "hello" | "reset" => self.nodes.clear(),
+            "stop" => self.nodes.retain(|node| node.name != call.node),
+            _ => return self.answer_for_node(&mut call),
+        }
+        current::end();
+        (if call.name == "hello" { &self.greeting } else { "{}\n" }).as_bytes()
+    }
+
+    fn start(&mut self, call: &mut Call) {
+        let logs = call.get("log").yes();
+        current::set_logs(logs);
+        self.nodes.retain(|node| node.name != call.node);
+        let node = call.take_node();
+        let name = node.name.clone();
+        self.nodes.push(Running { name, server: S::new(node), answer: Answer::default(), logs });
+    }
+
+    fn answer_for_node(&mut self, call: &mut Call) -> &[u8] {
+        if call.name == "start" {
+            self.start(call);
+        }
+        let node = self.nodes.iter_mut().find(|node| same_name(&node.name, &call.node));
+        let Running { server, answer, logs, .. } = node.expect("a node that has started");
+        current::set_logs(*logs);
+        answer.begin();
+        if call.name == "transfer" {
+            answer.repeat_transferring();
+        }
+        let done = pass(call, server);
+        if !(self.batches && call.get("more").yes()) {
+            server.answer(answer);
+        }
+        for action in current::end() {
+            answer.add_action(&action);
+        }
+        answer.finish(done.as_ref().err().map(|why| match &*call.name {
+            "propose" | "transfer" | "read" | "change" => ("refused", why.as_str()),
+            _ => ("ignored", why.as_str()),
+        }))
+    }
+}
+
+fn pass(call: &Call, server: &mut impl Server) -> Done {
+    match &*call.name {
+        "receive" => server.receive(call.message()),
+        "written" => {
+            for _ in 0..call.writes.max(1) {
+                server.written(call.last)?;
+            }
+            Ok(())
+        }
+        "timer" if call.timer == "election" => server.timer(Timer::Election),
+        "timer" => server.timer(Timer::Heartbeat),
+        "wake" => server.wake(),
+        "propose" => server.propose_with_ticket(call.ticket, call.data.as_bytes().into()),
+        "start" => Ok(()),
+        "campaign" => server.campaign(),
+        "step_down" => server.step_down(),
+        "shutdown" => server.shutdown(),
+        "transfer" => server.transfer(call.get("to").text()),
+        "read" => server.read(call.ticket, call.get("lease").yes()),
+        "change" => server.change(
+            call.ticket,
+            call.get("change").text(),
+            call.get("who").text(),
+            call.get("members").members(),
+        ),
+        "snapshot" => server.snapshot(Snapshot {
+            last: call.last,
+            data: call.data.as_bytes().into(),
+            members: call.get("members").members(),
+        }),
+        other => panic!("the binding does not know the call '{other}'"),
+    }
+}

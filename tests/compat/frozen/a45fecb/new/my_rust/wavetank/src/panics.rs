@@ -1,0 +1,105 @@
+//! Ends the engine at a panic in any thread, with the same text in a program and a shared library.
+use super::current;
+
+use std::io::{self, Read, Write};
+use std::os::unix::io::{AsFd, AsRawFd};
+use std::os::unix::net::UnixStream;
+use std::panic;
+use std::sync::Mutex;
+use std::thread;
+
+extern "C" {
+    pub fn dup2(from: i32, to: i32) -> i32;
+}
+
+/// Wavetank shows the last 4,096 bytes of standard error, which must include the message.
+const STACK_BYTES_MAX: usize = 2500;
+
+/// Installs the hook. The current thread is the one that answers.
+pub fn end_engine_at_panic() {
+    static FIRST_PANIC: Mutex<()> = Mutex::new(());
+    let (default_hook, answering) = (panic::take_hook(), thread::current().id());
+    panic::set_hook(Box::new(move |info| {
+        let _first = FIRST_PANIC.lock();
+        let _ = io::stdout().flush();
+        let (thread, payload) = (thread::current(), info.payload());
+        let name = if thread.id() == answering { Some("main") } else { thread.name() };
+        let place = info.location().map_or(String::new(), |place| short_path(&place.to_string()));
+        let message = payload.downcast_ref::<String>().map(String::as_str);
+        let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
+        // Naming the frames takes as long as many runs, and a search replays what it reports.
+        let printed = if current::logs() { backtrace(|| default_hook(info)) } else { None };
+        fail(&format!(
+            "\nthread '{}' panicked at {place}:\n{}\n{}",
+            name.unwrap_or("<unnamed>"),
+            message.unwrap_or("Box<dyn Any>"),
+            stack(&printed.unwrap_or_default()),
+        ))
+    }));
+}
+
+/// Writes `report` and names the call. It bypasses a test's capture of `eprintln!`.
+pub fn fail(report: &str) -> ! {
+    let (node, call) = current::latest();
+    let _ =
+        io::stderr().write_all(format!("{report}{node} failed at the call '{call}'\n").as_bytes());
+    std::process::exit(1)
+}
+
+/// std::backtrace needs Rust 1.65, so the stack is taken from the default hook.
+fn backtrace(default_hook: impl FnOnce()) -> Option<String> {
+    std::env::set_var("RUST_BACKTRACE", "1");
+    capture_stderr(default_hook).ok()
+}
+
+fn capture_stderr(print: impl FnOnce()) -> io::Result<String> {
+    let (mut reader, writer) = UnixStream::pair()?;
+    let original = io::stderr().as_fd().try_clone_to_owned()?;
+    // Each piece of a line is a write, so the buffer would be full after a few frames.
+    let reading = thread::Builder::new().spawn(move || {
+        let mut bytes = Vec::new();
+        reader.read_to_end(&mut bytes).map(|_| String::from_utf8_lossy(&bytes).into_owned())
+    })?;
+    // SAFETY: both descriptors are open, and standard error is never closed.
+    unsafe { dup2(writer.as_raw_fd(), 2) };
+    print();
+    // SAFETY: as above.
+    unsafe { dup2(original.as_raw_fd(), 2) };
+    drop(writer);
+    reading.join().unwrap_or_else(|_| Ok(String::new()))
+}
+
+/// Keeps `CRATE/src/…` of an absolute path, so that a report does not depend on the machine.
+fn short_path(path: &str) -> String {
+    let crate_end = path.rfind("/src/").filter(|_| path.starts_with('/'));
+    let start = crate_end.and_then(|end| path[..end].rfind('/')).map_or(0, |slash| slash + 1);
+    path[start..].trim_start_matches("./").into()
+}
+
+/// Rewrites the default hook's backtrace with one line for each frame of library and adapter.
+fn stack(printed: &str) -> String {
+    let mut frames: Vec<(&str, String)> = Vec::new();
+    let backtrace = printed.rsplit_once("stack backtrace:\n").map_or("", |parts| parts.1);
+    for line in backtrace.lines().take_while(|line| line.starts_with(' ')).map(str::trim_start) {
+        match (line.strip_prefix("at "), frames.last_mut()) {
+            (Some(path), Some(frame)) => frame.1 = format!(" ({})", short_path(path)),
+            _ => frames.push((line.split_once(": ").map_or(line, |parts| parts.1), String::new())),
+        }
+    }
+    let is_standard = |name: &str| {
+        let name = name.trim_start_matches('<');
+        ["std::", "core::", "alloc::", "rust_", "__rust"]
+            .iter()
+            .any(|start| name.starts_with(start))
+    };
+    let mut out = String::new();
+    for (name, place) in frames.iter().take_while(|frame| !frame.0.contains("wavetank::engine::")) {
+        if out.len() + name.len() + place.len() > STACK_BYTES_MAX {
+            return out + "    ...\n";
+        }
+        if !is_standard(name) {
+            out += &format!("    at {name}{place}\n");
+        }
+    }
+    out
+}

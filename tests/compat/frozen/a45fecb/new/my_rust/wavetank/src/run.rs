@@ -1,0 +1,135 @@
+//! Connects an engine to Wavetank: by standard input and output, or as a shared library.
+use super::panics::{self, dup2};
+use super::{logs, About, Engine, Server};
+
+use std::cell::Cell;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Write};
+use std::os::unix::io::AsFd;
+use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::ptr::NonNull;
+
+extern "C" {
+    fn isatty(file: i32) -> i32;
+}
+
+/// An [`Engine`] of any server.
+trait Answering {
+    fn answer_or_fail(&mut self, line: &str) -> &[u8];
+}
+
+impl<S: Server> Answering for Engine<S> {
+    fn answer_or_fail(&mut self, line: &str) -> &[u8] {
+        // An unwinding gets here only if it bypasses the hook, or the library has replaced that.
+        let engine = self;
+        let answer = catch_unwind(AssertUnwindSafe(move || {
+            let engine = engine;
+            engine.answer(line)
+        }));
+        if logs() {
+            let _ = io::stdout().flush(); // a part of a line belongs to this call too
+        }
+        answer.unwrap_or_else(|_| panics::fail(""))
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Host {
+    Program,
+    /// The first call to the shared library is running `main`.
+    Loading,
+    Loaded(NonNull<dyn Answering>),
+}
+
+thread_local! {
+    static HOST: Cell<Host> = const { Cell::new(Host::Program) };
+}
+
+/// Answers Wavetank's calls until its standard input closes. With the arguments `--calls FILE`, it
+/// answers the calls that `--engine-log FILE` has recorded, for example under a debugger.
+///
+/// In a [shared library](super::shared_library), it returns at once, and the calls come later.
+pub fn run<S: Server>(about: About) {
+    let mut engine = Engine::<S>::new(about);
+    if let Host::Loading = HOST.with(Cell::get) {
+        let engine: NonNull<dyn Answering + '_> = NonNull::from(Box::leak(Box::new(engine)));
+        // SAFETY: this only extends the lifetime. A server is made from a `Node` alone, so it
+        // cannot borrow from the caller. A bound `S: 'static` would break generic callers.
+        let engine = unsafe {
+            std::mem::transmute::<NonNull<dyn Answering + '_>, NonNull<dyn Answering>>(engine)
+        };
+        HOST.with(|host| host.set(Host::Loaded(engine)));
+        return panics::end_engine_at_panic();
+    }
+    let (mut calls, mut answers, mut line) = (calls(), take_stdout(), String::new());
+    panics::end_engine_at_panic();
+    while calls.read_line(&mut line).expect("a line of UTF-8") > 0 {
+        if !line.starts_with('<') {
+            let answer = engine.answer_or_fail(line.trim_start_matches("> "));
+            if answers.write_all(answer).is_err() {
+                return; // Wavetank has ended
+            }
+        }
+        line.clear();
+    }
+}
+
+/// The body of `wavetank_line`.
+///
+/// # Safety
+/// `call` has `length` bytes, and `answer_length` is writable. All calls come from one thread.
+pub unsafe fn answer_in_process(
+    main: impl FnOnce(),
+    call: *const u8,
+    length: usize,
+    answer_length: *mut usize,
+) -> *const u8 {
+    if let Host::Program = HOST.with(Cell::get) {
+        HOST.with(|host| host.set(Host::Loading));
+        if catch_unwind(AssertUnwindSafe(main)).is_err() {
+            std::process::exit(101); // as the program does
+        }
+    }
+    let bytes = std::slice::from_raw_parts(call, length);
+    let line = match bytes.is_ascii() {
+        true => Ok(std::str::from_utf8_unchecked(bytes)), // the quicker check
+        false => std::str::from_utf8(bytes),
+    };
+    let answer = match (HOST.with(Cell::get), line) {
+        (Host::Loaded(mut engine), Ok(line)) => engine.as_mut().answer_or_fail(line),
+        (_, Ok(_)) => exit_with("main() has returned without calling wavetank::run()"),
+        (_, Err(_)) => exit_with("a call is not UTF-8"),
+    };
+    *answer_length = answer.len();
+    answer.as_ptr()
+}
+
+fn exit_with(message: &str) -> ! {
+    eprintln!("{message}");
+    std::process::exit(2)
+}
+
+fn calls() -> Box<dyn BufRead> {
+    let mut arguments = std::env::args_os();
+    let program = arguments.next().unwrap_or_default().to_string_lossy().into_owned();
+    if arguments.next().map_or(false, |first| first == "--calls") {
+        let path = arguments.next().unwrap_or_else(|| exit_with("--calls needs a file"));
+        return match File::open(&path) {
+            Ok(file) => Box::new(BufReader::new(file)),
+            Err(error) => exit_with(&format!("cannot read {}: {error}", path.to_string_lossy())),
+        };
+    }
+    // SAFETY: it accepts any descriptor.
+    if unsafe { isatty(0) } == 1 {
+        exit_with(&format!("Wavetank runs this program: wavetank run --engine {program} SCENARIO"));
+    }
+    Box::new(io::stdin().lock())
+}
+
+/// Returns the real standard output, and redirects `println!` to standard error.
+fn take_stdout() -> File {
+    let own = io::stdout().as_fd().try_clone_to_owned().expect("standard output");
+    // SAFETY: it replaces descriptor 1, which stays open.
+    unsafe { dup2(2, 1) };
+    File::from(own)
+}
