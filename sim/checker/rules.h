@@ -364,7 +364,7 @@
 
 /* Only a string literal can follow "", so NULL is refused like an empty text. */
 #define SIM_NAME(id, invariant, cause, title, harm)                                            \
-    _Static_assert(sizeof #id > 1 && sizeof(struct { char id; }), "a rule has no ID");         \
+    _Static_assert(sizeof #id > 1 && sizeof(struct { char(id); }), "a rule has no ID");        \
     _Static_assert(1 * (invariant) < INVARIANT_COUNT, "the rule " #id " has no invariant");    \
     _Static_assert(sizeof("" cause) > 1, "the rule " #id " has no cause");                     \
     _Static_assert(sizeof("" title) > 1, "the rule " #id " has no title");                     \

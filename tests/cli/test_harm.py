@@ -64,8 +64,15 @@ def test_each_planted_bug_has_its_harm(t):
     golden("harm.txt", re.sub(r" \(event \d+\)", "", text))
 
 
-def test_every_rule_has_a_sentence_even_if_the_trace_has_no_details(t):
-    rules = re.findall(r"^    X\((\w+),", Path(ROOT, "sim/checker/rules.h").read_text(), re.M)
+def rule_ids():
+    """As the compiler expands the table."""
+    source = '#include "sim/checker/rules.h"\n#define ID(id, ...) id\nall_ids RULES(ID)\n'
+    command = ["cc", "-E", "-P", "-I", ROOT, "-x", "c", "-"]
+    return subprocess.check_output(command, input=source, text=True).split("all_ids")[1].split()
+
+
+def test_a_harm_is_whole_sentences_even_if_the_trace_has_no_details(t):
+    rules = rule_ids()
     check(len(rules) > 50, rules)
     facts = {"invariant": "Log Matching", "cite": "", "one": "x", "other": "y"}
     facts |= {"one_seq": 1, "other_seq": 2, "one_index": 2, "other_index": 2}

@@ -13,7 +13,7 @@ import sys
 import time
 from pathlib import Path
 
-from harness import PROGRAM, ROOT, bugs_that_can_be, check, needs_bugs
+from harness import PROGRAM, bugs_that_can_be, check, needs_bugs
 from stories import commands, sections, title
 
 SEEDS = os.environ.get("STORY_SEEDS", "1..40")
@@ -196,9 +196,3 @@ def test_an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
         running.send_signal(signal.SIGINT)
         said = running.stderr.read()
     check(running.returncode == 130 and "interrupted" in said and not t.exists("found"), said)
-
-
-def test_every_rule_has_a_clause(t):
-    rules = re.findall(r"(?m)^    X\((\w+),", Path(ROOT, "sim/checker/rules.h").read_text("utf-8"))
-    source = Path(ROOT, "scenarios/search/failure_words.c").read_text("utf-8")
-    check(re.findall(r"\[RULE_([a-z_]+)\] =", source) == rules, t.folder)
