@@ -162,6 +162,8 @@ scenario_section *lang_section_now(lang_parser *p);
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_reserved(const char *word, bool for_node);
+/* Whether a `define` may take the name.  It then hides a command of that name. */
+bool lang_is_definable(const char *word);
 /* `[at NODE] [as NAME]`, in either order, to the end of the line; at NULL: only `as`. */
 bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at);
 

@@ -122,8 +122,7 @@ static bool define_is_valid(unroller *x, const lang_line *l)
     if (name->quoted || !lang_is_name(name->text, name->len))
         return lang_mistake(x->p, name, "names are letters, digits, _ and -",
                             "%s is no name for a definition", lang_q(x->p, name));
-    const scenario_command_info *command = lang_command_named(name->text, name->len);
-    if (command && !command->ops->definable)
+    if (!lang_is_definable(name->text))
         return lang_mistake(x->p, name, "choose another name", "%s is a command already",
                             lang_q(x->p, name));
     const definition *old = definition_named(x, name->text);

@@ -18,6 +18,20 @@ bool lang_is_reserved(const char *word, bool for_node)
     return lang_has_word(for_all, word) || (for_node && lang_has_word(for_nodes, word));
 }
 
+/* This list never grows either.  A released scenario may have `define reboot`, and must keep
+ * its meaning when `reboot` becomes a command. */
+bool lang_is_definable(const char *word)
+{
+    static const char first_commands[] =
+        "about add advance app await bug campaign cite cluster corrupt crash cut define "
+        "delay deliver disk drift drop duplicate elect end engine expect fail for heal "
+        "heartbeat hold include inject isolate learner leave mend never note option "
+        "partition pause prepare preset promote propose read reconfigure release remove "
+        "reorder repeat request restart resume retry scenario section seed settle skew "
+        "snapshot spare step_down sync tests timeout torn transfer uses";
+    return !lang_has_word(first_commands, word);
+}
+
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
 {
     return (!t->quoted && lang_is_name(t->text, t->len)) ||

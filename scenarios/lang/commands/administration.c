@@ -229,7 +229,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "demote n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 learners n3\n",
-     .ops = &(const lang_ops){.parse = parse_demote, .run = run_change, .definable = true}},
+     .ops = &(const lang_ops){.parse = parse_demote, .run = run_change}},
     {.name = "remove",
      .forms = "remove NODE [at NODE] [as NAME]",
      .summary = "Removes a voter or a learner from the cluster.",

@@ -153,6 +153,6 @@ const scenario_command_info lang_converge_commands[] = {
      .example = "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 5\"\nconverge\n"
                 "expect n1 n2 state \"5\" and n3 state \"0\"\n"
                 "heal\nconverge\nexpect all state \"5\"\n",
-     .ops = &(const lang_ops){.parse = parse_converge, .run = run_converge, .definable = true}},
+     .ops = &(const lang_ops){.parse = parse_converge, .run = run_converge}},
     {0},
 };

@@ -178,7 +178,6 @@ const scenario_command_info lang_let_commands[] = {
      .ops = &(const lang_ops){.parse = parse_let,
                               .begin = begin_let,
                               .run = run_let,
-                              .definable = true,
                               .depends_on_engine = true}},
     {0},
 };

@@ -153,8 +153,6 @@ const scenario_command_info lang_link_quality_commands[] = {
                 "await one ok within 10s\n"
                 "link all <-> all ok\n"
                 "await all state \"1\" within 2s\n",
-     .ops =
-         &(const lang_ops){
-             .parse = parse_link, .begin = begin_link, .run = run_link, .definable = true}},
+     .ops = &(const lang_ops){.parse = parse_link, .begin = begin_link, .run = run_link}},
     {0},
 };

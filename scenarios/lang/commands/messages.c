@@ -231,8 +231,7 @@ const scenario_command_info lang_message_commands[] = {
                 "propose n1 \"add 2\"\n"
                 "busy n2\n"
                 "expect n2 last 3 durable 3\n",
-     .ops =
-         &(const lang_ops){.parse = lang_parse_several, .each = sim_busy, .definable = true}},
+     .ops = &(const lang_ops){.parse = lang_parse_several, .each = sim_busy}},
     {.name = "drop",
      .forms = "drop [all] [A -> B] [TYPE] [#ID]",
      .summary = "Drops the oldest matching message, or with `all` every matching one.",

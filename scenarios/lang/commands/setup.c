@@ -289,6 +289,6 @@ const scenario_command_info lang_setup_commands[] = {
                 "tolerant\n"
                 "deliver n1 -> n2\n"
                 "expect event note 1 times\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_tolerant, .definable = true}},
+     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_tolerant}},
     {0},
 };

@@ -170,6 +170,6 @@ const scenario_command_info lang_with_commands[] = {
              "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
              "first. `run --option` replaces the `with` line of that option.",
      .example = "with cluster 3 5\nwith pre_vote on off\nelect n1\nexpect all follows n1\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_with, .definable = true}},
+     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_with}},
     {0},
 };

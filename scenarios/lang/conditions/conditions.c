@@ -227,10 +227,13 @@ static bool parse_subject(lang_parser *p, lang_atom *out)
     lang_take(p);
     const scenario_command_info *what =
         t->quoted ? NULL : lang_condition_named(t->text, t->len);
-    if (what && what->ops->cluster_parse && !what->ops->not_first)
+    const bool is_request = (!t->quoted && lang_request_find(p, t->text, &request)) ||
+                            (p->dry && is_status(lang_peek(p)));
+    /* A request keeps its name when a later release has a condition of that name. */
+    if (what && what->ops->cluster_parse && !what->ops->not_first &&
+        (!is_request || lang_is_reserved(t->text, false)))
         return parse_of_cluster(p, what, out, 0);
-    if ((t->quoted || !lang_request_find(p, t->text, &request)) &&
-        !(p->dry && is_status(lang_peek(p))))
+    if (!is_request)
         return no_subject(p, t);
     const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
     return parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request);

@@ -185,6 +185,28 @@ START_TEST(each_condition_has_an_example_that_passes)
 }
 END_TEST
 
+/* The first release refused its commands as names.  Any later one may be in use as a name. */
+START_TEST(only_the_first_commands_cannot_be_defined)
+{
+    enum { FIRST_COMMANDS = 67 };
+    const scenario_command_info *c;
+    int refused = 0;
+    for (uint32_t i = 0; (c = scenario_row(scenario_commands, i, NULL)); i++) {
+        scenario_diagnostics d = {0};
+        sim_text text = {0};
+        sim_text_format(&text, "cluster 3\ndefine %s\n  crash n1\nend\n", c->name);
+        scenario_free(scenario_parse("x.scenario", text.at, text.len, NULL, NULL, &d));
+        refused += d.errors != 0;
+        if (d.errors)
+            ck_assert_ptr_nonnull(strstr(d.at[0].text, "is a command already"));
+        scenario_diagnostics_free(&d);
+        sim_text_free(&text);
+    }
+    ck_assert_int_eq(refused, FIRST_COMMANDS);
+    passes("later", "cluster 3\ndefine busy\n  crash n1\nend\nbusy\nexpect n1 crashed\n", 1);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("examples");
@@ -193,6 +215,7 @@ int main(void)
     const int conditions = lang_test_count(scenario_conditions);
     tcase_add_test(all, the_examples_of_the_language_run_verbatim);
     tcase_add_test(all, what_is_not_there_yet_is_told_clearly);
+    tcase_add_test(all, only_the_first_commands_cannot_be_defined);
     tcase_add_loop_test(all, each_command_has_an_example_that_passes, 0, commands);
     tcase_add_loop_test(all, each_condition_has_an_example_that_passes, 0, conditions);
     suite_add_tcase(suite, all);
