@@ -3,10 +3,12 @@
 
 #include <string.h>
 
-#define FLAG(name)     .member = #name, .flag = offsetof(sim_engine, name)
-#define FUNCTION(name) .member = #name, .function = offsetof(sim_engine, name)
-#define LACKS(bit)     .member = #bit, .lacks = (bit)
-#define CAN(bit)       .member = #bit, .can = (bit)
+#define FLAG(name)             .member = #name, .flag = offsetof(sim_engine, name)
+#define FUNCTION(name)         .member = #name, .function = offsetof(sim_engine, name)
+#define LACKS(bit)             .member = #bit, .lacks = (bit)
+#define CAN(bit)               .member = #bit, .can = (bit)
+#define CALL(name)             FUNCTION(name), .call = SIM_TRAIT_PLAIN_CALL
+#define CALL_WITH_VALUES(name) FUNCTION(name), .call = SIM_TRAIT_CALL_WITH_VALUES
 
 const sim_trait sim_traits[] = {
     {"no_op", SIM_TRAIT_DEVIATION, LACKS(SIM_LACKS_NO_OP), .negated = true,
@@ -48,12 +50,19 @@ const sim_trait sim_traits[] = {
     {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
      .meaning = "Runs may differ, and are not compared."},
 
-    {"campaign", SIM_TRAIT_CAPABILITY, FUNCTION(campaign)},
-    {"step_down", SIM_TRAIT_CAPABILITY, FUNCTION(step_down)},
-    {"transfer", SIM_TRAIT_CAPABILITY, FUNCTION(transfer)},
-    {"change", SIM_TRAIT_CAPABILITY, FUNCTION(change)},
-    {"read", SIM_TRAIT_CAPABILITY, FUNCTION(read)},
-    {"snapshot", SIM_TRAIT_CAPABILITY, FUNCTION(snapshot)},
+    {"reset", SIM_TRAIT_PROCESS,
+     .meaning = "All state is in the servers, so one process can serve many runs of a search."},
+    {"independent_nodes", SIM_TRAIT_PROCESS,
+     .meaning =
+         "A server's answers depend only on the calls to it since its start, so Wavetank "
+         "may remember them. Servers must then share no state."},
+
+    {"campaign", SIM_TRAIT_CAPABILITY, CALL(campaign), .meaning = "Start an election now."},
+    {"step_down", SIM_TRAIT_CAPABILITY, CALL(step_down), .meaning = "Give up leadership."},
+    {"transfer", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(transfer)},
+    {"change", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(change)},
+    {"read", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(read)},
+    {"snapshot", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(snapshot)},
     {"lease_read", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEASE_READ)},
     {"follower_reads", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_FOLLOWER_READS)},
     {"learners", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEARNERS)},
@@ -70,7 +79,10 @@ const sim_trait sim_traits[] = {
     {"log_max", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_LOG_MAX)},
     {"catch_up_rounds", SIM_TRAIT_LIMIT, LACKS(SIM_LACKS_CATCH_UP_ROUNDS)},
     {"busy", SIM_TRAIT_CAPABILITY, FUNCTION(receive_more)},
-    {"shutdown", SIM_TRAIT_CAPABILITY, FUNCTION(shutdown)},
+    {"shutdown", SIM_TRAIT_CAPABILITY, CALL(shutdown),
+     .meaning =
+         "Shut down cleanly. Earlier writes are durable and confirmed. The answer may write "
+         "and send, and then the node is stopped."},
     {"applied", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_APPLIED)},
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {0},

@@ -22,7 +22,7 @@ static void read_traits(outside_child *c, const sim_json *greeting, sim_engine *
     const sim_json *can = sim_json_get(greeting, "can");
     size_t known = 0;
     for (const sim_trait *t = sim_traits; t->key; t++) {
-        const bool is_word = t->kind != SIM_TRAIT_DEVIATION;
+        const bool is_word = sim_trait_is_word(t);
         const bool declared = is_word ? has(can, t->key)
                                       : sim_json_get(greeting, t->key)->kind &&
                                             outside_yes(c, greeting, t->key) != t->negated;
@@ -33,7 +33,7 @@ static void read_traits(outside_child *c, const sim_json *greeting, sim_engine *
         return;
     sim_text all = {0};
     for (const sim_trait *t = sim_traits; t->key; t++)
-        if (t->kind != SIM_TRAIT_DEVIATION)
+        if (sim_trait_is_word(t))
             sim_text_format(&all, " %s", t->key);
     outside_child_blame(c, "greets with a word in 'can' that is unknown: known are%s", all.at);
     sim_text_free(&all);

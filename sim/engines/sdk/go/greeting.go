@@ -17,21 +17,21 @@ func (r *runner[S]) can() []string {
 			can = append(can, name)
 		}
 	}
-	_, does := s.(Campaigner)
-	add("campaign", does)
-	_, does = s.(StepDowner)
-	add("step_down", does)
-	_, does = s.(Transferrer)
-	add("transfer", does)
-	_, does = s.(Reader)
-	add("read", does)
-	_, does = s.(Changer)
-	add("change", does)
-	_, does = s.(Snapshotter)
-	add("snapshot", does)
-	_, does = s.(Shutdowner)
-	add("shutdown", does)
+	//generated:calls
+	add("campaign", is[Campaigner](s))
+	add("step_down", is[StepDowner](s))
+	add("transfer", is[Transferrer](s))
+	add("change", is[Changer](s))
+	add("read", is[Reader](s))
+	add("snapshot", is[Snapshotter](s))
+	add("shutdown", is[Shutdowner](s))
+	//generated:end
 	return can
+}
+
+func is[Interface any](server any) bool {
+	_, does := server.(Interface)
+	return does
 }
 
 // messageType holds the names and kinds of a message's values.
@@ -77,28 +77,33 @@ func (r *runner[S]) greeting() []byte {
 		}
 		b.WriteByte('}')
 	}
-	line, err := json.Marshal(map[string]any{
+	fields := map[string]any{
 		"protocol": 1, "name": about.Name, "version": about.Version, "processes": "one",
-		"deterministic": !about.Unrepeatable, "can": r.can(), "members_count": count,
-		"always_guards_leader": about.AlwaysGuardsLeader, "no_op": !about.NoNoop,
-		"always_checks_quorum":    about.AlwaysChecksQuorum,
-		"synchronous_writes":      about.SynchronousWrites,
-		"ordered_links":           about.OrderedLinks,
-		"always_pre_vote":         about.AlwaysPreVote,
-		"commits_with_half":       about.CommitsWithHalf,
-		"stops_when_removed":      about.StopsWhenRemoved,
-		"stale_lease_reads":       about.StaleLeaseReads,
-		"leases_all_reads":        about.LeasesAllReads,
-		"settings":                append([]string{}, about.Settings...),
-		"reset":                   about.Reset,
-		"independent_nodes":       about.IndependentNodes,
-		"modes":                   append([]string{}, about.Modes...),
-		"sometimes":               append([]string{}, about.Sometimes...),
-		"leaders_ordered_by_node": about.LeadersOrderedByNode,
-		"stores_leader_as_vote":   about.StoresLeaderAsVote,
-		"leader_resumes":          about.LeaderResumes,
-		"messages":                json.RawMessage("{" + b.String() + "}"),
-	})
+		"can": r.can(), "members_count": count,
+		"settings":  append([]string{}, about.Settings...),
+		"modes":     append([]string{}, about.Modes...),
+		"sometimes": append([]string{}, about.Sometimes...),
+		"messages":  json.RawMessage("{" + b.String() + "}"),
+	}
+	//generated:flags
+	fields["no_op"] = !about.NoNoop
+	fields["always_guards_leader"] = about.AlwaysGuardsLeader
+	fields["always_checks_quorum"] = about.AlwaysChecksQuorum
+	fields["always_pre_vote"] = about.AlwaysPreVote
+	fields["synchronous_writes"] = about.SynchronousWrites
+	fields["ordered_links"] = about.OrderedLinks
+	fields["commits_with_half"] = about.CommitsWithHalf
+	fields["stops_when_removed"] = about.StopsWhenRemoved
+	fields["stale_lease_reads"] = about.StaleLeaseReads
+	fields["leases_all_reads"] = about.LeasesAllReads
+	fields["leaders_ordered_by_node"] = about.LeadersOrderedByNode
+	fields["stores_leader_as_vote"] = about.StoresLeaderAsVote
+	fields["leader_resumes"] = about.LeaderResumes
+	fields["deterministic"] = !about.Unrepeatable
+	fields["reset"] = about.Reset
+	fields["independent_nodes"] = about.IndependentNodes
+	//generated:end
+	line, err := json.Marshal(fields)
 	if err != nil {
 		panic(err)
 	}

@@ -234,12 +234,14 @@ func (r *runner[S]) deliver(s Server, line []byte) error {
 		return s.Written(c.last)
 	case "propose":
 		return s.Propose(c.data)
+	//generated:calls
 	case "campaign":
 		return s.(Campaigner).Campaign()
 	case "step_down":
 		return s.(StepDowner).StepDown()
 	case "shutdown":
 		return s.(Shutdowner).Shutdown()
+	//generated:end
 	case "transfer":
 		return s.(Transferrer).Transfer(c.to)
 	case "read":

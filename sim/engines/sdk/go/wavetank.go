@@ -41,10 +41,16 @@ type Server interface {
 // What a server can do beyond elections and replication. A scenario that needs a function which
 // it lacks is not run.
 type (
-	// Campaigner stands for election now.
+	//generated:calls
+	// Campaigner has the call campaign. Start an election now.
 	Campaigner interface{ Campaign() error }
-	// StepDowner gives up its leadership.
+	// StepDowner has the call step_down. Give up leadership.
 	StepDowner interface{ StepDown() error }
+	// Shutdowner has the call shutdown. Shut down cleanly. Earlier writes are durable and
+	// confirmed. The answer may write and send, and then the node is stopped.
+	Shutdowner interface{ Shutdown() error }
+	//generated:end
+
 	// Transferrer hands its leadership to another, or to the furthest voter when to is "".
 	Transferrer interface{ Transfer(to string) error }
 	// Reader confirms that it leads and says so by [Answer.Ready]; with a lease it need
@@ -58,8 +64,6 @@ type (
 	}
 	// Snapshotter hears that the application was saved up to last: the log below may go.
 	Snapshotter interface{ Snapshot(s *Snapshot) error }
-	// Shutdowner shuts down cleanly. Its last answer may still write and send.
-	Shutdowner interface{ Shutdown() error }
 	// Stopper ends its goroutines when the node is dropped. It can no longer write or send.
 	Stopper interface{ Stop() }
 	// Waker is called at the time that it has requested with [Answer.WakeAt].
@@ -77,52 +81,67 @@ type About struct {
 	// When a change of members counts: "appended" (the default, as in Ongaro's thesis),
 	// "durable" or "applied".
 	MembersCount string
-	// What its functions do not show: "learners", "demote", "joint", "pre_vote", "check_quorum",
-	// "lease_read", "forged"; "disruption_guard", and the limits that it keeps: "batch_max",
-	// "batch_bytes_max", "pipeline_max", "inflight_bytes_max", "log_max", "catch_up_rounds".
+	// What it supports. The calls need not be named, because its methods show them.
+	//generated:words
+	// Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
+	// Features: lease_read, follower_reads, learners, demote, joint, pre_vote, check_quorum,
+	// forged, disruption_guard, busy, applied, match.
+	// Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
+	// catch_up_rounds.
+	//generated:end
 	// "applied" promises [Answer.Applied] and [Answer.Restored], "match" promises [Answer.Match],
 	// and with "follower_reads" a follower answers reads itself.
 	// With "busy", [Server.Answer] is called only after the last message of a busy server.
 	Can []string
-	// The same calls may give other answers the next time: something in it is left to chance.
+	//generated:fields
+	// Runs may differ, and are not compared.
 	Unrepeatable bool
-	// Its servers refuse their vote while they hear a leader, and that cannot be switched off.
+	// Servers always refuse votes while they hear a leader (thesis 4.2.3).
 	AlwaysGuardsLeader bool
-	// Its leaders step down when they hear no majority, and that cannot be switched off.
+	// A leader always steps down without a quorum (thesis 6.2).
 	AlwaysChecksQuorum bool
-	// Its leaders append no entry of their own at the start of their term.
+	// A new leader appends no entry (thesis 3.6.2), so Wavetank proposes one.
 	NoNoop bool
 	// All state is in the servers, so one process can serve many runs of a search.
 	Reset bool
-	// Each write is durable before the next action of the same answer.
+	// Each write is durable before the next action of the same call.
 	SynchronousWrites bool
-	// A link may lose messages, but never reorders or duplicates them, as with TCP.
+	// A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
+	// ones.
 	OrderedLinks bool
-	// Pre-vote (thesis 9.6) cannot be switched off.
+	// Servers always use pre-vote (thesis 9.6).
 	AlwaysPreVote bool
-	// Half of an even number of voters can commit an entry.
+	// Half of an even number of voters can commit. Elections still need a majority. This can be
+	// unsafe during membership changes, and the checkers report that.
 	CommitsWithHalf bool
-	// A server shuts down when it learns of its removal.
+	// A server shuts down when it learns of its removal, so random runs never add it again.
 	StopsWhenRemoved bool
-	// The library documents its lease reads as not linearizable.
+	// The library documents its lease reads as not linearizable. A stale `read … lease` is then
+	// `differs` in `conformance`, and no finding of `fuzz`.
 	StaleLeaseReads bool
-	// With LeaseReads, the library uses its lease for every read.
+	// With `lease_reads`, the library uses its lease for every read, so a clock fault excuses any
+	// stale read.
 	LeasesAllReads bool
+	//generated:end
 	// Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on".
 	Settings []string
+	//generated:fields
 	// A server's answers depend only on the calls to it since its start, so Wavetank may remember
 	// them. Servers must then share no state.
 	IndependentNodes bool
+	//generated:end
 	// Other legal ways to use the library, at most 12 words. See [Node.Mode].
 	Modes []string
 	// All names that are passed to [Sometimes], at most 64.
 	Sometimes []string
-	// Leaders are ordered by term and then by node, so one term can have several in turn.
+	//generated:fields
+	// Within a term, a later one of the cluster's nodes displaces an earlier one.
 	LeadersOrderedByNode bool
-	// A follower stores its leader as its vote.
+	// A follower saves the leader of its term in place of its vote.
 	StoresLeaderAsVote bool
-	// A leader may continue its term after a restart.
+	// A leader that restarts may lead the same term again without an election.
 	LeaderResumes bool
+	//generated:end
 }
 
 // MessageType names the values of a message, each with its kind: "prev entry, commit number".

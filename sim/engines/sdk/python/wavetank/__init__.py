@@ -135,30 +135,11 @@ class About:
     their kinds are number, yesno, entry (an EntryID), entries, members, bytes.  With the thesis's
     names (RequestVote, AppendEntries, ...) scenarios know them, too.
     members_count: a change of members counts once its entry is "appended", "durable" or "applied".
-    no_op: a leader begins its term with an entry of its own; if not, Wavetank proposes one.
-    always_guards_leader: a node that hears a leader never votes for another (thesis 4.2.3).
-    always_checks_quorum: a leader that hears no majority steps down (thesis 6.2).
-    synchronous_writes: each write is durable before the next action of the same answer.
-    ordered_links: a link may lose messages, but never reorders or duplicates them, as with TCP.
-    always_pre_vote: pre-vote (thesis 9.6) cannot be switched off.
-    commits_with_half: half of an even number of voters can commit an entry.
-    stops_when_removed: a server shuts down when it learns of its removal.
-    leases_all_reads: with lease reads on, the library uses its lease for every read.
-    stale_lease_reads: the library documents its lease reads as not linearizable.
     settings: where the adapter departs from the library's defaults: "PreVote=true if pre_vote=on".
-    reset: all state is in the servers, so one process can serve many runs of a search.
-    can: "learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged"; "disruption_guard",
-    and the limits that it keeps: "batch_max", "batch_bytes_max", "pipeline_max",
-    "inflight_bytes_max", "log_max", "catch_up_rounds".  What your Server has functions for is known
-    without that.  With "busy", answer() is called only after the last message of a busy server.
-    "applied": answers have Answer.applied() and Answer.restored().  "match": a leader's have
-    Answer.match().  "follower_reads": a follower answers a read itself.
-    deterministic: the same calls give the same answers.  Wavetank holds it to that.
-    independent_nodes: a node's answers depend only on the calls to it since it started, so Wavetank
-    may remember them.
-    leaders_ordered_by_node: a term may have several leaders, ordered by their nodes.
-    stores_leader_as_vote: a follower stores its leader as its vote.
-    leader_resumes: a leader may continue to lead its term after a restart.
+    can: what it supports, in the words that are listed at the field.  The calls need not be named,
+    because your Server's functions show them.  With "busy", answer() is called only after the last
+    message of a busy server.  "applied": answers have Answer.applied() and Answer.restored().
+    "match": a leader's have Answer.match().  "follower_reads": a follower answers a read itself.
     modes: other legal ways to use the library (at most 12 words), which Node.modes turns on.
     sometimes: all names that sometimes() is called with (at most 64).
     """
@@ -167,26 +148,62 @@ class About:
     version: str
     messages: Dict[str, Dict[str, str]]
     members_count: str = "appended"
+    # generated:fields
     no_op: bool = True
+    """If false, a new leader appends no entry (thesis 3.6.2), so Wavetank proposes one."""
     always_guards_leader: bool = False
+    """Servers always refuse votes while they hear a leader (thesis 4.2.3)."""
     always_checks_quorum: bool = False
+    """A leader always steps down without a quorum (thesis 6.2)."""
     deterministic: bool = True
+    """If false, runs may differ, and are not compared."""
+    # generated:end
+    # generated:words
+    # Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
+    # Features: lease_read, follower_reads, learners, demote, joint, pre_vote, check_quorum, forged,
+    # disruption_guard, busy, applied, match.
+    # Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
+    # catch_up_rounds.
+    # generated:end
     can: Tuple[str, ...] = ()
+    # generated:fields
     reset: bool = False
+    """All state is in the servers, so one process can serve many runs of a search."""
     synchronous_writes: bool = False
+    """Each write is durable before the next action of the same call."""
     ordered_links: bool = False
+    """A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
+    ones."""
     always_pre_vote: bool = False
+    """Servers always use pre-vote (thesis 9.6)."""
     commits_with_half: bool = False
+    """Half of an even number of voters can commit. Elections still need a majority. This can be
+    unsafe during membership changes, and the checkers report that."""
     stops_when_removed: bool = False
+    """A server shuts down when it learns of its removal, so random runs never add it again."""
     stale_lease_reads: bool = False
+    """The library documents its lease reads as not linearizable. A stale `read … lease` is then
+    `differs` in `conformance`, and no finding of `fuzz`."""
     leases_all_reads: bool = False
+    """With `lease_reads`, the library uses its lease for every read, so a clock fault excuses any
+    stale read."""
+    # generated:end
     settings: Tuple[str, ...] = ()
+    # generated:fields
     independent_nodes: bool = False
+    """A server's answers depend only on the calls to it since its start, so Wavetank may remember
+    them. Servers must then share no state."""
     leaders_ordered_by_node: bool = False
+    """Within a term, a later one of the cluster's nodes displaces an earlier one."""
     stores_leader_as_vote: bool = False
+    """A follower saves the leader of its term in place of its vote."""
     leader_resumes: bool = False
+    """A leader that restarts may lead the same term again without an election."""
+    # generated:end
     modes: Tuple[str, ...] = ()
     sometimes: Tuple[str, ...] = ()
+    # generated:fields
+    # generated:end
 
 
 # ---- what you write ------------------------------------------------------------------
@@ -198,20 +215,25 @@ class Server(abc.ABC):
     Each function may return a text that says why it does nothing, such as "not_leader".  After each
     of them answer() is called.
 
-    Write these as well if your library can do it:
-        campaign(), step_down()             stand for election now; stop leading
+    Write these as well if your library can do it, and those of the comment below:
         transfer(to)                        hand leadership over; to "": the most advanced voter
         read(ticket, lease)                 Answer.ready() says when it may be answered
         change(ticket, change, who, members)
                                             add_voter, add_learner, promote, demote, remove: who;
                                             reconfigure: members; leave (joint consensus)
         snapshot(last, data, members)       the application was saved; the log up to there may go
-        shutdown()                          a clean shutdown; the last answer may write and send
         wake()                              the time of Answer.wake_at() has come
         on_stop()                           the node crashed or the run ended; release what it holds
 
     A subclass turns an inherited one off with `snapshot = None`.
     """
+
+    # generated:methods
+    # campaign(): Start an election now.
+    # step_down(): Give up leadership.
+    # shutdown(): Shut down cleanly. Earlier writes are durable and confirmed. The answer may write
+    # and send, and then the node is stopped.
+    # generated:end
 
     @abc.abstractmethod
     def __init__(self, node: Node) -> None:
@@ -393,7 +415,11 @@ def connect_logging(level: int = 10) -> None:
 # ---- lines of JSON -------------------------------------------------------------------
 
 PROTOCOL = 1
-OPTIONAL = ("campaign", "step_down", "transfer", "change", "read", "snapshot", "shutdown")
+# generated:calls
+OPTIONAL = (
+    "campaign", "step_down", "transfer", "change", "read", "snapshot", "shutdown",
+)
+# generated:end
 REQUESTS = ("propose", "transfer", "read", "change")  # are refused; all else is ignored
 
 

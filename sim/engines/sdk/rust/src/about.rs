@@ -14,60 +14,67 @@ pub struct About {
     /// The kinds of values are number, yesno, entry (an `EntryId`), entries, members and bytes.
     /// Use the thesis's names, such as RequestVote, so that scenarios can refer to them.
     pub messages: Messages,
-    /// The optional calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
-    ///
-    /// The optional reports: applied (with `Answer::restored`), match.
-    ///
-    /// The features: learners, demote, joint, pre_vote, check_quorum, lease_read, follower_reads,
-    /// forged, disruption_guard. With busy, `Server::answer` follows only the last message of a
-    /// batch.
-    ///
-    /// The limits: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
+    /// What it supports.
+    // generated:words
+    /// Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
+    /// Features: lease_read, follower_reads, learners, demote, joint, pre_vote, check_quorum,
+    /// forged, disruption_guard, busy, applied, match.
+    /// Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
     /// catch_up_rounds.
+    // generated:end
+    ///
+    /// With applied, answers have `Answer::applied` and `Answer::restored`. With busy,
+    /// `Server::answer` follows only the last message of a batch.
     pub can: &'static [&'static str],
     /// A membership change counts once its entry is "appended", "durable" or "applied".
     pub members_count: &'static str,
-    /// A leader begins its term with an entry of its own. Otherwise Wavetank proposes one.
-    pub no_op: bool,
-    /// A node that hears a leader never votes for another (thesis 4.2.3).
-    pub always_guards_leader: bool,
-    /// A leader that hears no majority steps down (thesis 6.2).
-    pub always_checks_quorum: bool,
-    /// The same calls give the same answers. Wavetank checks this.
-    pub deterministic: bool,
-    /// All state is in the servers, so one process can serve many runs of a search.
-    pub reset: bool,
-    /// Each write is durable before the next action of the same answer.
-    pub synchronous_writes: bool,
-    /// A link may lose messages, but never reorders or duplicates them, as with TCP.
-    pub ordered_links: bool,
-    /// Pre-vote (thesis 9.6) cannot be switched off.
-    pub always_pre_vote: bool,
-    /// Half of an even number of voters can commit an entry.
-    pub commits_with_half: bool,
-    /// A server shuts down when it learns of its removal.
-    pub stops_when_removed: bool,
     /// Own names for some messages of a type, such as `("Heartbeat", "AppendEntries")`.
     pub aliases: &'static [(&'static str, &'static str)],
-    /// The library documents its lease reads as not linearizable.
-    pub stale_lease_reads: bool,
-    /// With lease reads on, the library uses its lease for every read.
-    pub leases_all_reads: bool,
     /// Where the adapter departs from the library's defaults: "pre_vote=true if pre_vote=on".
     pub settings: &'static [&'static str],
-    /// Leaders are ordered by term and node, so a term can have several in turn.
-    pub leaders_ordered_by_node: bool,
-    /// A follower stores its leader in place of its vote.
-    pub stores_leader_as_vote: bool,
-    /// A leader resumes its term after a restart.
-    pub leader_resumes: bool,
-    /// A node's answers depend only on the calls to it since it booted, so Wavetank may remember
-    /// them.
-    pub independent_nodes: bool,
     /// Up to 12 other legal ways to use the library; see `Node::has_mode`.
     pub modes: &'static [&'static str],
     /// Up to 64 names: all that the library passes to [`sometimes`](super::sometimes).
     pub sometimes: &'static [&'static str],
+    // generated:fields
+    /// If false, a new leader appends no entry (thesis 3.6.2), so Wavetank proposes one.
+    pub no_op: bool,
+    /// Servers always refuse votes while they hear a leader (thesis 4.2.3).
+    pub always_guards_leader: bool,
+    /// A leader always steps down without a quorum (thesis 6.2).
+    pub always_checks_quorum: bool,
+    /// Servers always use pre-vote (thesis 9.6).
+    pub always_pre_vote: bool,
+    /// Each write is durable before the next action of the same call.
+    pub synchronous_writes: bool,
+    /// A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
+    /// ones.
+    pub ordered_links: bool,
+    /// Half of an even number of voters can commit. Elections still need a majority. This can be
+    /// unsafe during membership changes, and the checkers report that.
+    pub commits_with_half: bool,
+    /// A server shuts down when it learns of its removal, so random runs never add it again.
+    pub stops_when_removed: bool,
+    /// The library documents its lease reads as not linearizable. A stale `read … lease` is then
+    /// `differs` in `conformance`, and no finding of `fuzz`.
+    pub stale_lease_reads: bool,
+    /// With `lease_reads`, the library uses its lease for every read, so a clock fault excuses any
+    /// stale read.
+    pub leases_all_reads: bool,
+    /// Within a term, a later one of the cluster's nodes displaces an earlier one.
+    pub leaders_ordered_by_node: bool,
+    /// A follower saves the leader of its term in place of its vote.
+    pub stores_leader_as_vote: bool,
+    /// A leader that restarts may lead the same term again without an election.
+    pub leader_resumes: bool,
+    /// If false, runs may differ, and are not compared.
+    pub deterministic: bool,
+    /// All state is in the servers, so one process can serve many runs of a search.
+    pub reset: bool,
+    /// A server's answers depend only on the calls to it since its start, so Wavetank may remember
+    /// them. Servers must then share no state.
+    pub independent_nodes: bool,
+    // generated:end
 }
 
 impl Default for About {
@@ -78,26 +85,28 @@ impl Default for About {
             messages: &[],
             can: &[],
             members_count: "appended",
+            aliases: &[],
+            settings: &[],
+            modes: &[],
+            sometimes: &[],
+            // generated:defaults
             no_op: true,
             always_guards_leader: false,
             always_checks_quorum: false,
-            deterministic: true,
-            reset: false,
+            always_pre_vote: false,
             synchronous_writes: false,
             ordered_links: false,
-            always_pre_vote: false,
             commits_with_half: false,
             stops_when_removed: false,
-            aliases: &[],
             stale_lease_reads: false,
             leases_all_reads: false,
-            settings: &[],
             leaders_ordered_by_node: false,
             stores_leader_as_vote: false,
             leader_resumes: false,
+            deterministic: true,
+            reset: false,
             independent_nodes: false,
-            modes: &[],
-            sometimes: &[],
+            // generated:end
         }
     }
 }
@@ -114,8 +123,6 @@ impl About {
             ("messages", object(self.messages.iter().map(|&(name, of)| (name, pairs(of))))),
             ("aliases", pairs(self.aliases)),
             ("members_count", self.members_count.into()),
-            ("no_op", self.no_op.into()),
-            ("deterministic", self.deterministic.into()),
         ];
         let lists = [
             ("can", self.can),
@@ -123,25 +130,31 @@ impl About {
             ("modes", self.modes),
             ("sometimes", self.sometimes),
         ];
+        // Each with its value and its default.
         let flags = [
-            ("always_guards_leader", self.always_guards_leader),
-            ("always_checks_quorum", self.always_checks_quorum),
-            ("reset", self.reset),
-            ("synchronous_writes", self.synchronous_writes),
-            ("ordered_links", self.ordered_links),
-            ("always_pre_vote", self.always_pre_vote),
-            ("commits_with_half", self.commits_with_half),
-            ("stops_when_removed", self.stops_when_removed),
-            ("stale_lease_reads", self.stale_lease_reads),
-            ("leases_all_reads", self.leases_all_reads),
-            ("leaders_ordered_by_node", self.leaders_ordered_by_node),
-            ("stores_leader_as_vote", self.stores_leader_as_vote),
-            ("leader_resumes", self.leader_resumes),
-            ("independent_nodes", self.independent_nodes),
+            // generated:flags
+            ("no_op", self.no_op, true),
+            ("always_guards_leader", self.always_guards_leader, false),
+            ("always_checks_quorum", self.always_checks_quorum, false),
+            ("always_pre_vote", self.always_pre_vote, false),
+            ("synchronous_writes", self.synchronous_writes, false),
+            ("ordered_links", self.ordered_links, false),
+            ("commits_with_half", self.commits_with_half, false),
+            ("stops_when_removed", self.stops_when_removed, false),
+            ("stale_lease_reads", self.stale_lease_reads, false),
+            ("leases_all_reads", self.leases_all_reads, false),
+            ("leaders_ordered_by_node", self.leaders_ordered_by_node, false),
+            ("stores_leader_as_vote", self.stores_leader_as_vote, false),
+            ("leader_resumes", self.leader_resumes, false),
+            ("deterministic", self.deterministic, true),
+            ("reset", self.reset, false),
+            ("independent_nodes", self.independent_nodes, false),
+            // generated:end
         ];
         let used = lists.into_iter().filter(|(_, list)| !list.is_empty());
         fields.extend(used.map(|(key, list)| (key, texts(list))));
-        fields.extend(flags.into_iter().filter(|flag| flag.1).map(|(key, _)| (key, true.into())));
+        let told = flags.into_iter().filter(|&(_, value, default)| value || default);
+        fields.extend(told.map(|(key, value, _)| (key, value.into())));
         object(fields)
     }
 }

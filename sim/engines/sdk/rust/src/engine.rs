@@ -88,9 +88,11 @@ fn pass(call: &Call, server: &mut impl Server) -> Done {
         "wake" => server.wake(),
         "propose" => server.propose_with_ticket(call.ticket, call.data.as_bytes().into()),
         "start" => Ok(()),
+        // generated:calls
         "campaign" => server.campaign(),
         "step_down" => server.step_down(),
         "shutdown" => server.shutdown(),
+        // generated:end
         "transfer" => server.transfer(call.get("to").text()),
         "read" => server.read(call.ticket, call.get("lease").yes()),
         "change" => server.change(

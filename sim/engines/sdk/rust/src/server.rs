@@ -32,18 +32,21 @@ pub trait Server {
     fn propose_with_ticket(&mut self, _ticket: u64, data: Vec<u8>) -> Done {
         self.propose(data)
     }
-    /// Starts an election now.
+    // generated:calls
+    /// Start an election now.
     fn campaign(&mut self) -> Done {
         unimplemented_call()
     }
-    /// Gives up leadership.
+    /// Give up leadership.
     fn step_down(&mut self) -> Done {
         unimplemented_call()
     }
-    /// Shuts down cleanly. The last answer may still write and send.
+    /// Shut down cleanly. Earlier writes are durable and confirmed. The answer may write and send,
+    /// and then the node is stopped.
     fn shutdown(&mut self) -> Done {
         unimplemented_call()
     }
+    // generated:end
     /// Transfers leadership; "" means the most up-to-date voter.
     fn transfer(&mut self, _to: &str) -> Done {
         unimplemented_call()

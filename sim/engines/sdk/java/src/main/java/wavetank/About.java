@@ -41,13 +41,17 @@ public final class About {
     }
 
     /**
-     * What else your {@link Server} does: campaign, step_down, transfer, change, read, snapshot; and
-     * learners, joint, pre_vote, check_quorum, lease_read, forged, disruption_guard. And the limits
-     * that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
-     * catch_up_rounds. With shutdown, {@link Server#shutdown} is called. With busy, {@link
-     * Server#answer} is called only after the last message of a busy server. With applied, answers
-     * have {@link Answer#applied} and {@link Answer#restored}; with match, a leader's have {@link
-     * Answer#match}. With follower_reads, a follower answers a read itself.
+     * What else your {@link Server} does.
+     * <!-- generated:words -->
+     * Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
+     * Features: lease_read, follower_reads, learners, demote, joint, pre_vote, check_quorum,
+     * forged, disruption_guard, busy, applied, match.
+     * Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
+     * catch_up_rounds.
+     * <!-- generated:end -->
+     * With busy, {@link Server#answer} is called only after the last message of a busy server. With
+     * applied, answers have {@link Answer#applied} and {@link Answer#restored}; with match, a leader's
+     * have {@link Answer#match}. With follower_reads, a follower answers a read itself.
      */
     public About can(String... words) {
         can.addAll(List.of(words));
@@ -60,105 +64,15 @@ public final class About {
         return this;
     }
 
-    /** A leader begins its term without an entry of its own: Wavetank proposes one. */
-    public About hasNoNoop() {
-        fields.put("no_op", false);
-        return this;
-    }
-
-    /** A node that hears a leader never votes for another (thesis 4.2.3), and that cannot be switched off. */
-    public About alwaysGuardsLeader() {
-        fields.put("always_guards_leader", true);
-        return this;
-    }
-
-    /** All state is in the servers, so one process can serve many runs of a search. */
-    public About reset() {
-        fields.put("reset", true);
-        return this;
-    }
-
-    /** The same for an adapter with state outside the servers, which forget clears after each run. */
+    /** Like {@link #reset()}, for an adapter with state outside the servers, which forget clears after each run. */
     public About reset(Runnable forget) {
         forgetRun = forget;
         return reset();
     }
 
-    /** A leader that hears no majority steps down (thesis 6.2), and that cannot be switched off. */
-    public About alwaysChecksQuorum() {
-        fields.put("always_checks_quorum", true);
-        return this;
-    }
-
-    /** Each write is durable before the next action of the same answer. */
-    public About synchronousWrites() {
-        fields.put("synchronous_writes", true);
-        return this;
-    }
-
-    /** A link may lose messages, but never reorders or duplicates them, as with TCP. */
-    public About orderedLinks() {
-        fields.put("ordered_links", true);
-        return this;
-    }
-
-    /** Pre-vote (thesis 9.6) cannot be switched off. */
-    public About alwaysPreVote() {
-        fields.put("always_pre_vote", true);
-        return this;
-    }
-
-    /** Half of an even number of voters can commit an entry. */
-    public About commitsWithHalf() {
-        fields.put("commits_with_half", true);
-        return this;
-    }
-
-    /** A server shuts down when it learns of its removal. */
-    public About stopsWhenRemoved() {
-        fields.put("stops_when_removed", true);
-        return this;
-    }
-
-    /** With lease reads on, the library uses its lease for every read. */
-    public About leasesAllReads() {
-        fields.put("leases_all_reads", true);
-        return this;
-    }
-
-    /** The library documents its lease reads as not linearizable. */
-    public About staleLeaseReads() {
-        fields.put("stale_lease_reads", true);
-        return this;
-    }
-
     /** Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on". */
     public About settings(String... settings) {
         fields.put("settings", List.of(settings));
-        return this;
-    }
-
-    /** A node's answers depend only on the calls to it since it started, so Wavetank may remember them. */
-    public About independentNodes() {
-        fields.put("independent_nodes", true);
-        return this;
-    }
-
-    /** A term may have several leaders, ordered by their nodes. */
-    public About leadersOrderedByNode() {
-        fields.put("leaders_ordered_by_node", true);
-        return this;
-    }
-
-    /** A follower stores its leader as its vote. */
-    public About storesLeaderAsVote() {
-        fields.put("stores_leader_as_vote", true);
-        return this;
-    }
-
-    /** A leader may continue to lead its term after a restart. */
-    public About leaderResumes() {
-        fields.put("leader_resumes", true);
         return this;
     }
 
@@ -174,11 +88,120 @@ public final class About {
         return this;
     }
 
-    /** The same calls may get other answers the next time. Without this Wavetank compares two runs. */
+    // generated:flags
+
+    /** A new leader appends no entry (thesis 3.6.2), so Wavetank proposes one. */
+    public About hasNoNoop() {
+        fields.put("no_op", false);
+        return this;
+    }
+
+    /** Servers always refuse votes while they hear a leader (thesis 4.2.3). */
+    public About alwaysGuardsLeader() {
+        fields.put("always_guards_leader", true);
+        return this;
+    }
+
+    /** A leader always steps down without a quorum (thesis 6.2). */
+    public About alwaysChecksQuorum() {
+        fields.put("always_checks_quorum", true);
+        return this;
+    }
+
+    /** Servers always use pre-vote (thesis 9.6). */
+    public About alwaysPreVote() {
+        fields.put("always_pre_vote", true);
+        return this;
+    }
+
+    /** Each write is durable before the next action of the same call. */
+    public About synchronousWrites() {
+        fields.put("synchronous_writes", true);
+        return this;
+    }
+
+    /**
+     * A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
+     * ones.
+     */
+    public About orderedLinks() {
+        fields.put("ordered_links", true);
+        return this;
+    }
+
+    /**
+     * Half of an even number of voters can commit. Elections still need a majority. This can be
+     * unsafe during membership changes, and the checkers report that.
+     */
+    public About commitsWithHalf() {
+        fields.put("commits_with_half", true);
+        return this;
+    }
+
+    /** A server shuts down when it learns of its removal, so random runs never add it again. */
+    public About stopsWhenRemoved() {
+        fields.put("stops_when_removed", true);
+        return this;
+    }
+
+    /**
+     * The library documents its lease reads as not linearizable. A stale {@code read ... lease} is
+     * then {@code differs} in {@code conformance}, and no finding of {@code fuzz}.
+     */
+    public About staleLeaseReads() {
+        fields.put("stale_lease_reads", true);
+        return this;
+    }
+
+    /**
+     * With {@code lease_reads}, the library uses its lease for every read, so a clock fault excuses
+     * any stale read.
+     */
+    public About leasesAllReads() {
+        fields.put("leases_all_reads", true);
+        return this;
+    }
+
+    /** Within a term, a later one of the cluster's nodes displaces an earlier one. */
+    public About leadersOrderedByNode() {
+        fields.put("leaders_ordered_by_node", true);
+        return this;
+    }
+
+    /** A follower saves the leader of its term in place of its vote. */
+    public About storesLeaderAsVote() {
+        fields.put("stores_leader_as_vote", true);
+        return this;
+    }
+
+    /** A leader that restarts may lead the same term again without an election. */
+    public About leaderResumes() {
+        fields.put("leader_resumes", true);
+        return this;
+    }
+
+    /** Runs may differ, and are not compared. */
     public About isUnrepeatable() {
         fields.put("deterministic", false);
         return this;
     }
+
+    /** All state is in the servers, so one process can serve many runs of a search. */
+    public About reset() {
+        fields.put("reset", true);
+        return this;
+    }
+
+    /**
+     * A server's answers depend only on the calls to it since its start, so Wavetank may remember
+     * them. Servers must then share no state.
+     */
+    public About independentNodes() {
+        fields.put("independent_nodes", true);
+        return this;
+    }
+
+    // generated:end
 
     Map<String, Object> greeting() {
         Map<String, Object> greeting = new LinkedHashMap<>();

@@ -32,20 +32,27 @@ public interface Server {
 
     // Write these as well if your library can do it, and name them in About.can().
 
-    /** Stands for election now. */
+    // generated:calls
+
+    /** Start an election now. */
     default void campaign() {
         throw new UnsupportedOperationException("campaign");
     }
 
-    /** Stops leading. */
+    /** Give up leadership. */
     default void stepDown() {
         throw new UnsupportedOperationException("step_down");
     }
 
-    /** Shuts down cleanly. The last answer may still write and send. */
+    /**
+     * Shut down cleanly. Earlier writes are durable and confirmed. The answer may write and send,
+     * and then the node is stopped.
+     */
     default void shutdown() {
         throw new UnsupportedOperationException("shutdown");
     }
+
+    // generated:end
 
     /** Hands leadership over; to "": whoever is furthest. */
     default void transfer(String to) {

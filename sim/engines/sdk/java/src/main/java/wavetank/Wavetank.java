@@ -234,9 +234,11 @@ public final class Wavetank {
                     }
                 }
                 case "wake" -> server.wake();
+                // generated:calls
                 case "campaign" -> server.campaign();
                 case "step_down" -> server.stepDown();
                 case "shutdown" -> server.shutdown();
+                // generated:end
                 case "snapshot" -> server.snapshot(call.snapshot());
                 default -> {
                     refusal = "refused";
