@@ -5,6 +5,14 @@ text_widths = executable('text_widths', 'cli/text_widths.c', dependencies: trace
 mistaken = shared_module('mistaken', 'engines/mistaken.c', '../sim/engines/new/c/raft.c',
   include_directories: root, name_prefix: '', c_args: '-fPIC', link_args: '-shared',
   build_by_default: false)
+# The program with faults in its own code.  The linker cannot reach into the joined simulator.
+wavetank_faults = []
+if not is_one and not fuzz and cc.has_link_argument('-Wl,--wrap=raft_step')
+  wavetank_faults += executable('wavetank-faults', 'cli/faults.c', include_directories: root,
+    objects: wavetank.extract_all_objects(recursive: false), dependencies: wavetank_deps,
+    link_args: ['-Wl,--wrap=raft_step,--wrap=sim_arm,--wrap=check_term',
+      '-Wl,--wrap=trace_harm_report,--wrap=search_write_story'], build_by_default: false)
+endif
 # The catalogue itself, from the folder where its features are.
 if planted_bugs
   test('catalogue', wavetank,
@@ -64,4 +72,4 @@ endforeach
 test('pytest', pytest_python, args: pytest_args, workdir: meson.project_source_root(),
   env: {'WAVETANK': wavetank.full_path()}, priority: 10, timeout: 0, suite: 'cli',
   depends: [wavetank, wavetank_lib, text_widths, mistaken, trace_print_story, trace_print_tables,
-    craft, docs_programs])
+    wavetank_faults, craft, docs_programs])

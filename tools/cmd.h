@@ -25,7 +25,7 @@ enum cmd_exit {
     CMD_FAILED = 1,        /* an expectation failed, an invariant was violated, a run differs */
     CMD_USAGE = 2,         /* usage, or a mistake in a scenario or trace */
     CMD_NO_PROGRESS = 3,   /* a limit was reached */
-    CMD_SYSTEM = 4,        /* the system failed us: disk full, file unreadable, no memory */
+    CMD_SYSTEM = 4,        /* disk full, file unreadable, no memory, or a bug of our own */
     CMD_INTERRUPTED = 130, /* SIGINT or SIGTERM: 128 + SIGINT, as shells have it */
 };
 

@@ -91,8 +91,8 @@ static void drop_unfinished(conformance *c)
             conformance_engine_free(c, &c->engines[i]);
     }
     if (kept < c->engines_n)
-        cmd_message("interrupted after %zu of %zu engine%s", kept, c->engines_n,
-                    sim_plural(c->engines_n));
+        cmd_message("%s after %zu of %zu engine%s", cmd_interrupted ? "interrupted" : "stopped",
+                    kept, c->engines_n, sim_plural(c->engines_n));
     c->engines_n = kept;
 }
 

@@ -26,7 +26,7 @@ static const char exit_codes[] =
     "1   an expectation failed, an invariant was violated, or a run differs\n"
     "2   usage, a mistake in a scenario or trace, or a file that would be lost\n"
     "3   no progress: a limit was reached\n"
-    "4   the system failed: a disk is full, a file unreadable, no memory\n"
+    "4   the system failed (a full disk, an unreadable file, no memory), or wavetank did\n"
     "130 interrupted\n";
 
 static void add_overview(const cmd *const *all, sim_text *out)

@@ -165,7 +165,7 @@ static void print_summary(const progress *t, uint64_t us)
     add_count(t, RUN_NOT_APPLICABLE, "not applicable");
     add_count(t, RUN_NO_PROGRESS, "without progress");
     add_count(t, RUN_MISTAKES, "with mistakes");
-    add_count(t, RUN_SYSTEM, "that the system failed");
+    add_count(t, RUN_SYSTEM, "that the system or wavetank failed");
     add_count(t, RUN_STOPPED, "interrupted");
     add_count(t, RUN_NOT_RUN, "not run");
     printf(" (%" PRIu64 " expectation%s, %" PRIu64 ".%02" PRIu64 " s)\n", t->expects,

@@ -1,6 +1,7 @@
 /* main.c - the program: which subcommands there are, and the way to each. */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
@@ -47,6 +48,18 @@ static void no_memory(size_t bytes)
     _exit(CMD_SYSTEM);
 }
 
+/* Runs in a signal handler. */
+static void end_after_fault(outside_culprit culprit, int signal)
+{
+    const char *const parts[] = {"wavetank: the process ",
+                                 signal == SIGABRT ? "aborted" : "crashed", ": ",
+                                 outside_culprit_words(culprit), "\n"};
+    unfinished_abandon();
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        cmd_write(STDERR_FILENO, parts[i], strlen(parts[i]));
+    _exit(CMD_SYSTEM);
+}
+
 static int unknown(const char *word)
 {
     const bool runs = files_ends_in(word, ".scenario");
@@ -70,6 +83,7 @@ int main(int argc, char **argv)
     signal(SIGPIPE, SIG_IGN); /* a closed pipe is an error of write */
     signal(SIGXFSZ, SIG_IGN); /* so is a file that may not grow */
     sim_memory_on_failure(no_memory);
+    outside_guard_main_process(end_after_fault);
     cmd_clean_streams();
     char help[] = "help", version[] = "version";
     if (argc < 2) {

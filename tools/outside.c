@@ -69,6 +69,8 @@ static bool survives_loading(const char *what, sim_error *error)
     pool_loss loss;
     if (!outside_names_plugin(what) || pool_call(load_plugin, &what, sizeof what, &loss))
         return true;
+    if (loss.culprit != OUTSIDE_BY_EITHER) /* then its table is unreadable, and was just read */
+        pool_end_unless_engine_failed(&loss);
     const size_t shown =
         loss.output.len < sizeof error->text / 2 ? loss.output.len : sizeof error->text / 2;
     outside_fail(error, "a constructor of the library runs when it is loaded", "%s: %s %s%s%s",

@@ -5,6 +5,7 @@
 #include "sim/engines/native.h"
 #include "raft/bugs.h"
 #include "sim/base/hash.h"
+#include "sim/native_watch.h"
 #include "sim/membership.h"
 
 #include <assert.h>
@@ -35,7 +36,23 @@ typedef struct native {
     raft_entry *in; /* the entries of a message that arrives */
     size_t in_capacity;
     uint32_t catch_up_rounds;
+    volatile bool *in_core; /* see native_watch.h; it points to `unwatched` if nobody watches */
+    bool unwatched;
 } native;
+
+static volatile bool *watched_flag;
+
+void sim_native_watch(volatile bool *in_core)
+{
+    watched_flag = in_core;
+}
+
+SIM_INLINE void step(native *n, const raft_event *e)
+{
+    *n->in_core = true;
+    n->effects = raft_step(n->core, e);
+    *n->in_core = false;
+}
 
 /* ---- configurations as text --------------------------------------------------------- */
 
@@ -90,6 +107,8 @@ static void *native_create(const sim_engine_config *c)
     n->catch_up_rounds = c->catch_up_rounds;
     n->home = sim_arena_take(c->arena, sizeof *n->home);
     *n->home = (native_home){.arena = c->arena, .names = c->names};
+    n->in_core = watched_flag ? watched_flag : &n->unwatched;
+    *n->in_core = true;
     n->core = raft_new(&(raft_config){
         .id = c->id,
         .first = native_membership_in(&c->first),
@@ -113,6 +132,7 @@ static void *native_create(const sim_engine_config *c)
         .keep = keep,
         .keep_self = n->home,
     });
+    *n->in_core = false;
     return n;
 }
 
@@ -141,7 +161,7 @@ static void native_start(void *self, sim_us now, const sim_durable *disk)
     };
     e.as.start.entries = entries_in(n, disk->entries, (size_t)disk->n);
     e.as.start.n = disk->n;
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 /* An event whose other members are not set: there are many of them. */
@@ -170,7 +190,7 @@ static void native_receive(void *self, sim_us now, const sim_message *head)
     raft_event e;
     begin_event(&e, RAFT_EV_RECEIVE, now);
     e.as.receive = native_has_payload(&m->body) ? with_payload(n, m, &copy) : &m->body;
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 static void native_timer(void *self, sim_us now, sim_timer timer)
@@ -179,7 +199,7 @@ static void native_timer(void *self, sim_us now, sim_timer timer)
     raft_event e;
     begin_event(&e, RAFT_EV_TIMER, now);
     e.as.timer = (raft_timer)timer;
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 static void native_persisted(void *self, sim_us now, sim_entry_id up_to)
@@ -188,7 +208,7 @@ static void native_persisted(void *self, sim_us now, sim_entry_id up_to)
     raft_event e;
     begin_event(&e, RAFT_EV_PERSISTED, now);
     e.as.persisted = (raft_entry_id){up_to.index, up_to.term};
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 static void native_propose(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
@@ -198,28 +218,25 @@ static void native_propose(void *self, sim_us now, uint64_t ticket, const sim_en
     begin_event(&e, RAFT_EV_PROPOSE, now);
     e.as.propose.ticket = ticket;
     e.as.propose.entry = native_to_core(entry);
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 static void native_campaign(void *self, sim_us now, bool anyway)
 {
     native *n = self;
-    n->effects = raft_step(
-        n->core,
-        &(raft_event){.kind = RAFT_EV_CAMPAIGN, .now = now, .as.campaign.anyway = anyway});
+    step(n, &(raft_event){.kind = RAFT_EV_CAMPAIGN, .now = now, .as.campaign.anyway = anyway});
 }
 
 static void native_step_down(void *self, sim_us now)
 {
     native *n = self;
-    n->effects = raft_step(n->core, &(raft_event){.kind = RAFT_EV_STEP_DOWN, .now = now});
+    step(n, &(raft_event){.kind = RAFT_EV_STEP_DOWN, .now = now});
 }
 
 static void native_transfer(void *self, sim_us now, sim_id to)
 {
     native *n = self;
-    n->effects = raft_step(
-        n->core, &(raft_event){.kind = RAFT_EV_TRANSFER, .now = now, .as.transfer = to});
+    step(n, &(raft_event){.kind = RAFT_EV_TRANSFER, .now = now, .as.transfer = to});
 }
 
 static void native_change(void *self, sim_us now, uint64_t ticket, sim_change what, sim_id who,
@@ -232,45 +249,42 @@ static void native_change(void *self, sim_us now, uint64_t ticket, sim_change wh
     e.as.change.who = who;
     if (wanted)
         e.as.change.wanted = native_membership_in(wanted);
-    n->effects = raft_step(n->core, &e);
+    step(n, &e);
 }
 
 static void native_read(void *self, sim_us now, uint64_t ticket, bool lease)
 {
     native *n = self;
-    n->effects = raft_step(
-        n->core, &(raft_event){.kind = RAFT_EV_READ, .now = now, .as.read = {ticket, lease}});
+    step(n, &(raft_event){.kind = RAFT_EV_READ, .now = now, .as.read = {ticket, lease}});
 }
 
 static void native_snapshot(void *self, sim_us now, uint64_t index, const uint8_t *bytes,
                             uint64_t bytes_n)
 {
     native *n = self;
-    n->effects = raft_step(n->core, &(raft_event){.kind = RAFT_EV_SNAPSHOT,
-                                                  .now = now,
-                                                  .as.snapshot = {index, bytes, bytes_n}});
+    step(n, &(raft_event){
+                .kind = RAFT_EV_SNAPSHOT, .now = now, .as.snapshot = {index, bytes, bytes_n}});
 }
 
 static void native_installed(void *self, sim_us now, sim_entry_id last, const uint8_t *bytes,
                              uint64_t bytes_n)
 {
     native *n = self;
-    n->effects = raft_step(
-        n->core, &(raft_event){.kind = RAFT_EV_INSTALLED,
-                               .now = now,
-                               .as.installed = {{last.index, last.term}, bytes, bytes_n}});
+    step(n, &(raft_event){.kind = RAFT_EV_INSTALLED,
+                          .now = now,
+                          .as.installed = {{last.index, last.term}, bytes, bytes_n}});
 }
 
 static void native_app_failed(void *self, sim_us now)
 {
     native *n = self;
-    n->effects = raft_step(n->core, &(raft_event){.kind = RAFT_EV_APP_FAILED, .now = now});
+    step(n, &(raft_event){.kind = RAFT_EV_APP_FAILED, .now = now});
 }
 
 static void native_app_mended(void *self, sim_us now)
 {
     native *n = self;
-    n->effects = raft_step(n->core, &(raft_event){.kind = RAFT_EV_APP_MENDED, .now = now});
+    step(n, &(raft_event){.kind = RAFT_EV_APP_MENDED, .now = now});
 }
 
 /* ---- effects, as the cluster reads them ------------------------------------------------ */

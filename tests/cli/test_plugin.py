@@ -3,7 +3,6 @@ import os
 import re
 import shlex
 import shutil
-import signal
 import subprocess
 
 import pytest
@@ -182,10 +181,14 @@ def test_what_a_plug_in_leaves_wrongly_is_told(t):
             1, out=f"the engine '{name}' {told}")
 
 
-def test_a_plug_in_that_takes_wavetank_down_is_named(t):
-    plug_in = build(t, "turned", "s->config.election_min,", "s->config.election_max + 1,")
-    t.wavetank("check", "--engine", plug_in).expect(
-        -signal.SIGABRT, err="wavetank died of what the engine 'turned' left in start() of n1")
+def test_an_impossible_timer_is_the_plug_ins_mistake(t):
+    for name, was, becomes, told in (
+            ("turned", "s->config.election_min,", "s->config.election_max + 1,",
+             "asks for a timer of at least 300001 and at most 300000 us in start() of n1"),
+            ("third", "&s->out, SIM_TIMER_ELECTION,", "&s->out, (sim_timer)7,",
+             "names the timer 7 in start() of n1")):
+        t.wavetank("check", "--engine", build(t, name, was, becomes)).expect(
+            1, out=f"the engine '{name}' {told}")
 
 
 def test_what_a_plug_in_prints_comes_out(t):

@@ -28,6 +28,7 @@ typedef struct dispatcher {
     task_queue *queues;
     job *jobs;
     int code;
+    bool stopped; /* a worker was lost, and not through an engine */
 } dispatcher;
 
 /* ---- tasks ------------------------------------------------------------------------------- */
@@ -70,7 +71,9 @@ static void schedule(void *self, pool_worker *w)
 {
     dispatcher *d = self;
     job *j = &d->jobs[w->index];
-    if (w->busy)
+    if (d->stopped)
+        pool_stop(w);
+    if (w->busy || d->stopped)
         return;
     task_queue *q = w->running ? j->queue : NULL;
     const char *text = q ? find_task(d->c, q) : NULL;
@@ -193,6 +196,12 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     const job *j = &d->jobs[w->index];
     search_verdict verdict;
     sim_text none = {0};
+    if (loss->culprit != OUTSIDE_BY_ENGINE) {
+        if (!d->stopped)
+            cmd_worsen(&d->code, pool_report_loss(loss, "during a run"));
+        d->stopped = true;
+        return;
+    }
     worker_describe_loss(loss, &verdict);
     record(d, j->queue, j->index, &(answer){conformance_classify(&verdict), &none, &none});
 }

@@ -175,10 +175,10 @@ static search_result play_seed(task_state *x, uint64_t seed)
 {
     seed_call call = {x, seed, VERDICT_CRASH};
     pool_loss loss = {0};
-    if (is_plugin())
-        pool_call(call_seed, &call, sizeof call, &loss);
-    else
+    if (!is_plugin())
         call_seed(&call);
+    else if (!pool_call(call_seed, &call, sizeof call, &loss))
+        pool_end_unless_engine_failed(&loss);
     sim_text_free(&loss.output);
     return call.result;
 }

@@ -37,6 +37,10 @@ typedef struct shared_state {
     atomic_bool has_output;     /* the parent holds output of the worker */
     atomic_bool has_new_output; /* of which the worker has no copy */
     volatile bool uses_library; /* its task has called a line library directly */
+    /* The worker has ended because it has lost a child of its own in this way. */
+    volatile bool passes_on_loss;
+    volatile int child_status;
+    volatile outside_culprit child_culprit;
 } shared_state;
 
 typedef struct process {
@@ -326,6 +330,19 @@ static bool repeat_task(process *p, pool_message *task, uint64_t limit_us)
     return true;
 }
 
+static outside_culprit culprit_of(const shared_state *shared, const pool_loss *loss)
+{
+    if (shared->passes_on_loss)
+        return shared->child_culprit;
+    if (loss->hung || shared->watch.state != OUTSIDE_IDLE)
+        return OUTSIDE_BY_ENGINE;
+    if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_SYSTEM)
+        return OUTSIDE_BY_SYSTEM;
+    return outside_culprit_of(&shared->watch.evidence,
+                              WIFSIGNALED(loss->status) ? WTERMSIG(loss->status) : 0,
+                              outside_is_sanitized());
+}
+
 /* `overdue`: the pool has decided to kill it. */
 static void lose(process *p, bool overdue)
 {
@@ -333,12 +350,15 @@ static void lose(process *p, bool overdue)
     const outside_watch *watch = &p->shared->watch;
     pool_loss loss = {.pid = p->child.pid};
     loss.status = os_child_end(&p->child);
+    if (p->shared->passes_on_loss)
+        loss.status = p->shared->child_status;
     const int number = WIFSIGNALED(loss.status) ? WTERMSIG(loss.status) : 0;
     /* SIGALRM itself kills a worker that has no handler for it, as while a library loads. */
     if (watch->state != OUTSIDE_IDLE && watch->overdue == watch->calls &&
         (overdue || number == SIGALRM))
         loss.call = watch->function;
     loss.hung = overdue || loss.call;
+    loss.culprit = culprit_of(p->shared, &loss);
     if (loss.call)
         snprintf(loss.reason, sizeof loss.reason,
                  "it was killed because it did not return from %s() within %d s", loss.call,
@@ -524,6 +544,26 @@ int pool_report_refusal(void)
     return CMD_SYSTEM;
 }
 
+void pool_explain_loss(const pool_loss *loss, const char *during, sim_text *out)
+{
+    sim_text_format(out, "wavetank %s %s: %s", loss->reason, during,
+                    outside_culprit_words(loss->culprit));
+}
+
+int pool_report_loss(const pool_loss *loss, const char *during)
+{
+    sim_text text = {0};
+    pool_clear_progress();
+    sim_text_put(&text, "");
+    sim_text_plain(&text, loss->output.at, loss->output.len);
+    fputs(text.at, stderr);
+    sim_text_clear(&text);
+    pool_explain_loss(loss, during, &text);
+    cmd_message("%s", text.at);
+    sim_text_free(&text);
+    return CMD_SYSTEM;
+}
+
 /* ---- a single call ----------------------------------------------------------------------- */
 
 typedef struct single_call {
@@ -585,4 +625,17 @@ bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss
                                  .lose = lose_call}))
         exit(pool_report_refusal());
     return call.answered;
+}
+
+void pool_end_unless_engine_failed(const pool_loss *loss)
+{
+    if (loss->culprit == OUTSIDE_BY_ENGINE)
+        return;
+    if (!parent.shared)
+        exit(pool_report_loss(loss, "during a run"));
+    cmd_write(STDERR_FILENO, loss->output.at, loss->output.len);
+    parent.shared->child_status = loss->status;
+    parent.shared->child_culprit = loss->culprit;
+    parent.shared->passes_on_loss = true;
+    _exit(CMD_SYSTEM);
 }

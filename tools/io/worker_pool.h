@@ -16,6 +16,7 @@
 #ifndef TOOLS_IO_WORKER_POOL_H
 #define TOOLS_IO_WORKER_POOL_H
 #include "sim/base/text.h"
+#include "sim/engines/outside/culprit.h"
 
 #include <string.h>
 #include <sys/types.h>
@@ -48,6 +49,7 @@ typedef struct pool_loss {
     char reason[128]; /* "it was killed because …", or "… died of signal 11 (…)" */
     sim_text output;  /* what it printed, as from pool_take_output() */
     pid_t pid;        /* that it had */
+    outside_culprit culprit; /* only the engine's loss, which includes a hang, is a finding */
 } pool_loss;
 
 typedef struct pool_worker {
@@ -81,6 +83,10 @@ typedef struct pool_client {
 bool pool_run(const pool_client *p);
 /* Prints why pool_run() has just returned false.  Returns CMD_SYSTEM. */
 int pool_report_refusal(void);
+/* Appends a sentence about a loss that is not the engine's.  `during`: "while shrinking". */
+void pool_explain_loss(const pool_loss *loss, const char *during, sim_text *out);
+/* Prints the worker's output and that sentence.  Returns CMD_SYSTEM. */
+int pool_report_loss(const pool_loss *loss, const char *during);
 /* Whether standard output is a terminal that can show a progress line. */
 bool pool_can_show_progress(void);
 /* Call this before printing from a callback. */
@@ -109,5 +115,8 @@ bool pool_failure_vanished(void);
 /* Calls `function` in a new worker, and copies the `bytes` at `data` back.  Returns false if
  * the worker was lost; the caller then frees loss->output.  A worker may call this, too. */
 bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
+/* Returns only if the engine has caused that loss.  Otherwise the program reports it and ends,
+ * or, in a worker, the worker is lost in the same way. */
+void pool_end_unless_engine_failed(const pool_loss *loss);
 
 #endif

@@ -39,7 +39,8 @@ static void swap_texts(run_result *r, pool_message *m)
 /* What an engine prints goes with the scenario: into the report, if there is one. */
 static void add_output(const run_settings *s, const sim_text *printed, run_result *r)
 {
-    const bool reported = s->foreign && r->code != CMD_OK && !s->annotate;
+    const bool reported =
+        s->foreign && r->code != CMD_OK && r->verdict != RUN_SYSTEM && !s->annotate;
     if (r->code == CMD_OK && r->trace.len && outside_logs_on_request(sim_engine_used()))
         return; /* it has printed its log for the trace */
     if (reported && printed->len)
@@ -98,7 +99,7 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
     finish(b, i);
 }
 
-/* With a user's engine, that engine is to blame; otherwise Wavetank or the system is. */
+/* Only a user's engine can fail a scenario in this way.  The built-in core is Wavetank's. */
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
     batch *b = self;
@@ -110,7 +111,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     } else if (loss->hung && !loss->call) { /* a task of `run` has no other limit */
         run_result_set(r, RUN_STOPPED, CMD_INTERRUPTED);
         sim_text_put(&r->why, "during a call of the engine");
-    } else if (b->settings->foreign) {
+    } else if (b->settings->foreign && loss->culprit == OUTSIDE_BY_ENGINE) {
         run_result_set(r, RUN_FAILED, CMD_FAILED);
         sim_text_format(&r->why,
                         loss->hung ? "engine hang: %s"
@@ -119,10 +120,11 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         run_report_loss(b->settings, &b->list->at[i], &loss->output, r);
     } else {
         run_result_set(r, RUN_SYSTEM, CMD_SYSTEM);
-        sim_text_format(&r->why, "wavetank %s while running it%s", loss->reason,
-                        WIFSIGNALED(loss->status)
-                            ? ": this is a bug in wavetank, or the system ended it"
-                            : "");
+        if (loss->culprit == OUTSIDE_BY_ENGINE)
+            sim_text_format(&r->why, "wavetank %s while running it: the built-in core failed",
+                            loss->reason);
+        else
+            pool_explain_loss(loss, "while running it", &r->why);
         sim_text_format(&r->mistakes, "wavetank: %s: %s\n", b->list->at[i].path.at, r->why.at);
     }
     add_output(b->settings, &loss->output, r);

@@ -108,14 +108,30 @@ static finding_example *example_of(const scheduler *all, const job *j)
     return NULL;
 }
 
-/* The engine has killed the worker, or hung.  The work goes on with one process per trial. */
+/* The search stops, because the same fault would end many more runs and hide their findings. */
+static void report_own_loss(scheduler *all, const pool_worker *w, const pool_loss *loss)
+{
+    const job *j = &all->jobs[w->index];
+    const worker_slot *slot = &all->board->slots[w->index];
+    char during[64] = "while shrinking";
+    if (j->task == WORKER_SEARCH && slot->totals.runs == j->runs_before)
+        strcpy(during, "between two runs");
+    else if (j->task != WORKER_SHRINK)
+        snprintf(during, sizeof during, "in the run of seed %" PRIu64, slot->seed);
+    if (!all->code)
+        all->code = pool_report_loss(loss, during);
+}
+
+/* If the engine has killed the worker, or hung, the work goes on with one process per trial. */
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
     scheduler *all = self;
     job *j = &all->jobs[w->index];
     const worker_slot *slot = &all->board->slots[w->index];
     finding_example *e = example_of(all, j);
-    if (e) {
+    if (loss->culprit != OUTSIDE_BY_ENGINE) {
+        report_own_loss(all, w, loss);
+    } else if (e) {
         e->taken = e->at_limit = e->isolate; /* the second loss gives it up */
         e->isolate = true;
     } else if (j->task == WORKER_SHRINK) {

@@ -6,6 +6,7 @@
 #include "scenarios/search/story.h"
 #include "sim/engines/outside/outside.h"
 
+#include <assert.h>
 #include <sys/wait.h>
 
 enum {
@@ -38,6 +39,7 @@ static void judge_here(const search_trial *trial, search_verdict *out)
 
 void worker_describe_loss(const pool_loss *loss, search_verdict *out)
 {
+    assert(loss->culprit == OUTSIDE_BY_ENGINE);
     if (loss->hung) {
         *out = (search_verdict){.result = VERDICT_CRASH, .title = "engine hang", .hung = true};
         search_append_line(out->message, loss->reason);
@@ -72,8 +74,10 @@ void worker_judge_isolated(const search_trial *trial, search_verdict *out)
 {
     isolated_trial call = {.trial = trial};
     pool_loss loss;
-    if (!pool_call(judge_in_child, &call, sizeof call, &loss))
+    if (!pool_call(judge_in_child, &call, sizeof call, &loss)) {
+        pool_end_unless_engine_failed(&loss);
         worker_describe_loss(&loss, &call.verdict);
+    }
     *out = call.verdict;
     if (trial->outline)
         *trial->outline = call.outline;

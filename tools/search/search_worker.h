@@ -44,7 +44,8 @@ typedef struct worker_board {
 bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
 /* Carries out one task in a worker. */
 void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
-/* Like search_judge() in a new process.  The loss of that process is a crash or a hang. */
+/* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
+ * crash or a hang.  Any other loss of it ends the caller, too. */
 search_judge_fn worker_judge_isolated;
 /* Makes the verdict for a process that the engine has ended, or that was killed. */
 void worker_describe_loss(const pool_loss *loss, search_verdict *out);

@@ -105,3 +105,32 @@ void outside_backtrace_describe(sim_text *out)
         }
     }
 }
+
+/* The address after a call that never returns can belong to the next function. */
+static bool look_up_caller(int frame, Dl_info *info)
+{
+    return dladdr((const char *)frames[frame] - 1, info) != 0;
+}
+
+bool outside_backtrace_enters(const void *library)
+{
+    Dl_info wanted, info;
+    if (!dladdr(library, &wanted))
+        return false;
+    for (int i = 0; i < frames_n; i++)
+        if (look_up_caller(i, &info) && info.dli_fbase == wanted.dli_fbase)
+            return true;
+    return false;
+}
+
+bool outside_backtrace_shows_own_abort(void)
+{
+    Dl_info program = {0}, callee, caller;
+    dladdr(frames, &program);
+    for (int i = 1; i < frames_n; i++)
+        if (look_up_caller(i, &caller) && caller.dli_fbase == program.dli_fbase &&
+            look_up_caller(i - 1, &callee) && callee.dli_sname &&
+            (!strcmp(callee.dli_sname, "abort") || !strcmp(callee.dli_sname, "__assert_fail")))
+            return true;
+    return false;
+}

@@ -11,5 +11,10 @@ void outside_backtrace_capture(void);
  * parentheses hold a library and an offset.  Appends nothing where the C library has no
  * backtrace(). */
 void outside_backtrace_describe(sim_text *out);
+/* Whether the stack has a frame of the library that contains this address. */
+bool outside_backtrace_enters(const void *library);
+/* Whether the stack shows that this program has called abort(), or failed an assertion.  An
+ * abort that the C library decides on, as for a damaged heap, does not count. */
+bool outside_backtrace_shows_own_abort(void);
 
 #endif

@@ -2,14 +2,16 @@
  *
  * A signal that comes while the library runs leads out of the call, as if it had returned, and
  * the engine says that it is broken.  What the library held is lost with it.  A signal at any
- * other time, or in a thread of the library, is left to the system. */
+ * other time, or in a thread of the library, ends the process (see culprit.h). */
 #include "sim/engines/outside/guard.h"
 #include "sim/base/hints.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/native_watch.h"
 #include <dlfcn.h>
+#include <inttypes.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -46,12 +48,12 @@ static watched *all; /* until the program ends */
 typedef struct server {
     const sim_engine *real;
     void *self;
-    sim_engine_config config; /* the cluster's, with the allocators that check sizes */
-    const char *name;        /* of its node */
-    sim_id nodes;            /* how many there are */
-    sim_view view;           /* as the last call left it */
-    const sim_actions *todo; /* the same */
-    sim_catch_up catch_up;   /* the same */
+    sim_engine_config config;          /* the cluster's, with the allocators that check sizes */
+    const char *name;                  /* of its node */
+    sim_id nodes;                      /* how many there are */
+    sim_view view;                     /* as the last call left it */
+    const sim_actions *todo;           /* the same */
+    sim_catch_up catch_up;             /* the same */
     const sim_library_report *reports; /* the same */
     uint32_t reports_n;
     bool broken;
@@ -70,6 +72,7 @@ static outside_watch own_watch = {.timeout_s = OUTSIDE_TIMEOUT_S}, *watch = &own
 static uint64_t calls_before;
 static int seconds;
 static const server *called; /* the last one */
+static void (*end_main_process)(outside_culprit culprit, int signal);
 
 void outside_guard_patience(int s)
 {
@@ -79,8 +82,11 @@ void outside_guard_patience(int s)
 
 void outside_guard_share(outside_watch *shared)
 {
-    *shared = (outside_watch){.timeout_s = watch->timeout_s, .hung_in = watch->hung_in};
+    *shared = (outside_watch){.timeout_s = watch->timeout_s,
+                              .hung_in = watch->hung_in,
+                              .evidence.hosts_engine = watch->evidence.hosts_engine};
     watch = shared;
+    sim_native_watch(&watch->evidence.in_core);
 }
 
 /* A run that hung is repeated for its report, which need not wait as long again. */
@@ -93,6 +99,7 @@ void outside_guard_loading(bool loading)
 {
     watch->calls++;
     watch->function = "dlopen";
+    watch->evidence.hosts_engine = true;
     watch->state = loading ? OUTSIDE_LOADING : OUTSIDE_IDLE;
 }
 
@@ -110,16 +117,35 @@ static void say(const char *text)
         return; /* nobody listens */
 }
 
+/* Wavetank starts no threads.  It calls a few functions of a plug-in without a watch, such as
+ * message_claim(), and only the stack shows those. */
+static void gather_evidence(outside_evidence *e)
+{
+    e->in_engine = watch->state != OUTSIDE_IDLE || !pthread_equal(pthread_self(), caller);
+    if (e->in_engine || !all)
+        return;
+    outside_backtrace_capture();
+    for (const watched *w = all; w && !e->in_engine; w = w->next)
+        e->in_engine = outside_backtrace_enters((const void *)(uintptr_t)w->real.create);
+    e->aborted = outside_backtrace_shows_own_abort();
+}
+
 static void on_fault(int number)
 {
     static volatile bool capturing; /* reading a damaged stack can fault again */
-    if (!capturing && watch->state == OUTSIDE_CALLING) {
+    if (!capturing) {
         capturing = true;
-        outside_backtrace_capture();
+        if (watch->state == OUTSIDE_CALLING && pthread_equal(pthread_self(), caller))
+            outside_backtrace_capture();
+        else if (watch->evidence.hosts_engine)
+            gather_evidence(&watch->evidence);
     }
     capturing = false;
     leave(number);
-    if (called) {
+    const outside_culprit culprit = outside_culprit_of(&watch->evidence, number, false);
+    if (culprit != OUTSIDE_BY_ENGINE && watch == &own_watch && end_main_process)
+        end_main_process(culprit, number);
+    if (called && watch->evidence.in_engine) {
         say("wavetank died of what the engine '");
         say(called->real->name);
         say("' left in ");
@@ -168,19 +194,30 @@ bool outside_is_sanitized(void)
 #endif
 }
 
-static void begin_to_watch(void)
+static void catch_faults(void)
 {
     static char stack[STACK_BYTES]; /* one that has overflown cannot take a handler */
-    sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
-    outside_backtrace_capture(); /* loads the unwinder, which a signal handler must not do */
+    caller = pthread_self();
     catch (SIGABRT, on_fault, SA_ONSTACK);
-    catch (SIGALRM, on_alarm, SA_ONSTACK | SA_RESTART);
     if (outside_is_sanitized()) /* it says more about the others */
         return;
-    catch (SIGSEGV, on_fault, SA_ONSTACK);
-    catch (SIGBUS, on_fault, SA_ONSTACK);
-    catch (SIGFPE, on_fault, SA_ONSTACK);
-    catch (SIGILL, on_fault, SA_ONSTACK);
+    sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
+    for (const int *number = outside_fault_signals; *number; number++)
+        catch (*number, on_fault, SA_ONSTACK);
+}
+
+void outside_guard_main_process(void (*end)(outside_culprit culprit, int signal))
+{
+    end_main_process = end;
+    sim_native_watch(&watch->evidence.in_core);
+    catch_faults();
+}
+
+static void begin_to_watch(void)
+{
+    outside_backtrace_capture(); /* loads the unwinder, which a signal handler must not do */
+    catch (SIGALRM, on_alarm, SA_ONSTACK | SA_RESTART);
+    catch_faults(); /* a constructor of the plug-in may have replaced the handlers */
 }
 
 static int exit_code;
@@ -283,6 +320,19 @@ static void check_write(server *s, const sim_action *a)
                 a->n_bytes, watch->function, s->name);
 }
 
+/* The cluster indexes its timers by that number, and asserts that it can choose a delay. */
+static void check_timer(server *s, const sim_action *a)
+{
+    if (a->timer >= SIM_TIMER_COUNT)
+        give_up(s, "names the timer %u in %s() of %s: known are election, heartbeat", a->timer,
+                watch->function, s->name);
+    else if (a->kind == SIM_DO_ARM && a->min > a->max)
+        give_up(s,
+                "asks for a timer of at least %" PRIu64 " and at most %" PRIu64
+                " us in %s() of %s",
+                a->min, a->max, watch->function, s->name);
+}
+
 /* The cluster reads messages by the table of their types, and gives their memory back. */
 static void check_messages(server *s)
 {
@@ -290,7 +340,10 @@ static void check_messages(server *s)
         const sim_action *a = &s->todo->at[i];
         const sim_message *m = a->message;
         if (a->kind != SIM_DO_SEND) {
-            check_write(s, a);
+            if (a->kind == SIM_DO_ARM || a->kind == SIM_DO_DISARM)
+                check_timer(s, a);
+            else
+                check_write(s, a);
             continue;
         }
         if (!m)

@@ -3,6 +3,7 @@
 #ifndef SIM_ENGINES_OUTSIDE_GUARD_H
 #define SIM_ENGINES_OUTSIDE_GUARD_H
 #include "sim/engine.h"
+#include "sim/engines/outside/culprit.h"
 
 /* Whether a sanitizer's runtime is in this process: built in, or preloaded for a plug-in. */
 bool outside_is_sanitized(void);
@@ -20,7 +21,12 @@ typedef struct outside_watch {
     const char *volatile function; /* a string literal */
     const char *volatile hung_in;  /* the function that last did not return */
     volatile int timeout_s;
+    outside_evidence evidence;
 } outside_watch;
+
+/* The main process calls this once.  When it then dies of a fault that is not the engine's,
+ * `end` is called in the signal handler, and must not return. */
+void outside_guard_main_process(void (*end)(outside_culprit culprit, int signal));
 
 /* Call this in a child, with memory that its parent shares.  The child then uses no timer. */
 void outside_guard_share(outside_watch *shared);
