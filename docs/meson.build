@@ -29,18 +29,3 @@ if meson.can_run_host_binaries()
       output: place[1], install: true, install_dir: place[0])
   endforeach
 endif
-
-# What docs/extending.md adds to the language: the files that it names, with that in them, take
-# the place of their own in the library.
-if not fuzz
-  additions = files('../tests/additions/additions.py')
-  added = custom_target('additions', output: ['added_command.c', 'added_condition.c'],
-    input: ['extending.md', '../scenarios/lang/commands/links_and_nodes.c',
-      '../scenarios/lang/conditions/nodes.c'], depend_files: additions,
-    command: [python, additions, '@INPUT0@', '@INPUT1@', '@OUTPUT0@', '@INPUT2@',
-      '@OUTPUT1@'])
-  wavetank_added = executable('wavetank-additions', added, include_directories: root,
-    objects: wavetank.extract_all_objects(recursive: false), build_by_default: false,
-    dependencies: wavetank_deps)
-  docs_programs += wavetank_added
-endif
