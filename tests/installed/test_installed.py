@@ -196,7 +196,7 @@ def test_each_languages_engine_is_the_same_as_from_the_checkout(t, prefix):
     copy = shutil.copytree(prefix, Path(t.path("copy")))
     installed = copy / "share/wavetank/engines"
     for language in languages:
-        for leftover in ("target/report.txt", "__pycache__/a.txt", "a.egg-info/PKG-INFO"):
+        for leftover in ("target/report.txt", "__pycache__/a.txt", "a.egg-info/PKG-INFO", "Cargo.lock"):
             for part in ("new", "sdk"):
                 if (installed / part / language).exists():
                     t.write(installed / part / language / leftover, "built\n")

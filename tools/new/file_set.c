@@ -23,7 +23,7 @@ static void put_replaced(sim_text *out, const char *text, const file_set_replace
 }
 
 /* The path is empty or begins with a slash. */
-static bool is_in_output_folder(const char *path)
+static bool is_build_output(const char *path)
 {
     static const char *const folders[] = {"/__pycache__/", "/build/",    "/classes/",
                                           "/dist/",        ".egg-info/", "/htmlcov/",
@@ -31,7 +31,7 @@ static bool is_in_output_folder(const char *path)
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
         if (strstr(path, folders[i]))
             return true;
-    return false;
+    return files_ends_in(path, "/Cargo.lock"); /* an older Cargo may not read it */
 }
 
 file_set_file *file_set_create(file_set *set, const char *path)
@@ -66,7 +66,7 @@ bool file_set_add(file_set *set, const char *from, const char *to, const file_se
     for (size_t i = 0; good && i < found.n; i++) {
         const char *below = found.at[i] + strlen(from);
         const char *relative = below + (*below == '/');
-        if (is_in_output_folder(below) || (how->leaves_out && how->leaves_out(relative)))
+        if (is_build_output(below) || (how->leaves_out && how->leaves_out(relative)))
             continue;
         sim_text_clear(&path);
         sim_text_put(&path, to);
