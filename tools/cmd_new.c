@@ -159,7 +159,7 @@ static int write_folder(file_set *files, const char *engines, const char *langua
 {
     files_error error;
     const binding_layout *layout = binding_layout_named(language);
-    if ((layout && !binding_add_files(layout, engines, files, &error)) ||
+    if ((layout && !binding_add_files(layout, engines, NULL, files, &error)) ||
         !file_set_write(files, path, &error))
         return cmd_system_failed(error.text);
     const file_set_file *readme = file_set_find(files, "README.md");

@@ -6,7 +6,7 @@
 #include "tools/load.h"
 #include <string.h>
 
-enum { LOCK_BYTES_MAX = 1 << 20, CHECKSUM_DIGITS = 16, LINE_BYTES_MAX = 512 };
+enum { TEXT_BYTES_MAX = 1 << 20, CHECKSUM_DIGITS = 16, LINE_BYTES_MAX = 512 };
 
 /* ---- layouts ----------------------------------------------------------------------------- */
 
@@ -19,33 +19,52 @@ static bool is_outside_go_package(const char *path)
 
 static const file_set_replacement lab_binding[] = {{"../sdk/go", "./wavetank"}, {0}};
 
+/* As a module, the binding is part of the user's crate.  That crate may have a feature `tokio`
+ * for its own purposes, and its `cargo test` would compile the examples of the documentation,
+ * which import a crate named wavetank. */
+static const file_set_replacement rust_module[] = {
+    {"#[cfg(feature = \"tokio\")]", "#[cfg(all(feature = \"tokio\", tokio_unstable))]"},
+    {"```no_run", "```ignore"},
+    {0}};
+
 /* The first whose marker exists is a folder's layout.  Python and Java get the package without
  * its project, where `import wavetank` and `javac Main.java` find it. */
 static const binding_layout layouts[] = {
-    {"lab",
-     "lab adapter",
-     {"lab.json"},
-     {{.from = "lab", .to = "", .how = {.replacements = lab_binding}},
-      {.from = "sdk/go", .to = "wavetank"}}},
-    {"go", "Go binding", {"wavetank/go.mod"}, {{.from = "sdk/go", .to = "wavetank"}}},
-    {"go-package",
-     "Go binding",
-     {"wavetank/wavetank.go", "wavetank/run.go"},
-     {{.from = "sdk/go", .to = "wavetank", .how = {.leaves_out = is_outside_go_package}}}},
-    {"java",
-     "Java binding",
-     {"wavetank/Wavetank.java", "wavetank/Server.java"},
-     {{.from = "sdk/java/src/main/java/wavetank", .to = "wavetank"}}},
-    {"python",
-     "Python binding",
-     {"wavetank/__init__.py", "wavetank.py"},
-     {{.from = "sdk/python/wavetank", .to = "wavetank"},
-      {.from = "sdk/python/wavetank_asyncio.py", .to = "wavetank_asyncio.py"}}},
-    {"rust", "Rust binding", {"wavetank/Cargo.toml"}, {{.from = "sdk/rust", .to = "wavetank"}}},
-    {"rust-module",
-     "Rust binding",
-     {"src/wavetank/mod.rs", "src/wavetank/run.rs"},
-     {{.from = "sdk/rust/src", .to = "src/wavetank"}}},
+    {.name = "lab",
+     .title = "lab adapter",
+     .markers = {"lab.json"},
+     .parts = {{.from = "lab", .to = "", .how = {.replacements = lab_binding}},
+               {.from = "sdk/go", .to = "wavetank"}}},
+    {.name = "go",
+     .title = "Go binding",
+     .markers = {"wavetank/go.mod"},
+     .parts = {{.from = "sdk/go", .to = "wavetank"}}},
+    {.name = "go-package",
+     .title = "Go binding",
+     .markers = {"wavetank/wavetank.go", "wavetank/run.go"},
+     .parts = {{.from = "sdk/go",
+                .to = "wavetank",
+                .how = {.leaves_out = is_outside_go_package}}}},
+    {.name = "java",
+     .title = "Java binding",
+     .markers = {"wavetank/Wavetank.java", "wavetank/Server.java"},
+     .parts = {{.from = "sdk/java/src/main/java/wavetank", .to = "wavetank"}},
+     .optional = {"wavetank/junit/ScenarioRunner.java", ".java", "wavetank.junit"}},
+    {.name = "python",
+     .title = "Python binding",
+     .markers = {"wavetank/__init__.py", "wavetank.py"},
+     .parts = {{.from = "sdk/python/wavetank", .to = "wavetank"},
+               {.from = "sdk/python/wavetank_asyncio.py", .to = "wavetank_asyncio.py"}}},
+    {.name = "rust",
+     .title = "Rust binding",
+     .markers = {"wavetank/Cargo.toml"},
+     .parts = {{.from = "sdk/rust", .to = "wavetank"}}},
+    {.name = "rust-module",
+     .title = "Rust binding",
+     .markers = {"src/wavetank/mod.rs", "src/wavetank/run.rs"},
+     .parts = {{.from = "sdk/rust/src",
+                .to = "src/wavetank",
+                .how = {.replacements = rust_module}}}},
 };
 enum { LAYOUTS = sizeof layouts / sizeof *layouts };
 
@@ -107,8 +126,32 @@ static void put_record(sim_text *out, const char *path, const sim_text *text)
     sim_text_format(out, " %s", path);
 }
 
-bool binding_add_files(const binding_layout *layout, const char *engines, file_set *files,
-                       files_error *error)
+/* `files` has the binding, whose own sources do not count. */
+static bool needs_optional(const binding_optional *optional, const char *folder,
+                           const file_set *files)
+{
+    sim_text path = {0}, text = {0};
+    files_list sources = {0};
+    files_error error;
+    files_join(&path, folder, optional->path);
+    const size_t folder_len = path.len - strlen(optional->path);
+    bool needed = files_exists(path.at);
+    if (!needed) /* after an error, the sources that were found so far decide */
+        (void)files_walk(folder, optional->source_suffix, &sources, &error);
+    for (size_t i = 0; !needed && i < sources.n; i++) {
+        sim_text_clear(&text);
+        needed = !file_set_find(files, sources.at[i] + folder_len) &&
+                 files_read(sources.at[i], TEXT_BYTES_MAX, &text, &error) &&
+                 strstr(text.at, optional->name);
+    }
+    files_list_free(&sources);
+    sim_text_free(&path);
+    sim_text_free(&text);
+    return needed;
+}
+
+bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
+                       file_set *files, files_error *error)
 {
     const size_t first = files->n;
     sim_text from = {0};
@@ -120,6 +163,9 @@ bool binding_add_files(const binding_layout *layout, const char *engines, file_s
         good = file_set_add(files, from.at, part->to, &part->how, error);
     }
     sim_text_free(&from);
+    if (upgraded && layout->optional.path &&
+        !needs_optional(&layout->optional, upgraded, files))
+        file_set_remove(files, layout->optional.path);
     sim_text *lock = &file_set_create(files, BINDING_LOCK)->text;
     sim_text_format(
         lock,
@@ -151,7 +197,7 @@ void binding_records_read(binding_records *records, const binding_layout *layout
     files_error error;
     sim_text_format(&heading, "layout %s ", layout->name);
     const bool is_read =
-        !files_irregular_kind(lock) && files_read(lock, LOCK_BYTES_MAX, &text, &error);
+        !files_irregular_kind(lock) && files_read(lock, TEXT_BYTES_MAX, &text, &error);
     bool is_of_layout = false;
     for (const char *at = is_read && text.len ? text.at : ""; *at; at += strspn(at, "\r\n")) {
         char line[LINE_BYTES_MAX];

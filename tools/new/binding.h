@@ -23,11 +23,22 @@ typedef struct binding_part {
     file_set_options how;
 } binding_part;
 
+/* A file that compiles only with a dependency, such as Java's runner for JUnit.  Maven and
+ * Gradle compile every source in a folder, whether it is used or not, so adding this file would
+ * break a build that lacks the dependency.  A folder gets it only if it has it already, or if
+ * one of the user's sources names it. */
+typedef struct binding_optional {
+    const char *path;          /* below the engine's folder; NULL: the layout has none */
+    const char *source_suffix; /* of the files that may name it */
+    const char *name;
+} binding_optional;
+
 typedef struct binding_layout {
     const char *name; /* for the layout that `new` writes, that of --engine */
     const char *title;
     const char *markers[BINDING_MARKERS_MAX]; /* one of these files shows the layout */
     binding_part parts[BINDING_PARTS_MAX];
+    binding_optional optional;
 } binding_layout;
 
 /* Finds the folder with new/, sdk/ and lab/.  Otherwise it says so and returns false. */
@@ -36,9 +47,10 @@ bool binding_find_engines(sim_text *engines);
 const binding_layout *binding_layout_named(const char *name);
 /* The layout that a folder's lock file or its files show; NULL if it has no binding. */
 const binding_layout *binding_layout_of(const char *folder);
-/* Adds the files of this version, and last the lock file that lists them. */
-bool binding_add_files(const binding_layout *layout, const char *engines, file_set *files,
-                       files_error *error);
+/* Adds the files of this version, and last the lock file that lists them.  `upgraded` is the
+ * existing folder that they are for, or NULL for a new one. */
+bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
+                       file_set *files, files_error *error);
 
 /* What Wavetank has written in one layout.  A path can have several checksums. */
 typedef struct binding_records {

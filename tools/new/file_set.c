@@ -86,6 +86,18 @@ const file_set_file *file_set_find(const file_set *set, const char *path)
     return NULL;
 }
 
+void file_set_remove(file_set *set, const char *path)
+{
+    const file_set_file *found = file_set_find(set, path);
+    if (!found)
+        return;
+    const size_t i = (size_t)(found - set->at);
+    sim_text_free(&set->at[i].path);
+    sim_text_free(&set->at[i].text);
+    set->n--;
+    memmove(&set->at[i], &set->at[i + 1], (set->n - i) * sizeof *set->at);
+}
+
 bool file_set_write(const file_set *set, const char *folder, files_error *error)
 {
     sim_text path = {0};

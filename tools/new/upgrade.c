@@ -252,7 +252,7 @@ static int run(upgrade *u, const char *engines)
     if (is_template(u, engines))
         return cmd_mistake("it uses the current binding in place",
                            "new: %s is wavetank's own template", u->folder);
-    if (!binding_add_files(u->layout, engines, &u->files, &error))
+    if (!binding_add_files(u->layout, engines, u->folder, &u->files, &error))
         return cmd_system_failed(error.text);
     sim_text lock = {0};
     files_join(&lock, u->folder, BINDING_LOCK);

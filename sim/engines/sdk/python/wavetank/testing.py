@@ -9,6 +9,7 @@ The program is $WAVETANK, or else `wavetank` on the PATH. `pytest --cov` also me
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import os
 import shlex
@@ -20,7 +21,9 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
-import pytest
+# `python -m unittest` imports every test*.py of a project, also where pytest is not installed.
+with contextlib.suppress(ImportError):
+    import pytest
 
 __all__ = ["scenario_tests"]
 
