@@ -4,6 +4,7 @@
 #include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
+#include <stdlib.h>
 #include <string.h>
 
 enum { TEXT_BYTES_MAX = 1 << 20, CHECKSUM_DIGITS = 16, LINE_BYTES_MAX = 512 };
@@ -120,10 +121,34 @@ const binding_layout *binding_layout_of(const char *folder)
 
 /* ---- lock files -------------------------------------------------------------------------- */
 
+/* Returns a copy with LF line ends and without a byte order mark. */
+static sim_text normalized(const sim_text *text)
+{
+    static const char mark[] = "\xEF\xBB\xBF";
+    sim_text out = {0};
+    sim_text_put(&out, "");
+    const bool has_mark = text->len && strncmp(text->at, mark, strlen(mark)) == 0;
+    for (size_t i = has_mark ? strlen(mark) : 0; i < text->len; i++)
+        if (text->at[i] != '\r' || (i + 1 < text->len && text->at[i + 1] != '\n'))
+            sim_text_char(&out, text->at[i]);
+    return out;
+}
+
+bool binding_texts_are_equal(const sim_text *a, const sim_text *b)
+{
+    sim_text one = normalized(a), other = normalized(b);
+    const bool equal = one.len == other.len && memcmp(one.at, other.at, one.len) == 0;
+    sim_text_free(&one);
+    sim_text_free(&other);
+    return equal;
+}
+
 static void put_record(sim_text *out, const char *path, const sim_text *text)
 {
-    sim_text_hex16(out, sim_hash_bytes(0, text->len ? text->at : "", text->len));
+    sim_text plain = normalized(text);
+    sim_text_hex16(out, sim_hash_bytes(0, plain.at, plain.len));
     sim_text_format(out, " %s", path);
+    sim_text_free(&plain);
 }
 
 /* `files` has the binding, whose own sources do not count. */
@@ -190,21 +215,79 @@ static bool is_record(const char *line)
     return *path && *path != '/' && !strstr(path, "..");
 }
 
-void binding_records_read(binding_records *records, const binding_layout *layout,
-                          const char *lock)
+/* A file that is missing or unreadable has no lines. */
+static void read_lines(const char *lock, files_list *lines)
 {
-    sim_text text = {0}, heading = {0};
+    sim_text bytes = {0};
     files_error error;
-    sim_text_format(&heading, "layout %s ", layout->name);
-    const bool is_read =
-        !files_irregular_kind(lock) && files_read(lock, TEXT_BYTES_MAX, &text, &error);
-    bool is_of_layout = false;
-    for (const char *at = is_read && text.len ? text.at : ""; *at; at += strspn(at, "\r\n")) {
+    if (files_irregular_kind(lock) || !files_read(lock, TEXT_BYTES_MAX, &bytes, &error))
+        sim_text_clear(&bytes);
+    sim_text text = normalized(&bytes);
+    for (const char *at = text.at; *at; at += strspn(at, "\r\n")) {
         char line[LINE_BYTES_MAX];
         const size_t len = strcspn(at, "\r\n");
         (void)snprintf(line, sizeof line, "%.*s", (int)len, at);
+        files_list_add(lines, line);
         at += len;
-        if (strncmp(line, "layout ", strlen("layout ")) == 0)
+    }
+    sim_text_free(&bytes);
+    sim_text_free(&text);
+}
+
+static bool is_layout_line(const char *line)
+{
+    return strncmp(line, "layout ", strlen("layout ")) == 0;
+}
+
+/* Compares number by number, so 0.10.0 is later than 0.9.0.  A missing number is 0. */
+static bool is_later(const char *version, const char *other)
+{
+    enum { DECIMAL = 10 };
+    while (*version || *other) {
+        const unsigned long long a = strtoull(version, NULL, DECIMAL);
+        const unsigned long long b = strtoull(other, NULL, DECIMAL);
+        if (a != b)
+            return a > b;
+        version += strcspn(version, ".");
+        version += *version == '.';
+        other += strcspn(other, ".");
+        other += *other == '.';
+    }
+    return false;
+}
+
+/* Any layout counts, because a later version may have one that is unknown here. */
+bool binding_is_from_later_version(const char *folder, sim_text *version)
+{
+    sim_text lock = {0};
+    files_list lines = {0};
+    files_join(&lock, folder, BINDING_LOCK);
+    read_lines(lock.at, &lines);
+    bool found = false;
+    for (size_t i = 0; !found && i < lines.n; i++) {
+        char word[LINE_BYTES_MAX];
+        found = is_layout_line(lines.at[i]) &&
+                sscanf(lines.at[i], "layout %*s %64s", word) == 1 &&
+                is_later(word, TRACE_PROGRAM_VERSION);
+        if (found)
+            sim_text_put(version, word);
+    }
+    files_list_free(&lines);
+    sim_text_free(&lock);
+    return found;
+}
+
+void binding_records_read(binding_records *records, const binding_layout *layout,
+                          const char *lock)
+{
+    sim_text heading = {0};
+    files_list lines = {0};
+    sim_text_format(&heading, "layout %s ", layout->name);
+    read_lines(lock, &lines);
+    bool is_of_layout = false;
+    for (size_t i = 0; i < lines.n; i++) {
+        const char *line = lines.at[i];
+        if (is_layout_line(line))
             is_of_layout = strncmp(line, heading.at, heading.len) == 0;
         if (!is_of_layout || !is_record(line))
             continue;
@@ -212,7 +295,7 @@ void binding_records_read(binding_records *records, const binding_layout *layout
         if (!files_list_has(&records->paths, line + CHECKSUM_DIGITS + 1))
             files_list_add(&records->paths, line + CHECKSUM_DIGITS + 1);
     }
-    sim_text_free(&text);
+    files_list_free(&lines);
     sim_text_free(&heading);
 }
 

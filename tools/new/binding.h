@@ -6,6 +6,9 @@
  *     layout python 0.3.0
  *     3f0c5d1e2a4b6c78 wavetank/__init__.py
  *
+ * A checksum is that of the text with LF line ends and without a byte order mark, because git
+ * and editors change these on their own.
+ *
  * Releases before 0.3.0 wrote no lock file.  BINDING_RELEASED lists their files in this form.
  */
 #ifndef TOOLS_NEW_BINDING_H
@@ -51,6 +54,12 @@ const binding_layout *binding_layout_of(const char *folder);
  * existing folder that they are for, or NULL for a new one. */
 bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
                        file_set *files, files_error *error);
+
+/* Whether two texts differ at most in their line ends and in a byte order mark. */
+bool binding_texts_are_equal(const sim_text *a, const sim_text *b);
+/* Whether the folder's lock file names a later version than this one, which is then appended.
+ */
+bool binding_is_from_later_version(const char *folder, sim_text *version);
 
 /* What Wavetank has written in one layout.  A path can have several checksums. */
 typedef struct binding_records {

@@ -60,11 +60,6 @@ static int refuse_irregular(step *s)
     return CMD_OK;
 }
 
-static bool are_equal(const sim_text *a, const sim_text *b)
-{
-    return a->len == b->len && (!a->len || memcmp(a->at, b->at, a->len) == 0);
-}
-
 static int add_step(upgrade *u, const char *relative, const sim_text *new_text)
 {
     step *s = &u->steps[u->steps_n++];
@@ -76,7 +71,7 @@ static int add_step(upgrade *u, const char *relative, const sim_text *new_text)
         return code;
     if (!files_read(s->path.at, OLD_BYTES_MAX, &s->old_text, &error))
         return cmd_system_failed(error.text);
-    if (new_text && are_equal(&s->old_text, new_text))
+    if (new_text && binding_texts_are_equal(&s->old_text, new_text))
         s->old = OLD_CURRENT;
     else if (binding_records_have(&u->records, relative, &s->old_text))
         s->old = OLD_UNCHANGED;
@@ -99,8 +94,8 @@ static int plan(upgrade *u)
     if (code == CMD_OK)
         code = add_step(u, lock->path.at, &lock->text);
     step *last = &u->steps[u->steps_n - 1];
-    if (code == CMD_OK && last->old == OLD_CHANGED && last->old_text.len &&
-        strstr(last->old_text.at, "\nlayout "))
+    if (code == CMD_OK && last->old == OLD_CHANGED &&
+        (u->has_lock || strstr(last->old_text.at, "\nlayout ")))
         last->old = OLD_UNCHANGED;
     return code;
 }
@@ -270,8 +265,25 @@ static int run(upgrade *u, const char *engines)
     return code == CMD_OK ? take_steps(u) : code;
 }
 
+/* After a colleague's upgrade, the adapter may use what this version's binding lacks. */
+static int refuse_later_version(const char *folder)
+{
+    sim_text version = {0};
+    int code = CMD_OK;
+    if (binding_is_from_later_version(folder, &version))
+        code =
+            cmd_mistake("nothing was changed; install that version of wavetank or a later one",
+                        "new: %s has the binding of wavetank %s, but this is the older %s",
+                        folder, version.at, TRACE_PROGRAM_VERSION);
+    sim_text_free(&version);
+    return code;
+}
+
 int upgrade_folder(const char *folder)
 {
+    const int refusal = refuse_later_version(folder);
+    if (refusal != CMD_OK)
+        return refusal;
     upgrade u = {.folder = folder, .layout = binding_layout_of(folder)};
     if (!u.layout)
         return report_no_binding(folder);
