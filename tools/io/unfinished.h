@@ -16,11 +16,12 @@ void unfinished_share(void);
 void unfinished_abandon(void);
 /* The same for one worker that has died. */
 void unfinished_abandon_of(pid_t worker);
+/* Blocks those three signals, for a moment in which files disagree with each other or with the
+ * record. */
+void unfinished_block_signals(sigset_t *before);
 
 /* ---- for write.c ------------------------------------------------------------------------- */
 
-/* Blocks those three signals, for a moment in which the record and the folder disagree. */
-void unfinished_block_signals(sigset_t *before);
 /* `target`: where a part of the file belongs, or NULL if a part is of no use. */
 void unfinished_begin(const char *temporary, const char *target);
 void unfinished_end(void);

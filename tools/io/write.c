@@ -4,8 +4,10 @@
 #include "sim/os/os.h"
 #include "tools/io/unfinished.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -365,4 +367,71 @@ bool files_write(const char *path, file_kind kind, const char *bytes, size_t len
                  files_error *error)
 {
     return files_may_write(path, kind, error) && files_overwrite(path, bytes, len, error);
+}
+
+/* ---- new folders ------------------------------------------------------------------------- */
+
+/* Cuts "a/b" to "a", and "a" to "". */
+static void cut_last_name(sim_text *path)
+{
+    path->len = folder_len(path->at);
+    path->len -= path->len > 0;
+    path->at[path->len] = '\0';
+}
+
+bool files_new_folder_begin(files_new_folder *folder, const char *path, files_error *error)
+{
+    assert(*path && !files_ends_in(path, "/"));
+    *folder = (files_new_folder){0};
+    unfinished_block_signals(&folder->signals);
+    sim_text existing = {0};
+    sim_text_put(&existing, path);
+    do
+        cut_last_name(&existing);
+    while (existing.len && !files_exists(existing.at));
+    folder->existing_len = existing.len;
+    sim_text_free(&existing);
+    sim_text_put(&folder->path, path);
+    files_scratch_path(path, &folder->temporary);
+    const bool good =
+        files_make_folder_of(path, error) && (mkdir(folder->temporary.at, PERMISSIONS) == 0 ||
+                                              files_fail(error, "make the folder", path));
+    if (!good)
+        sim_text_clear(&folder->temporary);
+    return good;
+}
+
+static int remove_entry(const char *path, const struct stat *status, int type,
+                        struct FTW *place)
+{
+    (void)status, (void)type, (void)place;
+    return remove(path);
+}
+
+/* The user has never heard of the hidden folder, so an error names the real one. */
+static void name_real_folder(const files_new_folder *folder, files_error *error)
+{
+    const files_error before = *error;
+    const char *hidden = strstr(before.text, folder->temporary.at);
+    if (hidden)
+        (void)snprintf(error->text, sizeof error->text, "%.*s%s%s", (int)(hidden - before.text),
+                       before.text, folder->path.at, hidden + folder->temporary.len);
+}
+
+bool files_new_folder_end(files_new_folder *folder, bool good, files_error *error)
+{
+    enum { OPEN_FOLDERS_MAX = 8 };
+    good = good && (rename(folder->temporary.at, folder->path.at) == 0 ||
+                    files_fail(error, "make the folder", folder->path.at));
+    if (!good && folder->temporary.len) {
+        (void)nftw(folder->temporary.at, remove_entry, OPEN_FOLDERS_MAX, FTW_DEPTH | FTW_PHYS);
+        name_real_folder(folder, error);
+    }
+    sim_text *above = &folder->path;
+    for (cut_last_name(above); !good && above->len > folder->existing_len; cut_last_name(above))
+        (void)rmdir(above->at);
+    sigprocmask(SIG_SETMASK, &folder->signals, NULL);
+    sim_text_free(&folder->path);
+    sim_text_free(&folder->temporary);
+    return good;
 }

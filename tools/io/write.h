@@ -16,6 +16,7 @@
 #define TOOLS_IO_WRITE_H
 #include "tools/io/file_kind.h"
 #include "tools/io/files.h"
+#include <signal.h>
 
 /* Whether the path may be written as that kind.  Call it before long work. */
 bool files_may_write(const char *path, file_kind kind, files_error *error);
@@ -50,6 +51,28 @@ trace_sink files_stream_sink(files_stream *s);
 bool files_stream_close(files_stream *s);
 /* Closes the stream and leaves the old file. */
 void files_stream_discard(files_stream *s);
+
+/* ---- a new folder, which appears whole or not at all ------------------------------------- */
+
+/* `new` refuses a folder that exists.  If it wrote in place, a full disk would leave half a
+ * folder, and the repetition would be refused.  So the files go into a hidden folder beside it,
+ * which is then renamed.  SIGHUP, SIGINT and SIGTERM wait until that is over.
+ *
+ *     files_new_folder folder;
+ *     bool good = files_new_folder_begin(&folder, "mine", &error) &&
+ *                 write_below(folder.temporary.at, &error);
+ *     good = files_new_folder_end(&folder, good, &error);
+ */
+typedef struct files_new_folder {
+    sim_text path, temporary;
+    size_t existing_len; /* so much of the path existed before */
+    sigset_t signals;    /* that were blocked before */
+} files_new_folder;
+
+bool files_new_folder_begin(files_new_folder *folder, const char *path, files_error *error);
+/* Call it after every begin.  If `good`, it puts the folder in its place.  Otherwise, or if
+ * that fails, it removes all that was made, including folders above, and returns false. */
+bool files_new_folder_end(files_new_folder *folder, bool good, files_error *error);
 
 /* ---- files that another program writes --------------------------------------------------- */
 

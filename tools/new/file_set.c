@@ -101,15 +101,16 @@ void file_set_remove(file_set *set, const char *path)
 bool file_set_write(const file_set *set, const char *folder, files_error *error)
 {
     sim_text path = {0};
-    bool good = true;
+    files_new_folder made;
+    bool good = files_new_folder_begin(&made, folder, error);
     for (size_t i = 0; good && i < set->n; i++) {
         const file_set_file *file = &set->at[i];
         sim_text_clear(&path);
-        files_join(&path, folder, file->path.at);
+        files_join(&path, made.temporary.at, file->path.at);
         good = files_write(path.at, FILE_TEMPLATE, file->text.at, file->text.len, error);
     }
     sim_text_free(&path);
-    return good;
+    return files_new_folder_end(&made, good, error);
 }
 
 void file_set_free(file_set *set)

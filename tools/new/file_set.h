@@ -39,7 +39,7 @@ file_set_file *file_set_create(file_set *set, const char *path);
 void file_set_remove(file_set *set, const char *path);
 /* NULL if there is none. */
 const file_set_file *file_set_find(const file_set *set, const char *path);
-/* Writes all below a folder.  An existing file is refused. */
+/* Writes all into a new folder.  After a failure nothing of it remains. */
 bool file_set_write(const file_set *set, const char *folder, files_error *error);
 void file_set_free(file_set *set);
 

@@ -2,7 +2,8 @@
 #include "tools/new/upgrade.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
-#include "tools/io/write.h"
+#include "tools/io/unfinished.h"
+#include "tools/io/write_scenario.h"
 #include "tools/new/binding.h"
 #include <stdlib.h>
 #include <string.h>
@@ -131,17 +132,27 @@ static int refuse_users_file(const upgrade *u)
 
 /* ---- changing ---------------------------------------------------------------------------- */
 
-/* No compiler takes a file with this ending. */
+/* A link to the file is no copy, because the file is about to be replaced. */
+static bool is_copy_of(const char *path, const step *s)
+{
+    return files_has_text(path, s->old_text.at, s->old_text.len) &&
+           !files_are_same(path, s->path.at);
+}
+
+/* No compiler takes a file with this ending.  An upgrade that failed may have made the copy. */
 static bool keep_copy(const step *s, files_error *error)
 {
     sim_text copy = {0};
+    const sim_text *text = &s->old_text;
     sim_text_format(&copy, "%s.yours", s->path.at);
-    for (int number = 2; files_exists(copy.at) || files_irregular_kind(copy.at); number++) {
+    for (int number = 2;
+         (files_exists(copy.at) || files_irregular_kind(copy.at)) && !is_copy_of(copy.at, s);
+         number++) {
         sim_text_clear(&copy);
         sim_text_format(&copy, "%s.yours.%d", s->path.at, number);
     }
-    const bool good = files_write(copy.at, FILE_TEMPLATE, s->old_text.len ? s->old_text.at : "",
-                                  s->old_text.len, error);
+    const bool good = is_copy_of(copy.at, s) ||
+                      files_write(copy.at, FILE_TEMPLATE, text->at, text->len, error);
     if (good)
         printf("kept     %s, your changed version of %s\n", copy.at, s->relative);
     sim_text_free(&copy);
@@ -168,8 +179,12 @@ static int take_steps(const upgrade *u)
         files_error error;
         if (s->old == (s->new_text ? OLD_CURRENT : OLD_ABSENT))
             continue;
-        if (!take_step(u, s, &error))
-            return cmd_write_failed(&error);
+        if (!take_step(u, s, &error)) {
+            const int code = cmd_write_failed(&error);
+            cmd_message("the upgrade of %s is incomplete, but nothing is lost; repeat it",
+                        u->folder);
+            return code;
+        }
         taken++;
         kept += s->old == OLD_CHANGED;
     }
@@ -180,6 +195,17 @@ static int take_steps(const upgrade *u)
                     "lines with 'kept'",
                     kept, sim_plural(kept), u->layout->title);
     return CMD_OK;
+}
+
+/* Half a binding does not compile, so Ctrl-C takes effect only afterwards. */
+static int take_steps_uninterrupted(const upgrade *u)
+{
+    sigset_t before;
+    unfinished_block_signals(&before);
+    const int code = take_steps(u);
+    (void)fflush(stdout);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    return code;
 }
 
 /* ---- the folder -------------------------------------------------------------------------- */
@@ -262,7 +288,7 @@ static int run(upgrade *u, const char *engines)
     int code = plan(u);
     if (code == CMD_OK)
         code = has_binding(u) ? refuse_users_file(u) : report_no_binding(u->folder);
-    return code == CMD_OK ? take_steps(u) : code;
+    return code == CMD_OK ? take_steps_uninterrupted(u) : code;
 }
 
 /* After a colleague's upgrade, the adapter may use what this version's binding lacks. */
