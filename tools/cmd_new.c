@@ -153,13 +153,28 @@ static void print_next(const char *path, const char *readme)
     sim_text_free(&program);
 }
 
+/* The text comes from new/LANGUAGE.gitignore.  Under its real name, a package or a copy without
+ * hidden files would lose it, and git would apply it to the template itself. */
+static bool add_gitignore(file_set *files, const char *engines, const char *language,
+                          const char *name, files_error *error)
+{
+    const file_set_replacement replacements[] = {{"my_raft", name}, {0}};
+    sim_text from = {0};
+    sim_text_format(&from, "%s/new/%s.gitignore", engines, language);
+    const bool good = file_set_add(files, from.at, ".gitignore",
+                                   &(file_set_options){.replacements = replacements}, error);
+    sim_text_free(&from);
+    return good;
+}
+
 /* Adds the binding, writes the folder, and prints the first commands. */
 static int write_folder(file_set *files, const char *engines, const char *language,
-                        const char *path)
+                        const char *path, const char *name)
 {
     files_error error;
     const binding_layout *layout = binding_layout_named(language);
-    if ((layout && !binding_add_files(layout, engines, NULL, files, &error)) ||
+    if (!add_gitignore(files, engines, language, name, &error) ||
+        (layout && !binding_add_files(layout, engines, NULL, files, &error)) ||
         !file_set_write(files, path, &error))
         return cmd_system_failed(error.text);
     const file_set_file *readme = file_set_find(files, "README.md");
@@ -192,7 +207,7 @@ static int copy_template(const char *engines, const char *language, const char *
     const bool good = file_set_add(&files, first.at, "first.scenario", &how, &error) &&
                       file_set_add(&files, from.at, "", &how, &error);
     const int code =
-        good ? write_folder(&files, engines, language, path) : cmd_system_failed(error.text);
+        good ? write_folder(&files, engines, language, path, name) : cmd_system_failed(error.text);
     file_set_free(&files);
     sim_text_free(&first);
     sim_text_free(&from);
@@ -204,7 +219,7 @@ static bool is_name(const char *s)
 {
     bool good = islower((unsigned char)*s);
     for (; good && *s; s++)
-        good = islower((unsigned char)*s) || isdigit((unsigned char)*s) || *s == '_';
+        good = islower((unsigned char)*s) || isdigit((unsigned char)*s) || *s == '_' || *s == '-';
     return good;
 }
 
@@ -240,7 +255,7 @@ static int write_engine(const char *language, const char *path)
     int code = CMD_USAGE;
     const char *objection = is_name(name)
                                 ? why_name_is_taken(language, name)
-                                : "it names files and functions: small letters, digits and _";
+                                : "it begins with a small letter, and has only these, digits, _ and -";
     if (objection) {
         cmd_mistake(objection, "new: '%s' is no name for an engine", name);
     } else if (files_exists(path)) {
@@ -278,7 +293,7 @@ static int copy_lab(const char *engines, const char *path, const lab_solution *s
 {
     file_set files = {0};
     const int code = lab_solution_settings(solution, &file_set_create(&files, "lab.json")->text)
-                         ? write_folder(&files, engines, "lab", path)
+                         ? write_folder(&files, engines, "lab", path, solution->name)
                          : cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
                                        solution->from);
     file_set_free(&files);
