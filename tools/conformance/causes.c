@@ -132,11 +132,11 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
     finding *f = &e->findings.at[cause->finding];
     sim_text folder = {0};
     put_folder(c, e, &folder);
-    const int code = finding_write(f, folder.at, "");
+    const int code = finding_write(f, folder.at, "", NULL);
     sim_text_free(&folder);
     if (code != CMD_OK)
         return code;
-    finding_explain_path(f);
+    finding_explain_path(f, NULL);
     cause->saved = f->path.at;
     const conformance_scenario saved = {.path = f->path,
                                         .name = f->path,

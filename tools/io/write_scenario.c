@@ -46,15 +46,24 @@ size_t files_add_checksum(const char *text, sim_text *file)
     return text_len;
 }
 
-bool files_write_scenario(const char *path, const char *text, bool force, files_error *error)
+/* An equal file without a checksum may be the user's, and must not become replaceable. */
+static bool has_scenario(const char *path, const char *text)
 {
     sim_text file = {0};
     const size_t text_len = files_add_checksum(text, &file);
-    /* An equal file without a checksum may be the user's, and must not become replaceable. */
-    const bool good = files_has_text(path, file.at, text_len) ||
-                      files_has_text(path, file.at, file.len) ||
-                      ((force || files_may_write(path, FILE_SCENARIO, error)) &&
-                       files_overwrite(path, file.at, file.len, error));
+    const bool same =
+        files_has_text(path, file.at, text_len) || files_has_text(path, file.at, file.len);
+    sim_text_free(&file);
+    return same;
+}
+
+bool files_write_scenario(const char *path, const char *text, bool force, files_error *error)
+{
+    sim_text file = {0};
+    files_add_checksum(text, &file);
+    const bool good =
+        has_scenario(path, text) || ((force || files_may_write(path, FILE_SCENARIO, error)) &&
+                                     files_overwrite(path, file.at, file.len, error));
     sim_text_free(&file);
     return good;
 }
@@ -71,35 +80,45 @@ void files_finding_path(const char *usual, unsigned number, sim_text *out)
     }
 }
 
-bool files_write_finding(const char *usual, const char *text, sim_text *written,
-                         files_error *error)
+static bool is_kept(const files_list *kept, const char *path)
+{
+    for (size_t i = 0; kept && i < kept->n; i++)
+        if (files_are_same(kept->at[i], path))
+            return true;
+    return false;
+}
+
+bool files_write_finding(const char *usual, const char *text, const files_list *kept,
+                         sim_text *written, files_error *error)
 {
     sim_text path = {0};
     bool good = false;
-    unsigned number = 1;
+    unsigned number = 0;
     do {
-        sim_text_clear(&path);
-        files_finding_path(usual, number, &path);
+        do {
+            sim_text_clear(&path);
+            files_finding_path(usual, ++number, &path);
+        } while (is_kept(kept, path.at) && !has_scenario(path.at, text));
         good = files_write_scenario(path.at, text, false, error);
-    } while (!good && error->refused && number++ < COPIES_MAX);
+    } while (!good && error->refused && number < COPIES_MAX);
     if (!good) {
         sim_text_free(&path);
         return false;
     }
     /* A finding that is not yet shrunk goes beside a file of an earlier release.  Once it is
      * shrunk it may equal that file, and the copy beside it is needless. */
-    if (written->len && strcmp(written->at, path.at) != 0)
+    if (written->len && strcmp(written->at, path.at) != 0 && !is_kept(kept, written->at))
         files_remove(written->at, FILE_SCENARIO);
     sim_text_free(written);
     *written = path;
     return true;
 }
 
-void files_explain_finding(const char *usual, const char *written, sim_text *out)
+void files_explain_finding(const char *usual, const char *written, const files_list *kept,
+                           sim_text *out)
 {
     if (strcmp(usual, written) != 0)
-        sim_text_format(out,
-                        "wavetank: kept %s, which may have been edited; the new scenario is "
-                        "beside it: %s\n",
-                        usual, written);
+        sim_text_format(
+            out, "wavetank: kept %s, which %s; the new scenario is beside it: %s\n", usual,
+            is_kept(kept, usual) ? "is a file of --known" : "may have been edited", written);
 }

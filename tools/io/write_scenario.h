@@ -15,13 +15,15 @@ bool files_write_scenario(const char *path, const char *text, bool force, files_
 
 /* For searches.  Writes to `usual`, NAME.scenario, or else to the first of NAME.2.scenario,
  * NAME.3.scenario, … that may be written.  `written` is empty or has the result of the previous
- * call for this finding, whose file this one supersedes.  It gets the new path. */
-bool files_write_finding(const char *usual, const char *text, sim_text *written,
-                         files_error *error);
+ * call for this finding, whose file this one supersedes.  It gets the new path.  The files of
+ * `kept`, which may be NULL, are not replaced even if they are unedited. */
+bool files_write_finding(const char *usual, const char *text, const files_list *kept,
+                         sim_text *written, files_error *error);
 /* Appends the path that files_write_finding() tries as the number-th, counted from 1. */
 void files_finding_path(const char *usual, unsigned number, sim_text *out);
 /* If the finding is not at its usual path, appends a line for standard error that says why. */
-void files_explain_finding(const char *usual, const char *written, sim_text *out);
+void files_explain_finding(const char *usual, const char *written, const files_list *kept,
+                           sim_text *out);
 
 /* Whether a regular file has exactly these bytes. */
 bool files_has_text(const char *path, const char *text, size_t len);

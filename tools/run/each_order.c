@@ -78,7 +78,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
         run_result_set(out, RUN_MISTAKES, CMD_USAGE);
         sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
                                 "another folder with --found");
-    } else if (files_write_finding(usual.at, script->at, &path, &error) &&
+    } else if (files_write_finding(usual.at, script->at, NULL, &path, &error) &&
                load_name_of(&found, path.at, path.at, &error)) {
         /* The ".2" of a second file belongs to the name of its trace too. */
         const char *number = path.at + usual.len - strlen(".scenario");
@@ -87,7 +87,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
                         (int)(path.len - usual.len), number);
         run_found(s, &found, out);
         if (out->verdict != RUN_NOT_APPLICABLE)
-            files_explain_finding(usual.at, path.at, &out->mistakes);
+            files_explain_finding(usual.at, path.at, NULL, &out->mistakes);
         load_name_free(&found);
     } else {
         run_result_write_failed(out, name, &error);

@@ -306,6 +306,7 @@ int campaign_run(campaign *c)
 void campaign_free(campaign *c)
 {
     findings_free(&c->findings);
+    files_list_free(&c->known_files);
     for (uint32_t i = 0; i < c->space.starts_n; i++)
         sim_text_free(&c->space.starts[i].text);
     free(c->space.starts);

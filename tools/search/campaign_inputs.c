@@ -135,6 +135,7 @@ int campaign_read_known(campaign *c, const char *folder)
     for (size_t i = 0; i < files.n && code == CMD_OK; i++) {
         sim_text text = {0};
         search_verdict verdict;
+        files_list_add(&c->known_files, files.at[i]);
         code = campaign_judge_file(c, files.at[i], &text, &verdict);
         /* A scenario passes if it expects its violation, but it shows the same cause. */
         while (code == CMD_OK && verdict.result == VERDICT_PASSED && text.len &&

@@ -44,7 +44,7 @@ int campaign_write_finding(const campaign *c, finding *f)
                         c->searches ? "; wavetank shrink has a higher one" : "");
     else if (!e->shrunk)
         sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
-    const int code = finding_write(f, c->folder, remarks.at);
+    const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
     sim_text_free(&remarks);
     if (code != CMD_OK && c->searches)
         cmd_message("seed %" PRIu64 " fails: %s: %s", e->rank, f->title.at, e->message.at);
@@ -262,7 +262,7 @@ int campaign_report(campaign *c, const char *junit)
         qsort(c->findings.at, c->findings.n, sizeof *c->findings.at, compare_findings);
     for (size_t i = 0; i < fresh; i++) {
         cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
-        finding_explain_path(&c->findings.at[i]);
+        finding_explain_path(&c->findings.at[i], &c->known_files);
     }
     if (junit)
         cmd_worsen(&code, write_junit(c, seen, junit));

@@ -124,7 +124,7 @@ static void write_story(const finding_example *e, sim_text *out)
         search_write_story(e->text.at, &outline, out);
 }
 
-int finding_write(finding *f, const char *folder, const char *remarks)
+int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept)
 {
     if (!f->path.len)
         choose_path(f, folder);
@@ -141,17 +141,17 @@ int finding_write(finding *f, const char *folder, const char *remarks)
     sim_text_lines(&file, comment.at, "# ");
     write_story(e, &file);
     files_error error;
-    const bool written = files_write_finding(f->usual_path.at, file.at, &f->path, &error);
+    const bool written = files_write_finding(f->usual_path.at, file.at, kept, &f->path, &error);
     sim_text_free(&comment);
     sim_text_free(&file);
     return written ? CMD_OK : cmd_write_failed(&error);
 }
 
-void finding_explain_path(const finding *f)
+void finding_explain_path(const finding *f, const files_list *kept)
 {
     sim_text note = {0};
     if (f->usual_path.len)
-        files_explain_finding(f->usual_path.at, f->path.at, &note);
+        files_explain_finding(f->usual_path.at, f->path.at, kept, &note);
     if (note.len)
         (void)fputs(note.at, stderr);
     sim_text_free(&note);

@@ -4,7 +4,7 @@
  * The list owns all texts until findings_free(). */
 #ifndef TOOLS_SEARCH_FINDINGS_H
 #define TOOLS_SEARCH_FINDINGS_H
-#include "sim/base/text.h"
+#include "tools/io/files.h"
 
 enum { FINDING_EXAMPLES_MAX = 8 };
 
@@ -51,9 +51,10 @@ void finding_set_story(finding_example *e, const char *story);
 const finding_example *finding_best_example(const finding *f);
 /* Writes the best example, with its message, its library and `remarks` as a comment.  Unless
  * f->path is set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a cause always has the
- * same name.  It may change f->path.  Returns an exit code, and has reported any problem. */
-int finding_write(finding *f, const char *folder, const char *remarks);
-/* After the last write: says so if the file went beside an edited one. */
-void finding_explain_path(const finding *f);
+ * same name.  It may change f->path.  It replaces no file of `kept`, which may be NULL. Returns
+ * an exit code, and has reported any problem. */
+int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept);
+/* After the last write: says so if the file went beside an edited or a kept one. */
+void finding_explain_path(const finding *f, const files_list *kept);
 
 #endif
