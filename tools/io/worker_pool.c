@@ -20,6 +20,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -481,6 +482,26 @@ static void show_progress(const pool_client *client)
 
 /* ---- the loop ---------------------------------------------------------------------------- */
 
+/* A search must not outlive the test runner that has started it.  At its timeout, `go test`
+ * ends the runner without any clean-up, and a killed runner cannot send a signal either.  But
+ * each runner reads standard output and standard error through one pipe or socket, and the
+ * system closes its end however it dies.  A search prints nothing until it is over, so it would
+ * not notice that by a failed write.  Watching the parent process instead would end a search
+ * that was left in the background on purpose, and miss the runner behind a wrapper script. */
+static bool has_one_reader(void)
+{
+    struct stat out, err;
+    return fstat(STDOUT_FILENO, &out) == 0 && fstat(STDERR_FILENO, &err) == 0 &&
+           (S_ISFIFO(out.st_mode) || S_ISSOCK(out.st_mode)) && out.st_dev == err.st_dev &&
+           out.st_ino == err.st_ino;
+}
+
+static bool reader_has_ended(void)
+{
+    struct pollfd out = {.fd = STDOUT_FILENO, .events = POLLOUT};
+    return poll(&out, 1, 0) > 0 && out.revents & (POLLERR | POLLHUP);
+}
+
 static bool must_stop(const pool_client *client)
 {
     return cmd_interrupted && !client->interactive;
@@ -514,11 +535,15 @@ bool pool_run(const pool_client *client)
     for (size_t i = 0; i < jobs; i++)
         s.processes[i] = (process){.worker.index = i, .supervisor = &s};
     const bool shows = client->describe && pool_can_show_progress();
+    const bool watches_reader = client->ends_with_reader && has_one_reader();
     uint64_t ticked = cmd_wall_us(), tick_us = 0;
     while (!must_stop(client) && schedule_all(&s, files)) {
         if (shows && (tick_us || !progress_shown))
             show_progress(client);
         poll(files, (nfds_t)(2 * jobs), TICK_US / MS);
+        /* Before any reply is read: `go test` also deletes the engine, which is no finding. */
+        if (watches_reader && !cmd_interrupted && reader_has_ended())
+            (void)raise(SIGTERM);
         /* A tick counts at most double.  While this process is suspended or cannot print, a
          * worker may be waiting for it, which is no hang. */
         const uint64_t passed = cmd_wall_us() - ticked;

@@ -76,6 +76,9 @@ typedef struct pool_client {
     /* Workers may call a line library directly.  If it ends one, the task begins again in a new
      * worker, with the library in a separate process, and `lose` is not called. */
     bool repeats_tasks;
+    /* It counts as an interrupt if the program that collects this process's output has ended.
+     */
+    bool ends_with_reader;
 } pool_client;
 
 /* Runs until no work is left, or until an interrupt.  Returns false and sets errno if work is

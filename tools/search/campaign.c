@@ -294,6 +294,7 @@ int campaign_run(campaign *c)
                                  .receive = receive,
                                  .lose = lose,
                                  .repeats_tasks = true,
+                                 .ends_with_reader = c->searches,
                                  .describe = c->json ? NULL : describe}))
         all.code = pool_report_refusal();
     add_up(&all);
