@@ -266,7 +266,10 @@ static void add_man(const cmd *const *all, sim_text *out)
     sim_text_put(out, ".SH EXIT STATUS\n.nf\n");
     add_roff(exit_codes, out);
     sim_text_put(out, ".fi\n.SH ENVIRONMENT\n.TP\n.B WAVETANK_FEATURES\n"
-                      "the folder of features\n.TP\n.B NO_COLOR\nno colour when set\n");
+                      "the folder of features\n.TP\n.B WAVETANK_INPUT_LOG\n"
+                      "an existing file, which gets the path of each scenario, included file "
+                      "and feature that is read, followed by a NUL\n"
+                      ".TP\n.B NO_COLOR\nno colour when set\n");
 }
 
 static void add_commands_reference(const cmd *const *all, sim_text *out)

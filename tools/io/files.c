@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -182,10 +183,31 @@ static bool read_all(FILE *f, const char *path, size_t max, sim_text *out, files
     return good;
 }
 
+/* `go test` reuses a result until a file changes that the test's own process has opened.  It
+ * does not see that this process reads "../lib/steps.inc" for an `include`, and the runner
+ * cannot know that without a second parser of the language.  So the runner creates a file and
+ * names it in $WAVETANK_INPUT_LOG.  Each path is appended to it with its NUL, in one write,
+ * because workers append at the same time.  A missing input counts too: it may appear later. */
+static bool log_input(const char *path, files_error *error)
+{
+    const char *log = getenv("WAVETANK_INPUT_LOG");
+    if (!log || !*log)
+        return true;
+    const size_t bytes = strlen(path) + 1;
+    const int fd = open(log, O_WRONLY | O_APPEND | O_CLOEXEC);
+    const bool good = (fd >= 0 && write(fd, path, bytes) == (ssize_t)bytes) ||
+                      files_fail(error, "append to", log);
+    if (fd >= 0)
+        close(fd);
+    return good;
+}
+
 bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
 {
     if (strcmp(path, "-") == 0)
         return read_all(stdin, "standard input", max, out, error);
+    if (!log_input(path, error))
+        return false;
     if (files_is_folder(path)) {
         errno = EISDIR;
         return files_fail(error, "read", path);

@@ -23,7 +23,7 @@ typedef struct files_error {
 bool files_fail(files_error *error, const char *what, const char *path);
 
 /* Reads a whole file ("-" is standard input) of at most max bytes into out; a file that is
- * larger is not read at all. */
+ * larger is not read at all.  The path is appended to $WAVETANK_INPUT_LOG, if that is set. */
 bool files_read(const char *path, size_t max, sim_text *out, files_error *error);
 
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
