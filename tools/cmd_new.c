@@ -206,8 +206,8 @@ static int copy_template(const char *engines, const char *language, const char *
     files_error error;
     const bool good = file_set_add(&files, first.at, "first.scenario", &how, &error) &&
                       file_set_add(&files, from.at, "", &how, &error);
-    const int code =
-        good ? write_folder(&files, engines, language, path, name) : cmd_system_failed(error.text);
+    const int code = good ? write_folder(&files, engines, language, path, name)
+                          : cmd_system_failed(error.text);
     file_set_free(&files);
     sim_text_free(&first);
     sim_text_free(&from);
@@ -219,7 +219,7 @@ static bool is_name(const char *s)
 {
     bool good = islower((unsigned char)*s);
     for (; good && *s; s++)
-        good = islower((unsigned char)*s) || isdigit((unsigned char)*s) || *s == '_' || *s == '-';
+        good = islower((unsigned char)*s) || isdigit((unsigned char)*s) || strchr("_-", *s);
     return good;
 }
 
@@ -255,7 +255,7 @@ static int write_engine(const char *language, const char *path)
     int code = CMD_USAGE;
     const char *objection = is_name(name)
                                 ? why_name_is_taken(language, name)
-                                : "it begins with a small letter, and has only these, digits, _ and -";
+                                : "write a small letter, then small letters, digits, _ or -";
     if (objection) {
         cmd_mistake(objection, "new: '%s' is no name for an engine", name);
     } else if (files_exists(path)) {
