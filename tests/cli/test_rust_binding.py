@@ -27,8 +27,11 @@ def test_it_has_the_version_of_wavetank(t):
 
 def test_a_released_adapter_runs_with_it_as_a_module(t):
     folder = Path(shutil.copytree(RELEASED, t.path("old")))
-    shutil.copytree(SDK / "src", folder / "src/wavetank", dirs_exist_ok=True)
-    (folder / "src/wavetank/lib.rs").replace(folder / "src/wavetank/mod.rs")
+    t.wavetank("new", "--upgrade", "old").expect(0)
+    # The crate's own feature must not turn on the binding's, which needs the crate tokio.
+    features = '[features]\ndefault = ["tokio"]\ntokio = []\n'
+    t.write("old/Cargo.toml", t.read("old/Cargo.toml") + features)
+    check("```no_run" not in t.read("old/src/wavetank/mod.rs"), "`cargo test` compiles an example")
     built = cargo(folder, "build")
     check("warning" not in built.stderr, built.stderr)
     t.wavetank("run", "--engine", "old/target/debug/my_rust", "old/first.scenario").expect(

@@ -1,6 +1,7 @@
 """`wavetank new --upgrade` renews a folder's binding and leaves the user's files."""
 
 import re
+import resource
 import shutil
 import subprocess
 import sys
@@ -75,13 +76,41 @@ def test_folders_of_the_last_release_get_the_new_binding(t):
                "python/first.scenario").expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_the_last_releases_java_adapter_compiles_against_the_new_binding(t):
-    """tests/long/own-repository also builds those in Go and Rust."""
+    """Maven and Gradle compile all sources at once, and this project has no JUnit."""
     if not shutil.which("javac"):
         pytest.skip("javac is not installed")
     released(t, "new/my_java")
     upgrade(t).expect(0)
-    command(t, "javac", "-J-XX:TieredStopAtLevel=1", "-d", "classes", "Main.java")
+    command(t, "javac", "-J-XX:TieredStopAtLevel=1", "-d", "classes",
+            *(path for path in contents(t) if path.endswith(".java")))
+
+
+def test_only_a_folder_that_uses_junit_gets_its_runner(t):
+    runner = "wavetank/junit/ScenarioRunner.java"
+    t.wavetank("new", "--engine", "java", "fresh").expect(0)
+    released(t, "new/my_java")
+    upgrades_cleanly(t, "mine")
+    assert not [path for path, text in contents(t).items() if b"org.junit" in text]
+    shutil.copytree(t.path("fresh/test"), t.path("mine/test"))
+    upgrade(t).expect(0, out=f"added    mine/{runner}")
+    shutil.rmtree(t.path("mine/test"))  # as if the tests were in Maven's src/test
+    upgrade(t).expect(0, out="already has")
+    assert t.read(f"mine/{runner}") == t.read(f"fresh/{runner}")
+    shutil.rmtree(t.path("mine/wavetank/junit"))
+    upgrade(t).expect(0, not_out="added")
+    assert "junit" not in t.read("mine/wavetank.lock")
+
+
+def test_unittest_needs_no_pytest_after_an_upgrade(t):
+    shutil.copytree(FROZEN.parent / "c5ea910/process", t.path("first"))
+    released(t, "new/my_python")
+    for folder in ("first", "mine"):
+        t.write(f"{folder}/test_own.py", "import unittest, wavetank\n"
+                "class Own(unittest.TestCase):\n    def test_own(self): pass\n")
+        upgrade(t, folder).expect(0)
+        assert "Ran 1 test" in command(t, sys.executable, "-S", "-m", "unittest", folder=folder)
 
 
 def test_folders_of_the_first_release_count_as_unchanged(t):
@@ -178,8 +207,68 @@ def test_a_binding_is_recognized_without_its_lock_file_and_with_every_file_chang
         Path(t.path(f"{language}/wavetank.lock")).unlink()
         for folder in (language, f"old_{language}"):
             for path, text in contents(t, folder).items():
-                t.write(f"{folder}/{path}", text.replace(b"\n", b"\r\n"))
+                t.write(f"{folder}/{path}", text + b"\n")
             upgrade(t, folder).expect(0, out=["kept", "now has"])
+
+
+def convert_to_crlf(t, folder):
+    for path, text in contents(t, folder).items():
+        t.write(f"{folder}/{path}", text.replace(b"\n", b"\r\n"))
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_line_ends_are_no_change(t, language):
+    released(t, f"new/my_{language}", "old")
+    convert_to_crlf(t, "old")
+    upgrades_cleanly(t, "old")
+
+    t.wavetank("new", "--engine", language, "mine").expect(0)
+    t.write("mine/wavetank.lock", "\ufeff" + t.read("mine/wavetank.lock"))
+    edited = t.lines("mine/wavetank.lock")[-1].split()[1]
+    convert_to_crlf(t, "mine")
+    before = contents(t)
+    upgrade(t).expect(0, out="already has")
+    assert contents(t) == before
+    t.write(f"mine/{edited}", before[edited] + b"edited\r\n")
+    assert upgrade(t).expect(0).out.count("kept ") == 1
+    assert contents(t)[f"{edited}.yours"] == before[edited] + b"edited\r\n"
+
+
+def set_layout_line(t, line):
+    """The line begins the file, after a byte order mark."""
+    records = [text for text in t.lines("mine/wavetank.lock") if re.match(r"\w{16} ", text)]
+    t.write("mine/wavetank.lock", "\ufeff" + "".join(f"{text}\r\n" for text in (line, *records)))
+
+
+def test_a_later_binding_is_not_replaced(t):
+    major, minor, patch = map(int, version().split("."))
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    t.write("mine/wavetank/aio.py", "of that version")
+    for layout, later in (("python", f"{major}.{minor}.{patch + 1}"),
+                          ("python", f"{major}.100.0"), ("python", "9" * 30),
+                          ("unknown", f"{major + 1}.0.0-rc1")):
+        set_layout_line(t, f"layout {layout} {later}")
+        before = contents(t)
+        upgrade(t).expect(2, err=[f"wavetank {later},", f"older {version()}", "nothing was changed"])
+        assert contents(t) == before
+    set_layout_line(t, "layout python 0.3.100")
+    upgrade(t).expect(0, out="renewed  mine/wavetank.lock", not_out="wavetank.lock.yours")
+
+
+def test_an_upgrade_that_fails_halfway_can_be_repeated(t):
+    def small_files():
+        resource.setrlimit(resource.RLIMIT_FSIZE, (4000, 4000))
+
+    for folder in ("mine", "undisturbed"):
+        released(t, "new/my_java", folder)
+        t.write(f"{folder}/wavetank/About.java", "// my own, and shorter than the new one")
+        t.write(f"{folder}/.gitignore", "my own")
+    t.wavetank("new", "--upgrade", "mine", limits=small_files).expect(
+        4, out="kept ", err=["File too large", "repeat it"])
+    for folder in ("mine", "undisturbed"):
+        upgrade(t, folder).expect(0, out="About.java.yours,")
+    assert contents(t) == contents(t, "undisturbed")
+    assert t.read("mine/.gitignore") == "my own"
 
 
 def test_names_that_cannot_work_are_refused(t):
