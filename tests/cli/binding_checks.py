@@ -27,7 +27,6 @@ await all state "10" within 5s
 request anna "add 5"
 await all state "15" within 5s
 """
-NOT_APPLICABLE = "cluster 3\nelect n1\ntransfer n1 -> n2\n"
 
 
 def edit(t, path, old, new):

@@ -1,5 +1,6 @@
 """The Go binding and adapters, in cases that need slow builds. tests/long/go-engines runs them."""
 
+import itertools
 import json
 import os
 import re
@@ -57,13 +58,13 @@ def test_the_module_is_usable_from_a_local_git_url(t):
 
 
 def test_gos_test_cache_notices_scenarios_and_seeds(t):
-    mine = template(t)
+    mine, times = template(t), itertools.count(10**6)
 
-    def is_cached(seeds="2", code=0):
-        for number, path in enumerate(sorted(Path(t.path(mine)).rglob("*"))):
+    def is_cached(seeds="2", code=0, only="."):
+        for path in Path(t.folder).rglob("*"):
             if path.stat().st_mtime > 10**9:  # Go caches no result that read a fresh file
-                os.utime(path, (0, 10**6 + number))
-        out = go(t, mine, "test", "./...", code=code, WAVETANK_SEEDS=seeds)
+                os.utime(path, (0, next(times)))
+        out = go(t, mine, "test", f"-run=TestRaft/{only}", "./...", code=code, WAVETANK_SEEDS=seeds)
         return "(cached)" in out
 
     t.write("mine/scenarios/part.txt", "define act\nelect n1\nend\n")
@@ -75,6 +76,16 @@ def test_gos_test_cache_notices_scenarios_and_seeds(t):
     check([is_cached(), is_cached()][1], "it is cached again")
     t.scenario("mine/found/b.scenario", "cluster 3\nexpect n1 leader\n")
     check(not is_cached(code=1), "a new scenario")
+
+    # The search reads these only through --known, and the innermost lies outside the module.
+    t.write("mine/.lib/outer.txt", f'include "{t.path("outside.txt")}"\n')
+    t.write("outside.txt", "define act\nelect n1\nend\n")
+    t.scenario("mine/found/b.scenario", 'cluster 3\ninclude "../.lib/outer.txt"\nact\n')
+    for only in ("found", "search"):
+        check([is_cached(only=only), is_cached(only=only)] == [False, True], only)
+    t.write("outside.txt", "define act\nelect n9\nend\n")
+    for only in ("found", "search"):
+        check(not is_cached(only=only, code=1), f"{only}: a nested include outside the module")
 
 
 def test_a_shared_library_fails_like_the_program(t):

@@ -3,7 +3,6 @@
 import json
 import re
 import shutil
-import subprocess
 from pathlib import Path
 
 from go_projects import BINDING, go, replace, template
@@ -55,37 +54,6 @@ def test_scenarios_are_subtests_and_measure_the_library(t):
     check(not t.exists("mine/out"), "a test has written into the user's folder")
 
 
-def test_a_finding_is_saved_and_fails_until_the_repair(t):
-    mine, rule, broken = template(t), "yes > (len(r.Peers)+1)/2", "yes > 0"
-
-    def run(*args, code, **env):
-        done = subprocess.run(
-            [t.path("mine/engine.test"), "-test.v", *args],
-            cwd=t.path(mine),
-            env=t.environment(**{"WAVETANK_SEEDS": "3", **env}),
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        check(done.returncode == code, done.stdout + done.stderr)
-        return done.stdout
-
-    replace(t, RAFT, rule, broken)
-    go(t, mine, "test", "-vet=off", "-c")
-    out = run("-test.run=TestRaft/search", code=1)
-    saved = [f"found/{path.stem}" for path in Path(t.path("mine/found")).iterdir()]
-    check(results(out) == {"search": "FAIL"} and saved and saved[0] in out, out)
-    check("--engine ./engine found/" in out, out)
-    out = run("-test.run=TestRaft/found", code=1)
-    check(results(out) == dict.fromkeys(saved, "FAIL") and "violat" in out, out)
-    out = run("-test.run=TestRaft/first", code=1, WAVETANK=None, PATH=t.folder)
-    check("put wavetank on the PATH" in out, out)
-    check("must be a number" in run("-test.run=/search", code=1, WAVETANK_SEEDS="1..9"), "seeds")
-    replace(t, RAFT, broken, rule)
-    go(t, mine, "test", "-vet=off", "-c")
-    check(results(run(code=0)) == dict.fromkeys(["first", "search", *saved], "PASS"), "repaired")
-
-
 def test_three_breaks_of_the_apply_path_are_safety_causes(t):
     mine, engines = template(t), []
     t.scenario("snapshot.scenario", SNAPSHOT)
@@ -103,7 +71,6 @@ def test_three_breaks_of_the_apply_path_are_safety_causes(t):
 
 def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
     shutil.copytree(Path(ROOT, "tests/compat/frozen/5853071/new/my_go"), t.path("old"))
-    shutil.rmtree(t.path("old/wavetank"))
-    shutil.copytree(BINDING, t.path("old/wavetank"), ignore=shutil.ignore_patterns("go.mod"))
+    t.wavetank("new", "--upgrade", "old").expect(0)
     go(t, "old", "build", "-ldflags=-w", "-o", "engine")
     t.wavetank("run", "--engine", "old/engine", "old/first.scenario").expect(0, out="1 passed")

@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from binding_checks import NOT_APPLICABLE, causes, command, edit, expect_unsafe
+from binding_checks import causes, command, edit, expect_unsafe
 from harness import ROOT, check
 
 JUNIT = "/usr/share/java/junit4.jar"
@@ -23,17 +23,12 @@ def new(t, with_junit=False):
     t.wavetank("new", "--engine", "java", "mine").expect(0)
 
 
-def test_the_packages_own_tests_pass_and_junit_runs_scenarios(t):
+def test_the_packages_own_tests_pass(t):
     new(t, with_junit=True)
     own = sorted(Path(ROOT, "sim/engines/sdk/java/src/test/java/wavetank").glob("*Test.java"))
-    command(t, *JAVAC, "-cp", f".:{JUNIT}", "test/EngineTest.java", *map(str, own))
+    command(t, *JAVAC, "-cp", f".:{JUNIT}", *map(str, own))
     printed = command(t, *RUN_JUNIT, *(f"wavetank.{path.stem}" for path in own))
     check(int(re.search(r"OK \((\d+) tests", printed)[1]) > len(own), printed)
-    t.scenario("mine/scenarios/transfer.scenario", NOT_APPLICABLE)
-    t.scenario("mine/first.scenario", "cluster 1\nexpect n1 term 7\n")
-    printed = command(t, *RUN_JUNIT, "EngineTest", code=1, WAVETANK_SEEDS="1")
-    for text in ("1) first(EngineTest)", "expect n1 term 7", "1 run in", "run: 3,  Failures: 1"):
-        check(text in printed, printed)
 
 
 def test_each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):

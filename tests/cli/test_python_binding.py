@@ -7,13 +7,12 @@ import sys
 from pathlib import Path
 
 import pytest
-from binding_checks import NOT_APPLICABLE, causes, command, edit, expect_unsafe
+from binding_checks import causes, command, edit, expect_unsafe
 from harness import ROOT, check
 
 PYTHON = f"{shlex.quote(sys.executable)} -S"
 ASYNCIO_RAFT = f"{PYTHON} {shlex.quote(ROOT)}/tests/engines/asyncio_engine.py"
 PYTEST = (sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-v")
-VOTE = ' and self.vote in ("", m.sender)'
 
 # Adapters that drive wavetank_asyncio.Loop by themselves.
 DYING_TASK = """
@@ -114,20 +113,11 @@ def test_each_fault_of_the_apply_path_is_unsafe(t):
         t.write(f"mine/{path}", source)
 
 
-def test_pytest_saves_a_finding_that_fails_until_the_repair(t):
+def test_pytest_measures_the_library(t):
     needs("pytest", "pytest_cov")
     new(t)
-    t.scenario("mine/scenarios/more/transfer.scenario", NOT_APPLICABLE)
-    source = t.read("mine/raft.py")
-    edit(t, "mine/raft.py", VOTE, "")
-    printed = command(t, *PYTEST, "-k", "search or transfer", code=1, WAVETANK_SEEDS="12")
-    check(outcomes(printed) == {"scenarios/more/transfer": "SKIPPED", "search": "FAILED"}, printed)
-    name = re.search(r"found/election_safety-\w+(?=\.scenario)", printed)[0]
-    printed = command(t, *PYTEST, "-k", "election_safety", code=1)
-    check(outcomes(printed) == {name: "FAILED"} and "contradict each other" in printed, printed)
-    t.write("mine/raft.py", source)
-    printed = command(t, *PYTEST, "--cov", "-k", "election_safety")
-    check(outcomes(printed) == {name: "PASSED"}, printed)
+    printed = command(t, *PYTEST, "--cov", "-k", "first")
+    check(outcomes(printed) == {"first": "PASSED"}, printed)
     check(50 < int(re.search(r"(?m)^raft.py .* (\d+)%", printed)[1]) < 100, printed)
     check("wavetank/" not in printed.split("Stmts")[1] and not t.exists("mine/out"), printed)
 

@@ -1,17 +1,15 @@
 package wavetank
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
 	"flag"
-	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,6 +19,7 @@ const (
 	engineVariable = "WAVETANK_GO_ENGINE" // is set when the test binary runs as the engine
 	defaultSeeds   = "300"
 	foundFolder    = "found"
+	searchName     = "search"
 	suffix         = ".scenario"
 )
 
@@ -31,7 +30,7 @@ const (
 // Each *.scenario in the package's folder, and below its folders scenarios and found, is a subtest
 // named by its path without the suffix. It is skipped if it needs what the engine cannot do. The
 // subtest "search" runs the seeds from 1 to $WAVETANK_SEEDS, by default 300. It saves new findings
-// in found, and replaces no file.
+// in found, and fails only for these: a stored finding is a subtest of its own.
 //
 // The simulator is $WAVETANK, or else wavetank on the PATH. It starts this test binary as its
 // engine, so -race, -cover and -coverpkg apply to the library.
@@ -46,12 +45,17 @@ func Test(t *testing.T, main func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	cacheDependsOnPackage()
+	taken := map[string]bool{searchName: true}
 	for _, file := range files {
-		t.Run(filepath.ToSlash(strings.TrimSuffix(file, suffix)), func(t *testing.T) {
-			runScenario(t, engine, file)
-		})
+		name := file[:len(file)-len(suffix)]
+		if taken[name] { // as for search.scenario
+			name = file
+		}
+		taken[name] = true
+		t.Run(name, func(t *testing.T) { runScenario(t, engine, file) })
 	}
-	t.Run("search", func(t *testing.T) { search(t, engine) })
+	t.Run(searchName, func(t *testing.T) { search(t, engine) })
 }
 
 // engineCommand runs only the named test of this binary.
@@ -73,37 +77,59 @@ func engineCommand(test string) string {
 
 func shellWord(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
 
-// findScenarios also informs Go's test cache, which records the size and the time of every file
-// in a folder that a test lists. That covers included files, too.
-func findScenarios() (files []string, err error) {
-	for _, root := range []string{".", "scenarios", foundFolder} {
-		err = fs.WalkDir(os.DirFS("."), root, func(path string, entry fs.DirEntry, err error) error {
-			switch {
-			case path == root && errors.Is(err, fs.ErrNotExist):
-			case err != nil:
-				return err
-			case path == root:
-			case entry.IsDir() && (root == "." || strings.HasPrefix(entry.Name(), ".")):
-				return fs.SkipDir
-			case !entry.IsDir() && strings.HasSuffix(path, suffix) && entry.Name()[0] != '.':
+// findScenarios returns the scenarios at the top, and those that `wavetank run` finds in the two
+// folders, in the order of their paths.
+func findScenarios() ([]string, error) {
+	files, err := scenariosIn(".", false, nil)
+	for _, folder := range []string{foundFolder, "scenarios"} {
+		if info, missing := os.Stat(folder); err == nil && missing == nil && info.IsDir() {
+			var below []string
+			below, err = scenariosIn(folder, true, []os.FileInfo{info})
+			files = append(files, below...)
+		}
+	}
+	slices.Sort(files)
+	return files, err
+}
+
+// scenariosIn follows links, except those to a folder that the walk is inside of. It leaves out
+// hidden names, pipes and devices. A broken link counts, so that its test reports it.
+func scenariosIn(folder string, deep bool, inside []os.FileInfo) (files []string, err error) {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range entries {
+		path := filepath.Join(folder, entry.Name())
+		info, broken := os.Stat(path)
+		isSame := func(other os.FileInfo) bool { return os.SameFile(info, other) }
+		switch {
+		case strings.HasPrefix(entry.Name(), "."):
+		case broken != nil || info.Mode().IsRegular():
+			if strings.EqualFold(path[max(0, len(path)-len(suffix)):], suffix) {
 				files = append(files, path)
 			}
-			return nil
-		})
-		if err != nil {
-			return nil, err
+		case deep && info.IsDir() && !slices.ContainsFunc(inside, isSame):
+			below, err := scenariosIn(path, true, append(inside, info))
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, below...)
 		}
 	}
 	return files, nil
 }
 
-// simulate returns the simulator's output, and whether it exited with 0.
-func simulate(t *testing.T, command, engine string, args ...string) (report string, passed bool) {
+// simulate returns the simulator's output and its exit code.
+func simulate(t *testing.T, command, engine string, args ...string) (report string, code int) {
 	t.Helper()
 	program := cmp.Or(os.Getenv("WAVETANK"), "wavetank")
+	inputLog := newInputLog(t)
 	run := exec.Command(program, append([]string{command, "--engine", engine}, args...)...)
-	run.Env = append(os.Environ(), engineVariable+"=1")
+	run.Env = append(os.Environ(), engineVariable+"=1", "WAVETANK_INPUT_LOG="+inputLog)
+	// Both streams share one pipe. A search ends when that is closed, so it ends with this process.
 	output, err := run.CombinedOutput()
+	cacheDependsOnRun(t, run.Path, inputLog)
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
 		t.Fatalf("cannot start the simulator: %v\nBuild and install Wavetank %s as its README says. "+
@@ -115,13 +141,13 @@ func simulate(t *testing.T, command, engine string, args ...string) (report stri
 	if err != nil {
 		report += err.Error()
 	}
-	return report, err == nil
+	return report, run.ProcessState.ExitCode()
 }
 
 func runScenario(t *testing.T, engine, file string) {
 	results := filepath.Join(t.TempDir(), "junit.xml")
-	report, passed := simulate(t, "run", engine, "--no-trace", "--junit", results, "./"+file)
-	if !passed {
+	report, code := simulate(t, "run", engine, "--no-trace", "--junit", results, "./"+file)
+	if code != 0 {
 		t.Fatalf("\n%s", report)
 	}
 	var all struct {
@@ -146,42 +172,16 @@ func search(t *testing.T, engine string) {
 	if n, err := strconv.ParseUint(seeds, 10, 64); err != nil || n == 0 {
 		t.Fatalf("WAVETANK_SEEDS is %q, but must be a number of seeds, such as 10000", seeds)
 	}
-	folder := t.TempDir()
-	report, passed := simulate(t, "fuzz", engine, "--seeds", "1.."+seeds, "--found", folder)
-	if passed {
-		return
+	args := []string{"--seeds", "1.." + seeds, "--found", foundFolder}
+	if info, err := os.Stat(foundFolder); err == nil && info.IsDir() {
+		args = append(args, "--known", foundFolder)
 	}
-	findings, _ := os.ReadDir(folder)
-	for _, finding := range findings {
-		if path := filepath.Join(folder, finding.Name()); strings.HasSuffix(path, suffix) {
-			saved, err := saveFinding(path)
-			if err != nil {
-				t.Errorf("cannot save a finding: %v", err)
-				continue
-			}
-			report = strings.ReplaceAll(report, path, saved)
-		}
-	}
-	t.Fatalf("\n%s", strings.ReplaceAll(report, folder, foundFolder))
-}
-
-// saveFinding returns the file in found that has this finding's text.
-func saveFinding(path string) (string, error) {
-	text, err := os.ReadFile(path)
-	if err = cmp.Or(err, os.MkdirAll(foundFolder, 0o777)); err != nil {
-		return "", err
-	}
-	stem := filepath.Join(foundFolder, strings.TrimSuffix(filepath.Base(path), suffix))
-	for name, n := stem+suffix, 2; ; name, n = fmt.Sprintf("%s-%d%s", stem, n, suffix), n+1 {
-		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-		if err == nil {
-			_, err = file.Write(text)
-			return name, cmp.Or(err, file.Close())
-		} else if !errors.Is(err, fs.ErrExist) {
-			return "", err
-		}
-		if old, _ := os.ReadFile(name); bytes.Equal(old, text) {
-			return name, nil
-		}
+	switch report, code := simulate(t, "fuzz", engine, args...); code {
+	case 0:
+		t.Logf("\n%s", report)
+	case 1:
+		t.Fatalf("\n%s\nEach new finding in found/ is a test from now on.", report)
+	default:
+		t.Fatalf("\n%s", report)
 	}
 }

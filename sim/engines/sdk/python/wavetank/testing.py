@@ -10,13 +10,12 @@ The program is $WAVETANK, or else `wavetank` on the PATH. `pytest --cov` also me
 from __future__ import annotations
 
 import contextlib
-import itertools
 import os
 import shlex
 import shutil
 import subprocess
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -38,31 +37,55 @@ def scenario_tests(test_file: str | os.PathLike[str], *arguments: str,
     The scenarios are those beside `test_file`, and below scenarios/ and found/ there. A case's
     name is the relative path without its suffix. The engine is this Python with `arguments`,
     started in that folder. The search runs the seeds from 1 to $WAVETANK_SEEDS, or else to `seeds`,
-    and saves each new finding in found/.
+    and saves each new finding in found/. It fails only for these: a stored finding is a case of
+    its own.
     """
     folder = Path(test_file).resolve().parent
+    files = _scenario_files(folder)
 
-    @pytest.mark.parametrize("name", [*_scenario_names(folder), _SEARCH])
+    @pytest.mark.parametrize("name", [*files, _SEARCH])
     def test(name: str, tmp_path: Path) -> None:
         engine = shlex.join([sys.executable, *_coverage_arguments(), *arguments])
         if name == _SEARCH:
-            _search(folder, engine, os.environ.get("WAVETANK_SEEDS") or str(seeds), tmp_path)
+            _search(folder, engine, os.environ.get("WAVETANK_SEEDS") or str(seeds))
         else:
-            file = _SEARCH + _SUFFIX if name == _SEARCH + _SUFFIX else name + _SUFFIX
-            _run_scenario(folder, engine, file, tmp_path)
+            _run_scenario(folder, engine, files[name], tmp_path)
 
     return test
 
 
-def _scenario_names(folder: Path) -> list[str]:
-    """The file search.scenario keeps its suffix, because the search has its name."""
-    files = sorted(folder.glob("*" + _SUFFIX))
-    for inner in ("scenarios", "found"):
-        files += sorted((folder / inner).rglob("*" + _SUFFIX))
-    paths = [file.relative_to(folder) for file in files if not file.is_dir()]
-    names = [path.as_posix().removesuffix(_SUFFIX) for path in paths
-             if not any(part.startswith(".") for part in path.parts)]
-    return [name + _SUFFIX if name == _SEARCH else name for name in names]
+def _scenario_files(folder: Path) -> dict[str, str]:
+    """Returns the relative path of each test's scenario, in the order of these paths.
+
+    They are those at the top, and those that `wavetank run` finds in the two folders.
+    """
+    paths = [*_scenarios_in(folder, deep=False)]
+    for inner in (folder / "found", folder / "scenarios"):
+        if inner.is_dir():
+            paths += _scenarios_in(inner, deep=True)
+    files: dict[str, str] = {}
+    for file in sorted((str(path.relative_to(folder)) for path in paths), key=os.fsencode):
+        name = file[:-len(_SUFFIX)]
+        files[file if name == _SEARCH or name in files else name] = file
+    return files
+
+
+def _scenarios_in(folder: Path, *, deep: bool, above: Sequence[Path] = ()) -> Iterator[Path]:
+    """Follows links, except those to a folder that the walk is inside of.
+
+    It leaves out hidden names, pipes and devices. A broken link counts, so that its test reports
+    it.
+    """
+    if any(map(folder.samefile, above)):
+        return
+    for path in folder.iterdir():
+        if path.name.startswith("."):
+            continue
+        if os.path.isfile(path) or not os.path.exists(path):
+            if path.name.lower().endswith(_SUFFIX):
+                yield path
+        elif deep and path.is_dir():
+            yield from _scenarios_in(path, deep=True, above=[*above, folder])
 
 
 def _coverage_arguments() -> list[str]:
@@ -94,9 +117,14 @@ def _program() -> str:
 
 
 def _wavetank(folder: Path, words: Sequence[str]) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([_program(), *words], cwd=folder, stdin=subprocess.DEVNULL,
+    # Both streams share one pipe. A search ends when that is closed, so it ends with this process.
+    # After an exception, `with` closes it too, where subprocess.run() would kill the search in the
+    # middle of writing a finding.
+    with subprocess.Popen([_program(), *words], cwd=folder, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8",
-                          errors="replace", check=False)
+                          errors="replace") as process:
+        output = process.communicate()[0]
+    return subprocess.CompletedProcess(process.args, process.returncode, output)
 
 
 def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> None:
@@ -112,35 +140,16 @@ def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> None:
         pytest.skip(reasons[0])
 
 
-def _search(folder: Path, engine: str, seeds: str, out: Path) -> None:
+def _search(folder: Path, engine: str, seeds: str) -> None:
     if not (seeds.isascii() and seeds.isdigit() and int(seeds) > 0):
         pytest.fail(f"WAVETANK_SEEDS is '{seeds}', but must be a number of seeds, such as 10000",
                     pytrace=False)
-    # A saved finding fails as a test of its own, so the search fails only for new ones.
-    known = ["--known", "found"] if any((folder / "found").rglob("*" + _SUFFIX)) else []
-    new = out / "found"
+    known = ["--known", "found"] if (folder / "found").is_dir() else []
     done = _wavetank(
-        folder, ["fuzz", "--engine", engine, "--seeds", f"1..{seeds}", "--found", str(new), *known])
+        folder, ["fuzz", "--engine", engine, "--seeds", f"1..{seeds}", "--found", "found", *known])
     report = done.stdout or f"wavetank ended with code {done.returncode}"
-    for finding in sorted(new.rglob("*" + _SUFFIX)):
-        saved = _save(finding, folder / "found")
-        report = report.replace(str(finding), f"found/{saved.name}")
+    if done.returncode == 1:
+        report += "Each new finding in found/ is a test from now on."
     if done.returncode:
         pytest.fail(report, pytrace=False)
     print(report)
-
-
-def _save(finding: Path, found: Path) -> Path:
-    """Copies a finding to NAME.scenario, or NAME.2.scenario and so on, without replacing a file."""
-    text = finding.read_bytes()
-    found.mkdir(exist_ok=True)
-    for number in itertools.count(1):
-        path = found / (finding.name if number == 1 else f"{finding.stem}.{number}{_SUFFIX}")
-        try:
-            with path.open("xb") as file:
-                file.write(text)
-            break
-        except FileExistsError:
-            if path.is_file() and path.read_bytes() == text:
-                break
-    return path

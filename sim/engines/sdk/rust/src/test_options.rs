@@ -5,6 +5,7 @@ Usage: cargo test [FILTER] -- [OPTIONS] [FILTER...]
 
     --exact            a filter must equal the test's name
     --skip FILTER      leave out these tests
+    --ignored          only the scenarios that are not applicable to the engine
     --list             list the tests instead of running them
     --test-threads N   tests at a time
     --show-output      also print Wavetank's output for tests that pass
@@ -14,13 +15,14 @@ Usage: cargo test [FILTER] -- [OPTIONS] [FILTER...]
 pub struct Options {
     pub help: bool,
     pub list: bool,
+    pub only_ignored: bool,
     pub terse: bool,
     pub show_output: bool,
     pub threads: usize,
     filters: Vec<String>,
     skipped: Vec<String>,
     exact: bool,
-    /// Only benchmarks or `#[ignore]` tests are wanted, and there are none.
+    /// Only benchmarks are wanted, and there are none.
     selects_nothing: bool,
 }
 
@@ -48,7 +50,8 @@ impl Options {
                 "--list" => options.list = true,
                 "--exact" => options.exact = true,
                 "--skip" => options.skipped.push(value()?),
-                "--ignored" | "--bench" => options.selects_nothing = true,
+                "--ignored" => options.only_ignored = true,
+                "--bench" => options.selects_nothing = true,
                 "--show-output" | "--nocapture" | "--no-capture" => options.show_output = true,
                 "--test-threads" => options.threads = threads(&value()?)?,
                 "-q" | "--quiet" => options.terse = true,

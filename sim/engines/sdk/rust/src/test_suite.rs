@@ -1,11 +1,15 @@
 //! Finds the tests of a folder, and runs each with the `wavetank` program.
 use std::ffi::OsStr;
-use std::fs::{self, OpenOptions};
-use std::io::{self, ErrorKind, Write};
+use std::fs;
+use std::io::{self, Read};
+use std::os::unix::io::OwnedFd;
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 
 const SEEDS_BY_DEFAULT: u64 = 200;
+const SEARCH: &str = "search";
+const SUFFIX: &str = ".scenario";
 
 pub struct Suite<'a> {
     pub engine: &'a Path,
@@ -16,7 +20,7 @@ pub struct Suite<'a> {
 pub struct Test {
     pub name: String,
     /// Relative to the folder. The search has none.
-    scenario: Option<PathBuf>,
+    pub scenario: Option<PathBuf>,
 }
 
 pub enum Outcome {
@@ -32,28 +36,47 @@ fn at(path: &Path) -> impl Fn(io::Error) -> String + '_ {
     move |error| format!("{}: {error}", path.display())
 }
 
-/// The scenarios in `folder`, sorted, and with `deep` those below it. A missing folder has none.
-fn scenarios(folder: &Path, deep: bool) -> Result<Vec<PathBuf>, String> {
-    let entries = match fs::read_dir(folder) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        entries => entries.map_err(at(folder))?,
-    };
-    let mut found = Vec::new();
-    for entry in entries {
+/// Adds the scenarios in `folder`, and with `deep` those below it. It follows links, except those
+/// to a folder that the walk is `inside` of. It leaves out hidden names, pipes and devices. A broken
+/// link counts, so that its test reports it.
+fn add_scenarios(
+    folder: &Path,
+    deep: bool,
+    inside: &mut Vec<PathBuf>,
+    found: &mut Vec<PathBuf>,
+) -> Result<(), String> {
+    match folder.canonicalize() {
+        Ok(real) if real.is_dir() && !inside.contains(&real) => inside.push(real),
+        _ => return Ok(()),
+    }
+    for entry in fs::read_dir(folder).map_err(at(folder))? {
         let entry = entry.map_err(at(folder))?;
-        let path = entry.path();
-        if entry.file_name().to_string_lossy().starts_with('.') {
-            continue; // such as an editor's lock file
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().to_ascii_lowercase());
+        if name.starts_with('.') {
+            continue;
         }
-        // A link to a folder is not followed, because it could form a cycle.
-        if entry.file_type().map_err(at(&path))?.is_dir() {
-            found.extend(if deep { scenarios(&path, true)? } else { Vec::new() });
-        } else if path.extension() == Some("scenario".as_ref()) {
+        if name.ends_with(SUFFIX) && (path.is_file() || !path.exists()) {
             found.push(path);
+        } else if deep {
+            add_scenarios(&path, true, inside, found)?;
         }
     }
-    found.sort();
-    Ok(found)
+    inside.pop();
+    Ok(())
+}
+
+/// Returns how the command has ended, and its output. Both streams share one socket. A search ends
+/// when that is closed, so it ends with this process.
+fn execute(mut command: Command) -> io::Result<(ExitStatus, String)> {
+    let (mut reader, writer) = UnixStream::pair()?;
+    command.stdin(Stdio::null()).stdout(OwnedFd::from(writer.try_clone()?));
+    let mut child = command.stderr(OwnedFd::from(writer)).spawn()?;
+    drop(command); // it holds the writing end, so the output would never end
+    let mut output = Vec::new();
+    let read = reader.read_to_end(&mut output);
+    drop(reader);
+    let status = child.wait()?;
+    read.map(|_| (status, String::from_utf8_lossy(&output).into_owned()))
 }
 
 /// The reason, if Wavetank has skipped each run in this JUnit file.
@@ -67,123 +90,92 @@ fn skipped_all(junit: &str) -> Option<String> {
 }
 
 impl Suite<'_> {
+    /// The scenarios at the top and those that `wavetank run` finds in the two folders, in the order
+    /// of their paths. Then the search.
     pub fn tests(&self) -> Result<Vec<Test>, String> {
-        let mut tests = Vec::new();
+        let mut paths = Vec::new();
         for (below, deep) in [("", false), ("found", true), ("scenarios", true)] {
-            for path in scenarios(&self.folder.join(below), deep)? {
-                let path = self.relative(&path).to_path_buf();
-                let name = match path.with_extension("").to_string_lossy() {
-                    name if name == "search" => "search.scenario".into(),
-                    name => name.into_owned(),
-                };
-                tests.push(Test { name, scenario: Some(path) });
-            }
+            add_scenarios(&self.folder.join(below), deep, &mut Vec::new(), &mut paths)?;
         }
-        tests.push(Test { name: "search".into(), scenario: None });
+        paths.sort_by(|a, b| a.as_os_str().cmp(b.as_os_str()));
+        let mut tests: Vec<Test> = Vec::new();
+        for path in &paths {
+            let path = path.strip_prefix(self.folder).unwrap_or(path);
+            let file = path.to_string_lossy();
+            let name = &file[..file.len() - SUFFIX.len()];
+            let is_taken = name == SEARCH || tests.iter().any(|test| test.name == name);
+            let name = if is_taken { &file } else { name }.to_string();
+            tests.push(Test { name, scenario: Some(path.into()) });
+        }
+        tests.push(Test { name: SEARCH.into(), scenario: None });
         Ok(tests)
     }
 
     pub fn run(&self, test: &Test) -> Outcome {
-        // Its suffix keeps the folder of `a` apart from that of `a/b`.
-        let out = self.out.join(format!("{}.out", test.name));
-        let _ = fs::remove_dir_all(&out);
-        let made = fs::create_dir_all(&out).map_err(at(&out));
-        let outcome = made.and_then(|()| match &test.scenario {
-            Some(path) => self.run_scenario(path, &out),
-            None => self.search(&out),
-        });
+        let outcome = match &test.scenario {
+            Some(path) => self.run_scenario(&test.name, path),
+            None => self.search(),
+        };
         outcome.unwrap_or_else(Outcome::Failed)
     }
 
-    fn relative<'p>(&self, path: &'p Path) -> &'p Path {
-        path.strip_prefix(self.folder).unwrap_or(path)
-    }
-
-    /// Returns whether the program has succeeded, and its output.
-    fn wavetank(&self, command: &str, arguments: &[&OsStr]) -> Result<(bool, String), String> {
+    fn wavetank(&self, subcommand: &str, words: &[&OsStr]) -> Result<(ExitStatus, String), String> {
         let program = std::env::var_os("WAVETANK").filter(|name| !name.is_empty());
         let program = program.unwrap_or_else(|| "wavetank".into());
-        let done = Command::new(&program)
-            .args([command, "--engine"])
-            .arg(self.engine)
-            .args(arguments)
-            .current_dir(self.folder)
-            .stdin(Stdio::null())
-            .output()
-            .map_err(|error| {
-                format!(
-                    "cannot start the program {program:?}: {error}\n\
-                     Install Wavetank's package, or build it with ./tools/demo in its repository.\n\
-                     Then put `wavetank` on the PATH, or set WAVETANK to its absolute path."
-                )
-            })?;
-        let mut output = String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).into_owned();
-        if done.status.code().is_none() {
-            output += &format!("wavetank ended with {}\n", done.status);
+        let mut command = Command::new(&program);
+        command.args([subcommand, "--engine"]).arg(self.engine).args(words);
+        command.current_dir(self.folder);
+        let (status, mut output) = execute(command).map_err(|error| {
+            format!(
+                "cannot start the program {program:?}: {error}\n\
+                 Install Wavetank's package, or build it with ./tools/demo in its repository.\n\
+                 Then put `wavetank` on the PATH, or set WAVETANK to its absolute path."
+            )
+        })?;
+        if status.code().is_none() {
+            output += &format!("wavetank ended with {status}\n");
         }
-        Ok((done.status.success(), output))
+        Ok((status, output))
     }
 
-    fn run_scenario(&self, path: &Path, out: &Path) -> Result<Outcome, String> {
+    fn run_scenario(&self, name: &str, path: &Path) -> Result<Outcome, String> {
+        // Its suffix keeps the folder of `a` apart from that of `a/b`.
+        let out = self.out.join(format!("{name}.out"));
+        let _ = fs::remove_dir_all(&out);
+        fs::create_dir_all(&out).map_err(at(&out))?;
         let junit = out.join("junit.xml");
         // Without "./", a name that begins with a dash would be an option.
         let path =
             Path::new(if path.to_string_lossy().starts_with('-') { "." } else { "" }).join(path);
         let arguments =
             ["--out".as_ref(), out.as_ref(), "--junit".as_ref(), junit.as_ref(), path.as_ref()];
-        let (passed, output) = self.wavetank("run", &arguments)?;
-        if !passed {
+        let (status, output) = self.wavetank("run", &arguments)?;
+        if !status.success() {
             return Ok(Outcome::Failed(output));
         }
         let junit = fs::read_to_string(&junit).map_err(at(&junit))?;
         Ok(skipped_all(&junit).map_or(Outcome::Passed(output), Outcome::NotApplicable))
     }
 
-    fn search(&self, out: &Path) -> Result<Outcome, String> {
+    fn search(&self) -> Result<Outcome, String> {
         let seeds = match std::env::var("WAVETANK_SEEDS").unwrap_or_default().as_str() {
             "" => SEEDS_BY_DEFAULT,
             text => text.parse().ok().filter(|&seeds| seeds > 0).ok_or(format!(
-                "WAVETANK_SEEDS is '{text}', but must be a number above 0, such as 10000"
+                "WAVETANK_SEEDS is '{text}', but must be a number of seeds, such as 10000"
             ))?,
         };
         let seeds = format!("1..{seeds}");
-        // Wavetank would replace an earlier finding of the same cause, so it writes elsewhere.
-        let arguments = ["--seeds".as_ref(), seeds.as_ref(), "--found".as_ref(), out.as_ref()];
-        let (passed, mut output) = self.wavetank("fuzz", &arguments)?;
-        for finding in scenarios(out, true)? {
-            match self.keep(&finding) {
-                Ok(kept) => {
-                    let kept = self.relative(&kept).to_string_lossy();
-                    output = output.replace(&*finding.to_string_lossy(), &kept);
-                    output += &format!("The finding {kept} is a test from now on.\n");
-                }
-                Err(error) => output += &format!("The finding is not saved: {error}\n"),
+        let mut arguments = ["--seeds", &seeds, "--found", "found"].map(OsStr::new).to_vec();
+        if self.folder.join("found").is_dir() {
+            arguments.extend(["--known", "found"].map(OsStr::new));
+        }
+        let (status, output) = self.wavetank("fuzz", &arguments)?;
+        Ok(match status.code() {
+            Some(0) => Outcome::Passed(output),
+            Some(1) => {
+                Outcome::Failed(output + "Each new finding in found/ is a test from now on.")
             }
-        }
-        Ok(if passed { Outcome::Passed(output) } else { Outcome::Failed(output) })
-    }
-
-    /// Copies a finding to `found/` under a free name, unless it is there already.
-    fn keep(&self, finding: &Path) -> Result<PathBuf, String> {
-        let (text, found) = (fs::read(finding).map_err(at(finding))?, self.folder.join("found"));
-        let is_copy = |path: &PathBuf| fs::read(path).map_or(false, |other| other == text);
-        if let Some(path) = scenarios(&found, true)?.into_iter().find(is_copy) {
-            return Ok(path);
-        }
-        fs::create_dir_all(&found).map_err(at(&found))?;
-        let stem = finding.file_stem().unwrap_or_default().to_string_lossy();
-        let mut path = found.join(format!("{stem}.scenario"));
-        for number in 2.. {
-            match OpenOptions::new().write(true).create_new(true).open(&path) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-                    path = found.join(format!("{stem}-{number}.scenario"));
-                }
-                opened => {
-                    opened.and_then(|mut file| file.write_all(&text)).map_err(at(&path))?;
-                    break;
-                }
-            }
-        }
-        Ok(path)
+            _ => Outcome::Failed(output),
+        })
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! Each `*.scenario` at the package's top, or in or below `scenarios/` and `found/`, is a test with
 //! the name of its path. One that needs what the engine lacks is ignored. The test `search` makes
-//! random runs, and saves what it finds in `found/`.
+//! random runs, and saves each new finding in `found/`. It fails only for these: a stored finding is
+//! a test of its own.
 //!
 //! | Variable | Meaning |
 //! |---|---|
@@ -41,8 +42,12 @@ fn run(suite: &Suite) -> Result<bool, String> {
         println!("{USAGE}");
         return Ok(true);
     }
-    let (tests, others): (Vec<_>, Vec<_>) =
-        suite.tests()?.into_iter().partition(|test| options.selects(&test.name));
+    let mut tests = suite.tests()?;
+    let all = tests.len();
+    tests.retain(|test| options.selects(&test.name));
+    if options.only_ignored {
+        retain_not_applicable(suite, &mut tests, options.threads);
+    }
     let count = format!("{} test{}", tests.len(), if tests.len() == 1 { "" } else { "s" });
     if options.list {
         tests.iter().for_each(|test| println!("{}: test", test.name));
@@ -80,10 +85,24 @@ fn run(suite: &Suite) -> Result<bool, String> {
         if failed.is_empty() { "ok" } else { "FAILED" },
         passed.len(),
         failed.len(),
-        others.len(),
+        all - tests.len(),
         started.elapsed().as_secs_f64(),
     );
     Ok(failed.is_empty())
+}
+
+/// nextest counts each test that exits with 0 as passed, whatever it prints. It skips only those
+/// that `--list --ignored` names beforehand. Whether a scenario is applicable can show in the middle
+/// of its run, so this runs them all.
+fn retain_not_applicable(suite: &Suite, tests: &mut Vec<Test>, threads: usize) {
+    tests.retain(|test| test.scenario.is_some());
+    let mut names = Vec::new();
+    run_in_threads(suite, tests, threads, |test, outcome| {
+        if let Outcome::NotApplicable(_) = outcome {
+            names.push(test.name.clone());
+        }
+    });
+    tests.retain(|test| names.contains(&test.name));
 }
 
 fn run_in_threads<'a>(

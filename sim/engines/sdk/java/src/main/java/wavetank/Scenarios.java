@@ -5,15 +5,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -42,7 +44,6 @@ public final class Scenarios {
   private final Path folder;
   private final String engine;
   private final int seeds;
-  private final Map<String, String> environment;
 
   /**
    * Describes the tests of one engine.
@@ -52,14 +53,9 @@ public final class Scenarios {
    * @param seeds the search runs the seeds from 1 to this, or to $WAVETANK_SEEDS
    */
   public Scenarios(Path folder, Class<?> main, int seeds) {
-    this(folder, main, seeds, System.getenv());
-  }
-
-  Scenarios(Path folder, Class<?> main, int seeds, Map<String, String> environment) {
     this.folder = folder.toAbsolutePath();
     this.engine = engineCommand(main);
     this.seeds = seeds;
-    this.environment = environment;
   }
 
   /**
@@ -67,37 +63,27 @@ public final class Scenarios {
    * search.scenario keeps its suffix.
    */
   public List<String> names() {
-    List<Path> files = new ArrayList<>(scenariosIn(folder, 1));
-    files.addAll(scenariosIn(folder.resolve("scenarios"), Integer.MAX_VALUE));
-    files.addAll(scenariosIn(folder.resolve("found"), Integer.MAX_VALUE));
-    List<String> names = new ArrayList<>();
-    for (Path file : files) {
-      String path = folder.relativize(file).toString();
-      names.add(path.equals(SEARCH + SUFFIX) ? path : withoutSuffix(path));
-    }
+    List<String> names = new ArrayList<>(files().keySet());
     names.add(SEARCH);
     return names;
   }
 
   /**
-   * Runs one test of {@link #names}. The search saves each new finding in found/.
+   * Runs one test of {@link #names}. The search saves each new finding in found/, and fails only
+   * for these: a stored finding is a test of its own.
    *
    * @return the reason if the scenario is not applicable to the engine
    * @throws AssertionError with Wavetank's report, if the test fails
    */
   public Optional<String> run(String name) throws IOException, InterruptedException {
     String program = program();
-    Path out = Files.createTempDirectory("wavetank-");
     if (name.equals(SEARCH)) {
-      try {
-        search(program, out);
-      } finally {
-        delete(out);
-      }
+      search(program);
       return Optional.empty();
     }
+    Path out = Files.createTempDirectory("wavetank-");
     Path results = out.resolve("results.xml");
-    String file = name.equals(SEARCH + SUFFIX) ? name : name + SUFFIX;
+    String file = files().getOrDefault(name, name + SUFFIX);
     // After a failure the folder stays, because the report's commands replay the trace in it.
     execute(List.of(program, "run", "--engine", engine, "--out", out.toString(),
         "--junit", results.toString(), "--", file)).requireSuccess();
@@ -106,45 +92,25 @@ public final class Scenarios {
     return reason;
   }
 
-  private void search(String program, Path out) throws IOException, InterruptedException {
-    String given = environment.getOrDefault("WAVETANK_SEEDS", "");
+  private void search(String program) throws IOException, InterruptedException {
+    String given = System.getenv().getOrDefault("WAVETANK_SEEDS", "");
     String last = given.isEmpty() ? Integer.toString(seeds) : given;
     if (!last.matches("0*[1-9][0-9]*")) {
       throw new AssertionError(
           "WAVETANK_SEEDS is '" + last + "', but must be a number of seeds, such as 10000");
     }
     List<String> command = new ArrayList<>(List.of(program, "fuzz", "--engine", engine,
-        "--seeds", "1.." + last, "--found", out.toString()));
-    // A saved finding fails as a test of its own, so the search fails only for new ones.
-    if (!scenariosIn(folder.resolve("found"), Integer.MAX_VALUE).isEmpty()) {
+        "--seeds", "1.." + last, "--found", "found"));
+    if (Files.isDirectory(folder.resolve("found"))) {
       command.addAll(List.of("--known", "found"));
     }
     Result result = execute(command);
-    String report = result.report();
-    for (Path finding : scenariosIn(out, Integer.MAX_VALUE)) {
-      report = report.replace(finding.toString(), "found/" + save(finding).getFileName());
+    if (result.code() == 1) {
+      throw new AssertionError(
+          result.report() + "Each new finding in found/ is a test from now on.");
     }
-    new Result(result.code(), report).requireSuccess();
-    System.out.print(report);
-  }
-
-  /** Copies a finding to NAME.scenario, or NAME.2.scenario and so on, without replacing a file. */
-  Path save(Path finding) throws IOException {
-    Path found = folder.resolve("found");
-    if (!Files.isDirectory(found)) {
-      Files.createDirectories(found);
-    }
-    String stem = withoutSuffix(finding.getFileName().toString());
-    for (int number = 1; ; number++) {
-      Path path = found.resolve(stem + (number == 1 ? "" : "." + number) + SUFFIX);
-      try {
-        return Files.copy(finding, path);
-      } catch (FileAlreadyExistsException exists) {
-        if (Files.isRegularFile(path) && Files.mismatch(finding, path) < 0) {
-          return path;
-        }
-      }
-    }
+    result.requireSuccess();
+    System.out.print(result.report());
   }
 
   private record Result(int code, String report) {
@@ -155,18 +121,32 @@ public final class Scenarios {
     }
   }
 
+  /**
+   * Both streams share one pipe. A search ends when that is closed, so it ends with this process.
+   * Another thread reads the pipe, because a read ignores the interrupt of a test's timeout.
+   */
   private Result execute(List<String> command) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return new Result(process.waitFor(), report);
+    FutureTask<byte[]> output = new FutureTask<>(process.getInputStream()::readAllBytes);
+    Thread reader = new Thread(output, "wavetank's output");
+    reader.setDaemon(true);
+    reader.start();
+    try {
+      String report = new String(output.get(), StandardCharsets.UTF_8);
+      return new Result(process.waitFor(), report);
+    } catch (ExecutionException error) {
+      throw new IOException("cannot read the output of wavetank", error.getCause());
+    } finally {
+      process.toHandle().destroy();
+    }
   }
 
   private String program() {
-    String named = environment.getOrDefault("WAVETANK", "");
+    String named = System.getenv().getOrDefault("WAVETANK", "");
     String name = named.isEmpty() ? "wavetank" : named;
-    String places = name.contains("/") ? "" : environment.getOrDefault("PATH", "");
+    String places = name.contains("/") ? "" : System.getenv().getOrDefault("PATH", "");
     for (String place : places.split(File.pathSeparator)) {
       Path path = Path.of(place).resolve(name).toAbsolutePath();
       if (Files.isRegularFile(path) && Files.isExecutable(path)) {
@@ -213,20 +193,53 @@ public final class Scenarios {
     }
   }
 
-  private static List<Path> scenariosIn(Path top, int depth) {
-    if (!Files.isDirectory(top)) {
-      return List.of();
-    }
-    try (Stream<Path> paths = Files.walk(top, depth, FileVisitOption.FOLLOW_LINKS)) {
-      return paths.filter(path -> path.toString().endsWith(SUFFIX) && !Files.isDirectory(path))
-          .filter(path -> !("/" + top.relativize(path)).contains("/.")).sorted().toList();
+  /**
+   * Returns the relative path of each test's scenario, in the order of these paths. They are those
+   * at the top, and those that `wavetank run` finds in the two folders.
+   */
+  private Map<String, String> files() {
+    List<Path> paths = new ArrayList<>();
+    try {
+      addScenarios(folder, false, new ArrayList<>(), paths);
+      addScenarios(folder.resolve("found"), true, new ArrayList<>(), paths);
+      addScenarios(folder.resolve("scenarios"), true, new ArrayList<>(), paths);
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }
+    paths.sort(Comparator.naturalOrder());
+    Map<String, String> files = new LinkedHashMap<>();
+    for (Path path : paths) {
+      String file = folder.relativize(path).toString();
+      String name = file.substring(0, file.length() - SUFFIX.length());
+      files.put(name.equals(SEARCH) || files.containsKey(name) ? file : name, file);
+    }
+    return files;
   }
 
-  private static String withoutSuffix(String path) {
-    return path.substring(0, path.length() - SUFFIX.length());
+  /**
+   * Follows links, except those to a folder that the walk is inside of. It leaves out hidden names,
+   * pipes and devices. A broken link counts, so that its test reports it.
+   */
+  private static void addScenarios(Path here, boolean deep, List<Path> inside, List<Path> found)
+      throws IOException {
+    if (!Files.isDirectory(here) || inside.contains(here.toRealPath())) {
+      return;
+    }
+    inside.add(here.toRealPath());
+    try (Stream<Path> entries = Files.list(here)) {
+      for (Path path : entries.toList()) {
+        String name = path.getFileName().toString().toLowerCase(Locale.ROOT);
+        if (name.startsWith(".")) {
+          continue;
+        }
+        if (name.endsWith(SUFFIX) && (Files.isRegularFile(path) || !Files.exists(path))) {
+          found.add(path);
+        } else if (deep) {
+          addScenarios(path, true, inside, found);
+        }
+      }
+    }
+    inside.remove(inside.size() - 1);
   }
 
   private static void delete(Path top) throws IOException {
