@@ -15,7 +15,8 @@ def test_a_search_replaces_no_file_of_known(t):
     """The stored finding is unedited and passes, and has the name that the new one would get."""
     t.write("long.scenario", 'scenario "Fails"\ncluster 3\nbug vote_twice\n'
                              "timeout n1\ntimeout n2\nsettle\n")
-    search = ("fuzz", "--bug", "commit_regresses", "--seeds", seed_that_finds(t, "commit_regresses"))
+    bug = "commit_regresses"
+    search = ("fuzz", "--bug", bug, "--seeds", seed_that_finds(t, bug))
     t.wavetank(*search).expect(1)
     (usual,) = Path(t.path("found")).iterdir()
     t.wavetank("shrink", "--found", "other", "long.scenario").expect(1)

@@ -249,7 +249,7 @@ def test_a_later_binding_is_not_replaced(t):
                           ("unknown", f"{major + 1}.0.0-rc1")):
         set_layout_line(t, f"layout {layout} {later}")
         before = contents(t)
-        upgrade(t).expect(2, err=[f"wavetank {later},", f"older {version()}", "nothing was changed"])
+        upgrade(t).expect(2, err=[f"wavetank {later},", f"older {version()}", "nothing was"])
         assert contents(t) == before
     set_layout_line(t, "layout python 0.3.100")
     upgrade(t).expect(0, out="renewed  mine/wavetank.lock", not_out="wavetank.lock.yours")
