@@ -45,11 +45,19 @@ public class RunTests extends RunListener {
         System.out.println(why.getMessage());
     }
 
-    public static void main(String[] only) {
+    public static void main(String[] only) throws Exception {
+        Thread main = Thread.currentThread();
+        boolean timesOut = System.getenv("TIMES_OUT") != null;
+        if (timesOut) {
+            sun.misc.Signal.handle(new sun.misc.Signal("TERM"), signal -> main.interrupt());
+        }
         JUnitCore core = new JUnitCore();
         core.addListener(new RunTests());
         Result result = core.run(only.length == 0 ? Request.aClass(EngineTest.class)
                 : Request.method(EngineTest.class, only[0]));
+        if (timesOut) {
+            Thread.sleep(Long.MAX_VALUE); // as if other tests followed
+        }
         System.exit(result.wasSuccessful() ? 0 : 1);
     }
 }

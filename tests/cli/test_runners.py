@@ -194,23 +194,29 @@ def wait_for(condition, what):
         time.sleep(0.02)
 
 
-@pytest.mark.parametrize("cut", ["killed", "ctrl_c"])
-def test_a_search_that_is_cut_keeps_its_finding_and_ends(t, project, finding, cut):
+def cut_a_search(t, project, finding, cut, **variables):
+    """`cut` gets the runner's process ID when the finding is there."""
     saved = project.folder / "found" / f"{finding[0]}.scenario"
     wrapper = t.path(t.write("wrapper", f'#!/bin/sh\ntrap : INT\n{shlex.quote(PROGRAM)} "$@"\n'
                                         f': >{shlex.quote(t.path("ended"))}\n'))
     os.chmod(wrapper, 0o700)
-    with project.start(WAVETANK=wrapper, WAVETANK_SEEDS=str(10**9), **FAULT) as runner:
+    with project.start(WAVETANK=wrapper, WAVETANK_SEEDS=str(10**9), **FAULT,
+                       **variables) as runner:
         wait_for(lambda: saved.exists() or runner.poll() is not None, "there is no finding")
         assert runner.poll() is None, runner.communicate()[0]
-        if cut == "killed":
-            runner.kill()
-        else:
-            os.killpg(runner.pid, signal.SIGINT)
+        cut(runner.pid)
         wait_for(lambda: t.exists("ended"), "the search is still running")
     assert [*saved.parent.iterdir()] == [saved]
     name = f"found/{saved.stem}"
     assert project.run(name, **FAULT)[0] == [(name, "failed")]
+
+
+def test_a_search_ends_with_its_killed_runner_and_keeps_its_finding(t, project, finding):
+    cut_a_search(t, project, finding, lambda pid: os.kill(pid, signal.SIGKILL))
+
+
+def test_a_search_ends_at_ctrl_c_and_keeps_its_finding(t, project, finding):
+    cut_a_search(t, project, finding, lambda pid: os.killpg(pid, signal.SIGINT))
 
 
 # ---- what only one language has ------------------------------------------------------------------
@@ -223,6 +229,11 @@ def only_for(kind):
 @only_for(Go)
 def test_a_suggested_command_names_what_go_build_writes(project):
     assert "--engine ./engine found/" in project.run(**FAULT)[1]
+
+
+@only_for(Java)
+def test_a_search_ends_when_junits_timeout_interrupts_its_thread(t, project, finding):
+    cut_a_search(t, project, finding, lambda pid: os.kill(pid, signal.SIGTERM), TIMES_OUT="1")
 
 
 @only_for(Rust)

@@ -29,7 +29,8 @@ bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
  * sorted by the bytes of their paths, so that the order is the same on every machine.
  * Names that begin with a dot are left out; links are followed.  A pipe, socket or device in
- * a folder is left out with a warning, because reading it might never end. */
+ * a folder is left out with a warning, because reading it might never end.  The bindings'
+ * test runners walk in the same way, and tests/cli/test_runners.py compares them with this. */
 typedef struct files_list {
     char **at;
     size_t n, capacity;

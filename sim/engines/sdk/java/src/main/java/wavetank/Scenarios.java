@@ -1,7 +1,9 @@
 package wavetank;
 
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -40,6 +41,7 @@ public final class Scenarios {
   public static final int DEFAULT_SEEDS = 30;
 
   private static final String SUFFIX = ".scenario";
+  private static final int POLL_MS = 20;
 
   private final Path folder;
   private final String engine;
@@ -123,24 +125,20 @@ public final class Scenarios {
 
   /**
    * Both streams share one pipe. A search ends when that is closed, so it ends with this process.
-   * Another thread reads the pipe, because a read ignores the interrupt of a test's timeout.
+   * The pipe is polled, because a blocking read would ignore the interrupt of a test's timeout.
    */
   private Result execute(List<String> command) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    FutureTask<byte[]> output = new FutureTask<>(process.getInputStream()::readAllBytes);
-    Thread reader = new Thread(output, "wavetank's output");
-    reader.setDaemon(true);
-    reader.start();
-    try {
-      String report = new String(output.get(), StandardCharsets.UTF_8);
-      return new Result(process.waitFor(), report);
-    } catch (ExecutionException error) {
-      throw new IOException("cannot read the output of wavetank", error.getCause());
-    } finally {
-      process.toHandle().destroy();
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    try (InputStream pipe = process.getInputStream()) {
+      while (!process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
+        output.write(pipe.readNBytes(pipe.available()));
+      }
+      pipe.transferTo(output);
     }
+    return new Result(process.exitValue(), output.toString(StandardCharsets.UTF_8));
   }
 
   private String program() {
