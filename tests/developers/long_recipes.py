@@ -89,8 +89,8 @@ def test_a_search_saves_the_invariant_with_its_title(t, command):
     (found,) = Path(t.path("found")).iterdir()
     text = found.read_text("utf-8")
     assert re.search(r"n\d becomes leader although it has voted for a rival", text), text
-    t.write("again.scenario", re.sub(r" *expect violation .*\n", "", text))
-    t.wavetank("run", "again.scenario").expect(1, out="became leader of the same term")
+    again = t.wavetank("run", "--bug", "own_vote_for_n1", str(found))
+    again.expect(1, out="became leader of the same term")
 
 
 def test_the_catalogue_has_the_planted_bug_and_no_other_violation_of_the_invariant(t):
