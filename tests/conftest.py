@@ -1,4 +1,4 @@
-"""What all Python tests share: the fixture `t`, the folder of a failed test, and rules for skips."""
+"""What all Python tests share: the fixture `t`, the folder of a failed test, and skips."""
 
 import os
 import shutil

@@ -202,7 +202,7 @@ static Suite *suite(void)
     suite_add_tcase(s, t);
     tcase_add_test(t, a_run_is_judged_the_same);
     if (sim_engine_native.bug_names[0])
-        tcase_add_test(t, a_planted_bug_is_found_all_the_same);
+        tcase_add_test(suite_slow_cases(s), a_planted_bug_is_found_all_the_same);
     return s;
 }
 

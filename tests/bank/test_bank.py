@@ -14,6 +14,7 @@ import struct
 import subprocess
 import time
 
+import pytest
 from build_folder import built
 from harness import ROOT, check
 from validate import Validator
@@ -90,6 +91,7 @@ class Bank:
         return merged
 
 
+@pytest.mark.slow
 def test_killed_servers_lose_no_money_and_their_recording_shows_it(t):
     with Bank(t) as bank:
         down, killed = None, 0
@@ -249,6 +251,7 @@ def refuses(t, journal, position, case):
     check(f"n1.journal: the record at byte {position} is damaged" in error, f"{case}: {error}")
 
 
+@pytest.mark.slow
 def test_a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
     start = 0
     for data, _, _ in RECORDS:
@@ -270,6 +273,7 @@ def test_wider_damage_is_not_taken_for_a_torn_record(t):
     refuses(t, first + third, 32, "a missing record")
 
 
+@pytest.mark.slow
 def test_a_journal_of_any_length_loses_only_its_torn_last_record(t):
     whole, term, index = 0, 0, 0
     for data, next_term, next_index in [*RECORDS, (b"?", None, None)]:

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
 
 EXAMPLE = """cluster 3
@@ -274,6 +275,7 @@ def split_files(output):
     return dict(part.split(" <==\n", 1) for part in parts)
 
 
+@pytest.mark.slow
 def test_the_annotated_catalogue_has_the_same_events(t):
     needs_bugs(t)
     shutil.copytree(Path(ROOT, "scenarios"), t.path("scenarios"))

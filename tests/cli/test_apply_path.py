@@ -80,6 +80,7 @@ def test_the_template_is_not_accused(t):
     check(result["apply_path_judged"] and result["as_expected"] == 1, result)
 
 
+@pytest.mark.slow
 def test_each_break_is_a_safety_cause_of_conformance(t):
     summaries = set()
     for name, (changes, _) in BREAKS.items():
@@ -91,6 +92,7 @@ def test_each_break_is_a_safety_cause_of_conformance(t):
     check(len(summaries) == len(BREAKS), summaries)
 
 
+@pytest.mark.slow
 def test_a_search_shrinks_each_break_and_the_repair_passes(t):
     right = plugin(t, "right")
     for name in ("twice", "skips", "loses_state"):

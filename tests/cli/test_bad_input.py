@@ -111,6 +111,7 @@ def test_binary_junk_is_no_scenario_and_no_trace(t):
     t.wavetank("run", "scenarios/zero.scenario").expect(2, err="zero.scenario:1:")
 
 
+@pytest.mark.slow
 def test_a_line_of_100_megabytes_is_refused_quickly(t):
     with open(t.path("long.scenario"), "wb") as f:
         f.write(b"# " + b"x" * 1_000_000)

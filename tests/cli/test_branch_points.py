@@ -7,6 +7,7 @@ import re
 from collections import Counter
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, needs_bugs
 
 POINTS = int(os.environ.get("POINTS", "500"))
@@ -49,6 +50,7 @@ def end_of_step(events, seq):
     return starts[0] - 1 if starts else len(events)
 
 
+@pytest.mark.slow
 def test_saved_branches_reproduce_their_state(t):
     rng = random.Random(SEED)
     traces = sample_traces(t, rng)

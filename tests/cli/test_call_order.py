@@ -2,6 +2,7 @@
 
 import subprocess
 
+import pytest
 from harness import ROOT, check
 from scripted import append, config, members, noop, play, save, step
 
@@ -13,6 +14,7 @@ def grant(term, to, name="RequestVoteReply"):
     return {"do": "send", "to": to, "type": name, "term": term, "granted": True}
 
 
+@pytest.mark.slow
 def test_a_save_that_the_same_write_replaces_is_no_vote(t):
     ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2}
     for actions in (

@@ -85,6 +85,7 @@ def causes(t, engine, script, *options, seeds="none"):
     return [(cause["class"], cause["summary"].split(":")[0]) for cause in result["causes"]]
 
 
+@pytest.mark.slow
 def test_circling_messages_are_a_shrunk_finding(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     engine = plugin(t, "echo", echo=echo)
@@ -105,6 +106,7 @@ def test_circling_messages_are_a_shrunk_finding(t):
     check(found == [("differs", "a command reaches its limit of events")], found)
 
 
+@pytest.mark.slow
 def test_a_known_circle_hides_no_circle_of_other_messages(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     again = (
@@ -139,6 +141,7 @@ def two_crashes(t, flags):
     return engine, sorted(findings, key=lambda finding: finding["known"])
 
 
+@pytest.mark.slow
 def test_a_known_crash_hides_no_crash_at_another_line(t):
     if not shutil.which("addr2line"):
         pytest.skip("addr2line is not installed")
@@ -151,6 +154,7 @@ def test_a_known_crash_hides_no_crash_at_another_line(t):
     shown.expect(1, out=["Backtrace:", "at on_append (raft.c:", "at receive (mine.c:"])
 
 
+@pytest.mark.slow
 def test_the_templates_own_flags_keep_two_faults_apart(t):
     if not shutil.which("addr2line"):
         pytest.skip("addr2line is not installed")
@@ -160,6 +164,7 @@ def test_the_templates_own_flags_keep_two_faults_apart(t):
     check(len(fuzz(t, "--engine", engine, "--seeds", "1..30")[0]) == 2, "they share a cause")
 
 
+@pytest.mark.slow
 def test_a_record_with_an_outdated_cause_still_matches_known_files(t):
     engine = ("--engine", plugin(t, "mine", first=(ON_APPEND, "if (r->last == 4) abort();")))
     (finding,), _ = fuzz(t, *engine, "--seeds", "1..30", "--shard", "1/1", "--found", "shard")
@@ -174,6 +179,7 @@ def test_crashes_stay_apart_without_debug_information(t):
     check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
 
 
+@pytest.mark.slow
 def test_one_crash_in_two_calls_is_one_cause(t):
     save = "static void save(raft *r, uint64_t term, int vote)\n{\n"
     engine = plugin(t, "mine")
@@ -186,6 +192,7 @@ def test_one_crash_in_two_calls_is_one_cause(t):
     check(found == [("crash", "engine failure")], found)
 
 
+@pytest.mark.slow
 def test_a_programs_crash_has_the_place_of_its_stack_trace(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
@@ -210,6 +217,7 @@ def test_a_quoted_value_does_not_split_a_crash(t):
     check(found[0] == found[1] != found[2], found)
 
 
+@pytest.mark.slow
 def test_no_progress_is_divided_by_what_blocks_it(t):
     bugs = {
         "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),
@@ -228,6 +236,7 @@ def test_no_progress_is_divided_by_what_blocks_it(t):
     check(len(files) >= len(bugs), files)
 
 
+@pytest.mark.slow
 def test_an_engine_that_is_not_deterministic_is_a_crash_cause(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -289,6 +298,7 @@ SNAPSHOT_MISTAKES = {
 }
 
 
+@pytest.mark.slow
 def test_two_common_snapshot_mistakes_show_in_many_runs(t):
     for name, changes in SNAPSHOT_MISTAKES.items():
         findings, _ = fuzz(t, "--engine", plugin(t, name, "-O0", **changes), "--seeds", "1..460")
@@ -297,6 +307,7 @@ def test_two_common_snapshot_mistakes_show_in_many_runs(t):
         check(runs >= 20, findings)
 
 
+@pytest.mark.slow
 def test_synchronous_writes_leave_no_write_to_tear(t):
     engine = plugin(t, "mine")
     head = "const sim_engine wavetank_engine = {"

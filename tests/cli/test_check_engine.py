@@ -88,6 +88,7 @@ def needs_good(_):
         pytest.skip("there is no starting point for Python")
 
 
+@pytest.mark.slow
 def test_a_good_one_passes(t):
     needs_good(t)
     r = t.wavetank("check", "--engine", f"{PYTHON} {GOOD}", "--engine-log", "log")
@@ -131,6 +132,7 @@ def test_entries_may_wait_for_the_next_heartbeat(t):
     t.wavetank("run", "--engine", built(MISTAKEN), first, env=waits).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_leader_may_append_nothing_by_itself(t):
     t.write("between.py", BETWEEN % (another(t, 'self.propose(b"")', "pass"),
                                      "if call['call'] == 'hello': answer['no_op'] = False"))
@@ -172,6 +174,7 @@ def test_each_mistake_of_a_program_is_told(t):
         r.expect(1, out=f"wrong   {trial}".ljust(26) + says)
 
 
+@pytest.mark.slow
 def test_each_mistake_of_a_beginner_is_told(t):
     for was, becomes, trial, says in MISTAKES_OF_BEGINNERS:
         r = t.wavetank("check", "--engine", f"{PYTHON} {another(t, was, becomes)}")

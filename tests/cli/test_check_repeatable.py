@@ -3,6 +3,7 @@
 import shlex
 import sys
 
+import pytest
 from harness import ROOT
 
 # The Python template with a statement before each answer, and one at a clean shutdown.
@@ -40,10 +41,12 @@ def raise_term(number):
     return f"self.raft.ready.save_state = True; self.raft.term += {number} % 10**9"
 
 
+@pytest.mark.slow
 def test_messages_in_random_order_are_noticed(t):
     checked(t, SHUFFLE).expect(1, out=["wrong   deterministic", "1 wrong"])
 
 
+@pytest.mark.slow
 def test_a_difference_that_only_random_runs_reach_is_noticed(t):
     for number in ("random.getrandbits(64)", "PROCESS_SEED"):
         checked(t, shutdown=raise_term(number)).expect(
@@ -51,9 +54,11 @@ def test_a_difference_that_only_random_runs_reach_is_noticed(t):
         )
 
 
+@pytest.mark.slow
 def test_numbers_from_the_nodes_seed_are_deterministic(t):
     checked(t, shutdown=raise_term("self.seed")).expect(0, out="ok      deterministic")
 
 
+@pytest.mark.slow
 def test_a_declared_difference_is_not_tried(t):
     checked(t, SHUFFLE, declared=False).expect(0, out="-       deterministic")

@@ -73,6 +73,7 @@ def plugin(t, name, statement, definitions=""):
     return f"{name}/{name}.so"
 
 
+@pytest.mark.slow
 def test_a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
     loading = "__attribute__((constructor)) static void load(void) { %s; }\n"
     engines = [
@@ -192,6 +193,7 @@ def test_an_engine_that_never_elects_is_stuck_and_given_up(t):
     replays(t, shown.out)[0].expect(1, out="probe pending")
 
 
+@pytest.mark.slow
 def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     dies = program(t, "dies", PROPOSE, "os._exit(3)")
     (died,) = judge(t, dies, *own(t, a=ELECTION + "expect n1 term 9\n"))
@@ -244,6 +246,7 @@ def test_each_run_of_a_plugin_has_its_own_process(t):
     check("recur" not in summaries, summaries)
 
 
+@pytest.mark.slow
 def test_an_engine_that_always_hangs_is_given_up(t):
     engines = program(t, "one", TIMER, "signal.pause()"), plugin(t, "two", "for (;;) pause();")
     options = own(t, seeds="1..500", **dict.fromkeys("abcde", ELECTION))
@@ -252,6 +255,7 @@ def test_an_engine_that_always_hangs_is_given_up(t):
         check(shown.expect(1).out.count(text) == 2, shown.story())
 
 
+@pytest.mark.slow
 def test_an_engine_that_hangs_after_each_run_is_given_up(t):
     options = ("--engine-timeout", "1", "-j3", *own(t, **dict.fromkeys("abcde", ELECTION)))
     for call in ("stop", "reset"):
@@ -268,6 +272,7 @@ def test_random_runs_end_early_if_they_keep_crashing(t):
     many.expect(1, out=one.out, err=[one.err, "mine was given up after 1"])
 
 
+@pytest.mark.slow
 def test_a_signal_leaves_no_process_and_keeps_finished_engines(t):
     os.mkfifo(t.path("ready"))
     hold = "import fcntl; f = open('lock', 'w'); fcntl.flock(f, fcntl.LOCK_EX); "
@@ -295,6 +300,7 @@ def test_a_failure_that_does_not_recur_says_so(t):
     check(classes(result) == ["crash"] and "not repeatable" in str(result), result)
 
 
+@pytest.mark.slow
 def test_what_an_engine_declines_is_not_applicable(t):
     engine = program(t, "mine", "def answer(self, answer):", "answer.unsupported('do that')")
     (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=0)
@@ -309,6 +315,7 @@ def test_a_scenario_that_names_an_engine_applies_to_no_other(t):
     check(counts(mine) == (1, 1, 1) and counts(native) == (1, 0, 1), (mine, native))
 
 
+@pytest.mark.slow
 def test_the_page_and_junit_hold_names_as_plain_text(t):
     engine = program(t, "mine", PROPOSE, "raise ValueError('<script>&')")
     differs = ELECTION + "crash n2 n3\nexpect n2 leader\n"  # no write probes a minority

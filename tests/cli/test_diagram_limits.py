@@ -4,6 +4,7 @@ import os
 import re
 from pathlib import Path
 
+import pytest
 from diagram_checks import (
     crosses_on_arrows,
     expectations_cut_off,
@@ -50,6 +51,7 @@ def test_a_long_expectation_or_one_of_many_is_not_cut_off(t):
     check("✓ no leader ×300" in words_of(t.path("svg/svg/a_1.svg")), "repeats are not counted")
 
 
+@pytest.mark.slow
 def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
     t.wavetank("run", "-q", CATALOGUE)
     check_expectations(t, 1500, SIZES if WHOLE else ["svg", "slide"])

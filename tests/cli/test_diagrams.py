@@ -125,6 +125,7 @@ def test_they_say_why_a_run_is_stuck(t):
         check("n2" in text.partition("Why it waits")[2], text)
 
 
+@pytest.mark.slow
 def test_plantuml_draws_them(t):
     if not os.path.exists(JAR) or not shutil.which("java"):
         pytest.skip("no PlantUML, or no java")
@@ -146,6 +147,7 @@ def test_plantuml_draws_them(t):
     shows_all([e.text or "" for e in picture.iter("{http://www.w3.org/2000/svg}text")], "PlantUML")
 
 
+@pytest.mark.slow
 def test_mermaid_reads_them(t):
     if not shutil.which("node"):
         pytest.skip("no node")

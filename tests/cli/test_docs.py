@@ -50,6 +50,7 @@ def write_two(t):
     t.scenario("scenarios/other.scenario", 'scenario "Another"\ncluster 3\nelect n2\n')
 
 
+@pytest.mark.slow
 def test_a_run_becomes_a_page_that_sphinx_builds(t):
     write_two(t)
     make(t, out="pages written below o/rst")
@@ -118,6 +119,7 @@ def test_stored_traces_become_the_same_pages(t):
     t.wavetank("docs", "--from", "o/json", "--out", "p").expect(0, out="0 of ")
 
 
+@pytest.mark.slow
 def test_a_recording_of_another_program_becomes_a_page(t):
     shutil.copy(os.path.join(ROOT, "docs/examples/recording.trace.jsonl"), t.path("x.trace.jsonl"))
     shutil.copytree(os.path.join(ROOT, "features/log_storage"), t.path("features/log_storage"))
@@ -135,6 +137,7 @@ def test_a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
     check(places == sorted(places) and page.count("svg/a_1.svg") == 1, page)
 
 
+@pytest.mark.slow
 def test_pages_go_where_another_project_wants_them(t):
     write_two(t)
     t.write("project/index.rst", "Their project\n=============\n\n:doc:`raft/splits/split`\n")

@@ -72,6 +72,7 @@ def test_a_repetition_leaves_no_second_copy(t):
         check(scenarios(t) == before and t.read(path) == text, scenarios(t))
 
 
+@pytest.mark.slow
 def test_an_edited_finding_stays_and_the_second_file_is_reused(t):
     for search, path, text in each_search(t):
         expected = scenarios(t) | {beside(path)}
@@ -105,6 +106,7 @@ def test_an_unedited_finding_is_replaced_by_another(t):
         check(f"expect {wanted}" in t.read(path), t.read(path))
 
 
+@pytest.mark.slow
 def test_a_finding_of_an_earlier_release_counts_only_if_it_is_equal(t):
     for search, path, text in each_search(t):
         before = scenarios(t)

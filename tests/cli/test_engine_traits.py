@@ -1,5 +1,6 @@
 """What an engine's declarations change in a run."""
 
+import pytest
 from scripted import append, config, noop, play, save, step
 
 
@@ -14,6 +15,7 @@ def after_removal(t, change, declared):
     return play(t, steps, stops_when_removed=declared, can=["change", "learners", "joint"])
 
 
+@pytest.mark.slow
 def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
     for change in ("add n3", "add n3 learner", "reconfigure n1 n3"):
         after_removal(t, change, True).expect(0, out="cannot add a server again after its removal")

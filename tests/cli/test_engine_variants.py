@@ -5,6 +5,7 @@ import shlex
 import struct
 import sys
 
+import pytest
 from harness import ROOT, check
 
 ELECTED = "cluster 3\nelect n1\n"
@@ -92,6 +93,7 @@ def test_half_of_four_voters_commit_only_if_that_is_declared(t):
     t.wavetank("check", TRACE).expect(0)
 
 
+@pytest.mark.slow
 def test_fuzz_finds_the_bug_of_a_busy_server(t):
     text = f"{ELECTED}{PROPOSE}{PROPOSE}settle\n"
     run(t, "busy saves_last_append_only", text).expect(0, out="1 passed")
@@ -105,6 +107,7 @@ def test_a_clean_shutdown_completes_the_last_answer(t):
     run(t, "", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_fuzz_finds_the_bug_of_a_clean_shutdown(t):
     findings = fuzz(t, "shutdown_clears_term", "1..24")
     check(findings and all("shutdown n" in f or " with elec" in f for f in findings), findings)
@@ -116,6 +119,7 @@ def test_a_withheld_noop_follows_its_release(t):
     run(t, "no_noop", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_fuzz_finds_a_bug_that_the_substitute_noop_hides(t):
     findings = fuzz(t, "no_noop commits_old_terms", "31..60")
     check(any("hold noop" in f and "counting replicas" in f for f in findings), findings)
@@ -174,6 +178,7 @@ def test_a_leader_that_keeps_its_role_in_a_new_term_is_a_second_leader(t):
     t.wavetank("check", TRACE).expect(1, err="Election Safety")
 
 
+@pytest.mark.slow
 def test_check_tries_what_is_declared(t):
     t.wavetank("check", *engine(f"busy {SYNCHRONOUS} no_noop first_configuration")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]

@@ -33,6 +33,7 @@ def engine():
             yield program
 
 
+@pytest.mark.slow
 def test_etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t, engine):
     t.wavetank("check", "--engine", engine).expect(0)
     scenarios = pass_list(t, engine, "sim/engines/etcd/passes.txt")
@@ -52,6 +53,7 @@ NEEDS_ASYNCHRONOUS_WRITES = {
     "sole_voter_hears_late_of_its_disk", "receiver_hears_late_that_it_is_there"}
 
 
+@pytest.mark.slow
 def test_the_catalogue_also_passes_with_advance(t, engine):
     paths = [path for path in pass_list(t, engine, "sim/engines/etcd/passes.txt")
              if Path(path).stem not in NEEDS_ASYNCHRONOUS_WRITES]

@@ -143,6 +143,7 @@ def search_on(t, engine):
     found(t, "expected n3 last 2", "--engine", engine)
 
 
+@pytest.mark.slow
 def test_a_process_engine_is_searched(t):
     search_on(t, f"python3 -B {ROOT}/sim/engines/new/python/main.py")
 

@@ -7,6 +7,7 @@ import shutil
 import sys
 from pathlib import Path
 
+import pytest
 from harness import ROOT, bugs_that_can_be, check, needs_bugs
 
 TWO_LEADERS = """scenario "%s"
@@ -74,6 +75,7 @@ def hosted(t, *arguments):
     return text, script
 
 
+@pytest.mark.slow
 def test_it_has_all_that_a_maintainer_needs(t):
     text, script = hosted(t)
     check("**Library:** forgetful 2.5 with Memory=short\n" in text, text)
@@ -205,6 +207,7 @@ def test_a_snapshot_acknowledges_no_entry(t):
     check("up to the no-op 1@1" in found, found)
 
 
+@pytest.mark.slow
 def test_a_stranger_learns_how_to_build_the_adapter(t):
     t.write("x.scenario", "cluster 1\n")
     texts = {}

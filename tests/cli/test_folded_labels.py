@@ -13,6 +13,7 @@ from itertools import pairwise
 from pathlib import Path
 from xml.etree import ElementTree
 
+import pytest
 from harness import ROOT, check
 from svg_checks import SVG
 
@@ -212,6 +213,7 @@ def check_all(t, folder, wanted):
     check(set(wanted.split(", ")) <= set(checked), checked)
 
 
+@pytest.mark.slow
 def test_in_the_catalogue(t):
     wanted = (
         "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, client told"
@@ -257,6 +259,7 @@ def random_scenario(seed):
     return "\n".join(lines) + "\n"
 
 
+@pytest.mark.slow
 def test_in_random_runs(t):
     for seed in range(FIRST_SEED, LAST_SEED + 1):
         t.write(f"runs/{seed}.scenario", random_scenario(seed))

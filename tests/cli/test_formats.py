@@ -61,6 +61,7 @@ def test_junitparser_reads_the_results(t):
         check(text in read.stdout, f"no {text} in {read.stdout}{read.stderr}")
 
 
+@pytest.mark.slow
 def test_the_states_of_a_trace_give_every_node_at_any_moment(t):
     """Put together as traces.md says, and compared with the table of events."""
     catalogue = os.path.join(ROOT, "scenarios/membership")

@@ -72,6 +72,7 @@ def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     check(not re.search("^(bug|expect)", text, re.MULTILINE) and len(commands(text)) <= 8, text)
 
 
+@pytest.mark.slow
 def test_no_progress_is_a_finding(t):
     for bug in ("quorum_heard_once", "no_noop", "newcomer_counts_at_once", "transfer_to_lagging"):
         finding = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0][0]
@@ -80,6 +81,7 @@ def test_no_progress_is_a_finding(t):
         t.wavetank("run", "--no-trace", finding["file"]).expect(0)
 
 
+@pytest.mark.slow
 def test_a_frequent_known_bug_hides_no_other(t):
     frequent = ("--bug", "commit_regresses", "--seeds", "1..600")
     fuzz(t, *frequent, "--found", "known")
@@ -151,6 +153,7 @@ def test_a_terminal_shows_progress(t):
     check(re.search(rb"searching +\d+ runs? in .*\r.*searching", shown), shown)
 
 
+@pytest.mark.slow
 def test_scenarios_are_starting_points(t):
     t.scenario(
         "start.scenario", 'cluster x y z\napp kv\nelect x\npropose x "put a 1"\nexpect y leader\n'
@@ -162,6 +165,7 @@ def test_scenarios_are_starting_points(t):
     t.wavetank("fuzz", f"{ROOT}/scenarios/bugs").expect(2, err="no 'bug' or")
 
 
+@pytest.mark.slow
 def test_each_assertion_of_a_plugin_is_a_finding(t):
     broken = plugin(
         t, "broken", "if (r->id == 1) assert(r->term != 2); else assert(!(r->term > 2 && r->id));"
@@ -182,6 +186,7 @@ def test_the_search_outlives_a_plugin_that_ends_the_process(t):
     t.wavetank("run", "--no-trace", *engine, "found").expect(1)
 
 
+@pytest.mark.slow
 def test_a_hang_is_a_finding_even_after_the_time_is_up(t):
     engine = plugin(t, "mine", "for (;;) pause();")
     findings, _ = fuzz(t, *engine, "--engine-timeout", "1", "--for", "100ms", "-j1")
@@ -207,6 +212,7 @@ def test_a_program_that_offers_reset_serves_many_runs(t):
     check(reused[0] == [2, 4] and calls() == ([5, 0], reused[1]), reused)
 
 
+@pytest.mark.slow
 def test_the_false_acknowledgment_of_craft_is_found(t):
     findings, _ = fuzz(t, "--engine", craft_plugin(), "--seeds", "1..40")
     files = [f["file"] for f in findings if "acknowledged that" in f["message"]]

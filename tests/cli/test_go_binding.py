@@ -5,6 +5,7 @@ import re
 import shutil
 from pathlib import Path
 
+import pytest
 from go_projects import BINDING, go, replace, template
 from harness import ROOT, check
 
@@ -39,10 +40,12 @@ def results(output):
     return {name: word for word, name in re.findall(r"--- (\w+): TestRaft/(\S+)", output)}
 
 
+@pytest.mark.slow
 def test_its_own_tests_pass(t):
     check("ok " in go(t, BINDING, "test", "-vet=off", "-count=1"), "no test has run")
 
 
+@pytest.mark.slow
 def test_scenarios_are_subtests_and_measure_the_library(t):
     mine = template(t)
     t.scenario("mine/scenarios/deep/snapshot.scenario", SNAPSHOT)
@@ -54,6 +57,7 @@ def test_scenarios_are_subtests_and_measure_the_library(t):
     check(not t.exists("mine/out"), "a test has written into the user's folder")
 
 
+@pytest.mark.slow
 def test_three_breaks_of_the_apply_path_are_safety_causes(t):
     mine, engines = template(t), []
     t.scenario("snapshot.scenario", SNAPSHOT)
@@ -69,6 +73,7 @@ def test_three_breaks_of_the_apply_path_are_safety_causes(t):
         check(cause["class"] == "safety" and words in json.dumps(cause), cause)
 
 
+@pytest.mark.slow
 def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
     shutil.copytree(Path(ROOT, "tests/compat/frozen/5853071/new/my_go"), t.path("old"))
     t.wavetank("new", "--upgrade", "old").expect(0)

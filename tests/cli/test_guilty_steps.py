@@ -216,6 +216,7 @@ def random_scenario(dice):
     return "\n".join([*lines, f"expect n{dice.randint(1, 5)} {subject} 99\n"])
 
 
+@pytest.mark.slow
 def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     dice = random.Random(1)
     texts = {f"s{i}": random_scenario(dice) for i in range(200)}
@@ -226,6 +227,7 @@ def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
 
 
+@pytest.mark.slow
 def test_explanations_meet_their_targets_on_a_sample(t):
     """tests/long/explanations has all bugs and libraries."""
     needs_bugs(t)

@@ -9,6 +9,7 @@ import textwrap
 from datetime import timedelta
 from pathlib import Path
 
+import pytest
 from harness import PROGRAM, ROOT, check
 from invented_logs import (
     OUT,
@@ -167,6 +168,7 @@ def test_a_terminal_shows_progress(t):
     check(shown.startswith(b"reading the logs") and process.returncode == 0, shown)
 
 
+@pytest.mark.slow
 def test_limits_are_named(t):
     t.write("long.log", "raft" * 100_000 + "\n" + text_of(LINES))
     t.wavetank("import", "long.log").expect(

@@ -31,6 +31,7 @@ def test_the_packages_own_tests_pass(t):
     check(int(re.search(r"OK \((\d+) tests", printed)[1]) > len(own), printed)
 
 
+@pytest.mark.slow
 def test_each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):
     """A property selects the broken line, so that one compilation serves all."""
     new(t)

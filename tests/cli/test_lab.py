@@ -1,6 +1,7 @@
 """A student's lab as an engine. tests/long/lab has the variants that need further builds."""
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check
 from lab_variants import FIRST, SNAPSHOTS, VOTE, build, judge, layout, new, replaced, write
 
@@ -58,6 +59,7 @@ def check_faults_and_habits(t, engine):
     check(result["not_applicable"] == 1, result)
 
 
+@pytest.mark.slow
 def test_a_class_with_three_layouts_is_judged_unchanged(t):
     windows = {name: "\ufeff" + text.replace("\n", "\r\n") for name, text in layout(2024).items()}
     write(t, "class/anna's \"lab\"", windows)

@@ -1,5 +1,6 @@
 """Lab solutions that the adapter could misread: false acknowledgments, enums, files and timers."""
 
+import pytest
 from harness import check
 from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
 
@@ -41,6 +42,7 @@ SENDS_ONLY_SNAPSHOTS = """if r.CurrentTerm == 1 && r.Base > 0 {
 """
 
 
+@pytest.mark.slow
 def test_a_yes_without_the_entries_is_reported_when_it_is_sent(t):
     files = replaced(
         layout(2025),
@@ -57,6 +59,7 @@ def test_a_yes_without_the_entries_is_reported_when_it_is_sent(t):
         t.wavetank(*run, env={"FAULT": habit}).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     files = replaced(
         layout(2025),
@@ -88,6 +91,7 @@ def test_a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     check(t.exists("x/scratch/1/debug.log") and not t.exists("debug.log"), "not in its own folder")
 
 
+@pytest.mark.slow
 def test_a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
     heartbeat, tick = 'r.ask("Raft.AppendEntries"', "func (r *Raft) tick"
     files = replaced(
@@ -107,6 +111,7 @@ def test_a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
     t.wavetank("run", "--engine", engine, stalls).expect(1, out="term 2")
 
 
+@pytest.mark.slow
 def test_a_solution_that_does_not_build_is_not_judged(t):
     done = paste(t, new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x"), 2)
     check(done.returncode, done)

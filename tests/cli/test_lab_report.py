@@ -6,6 +6,7 @@ import shlex
 import sys
 from xml.etree import ElementTree
 
+import pytest
 from harness import ROOT, check
 
 ALL = "3A 3B 3C 3D"
@@ -52,6 +53,7 @@ def table(printed):
     return [re.split("  +", row) for row in rows]
 
 
+@pytest.mark.slow
 def test_a_fault_counts_against_the_part_that_it_needs(t):
     wanted = {
         "none": [P, P, P, P],
@@ -90,6 +92,7 @@ def test_a_prepared_disk_needs_persistence(t):
     check(verdicts(result) == [P, P, "crash", "not tried"], result)
 
 
+@pytest.mark.slow
 def test_a_part_that_is_not_started_or_not_tried_does_not_pass(t):
     run(t, student("a", parts="3A 3B"), code=0).expect(
         0, out=["3C persistence  not started", "Not tried: 2 runs", "data races"]
@@ -106,6 +109,7 @@ def test_random_runs_try_parts_too(t):
     check(verdicts(result) == [P, P, P, "not started"], result)
 
 
+@pytest.mark.slow
 def test_no_part_passes_after_runs_were_left_out(t):
     stalls = {f"stall{i}": WRITE + "expect n1 commit 2\n" for i in range(10)}
     [result] = judge(t, student("a", "never_commits"), scenarios=stalls, seeds="1..2")
@@ -157,6 +161,7 @@ def test_a_class_has_one_row_for_each_student_and_no_counts(t):
     check("run -k --engine" in suites[1][2][0].text, suites[1][2][0].text)
 
 
+@pytest.mark.slow
 def test_differences_are_shown_only_on_request(t):
     differs = {"a": WRITE + "expect n1 term 9\n"}
     title = "elections take another course"
@@ -176,6 +181,7 @@ def test_differences_are_shown_only_on_request(t):
     )
 
 
+@pytest.mark.slow
 def test_other_engines_keep_their_report(t):
     write = {"write": WRITE + "expect n1 term 9\n"}
     others = [student(f"v{i}", parts=text) for i, text in enumerate(["3A.1", "3B", "3A 3C 3B"])]

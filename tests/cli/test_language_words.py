@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check
 
 
@@ -52,6 +53,7 @@ def test_an_impossible_value_gets_one_warning(t):
         check(r.err.count("warning") == 1 and any(h in r.err for h in hint.split("|")), r.story())
 
 
+@pytest.mark.slow
 def test_no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("run", "-q", ROOT + "/scenarios")
     seen = {f'expect event {e["kind"]} {field} "{e[field]}"'

@@ -123,6 +123,7 @@ def test_a_search_stops_at_the_first_finding_that_counts(t):
     t.wavetank("run", "--no-trace", *BUG, result.finding).expect(1)
 
 
+@pytest.mark.slow
 def test_findings_of_the_unchanged_library_do_not_count(t):
     result = detector(t, unchanged=BUG).fuzz("same", BUG, 1)
     check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")

@@ -6,6 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check
 from scripted import play
 
@@ -37,6 +38,7 @@ def only_cause(result):
     return cause
 
 
+@pytest.mark.slow
 def test_a_cause_has_the_settings_of_its_own_run(t):
     for option, library in {
         "": "variant 1 with Trailing=0, Beat=usual",
@@ -108,6 +110,7 @@ def test_a_plug_in_declares_settings_too(t):
     shrink("Beat={beat}").expect(2, err="the setting 'Beat={beat}' is wrong")
 
 
+@pytest.mark.slow
 def test_a_stale_lease_read_differs_only_if_the_library_documents_it(t):
     for option in ("", "option lease_reads on"):
         text = DEPOSED.format(option) + LEASE_READ
@@ -119,6 +122,7 @@ def test_a_stale_lease_read_differs_only_if_the_library_documents_it(t):
         check(only_cause(conformance(t, text, *READER))["class"] == "safety", "it is excused")
 
 
+@pytest.mark.slow
 def test_no_other_violation_is_documented(t):
     leased = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     for text, variant in [
@@ -139,6 +143,7 @@ def test_a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
         check(only_cause(result)["class"] == wanted, result.story())
 
 
+@pytest.mark.slow
 def test_fuzz_counts_a_documented_read_and_reports_any_other(t):
     def fuzz(read, *words):
         start = t.scenario("start.scenario", DEPOSED.format("") + read)

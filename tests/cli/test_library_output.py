@@ -117,6 +117,7 @@ def test_no_comparison_sees_it(t):
     t.wavetank("replay", "--engine", engine(), first).expect(0, out="the same again")
 
 
+@pytest.mark.slow
 def test_a_search_asks_for_no_log(t):
     run(t, "timeout n1").expect(0)
     check(set(t.read("flags").split()) == {"True"}, t.read("flags"))
@@ -145,6 +146,7 @@ def test_an_event_keeps_the_beginning_and_the_end(t):
     check(kept < 8192 and kept + int(mark[1]) == 200_012, (kept, mark[1]))
 
 
+@pytest.mark.slow
 def test_a_run_keeps_its_beginning_and_its_failure(t):
     noise = [prints("n1", [f"{i} " + "x" * 77 + "\n", 100]) for i in range(800)]
     lead = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")

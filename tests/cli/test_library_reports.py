@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+import pytest
 from harness import check
 from scripted import append, config, noop, play, save, step
 
@@ -180,6 +181,7 @@ def test_what_a_library_may_do_passes(t):
         check(result.code == 0 and "1 passed" in result.out, (name, result.out))
 
 
+@pytest.mark.slow
 def test_each_mistake_has_its_rule_and_its_report(t):
     for rule, steps, texts in FORBIDDEN:
         play(t, STORED + steps, can=CAN).expect(1, out=[*texts, "The harm", "How it came to this"])
@@ -232,6 +234,7 @@ def test_a_call_that_a_synchronous_write_ends_reports_nothing(t):
     play(t, [*steps, "expect n1 crashed"], can=CAN, synchronous_writes=True).expect(0)
 
 
+@pytest.mark.slow
 def test_a_wrong_report_is_the_engines_mistake(t):
     for action, greeting, text in (
         (ALL[0], {}, 'Add "applied" to `can`'),

@@ -59,6 +59,7 @@ def test_a_search_calls_it_directly(t):
     check(counts == search(t, TEMPLATE, "program")[1], ran.out)
 
 
+@pytest.mark.slow
 def test_failures_are_reported_as_for_a_program(t):
     build(t)
     for fault, words in (("panic", "index out of range"), ("garbage", "no object of JSON")):
@@ -69,6 +70,7 @@ def test_failures_are_reported_as_for_a_program(t):
         check(files and (counts, files) == (same_counts, same_files), ran.out)
 
 
+@pytest.mark.slow
 def test_a_hang_is_reported(t):
     build(t)
     ran = call(t, "fuzz", "--engine", LIBRARY, "--engine-timeout", "1", "--seeds", "1..1", "--for",
@@ -76,6 +78,7 @@ def test_a_hang_is_reported(t):
     ran.expect(1, out="has not answered for 1 s")
 
 
+@pytest.mark.slow
 def test_a_failure_that_does_not_recur_is_not_lost(t):
     build(t)
     search(t, LIBRARY, "out", fault="panic once")[0].expect(1, out="not repeatable")

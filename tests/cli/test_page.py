@@ -151,6 +151,7 @@ def test_the_catalogue_fits_into_a_small_page(t):
     check(size < 750_000, f"{size} bytes")
 
 
+@pytest.mark.slow
 def test_what_is_missing_is_said_and_the_run_is_shown(t):
     os.makedirs(t.path("bin"))
     shutil.copy(PROGRAM, t.path("bin/wavetank"))  # nothing stands beside it
@@ -167,6 +168,7 @@ def test_what_is_missing_is_said_and_the_run_is_shown(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_a_run_that_expects_its_violation_is_not_simply_passed(t):
     needs_bugs(t)
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/vote_twice.scenario")).expect(0)
@@ -197,6 +199,7 @@ def test_render_and_run_write_the_explorer(t):
 # ---- writing a scenario -------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_each_key_runs_the_scenario(t):
     b = playground(t, ELECTS)
     check(mark(b, 5) == "✓", "the expectation has no ✓")
@@ -230,6 +233,7 @@ def annotations(t):
             if "# " in text and not text.startswith("expect")}
 
 
+@pytest.mark.slow
 def test_effects_stand_beside_the_lines_and_follow_an_edit(t):
     b = playground(t, TRAP + "expect n1 commit 2\nrepeat 2\nheartbeat n1\nsettle\nend\n")
     check(effects(b) == annotations(t) and 10 in effects(b), (effects(b), annotations(t)))
@@ -243,6 +247,7 @@ def test_effects_stand_beside_the_lines_and_follow_an_edit(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_a_stored_run_has_its_effects(t):
     t.scenario("a.scenario", TRAP)
     t.wavetank("run", "--html", "a.scenario").expect(0)
@@ -284,6 +289,7 @@ expect n2 crashed
 """
 
 
+@pytest.mark.slow
 def test_names_links_and_damaged_disks_work_as_on_the_command_line(t):
     b = playground(t, NEW_WORDS)
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
@@ -297,6 +303,7 @@ def test_names_links_and_damaged_disks_work_as_on_the_command_line(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_commands_can_be_chosen(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
@@ -307,6 +314,7 @@ def test_commands_can_be_chosen(t):
     b.wait("$('help').textContent.startsWith('partition - ')")
 
 
+@pytest.mark.slow
 def test_a_line_and_its_picture_light_each_other_up(t):
     b = playground(t, ELECTS)
     put_caret(b, 4)
@@ -315,6 +323,7 @@ def test_a_line_and_its_picture_light_each_other_up(t):
     b.wait("document.querySelector('.row.here').textContent.startsWith('timeout n1')")
 
 
+@pytest.mark.slow
 def test_a_scenario_is_a_link(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
@@ -332,6 +341,7 @@ def test_a_scenario_is_a_link(t):
     b.wait(RESULT + " == 'passed'")
 
 
+@pytest.mark.slow
 def test_what_is_written_is_not_lost(t):
     b = playground(t)
     other = "document.querySelector('#documents').selectedOptions[0].text"
@@ -352,6 +362,7 @@ def test_what_is_written_is_not_lost(t):
     b.wait("$('text').value === documents[0].text")
 
 
+@pytest.mark.slow
 def test_what_a_scenario_includes_comes_along(t):
     t.write("lib/two.inc", 'include "one.inc"\ndefine two\n  one\nend')
     t.write("lib/one.inc", "define one\n  elect n1\nend\n")
@@ -369,6 +380,7 @@ def test_what_a_scenario_includes_comes_along(t):
     b.wait(RESULT + " == 'failed'")
 
 
+@pytest.mark.slow
 def test_a_run_that_goes_on_and_on_is_stopped(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
@@ -379,6 +391,7 @@ def test_a_run_that_goes_on_and_on_is_stopped(t):
     b.wait(RESULT + " == 'passed'")
 
 
+@pytest.mark.slow
 def test_a_run_that_takes_long_waits_for_a_pause(t):
     b = playground(t, ELECTS + 'repeat 300\npropose n1 "add 1"\nsettle\nend\n')
     typed = "for (const c of '# why') { $('text').value += c; edited(); }"
@@ -386,6 +399,7 @@ def test_a_run_that_takes_long_waits_for_a_pause(t):
     b.wait(f"shown.text === $('text').value && {RESULT} == 'passed'")
 
 
+@pytest.mark.slow
 def test_a_stored_run_that_is_long_can_be_changed(t):
     if not os.path.exists(WASM):
         pytest.skip("Wavetank was not built as WebAssembly")
@@ -401,6 +415,7 @@ def test_a_stored_run_that_is_long_can_be_changed(t):
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
 
 
+@pytest.mark.slow
 def test_planted_bugs_break_what_they_should(t):
     with open(os.path.join(ROOT, "scenarios/bugs/vote_twice.scenario"), encoding="utf-8") as f:
         text = f.read()
@@ -409,6 +424,7 @@ def test_planted_bugs_break_what_they_should(t):
     check("Election Safety" in b.value("$('report').textContent"), "no report")
 
 
+@pytest.mark.slow
 def test_exercises_are_solved_in_the_gap(t):
     with open(os.path.join(ROOT, "docs/exercises/09_hidden_bug.scenario"), encoding="utf-8") as f:
         text = f.read()
@@ -431,6 +447,7 @@ def test_exercises_are_solved_in_the_gap(t):
 # ---- stepping through a run ---------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_keys_step_through_the_run(t):
     b = playground(t, ELECTS)
     b.click("#main")
@@ -455,6 +472,7 @@ def test_keys_step_through_the_run(t):
     check(b.value("document.activeElement.textContent == 'n1'"), "the focus is lost")
 
 
+@pytest.mark.slow
 def test_debugger_commands_print_stop_and_list(t):
     b = playground(t, TRAP)
     check(ask(b, ":print n1 commit") == "n1 commit 2", "at the end")
@@ -478,6 +496,7 @@ def test_debugger_commands_print_stop_and_list(t):
     check(b.value("$('reply').hidden") and not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_debugger_commands_are_about_the_run_that_is_shown(t):
     b = playground(t, "with cluster 3 5\nelect n1\nexpect n1 leader\n")
     check("no node 'n5'" in ask(b, "print n5 term"), "the first combination has three nodes")
@@ -502,6 +521,7 @@ def test_debugger_commands_are_about_the_run_that_is_shown(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_a_failure_can_be_read_to_its_end(t):
     b = window()
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/learner_counts.scenario")).expect(0)
@@ -514,6 +534,7 @@ def test_a_failure_can_be_read_to_its_end(t):
         check(b.value("$('now').scrollWidth <= $('now').clientWidth"), f"it is cut off in {width} pixels")
 
 
+@pytest.mark.slow
 def test_a_failure_is_shown_first_and_found_again(t):
     t.scenario("a.scenario", ELECTS + "expect n3 leader\nexpect n1 leader\n")
     t.wavetank("run", "a.scenario").expect(1)
@@ -531,6 +552,7 @@ def test_a_failure_is_shown_first_and_found_again(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_the_line_that_failed_is_in_view(t):
     t.scenario("a.scenario", ELECTS + "\n" * 60 + "expect n3 leader\n")
     t.wavetank("run", "a.scenario").expect(1)
@@ -556,6 +578,7 @@ advance 1min
 """
 
 
+@pytest.mark.slow
 def test_the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
     b = playground(t, ROLLS_BACK)
     b.click("#to_failure")
@@ -569,6 +592,7 @@ def test_the_causes_of_a_violation_are_marked_and_the_loss_is_named(t):
     check(loss in marked and "InstallSnapshotReply" not in marked, marked)
 
 
+@pytest.mark.slow
 def test_the_harm_says_which_commands_differ(t):
     with open(os.path.join(ROOT, "scenarios/bugs/deposed_appends.scenario"), encoding="utf-8") as f:
         b = playground(t, f.read())
@@ -582,6 +606,7 @@ def test_the_harm_says_which_commands_differ(t):
     check(harm in b.value("$('harm').innerText") and not b.value("$('harm').hidden"), "it is not stored")
 
 
+@pytest.mark.slow
 def test_a_recording_is_explored_by_its_events(t):
     t.wavetank("page", "--quiet", "--out", "page.html", RECORDING).expect(0)
     b = window()
@@ -594,6 +619,7 @@ def test_a_recording_is_explored_by_its_events(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_of_a_long_run_only_what_is_seen_is_there(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\nrepeat 400\npropose n1 'add 1'\nsettle\nend\n"
                .replace("'", '"'))
@@ -645,6 +671,7 @@ def downloaded(t, b, label, ending):
     raise TimeoutError(f"no download: {names} {b.problems}")
 
 
+@pytest.mark.slow
 def test_clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
     b = ring(t, ELECTS)
     act(b, "#new", "5 servers")
@@ -678,6 +705,7 @@ def test_clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_the_ring_works_by_keys(t):
     b = ring(t, "cluster 3\n")
     for keys in (["r", "Tab", "Enter", "Enter"], ["Tab"] * 3 + ["Enter", "ArrowDown", "Enter"],
@@ -694,6 +722,7 @@ def test_the_ring_works_by_keys(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_the_ring_and_the_logs_follow_the_slider(t):
     b = ring(t, ELECTS)
     place = "document.querySelector('[data-part=\"message 2\"] circle').cy.baseVal.value"
@@ -710,6 +739,7 @@ def test_the_ring_and_the_logs_follow_the_slider(t):
     check(b.value("$('logs').querySelectorAll('.slot').length") == 3, "not one entry in each log")
 
 
+@pytest.mark.slow
 def test_actions_in_the_ring_go_where_they_take_effect(t):
     b = ring(t, ELECTS + "expect n3 crashed\n")
     act(b, "server 2", "crash")
@@ -720,6 +750,7 @@ def test_actions_in_the_ring_go_where_they_take_effect(t):
                         "expect n3 crashed\n") and b.value(RESULT) == "passed", text)
 
 
+@pytest.mark.slow
 def test_a_menu_exports_each_view_and_diagram(t):
     b = ring(t, 'cluster 3\nsection "One"\nelect n1\nsection "Two"\nisolate n1\nelect n2\n')
     t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
@@ -736,6 +767,7 @@ def test_a_menu_exports_each_view_and_diagram(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_a_menu_plants_and_removes_a_bug(t):
     b = playground(t, 'about """\nTwo candidates.\n"""\ncluster 3\ntimeout n1\ntimeout n2\nsettle\n')
     act(b, "#plant", "vote_twice")
@@ -745,6 +777,7 @@ def test_a_menu_plants_and_removes_a_bug(t):
     check(b.value(RESULT) == "passed", b.value(RESULT))
 
 
+@pytest.mark.slow
 def test_an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
     b = ring(t)
     stale = b.value("$('documents').focus(); $('documents').value = 1; $('documents').onchange()"
@@ -764,6 +797,7 @@ def test_an_exercise_shows_its_goal_takes_the_keys_and_leads_on(t):
     check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_a_half_typed_word_is_flagged_when_the_caret_leaves(t):
     b = playground(t, ELECTS)
     put_caret(b, 6)
@@ -775,6 +809,7 @@ def test_a_half_typed_word_is_flagged_when_the_caret_leaves(t):
     b.wait(RESULT + " == 'mistakes'")
 
 
+@pytest.mark.slow
 def test_help_is_wrapped_once(t):
     b = playground(t, ELECTS)
     put_caret(b, 5)
@@ -783,6 +818,7 @@ def test_help_is_wrapped_once(t):
     check("\n" in forms and "\n" not in prose and len(prose) > 200, (forms, prose))
 
 
+@pytest.mark.slow
 def test_filters_conditions_and_combinations_run_in_the_ring(t):
     b = ring(t, "with cluster 3 5\nhold n1 -> n2 RequestVote\ntimeout n1\nsettle\n"
              'release n1 -> n2 RequestVote\npropose n1 "add 5" as five\ndrop all n1 -> n2 n3\n'
@@ -795,6 +831,7 @@ def test_filters_conditions_and_combinations_run_in_the_ring(t):
     check(b.value(RESULT) == "passed", b.value("$('why').textContent"))
 
 
+@pytest.mark.slow
 def test_a_phone_shows_a_legible_picture_first(t):
     b = playground(t, ELECTS.replace("3", "5"))
     b.size(390, 844, narrow=True)
@@ -817,6 +854,7 @@ expect n1 state "<img src=x onerror=window.broken=1>"
 """
 
 
+@pytest.mark.slow
 def test_a_stored_run_can_be_changed(t):
     if not os.path.exists(WASM):
         pytest.skip("Wavetank was not built as WebAssembly")
@@ -833,6 +871,7 @@ def test_a_stored_run_can_be_changed(t):
     check(b.value("JSON.stringify(shown.events)") == events, "it runs with another seed")
 
 
+@pytest.mark.slow
 def test_hostile_text_stays_text(t):
     t.write("a.scenario", HOSTILE)
     t.wavetank("run", "a.scenario").expect(1)
@@ -849,6 +888,7 @@ def test_hostile_text_stays_text(t):
         check(not b.problems, b.problems)
 
 
+@pytest.mark.slow
 def test_everything_has_a_name_and_can_be_reached_by_keys(t):
     b = playground(t, ELECTS)
     tree = b.call("Accessibility.getFullAXTree")["nodes"]
@@ -866,6 +906,7 @@ def test_everything_has_a_name_and_can_be_reached_by_keys(t):
         check(name in reached, f"Tab does not reach {name}: {reached}")
 
 
+@pytest.mark.slow
 def test_light_and_dark_follow_the_reader_or_the_button(t):
     b = playground(t, ELECTS)
     colour = "getComputedStyle(document.querySelector('.picture .bg')).fill"
@@ -876,6 +917,7 @@ def test_light_and_dark_follow_the_reader_or_the_button(t):
     b.wait(f"{colour} == {light!r}")
 
 
+@pytest.mark.slow
 def test_a_phone_shows_all_without_scrolling_aside(t):
     b = playground(t, ELECTS)
     b.size(390, 844, narrow=True)
@@ -885,6 +927,7 @@ def test_a_phone_shows_all_without_scrolling_aside(t):
     check(b.value("at") > 1, "the buttons do nothing")
 
 
+@pytest.mark.slow
 def test_combinations_can_be_chosen_and_show_is_printed(t):
     b = playground(t, "with cluster 3 5\ntimeout n1\nhold #1\nshow queue\nexpect queue at most 2\n")
     b.wait(RESULT + " === 'passed'")
@@ -896,6 +939,7 @@ def test_combinations_can_be_chosen_and_show_is_printed(t):
     check(b.value("$('why').textContent").startswith("cluster=5: line 6"), "the name is missing")
 
 
+@pytest.mark.slow
 def test_an_edited_trace_keeps_the_settings_of_its_run(t):
     b = playground(t, "cluster 3\ntimeout n1\nexpect n1 candidate\nexpect leader\n")
     t.wavetank("run", "--keep-going", "--option", "pre_vote=on", "a.scenario").expect(1)

@@ -4,10 +4,12 @@ import os
 import re
 import xml.etree.ElementTree as ElementTree
 
+import pytest
 from harness import ROOT, check, golden
 from svg_checks import SVG, look_at, pictures, words_of
 
 
+@pytest.mark.slow
 def test_all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
     t.wavetank("run", "--quiet", "--svg", "--logs", "--out", "o", os.path.join(ROOT, "scenarios"))
     paths = [*pictures(t.path("o/svg")), *pictures(t.path("o/logs"))]
@@ -20,6 +22,7 @@ def test_all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
             check(one.read() == two.read(), f"{path} is another one when it is drawn again")
 
 
+@pytest.mark.slow
 def test_the_options_of_writers_leave_no_text_over_another_either(t):
     t.wavetank("run", "--quiet", "--out", "o", os.path.join(ROOT, "scenarios/partitions")).expect(0)
     for i, options in enumerate((["--width", "400"], ["--width", "1600"], ["--nodes", "n2,n3"],

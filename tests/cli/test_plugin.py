@@ -125,6 +125,7 @@ def test_a_scenario_names_an_engine_that_was_given(t):
         2, err="there is an engine 'mine' already")
 
 
+@pytest.mark.slow
 def test_what_is_no_plug_in_is_told(t):
     def refuse(plug_in, *texts):
         t.wavetank("check", "--engine", plug_in, ".").expect(2, err=list(texts))
@@ -166,6 +167,7 @@ def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
         r.expect(1, out=["1 passed, 1 failed", words + "its last words\n"] + told)
 
 
+@pytest.mark.slow
 def test_what_a_plug_in_leaves_wrongly_is_told(t):
     begin = "    sim_outbox_begin(&s->out);\n    raft_receive("
     for name, was, becomes, told in (

@@ -31,6 +31,7 @@ def test_the_interface_grows_at_its_end(t):
         0, out="cannot make a voter a learner")
 
 
+@pytest.mark.slow
 def test_another_layout_is_refused(t):
     changes = [("sim/engine.h", f"}} {name};", f"uint64_t more; }} {name};")
                for name in ("sim_message", "sim_durable", "sim_message_type")]

@@ -98,6 +98,7 @@ def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
     check(printed.startswith("0 ") and "/sdk/python/wavetank/" in printed, printed)
 
 
+@pytest.mark.slow
 def test_each_fault_of_the_apply_path_is_unsafe(t):
     new(t)
     engine = f"{PYTHON} -B mine/main.py"
@@ -141,6 +142,7 @@ def test_timers_in_a_loop_fire_only_when_the_scenario_says(t):
     run_adapter(t, LOOP_TIMERS, TIMERS).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_an_asyncio_raft_is_repeatable_and_safe(t):
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, t.scenario("x.scenario", TIMERS),
                t.scenario("y.scenario", "cluster 2\nelect n1\nexpect n1 sees n2 match 1\n")
@@ -149,6 +151,7 @@ def test_an_asyncio_raft_is_repeatable_and_safe(t):
     check(found == [], found)
 
 
+@pytest.mark.slow
 def test_an_asyncio_raft_that_awaits_no_write_is_caught(t):
     steps = "cluster 3; hold disk n2; timeout n1; settle; crash n2; release disk n2; restart n2"
     path = t.scenario("x.scenario", steps.replace("; ", "\n"))

@@ -55,6 +55,7 @@ def test_raft_rs_is_not_blamed(t):
     check_cases(t, built_engine("tikv", "rust/release/tikv"), CASES | {"own_names": own_names})
 
 
+@pytest.mark.slow
 def test_a_finding_of_etcd_ends_when_the_library_is_repaired(t):
     module, finding = "go.etcd.io/raft/v3", str(ETCD / "found/etcd_higher_term_unheard.scenario")
     t.wavetank("run", "--no-trace", "--engine", etcd(t), finding).expect(0)

@@ -12,6 +12,7 @@ import zlib
 from pathlib import Path
 from typing import NamedTuple
 
+import pytest
 from harness import ROOT, check
 
 EARLIER = Path(ROOT, "tests/cli/earlier_output")
@@ -198,12 +199,14 @@ def kind_of(sample):
     return sample.name.partition("-")[0]
 
 
+@pytest.mark.slow
 def test_a_users_file_is_refused(t):
     for output, path in each_output(t):
         for content in ["my notes\n", b"\x7fELF\2\1\1\0\0", *OTHERS[output.kind]]:
             expect_refusal(t, output, path, content)
 
 
+@pytest.mark.slow
 def test_output_of_another_kind_is_refused(t):
     """One output of each kind meets all other kinds, and the rest meet one."""
     seen = set()
@@ -230,6 +233,7 @@ def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
         check(stat.S_IMODE(path.stat().st_mode) == 0o662, f"{output}: other permissions")
 
 
+@pytest.mark.slow
 def test_output_of_every_release_is_replaced(t):
     for output, path in each_output(t):
         samples = [s for s in sorted(EARLIER.glob("*/*")) if kind_of(s) == output.kind]
@@ -278,6 +282,7 @@ def test_empty_files_devices_and_pipes_are_written(t):
             check(path.is_fifo(), f"{output}: the pipe is gone")
 
 
+@pytest.mark.slow
 def test_a_link_stays_and_the_rules_apply_to_its_target(t):
     for output, path in each_output(t):
         target = Path(t.path(t.write("elsewhere/target", "")))

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, version
 from rust_projects import cargo, replace, require_cargo
 
@@ -12,6 +13,7 @@ SDK = Path(ROOT, "sim/engines/sdk/rust")
 RELEASED = Path(ROOT, "tests/compat/frozen/5853071/new/my_rust")
 
 
+@pytest.mark.slow
 def test_its_own_tests_pass(t):
     folder = shutil.copytree(SDK, t.path("sdk"), ignore=shutil.ignore_patterns("target"))
     # Cargo would look up even an optional dependency. test_openraft.py tests that feature.
@@ -25,6 +27,7 @@ def test_it_has_the_version_of_wavetank(t):
     check(f'\nversion = "{version()}"\n' in t.read(SDK / "Cargo.toml"), "the versions differ")
 
 
+@pytest.mark.slow
 def test_a_released_adapter_runs_with_it_as_a_module(t):
     folder = Path(shutil.copytree(RELEASED, t.path("old")))
     t.wavetank("new", "--upgrade", "old").expect(0)

@@ -4,6 +4,7 @@ import re
 import shutil
 from pathlib import Path
 
+import pytest
 from harness import check
 from rust_projects import shared_template
 
@@ -46,6 +47,7 @@ def failure(t, engine, fault):
     return result.expect(1, out=["ended with code 1", "n2 failed at the call 'receive'"]).out
 
 
+@pytest.mark.slow
 def test_program_and_library_report_a_panic_alike(t):
     program, library = shared_template(t)
     for fault, thread in (("panic", "main"), ("caught_panic", "main"), ("thread_panic", "helper")):

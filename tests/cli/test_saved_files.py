@@ -115,6 +115,7 @@ def test_a_wrong_line_of_a_map_is_named(t):
     place(t, "opps/* raft\nlegend raft\n").expect(0, err="line 1 fits no page")
 
 
+@pytest.mark.slow
 def test_sphinx_finds_pictures_and_pages_with_blanks(t):
     place(t, '* "my docs"\n').expect(0, out="site/my docs/ops/ops-my case_1.svg")
     check("my\\ case_1.svg" in t.read("out/rst/ops/my case.rst"), "the blank is escaped")

@@ -6,6 +6,7 @@ import gzip
 import json
 import os
 
+import pytest
 from harness import check
 from recorded import jsonl, message, record
 
@@ -199,6 +200,7 @@ def test_diagrams_escape_what_their_parsers_misread(t):
     check("<U+003E>" in t.read("out/plantuml/x_1.puml"), "PlantUML")
 
 
+@pytest.mark.slow
 def test_a_table_past_its_limit_is_an_error(t):
     t.scenario("x.scenario", "cluster 9\nadvance 110min\n")
     os.makedirs(t.path("out/json"))

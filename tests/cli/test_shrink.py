@@ -65,6 +65,7 @@ def test_a_failed_expectation_keeps_its_actual_value(t):
     t.wavetank("run", SHORT).expect(1, out="found n1 commit 31")
 
 
+@pytest.mark.slow
 def test_it_says_when_it_has_reached_its_limit(t):
     if sanitizers():
         pytest.skip("it takes a minute with sanitizers")

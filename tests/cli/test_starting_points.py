@@ -105,6 +105,7 @@ def test_c_can_what_the_others_can(t):
     live(t, "./mine.so")
 
 
+@pytest.mark.slow
 def test_python_from_nothing_to_an_election(t):
     engine = page(t, "python", "python3")
     live(t, engine)
@@ -137,6 +138,7 @@ print(woke)
     check(done.stdout == "[(0, 0), (0.1, 100000), (3600, 3600000000)]\n", done.stdout + done.stderr)
 
 
+@pytest.mark.slow
 def test_rust_from_nothing_to_an_election(t):
     engine = page(t, "rust", "cargo")
     live(t, engine)
@@ -151,6 +153,7 @@ def test_rust_from_nothing_to_an_election(t):
     breaks(t, engine, "no such vote")
 
 
+@pytest.mark.slow
 def test_go_from_nothing_to_an_election(t):
     engine = page(t, "go", "go")
     live(t, engine)
@@ -171,6 +174,7 @@ def test_go_from_nothing_to_an_election(t):
     breaks(t, engine, "no such vote")
 
 
+@pytest.mark.slow
 def test_java_from_nothing_to_an_election(t):
     engine = page(t, "java", "javac")
     live(t, engine, SCENARIOS[::6])  # each starts Java twice

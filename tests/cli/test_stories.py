@@ -13,6 +13,7 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
 from harness import PROGRAM, bugs_that_can_be, check, needs_bugs
 from stories import commands, sections, title
 
@@ -78,6 +79,7 @@ def check_time(t, text, bug, cause):
             yield False
 
 
+@pytest.mark.slow
 def test_the_findings_of_all_planted_bugs_are_stories(t):
     needs_bugs(t)
     count, wasteful = 0, []

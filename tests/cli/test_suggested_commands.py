@@ -6,6 +6,7 @@ import re
 import shlex
 import subprocess
 
+import pytest
 from harness import PROGRAM, Result, check, needs_bugs
 
 NAMES = [
@@ -72,6 +73,7 @@ def test_a_new_scenario_or_engine(t):
         paste(t, suggestions(r"^    (cd .*)", out, 1)[0] + " && ls main.py").expect(0)
 
 
+@pytest.mark.slow
 def test_a_finding_of_a_search(t):
     needs_bugs(t)
     for name in NAMES:

@@ -11,7 +11,8 @@ import pytest
 from harness import PROGRAM, ROOT, Result, check
 
 GOOD = "test('good', find_program('true'), suite: 'some')\n"
-SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", Path(ROOT, "meson.build").read_text(), re.S))
+MESON_BUILD = Path(ROOT, "meson.build").read_text(encoding="utf-8")
+SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", MESON_BUILD, re.S))
 CI_TOOLS = ("lint", "determinism", "instructions", "docs")
 
 
@@ -63,6 +64,7 @@ def stages(result):
     return [re.fullmatch(r" *\d+ s  (.*)", line)[1] for line in section(result, "Times")]
 
 
+@pytest.mark.slow
 def test_cases_are_counted_and_each_skip_is_named(t):
     r = run_tests(t, GOOD + "".join([
         tap("mixed", "1..3", "ok 1 - runs", "ok 2 - needs Go # SKIP no Go", r"ok 3 - a \# SKIP"),
@@ -78,6 +80,7 @@ def test_cases_are_counted_and_each_skip_is_named(t):
     r.expect(0, not_out="== Failures")
 
 
+@pytest.mark.slow
 def test_failed_cases_are_repeated_before_the_counts(t):
     r = run_tests(t, GOOD + "".join([
         tap("cases", "1..3", "ok 1 - first", "not ok 2 - second", "# too wide", "not ok 3 - third",
@@ -91,6 +94,7 @@ def test_failed_cases_are_repeated_before_the_counts(t):
         check(text in failures, r.story())
 
 
+@pytest.mark.slow
 def test_a_failure_outside_the_cases_counts(t):
     r = run_tests(t, "".join([
         tap("leaks at the exit", "1..1", "ok 1 - fine", code=99),
@@ -107,6 +111,7 @@ def test_a_failed_build_is_named(t):
     check(section(r, "Failures")[0] == "Building without sanitizers (build-test)", r.story())
 
 
+@pytest.mark.slow
 def test_a_project_without_tests_fails(t):
     expect_end(run_tests(t, ""), 1, "0 passed, 1 failed, 0 skipped")
 
@@ -121,6 +126,7 @@ def ci_checkout(t, **scripts):
         stub(t, f"tools/{name}", scripts.get(name, ""))
 
 
+@pytest.mark.slow
 def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ci_checkout(t, instructions="exit 4", docs="exit 1", storm="exit 1")
     r = run(t, ".ci/run")
@@ -134,6 +140,7 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ], r.story())
 
 
+@pytest.mark.slow
 def test_too_many_instructions_alone_fail_ci(t):
     ci_checkout(t, instructions="exit 1")
     expect_end(run(t, ".ci/run"), 1, "2 passed, 1 failed, 0 skipped")
@@ -170,6 +177,7 @@ def test_plant():
     return run(t, "tests/long/every-case")
 
 
+@pytest.mark.slow
 def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
     wanted = {name for path in Path(ROOT, "tests/cli").glob("test_*.py")
               for name in re.findall(r'built_engine\("(\w+)"', path.read_text(encoding="utf-8"))}
@@ -179,11 +187,13 @@ def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
     every_case(t, "".join(tests)).expect(0, out=f"{len(wanted) + 1} cases ran, 0 never ran")
 
 
+@pytest.mark.slow
 def test_the_long_check_fails_for_any_case_that_never_runs(t):
     every_case(t, tap("new test", "1..2", "ok 1 - one", "ok 2 - two # SKIP no Zig")).expect(
         1, out=["never ran: new test: two: no Zig", "1 never ran"])
 
 
+@pytest.mark.slow
 def test_the_long_check_fails_for_a_failed_case(t):
     every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
 
@@ -216,13 +226,15 @@ def python_tests(t, cases, name="test_example.py"):
                  "tests/cli/build_folder.py"):
         t.write(path, Path(ROOT, path).read_bytes())
     t.write(f"tests/cli/{name}", cases)
-    return f"""test('pytest', find_program('{sys.executable}'), workdir: meson.project_source_root(),
+    return f"""test('pytest', find_program('{sys.executable}'),
+        workdir: meson.project_source_root(),
         env: {{'WAVETANK': '{PROGRAM}', 'TMPDIR': '{t.folder}',
         'PYTEST_DISABLE_PLUGIN_AUTOLOAD': '1', 'BUILD': meson.project_build_root()}},
         args: ['-m', 'pytest', '--junitxml',
         meson.project_build_root() / 'meson-logs/pytest.junit.xml'])\n"""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("options", "counts", "left_out"), [
     ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
     (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
@@ -240,10 +252,12 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
         env: ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent'])""", ", 'c'")
     r = run(t, "tools/test", *options)
     expect_end(r, 0, counts)
-    assert section(r, "Left out") == [f"{left_out}. To run them: ./tools/test --all"] * bool(left_out)
+    sentences = [f"{left_out}. To run them: ./tools/test --all"] if left_out else []
+    assert section(r, "Left out") == sentences
     assert section(r, "Skipped")[0].startswith("tests/cli/test_example.py::test_lazy: no Go [")
 
 
+@pytest.mark.slow
 def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
     failing = 'def test_wide(t):\n    t.write("note.txt", "wide")\n    assert False, "too wide"\n'
     r = run_tests(t, python_tests(t, CASES + failing))
@@ -255,6 +269,7 @@ def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
     assert "too wide" in failures[1] and failures[-1] == f"    its folder is kept: {kept}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cases", "named"), [
     ("import nothing_of_this_name\n", "build-test: tests/cli/test_example.py"),
     ("import os\ndef test_exits(): os._exit(3)\n", "build-test: pytest"),
@@ -279,6 +294,7 @@ def test_a_long_check_can_forbid_skips_in_one_file(t):
     run_pytest(t, WAVETANK_NO_SKIPS="1").expect(1, out=["it must run here", "no Go", "1 failed"])
 
 
+@pytest.mark.slow
 def test_one_case_runs_against_the_newest_build_and_names_its_folder(t):
     python_tests(t, 'def test_which(t): t.wavetank().expect(0, out="this is build-work")\n')
     case = "tests/cli/test_example.py::test_which"

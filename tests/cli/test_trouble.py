@@ -161,7 +161,9 @@ def nothing_is_left(t):
     check(False, f"processes {left} are left")
 
 
-@pytest.mark.parametrize("trouble", TROUBLES)
+@pytest.mark.parametrize("trouble", [
+    pytest.param(name, marks=[pytest.mark.slow] if "not answered" in says else [])
+    for name, (_, says) in TROUBLES.items()])
 def test_a_program(t, trouble):
     does, says = TROUBLES[trouble]
     two_scenarios(t, does)

@@ -4,6 +4,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, needs_bugs
 
 TRACE = "out/json/x.trace.jsonl"
@@ -86,6 +87,7 @@ def test_a_hold_by_selector_is_named_as_the_cause(t):
     run(t, script + 'propose n1 "add 1"; settle; expect n2 last 2').expect(1, out="held (line 3)")
 
 
+@pytest.mark.slow
 def test_a_trace_without_them_has_the_same_explanation(t):
     cases = Path(ROOT, "tests/golden/waiting.txt").read_text("utf-8")
     for script in re.findall(r"^\w+: (.*(?:expect|await|until) .*)$", cases, re.MULTILINE):

@@ -5,6 +5,7 @@ import shlex
 import subprocess
 import sys
 
+import pytest
 from harness import ROOT, check
 from scripted import append, members, noop, play, save, step
 
@@ -137,6 +138,7 @@ def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     play(t, ["cluster 1"], modes=["two words"]).expect(2, err="a mode is a word")
 
 
+@pytest.mark.slow
 def test_extras_are_exactly_as_durable_as_their_write(t):
     first, second = write('é"1', 1, "a", "", "c"), write("2", 4, "d", "e")
     reboot = ["crash n1", "restart n1"]

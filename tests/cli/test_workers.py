@@ -66,6 +66,7 @@ def commands(t, engine, timeout):
     }
 
 
+@pytest.mark.slow
 def test_a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
     engine = plugin(t, f'fputs("last words\\n", stderr); {BLOCK} {WAIT}')
     all_four = commands(t, engine, 1)
@@ -78,6 +79,7 @@ def test_a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
     t.wavetank(*all_four["run"][:-1], str(finding)).expect(1, out="engine hang")
 
 
+@pytest.mark.slow
 def test_a_hang_costs_only_its_own_scenario(t):
     engine = plugin(t, f"if (r->id == 1) {{ {BLOCK} {WAIT} }}")
     t.scenario("b.scenario", "cluster 3\nelect n2\n")
@@ -86,12 +88,14 @@ def test_a_hang_costs_only_its_own_scenario(t):
     )
 
 
+@pytest.mark.slow
 def test_a_long_run_of_calls_within_the_timeout_is_no_hang(t):
     engine = plugin(t, f"{BLOCK} usleep(100000);")
     t.scenario("slow.scenario", "cluster 3\nrepeat 12\ntimeout n1\nend\n")
     t.wavetank("run", "--engine", engine, "--engine-timeout", "2", "slow.scenario").expect(0)
 
 
+@pytest.mark.slow
 def test_a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
     loading = "__attribute__((constructor)) static void load(void) { %s }\n"
     hangs = plugin(t, "", loading % (BLOCK + WAIT), "hangs")
@@ -101,6 +105,7 @@ def test_a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
         t.wavetank(*commands(t, dies, 9)[name]).expect(2, err=["code 7", "no licence"])
 
 
+@pytest.mark.slow
 def test_a_plugin_that_hangs_at_the_exit_is_a_hang(t):
     engine = plugin(t, "", f"__attribute__((destructor)) static void end(void) {{ {WAIT} }}\n")
     t.wavetank(*commands(t, engine, 1)["run"]).expect(1, out="1 passed", err="engine hang")

@@ -5,8 +5,8 @@ must each exit with 0.  They run in a copy of that folder.  The release itself w
 findings, shard records, JSON, .out files and engine folders; only absolute paths were replaced.
 Never edit a frozen file to make a test pass.
 
-A line `needs TOOL…` skips the test if a tool, or a file with an absolute path, is missing.  A line
-`slow` marks it as slow.  FUNCTIONS defines two more commands.
+A line `needs TOOL…` skips the test if a tool, or a file with an absolute path, is missing.
+FUNCTIONS defines two more commands.
 
 To validate a new frozen file, set ROOT to a checkout of the release and WAVETANK to its program.
 """
@@ -24,6 +24,27 @@ from harness import check
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 HERE = Path(__file__).resolve().parent
+# The marks stand here, so that a frozen file stays unchanged when a case becomes slower or faster.
+SLOW = {
+    "c5ea910: a process engine",
+    "5853071: known findings do not fail a search",
+    "5853071: the Python folder",
+    "5853071: the Go folder",
+    "5853071: the Java folder",
+    "5853071: the Rust folder",
+    "5853071: the lab folder",
+    "5853071: lab.json in a new lab folder",
+    "a45fecb: known findings do not fail a search",
+    "a45fecb: the Python folder, as it is and upgraded",
+    "a45fecb: Python adapters with the current binding",
+    "a45fecb: the Go folder, as a shared library and upgraded",
+    "a45fecb: a Go adapter with the frozen binding and with the current one",
+    "a45fecb: the Rust folder, as a shared library and upgraded",
+    "a45fecb: a Rust adapter with the current binding",
+    "a45fecb: the Java folder, as it is and upgraded",
+    "a45fecb: a Java adapter with the current binding",
+    "a45fecb: the lab folder, as it is and upgraded",
+}
 FUNCTIONS = """
 exits() { local wanted=$1; shift; "$@"; test $? = "$wanted"; }
 json_contains() { "$PYTHON" "$JSON_CONTAINS" "$@"; }
@@ -57,10 +78,9 @@ def variables():
 def paragraphs():
     for release in sorted((HERE / "frozen").iterdir()):
         for paragraph in (release / "commands.txt").read_text(encoding="utf-8").split("\n\n"):
-            title, *lines = paragraph.splitlines()
+            title, *commands = paragraph.splitlines()
             name = f"{release.name}: {title.removeprefix('# ')}"
-            marks = [pytest.mark.slow] if "slow" in lines else []
-            commands = [line for line in lines if line != "slow"]
+            marks = [pytest.mark.slow] if name in SLOW else []
             yield pytest.param(release, commands, id=name, marks=marks)
 
 

@@ -21,7 +21,8 @@ section "n1 leads"
 """
 WANTED = {"bin/wavetank", "share/man/man1/wavetank.1", "share/pkgconfig/wavetank.pc",
           "share/bash-completion/completions/wavetank"}
-WANTED |= {f"share/wavetank/editors/vim/{kind}/wavetank.vim" for kind in ("syntax", "ftdetect", "ftplugin")}
+WANTED |= {f"share/wavetank/editors/vim/{kind}/wavetank.vim"
+           for kind in ("syntax", "ftdetect", "ftplugin")}
 WANTED |= {f"share/wavetank/editors/vscode/{name}.json"
            for name in ("package", "language-configuration", "wavetank.tmLanguage")}
 WANTED |= {"share/wavetank/editors/vscode/extension.js"}
@@ -87,7 +88,8 @@ def test_the_manual_the_data_and_the_library_are_installed_and_no_more(prefix):
               and not (f.startswith("include/wavetank/") and f.endswith(".h"))
               and not f.startswith(("share/wavetank/engines/new/", "share/wavetank/engines/lab/",
                                     "share/wavetank/engines/sdk/", "share/doc/wavetank/"))
-              and not (f.startswith("share/wavetank/") and f.endswith((".md", ".scenario", ".wasm")))}
+              and not (f.startswith("share/wavetank/")
+                       and f.endswith((".md", ".scenario", ".wasm")))}
     assert files > WANTED | HEADERS
     check_none(sorted(others))
 
@@ -162,7 +164,7 @@ def test_a_plug_in_in_cpp_exports_its_engine(t, prefix, program):
 
 
 def test_the_pages_that_hints_name_are_installed_and_a_hint_says_where(t, prefix, program):
-    pages = {page.decode() for page in re.findall(rb"docs/[a-z_/]+\.md", Path(program).read_bytes())}
+    pages = set(re.findall(r"docs/[a-z_/]+\.md", Path(program).read_text("latin-1")))
     assert pages
     check_none(page for page in pages if not (prefix / "share/doc/wavetank" / page).exists())
     _, out = run(program, "new", "--engine", "cobol", "other", cwd=t.folder)
@@ -193,10 +195,11 @@ def test_the_bindings_are_installed_without_build_output(prefix):
 def test_each_languages_engine_is_the_same_as_from_the_checkout(t, prefix):
     """That holds whatever was built in the installation or in the checkout."""
     languages = ("go", "java", "python", "rust")
+    leftovers = ("target/report.txt", "__pycache__/a.txt", "a.egg-info/PKG-INFO", "Cargo.lock")
     copy = shutil.copytree(prefix, Path(t.path("copy")))
     installed = copy / "share/wavetank/engines"
     for language in languages:
-        for leftover in ("target/report.txt", "__pycache__/a.txt", "a.egg-info/PKG-INFO", "Cargo.lock"):
+        for leftover in leftovers:
             for part in ("new", "sdk"):
                 if (installed / part / language).exists():
                     t.write(installed / part / language / leftover, "built\n")

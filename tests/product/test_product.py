@@ -77,6 +77,7 @@ def test_its_version_is_the_trees():
     assert version_of("meson.build") == version_of("raft/product/meson.build")
 
 
+@pytest.mark.slow
 def test_it_is_built_by_itself_without_planted_bugs(product):
     assert product.good, product.story
 
@@ -115,6 +116,7 @@ def test_the_bank_builds_with_it_and_runs(t, product):
     assert "usage" in out
 
 
+@pytest.mark.slow
 def test_with_planted_bugs_the_same_program_sees_a_second_vote(t):
     product = Product(t.folder, "-Dplanted_bugs=true")
     assert product.good, product.story

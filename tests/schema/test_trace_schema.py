@@ -142,6 +142,7 @@ def test_the_recording_that_was_written_by_hand_fits():
         check_none(misfits(small, f.read(), "recording", set()))
 
 
+@pytest.mark.slow
 def test_every_line_of_the_catalogues_traces_fits(t, validator):
     traces, seen = catalogue(PROGRAM, t.folder), set()
     assert traces

@@ -22,7 +22,7 @@ PAGES = [
     "docs/tour.md",
     "docs/raft.md",
     "docs/bugs.md",
-    "docs/guide.md",
+    pytest.param("docs/guide.md", marks=pytest.mark.slow),
     "docs/flaky_tests.md",
     "docs/every_order.md",
     "docs/many_machines.md",
@@ -30,7 +30,7 @@ PAGES = [
     "docs/waiting.md",
     "docs/reference/pictures.md",
     "docs/reference/recordings.md",
-    "docs/reference/traces.md",
+    pytest.param("docs/reference/traces.md", marks=pytest.mark.slow),
 ]
 PASTED = re.compile(r"(build/wavetank|sphinx-build|python3|cat|for|head|sed) ")
 LEFT_OUT = re.compile(r"\./tools/|(apt-get|meson|ninja|export|cd|wavetank|jq) ")

@@ -2,7 +2,7 @@
 
     summary.py STAGES_FILE LEFT_OUT
 
-stages.sh writes that file. LEFT_OUT is a sentence about the cases that were not asked for, or empty.
+stages.sh writes that file. LEFT_OUT is a sentence about what was not asked for, or empty.
 Failures come late, because a CI system may keep only a log's end.
 """
 
