@@ -72,7 +72,6 @@ sim_files = files(
   'node/wake.c',
   'node/step.c',
   'event/event.c',
-  'event/words.c',
   'options.c',
   'options_parse.c',
   'devices/schedule.c',

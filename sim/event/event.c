@@ -35,6 +35,8 @@ static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
 static const char *const disk_ops[] = {SIM_DISK_OPS(SIM_NAME) NULL};
 static const char *const disk_subjects[] = {SIM_DISK_SUBJECTS(SIM_NAME) NULL};
 static const char *const snapshot_ops[] = {SIM_SNAPSHOT_OPS(SIM_NAME) NULL};
+static const char *const verbs[] = {SIM_VERBS(SIM_NAME) NULL};
+static const char *const hows[] = {SIM_HOWS(SIM_NAME) NULL};
 static const char *const command_ops[] = {SIM_COMMAND_OPS(SIM_NAME) NULL};
 #undef SIM_NAME
 static const char *const timers[] = {"election", "heartbeat", "wake", NULL};
@@ -281,6 +283,50 @@ const sim_event_value *sim_value_named(const sim_event_value *among, const char 
     while (among->name && strcmp(among->name, name) != 0)
         among++;
     return among->name ? among : NULL;
+}
+
+/* ---- the enums of words (words.h) ------------------------------------------------ */
+
+/* Returns 1 + the position of the word with which the text begins, or 0.  `end` is the
+ * character that may follow the word, besides the end of the text. */
+static int position_of_word(const char *const *words, const char *text, char end)
+{
+    for (int i = 0; text && words[i]; i++) {
+        const char *word = words[i], *rest = text;
+        for (; *word && *word == *rest; word++)
+            rest++;
+        if (!*word && (!*rest || *rest == end))
+            return i + 1;
+    }
+    return 0;
+}
+
+sim_verb sim_verb_named(const char *text)
+{
+    return (sim_verb)position_of_word(verbs, text, ' ');
+}
+
+sim_role sim_role_named(const char *word)
+{
+    const int found = position_of_word(roles, word, '\0');
+    return found ? (sim_role)(found - 1) : SIM_ROLE_COUNT;
+}
+
+void sim_event_identify(sim_event_kind kind, sim_event_data *as)
+{
+    if (kind == SIM_EVENT_DISK) {
+        as->disk.op_id = (sim_disk_op)position_of_word(disk_ops, as->disk.op, '\0');
+        as->disk.what_id = (sim_disk_what)position_of_word(disk_subjects, as->disk.what, '\0');
+    } else if (kind == SIM_EVENT_COMMAND) {
+        const char *verb = as->command.verb;
+        as->command.verb_id = sim_verb_named(verb ? verb : as->text.text);
+        as->command.op_id = (sim_command_op)position_of_word(command_ops, as->text.op, '\0');
+    } else if (kind == SIM_EVENT_SNAPSHOT) {
+        as->snapshot.op_id =
+            (sim_snapshot_op)position_of_word(snapshot_ops, as->snapshot.op, '\0');
+    } else if (kind >= SIM_EVENT_CRASH && kind <= SIM_EVENT_RESUME) {
+        as->lifecycle.how_id = (sim_how)position_of_word(hows, as->lifecycle.how, '\0');
+    }
 }
 
 /* ---- describing an event by them ------------------------------------------------- */

@@ -11,7 +11,7 @@ import pytest
 from harness import ROOT, check_none
 
 # What every room of sim/ speaks of: the files beside the rooms, and the events.
-DATA = ["sim", "sim/base", "sim/event/event."]
+DATA = ["sim", "sim/base", "sim/event/event.", "sim/event/words."]
 # The state of a cluster, and what all that happens in it goes through.
 CLUSTER = DATA + ["sim/sim.", "sim/devices", "sim/cluster.", "sim/choose.", "sim/checker", "sim/event"]
 
@@ -21,7 +21,8 @@ BELOW = {
     "raft": [],
     "sim/base": [],
     "sim": ["sim/base"],
-    "sim/event/event.": ["sim", "sim/base"],
+    "sim/event/words.": ["sim"],
+    "sim/event/event.": ["sim", "sim/base", "sim/event/words."],
     "sim/app": ["sim", "sim/base"],
     "sim/engines": ["raft", "sim", "sim/base"],
     "sim/os": [],
