@@ -281,7 +281,7 @@ struct sim {
     uint64_t seed;
     sim_set removed;     /* by a leader's membership, at any time */
     bool asked_to_leave_by_hand; /* at any time */
-    bool seeds_by_event; /* see sim_config */
+    bool seeds_by_event, counts_replaced_entries; /* see sim_config */
     const volatile bool *stop;
     sim_arena arena;
     sim_violation_info violation; /* invariant NULL: none */

@@ -9,6 +9,8 @@ sim_us sim_role_since(const sim *t, sim_id node);
 /* No further write is durable before this in timed mode, even if `settle` has completed the
  * earlier ones. */
 sim_us sim_disk_idle_at(const sim *t, sim_id node);
+/* Whether the node's log is longer than the one on its disk. */
+bool sim_log_outgrows_disk(const sim *t, sim_id node);
 /* Whether the node has a membership change that is neither answered nor in its log. */
 bool sim_change_is_open(const sim *t, sim_id node);
 /* Whether the node was asked to transfer leadership, and has not reported the result. */

@@ -118,6 +118,8 @@ typedef struct sim_config {
     const sim_node_option *node_options; /* applied in this order, on top of `options` */
     uint32_t node_options_n;
     sim_library_observer library_observer; /* zero: the engine need not log */
+    /* For traces of 0.3.0 and earlier: sim_durable_last() is the last index on the disk. */
+    bool counts_replaced_entries;
 } sim_config;
 
 typedef struct sim_error {
@@ -398,6 +400,7 @@ sim_lifecycle sim_lifecycle_of(const sim *t, sim_id node);
 /* A crashed node shows what its disk would give it back. */
 const sim_view *sim_view_of(const sim *t, sim_id node);
 uint64_t sim_applied(const sim *t, sim_id node);
+/* The index up to which its log is on its disk.  Entries that it has replaced do not count. */
 uint64_t sim_durable_last(const sim *t, sim_id node);
 /* The entry in the node's log (a crashed node: on its disk).  False when it has none. */
 bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out);

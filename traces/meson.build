@@ -21,6 +21,8 @@ trace_data_files = files(
   'model/dependencies.c',
   'model/direct_causes.c',
   'model/entry_history.c',
+  'model/fault_table.c',
+  'model/faults.c',
   'model/idle_lines.c',
   'model/leader_history.c',
   'model/leaderships.c',

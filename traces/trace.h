@@ -314,7 +314,8 @@ void trace_recorder_free(trace_recorder *r); /* with its trace; NULL is fine */
 
 typedef struct trace_node {
     const char *name, *role, *vote, *leader, *config; /* names; "" for nobody */
-    uint64_t term, commit, applied, durable;
+    uint64_t term, commit, applied;
+    uint64_t durable; /* its log is on its disk up to here; replaced entries do not count */
     /* clang-format off */
     union { sim_entry_id last; struct { uint64_t last_index, last_term; }; }; /* 0@0: none */
     union { sim_entry_id snapshot; struct { uint64_t snapshot_index, snapshot_term; }; };

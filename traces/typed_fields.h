@@ -13,6 +13,16 @@ const trace_event *trace_last_command(const trace *t); /* or NULL */
 const char *trace_command_on(const trace_event *command);
 const char *trace_command_request(const trace_event *command);
 const char *trace_command_messages(const trace *t, const trace_event *command);
+/* The nodes that it names.  An older trace has a selector such as `leader` only as text, so its
+ * node is missing. */
+sim_set trace_command_nodes(const trace *t, const trace_event *command);
+/* Its `op_id`, which a trace of 0.1.0 has only as text. */
+sim_command_op trace_command_op(const trace_event *command);
+/* False if the trace does not say which nodes or links it means, as for `hold leader -> n2` in
+ * a trace of 0.1.0. */
+bool trace_command_is_resolved(const trace *t, const trace_event *command);
+/* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
+bool trace_command_failed(const trace *t, const trace_event *command);
 /* The nodes that a `let` has chosen, or "" for any other event. */
 const char *trace_let_choice(const trace_event *e);
 
@@ -33,6 +43,15 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 
 /* ---- what every trace has only as text ---- */
 
+/* The `loss` and the `latency` of a link that has neither fault. */
+#define TRACE_NO_LOSS       "0%"
+#define TRACE_USUAL_LATENCY "default"
+/* Whether the event is that of a plain `heal`, which also resets loss and latency. */
+bool trace_heals_all(const trace_event *e);
+/* Whether it is a `hold noop` or a `release noop`. */
+bool trace_command_is_about_noop(const trace_event *e);
+/* The microseconds of a `skew`, or the parts per million of a `drift`.  False: it has none. */
+bool trace_clock_change(const trace_event *command, int64_t *amount);
 /* The name of the library's assertion that is violated, in double quotes. */
 const char *trace_violation_assertion(const trace_event *violation);
 /* Of two commands, two notes, two expectations or two violations. */

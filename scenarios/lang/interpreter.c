@@ -177,6 +177,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
     if (o) {
         config.seed = o->seed ? *o->seed : config.seed;
         config.seeds_by_event = o->seeds_by_event;
+        config.counts_replaced_entries = o->counts_replaced_entries;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;

@@ -143,6 +143,7 @@ typedef struct scenario_overrides {
     bool keep_going; /* a failed expectation does not end the run */
     bool seeds_by_event; /* see sim_config */
     sim_library_observer library_observer; /* the same */
+    bool counts_replaced_entries;          /* the same */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

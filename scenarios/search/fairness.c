@@ -266,8 +266,7 @@ bool search_is_fair(const sim *cluster, const search_move *move)
     if (verb == MOVE_INJECT) /* it stands for a heartbeat that was overtaken */
         return !sim_engine_of(cluster)->ordered_links && heartbeat_is_legal(cluster, move);
     if (verb == MOVE_TORN_CRASH) /* without a pending write, it would damage durable data */
-        return sim_durable_last(cluster, move->node) <
-               sim_view_of(cluster, move->node)->last.index;
+        return sim_log_outgrows_disk(cluster, move->node);
     if (verb == MOVE_SKEW_FORWARD || verb == MOVE_SKEW_BACK || verb == MOVE_DRIFT)
         return !search_uses_leases(cluster); /* leases trust the clocks */
     if (verb == MOVE_SET_TIMEOUT) /* and they trust that all nodes wait equally long */

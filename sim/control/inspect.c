@@ -57,7 +57,11 @@ uint64_t sim_applied(const sim *t, sim_id node)
 uint64_t sim_durable_last(const sim *t, sim_id node)
 {
     const sim_node *n = node_of(t, node);
-    return n->lifecycle == SIM_CRASHED ? n->view.last.index : sim_disk_last(&n->disk);
+    if (n->lifecycle == SIM_CRASHED)
+        return n->view.last.index;
+    return t->counts_replaced_entries
+               ? sim_disk_last(&n->disk)
+               : sim_disk_durable(&n->disk, n->view.last.index, n->applied);
 }
 
 bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out)
@@ -261,6 +265,12 @@ sim_us sim_role_since(const sim *t, sim_id node)
 sim_us sim_disk_idle_at(const sim *t, sim_id node)
 {
     return node_of(t, node)->disk.last_due;
+}
+
+bool sim_log_outgrows_disk(const sim *t, sim_id node)
+{
+    const sim_node *n = node_of(t, node);
+    return n->lifecycle != SIM_CRASHED && sim_disk_last(&n->disk) < n->view.last.index;
 }
 
 bool sim_change_is_open(const sim *t, sim_id node)

@@ -434,6 +434,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->nodes = c->nodes;
     t->seed = c->seed;
     t->seeds_by_event = c->seeds_by_event;
+    t->counts_replaced_entries = c->counts_replaced_entries;
     t->chooser = c->chooser;
     t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;

@@ -150,6 +150,40 @@ const sim_entry *sim_disk_search(const sim_disk *d, uint64_t index)
     return e;
 }
 
+/* For an entry of the disk that the log has given up for a snapshot that is not durable yet. It
+ * belongs to that snapshot if it has its term (log matching), or if the node has applied it. */
+static bool is_in_pending_snapshot(const sim_disk *d, uint64_t index, uint64_t applied)
+{
+    sim_entry_id snapshot = {0};
+    bool is_replaced = false;
+    for (uint64_t i = d->done + 1; i <= sim_disk_last_number(d); i++) {
+        const sim_write *w = sim_disk_write(d, i);
+        snapshot = w->snapshot_data ? w->snapshot_data->last : snapshot;
+        is_replaced |= (w->truncate && w->truncate <= index) || (w->n && w->index <= index);
+    }
+    return index <= snapshot.index &&
+           (sim_disk_at(d, index)->term == snapshot.term || (index <= applied && !is_replaced));
+}
+
+/* Damage leaves the checksum of an entry alone, unless the entry has no payload. */
+static bool is_same_entry(const sim_entry *a, const sim_entry *b)
+{
+    return a->term == b->term && a->kind == b->kind && a->bytes == b->bytes &&
+           (!a->bytes || a->checksum == b->checksum);
+}
+
+uint64_t sim_disk_durable(const sim_disk *d, uint64_t last, uint64_t applied)
+{
+    uint64_t index = last < sim_disk_last(d) ? last : sim_disk_last(d);
+    for (; index > d->base; index--) {
+        const sim_entry *own = sim_disk_written(d, index);
+        if (own ? is_same_entry(own, sim_disk_at(d, index))
+                : is_in_pending_snapshot(d, index, applied))
+            break;
+    }
+    return index;
+}
+
 /* ---- becoming durable ------------------------------------------------------------ */
 
 sim_write *sim_disk_first(const sim_disk *d)

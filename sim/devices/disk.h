@@ -122,6 +122,10 @@ static inline const sim_entry *sim_disk_written(const sim_disk *d, uint64_t inde
     return waiting < d->waiting_last ? &d->waiting[waiting & (d->waiting_capacity - 1)] : NULL;
 }
 
+/* The last index up to which the disk has the node's log, which ends at `last`.  Entries that a
+ * pending write replaces with others do not count. */
+uint64_t sim_disk_durable(const sim_disk *d, uint64_t last, uint64_t applied);
+
 /* The running step's writes, in their order. */
 void sim_disk_put_hard_state(sim_disk *d, uint64_t term, sim_id vote, uint64_t commit);
 /* A truncation or a snapshot behind another change of the log in one step needs a write of its

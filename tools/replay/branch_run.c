@@ -60,6 +60,11 @@ static bool has_seeds_by_event(const char *version)
     return strncmp(version, "0.1.", 4) == 0 || strncmp(version, "0.2.", 4) == 0;
 }
 
+static bool counts_replaced_entries(const char *version)
+{
+    return has_seeds_by_event(version) || strncmp(version, "0.3.", 4) == 0;
+}
+
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
     return (scenario_overrides){.seed = &header->seed,
@@ -68,7 +73,9 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
-                                .seeds_by_event = has_seeds_by_event(header->program)};
+                                .seeds_by_event = has_seeds_by_event(header->program),
+                                .counts_replaced_entries =
+                                    counts_replaced_entries(header->program)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

@@ -4,8 +4,13 @@
  * names only indexes. It takes its entries from the first log when it is submitted, and puts
  * them into the second when it is durable.
  *
+ * A trace's `durable` is the last index on the disk. The model's is the last index up to which
+ * the two logs agree, which is lower while the disk still has entries that the log has
+ * replaced.
+ *
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
+#include "traces/model/fault_table.h"
 #include "traces/model/log.h"
 #include "traces/model/written.h"
 #include "traces/origin.h"
@@ -13,7 +18,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { CHECKPOINT_EVENTS = 4096 };
+enum { CHECKPOINT_EVENTS = 4096, HEARD_KINDS = 2 * TRACE_RPC_COUNT };
 
 typedef struct pending_write { /* submitted, not durable yet */
     const sim_event_data *as;
@@ -25,6 +30,7 @@ typedef struct storage {
     sim_entry_id snapshot; /* like term and vote: as on disk */
     uint64_t term;
     const char *vote;
+    uint64_t disk_last; /* as the events have said it */
     pending_write *writes;
     size_t writes_n, capacity;
 } storage;
@@ -37,6 +43,9 @@ typedef struct cluster {
     size_t queue_n, capacity;
     uint64_t last_due_us;
     size_t entries_n; /* of the log store, in a checkpoint */
+    fault_table faults;
+    /* The position + 1 of the latest delivery, by listener, speaker and kind of message. */
+    uint32_t *heard;
 } cluster;
 
 struct trace_model {
@@ -123,13 +132,12 @@ static uint64_t sound_after(const trace *t, const trace_event *torn)
 }
 
 /* A node that is down shows what its disk would give it back. */
-static void show_disk(trace_node *n, const storage *s, const log_entry *last,
-                      sim_entry_id otherwise)
+static void show_disk(trace_node *n, storage *s, const log_entry *last, sim_entry_id otherwise)
 {
     n->term = s->term;
     n->vote = s->vote;
     n->last = last ? last->id : otherwise;
-    n->durable = n->last.index;
+    s->disk_last = n->last.index;
 }
 
 static void apply_disk(trace_model *m, trace_node *n, storage *s, const trace_event *e)
@@ -139,18 +147,111 @@ static void apply_disk(trace_model *m, trace_node *n, storage *s, const trace_ev
         s->writes[s->writes_n++] = (pending_write){e->as, s->log};
         return;
     }
-    const bool torn = trace_disk_op(e) == SIM_DISK_OP_TORN;
+    const bool torn = trace_tear_is_partly_written(e);
     for (size_t i = 0; e->as->disk.write && i < s->writes_n; i++) {
         pending_write *w = &s->writes[i];
         if (w->as->disk.write != e->as->disk.write)
             continue;
-        if (trace_disk_op(e) == SIM_DISK_OP_DURABLE || (torn && w->as->disk.n))
+        if (trace_disk_op(e) == SIM_DISK_OP_DURABLE || torn)
             write_to_disk(m, s, w);
+        if (w->as->disk.snapshot.index && e->delta->changed & SIM_STATE_DURABLE)
+            log_cut(&s->disk, e->delta->durable + 1); /* it may replace the log's end, too */
         memmove(w, w + 1, (--s->writes_n - i) * sizeof *w);
         break;
     }
     if (torn && n->crashed && e->as->disk.index)
-        show_disk(n, s, log_at(&m->entries, &s->disk, sound_after(m->t, e)), (sim_entry_id){0});
+        show_disk(n, s, log_at(&m->entries, &s->disk, sound_after(m->t, e)), s->snapshot);
+}
+
+/* ---- what is durable ------------------------------------------------------------------ */
+
+/* Whether a write that is not durable yet removes or overwrites this entry of the disk. */
+static bool is_being_replaced(const storage *s, uint64_t index)
+{
+    for (size_t i = 0; i < s->writes_n; i++) {
+        const sim_event_data *as = s->writes[i].as;
+        if ((as->disk.truncate && as->disk.truncate <= index) ||
+            (as->disk.n && as->disk.index <= index))
+            return true;
+    }
+    return false;
+}
+
+/* The same rule as in sim/devices/disk.c. An entry that the trace does not show counts. */
+static bool is_in_log(const trace_model *m, const trace_node *n, const storage *s,
+                      uint64_t index)
+{
+    const log_entry *kept = log_at(&m->entries, &s->disk, index);
+    const log_entry *own = log_at(&m->entries, &s->log, index);
+    if (kept && own)
+        return kept->id.term == own->id.term &&
+               strcmp(kept->kind_and_text, own->kind_and_text) == 0;
+    return !kept || index > n->snapshot.index || kept->id.term == n->snapshot.term ||
+           (index <= n->applied && !is_being_replaced(s, index));
+}
+
+static bool may_change_durable(const storage *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_APPEND && !(e->delta->changed & SIM_STATE_DURABLE))
+        return e->as->append.index <= s->disk_last;
+    return e->kind == SIM_EVENT_DISK || e->kind == SIM_EVENT_CRASH ||
+           e->delta->changed & (SIM_STATE_DURABLE | SIM_STATE_LAST | SIM_STATE_SNAPSHOT);
+}
+
+static void update_durable(const trace_model *m, trace_node *n, const storage *s,
+                           const trace_event *e)
+{
+    uint64_t index = s->disk_last;
+    if (!(n->unknown & SIM_STATE_LAST) && n->last.index < index)
+        index = n->last.index;
+    const trace_fault *damage =
+        n->crashed ? fault_in_force(&m->now.faults, TRACE_FAULT_ENTRY_DAMAGED, e->node_id, 0)
+                   : NULL;
+    if (damage && damage->number <= index) /* the next start cuts the log there */
+        index = damage->number - 1;
+    while (!n->crashed && !is_in_log(m, n, s, index))
+        index--;
+    if (index != n->durable && !n->crashed && !m->t->without_disks)
+        n->changed |= SIM_STATE_DURABLE;
+    n->durable = index;
+}
+
+/* ---- faults and contacts ---------------------------------------------------------------- */
+
+/* The members of trace_node that repeat a fault. */
+static void show_faults(const trace *t, cluster *c)
+{
+    for (uint32_t i = 0; i < t->header.nodes_n; i++) {
+        c->nodes[i].crashed = c->nodes[i].paused = false;
+        c->nodes[i].cut_to = 0;
+    }
+    for (size_t i = 0; i < c->faults.n; i++) {
+        const trace_fault *f = &c->faults.at[i];
+        trace_node *n = &c->nodes[f->node - 1];
+        n->crashed |= f->kind == TRACE_FAULT_DOWN && !f->ended;
+        n->paused |= f->kind == TRACE_FAULT_PAUSED && !f->ended;
+        n->cut_to |= f->kind == TRACE_FAULT_CUT && !f->ended ? sim_one(f->peer) : 0;
+    }
+}
+
+static size_t heard_bytes(const trace *t)
+{
+    return (size_t)t->header.nodes_n * t->header.nodes_n * HEARD_KINDS * sizeof(uint32_t);
+}
+
+/* The deliveries on one link, in the order of the bits of TRACE_ANY_MESSAGE. */
+static uint32_t *heard_on(const trace *t, const cluster *c, sim_id listener, sim_id speaker)
+{
+    assert(listener - 1U < t->header.nodes_n && speaker - 1U < t->header.nodes_n);
+    return c->heard + ((size_t)(listener - 1) * t->header.nodes_n + speaker - 1) * HEARD_KINDS;
+}
+
+static void apply_delivery(const trace *t, cluster *c, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    assert(c->seq <= UINT32_MAX);
+    if (m->head.from && m->head.to)
+        heard_on(t, c, m->head.to, m->head.from)[2 * m->rpc + m->reply] = (uint32_t)c->seq;
 }
 
 /* ---- one event ------------------------------------------------------------------------ */
@@ -161,7 +262,7 @@ static void set_role(trace_node *n, sim_role role)
     n->role = role == TRACE_ROLE_UNKNOWN ? "unknown" : sim_role_name(role);
 }
 
-static void apply_state(const trace *t, trace_node *n, const sim_state *s)
+static void apply_state(const trace *t, trace_node *n, storage *stored, const sim_state *s)
 {
     const uint32_t c = n->changed = s->changed & SIM_STATE_RAFT;
     n->unknown &= ~(c & t->told);
@@ -173,7 +274,7 @@ static void apply_state(const trace *t, trace_node *n, const sim_state *s)
     n->commit = c & SIM_STATE_COMMIT ? s->commit : n->commit;
     n->applied = c & SIM_STATE_APPLIED ? s->applied : n->applied;
     n->last = c & SIM_STATE_LAST ? s->last : n->last;
-    n->durable = c & SIM_STATE_DURABLE ? s->durable : n->durable;
+    stored->disk_last = c & SIM_STATE_DURABLE ? s->durable : stored->disk_last;
     n->config = c & SIM_STATE_CONFIG ? s->config_text : n->config;
     n->members = c & SIM_STATE_CONFIG ? s->config : n->members;
     n->snapshot = c & SIM_STATE_SNAPSHOT ? s->snapshot : n->snapshot;
@@ -189,7 +290,7 @@ static void assume_durable(const trace_node *n, storage *s)
 static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace_event *e)
 {
     const sim_event_data *as = e->as;
-    apply_state(m->t, n, e->delta);
+    apply_state(m->t, n, s, e->delta);
     if (e->kind == SIM_EVENT_APPEND) {
         for (uint32_t i = 0; i < as->append.n; i++)
             log_put(&m->entries, &s->log,
@@ -204,7 +305,7 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
         if (s->disk.last != n->last.index) /* the trace does not show these entries */
             log_drop(&s->disk, n->last.index);
         s->log = s->disk;
-        s->writes_n = n->crashed = n->paused = false;
+        s->writes_n = 0;
     } else if (e->kind == SIM_EVENT_CRASH) {
         if (!m->t->without_disks) {
             show_disk(n, s, log_at(&m->entries, &s->disk, s->disk.last),
@@ -212,10 +313,7 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
             n->snapshot = s->snapshot;
         }
         n->leader = "";
-        n->commit = n->applied = n->paused = false;
-        n->crashed = true;
-    } else if (e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME) {
-        n->paused = e->kind == SIM_EVENT_PAUSE;
+        n->commit = n->applied = 0;
     }
     if (e->kind == SIM_EVENT_RESTART || (!e->cause && n->changed)) /* no cause: a preset */
         assume_durable(n, s);
@@ -225,9 +323,12 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
     }
     if (m->t->without_disks)
         s->disk = s->log;
-    else if (n->changed & SIM_STATE_DURABLE && n->durable > s->disk.last) /* without a write */
+    else if (n->changed & SIM_STATE_DURABLE &&
+             s->disk_last > s->disk.last) /* without a write */
         copy_entries(&m->entries, &s->disk, &s->log, s->disk.last + 1,
-                     n->durable - s->disk.last);
+                     s->disk_last - s->disk.last);
+    if (may_change_durable(s, e))
+        update_durable(m, n, s, e);
 }
 
 static void forget(trace_node *n, uint32_t values)
@@ -242,10 +343,10 @@ static void forget(trace_node *n, uint32_t values)
 static void forget_unlogged(const trace *t, cluster *c, const trace_event *e)
 {
     const uint32_t of_term = SIM_STATE_TERM | SIM_STATE_VOTE | SIM_STATE_LEADER;
-    for (uint32_t i = 0; e->kind == SIM_EVENT_SECTION && i < t->header.nodes_n; i++) {
+    for (uint32_t i = 0; e->kind == SIM_EVENT_SECTION && i < t->header.nodes_n; i++)
         forget(&c->nodes[i], SIM_STATE_ROLE | of_term); /* another cluster begins */
-        c->nodes[i].crashed = false;
-    }
+    if (e->kind == SIM_EVENT_SECTION)
+        memset(c->heard, 0, heard_bytes(t));
     if (!e->node_id)
         return;
     trace_node *n = &c->nodes[e->node_id - 1];
@@ -273,10 +374,12 @@ bool trace_model_step(trace_model *m)
     c->at_us = e->at_us;
     if (sim_event_is_message(e->kind) && !trace_fate_unknown(m->t, e))
         apply_message(m->t, c, e);
-    for (uint32_t i = 0; e->kind == SIM_EVENT_PARTITION && i < m->t->header.nodes_n; i++)
-        c->nodes[i].cut_to |= e->as->links.to[i];
-    for (uint32_t i = 0; e->kind == SIM_EVENT_HEAL && i < m->t->header.nodes_n; i++)
-        c->nodes[i].cut_to &= ~e->as->links.to[i];
+    if (e->kind == SIM_EVENT_DELIVER)
+        apply_delivery(m->t, c, e);
+    faults_step(&c->faults, m->t, (flight_list){c->queue, c->queue_n}, e);
+    if ((e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
+        e->kind == SIM_EVENT_SECTION)
+        show_faults(m->t, c);
     if (e->node_id)
         apply_to_node(m, &c->nodes[e->node_id - 1], &c->stored[e->node_id - 1], e);
     if (m->t->imported)
@@ -291,8 +394,8 @@ static void *duplicate(const void *items, size_t bytes)
     return bytes ? memcpy(sim_alloc(bytes), items, bytes) : NULL;
 }
 
-/* Returns the number of messages and writes that it copied. */
-static size_t cluster_copy(cluster *to, const cluster *from)
+/* Returns the number of messages, writes, faults and links that it copied. */
+static size_t cluster_copy(const trace *t, cluster *to, const cluster *from)
 {
     *to = *from;
     size_t items = to->capacity = to->queue_n;
@@ -301,7 +404,10 @@ static size_t cluster_copy(cluster *to, const cluster *from)
         items += s->capacity = s->writes_n;
         s->writes = duplicate(s->writes, s->writes_n * sizeof *s->writes);
     }
-    return items;
+    to->faults.capacity = to->faults.n;
+    to->faults.at = duplicate(to->faults.at, to->faults.n * sizeof *to->faults.at);
+    to->heard = duplicate(to->heard, heard_bytes(t));
+    return items + to->faults.n + (size_t)t->header.nodes_n * t->header.nodes_n;
 }
 
 static void cluster_free(cluster *c)
@@ -309,6 +415,8 @@ static void cluster_free(cluster *c)
     for (uint32_t i = 0; i < SIM_NODES_MAX; i++)
         free(c->stored[i].writes);
     free(c->queue);
+    free(c->faults.at);
+    free(c->heard);
 }
 
 /* Large checkpoints lie further apart, so that their memory is linear in the events. */
@@ -318,7 +426,7 @@ static void add_checkpoint(trace_model *m)
         sim_grow(m->checkpoints, &m->capacity, m->checkpoints_n + 1, sizeof m->now);
     m->now.entries_n = m->entries.n;
     m->next_checkpoint = m->now.seq + CHECKPOINT_EVENTS +
-                         cluster_copy(&m->checkpoints[m->checkpoints_n++], &m->now);
+                         cluster_copy(m->t, &m->checkpoints[m->checkpoints_n++], &m->now);
 }
 
 void trace_model_seek(trace_model *m, uint64_t seq)
@@ -329,7 +437,7 @@ void trace_model_seek(trace_model *m, uint64_t seq)
             nearest--;
         if (seq < m->now.seq || nearest->seq > m->now.seq) {
             cluster_free(&m->now);
-            cluster_copy(&m->now, nearest);
+            cluster_copy(m->t, &m->now, nearest);
             m->entries.n = nearest->entries_n;
         }
     }
@@ -342,6 +450,7 @@ trace_model *trace_model_new(const trace *t)
 {
     trace_model *m = sim_alloc(sizeof *m);
     m->t = t;
+    m->now.heard = sim_alloc(heard_bytes(t));
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
         trace_node *n = &m->now.nodes[id - 1];
         *n = (trace_node){t->names[id],
@@ -364,8 +473,10 @@ trace_model *trace_model_new(const trace *t)
          t->events_n && e < t->events + t->events_n && !t->imported &&
          trace_opens(e->kind, e->unknown, e->delta);
          e++) {
-        apply_state(t, &m->now.nodes[e->node_id - 1], e->delta);
-        m->now.nodes[e->node_id - 1].changed = 0;
+        trace_node *n = &m->now.nodes[e->node_id - 1];
+        apply_state(t, n, &m->now.stored[e->node_id - 1], e->delta);
+        n->durable = m->now.stored[e->node_id - 1].disk_last;
+        n->changed = 0;
     }
     add_checkpoint(m);
     return m;
@@ -430,15 +541,58 @@ uint64_t trace_model_written(const trace_model *m, uint32_t node)
 {
     assert(node < m->t->header.nodes_n);
     const trace_node *n = &m->now.nodes[node];
-    const storage *s = &m->now.stored[node];
-    if (n->crashed || m->t->without_disks || n->unknown & SIM_STATE_DURABLE)
-        return UINT64_MAX;
-    for (uint64_t index = n->durable < s->log.last ? n->durable : s->log.last;; index--) {
-        const log_entry *kept = log_at(&m->entries, &s->disk, index);
-        const log_entry *own = log_at(&m->entries, &s->log, index);
-        if (!kept || !own ||
-            (kept->id.term == own->id.term &&
-             strcmp(kept->kind_and_text, own->kind_and_text) == 0))
-            return index;
+    const bool is_unknown = n->crashed || m->t->without_disks || n->unknown & SIM_STATE_DURABLE;
+    return is_unknown ? UINT64_MAX : n->durable;
+}
+
+const trace_event *trace_model_fault(const trace_model *m, trace_fault_kind kind, sim_id node,
+                                     sim_id peer)
+{
+    const trace_fault *fault = fault_in_force(&m->now.faults, kind, node, peer);
+    return fault ? fault->set : NULL;
+}
+
+const trace_fault *trace_model_faults(const trace_model *m, trace_fault_kind kind, sim_id node,
+                                      sim_id peer, size_t *n)
+{
+    return faults_at(&m->now.faults, kind, node, peer, n);
+}
+
+const trace_fault *trace_model_latest_fault(const trace_model *m, trace_fault_kind kind,
+                                            sim_id node, sim_id peer)
+{
+    size_t n;
+    const trace_fault *fault = trace_model_faults(m, kind, node, peer, &n);
+    assert(n <= 1);
+    return fault;
+}
+
+const trace_event *trace_model_holder(const trace_model *m, const trace_event *message)
+{
+    const trace_envelope *sent = trace_envelope_of(message);
+    const sim_id from = sent->head.from, to = sent->head.to;
+    const trace_fault holds[] = {
+        {TRACE_FAULT_MESSAGE_HELD, from, to, .number = message->as->message.id},
+        {TRACE_FAULT_TYPE_HELD, from, to, .type = sent->type},
+        {TRACE_FAULT_LINK_HELD, from, .peer = to},
+    };
+    const trace_event *first = NULL;
+    for (size_t i = 0; i < sizeof holds / sizeof *holds; i++) {
+        const trace_fault *hold = fault_find(&m->now.faults, &holds[i]);
+        first = hold && (!first || hold->set < first) ? hold->set : first;
     }
+    return first;
+}
+
+const trace_event *trace_model_heard(const trace_model *m, sim_id listener, sim_id speaker,
+                                     uint32_t messages)
+{
+    const sim_set speakers = speaker ? sim_one(speaker) : sim_first_nodes(m->t->header.nodes_n);
+    uint32_t latest = 0;
+    for (sim_id id = 0; (id = sim_next(speakers, id));) {
+        const uint32_t *heard = heard_on(m->t, &m->now, listener, id);
+        for (int kind = 0; kind < HEARD_KINDS; kind++)
+            latest = messages >> kind & 1 && heard[kind] > latest ? heard[kind] : latest;
+    }
+    return latest ? &m->t->events[latest - 1] : NULL;
 }

@@ -171,6 +171,22 @@ static sim_set read_nodes(const trace_header *h, const char **s)
     }
 }
 
+static trace_arrow read_arrow(const trace_header *h, const char **s)
+{
+    trace_arrow arrow = {.from = read_nodes(h, s)};
+    if (**s == '-' || **s == '<') {
+        arrow.both = **s == '<';
+        *s += strspn(*s, "<->");
+        arrow.to = read_nodes(h, s);
+    }
+    return arrow;
+}
+
+trace_arrow trace_parse_arrow(const trace_header *h, const char *s)
+{
+    return read_arrow(h, &s);
+}
+
 static void add_links(sim_set *links, sim_set from, sim_set to, bool both_ways)
 {
     for (sim_id id = 0; (id = sim_next(from, id));)
@@ -185,12 +201,9 @@ void trace_parse_links(const trace_header *h, const char *s, sim_set *to)
     if (strcmp(s, "all") == 0)
         add_links(to, all, all, false);
     do {
-        sim_set group = read_nodes(h, &s);
-        if (*s == '-' || *s == '<') {
-            const bool both_ways = *s == '<';
-            s += strspn(s, "<->");
-            add_links(to, group, read_nodes(h, &s), both_ways);
-        }
+        const trace_arrow arrow = read_arrow(h, &s);
+        sim_set group = arrow.from;
+        add_links(to, group, arrow.to, arrow.both);
         while (*s == '|') { /* the nodes that no group names form one more group */
             add_links(to, group, all & ~group, true);
             s++;

@@ -26,4 +26,11 @@ const char *trace_parse_point(const char *s, sim_entry_id *out); /* 3@2 */
  * from node id to to[id - 1]. */
 void trace_parse_links(const trace_header *h, const char *s, sim_set *to);
 
+typedef struct trace_arrow {
+    sim_set from, to;
+    bool both;
+} trace_arrow;
+/* "n1 -> n2 n3" or "n1 <-> n2".  Any other text has no receivers. */
+trace_arrow trace_parse_arrow(const trace_header *h, const char *s);
+
 #endif

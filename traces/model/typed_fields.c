@@ -1,6 +1,7 @@
 /* typed_fields.c - see typed_fields.h.  The words here are those of release 0.2.0, so a new
  * command or condition needs no change. */
 #include "traces/typed_fields.h"
+#include "sim/options.h"
 #include "traces/model/rules.h"
 #include "traces/origin.h"
 
@@ -284,6 +285,69 @@ sim_set trace_request_targets(const trace *t, const trace_event *request, sim_se
     return named & ~asked;
 }
 
+sim_set trace_command_nodes(const trace *t, const trace_event *command)
+{
+    const char *nodes = command->as->text.nodes;
+    sim_arena arena = {0};
+    sim_set named = 0;
+    for (words word = split(&arena, nodes ? nodes : trace_command_on(command)); **word;
+         word++) {
+        const int node = trace_node_of(t, *word);
+        named |= node >= 0          ? sim_one((sim_id)(node + 1))
+                 : is(*word, "all") ? sim_first_nodes(t->header.nodes_n)
+                                    : 0;
+    }
+    sim_arena_free(&arena);
+    return named;
+}
+
+/* A type or a number, as opposed to a selector of nodes or a word such as `disk`. */
+static bool selects_messages(const char *word)
+{
+    return *word == '#' || (*word >= 'A' && *word <= 'Z');
+}
+
+sim_command_op trace_command_op(const trace_event *command)
+{
+    const char *text = command->as->text.text;
+    if (command->as->command.verb || command->as->text.op)
+        return command->as->command.op_id;
+    const sim_verb verb = trace_verb(command);
+    if ((verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE) &&
+        (strstr(text, "->") || selects_messages(trace_command_on(command))))
+        return verb == SIM_VERB_HOLD ? SIM_COMMAND_OP_HOLD : SIM_COMMAND_OP_RELEASE;
+    return starts_with(text, "fail app ")   ? SIM_COMMAND_OP_FAIL_APP
+           : starts_with(text, "mend app ") ? SIM_COMMAND_OP_MEND_APP
+                                            : SIM_COMMAND_OP_OTHER;
+}
+
+bool trace_command_is_resolved(const trace *t, const trace_event *command)
+{
+    if (command->as->command.verb || command->as->text.links || command->as->text.nodes)
+        return true;
+    sim_arena arena = {0};
+    words word = split(&arena, trace_command_on(command));
+    while (*node_or_empty(t, *word) || selects_messages(*word) ||
+           is(*word, "-> <-> app noop for good"))
+        word++;
+    const bool is_resolved = !**word;
+    sim_arena_free(&arena);
+    return is_resolved;
+}
+
+bool trace_command_failed(const trace *t, const trace_event *command)
+{
+    for (const trace_event *e = command + 1; e < t->events + t->events_n; e++) {
+        if (e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_EXPECT ||
+            e->kind == SIM_EVENT_SECTION)
+            return false;
+        if (e->kind == SIM_EVENT_NOTE && !e->node_id)
+            return e->as->text.skipped ||
+                   (!command->as->command.verb && starts_with(e->as->text.text, "skipped: "));
+    }
+    return trace_failure_at_line(t, command->line) != NULL;
+}
+
 static uint32_t option_line_in_text(const char *at, const char *name)
 {
     for (uint32_t line = 1; *at; line++) {
@@ -324,6 +388,34 @@ uint32_t trace_option_line(const trace *t, const char *name)
 }
 
 /* ---- what every trace has only as text ---- */
+
+bool trace_heals_all(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0;
+}
+
+bool trace_command_is_about_noop(const trace_event *e)
+{
+    const char *text = e->kind == SIM_EVENT_COMMAND ? e->as->text.text : "";
+    return (starts_with(text, "hold noop ") || starts_with(text, "release noop ")) &&
+           !strstr(text, "->"); /* a node may have that name */
+}
+
+bool trace_clock_change(const trace_event *command, int64_t *amount)
+{
+    const char *blank = strrchr(command->as->text.text, ' ');
+    if (!blank)
+        return false;
+    const char *number = blank + 1 + (blank[1] == '-' || blank[1] == '+');
+    uint64_t size = 0;
+    const bool valid = trace_verb(command) == SIM_VERB_SKEW
+                           ? sim_parse_us(number, strlen(number), &size)
+                           : sim_parse_ppm(number, strlen(number), &size);
+    if (!valid || size > INT64_MAX)
+        return false;
+    *amount = blank[1] == '-' ? -(int64_t)size : (int64_t)size;
+    return true;
+}
 
 const char *trace_violation_assertion(const trace_event *violation)
 {

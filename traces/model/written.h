@@ -3,8 +3,8 @@
 #define TRACES_MODEL_WRITTEN_H
 #include "traces/trace.h"
 
-/* The index up to which the node's log is on its disk, or UINT64_MAX if the trace does not say.
- * It is below `durable` while the disk still holds entries that the log has replaced. */
+/* The node's `durable`, or UINT64_MAX where a picture marks no entry as unwritten: the node is
+ * down, or the trace does not say. */
 uint64_t trace_model_written(const trace_model *m, uint32_t node);
 
 #endif

@@ -654,8 +654,9 @@ const scenario_command_info lang_node_conditions[] = {
      .ops = &(const lang_ops){NUMBER(first), .reads = SIM_STATE_SNAPSHOT}},
     {.name = "durable",
      .forms = "NODES durable [at least|most] N",
-     .summary = "The highest index that is durable on the nodes' disks.",
-     .text = "It is less than `last` while writes are pending, as on a held disk.",
+     .summary = "The index up to which the nodes' logs are on their disks.",
+     .text = "It is less than `last` while writes are pending, as on a held disk. Entries that "
+             "the log has replaced do not count, even while the disk still has them.",
      .example = "cluster 3\npreset elected n1\nhold disk n2\npropose n1 \"add 1\"\nsettle\n"
                 "expect n2 last 2 durable 1\n",
      .ops = &(const lang_ops){NUMBER(durable), .reads = SIM_STATE_DURABLE}},

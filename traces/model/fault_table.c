@@ -1,0 +1,88 @@
+/* fault_table.c - see fault_table.h. */
+#include "traces/model/fault_table.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+
+static uint32_t place_of(trace_fault_kind kind, sim_id node, sim_id peer)
+{
+    return (uint32_t)kind << 16 | (uint32_t)node << 8 | peer;
+}
+
+/* The position of the first fault whose place is not below this one. */
+static size_t first_from(const fault_table *table, uint32_t place)
+{
+    size_t low = 0;
+    size_t high = table->n;
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        const trace_fault *f = &table->at[middle];
+        if (place_of(f->kind, f->node, f->peer) < place)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* For two faults of the same place. */
+static int compare(const trace_fault *a, const trace_fault *b)
+{
+    if (a->number != b->number)
+        return a->number < b->number ? -1 : 1;
+    return strcmp(trace_or_empty(a->type), trace_or_empty(b->type));
+}
+
+trace_fault *faults_at(const fault_table *table, trace_fault_kind kind, sim_id node,
+                       sim_id peer, size_t *n)
+{
+    const size_t first = first_from(table, place_of(kind, node, peer));
+    *n = first_from(table, place_of(kind, node, peer) + 1) - first;
+    return *n ? &table->at[first] : NULL;
+}
+
+trace_fault *fault_in_force(const fault_table *table, trace_fault_kind kind, sim_id node,
+                            sim_id peer)
+{
+    size_t n;
+    trace_fault *faults = faults_at(table, kind, node, peer, &n);
+    for (size_t i = 0; i < n; i++)
+        if (!faults[i].ended)
+            return &faults[i];
+    return NULL;
+}
+
+trace_fault *fault_find(const fault_table *table, const trace_fault *key)
+{
+    size_t n;
+    trace_fault *faults = faults_at(table, key->kind, key->node, key->peer, &n);
+    for (size_t i = 0; i < n; i++)
+        if (!faults[i].ended && compare(&faults[i], key) == 0)
+            return &faults[i];
+    return NULL;
+}
+
+void fault_begin(fault_table *table, trace_fault fault)
+{
+    assert(fault.node && (fault.peer != 0) == (fault.kind >= TRACE_FAULT_CUT));
+    assert(fault.set || fault.ended);
+    const uint32_t place = place_of(fault.kind, fault.node, fault.peer);
+    const size_t end = first_from(table, place + 1);
+    size_t i = first_from(table, place);
+    while (i < end && compare(&table->at[i], &fault) < 0)
+        i++;
+    if (i == end || compare(&table->at[i], &fault) != 0) {
+        table->at = sim_grow(table->at, &table->capacity, table->n + 1, sizeof fault);
+        memmove(table->at + i + 1, table->at + i, (table->n++ - i) * sizeof fault);
+    }
+    table->at[i] = fault;
+}
+
+void faults_end(fault_table *table, trace_fault_kind kind, sim_id node, sim_id peer,
+                const trace_event *e)
+{
+    size_t n;
+    trace_fault *faults = faults_at(table, kind, node, peer, &n);
+    for (size_t i = 0; i < n; i++)
+        faults[i].ended = faults[i].ended ? faults[i].ended : e;
+}
