@@ -1,27 +1,24 @@
-/* blamed_faults.c - see blamed_faults.h. One pass goes forward with the faults in force. */
+/* blamed_faults.c - see blamed_faults.h. One pass goes forward with the model. */
 #include "traces/model/blamed_faults.h"
 #include "sim/base/memory.h"
+#include "traces/faults.h"
 #include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 
 #include <stdlib.h>
 
-typedef struct server_faults { /* seqs; 0: none */
-    uint64_t cut_to[SIM_NODES_MAX + 1];
-    uint64_t stopped;  /* the latest crash or pause */
-    uint64_t started;  /* the restart or resume after it */
-    uint64_t disk;     /* a disk fault in force */
-    uint64_t heard;    /* the latest append from a leader */
+typedef struct server_history { /* seqs; 0: none */
     uint64_t missed;   /* the fault that last kept entries from it */
     uint64_t resigned; /* the end of its last leadership */
     uint64_t last;     /* its last selected event of the whole run */
     sim_id leader;     /* the last leader that it knew */
-} server_faults;
+} server_history;
 
 typedef struct fault_history {
     const trace *t;
     trace_dependencies *d;
-    server_faults at[SIM_NODES_MAX + 1];
+    trace_model *model;
+    server_history at[SIM_NODES_MAX + 1];
     sim_id elected;    /* the winner of the last election */
     uint64_t first;    /* the first selected event */
     uint32_t distance; /* of what is blamed now */
@@ -43,6 +40,39 @@ static void blame(const fault_history *h, uint64_t seq)
         distance_lower(h->d, cause, h->distance);
 }
 
+static uint64_t seq_of(const trace_event *e)
+{
+    return e ? e->seq : 0;
+}
+
+static uint64_t cut_of(const fault_history *h, sim_id from, sim_id to)
+{
+    return seq_of(trace_model_fault(h->model, TRACE_FAULT_CUT, from, to));
+}
+
+typedef struct outage { /* seqs; 0: none */
+    uint64_t stopped;   /* the latest crash or pause */
+    uint64_t started;   /* the restart or resume after it */
+} outage;
+
+static outage outage_of(const fault_history *h, sim_id id)
+{
+    const trace_fault *down = trace_model_latest_fault(h->model, TRACE_FAULT_DOWN, id, 0);
+    const trace_fault *paused = trace_model_latest_fault(h->model, TRACE_FAULT_PAUSED, id, 0);
+    const trace_fault *latest =
+        paused && (!down || paused->set->seq > seq_of(down->set ? down->set : down->ended))
+            ? paused
+            : down;
+    return latest ? (outage){seq_of(latest->set), seq_of(latest->ended)} : (outage){0};
+}
+
+/* The seq of the latest append, or reply to one, that the server has received. */
+static uint64_t last_contact(const fault_history *h, sim_id id)
+{
+    return seq_of(trace_model_heard(
+        h->model, id, 0, TRACE_REQUESTS(TRACE_RPC_APPEND) | TRACE_REPLIES(TRACE_RPC_APPEND)));
+}
+
 /* NULL if the event's message carries none. */
 static const trace_value *entries_of(const trace_event *e)
 {
@@ -55,41 +85,27 @@ static uint64_t reason_for_drop(const fault_history *h, const trace_event *drop)
 {
     const sim_message *m = &trace_envelope_of(drop)->head;
     if (drop->as->message.drop == SIM_DROP_CUT)
-        return h->at[m->from].cut_to[m->to];
-    return drop->as->message.drop == SIM_DROP_CRASHED ? h->at[m->to].stopped : drop->seq;
+        return cut_of(h, m->from, m->to);
+    return drop->as->message.drop == SIM_DROP_CRASHED ? outage_of(h, m->to).stopped : drop->seq;
 }
 
-static void remember_links(fault_history *h, const trace_event *e)
+/* Selects the end of a selected cut.  The model has not taken the event yet. */
+static void blame_healing(fault_history *h, const trace_event *e)
 {
     for (sim_id from = 1; from <= h->t->header.nodes_n; from++) {
         for (sim_id to = 0; (to = sim_next(e->as->links.to[from - 1], to));) {
-            uint64_t *cut = &h->at[from].cut_to[to];
-            h->distance = h->d->distance[*cut] + 1U;
-            if (e->kind == SIM_EVENT_HEAL && is_selected(h, *cut))
+            const uint64_t cut = cut_of(h, from, to);
+            h->distance = h->d->distance[cut] + 1U;
+            if (is_selected(h, cut))
                 blame(h, e->seq);
-            *cut = e->kind == SIM_EVENT_HEAL ? 0 : e->seq;
         }
     }
 }
 
-static void remember_faults(fault_history *h, const trace_event *e)
+static void remember_history(fault_history *h, const trace_event *e)
 {
-    server_faults *server = &h->at[e->node_id];
-    if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL) {
-        remember_links(h, e);
-    } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE) {
-        server->stopped = e->seq;
-        server->started = 0;
-    } else if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_RESUME) {
-        server->started = e->seq;
-    } else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write) {
-        server->disk =
-            trace_disk_op(e) == SIM_DISK_OP_OK || trace_disk_op(e) == SIM_DISK_OP_RELEASED
-                ? 0
-                : e->seq;
-    } else if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND) {
-        server->heard = e->seq;
-    } else if (e->kind == SIM_EVENT_DROP && entries_of(e)) {
+    server_history *server = &h->at[e->node_id];
+    if (e->kind == SIM_EVENT_DROP && entries_of(e)) {
         h->at[trace_envelope_of(e)->head.to].missed = reason_for_drop(h, e);
     } else if (e->kind == SIM_EVENT_ROLE &&
                (e->as->role.from == SIM_LEADER || e->as->role.to == SIM_LEADER)) {
@@ -103,30 +119,38 @@ static void remember_faults(fault_history *h, const trace_event *e)
 /* Selects the reason why a server no longer hears from a leader. */
 static void blame_silence(const fault_history *h, sim_id leader_id, sim_id id)
 {
-    const server_faults *leader = &h->at[leader_id];
-    blame(h, leader->resigned);
-    blame(h, leader->cut_to[id]);
-    if (!leader->started || leader->started > h->at[id].heard)
-        blame(h, leader->stopped);
+    const outage leader = outage_of(h, leader_id);
+    blame(h, h->at[leader_id].resigned);
+    blame(h, cut_of(h, leader_id, id));
+    if (!leader.started || leader.started > last_contact(h, id))
+        blame(h, leader.stopped);
+}
+
+static void blame_disk(const fault_history *h, sim_id id)
+{
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        if (trace_fault_is_of_disk(kind))
+            blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
 }
 
 /* Selects the faults that shaped a selected event. */
 static void blame_faults(fault_history *h, const trace_event *e)
 {
-    const server_faults *server = &h->at[e->node_id];
+    const server_history *server = &h->at[e->node_id];
     h->first = h->first ? h->first : e->seq;
     h->distance = h->d->distance[e->seq] + 1U;
     if (e->kind == SIM_EVENT_DROP) {
         blame(h, reason_for_drop(h, e));
         return;
     }
-    blame(h, server->disk);
+    blame_disk(h, e->node_id);
     if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND &&
         trace_envelope_of(e)->answer == TRACE_NO)
         blame(h, server->missed);
-    if (server->started >= h->first || server->started > server->heard) {
-        blame(h, server->stopped);
-        blame(h, server->started);
+    const outage own = outage_of(h, e->node_id);
+    if (own.started >= h->first || own.started > last_contact(h, e->node_id)) {
+        blame(h, own.stopped);
+        blame(h, own.started);
     }
     if (e->kind == SIM_EVENT_TIMER) {
         blame_silence(h, server->leader, e->node_id);
@@ -181,11 +205,15 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
     fault_history *h = sim_alloc(sizeof *h);
     h->t = t;
     h->d = d;
+    h->model = trace_model_new(t);
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
         if (is_selected(h, e->seq))
             h->at[e->node_id].last = e->seq;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
-        remember_faults(h, e);
+        if (e->kind == SIM_EVENT_HEAL)
+            blame_healing(h, e);
+        trace_model_step(h->model);
+        remember_history(h, e);
         const uint64_t step = d->step[e->seq];
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
             e->kind == SIM_EVENT_DUPLICATE)
@@ -197,5 +225,6 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
         if (is_selected(h, e->seq) && e->node_id)
             blame_faults(h, e);
     }
+    trace_model_free(h->model);
     free(h);
 }

@@ -1,5 +1,6 @@
 /* cycles.c - see cycles.h. Turns are found first, because they contain exchanges. */
 #include "traces/model/cycles.h"
+#include "traces/faults.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
@@ -124,7 +125,7 @@ typedef struct finder {
     exchange *exchanges;
     size_t exchanges_n, exchanges_capacity;
     uint32_t epoch; /* after a fault or a repair, an exchange needs a new example */
-    sim_set paused, has_example;
+    sim_set has_example;
     sim_set late[SIM_NODES_MAX + 1];
     const trace_event *latest[SIM_NODES_MAX + 1];
 } finder;
@@ -522,8 +523,11 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
         x->is_kept = true;
         return;
     }
-    note_of(f, e)->flight = sim_has(f->paused, to) ? PARKED : FLYING;
-    x->flying += !sim_has(f->paused, to);
+    trace_model_seek(f->range->model, e->seq);
+    const bool is_parked =
+        trace_model_fault(f->range->model, TRACE_FAULT_PAUSED, to, 0) != NULL;
+    note_of(f, e)->flight = is_parked ? PARKED : FLYING;
+    x->flying += !is_parked;
     x->beyond_beating |= !is_heartbeat(x, m);
     if (from == node && !m->reply) {
         const uint64_t type = type_bit(f->out, m->type);
@@ -573,16 +577,6 @@ static bool is_requested_example(finder *f, const trace_event *e)
     return !e->as->timer.ignored;
 }
 
-static void read_fault(finder *f, const trace_event *e)
-{
-    if (e->kind < SIM_EVENT_CRASH || e->kind > SIM_EVENT_HEAL)
-        return;
-    f->epoch++;
-    if (e->node_id && e->kind <= SIM_EVENT_RESUME)
-        f->paused = e->kind == SIM_EVENT_PAUSE ? f->paused | sim_one(e->node_id)
-                                               : f->paused & ~sim_one(e->node_id);
-}
-
 static void read_in_exchange(finder *f, const trace_event *e)
 {
     event_note *note = note_of(f, e);
@@ -616,7 +610,7 @@ static void read_in_exchange(finder *f, const trace_event *e)
         x->beyond_beating |= e != x->first;
     if (e->kind == SIM_EVENT_TERM && e->as->term.to > x->term)
         x->term = e->as->term.to;
-    read_fault(f, e);
+    f->epoch += e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL;
     f->latest[e->node_id] = e;
 }
 
@@ -729,7 +723,7 @@ void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cyc
         return;
     out->events_n = range->last - range->first + 1;
     out->of = sim_alloc((size_t)out->events_n * sizeof *out->of);
-    finder f = {.t = t, .range = range, .out = out, .epoch = 1, .paused = range->paused};
+    finder f = {.t = t, .range = range, .out = out, .epoch = 1};
     f.notes = sim_alloc((size_t)out->events_n * sizeof *f.notes);
     find_turns(&f);
     for (const trace_event *e = event_at(&f, range->first); e; e = event_at(&f, e->seq + 1))

@@ -2,7 +2,7 @@
  * the result.
  *
  *     trace_cycles c;
- *     trace_cycles_find(t, &(trace_cycle_range){.first = 1, .last = t->events_n}, &c);
+ *     trace_cycles_find(t, &(trace_cycle_range){.first = 1, .last = last, .model = m}, &c);
  *     const trace_cycle *cycle = trace_cycle_at(&c, seq); // NULL: the event has to be shown
  *     trace_cycles_free(&c);
  *
@@ -66,7 +66,7 @@ typedef struct trace_cycle {
 
 typedef struct trace_cycle_range {
     uint64_t first, last; /* seqs; last < first: no events */
-    sim_set paused;       /* before the first event */
+    trace_model *model;   /* of the same trace, at any moment; the search moves it */
     /* Whether an event must be shown even if it repeats. May be NULL. */
     bool (*keeps)(const void *self, const trace_event *e);
     const void *self;

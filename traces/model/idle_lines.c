@@ -44,20 +44,24 @@ typedef struct line_search {
     size_t links_n, capacity;
 } line_search;
 
+/* The model moves forward cheaply, so this notes its links for the backward pass. */
 static void find_links(line_search *s)
 {
-    link_state now = {0};
+    trace_model *model = trace_model_new(s->t);
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(model, &n);
     for (uint64_t seq = 0; seq <= s->t->events_n; seq++) {
         const trace_event *e = seq ? &s->t->events[seq - 1] : NULL;
         if (e && e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL)
             continue;
-        now.seq = seq;
-        for (uint32_t i = 0; e && i < s->t->header.nodes_n; i++)
-            now.cut_to[i] = e->kind == SIM_EVENT_HEAL ? now.cut_to[i] & ~e->as->links.to[i]
-                                                      : now.cut_to[i] | e->as->links.to[i];
+        trace_model_seek(model, seq);
+        link_state now = {.seq = seq};
+        for (uint32_t i = 0; i < n; i++)
+            now.cut_to[i] = nodes[i].cut_to;
         s->links = sim_grow(s->links, &s->capacity, s->links_n + 1, sizeof now);
         s->links[s->links_n++] = now;
     }
+    trace_model_free(model);
 }
 
 /* Adds each server that has a path of working links to an influential one. */

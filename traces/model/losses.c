@@ -5,6 +5,7 @@
  * that concern the failure. */
 #include "traces/model/losses.h"
 #include "sim/base/memory.h"
+#include "traces/faults.h"
 
 #include <stdlib.h>
 
@@ -14,7 +15,6 @@ typedef struct server_record {
     sim_id vote;
     uint64_t decided;   /* the seq at which it entered that term or gave that vote */
     bool told;          /* a message has left since */
-    uint64_t damaged;   /* the seq of the damage that the next restart finds first, or 0 */
     uint64_t last_part; /* the seq of its last event that the failure depends on */
 } server_record;
 
@@ -269,12 +269,17 @@ static bool can_take_promises(const loss_search *s, const trace_event *e)
            (e->kind == SIM_EVENT_TERM && e->as->term.to < e->as->term.from);
 }
 
+static const trace_event *damage_before(const loss_search *s, const trace_event *restart)
+{
+    return trace_model_fault(s->before, TRACE_FAULT_ENTRY_DAMAGED, restart->node_id, 0);
+}
+
 static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART) {
         if (e->as->lifecycle.how_id == SIM_HOW_WIPED)
             return TRACE_LOSS_WIPE;
-        return s->servers[e->node_id].damaged ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
+        return damage_before(s, e) ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
     }
     if (e->kind == SIM_EVENT_CRASH)
         return e->seq < s->t->events_n && trace_disk_op(e + 1) == SIM_DISK_OP_TORN
@@ -289,8 +294,8 @@ static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
 
 static void compare(loss_search *s, const trace_event *e)
 {
-    trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
     trace_model_seek(s->before, e->seq - 1);
+    trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
     trace_model_seek(s->after, e->seq + (loss.cause == TRACE_LOSS_TORN_WRITE));
     if (can_take_promises(s, e)) {
         trace_loss promise = loss;
@@ -299,19 +304,9 @@ static void compare(loss_search *s, const trace_event *e)
         compare_promises(s, promise);
     }
     if (loss.cause == TRACE_LOSS_DAMAGE)
-        loss.seq = s->servers[e->node_id].damaged;
+        loss.seq = damage_before(s, e)->seq;
     if (can_take_entries(s, e))
         compare_logs(s, loss);
-}
-
-/* A restart cuts the log before the lowest damaged entry. */
-static void record_damage(const trace *t, server_record *r, const trace_event *e)
-{
-    if (e->kind == SIM_EVENT_RESTART)
-        r->damaged = 0;
-    if (trace_disk_op(e) == SIM_DISK_OP_DAMAGED && e->as->disk.index &&
-        (!r->damaged || e->as->disk.index < t->events[r->damaged - 1].as->disk.index))
-        r->damaged = e->seq;
 }
 
 void losses_find(const trace *t, const trace_event *failure, trace_dependencies *d)
@@ -333,7 +328,6 @@ void losses_find(const trace *t, const trace_event *failure, trace_dependencies 
         if (can_take_entries(s, e) || can_take_promises(s, e))
             compare(s, e);
         record_promises(&s->servers[e->node_id], e);
-        record_damage(t, &s->servers[e->node_id], e);
     }
     trace_model_free(s->before);
     trace_model_free(s->after);

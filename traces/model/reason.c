@@ -69,6 +69,19 @@ static uint64_t changed_by(const trace *t, uint64_t before, const char *node,
     return 0;
 }
 
+/* A truncation can lower it too, which only the model knows. */
+static uint64_t durable_changed_by(const trace *t, uint64_t before, int node)
+{
+    trace_model *model = trace_model_new(t);
+    uint32_t n;
+    const trace_node *server = &trace_model_nodes(model, &n)[node];
+    uint64_t seq = 0;
+    while (trace_model_seq(model) + 1 < before && trace_model_step(model))
+        seq = server->changed & SIM_STATE_DURABLE ? trace_model_seq(model) : seq;
+    trace_model_free(model);
+    return seq;
+}
+
 /* What became of a request, or that it was made. */
 static uint64_t reason_of_request(const trace *t, const trace_event *e, const char *name)
 {
@@ -107,6 +120,8 @@ static uint64_t reason_of_part(const trace *t, const trace_event *e,
     if (trace_node_of(t, part->about) < 0)
         return reason_of_request(t, e, part->about);
     const struct subject *subject = subject_named(part->subject);
+    if (subject && subject->field == SIM_STATE_DURABLE)
+        return durable_changed_by(t, e->seq, trace_node_of(t, part->about));
     const uint64_t seq = changed_by(t, e->seq, part->about, subject);
     if (!subject || !subject->is_role || strcmp(part->found, "differs") != 0)
         return seq;

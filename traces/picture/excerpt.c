@@ -129,7 +129,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
         return;
     now->seq = e->seq;
     if (e->kind == SIM_EVENT_DISK || e->kind == SIM_EVENT_APPEND ||
-        e->kind == SIM_EVENT_CRASH || e->delta->changed & (SIM_STATE_DURABLE | SIM_STATE_LAST))
+        e->kind == SIM_EVENT_CRASH || n->changed & (SIM_STATE_DURABLE | SIM_STATE_LAST))
         now->written = trace_model_written(s->model, node - 1U);
     if (e->kind == SIM_EVENT_APPEND)
         now->log = log_appended(s, now->log, e->as);
@@ -753,6 +753,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
     count_sections(s);
     s->model = trace_model_new(t);
+    s->cycles_model = trace_model_new(t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
         s->now[i] = (node_state){.role_id = SIM_FOLLOWER, .vote = ""};
@@ -768,6 +769,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
 void excerpt_free(excerpt *s)
 {
     trace_model_free(s->model);
+    trace_model_free(s->cycles_model);
     trace_dependencies_free(&s->focus);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);

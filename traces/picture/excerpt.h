@@ -170,6 +170,7 @@ typedef struct excerpt {
     trace_picture_options options;
     sim_arena arena, kept; /* arena: of this section */
     trace_model *model;
+    trace_model *cycles_model; /* follows it, for trace_cycles_find() */
     trace_dependencies focus;
     entry_variants variants;
     const trace_event *engine_failure;   /* or NULL */

@@ -179,9 +179,7 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
 static void fold_cycles(excerpt *s)
 {
     const drawing_rule rule = {s, first_turning_election(s)};
-    trace_cycle_range range = {s->first, s->last, .keeps = must_be_drawn, .self = &rule};
-    for (sim_id id = 1; id <= s->t->header.nodes_n; id++)
-        range.paused |= s->start[id].paused ? sim_one(id) : 0;
+    const trace_cycle_range range = {s->first, s->last, s->cycles_model, must_be_drawn, &rule};
     trace_cycles cycles;
     trace_cycles_find(s->t, &range, &cycles);
     assign_cycles(s, &cycles);

@@ -2,8 +2,10 @@
  */
 #include "sim/base/memory.h"
 #include "traces/dependencies.h"
+#include "traces/faults.h"
 #include "traces/shorthand.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -215,17 +217,16 @@ static void put_last_contact(const step_printer *p, const trace_event *first, si
                        trace_envelope_of(first)->rpc == TRACE_RPC_VOTE;
     if (!answer || p->t->events[answer - 1].kind != SIM_EVENT_RESPONSE || !(reads || votes))
         return;
-    for (uint64_t seq = first->seq - 1; seq > 0; seq--) {
-        const trace_event *e = &p->t->events[seq - 1];
-        if (e->kind != SIM_EVENT_DELIVER || e->node_id != first->node_id ||
-            trace_envelope_of(e)->rpc != TRACE_RPC_APPEND)
-            continue;
-        sim_text_format(out, ", last %s from %s ", trace_envelope_of(e)->type,
-                        p->t->names[trace_envelope_of(e)->head.from]);
-        sim_text_us(out, first->at_us - e->at_us);
-        sim_text_put(out, " ago");
+    assert(trace_model_seq(p->model) == first->seq - 1);
+    const trace_event *e =
+        trace_model_heard(p->model, first->node_id, 0,
+                          TRACE_REQUESTS(TRACE_RPC_APPEND) | TRACE_REPLIES(TRACE_RPC_APPEND));
+    if (!e)
         return;
-    }
+    sim_text_format(out, ", last %s from %s ", trace_envelope_of(e)->type,
+                    p->t->names[trace_envelope_of(e)->head.from]);
+    sim_text_us(out, first->at_us - e->at_us);
+    sim_text_put(out, " ago");
 }
 
 /* What the server was before the step: the reader needs it to judge the step. */

@@ -26,7 +26,7 @@ typedef struct named_request {
 
 struct trace_change_reader {
     const trace *t;
-    trace_model *model;
+    trace_model *before, *model; /* at the start and at the end of the range */
     named_request *requests; /* a hash table by name; its size is a power of two */
     size_t requests_n, slots_n;
     trace_node_comparison nodes;
@@ -354,8 +354,8 @@ static void describe(trace_change_reader *r, const tally *sum, uint32_t line, ui
     /* A bare "healed" says that all links work, so it replaces the clauses about single ones.
      */
     const bool healed =
-        !has_cuts(r->t, r->nodes.after) && !trace_settings_degrade_links(r->settings) &&
-        (has_cuts(r->t, r->nodes.before) || trace_settings_were_healed(r->settings));
+        (has_cuts(r->t, r->nodes.before) || trace_settings_were_healed(r->settings)) &&
+        !has_cuts(r->t, r->nodes.after) && !trace_settings_degrade_links(r->settings);
     trace_put_setting_changes(r->settings, !healed, text);
     if (!healed)
         trace_put_link_changes(&r->nodes, text);
@@ -383,11 +383,9 @@ const trace_changes *trace_changes_read(trace_change_reader *r, uint32_t line, u
     assert(trace_model_seq(r->model) < first && first <= last && last <= r->t->events_n);
     for (tally passed = {0}; trace_model_seq(r->model) + 1 < first; trace_model_step(r->model))
         add_event(r, &passed, &r->t->events[trace_model_seq(r->model)]);
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(r->model, &n);
-    memcpy(r->nodes.before, nodes, n * sizeof *nodes);
-    r->nodes.after = nodes;
-    trace_comparison_reset(&r->nodes);
+    while (trace_model_seq(r->before) + 1 < first)
+        trace_model_step(r->before);
+    trace_comparison_reset(&r->nodes, r->before, r->model);
     trace_settings_begin_range(r->settings);
     tally sum = {.first = first, .unfinished = unfinished_command(r->t, first, last)};
     for (uint64_t seq = first; seq <= last; seq++) {
@@ -406,7 +404,8 @@ trace_change_reader *trace_change_reader_new(const trace *t)
     trace_change_reader *r = sim_alloc(sizeof *r);
     r->t = r->nodes.t = t;
     r->model = trace_model_new(t);
-    r->settings = trace_settings_new(t);
+    r->before = trace_model_new(t);
+    r->settings = trace_settings_new(r->before, r->model);
     sim_text_put(&r->result.text, "");
     sim_text_put(&r->result.failure, "");
     return r;
@@ -414,6 +413,7 @@ trace_change_reader *trace_change_reader_new(const trace *t)
 
 void trace_change_reader_free(trace_change_reader *r)
 {
+    trace_model_free(r->before);
     trace_model_free(r->model);
     trace_settings_free(r->settings);
     free(r->requests);

@@ -448,13 +448,8 @@ void trace_condense(trace_model *m, uint64_t first, uint64_t last, trace_condens
     condenser c = {.out = out, .model = m, .t = t, .moments = {first, .exact = true}};
     c.end = &c.cells;
     out->rows = sim_arena_take(&out->arena, TRACE_CONDENSED_ROWS * sizeof *out->rows);
+    trace_cycles_find(t, &(trace_cycle_range){first, last, .model = m}, &c.cycles);
     trace_model_seek(m, first - 1);
-    trace_cycle_range range = {.first = first, .last = last};
-    uint32_t nodes_n;
-    const trace_node *nodes = trace_model_nodes(m, &nodes_n);
-    for (sim_id id = 1; id <= nodes_n; id++)
-        range.paused |= nodes[id - 1].paused ? sim_one(id) : 0;
-    trace_cycles_find(t, &range, &c.cycles);
     for (uint64_t seq = first; seq <= last; seq++)
         add_event(&c, &t->events[seq - 1]);
     put_rows(&c);

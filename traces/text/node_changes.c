@@ -1,13 +1,20 @@
 /* node_changes.c - see node_changes.h. */
 #include "traces/text/node_changes.h"
 #include "sim/membership.h"
+#include "traces/faults.h"
 #include "traces/text/link_words.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-void trace_comparison_reset(trace_node_comparison *c)
+void trace_comparison_reset(trace_node_comparison *c, const trace_model *before,
+                            const trace_model *after)
 {
+    uint32_t n;
+    c->model = after;
+    c->since = trace_model_seq(before);
+    c->before = trace_model_nodes(before, &n);
+    c->after = trace_model_nodes(after, &n);
     memset(c->history, 0, c->t->header.nodes_n * sizeof *c->history);
     c->link_events = 0;
 }
@@ -21,17 +28,13 @@ static bool ends_at_restart(const sim_event_data *as)
 
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
 {
-    if (trace_disk_op(e) == SIM_DISK_OP_DAMAGED)
-        c->damaged |= sim_one(e->node_id);
-    else if (e->kind == SIM_EVENT_RESTART)
-        c->damaged &= ~sim_one(e->node_id);
     c->link_events += e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
     if (e->kind == SIM_EVENT_PARTITION)
         c->last_cut = e;
     if (!e->node_id)
         return;
     trace_node_history *history = &c->history[e->node_id - 1];
-    if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk))
+    if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk->as))
         history->disk = NULL;
     if (e->kind == SIM_EVENT_RESTART)
         history->restarted = true;
@@ -39,7 +42,7 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->crash = e->as;
     else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write &&
              trace_disk_op(e) != SIM_DISK_OP_NOTIFIED && trace_disk_op(e) != SIM_DISK_OP_TORN)
-        history->disk = e->as;
+        history->disk = e;
 }
 
 /* ---- links ---------------------------------------------------------------------------- */
@@ -115,8 +118,7 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
 {
     uint32_t shown = bit_if(was->term != is->term, SIM_STATE_TERM) |
                      bit_if(!is_same_entry(was->last, is->last), SIM_STATE_LAST) |
-                     bit_if(!is_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT) |
-                     bit_if(history->disk != NULL, SHOWS_DISK);
+                     bit_if(!is_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT);
     /* How much of a torn write or a damaged log is whole shows only at the restart. */
     const bool torn = history->crash && history->crash->lifecycle.how_id == SIM_HOW_TORN;
     if (is->crashed && (torn || damaged))
@@ -153,6 +155,52 @@ static void put_disk(const sim_event_data *as, sim_text *out)
         sim_text_format(out, " disk %s (%s)", op, what);
 }
 
+static bool has_disk_mode(const trace_model *m, sim_id id)
+{
+    return trace_model_fault(m, TRACE_FAULT_DISK_SLOW, id, 0) ||
+           trace_model_fault(m, TRACE_FAULT_DISK_FULL, id, 0) ||
+           trace_model_fault(m, TRACE_FAULT_DISK_FAILS, id, 0);
+}
+
+/* The event that tells the present state of one fault of a disk, or NULL. */
+static const trace_event *disk_news(const trace_model *m, trace_fault_kind kind, sim_id id)
+{
+    size_t n;
+    const trace_fault *faults = trace_model_faults(m, kind, id, 0, &n);
+    const trace_event *latest = NULL;
+    for (size_t i = 0; i < n; i++) {
+        const trace_event *e = faults[i].ended ? faults[i].ended : faults[i].set;
+        const bool is_repair = trace_disk_op(e) == SIM_DISK_OP_RELEASED ||
+                               (trace_disk_op(e) == SIM_DISK_OP_OK && !has_disk_mode(m, id));
+        if ((!faults[i].ended || is_repair) && (!latest || e > latest))
+            latest = e;
+    }
+    return latest;
+}
+
+/* A loop can change a disk in several ways.  Returns the first change after `seq`, or NULL. */
+static const trace_event *next_disk_change(const trace_node_comparison *c, sim_id id,
+                                           uint64_t seq)
+{
+    const trace_event *last = c->history[id - 1].disk;
+    const trace_event *next = last && last->seq > seq ? last : NULL;
+    if (!last && !c->history[id - 1].restarted)
+        return NULL;
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        const trace_event *e =
+            trace_fault_is_of_disk(kind) ? disk_news(c->model, kind, id) : NULL;
+        next = e && e->seq > seq && (!next || e < next) ? e : next;
+    }
+    return next;
+}
+
+static void put_disk_changes(const trace_node_comparison *c, sim_id id, sim_text *out)
+{
+    for (const trace_event *e = next_disk_change(c, id, c->since); e;
+         e = next_disk_change(c, id, e->seq))
+        put_disk(e->as, out);
+}
+
 static void put_lifecycle(const trace_node *n, const trace_node_history *history,
                           uint32_t shown, sim_text *out)
 {
@@ -163,8 +211,6 @@ static void put_lifecycle(const trace_node *n, const trace_node_history *history
     sim_text_put(out, shown & SHOWS_RESTART ? " restarted" : "");
     if (shown & SHOWS_PAUSE)
         sim_text_put(out, n->paused ? " paused" : " resumed");
-    if (shown & SHOWS_DISK)
-        put_disk(history->disk, out);
 }
 
 static void put_values(const trace_node *n, uint32_t shown, sim_text *out)
@@ -220,8 +266,10 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
     uint32_t shown[SIM_NODES_MAX] = {0};
     const trace_node *elected = NULL;
     for (uint32_t i = 0; i < n; i++) {
-        shown[i] = shown_of(&c->before[i], &c->after[i], &c->history[i],
-                            sim_has(c->damaged, (sim_id)(i + 1)));
+        const sim_id id = (sim_id)(i + 1);
+        const bool damaged = trace_model_fault(c->model, TRACE_FAULT_ENTRY_DAMAGED, id, 0);
+        shown[i] = shown_of(&c->before[i], &c->after[i], &c->history[i], damaged) |
+                   bit_if(next_disk_change(c, id, c->since) != NULL, SHOWS_DISK);
         if (shown[i] & SIM_STATE_ROLE && is_leader(&c->after[i]) &&
             (!elected || c->after[i].term > elected->term))
             elected = &c->after[i];
@@ -234,6 +282,7 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
         if (!shown[i])
             continue;
         put_lifecycle(&c->after[i], &c->history[i], shown[i], &words[i]);
+        put_disk_changes(c, (sim_id)(i + 1), &words[i]);
         put_values(&c->after[i], shown[i], &words[i]);
         changed |= sim_one((sim_id)(i + 1));
     }

@@ -7,21 +7,22 @@
 typedef struct trace_node_history {
     bool restarted;
     const sim_event_data *crash; /* its last crash, or NULL */
-    const sim_event_data *disk; /* the last change of the disk itself, or NULL */
+    const trace_event *disk;     /* the last change of the disk itself, or NULL */
 } trace_node_history;
 
 typedef struct trace_node_comparison {
     const trace *t;
-    trace_node before[SIM_NODES_MAX];
-    const trace_node *after;
+    const trace_model *model; /* at the second moment */
+    uint64_t since;           /* the seq of the first */
+    const trace_node *before, *after;
     trace_node_history history[SIM_NODES_MAX];
     const trace_event *last_cut;
     uint64_t link_events;
-    sim_set damaged; /* in the whole run: nodes whose disk was damaged after their last start */
 } trace_node_comparison;
 
-/* Starts a new range. */
-void trace_comparison_reset(trace_node_comparison *c);
+/* Starts a new range.  The caller moves the second model to its end. */
+void trace_comparison_reset(trace_node_comparison *c, const trace_model *before,
+                            const trace_model *after);
 
 /* Takes an event between the two moments. */
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e);

@@ -36,14 +36,9 @@ static void add_cycles(trace_model *model, uint64_t seq, sim_text *out)
     const trace_event *failure = &t->events[seq - 1];
     if (failure->kind != SIM_EVENT_EXPECT || failure->as->expect.passed)
         return;
-    trace_cycle_range range = {.first = seq, .last = seq};
+    trace_cycle_range range = {.first = seq, .last = seq, .model = model};
     while (range.first > 1 && t->events[range.first - 1].kind != SIM_EVENT_COMMAND)
         range.first--;
-    uint32_t nodes_n;
-    trace_model_seek(model, range.first - 1);
-    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
-    for (uint32_t i = 0; i < nodes_n; i++)
-        range.paused |= nodes[i].paused ? sim_one((sim_id)(i + 1)) : 0;
     trace_cycles cycles;
     trace_cycles_find(t, &range, &cycles);
     for (int shown = 0; shown < CYCLES_SHOWN_MAX; shown++) {

@@ -2,14 +2,13 @@
 #include "traces/text/setting_changes.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
+#include "traces/faults.h"
 #include "traces/model/rules.h"
 #include "traces/text/link_words.h"
 #include "traces/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static const char no_loss[] = "0%", usual_latency[] = "default";
 
 /* "" is unknown, or none.  It is never reported. */
 typedef struct value {
@@ -21,35 +20,31 @@ typedef struct let_name {
     value nodes;
 } let_name;
 
-/* Something that each node has a value for: "app", "option pre_vote". */
+/* Something that each node has a value for: "clock", "option pre_vote". */
 typedef struct property {
     const char *name;
     bool is_action; /* every command counts, because the event does not give its amount */
     value of[SIM_NODES_MAX];
 } property;
 
-typedef struct link_quality {
-    value loss, latency;
-} link_quality;
-
-/* Messages that the current range has held, released, reordered or corrupted. */
+/* Messages that a command of the current range selects. */
 typedef struct selection {
-    const char *word, *messages;
-    const char *on; /* NULL: `links` has them */
-    bool undone;
-    sim_set links[SIM_NODES_MAX];
+    sim_verb verb;                /* hold (also for a release), reorder or corrupt */
+    const char *on;               /* for a hold: only whether it is "" matters */
+    const char *messages;         /* a type, "#12" or "" */
+    sim_set links[SIM_NODES_MAX]; /* that the holds and releases name */
 } selection;
 
 struct trace_settings {
     const trace *t;
+    const trace_model *before, *after;
     let_name *names;
     property *properties;
     selection *selections;
     size_t names_n, properties_n, selections_n;
     size_t names_capacity, properties_capacity, selections_capacity;
-    link_quality *links; /* by sender, then by receiver */
-    size_t links_n;      /* 0 until the first `link` */
-    bool healed;         /* the range has a plain `heal` */
+    bool sets_links; /* the range has a `link` */
+    bool healed;     /* the range has a plain `heal` */
     sim_arena arena;
 };
 
@@ -92,10 +87,6 @@ static const struct property_command {
     const char *name, *value;
     const char *initial; /* NULL: it is an action */
 } property_commands[] = {
-    {SIM_VERB_HOLD, "no-op", "held", "released"},
-    {SIM_VERB_RELEASE, "no-op", "released", "released"},
-    {SIM_VERB_FAIL, "app", "fails", "works"},
-    {SIM_VERB_MEND, "app", "works", "works"},
     {SIM_VERB_SKEW, "clock", "set", NULL},
     {SIM_VERB_DRIFT, "clock rate", "set", NULL},
 };
@@ -175,56 +166,76 @@ static void put_property(const trace *t, const property *p, sim_text *out)
     }
 }
 
+/* A fault that commands begin and end.  A restart is reported by itself. */
+static void put_switch(const trace_settings *s, trace_fault_kind kind, const char *on,
+                       const char *off, sim_text *out)
+{
+    sim_set changed[2] = {0}; /* by the new state */
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
+        const trace_fault *now = trace_model_latest_fault(s->after, kind, id, 0);
+        const bool was = trace_model_fault(s->before, kind, id, 0);
+        if (now && was != !now->ended && (!now->ended || now->ended->kind == SIM_EVENT_COMMAND))
+            changed[!now->ended] |= sim_one(id);
+    }
+    for (int is_on = 1; is_on >= 0; is_on--)
+        if (changed[is_on] && trace_begin_clause(out)) {
+            trace_put_names(s->t, changed[is_on], out);
+            sim_text_format(out, " %s", is_on ? on : off);
+        }
+}
+
 /* ---- loss and latency ----------------------------------------------------------------- */
 
-static void set_links(trace_settings *s, const trace_event *e)
+/* Links are numbered by sender, then by receiver. */
+static size_t links_n(const trace *t)
 {
-    const size_t n = s->t->header.nodes_n;
-    if (!s->links)
-        s->links = sim_alloc(n * n * sizeof *s->links);
-    for (; s->links_n < n * n; s->links_n++)
-        s->links[s->links_n] =
-            (link_quality){{no_loss, no_loss}, {usual_latency, usual_latency}};
-    sim_set links[SIM_NODES_MAX] = {0};
-    trace_parse_links(&s->t->header, trace_command_on(e), links);
-    for (size_t i = 0; i < s->links_n; i++) {
-        if (!sim_has(links[i / n], (sim_id)(i % n + 1)))
-            continue;
-        if (e->as->command.loss)
-            s->links[i].loss.is = e->as->command.loss;
-        if (e->as->command.latency)
-            s->links[i].latency.is = e->as->command.latency;
-    }
+    return (size_t)t->header.nodes_n * t->header.nodes_n;
 }
 
-static void heal_links(trace_settings *s)
+static const trace_event *link_fault(const trace_model *m, trace_fault_kind kind, size_t link)
 {
-    s->healed = true;
-    for (size_t i = 0; i < s->links_n; i++) {
-        s->links[i].loss.is = no_loss;
-        s->links[i].latency.is = usual_latency;
-    }
+    const size_t n = trace_model_trace(m)->header.nodes_n;
+    return trace_model_fault(m, kind, (sim_id)(link / n + 1), (sim_id)(link % n + 1));
 }
 
-static bool is_degraded(const char *loss, const char *latency)
+static const char *loss_of(const trace_model *m, size_t link)
 {
-    return !is_same(loss, no_loss) || !is_same(latency, usual_latency);
+    const trace_event *e = link_fault(m, TRACE_FAULT_LOSSY, link);
+    return e ? e->as->command.loss : TRACE_NO_LOSS;
+}
+
+static const char *latency_of(const trace_model *m, size_t link)
+{
+    const trace_event *e = link_fault(m, TRACE_FAULT_OWN_LATENCY, link);
+    return e ? e->as->command.latency : TRACE_USUAL_LATENCY;
+}
+
+static const char *new_loss(const trace_settings *s, size_t link)
+{
+    return change_of((value){loss_of(s->before, link), loss_of(s->after, link)});
+}
+
+static const char *new_latency(const trace_settings *s, size_t link)
+{
+    return change_of((value){latency_of(s->before, link), latency_of(s->after, link)});
+}
+
+static bool has_degraded_link(const trace_model *m)
+{
+    for (size_t i = 0; i < links_n(trace_model_trace(m)); i++)
+        if (link_fault(m, TRACE_FAULT_LOSSY, i) || link_fault(m, TRACE_FAULT_OWN_LATENCY, i))
+            return true;
+    return false;
 }
 
 bool trace_settings_degrade_links(const trace_settings *s)
 {
-    for (size_t i = 0; i < s->links_n; i++)
-        if (is_degraded(s->links[i].loss.is, s->links[i].latency.is))
-            return true;
-    return false;
+    return has_degraded_link(s->after);
 }
 
 bool trace_settings_were_healed(const trace_settings *s)
 {
-    for (size_t i = 0; s->healed && i < s->links_n; i++)
-        if (is_degraded(s->links[i].loss.was, s->links[i].latency.was))
-            return true;
-    return false;
+    return s->healed && has_degraded_link(s->before);
 }
 
 /* Links with the same changes share their clauses. */
@@ -233,15 +244,14 @@ static void put_link_qualities(const trace_settings *s, sim_text *out)
     const size_t n = s->t->header.nodes_n;
     sim_set done[SIM_NODES_MAX] = {0};
     sim_text words = {0};
-    for (size_t first = 0; first < s->links_n; first++) {
-        const char *loss = change_of(s->links[first].loss);
-        const char *latency = change_of(s->links[first].latency);
+    for (size_t first = 0; first < links_n(s->t); first++) {
+        const char *loss = new_loss(s, first);
+        const char *latency = new_latency(s, first);
         if ((!*loss && !*latency) || sim_has(done[first / n], (sim_id)(first % n + 1)))
             continue;
         sim_set same[SIM_NODES_MAX] = {0};
-        for (size_t i = first; i < s->links_n; i++)
-            if (is_same(change_of(s->links[i].loss), loss) &&
-                is_same(change_of(s->links[i].latency), latency)) {
+        for (size_t i = first; i < links_n(s->t); i++)
+            if (is_same(new_loss(s, i), loss) && is_same(new_latency(s, i), latency)) {
                 same[i / n] |= sim_one((sim_id)(i % n + 1));
                 done[i / n] |= same[i / n];
             }
@@ -257,57 +267,117 @@ static void put_link_qualities(const trace_settings *s, sim_text *out)
 
 /* ---- messages ------------------------------------------------------------------------- */
 
-static selection *selection_of(trace_settings *s, const char *word, const char *on,
-                               const char *messages)
+static void add_selection(trace_settings *s, sim_verb verb, const trace_event *e)
 {
-    for (size_t i = 0; i < s->selections_n; i++) {
-        selection *x = &s->selections[i];
-        if (is_same(x->word, word) && is_same(x->messages, messages) &&
-            (on && x->on ? is_same(x->on, on) : on == x->on))
-            return x;
+    const char *on = trace_command_on(e);
+    const char *messages = trace_command_messages(s->t, e);
+    size_t i = 0;
+    for (; i < s->selections_n; i++) {
+        const selection *x = &s->selections[i];
+        if (x->verb == verb && is_same(x->messages, messages) &&
+            (verb == SIM_VERB_HOLD ? !*x->on == !*on : is_same(x->on, on)))
+            break;
     }
-    s->selections = sim_grow(s->selections, &s->selections_capacity, s->selections_n + 1,
-                             sizeof *s->selections);
-    selection *added = &s->selections[s->selections_n++];
-    *added = (selection){.word = word, .messages = messages, .on = on, .undone = true};
-    return added;
+    if (i == s->selections_n) {
+        s->selections =
+            sim_grow(s->selections, &s->selections_capacity, i + 1, sizeof *s->selections);
+        s->selections[s->selections_n++] = (selection){verb, on, .messages = messages};
+    }
+    trace_parse_links(&s->t->header, *on ? on : "all", s->selections[i].links);
 }
 
-/* A hold and a release of the same messages cancel each other. */
-static void set_hold(trace_settings *s, const trace_event *e, bool holds)
+/* Whether the model has a hold of exactly these messages on the link. */
+static bool has_hold(const trace_model *m, const char *messages, sim_id from, sim_id to)
 {
-    const char *on = trace_command_on(e), *messages = trace_command_messages(s->t, e);
-    const char *key = *on ? NULL : "";
-    selection_of(s, "released", key, messages); /* adding one may move the other */
-    selection *held = selection_of(s, "holding", key, messages);
-    selection *released = selection_of(s, "released", key, messages);
-    selection *made = holds ? held : released, *opposite = holds ? released : held;
-    if (!*on) {
-        made->undone = !opposite->undone;
-        opposite->undone = true;
-        return;
-    }
-    sim_set links[SIM_NODES_MAX] = {0};
-    trace_parse_links(&s->t->header, on, links);
-    for (size_t i = 0; i < s->t->header.nodes_n; i++) {
-        made->links[i] |= links[i] & ~opposite->links[i];
-        opposite->links[i] &= ~links[i];
-        /* A release without a type ends every hold on its links. */
-        for (size_t k = 0; !holds && !*messages && k < s->selections_n; k++) {
-            selection *typed = &s->selections[k];
-            if (is_same(typed->word, "holding"))
-                typed->links[i] &= ~links[i];
+    if (!*messages)
+        return trace_model_fault(m, TRACE_FAULT_LINK_HELD, from, to) != NULL;
+    size_t n;
+    const trace_fault *holds = trace_model_faults(
+        m, *messages == '#' ? TRACE_FAULT_MESSAGE_HELD : TRACE_FAULT_TYPE_HELD, from, to, &n);
+    for (size_t i = 0; i < n; i++)
+        if (!holds[i].ended &&
+            is_same(trace_command_messages(trace_model_trace(m), holds[i].set), messages))
+            return true;
+    return false;
+}
+
+/* Whether a message on the link was held before the range, and is free or gone after it. */
+static bool frees_message(const trace_settings *s, uint64_t id, sim_id from, sim_id to)
+{
+    int held = 0;
+    for (int is_after = 0; is_after < 2; is_after++) {
+        uint32_t n;
+        const trace_in_flight *queue = trace_model_queue(is_after ? s->after : s->before, &n);
+        for (uint32_t i = 0; i < n; i++) {
+            const sim_message *m = &trace_envelope_of(queue[i].send)->head;
+            if (queue[i].id == id && queue[i].link_held && m->from == from && m->to == to)
+                held += is_after ? -1 : 1;
         }
     }
+    return held > 0;
 }
 
-static void put_selection(const trace *t, selection x, sim_text *out)
+/* A release without a type ends narrower holds too, and one with a number frees its message
+ * from wider ones. */
+static bool is_released(const trace_settings *s, const char *messages, sim_id from, sim_id to)
 {
-    if (!x.on)
-        trace_put_link_clauses(t, x.word, x.links, x.messages, out);
-    else if (!x.undone && trace_begin_clause(out))
-        sim_text_format(out, "%s%s%s%s%s", x.word, *x.on ? " " : "", x.on,
-                        *x.messages ? " " : "", x.messages);
+    uint64_t id = 0;
+    if (*messages == '#')
+        return trace_parse_u64(messages + 1, &id) && frees_message(s, id, from, to);
+    if (has_hold(s->after, messages, from, to))
+        return false;
+    bool released = has_hold(s->before, messages, from, to);
+    for (trace_fault_kind kind = TRACE_FAULT_TYPE_HELD;
+         !*messages && kind <= TRACE_FAULT_MESSAGE_HELD; kind++) {
+        size_t n;
+        const trace_fault *holds = trace_model_faults(s->before, kind, from, to, &n);
+        for (size_t i = 0; i < n; i++)
+            released |=
+                !holds[i].ended &&
+                !has_hold(s->after, trace_command_messages(s->t, holds[i].set), from, to);
+    }
+    return released;
+}
+
+static void put_selection(const char *word, const selection *x, sim_text *out)
+{
+    if (trace_begin_clause(out))
+        sim_text_format(out, "%s%s%s%s%s", word, *x->on ? " " : "", x->on,
+                        *x->messages ? " " : "", x->messages);
+}
+
+static void put_holds(const trace_settings *s, const selection *x, bool released, sim_text *out)
+{
+    const char *word = released ? "released" : "holding";
+    sim_set changed[SIM_NODES_MAX] = {0};
+    sim_set any = 0;
+    for (sim_id from = 0; (from = sim_next(sim_first_nodes(s->t->header.nodes_n), from));) {
+        for (sim_id to = 0; (to = sim_next(x->links[from - 1], to));)
+            if (released ? is_released(s, x->messages, from, to)
+                         : has_hold(s->after, x->messages, from, to) &&
+                               !has_hold(s->before, x->messages, from, to))
+                changed[from - 1] |= sim_one(to);
+        any |= changed[from - 1];
+    }
+    if (*x->on)
+        trace_put_link_clauses(s->t, word, changed, x->messages, out);
+    else if (any)
+        put_selection(word, x, out);
+}
+
+static void put_selections(const trace_settings *s, sim_text *out)
+{
+    /* Releases come first, because a hold that is reported has outlasted them. */
+    for (size_t i = 0; i < s->selections_n; i++)
+        if (s->selections[i].verb == SIM_VERB_HOLD)
+            put_holds(s, &s->selections[i], true, out);
+    for (size_t i = 0; i < s->selections_n; i++) {
+        const selection *x = &s->selections[i];
+        if (x->verb == SIM_VERB_HOLD)
+            put_holds(s, x, false, out);
+        else
+            put_selection(x->verb == SIM_VERB_REORDER ? "reordered" : "corrupted", x, out);
+    }
 }
 
 /* ---- all together --------------------------------------------------------------------- */
@@ -325,18 +395,11 @@ static bool has_effect_without_event(const trace *t, const trace_event *command)
 
 static void add_command(trace_settings *s, const trace_event *e)
 {
-    const bool holds = trace_verb(e) == SIM_VERB_HOLD,
-               reorders = trace_verb(e) == SIM_VERB_REORDER;
-    if (e->as->command.loss || e->as->command.latency) {
-        set_links(s, e);
-    } else if (e->as->command.options) {
+    const sim_verb verb = trace_verb(e);
+    if (e->as->command.options) {
         set_options(s, e);
-    } else if (e->as->text.op && (holds || trace_verb(e) == SIM_VERB_RELEASE)) {
-        set_hold(s, e, holds);
-    } else if (reorders || trace_verb(e) == SIM_VERB_CORRUPT) {
-        selection_of(s, reorders ? "reordered" : "corrupted", trace_command_on(e),
-                     trace_command_messages(s->t, e))
-            ->undone = false;
+    } else if (verb == SIM_VERB_REORDER || verb == SIM_VERB_CORRUPT) {
+        add_selection(s, verb, e);
     } else {
         for (size_t i = 0; i < sizeof property_commands / sizeof *property_commands; i++)
             if (trace_verb(e) == property_commands[i].verb)
@@ -346,22 +409,23 @@ static void add_command(trace_settings *s, const trace_event *e)
 
 void trace_settings_add(trace_settings *s, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_COMMAND && e->as->command.name) {
+    s->healed |= trace_heals_all(e);
+    if (e->kind != SIM_EVENT_COMMAND)
+        return;
+    const sim_command_op op = e->as->command.op_id;
+    if (e->as->command.name)
         set_name(s, e->as->command.name, trace_command_on(e)); /* none if it is skipped */
-    } else if (e->kind == SIM_EVENT_COMMAND && has_effect_without_event(s->t, e)) {
+    else if (op == SIM_COMMAND_OP_LINK)
+        s->sets_links = true;
+    else if (e->as->command.verb && (op == SIM_COMMAND_OP_HOLD || op == SIM_COMMAND_OP_RELEASE))
+        add_selection(s, SIM_VERB_HOLD, e);
+    else if (has_effect_without_event(s->t, e))
         add_command(s, e);
-    } else if (e->kind == SIM_EVENT_HEAL && is_same(e->as->links.text, "all")) {
-        heal_links(s);
-    } else if (e->node_id && (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_SNAPSHOT)) {
-        property *app = property_named(s, "app"); /* these can replace a failing one */
-        if (app)
-            app->of[e->node_id - 1] = (value){"", ""};
-    }
 }
 
 void trace_settings_begin_range(trace_settings *s)
 {
-    s->healed = false;
+    s->sets_links = s->healed = false;
     s->selections_n = 0;
     for (size_t i = 0; i < s->names_n; i++)
         s->names[i].nodes.was = s->names[i].nodes.is;
@@ -370,30 +434,26 @@ void trace_settings_begin_range(trace_settings *s)
             value *v = &s->properties[i].of[k];
             v->was = v->is = s->properties[i].is_action ? "" : v->is;
         }
-    for (size_t i = 0; i < s->links_n; i++) {
-        s->links[i].loss.was = s->links[i].loss.is;
-        s->links[i].latency.was = s->links[i].latency.is;
-    }
 }
 
 void trace_put_setting_changes(const trace_settings *s, bool with_links, sim_text *out)
 {
     put_names(s, out);
-    if (with_links)
+    if (with_links && (s->sets_links || s->healed))
         put_link_qualities(s, out);
-    /* Releases come first, because a hold that is reported has outlasted them. */
-    for (int released = 1; released >= 0; released--)
-        for (size_t i = 0; i < s->selections_n; i++)
-            if (is_same(s->selections[i].word, "released") == released)
-                put_selection(s->t, s->selections[i], out);
+    put_selections(s, out);
+    put_switch(s, TRACE_FAULT_NOOP_HELD, "no-op held", "no-op released", out);
+    put_switch(s, TRACE_FAULT_APP_FAILS, "app fails", "app works", out);
     for (size_t i = 0; i < s->properties_n; i++)
         put_property(s->t, &s->properties[i], out);
 }
 
-trace_settings *trace_settings_new(const trace *t)
+trace_settings *trace_settings_new(const trace_model *before, const trace_model *after)
 {
     trace_settings *s = sim_alloc(sizeof *s);
-    s->t = t;
+    s->t = trace_model_trace(after);
+    s->before = before;
+    s->after = after;
     return s;
 }
 
@@ -402,7 +462,6 @@ void trace_settings_free(trace_settings *s)
     free(s->names);
     free(s->properties);
     free(s->selections);
-    free(s->links);
     sim_arena_free(&s->arena);
     free(s);
 }

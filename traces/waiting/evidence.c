@@ -1,8 +1,6 @@
-/* evidence.c - collects the faults in force, the elections and the calls of a trace. */
+/* evidence.c - collects the elections and the calls of a trace. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
-#include "traces/model/rules.h"
-#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -12,90 +10,24 @@ enum {
     MISSED_MIN = 3, /* calls or elections that a recorded server misses to count as silent */
 };
 
-/* ---- faults ---- */
-
-static void note_change(inquiry *q, const trace_event *e)
+/* Whether the event changes the conditions under which the servers call each other. */
+static bool is_fault_or_repair(const trace_event *e)
 {
-    q->changed = e->seq;
-    q->step_downs = 0;
-}
-
-static void set_links(inquiry *q, const trace_event *e, const sim_set *links,
-                      wait_link_fault fault, bool on)
-{
-    for (sim_id from = 0; (from = sim_next(q->all, from));)
-        for (sim_id to = 0; (to = sim_next(links[from - 1], to));) {
-            wait_link *link = &q->servers[from].to[to];
-            if (!on && fault == WAIT_CUT && link->fault[fault]) {
-                link->old_cut = link->fault[fault];
-                link->healed = e;
-            }
-            link->fault[fault] = on ? e : NULL;
-        }
-    note_change(q, e);
+    const sim_disk_op op = trace_disk_op(e);
+    if (e->kind == SIM_EVENT_COMMAND)
+        return e->as->command.loss || e->as->command.latency || e->as->text.links;
+    return (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
+           op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED || op == SIM_DISK_OP_SLOW ||
+           op == SIM_DISK_OP_FULL || op == SIM_DISK_OP_FAIL || op == SIM_DISK_OP_OK ||
+           (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
 }
 
 static void read_command(inquiry *q, const trace_event *e)
 {
-    const sim_command_op op = e->as->command.op_id;
-    const char *nodes = e->as->text.nodes;
+    const sim_verb verb = trace_verb(e);
     q->command = e;
-    q->timers_run = trace_verb(e) == SIM_VERB_ADVANCE || trace_verb(e) == SIM_VERB_AWAIT ||
-                    trace_verb(e) == SIM_VERB_NEVER;
-    if (e->as->command.loss || e->as->command.latency)
-        note_change(q, e);
-    if (e->as->text.links) {
-        sim_set links[SIM_NODES_MAX] = {0};
-        trace_parse_links(&q->t->header, e->as->text.links, links);
-        set_links(q, e, links, WAIT_HELD, op == SIM_COMMAND_OP_HOLD);
-    }
-    sim_membership named;
-    if (nodes && sim_membership_parse(nodes, strlen(nodes), q->t->names, &named))
-        for (sim_id id = 0; (id = sim_next(named.voters, id));)
-            q->servers[id].fault[WAIT_APP_FAILS] = op == SIM_COMMAND_OP_FAIL_APP ? e : NULL;
-}
-
-static void refuse_start(wait_server *s, const trace_event *e)
-{
-    for (int fault = WAIT_DOWN; fault < WAIT_PAUSED; fault++)
-        s->fault[fault] = NULL;
-    s->fault[wait_starts_with(e->as->disk.what, "vote") ? WAIT_DOWN_VOTE_CORRUPT
-                                                        : WAIT_DOWN_SNAPSHOT_CORRUPT] = e;
-}
-
-static void read_disk(inquiry *q, wait_server *s, const trace_event *e)
-{
-    if (trace_disk_op(e) == SIM_DISK_OP_HELD || trace_disk_op(e) == SIM_DISK_OP_RELEASED)
-        s->fault[e->as->disk.what ? WAIT_REPORTS_HELD : WAIT_DISK_HELD] =
-            trace_disk_op(e) == SIM_DISK_OP_HELD ? e : NULL;
-    else if (trace_disk_op(e) == SIM_DISK_OP_SLOW)
-        s->fault[WAIT_DISK_SLOW] = e;
-    else if (trace_disk_op(e) == SIM_DISK_OP_FULL || trace_disk_op(e) == SIM_DISK_OP_FAIL)
-        s->broken_disk = e;
-    else if (trace_disk_op(e) == SIM_DISK_OP_OK)
-        s->fault[WAIT_DISK_SLOW] = s->broken_disk = NULL;
-    else if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what)
-        refuse_start(s, e);
-    else
-        return;
-    note_change(q, e);
-}
-
-static void read_lifecycle(inquiry *q, wait_server *s, const trace_event *e)
-{
-    const char *how = e->as->lifecycle.how;
-    for (int fault = WAIT_DOWN; fault <= WAIT_PAUSED; fault++)
-        s->fault[fault] = NULL;
-    if (e->kind == SIM_EVENT_CRASH && wait_starts_with(how, "disk"))
-        s->fault[strstr(how, "full") ? WAIT_DOWN_DISK_FULL : WAIT_DOWN_DISK_FAILED] =
-            s->broken_disk ? s->broken_disk : e;
-    else if (e->kind == SIM_EVENT_CRASH)
-        s->fault[WAIT_DOWN] = e;
-    else if (e->kind == SIM_EVENT_PAUSE)
-        s->fault[WAIT_PAUSED] = how && s->fault[WAIT_APP_FAILS] ? s->fault[WAIT_APP_FAILS] : e;
-    else if (e->kind == SIM_EVENT_RESTART)
-        s->elections = 0;
-    note_change(q, e);
+    q->timers_run =
+        verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
 }
 
 /* ---- elections ---- */
@@ -160,6 +92,16 @@ static wait_topic topic_of(const inquiry *q, const trace_envelope *m)
     return wait_campaigns(q, m->head.from) ? WAIT_VOTE : WAIT_TOPICS;
 }
 
+/* The latest call that the sender of a reply can be answering, or NULL. */
+static wait_call *last_received_call(const inquiry *q, wait_call *const *calls,
+                                     const trace_envelope *reply)
+{
+    const trace_event *heard = trace_model_heard(q->model, reply->head.from, reply->head.to,
+                                                 TRACE_REQUESTS(reply->rpc));
+    wait_call *call = heard ? calls[trace_envelope_of(heard)->send] : NULL;
+    return call && call->request.send == trace_send_of(q->t, heard) ? call : NULL;
+}
+
 /* calls: by the position of the send of a request or reply. */
 static void read_send(inquiry *q, wait_call **calls, const trace_event *e)
 {
@@ -173,7 +115,7 @@ static void read_send(inquiry *q, wait_call **calls, const trace_event *e)
         wait_call *call =
             asked && !asked->reply && asked->head.from == m->head.to && asked->rpc == m->rpc
                 ? calls[asked->send]
-                : q->servers[m->head.to].to[m->head.from].delivered[m->rpc];
+                : last_received_call(q, calls, m);
         if (asked && wait_answers_other_type(m, asked) && calls[asked->send] &&
             !calls[asked->send]->reply.send)
             call = calls[asked->send];
@@ -202,7 +144,6 @@ static void read_arrival(inquiry *q, wait_call *call, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
     const trace_event *send = trace_send_of(q->t, e);
-    wait_link *link = &q->servers[m->head.from].to[m->head.to];
     wait_leg *leg = send == call->request.send ? &call->request : &call->reply;
     if (leg->send != send || (leg->end && leg->end->kind == SIM_EVENT_DELIVER))
         return; /* a copy */
@@ -214,7 +155,6 @@ static void read_arrival(inquiry *q, wait_call *call, const trace_event *e)
     call->late |= call->round && call->round != q->servers[call->request.send->node_id].round;
     if (leg == &call->reply)
         return;
-    link->delivered[m->rpc] = call;
     const trace_node *n = wait_node(q, m->head.to);
     if (call->round) {
         call->voter.term = n->term;
@@ -263,10 +203,8 @@ static void read_server_event(inquiry *q, const trace_event *e)
         s->transfer = e->delta->transferring ? e : NULL;
     if (e->delta->changed & SIM_STATE_CATCHING_UP)
         s->catch_up = e->delta->catching_up ? e : NULL;
-    if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME) {
-        read_lifecycle(q, s, e);
-    } else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write) {
-        read_disk(q, s, e);
+    if (e->kind == SIM_EVENT_RESTART) {
+        s->elections = 0;
     } else if (e->kind == SIM_EVENT_ROLE) {
         read_role(q, s, e);
     } else if (e->kind == SIM_EVENT_APPEND) {
@@ -299,7 +237,7 @@ static void find_running(inquiry *q)
             ((s->missed_elections >= MISSED_MIN && !wait_campaigns(q, id)) ||
              (s->missed_calls >= MISSED_MIN &&
               q->now_us - seen->at_us > 2 * s->longest_silence_us))) {
-            s->fault[WAIT_SILENT] = seen;
+            s->silent_since = seen;
             continue;
         }
         q->running |= sim_one(id);
@@ -333,6 +271,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
     q->t = t;
     q->seq = seq;
     q->model = trace_model_new(t);
+    q->past = trace_model_new(t);
     q->nodes = trace_model_nodes(q->model, &nodes_n);
     q->all = sim_first_nodes(nodes_n);
     q->servers = sim_alloc((nodes_n + 1) * sizeof *q->servers);
@@ -347,10 +286,12 @@ inquiry *wait_open(const trace *t, uint64_t seq)
                 read_send(q, calls, e);
         } else if (m && e->kind != SIM_EVENT_DUPLICATE && calls[m->send]) {
             read_arrival(q, calls[m->send], e);
-        } else if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL) {
-            set_links(q, e, e->as->links.to, WAIT_CUT, e->kind == SIM_EVENT_PARTITION);
         } else if (e->kind == SIM_EVENT_COMMAND) {
             read_command(q, e);
+        }
+        if (is_fault_or_repair(e)) {
+            q->changed = e->seq;
+            q->step_downs = 0;
         }
         trace_model_step(q->model);
         if (e->node_id)
@@ -367,6 +308,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
 void wait_close(inquiry *q)
 {
     trace_model_free(q->model);
+    trace_model_free(q->past);
     sim_arena_free(&q->arena);
     free(q->servers);
     free(q);

@@ -21,25 +21,27 @@
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
 #include "sim/options.h"
+#include "traces/faults.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
 
 typedef enum wait_topic { WAIT_VOTE, WAIT_LOG, WAIT_TOPICS } wait_topic;
 typedef enum wait_link_fault { WAIT_CUT, WAIT_HELD, WAIT_LINK_FAULTS } wait_link_fault;
-typedef enum wait_fault {
-    WAIT_DOWN,
-    WAIT_DOWN_DISK_FULL,
-    WAIT_DOWN_DISK_FAILED,
-    WAIT_DOWN_VOTE_CORRUPT,
-    WAIT_DOWN_SNAPSHOT_CORRUPT,
-    WAIT_PAUSED,
-    WAIT_SILENT, /* in a recording; the last of the faults that stop a server */
-    WAIT_DISK_HELD,
-    WAIT_REPORTS_HELD, /* some engines reply without the report */
-    WAIT_DISK_SLOW,
-    WAIT_APP_FAILS,
-    WAIT_FAULTS
+typedef enum wait_fault { /* the faults of the model, as the sentences tell them apart */
+                          WAIT_DOWN,
+                          WAIT_DOWN_DISK_FULL,
+                          WAIT_DOWN_DISK_FAILED,
+                          WAIT_DOWN_VOTE_CORRUPT,
+                          WAIT_DOWN_SNAPSHOT_CORRUPT,
+                          WAIT_PAUSED,
+                          WAIT_SILENT, /* in a recording; the last of the faults that stop a
+                                          server */
+                          WAIT_DISK_HELD,
+                          WAIT_REPORTS_HELD, /* some engines reply without the report */
+                          WAIT_DISK_SLOW,
+                          WAIT_APP_FAILS,
+                          WAIT_FAULTS
 } wait_fault;
 
 typedef struct wait_leg {          /* one message */
@@ -59,15 +61,14 @@ typedef struct wait_call {
 } wait_call;
 
 typedef struct wait_link {
-    const trace_event *fault[WAIT_LINK_FAULTS]; /* in force, or NULL */
-    const trace_event *old_cut, *healed;
     const trace_event *sent; /* the latest message */
-    wait_call *latest[WAIT_TOPICS], *delivered[TRACE_RPC_COUNT];
+    wait_call *latest[WAIT_TOPICS];
 } wait_link;
 
 typedef struct wait_server {
-    const trace_event *fault[WAIT_FAULTS]; /* in force, or NULL */
-    const trace_event *broken_disk, *seen, *elected, *deposed, *appended, *committed;
+    const trace_event
+        *silent_since; /* in a recording: its last event, if it seems to be down */
+    const trace_event *seen, *elected, *deposed, *appended, *committed;
     const trace_event *backlog;             /* since this event it has committed nothing */
     const trace_event *transfer, *catch_up; /* their delta has the details */
     const trace_event *first_election, *election; /* since it last heard a leader */
@@ -120,7 +121,8 @@ enum { WAIT_SENTENCES_MAX = 24 };
 typedef struct inquiry {
     const trace *t;
     uint64_t seq, now_us;
-    trace_model *model;
+    trace_model *model;      /* at seq */
+    trace_model *past;       /* at any moment, for questions about earlier events */
     const trace_node *nodes; /* [id - 1] */
     wait_server *servers;
     sim_set all, running;
@@ -232,6 +234,8 @@ bool wait_reaches_quorum(const inquiry *q, sim_id id);
 
 /* ---- obstacles.c ---- */
 
+/* The event to cite for a fault in force, or NULL. */
+const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault);
 /* Those of the peers that can answer the caller, and write first if `writes` is set. */
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults that keep the other peers from answering. Returns the same set. */
@@ -248,7 +252,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
                          uint64_t since, sim_set *unasked);
 
 /* " was dropped (line 5)" or the like. */
-const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop);
+const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop);
 
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, wait_leg leg);

@@ -4,12 +4,57 @@
 
 enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */
 
+/* Which of the ways to be down it is.  *cited: the event that explains it. */
+static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cited)
+{
+    *cited = trace_model_fault(q->model, TRACE_FAULT_REFUSES_START, id, 0);
+    if (*cited)
+        return (*cited)->as->disk.what_id == SIM_DISK_WHAT_VOTE ? WAIT_DOWN_VOTE_CORRUPT
+                                                                : WAIT_DOWN_SNAPSHOT_CORRUPT;
+    const trace_fault *down = trace_model_latest_fault(q->model, TRACE_FAULT_DOWN, id, 0);
+    if (!down || down->ended)
+        return WAIT_FAULTS;
+    const sim_how how = down->set->as->lifecycle.how_id;
+    *cited = down->because ? down->because : down->set;
+    return how == SIM_HOW_DISK_FULL     ? WAIT_DOWN_DISK_FULL
+           : how == SIM_HOW_DISK_FAILED ? WAIT_DOWN_DISK_FAILED
+                                        : WAIT_DOWN;
+}
+
+const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
+{
+    static const trace_fault_kind kinds[WAIT_FAULTS] = {
+        [WAIT_PAUSED] = TRACE_FAULT_PAUSED,
+        [WAIT_DISK_HELD] = TRACE_FAULT_DISK_HELD,
+        [WAIT_REPORTS_HELD] = TRACE_FAULT_REPORTS_HELD,
+        [WAIT_DISK_SLOW] = TRACE_FAULT_DISK_SLOW,
+        [WAIT_APP_FAILS] = TRACE_FAULT_APP_FAILS,
+    };
+    if (fault == WAIT_SILENT)
+        return q->servers[id].silent_since;
+    if (fault < WAIT_PAUSED) {
+        const trace_event *cited;
+        return way_down(q, id, &cited) == fault ? cited : NULL;
+    }
+    const trace_fault *found = trace_model_latest_fault(q->model, kinds[fault], id, 0);
+    if (!found || found->ended)
+        return NULL;
+    return found->because ? found->because : found->set;
+}
+
+static const trace_event *link_fault(const inquiry *q, sim_id from, sim_id to,
+                                     wait_link_fault fault)
+{
+    return trace_model_fault(
+        q->model, fault == WAIT_CUT ? TRACE_FAULT_CUT : TRACE_FAULT_LINK_HELD, from, to);
+}
+
 bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last)
 {
     bool found = false;
     for (sim_id id = 0; (id = sim_next(servers, id));)
         for (wait_fault fault = first; fault <= last; fault++)
-            if (q->servers[id].fault[fault]) {
+            if (wait_fault_of(q, id, fault)) {
                 q->blamed[fault] |= sim_one(id);
                 found = q->explained = q->blocked = true;
             }
@@ -24,17 +69,15 @@ static bool same_command(const trace_event *a, const trace_event *b)
 
 static bool is_open(const inquiry *q, sim_id from, sim_id to)
 {
-    const wait_link *link = &q->servers[from].to[to];
-    return !link->fault[WAIT_CUT] && !link->fault[WAIT_HELD];
+    return !link_fault(q, from, to, WAIT_CUT) && !link_fault(q, from, to, WAIT_HELD);
 }
 
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
     sim_set reachable = 0;
     for (sim_id id = 0; (id = sim_next(peers & q->running, id));) {
-        const wait_server *s = &q->servers[id];
         if (is_open(q, caller, id) && is_open(q, id, caller) &&
-            !(writes && s->fault[WAIT_DISK_HELD]))
+            !(writes && wait_fault_of(q, id, WAIT_DISK_HELD)))
             reachable |= sim_one(id);
     }
     return reachable;
@@ -48,9 +91,9 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
         wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_DISK_HELD);
     for (sim_id id = 0; (id = sim_next(peers & q->running & ~reachable, id));) {
         q->explained = q->blocked = true;
-        for (int fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
-            const trace_event *out = q->servers[caller].to[id].fault[fault],
-                              *back = q->servers[id].to[caller].fault[fault];
+        for (wait_link_fault fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
+            const trace_event *out = link_fault(q, caller, id, fault),
+                              *back = link_fault(q, id, caller, fault);
             if (out)
                 q->servers[caller].blamed_links[fault] |= sim_one(id);
             if (back && !same_command(back, out))
@@ -84,7 +127,7 @@ static void say_servers(inquiry *q, wait_fault fault)
     const sim_set set = q->blamed[fault];
     for (sim_id id = 0; (id = sim_next(set, id));)
         if (fault != WAIT_SILENT || q->servers[id].seen)
-            wait_cite(q, q->servers[id].fault[fault]);
+            wait_cite(q, wait_fault_of(q, id, fault));
     if (set)
         wait_say(q, WAIT_OBSTACLE, "%s %s (%s)", wait_names(q, set),
                  wait_verb(set, texts[fault].singular, texts[fault].plural),
@@ -109,14 +152,14 @@ static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set 
     const trace_event *first = NULL;
     for (sim_id from = 0; (from = sim_next(q->all, from));)
         for (sim_id to = 0; (to = sim_next(q->servers[from].blamed_links[fault], to));) {
-            const trace_event *e = q->servers[from].to[to].fault[fault];
+            const trace_event *e = link_fault(q, from, to, fault);
             first = !first || e->seq < first->seq ? e : first;
         }
     bool mutual = false;
     for (sim_id from = 0; (from = sim_next(q->all, from));) {
         wait_server *s = &q->servers[from];
         for (sim_id to = 0; (to = sim_next(s->blamed_links[fault], to));)
-            if (same_command(s->to[to].fault[fault], first)) {
+            if (same_command(link_fault(q, from, to, fault), first)) {
                 links[from] |= sim_one(to);
                 s->blamed_links[fault] &= ~sim_one(to);
                 mutual |= sim_has(links[to], from);
@@ -126,7 +169,7 @@ static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set 
          mutual && (from = sim_next(q->all, from));) /* for a shorter sentence */
         for (sim_id to = 0; (to = sim_next(links[from], to));)
             links[to] |=
-                same_command(q->servers[to].to[from].fault[fault], first) ? sim_one(from) : 0;
+                same_command(link_fault(q, to, from, fault), first) ? sim_one(from) : 0;
     return first;
 }
 

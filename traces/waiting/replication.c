@@ -68,7 +68,7 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
                  "the %s in which %s acknowledged it%s, and no other acknowledgment of it has "
                  "arrived from %s",
                  trace_envelope_of(lost[id])->type, wait_name(q, id),
-                 wait_loss(q, &q->servers[id].to[leader], lost[id]), wait_name(q, id));
+                 wait_loss(q, id, leader, lost[id]), wait_name(q, id));
     }
 }
 
@@ -105,7 +105,7 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
         "event %" PRIu64 " had no entries%s",
         wait_name(q, peer), wait_number(q, sent), wait_name(q, leader), since,
         was_lost ? wait_format(q, "; the %s before them%s", trace_envelope_of(last->send)->type,
-                               wait_loss(q, link, last->end))
+                               wait_loss(q, leader, peer, last->end))
                  : "");
     return true;
 }

@@ -161,45 +161,40 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
                             : verbs(q, "ignores", "ignore", rest);
 }
 
-const char *wait_loss(inquiry *q, const wait_link *link, const trace_event *drop)
+/* The cut that a message was lost to, if it has been healed since; else zero. */
+static trace_fault healed_cut(const inquiry *q, sim_id from, sim_id to, const trace_event *drop)
 {
-    if (!drop || (q->t->foreign && !link->healed)) /* `merge` infers drops */
+    const trace_fault *cut = trace_model_latest_fault(q->model, TRACE_FAULT_CUT, from, to);
+    if (cut && cut->set->seq > drop->seq) { /* the link has been cut again */
+        trace_model_seek(q->past, drop->seq);
+        while (trace_model_seq(q->past) < q->seq &&
+               trace_model_fault(q->past, TRACE_FAULT_CUT, from, to))
+            trace_model_step(q->past);
+        cut = trace_model_latest_fault(q->past, TRACE_FAULT_CUT, from, to);
+    }
+    return cut && cut->ended ? *cut : (trace_fault){0};
+}
+
+const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop)
+{
+    const trace_fault cut = drop ? healed_cut(q, from, to, drop) : (trace_fault){0};
+    if (!drop || (q->t->foreign && !cut.ended)) /* `merge` infers drops */
         return " never arrived";
     const sim_drop reason = drop->as->message.drop;
-    if (reason == SIM_DROP_CUT && link->healed)
-        return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, link->old_cut),
-                           wait_place(q, link->healed));
-    if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause)
-        return wait_format(
-            q, " was %slost (lossy link, %s)",
-            q->timers_run && link->delivered[trace_envelope_of(drop)->rpc] ? "often " : "",
-            wait_place(q, &q->t->events[drop->cause - 1]));
+    if (reason == SIM_DROP_CUT && cut.ended)
+        return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, cut.set),
+                           wait_place(q, cut.ended));
+    if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause) {
+        const bool some_arrive =
+            trace_model_heard(q->model, to, from, TRACE_REQUESTS(trace_envelope_of(drop)->rpc));
+        return wait_format(q, " was %slost (lossy link, %s)",
+                           q->timers_run && some_arrive ? "often " : "",
+                           wait_place(q, &q->t->events[drop->cause - 1]));
+    }
     if (reason == SIM_DROP_CRASHED)
         return " was lost while the receiver was down";
     return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
                        wait_place(q, drop));
-}
-
-/* A hold by type or number has no event of its own. Returns `hold` if none fits. */
-static const trace_event *hold_command(inquiry *q, const trace_event *hold)
-{
-    const trace_envelope *m = trace_envelope_of(hold);
-    const char *number = wait_format(q, "#%" PRIu64, hold->as->message.id);
-    for (uint64_t seq = hold->seq; seq > 0; seq--) {
-        const trace_event *e = &q->t->events[seq - 1];
-        if (trace_verb(e) != SIM_VERB_HOLD)
-            continue;
-        const char *filter = trace_command_messages(q->t, e);
-        sim_set links[SIM_NODES_MAX] = {0}, any = 0;
-        trace_parse_links(&q->t->header, trace_command_on(e), links);
-        for (int i = 0; i < SIM_NODES_MAX; i++)
-            any |= links[i];
-        const bool selected = strcmp(filter, m->type) == 0 || strcmp(filter, number) == 0;
-        if (any ? sim_has(links[m->head.from - 1], m->head.to) && (selected || !*filter)
-                : selected)
-            return e;
-    }
-    return hold;
 }
 
 static const char *latency_of(inquiry *q, const trace_event *send)
@@ -213,16 +208,16 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
 {
     const wait_leg *leg = last_leg(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
-    const wait_link *link = &q->servers[m->head.from].to[m->head.to];
+    const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
     const char *rest = " is in flight; try `settle`";
     assert(f != HELD || leg->end);
     if (f == LOST)
-        rest = wait_loss(q, link, leg->end);
+        rest = wait_loss(q, m->head.from, m->head.to, leg->end);
     else if (f == HELD && leg->end->as->message.due)
         rest = wait_format(q, " is delayed until %s (%s)",
                            wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));
     else if (f == HELD)
-        rest = wait_format(q, " is held (%s)", wait_place(q, hold_command(q, leg->end)));
+        rest = wait_format(q, " is held (%s)", wait_place(q, holder ? holder : leg->end));
     else if (q->t->foreign)
         rest = " has no recorded delivery";
     else if (q->endless)

@@ -69,6 +69,12 @@ static const trace_event *find_forward(const inquiry *q, const trace_event *read
     return forward;
 }
 
+/* "ReadIndexReply" answers "ReadIndex", whatever the engine calls its request. */
+static bool can_answer(const trace_envelope *reply, const trace_envelope *request)
+{
+    return reply->head.to == request->head.from && wait_starts_with(reply->type, request->type);
+}
+
 /* Whether the receiver has yet to reply to an earlier message of the same type and sender. */
 static bool follows_open_forward(const inquiry *q, const trace_event *forward)
 {
@@ -78,8 +84,7 @@ static bool follows_open_forward(const inquiry *q, const trace_event *forward)
         if (sends_own_type(e, m->head.from, false))
             open += trace_same_type(trace_envelope_of(e), m);
         else if (sends_own_type(e, m->head.to, true))
-            open -= trace_envelope_of(e)->head.to == m->head.from &&
-                    wait_starts_with(trace_envelope_of(e)->type, m->type);
+            open -= can_answer(trace_envelope_of(e), m);
     }
     return open > 0;
 }
@@ -89,9 +94,7 @@ static const trace_event *find_reply(const inquiry *q, wait_leg forward, bool ow
 {
     const trace_envelope *m = trace_envelope_of(forward.send);
     for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++)
-        if (sends_own_type(e, m->head.to, true) &&
-            trace_envelope_of(e)->head.to == m->head.from &&
-            wait_starts_with(trace_envelope_of(e)->type, m->type) &&
+        if (sends_own_type(e, m->head.to, true) && can_answer(trace_envelope_of(e), m) &&
             (!own || have_same_ticket(e, forward.send)))
             return e;
     return NULL;

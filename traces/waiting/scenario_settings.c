@@ -1,7 +1,6 @@
 /* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
  * option. */
 #include "sim/membership.h"
-#include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
@@ -34,21 +33,9 @@ const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set s
 const char *wait_slow_link(inquiry *q, const trace_event *send)
 {
     const sim_message *m = &trace_envelope_of(send)->head;
-    for (uint64_t i = send->seq; i--;) {
-        const trace_event *e = &q->t->events[i];
-        if (e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0)
-            break;
-        if (e->kind != SIM_EVENT_COMMAND || !e->as->command.latency || !e->as->command.on)
-            continue;
-        sim_set links[SIM_NODES_MAX] = {0};
-        trace_parse_links(&q->t->header, e->as->command.on, links);
-        if (!sim_has(links[m->from - 1], m->to))
-            continue;
-        if (strcmp(e->as->command.latency, "default") == 0)
-            break;
-        return wait_format(q, " (link latency, %s)", wait_place(q, e));
-    }
-    return "";
+    trace_model_seek(q->past, send->seq);
+    const trace_event *e = trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, m->from, m->to);
+    return e ? wait_format(q, " (link latency, %s)", wait_place(q, e)) : "";
 }
 
 const char *wait_option_value(const inquiry *q, const char *name)

@@ -27,7 +27,7 @@ static sim_set able_servers(const inquiry *q)
     for (sim_id id = 0; (id = sim_next(q->running, id));) {
         bool hindered = false;
         for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
-            hindered |= q->servers[id].fault[fault] != NULL;
+            hindered |= wait_fault_of(q, id, fault) != NULL;
         able &= hindered ? ~sim_one(id) : able;
     }
     return able;
@@ -249,8 +249,10 @@ static void say_repeated_requests(inquiry *q, sim_set able)
 {
     trace_cycles cycles;
     const trace_series *most[TRACE_RPC_COUNT] = {0};
-    trace_cycles_find(q->t, &(trace_cycle_range){.first = q->counts->since + 1, .last = q->seq},
-                      &cycles);
+    trace_cycles_find(
+        q->t,
+        &(trace_cycle_range){.first = q->counts->since + 1, .last = q->seq, .model = q->past},
+        &cycles);
     for (const trace_series *s = cycles.series; s && s < cycles.series + cycles.series_n; s++) {
         if (!futile_call(q, s, able))
             continue;
