@@ -70,7 +70,7 @@ static void add_fault(search_outliner *w, search_context context, sim_id subject
     w->last_fault = line;
 }
 
-static void add_step(search_outliner *w, const char *const parts[6])
+static void add_step(search_outliner *w, bool is_heartbeat, const char *const parts[6])
 {
     search_outline *out = w->out;
     search_manual_step step = {.line = out->last_line};
@@ -81,7 +81,7 @@ static void add_step(search_outliner *w, const char *const parts[6])
     for (uint32_t back = 1; back <= 2 && back <= out->steps_n; back++) {
         const search_manual_step *earlier = &out->steps[out->steps_n - back];
         if (earlier->line == step.line && is(earlier->text, step.text) &&
-            (back == 1 || is(parts[0], "heartbeat ")))
+            (back == 1 || is_heartbeat))
             return;
     }
     out->steps[out->steps_n++] = step;
@@ -167,7 +167,7 @@ static void observe_message(search_outliner *w, const sim_event *e)
         w->input.from = m->from;
         w->input.name = sim_engine_of(w->cluster)->types[m->type].name;
         if (w->flows)
-            add_step(w, PARTS("settle"));
+            add_step(w, false, PARTS("settle"));
         else if (w->in_command && w->verb != SIM_VERB_BUSY)
             note_overtaking(w, e->as.message.id);
     } else if (e->kind == SIM_EVENT_SEND && e->as.message.forged) {
@@ -298,7 +298,8 @@ static void observe_timer(search_outliner *w, const sim_event *e)
                                   ? sim_view_of(w->cluster, e->node)->role == SIM_LEADER
                                   : e->as.timer.timer == SIM_TIMER_HEARTBEAT;
     w->input.name = sim_timer_name(e->as.timer.timer);
-    add_step(w, PARTS(is_heartbeat ? "heartbeat " : "timeout ", name_of(w, e->node)));
+    add_step(w, is_heartbeat,
+             PARTS(is_heartbeat ? "heartbeat " : "timeout ", name_of(w, e->node)));
     if (is_heartbeat && w->verb == SIM_VERB_HEARTBEAT)
         add_phrase(w, false, e->node, PARTS("sends heartbeats"));
 }
@@ -320,7 +321,7 @@ static void observe_request(search_outliner *w, const sim_event *e)
     const bool is_new = e->as.request.id > w->newest_request;
     const bool is_probe = is(e->as.request.name, "probe");
     if (!is_new && e->cause == w->command_seq && e->as.request.name)
-        add_step(w, PARTS("retry ", e->as.request.name, " to ", name_of(w, e->node)));
+        add_step(w, false, PARTS("retry ", e->as.request.name, " to ", name_of(w, e->node)));
     if (!is_new && e->cause == w->command_seq && (w->flows || verb == SIM_VERB_RETRY))
         add_phrase(w, false, e->node, PARTS("gets a retry"));
     w->newest_request = is_new ? e->as.request.id : w->newest_request;

@@ -61,9 +61,10 @@ static uint8_t kind_of_cause(const log_fact *fact)
     case FACT_SEES_LEADER:
         return FACT_LEADER;
     case FACT_RECEIVES:
-        if (strcmp(fact->text, "AppendEntries") == 0)
+        if (sim_is_request(sim_message_classify(fact->text), SIM_RPC_APPEND))
             return FACT_LEADER;
-        return strcmp(fact->text, "RequestVote") == 0 ? FACT_ASKS : FACT_SENDS;
+        return sim_is_request(sim_message_classify(fact->text), SIM_RPC_VOTE) ? FACT_ASKS
+                                                                              : FACT_SENDS;
     default:
         return FACT_REMOVED;
     }

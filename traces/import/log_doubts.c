@@ -44,7 +44,7 @@ static void hear(doubts *d, log_fact *fact, uint32_t voter, uint32_t choice)
 static void hear_fact(doubts *d, log_fact *fact)
 {
     const uint8_t kind = fact->kind;
-    const bool is_request = strcmp(fact->text, "RequestVote") == 0;
+    const bool is_request = sim_is_request(sim_message_classify(fact->text), SIM_RPC_VOTE);
     if (kind == FACT_LEADER || kind == FACT_LEADING || kind == FACT_SEES_LEADER)
         hear(d, fact, 0, kind == FACT_SEES_LEADER ? fact->peer : fact->server);
     if (kind == FACT_CANDIDATE)

@@ -293,7 +293,8 @@ static void hear_answer(narrator *n, const log_fact *fact)
 static void tell_message(narrator *n, const log_fact *fact)
 {
     const server *s = &n->servers[fact->server];
-    const bool hands_over = strcmp(fact->text, "TimeoutNow") == 0;
+    const bool hands_over =
+        sim_is_request(sim_message_classify(fact->text), SIM_RPC_TIMEOUT_NOW);
     if (fact->kind == FACT_RECEIVES)
         arrive(n, (message){fact->peer, fact->server, fact->text, fact->term,
                             .term_known = fact->has_term});
