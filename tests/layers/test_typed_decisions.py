@@ -43,7 +43,8 @@ OTHER_NAMES = {
 OTHER_PROGRAMS = ("sim/engines/craft/", "sim/engines/new/", "sim/app/")
 
 LIBRARY = {
-    name: {0, 1} for name in "strcmp strncmp strcasecmp strncasecmp strstr strcasestr memcmp".split()
+    name: {0, 1}
+    for name in ("strcmp", "strncmp", "strcasecmp", "strncasecmp", "strstr", "strcasestr", "memcmp")
 }
 MESSAGE_WORD = r"\w*(?:Vote|Snap|Resp|Reply|Append|Heartbeat|TimeoutNow|ReadIndex)\w*"
 TEXT_MEMBER = (

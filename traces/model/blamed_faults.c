@@ -8,10 +8,10 @@
 #include <stdlib.h>
 
 typedef struct server_history { /* seqs; 0: none */
-    uint64_t missed;   /* the fault that last kept entries from it */
-    uint64_t resigned; /* the end of its last leadership */
-    uint64_t last;     /* its last selected event of the whole run */
-    sim_id leader;     /* the last leader that it knew */
+    uint64_t missed;            /* the fault that last kept entries from it */
+    uint64_t resigned;          /* the end of its last leadership */
+    uint64_t last;              /* its last selected event of the whole run */
+    sim_id leader;              /* the last leader that it knew */
 } server_history;
 
 typedef struct fault_history {

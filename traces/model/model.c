@@ -589,7 +589,7 @@ const trace_event *trace_model_heard(const trace_model *m, sim_id listener, sim_
 {
     const sim_set speakers = speaker ? sim_one(speaker) : sim_first_nodes(m->t->header.nodes_n);
     uint32_t latest = 0;
-    for (sim_id id = 0; (id = sim_next(speakers, id));) {
+    for (sim_id id = 0; listener && (id = sim_next(speakers, id));) {
         const uint32_t *heard = heard_on(m->t, &m->now, listener, id);
         for (int kind = 0; kind < HEARD_KINDS; kind++)
             latest = messages >> kind & 1 && heard[kind] > latest ? heard[kind] : latest;

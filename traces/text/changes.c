@@ -27,7 +27,7 @@ typedef struct named_request {
 struct trace_change_reader {
     const trace *t;
     trace_model *before, *model; /* at the start and at the end of the range */
-    named_request *requests; /* a hash table by name; its size is a power of two */
+    named_request *requests;     /* a hash table by name; its size is a power of two */
     size_t requests_n, slots_n;
     trace_node_comparison nodes;
     trace_settings *settings;

@@ -39,8 +39,8 @@ static const char *const commands[] = {
     "skew A +30ms", "skew A B -30ms", "drift A 1%", "drift A B -1/200", "drift A B 0%",
     /* These replace entries that are on a held disk: by other entries, and by a snapshot. */
     "isolate leader\npropose leader \"add 3\"\nelect A\nhold disk B C\nheal\nheartbeat A\nsettle",
-    "isolate leader\npropose leader \"add 4\"\nelect A\npropose A \"add 5\"\nsettle\nsnapshot A\n"
-    "hold disk B C\nheal\nheartbeat A\nsettle",
+    ("isolate leader\npropose leader \"add 4\"\nelect A\npropose A \"add 5\"\nsettle\nsnapshot A\n"
+     "hold disk B C\nheal\nheartbeat A\nsettle"),
 };
 /* clang-format on */
 
