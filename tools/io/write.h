@@ -16,7 +16,7 @@
 #define TOOLS_IO_WRITE_H
 #include "tools/io/file_kind.h"
 #include "tools/io/files.h"
-#include <signal.h>
+#include <sys/select.h> /* for sigset_t; WebAssembly has no <signal.h> */
 
 /* Whether the path may be written as that kind.  Call it before long work. */
 bool files_may_write(const char *path, file_kind kind, files_error *error);
