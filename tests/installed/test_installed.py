@@ -107,10 +107,19 @@ def test_a_starting_point_is_written(t, program):
     succeeds(program, "new", "--engine", "c", "mine", cwd=t.folder)
 
 
-def test_the_starting_point_builds_with_the_installed_header_and_elects_a_leader(t, program):
+def build_starting_point(t, program):
     require("make")
     succeeds(program, "new", "--engine", "c", "mine", cwd=t.folder)
     succeeds("make", cwd=t.path("mine"))
+
+
+def test_the_starting_point_builds_with_the_installed_header(t, program):
+    build_starting_point(t, program)
+    assert t.exists("mine/mine.so")
+
+
+def test_the_starting_point_elects_a_leader(t, program):
+    build_starting_point(t, program)
     succeeds(program, "run", "--engine", "./mine.so", "first.scenario", cwd=t.path("mine"))
 
 
