@@ -21,6 +21,7 @@ tools_files = files(
   'cmd_version.c',
   'editors/highlighting.c',
   'lab/lab_solution.c',
+  'failed_assertion.c',
   'load.c',
   'load_features.c',
   'load_traces.c',
