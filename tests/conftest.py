@@ -13,8 +13,13 @@ NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
 FOLDER = pytest.StashKey[str]()
 FAILED = pytest.StashKey[bool]()
 
+os.environ["WAVETANK"] = PROGRAM  # for the benchmarks and test runners that the tests start
 # The engines in Python that the tests start must leave no __pycache__ in the templates.
 os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+# pytest imports readline, which sets these.  The program would wrap its reports at that width.
+for name in ("COLUMNS", "LINES"):
+    os.environ.pop(name, None)
+    os.unsetenv(name)
 
 
 def pytest_report_header():

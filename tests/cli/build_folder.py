@@ -20,7 +20,8 @@ def newest_program():
     return max(programs, key=os.path.getmtime, default=Path(ROOT, "build/wavetank"))
 
 
-PROGRAM = os.path.abspath(os.environ.get("WAVETANK") or newest_program())
+NAMED_PROGRAM = os.environ.get("WAVETANK")
+PROGRAM = os.path.abspath(NAMED_PROGRAM or newest_program())
 BUILD = Path(PROGRAM).parent
 
 
@@ -60,7 +61,7 @@ def built(path):
 
     `meson test` has built them all.  A developer may have built only the program, so ninja is
     asked here, by one process at a time."""
-    if not (os.environ.get("WAVETANK") and (BUILD / path).exists()):
+    if not (NAMED_PROGRAM and (BUILD / path).exists()):
         with open(BUILD / "meson-info/intro-tests.json", "rb") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             subprocess.run(["ninja", "--quiet", "-C", BUILD, path], check=True)

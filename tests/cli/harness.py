@@ -97,7 +97,7 @@ class Case:
                if k not in ("NO_COLOR", "WAVETANK_FEATURES", "TERM")
                and not k.startswith("PYTEST_")}  # some tests start pytest themselves
         env.update(WAVETANK_FEATURES=os.path.join(ROOT, "features"), LC_ALL="C.UTF-8",
-                   TERM="xterm", WAVETANK=PROGRAM)
+                   TERM="xterm")
         env.update(more)
         return {k: v for k, v in env.items() if v is not None}
 
