@@ -61,6 +61,7 @@ def test_the_catalogue_also_passes_with_advance(t, engine):
         0, out=" 0 failed", not_out="not applicable")
 
 
+@pytest.mark.slow
 def test_each_mode_uses_the_library_in_its_way(t, engine):
     removal = "preset elected n1; reconfigure n2; settle"
     check_cases(t, engine, {
@@ -144,6 +145,7 @@ def test_each_mode_uses_the_library_in_its_way(t, engine):
     })
 
 
+@pytest.mark.slow
 def test_a_new_server_starts_without_a_configuration_if_the_application_stores_it(t, engine):
     for mode, peers in (("applied_on_disk", "[]"), ("quotas", "[1,2]")):
         t.scenario("new.scenario", f'cluster 2\nspare n3\noption modes "{mode}"\n')
@@ -152,15 +154,18 @@ def test_a_new_server_starts_without_a_configuration_if_the_application_stores_i
         check(f"newRaft 3 [peers: {peers}," in t.read(f"{mode}/n3.log"), t.read(f"{mode}/n3.log"))
 
 
+@pytest.mark.slow
 def test_what_was_found_in_etcd_is_found_again(t, engine):
     check_found(t, engine, "etcd", {})
 
 
+@pytest.mark.slow
 def test_it_reports_the_version_of_the_module(t, engine):
     module = go("list", "-m", "go.etcd.io/raft/v3", cwd=ETCD).stdout
     check_version(t, engine, module.split(" v")[1].strip())
 
 
+@pytest.mark.slow
 def test_the_adapter_keeps_the_librarys_contract(t, engine):
     # A follower answers the append that brings the commit index, so only a leader leaves it unsaved.
     unsaved = """
@@ -177,6 +182,7 @@ def test_the_adapter_keeps_the_librarys_contract(t, engine):
     check_cases(t, engine, READY_CASES | own)
 
 
+@pytest.mark.slow
 def test_what_is_committed_with_a_change_is_counted_by_either_side(t, engine):
     t.scenario("after.scenario", """
 cluster 4
@@ -209,6 +215,7 @@ expect one ok "1"
     t.wavetank("run", "--engine", engine, "after.scenario", "before.scenario").expect(0)
 
 
+@pytest.mark.slow
 def test_the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t, engine):
     t.scenario("wrong.scenario", 'cluster 3\nisolate n3\nelect n1\nexpect n1 follower\n')
     t.wavetank("run", "--engine", engine, "--engine-log", "calls", "wrong.scenario").expect(
@@ -216,6 +223,7 @@ def test_the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t,
     check('"match":{"n2":1,"n3":0}' in t.read("calls"), t.read("calls"))
 
 
+@pytest.mark.slow
 def test_each_server_writes_the_librarys_log_with_simulated_time(t, engine):
     t.scenario("logs.scenario",
                "cluster 3\noption election_timeout 200ms..200ms\nelect n1\ncrash n1\nadvance 5ms\nrestart n1\n")

@@ -23,6 +23,7 @@ def new(t, with_junit=False):
     t.wavetank("new", "--engine", "java", "mine").expect(0)
 
 
+@pytest.mark.slow
 def test_the_packages_own_tests_pass(t):
     new(t, with_junit=True)
     own = sorted(Path(ROOT, "sim/engines/sdk/java/src/test/java/wavetank").glob("*Test.java"))

@@ -79,6 +79,7 @@ def test_a_class_with_three_layouts_is_judged_unchanged(t):
     check_faults_and_habits(t, engines[1])
 
 
+@pytest.mark.slow
 def test_what_is_missing_is_named_with_its_option(t):
     write(t, "odd", replaced(layout(2025), ("VotedFor", "Ballot"), ("CurrentTerm", "Epoch"),
                              ("RequestVote", "Canvass")))

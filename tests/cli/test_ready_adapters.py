@@ -44,6 +44,7 @@ def etcd(t, *flags):
     return t.path("etcd")
 
 
+@pytest.mark.slow
 def test_etcd_is_not_blamed(t):
     check_cases(t, etcd(t), CASES)
 

@@ -42,6 +42,7 @@ def test_a_released_adapter_runs_with_it_as_a_module(t):
     )
 
 
+@pytest.mark.slow
 def test_a_project_can_take_it_from_a_git_repository(t):
     require_cargo()
     repository = t.path("repository")

@@ -9,6 +9,7 @@ from harness import check
 from rust_projects import shared_template
 
 
+@pytest.mark.slow
 def test_a_broken_apply_path_is_a_safety_cause(t):
     engine = str(shared_template(t)[1])
     t.scenario(
@@ -63,11 +64,13 @@ def test_program_and_library_report_a_panic_alike(t):
         check(other.split("What next")[0] == report.split("What next")[0], report + other)
 
 
+@pytest.mark.slow
 def test_a_deep_stack_does_not_hide_the_message(t):
     report = failure(t, shared_template(t)[0], "deep_panic")
     check("no such vote" in report and "    ...\n" in report, report)
 
 
+@pytest.mark.slow
 def test_program_and_library_give_the_same_traces_and_findings(t):
     results = []
     for engine in shared_template(t):
