@@ -174,6 +174,7 @@ def test_a_record_with_an_outdated_cause_still_matches_known_files(t):
     check(merged["known"] and merged["runs"] == finding["runs"], merged)
 
 
+@pytest.mark.slow
 def test_crashes_stay_apart_without_debug_information(t):
     _, (new, known) = two_crashes(t, "-O0 -s")
     check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
@@ -204,6 +205,7 @@ def test_a_programs_crash_has_the_place_of_its_stack_trace(t):
         check(re.fullmatch(f"engine failure: at {place} .*out of range", finding["cause"]), finding)
 
 
+@pytest.mark.slow
 def test_a_quoted_value_does_not_split_a_crash(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")

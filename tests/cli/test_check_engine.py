@@ -148,6 +148,7 @@ def test_what_a_node_has_told_binds_it(t):
     r.expect(1, out=["monotonic term is violated", "n2 told others of term 1"])
 
 
+@pytest.mark.slow
 def test_each_node_may_have_a_process_of_its_own(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'hello': answer['processes'] = 'each'"))

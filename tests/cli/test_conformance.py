@@ -290,6 +290,7 @@ def test_a_signal_leaves_no_process_and_keeps_finished_engines(t):
     check([e["name"] for e in json.loads(out)["engines"]] == ["native"], out)
 
 
+@pytest.mark.slow
 def test_a_failure_that_does_not_recur_says_so(t):
     once = "if not os.path.exists('mark'): os.mkdir('mark'); os._exit(3)"
     engine = program(t, "mine", START, once)

@@ -4,6 +4,7 @@ import json
 import shlex
 import sys
 
+import pytest
 from harness import ROOT, check
 from scripted import append, noop, play, save, step
 
@@ -128,6 +129,7 @@ def test_a_resumed_leader_must_read_what_a_client_was_told(t):
     read_after_restart(2).expect(1, out="linearizable is violated")
 
 
+@pytest.mark.slow
 def test_random_runs_accuse_no_design(t):
     for variants in (ORDERED, STORES, f"{ORDERED} {STORES} {RESUMES}"):
         found = findings(t, variants, "1..10")

@@ -52,6 +52,7 @@ def test_a_delayed_message_holds_up_its_ordered_link(t):
     run(t, "ordered_links", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_scenarios_that_contradict_a_declaration_are_not_applicable(t):
     cases = {
         "go on while a write is pending": [

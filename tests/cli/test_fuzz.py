@@ -102,6 +102,7 @@ def test_a_scenario_that_expects_its_violation_can_be_known(t):
     check(known == ["known/votes.scenario"], findings)
 
 
+@pytest.mark.slow
 def test_shards_and_jobs_do_not_change_the_findings(t):
     search = ("--bug", "term_not_durable", "--seeds", "5..120")
     whole, _ = fuzz(t, *search, "-j1", "--found", "whole")
@@ -199,6 +200,7 @@ def test_a_failure_that_does_not_repeat_is_reported(t):
     check([f["title"] for f in findings] == ["not repeatable"], findings)
 
 
+@pytest.mark.slow
 def test_a_program_that_offers_reset_serves_many_runs(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
 

@@ -71,6 +71,7 @@ def rule_ids():
     return subprocess.check_output(command, input=source, text=True).split("all_ids")[1].split()
 
 
+@pytest.mark.slow
 def test_a_harm_is_whole_sentences_even_if_the_trace_has_no_details(t):
     rules = rule_ids()
     check(len(rules) > 50, rules)

@@ -121,6 +121,7 @@ def test_no_part_passes_if_a_failure_has_no_known_part(t):
     check(verdicts(result) == [U] * 4 and "part" not in result["causes"][0], result)
 
 
+@pytest.mark.slow
 def test_a_class_has_one_row_for_each_student_and_no_counts(t):
     for name in ("typo", "unbuilt", "panics"):
         t.write(f"{name}/lab.json", "{}")

@@ -62,6 +62,7 @@ def test_long_settings_are_visibly_cut(t):
     check(only_cause(result)["library"].endswith("éé..."), result.story())
 
 
+@pytest.mark.slow
 def test_a_finding_names_its_library_also_after_a_merge(t):
     line = "variant 1 with Trailing=0"
     search = ["--engine", engine("never_saves_term", "Trailing=0"), "--seeds", "1..3"]

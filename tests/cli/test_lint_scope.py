@@ -43,6 +43,7 @@ def test_only_new_files_are_checked(t):
     check(listed == ["committed", "staged.c", "untracked.go"], listed)
 
 
+@pytest.mark.slow
 def test_a_warning_fails_unless_an_old_header_causes_it(t):
     release(t, "clang-tidy", "clang-format", "shellcheck")
     t.write("good.c", '#include "old.h"\n\nint four(void) { return TWICE(2); }\n')

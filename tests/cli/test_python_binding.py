@@ -114,6 +114,7 @@ def test_each_fault_of_the_apply_path_is_unsafe(t):
         t.write(f"mine/{path}", source)
 
 
+@pytest.mark.slow
 def test_pytest_measures_the_library(t):
     needs("pytest", "pytest_cov")
     new(t)

@@ -267,6 +267,7 @@ def through_pipe(t, output, path):
     return received
 
 
+@pytest.mark.slow
 def test_empty_files_devices_and_pipes_are_written(t):
     for output, path in each_output(t):
         path.touch()

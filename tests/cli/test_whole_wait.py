@@ -32,6 +32,7 @@ def plugin(t, before, addition):
     return "--engine", "mine/mine.so"
 
 
+@pytest.mark.slow
 def test_a_broken_template_is_blamed_with_true_counts(t):
     needs_compiler()
     stuck, missed, wrong = score(template_runs(PROGRAM, t.path("."), 48, seed=3))
