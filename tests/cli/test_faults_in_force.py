@@ -121,3 +121,25 @@ def test_a_trace_that_counted_replaced_entries_still_replays(t):
     t.wavetank("replay", t.write("new.trace.jsonl", stored)).expect(1)
     old = stored.replace(f'"program":"{version()}"', '"program":"0.3.0"')
     t.wavetank("replay", t.write("old.trace.jsonl", old)).expect(0, out="the same again")
+
+
+LOST_WRITE = 'propose n1 "add 1"; propose n1 "add 2"; propose n1 "add 3"'
+
+
+@pytest.mark.parametrize(
+    "script",
+    [f"isolate n1; {LOST_WRITE}; elect n2; hold disk n1",
+     f"isolate n1; {LOST_WRITE}; hold disk n1; elect n2",
+     f"isolate n1; {LOST_WRITE}; hold persisted n1; elect n2",
+     f"isolate n1; elect n2; {LOST_WRITE}; hold disk n1"],
+)  # fmt: skip
+def test_a_failed_request_is_not_blamed_on_a_later_fault(t, script):
+    waits, _ = why(t, f"cluster 3; elect n1; {script}; heal; heartbeat n2; settle; "
+                      "crash n2 n3; expect n1 commit 9")  # fmt: skip
+    assert "the obstacle then: n2 and n3 do not hear n1 (cut, line 3)." in waits
+
+
+def test_a_failed_request_is_blamed_on_the_disk_that_held_its_entry(t):
+    waits, _ = why(t, f"cluster 3; elect n1; hold disk n1; isolate n1; {LOST_WRITE}; elect n2; "
+                      "heal; heartbeat n2; settle; expect n1 durable 2")  # fmt: skip
+    assert "the obstacle then: n1 cannot write: its disk is held (line 3)." in waits

@@ -305,13 +305,53 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     return false;
 }
 
-/* The first fault that kept the request waiting until it failed, or "". */
+/* The last moment at which a fault could decide the fate of a failed request.  A leader that
+ * has been replaced may learn it much later, and the faults of that time are not the reason. */
+static uint64_t decisive_moment(inquiry *q, wait_request r)
+{
+    const sim_id id = r.attempt->node_id;
+    uint32_t n;
+    trace_model_seek(q->past, r.attempt->seq);
+    const trace_node *asked = &trace_model_nodes(q->past, &n)[id - 1];
+    const uint64_t term = asked->term;
+    if (asked->crashed || asked->role_id != SIM_LEADER)
+        return r.response->seq - 1;
+    const trace_event *e = r.attempt + 1;
+    while (e < r.response && e->at_us == r.attempt->at_us && e->kind != SIM_EVENT_COMMAND &&
+           e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER)
+        e++; /* the leader takes the request */
+    for (; e < r.response; e++) {
+        trace_model_seek(q->past, e->seq);
+        const trace_node *nodes = trace_model_nodes(q->past, &n);
+        for (uint32_t i = 0; i < n; i++)
+            if (nodes[i].role_id == SIM_LEADER && nodes[i].term > term)
+                return e->seq - 1;
+    }
+    return r.response->seq - 1;
+}
+
+/* A fault of a disk did not hinder an entry that was on this disk before. */
+static void excuse_disks(inquiry *q, wait_request r)
+{
+    for (wait_fault fault = WAIT_DISK_HELD; r.index && fault <= WAIT_DISK_SLOW; fault++)
+        for (sim_id id = 0; (id = sim_next(q->blamed[fault], id));) {
+            uint32_t n;
+            const trace_event *set = wait_fault_of(q, id, fault);
+            trace_model_seek(q->past, set->seq);
+            if (set > r.attempt && trace_model_nodes(q->past, &n)[id - 1].durable >= r.index)
+                q->blamed[fault] &= ~sim_one(id);
+        }
+}
+
+/* The first fault that kept the request waiting until it had to fail, or "". */
 static const char *past_obstacle(inquiry *q, wait_request r)
 {
-    inquiry *past = wait_open(q->t, r.response->seq - 1);
+    inquiry *past = wait_open(q->t, decisive_moment(q, r));
     const char *text = "";
     if (r.response->at_us > r.attempt->at_us) {
-        wait_for_request(past, wait_request_of(past, r.attempt));
+        const wait_request pending = wait_request_of(past, r.attempt);
+        wait_for_request(past, pending);
+        excuse_disks(past, pending);
         wait_say_obstacles(past);
     }
     for (uint32_t i = 0; !*text && i < past->sentences_n; i++)
