@@ -80,6 +80,9 @@ const trace_fault *trace_model_latest_fault(const trace_model *m, trace_fault_ki
                                             sim_id node, sim_id peer);
 /* The command that holds the message of this event, or NULL if the trace shows none. */
 const trace_event *trace_model_holder(const trace_model *m, const trace_event *message);
+/* Whether the server has submitted a write that has not ended.  A disk that is held or slow
+ * hinders nothing else. */
+bool trace_model_is_writing(const trace_model *m, sim_id node);
 
 /* Sets of messages, which can be joined with |. */
 #define TRACE_REQUESTS(rpc) (1U << 2 * (rpc))

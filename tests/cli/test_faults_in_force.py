@@ -143,3 +143,15 @@ def test_a_failed_request_is_blamed_on_the_disk_that_held_its_entry(t):
     waits, _ = why(t, f"cluster 3; elect n1; hold disk n1; isolate n1; {LOST_WRITE}; elect n2; "
                       "heal; heartbeat n2; settle; expect n1 durable 2")  # fmt: skip
     assert "the obstacle then: n1 cannot write: its disk is held (line 3)." in waits
+
+
+@pytest.mark.parametrize(
+    ("fault", "end", "step"),
+    [("hold persisted n2", "release persisted n2", "disk held, persisted (line 3)"),
+     ("hold disk n2", "release disk n2", "disk held (line 3)"),
+     ("disk n2 slow 1ms", "disk n2 ok", "disk slow (line 3)")],
+)  # fmt: skip
+def test_a_fault_of_a_disk_that_ended_is_a_step_only_if_it_met_a_write(t, fault, end, step):
+    script = f"cluster 2; elect n1; {fault}; {{}}; {end}; disk n2 slow 1s; {WRITE}"
+    assert step not in why(t, script.format("crash n2; restart n2"))[1]
+    assert step in why(t, script.format('propose n1 "add 2"; settle'))[1]

@@ -7,11 +7,21 @@
 
 #include <stdlib.h>
 
+/* A fault that acts only on writes.  If it ends before there is one, it had no effect, so it is
+ * blamed only once that is known. */
+typedef struct write_fault {
+    const trace_event *set; /* NULL: it is not in force */
+    bool met_write;
+    uint32_t distance; /* 0: no selected event has happened under it */
+} write_fault;
+enum { WRITE_FAULTS = TRACE_FAULT_DISK_FAILS - TRACE_FAULT_DISK_HELD + 1 };
+
 typedef struct server_history { /* seqs; 0: none */
     uint64_t missed;            /* the fault that last kept entries from it */
     uint64_t resigned;          /* the end of its last leadership */
     uint64_t last;              /* its last selected event of the whole run */
     sim_id leader;              /* the last leader that it knew */
+    write_fault disk[WRITE_FAULTS];
 } server_history;
 
 typedef struct fault_history {
@@ -126,11 +136,36 @@ static void blame_silence(const fault_history *h, sim_id leader_id, sim_id id)
         blame(h, leader.stopped);
 }
 
-static void blame_disk(const fault_history *h, sim_id id)
+static void blame_write_fault(fault_history *h, const write_fault *fault)
 {
-    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
-        if (trace_fault_is_of_disk(kind))
-            blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
+    h->distance = fault->distance;
+    if (fault->distance)
+        blame(h, seq_of(fault->set));
+}
+
+static void follow_write_faults(fault_history *h, sim_id id)
+{
+    for (uint32_t i = 0; i < WRITE_FAULTS; i++) {
+        write_fault *fault = &h->at[id].disk[i];
+        const trace_event *set = trace_model_fault(h->model, TRACE_FAULT_DISK_HELD + i, id, 0);
+        if (set != fault->set) {
+            if (fault->met_write)
+                blame_write_fault(h, fault);
+            *fault = (write_fault){.set = set};
+        }
+        /* A recording may omit writes. */
+        fault->met_write |= h->t->foreign || trace_model_is_writing(h->model, id);
+    }
+}
+
+static void blame_disk(fault_history *h, sim_id id)
+{
+    for (write_fault *f = h->at[id].disk; f < h->at[id].disk + WRITE_FAULTS; f++)
+        if (!f->distance || h->distance < f->distance)
+            f->distance = h->distance;
+    for (trace_fault_kind kind = TRACE_FAULT_ENTRY_DAMAGED; trace_fault_is_of_disk(kind);
+         kind++)
+        blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
 }
 
 /* Selects the faults that shaped a selected event. */
@@ -214,6 +249,8 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
             blame_healing(h, e);
         trace_model_step(h->model);
         remember_history(h, e);
+        if (e->node_id && (e->kind == SIM_EVENT_DISK || t->imported)) /* a section ends them */
+            follow_write_faults(h, e->node_id);
         const uint64_t step = d->step[e->seq];
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
             e->kind == SIM_EVENT_DUPLICATE)
@@ -225,6 +262,9 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
         if (is_selected(h, e->seq) && e->node_id)
             blame_faults(h, e);
     }
+    for (sim_id id = 1; id <= t->header.nodes_n; id++)
+        for (uint32_t i = 0; i < WRITE_FAULTS; i++)
+            blame_write_fault(h, &h->at[id].disk[i]); /* it is still in force */
     trace_model_free(h->model);
     free(h);
 }

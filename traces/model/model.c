@@ -511,6 +511,12 @@ uint64_t trace_model_at_us(const trace_model *m)
     return m->now.at_us;
 }
 
+bool trace_model_is_writing(const trace_model *m, sim_id node)
+{
+    assert(node >= 1 && node <= m->t->header.nodes_n);
+    return m->now.stored[node - 1].writes_n > 0;
+}
+
 const trace_node *trace_model_nodes(const trace_model *m, uint32_t *n)
 {
     *n = m->t->header.nodes_n;
