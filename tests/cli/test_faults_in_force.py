@@ -155,3 +155,15 @@ def test_a_fault_of_a_disk_that_ended_is_a_step_only_if_it_met_a_write(t, fault,
     script = f"cluster 2; elect n1; {fault}; {{}}; {end}; disk n2 slow 1s; {WRITE}"
     assert step not in why(t, script.format("crash n2; restart n2"))[1]
     assert step in why(t, script.format('propose n1 "add 2"; settle'))[1]
+
+
+def test_a_heartbeat_that_has_just_left_does_not_hide_a_slow_reply(t):
+    waits, _ = why(t, f"cluster 2; elect n1; link n2 -> n1 latency 5s; {WRITE}")
+    assert "The AppendEntriesReply from n2 is still in flight (link latency, line 3)." in waits
+
+
+def test_a_lossy_link_to_a_voter_that_could_complete_the_quorum_is_named(t):
+    links = "link n1 -> n2 loss 100%; link n3 -> n1 latency 5s"
+    waits, _ = why(t, f"cluster 3; elect n1; {links}; {WRITE}")
+    assert "(lossy link, line 3)" in waits
+    assert "(link latency, line 4)" in waits

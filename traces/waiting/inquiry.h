@@ -238,6 +238,8 @@ bool wait_reaches_quorum(const inquiry *q, sim_id id);
 const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault);
 /* Those of the peers that can answer the caller, and write first if `writes` is set. */
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes);
+/* Those of the peers whose link to or from the caller is lossy or has its own latency. */
+sim_set wait_poorly_linked(const inquiry *q, sim_id caller, sim_set peers);
 /* Blames the faults that keep the other peers from answering. Returns the same set. */
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults first..last of these servers. False: they have none. */
@@ -338,6 +340,8 @@ const char *wait_entry(inquiry *q, sim_entry_id id);      /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);           /* with three significant digits */
 /* The latest command that has set this option for one of the servers, or NULL. */
 const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers);
+/* The command that gave the link its own latency before this was sent, or NULL. */
+const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */
 const char *wait_slow_link(inquiry *q, const trace_event *send);
 /* Of the whole cluster; "" if the trace does not have it. */

@@ -83,6 +83,20 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
     return reachable;
 }
 
+static bool is_poor(const inquiry *q, sim_id from, sim_id to)
+{
+    return trace_model_fault(q->model, TRACE_FAULT_LOSSY, from, to) ||
+           trace_model_fault(q->model, TRACE_FAULT_OWN_LATENCY, from, to);
+}
+
+sim_set wait_poorly_linked(const inquiry *q, sim_id caller, sim_set peers)
+{
+    sim_set poor = 0;
+    for (sim_id id = 0; (id = sim_next(peers, id));)
+        poor |= is_poor(q, caller, id) || is_poor(q, id, caller) ? sim_one(id) : 0;
+    return poor;
+}
+
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
     const sim_set reachable = wait_reachable(q, caller, peers, writes);

@@ -45,12 +45,22 @@ static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_call
     return refused ? REFUSED : ACCEPTED;
 }
 
+/* Of two calls in flight, the one to name.  If replies are slow, the latest request has often
+ * just left, and hides the older reply that everything waits for. */
+static const wait_call *slower_call(const inquiry *q, const wait_call *latest,
+                                    const wait_call *oldest)
+{
+    if (!latest || latest->reply.send || !oldest->reply.send)
+        return latest;
+    return wait_link_latency(q, oldest->reply.send) ? oldest : latest;
+}
+
 /* The latest call with the most frequent fate. Calls from before the last fault or repair
  * count only if there is no later one. While timers stand still, the latest failure decides. */
 static const wait_call *typical_call(const inquiry *q, const wait_call *call, uint64_t since,
                                      fate *typical)
 {
-    const wait_call *latest[FATES] = {0};
+    const wait_call *latest[FATES] = {0}, *oldest_in_flight = NULL;
     uint32_t counts[FATES] = {0};
     if (call && call->request.send->seq > q->changed && q->changed > since)
         since = q->changed;
@@ -60,6 +70,8 @@ static const wait_call *typical_call(const inquiry *q, const wait_call *call, ui
             return call;
         if (!counts[f]++)
             latest[f] = call;
+        if (f == IN_FLIGHT)
+            oldest_in_flight = call;
         call = call->previous;
     }
     *typical = IN_FLIGHT;
@@ -69,7 +81,8 @@ static const wait_call *typical_call(const inquiry *q, const wait_call *call, ui
             *typical = f;
     if (*typical == ACCEPTED && counts[HELD])
         *typical = HELD;
-    return latest[*typical];
+    return *typical == IN_FLIGHT ? slower_call(q, latest[IN_FLIGHT], oldest_in_flight)
+                                 : latest[*typical];
 }
 
 static clause verbs(inquiry *q, const char *singular, const char *plural, const char *rest)

@@ -30,11 +30,16 @@ const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set s
     return NULL;
 }
 
-const char *wait_slow_link(inquiry *q, const trace_event *send)
+const trace_event *wait_link_latency(const inquiry *q, const trace_event *send)
 {
     const sim_message *m = &trace_envelope_of(send)->head;
     trace_model_seek(q->past, send->seq);
-    const trace_event *e = trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, m->from, m->to);
+    return trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, m->from, m->to);
+}
+
+const char *wait_slow_link(inquiry *q, const trace_event *send)
+{
+    const trace_event *e = wait_link_latency(q, send);
     return e ? wait_format(q, " (link latency, %s)", wait_place(q, e)) : "";
 }
 

@@ -499,8 +499,11 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
         say_empty_voters(q, leader, lacking);
     bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
     const sim_set missing = missing_copies(q, leader, durable, writing);
-    if (!lacking && missing) /* they could replace a holder that the leader does not hear */
-        explain_calls(q, leader, missing, true, since);
+    /* These could replace a holder that the leader does not hear. */
+    const sim_set others =
+        missing | (hindered ? wait_poorly_linked(q, leader, voters & ~durable) : 0);
+    if (!lacking && others)
+        explain_calls(q, leader, others, true, since);
     for (sim_id id = 0; (id = sim_next(missing, id));)
         wait_say_only_heartbeats(q, leader, id);
     /* Some engines commit nothing before the leader's own write is done. */
