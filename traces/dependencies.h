@@ -70,6 +70,10 @@ typedef struct trace_dependencies {
 void trace_dependencies_find(const trace *t, trace_dependencies *out);
 /* For one violation or failed expectation. `waiting` stays empty. */
 void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dependencies *out);
+/* Adds the faults that "Why it waits" names for this failure to its nearest steps.  A report
+ * has too few steps to repeat them.  d: from trace_dependencies_of(), with a known cause. */
+void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
+                                      trace_dependencies *d);
 void trace_dependencies_free(trace_dependencies *d);
 
 /* True for every event of a run that did not fail. */

@@ -167,3 +167,15 @@ def test_a_lossy_link_to_a_voter_that_could_complete_the_quorum_is_named(t):
     waits, _ = why(t, f"cluster 3; elect n1; {links}; {WRITE}")
     assert "(lossy link, line 3)" in waits
     assert "(link latency, line 4)" in waits
+
+
+@pytest.mark.parametrize(
+    "faults",
+    ["crash n3; pause n2; cut n1 <-> n2", "link n1 -> n2 loss 100%; link n3 -> n1 latency 5s",
+     "hold n1 -> n2; disk n3 slow 1s", "hold AppendEntriesReply", "fail app n1; isolate n2"],
+)  # fmt: skip
+def test_each_fault_that_a_wait_is_blamed_on_is_among_the_steps(t, faults):
+    waits, steps = why(t, f"cluster 3; elect n1; {faults}; {WRITE}")
+    lines = set(re.findall(r"line (\d+)\)", waits))
+    assert "3" in lines
+    assert lines <= set(re.findall(r"line (\d+)\)", steps))

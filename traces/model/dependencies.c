@@ -412,6 +412,34 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
         trace_dependencies_free(out);
 }
 
+static bool shows_fault(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_DISK)
+        return trace_disk_op(e) != SIM_DISK_OP_SUBMITTED &&
+               trace_disk_op(e) != SIM_DISK_OP_DURABLE;
+    return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_CRASH ||
+           e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_PARTITION ||
+           e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DROP;
+}
+
+void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
+                                      trace_dependencies *d)
+{
+    assert(d->distance);
+    trace_waiting why;
+    if (failure->kind != SIM_EVENT_EXPECT || !trace_why_waiting(t, failure->seq, &why))
+        return;
+    for (const trace_waiting_line *line = why.lines; line < why.lines + why.lines_n; line++)
+        for (uint32_t i = 0; i < line->events_n; i++) {
+            const trace_event *e = &t->events[line->events[i] - 1];
+            if (!shows_fault(e))
+                continue;
+            distance_lower(d, d->step[e->seq], 1);
+            if (e->kind == SIM_EVENT_COMMAND && e < failure && e[1].cause == e->seq)
+                distance_lower(d, d->step[e[1].seq], 1); /* it is shown with this step */
+        }
+}
+
 void trace_dependencies_free(trace_dependencies *d)
 {
     free(d->distance);
