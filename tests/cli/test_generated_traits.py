@@ -13,8 +13,9 @@ from harness import ROOT
 
 ROWS = """
     {"sleeps_lightly", SIM_TRAIT_DEVIATION, FLAG(sleeps_lightly), .meaning = "It wakes early."},
-    {"punctual", SIM_TRAIT_DEVIATION, FLAG(late), .negated = true, .meaning = "It is late."},
-    {"take_nap", SIM_TRAIT_CAPABILITY, CALL(take_nap), .meaning = "Rest for a moment."},"""
+    {"punctual", SIM_TRAIT_DEVIATION, FLAG(late), .negated = true,
+     .meaning = "Late if a < b & `c | d<e` */ @f."},
+    {"take_nap", SIM_TRAIT_CAPABILITY, CALL(take_nap), .meaning = "Rest | doze."},"""
 MEMBERS = "bool sleeps_lightly, late;\nvoid (*take_nap)(void *self, sim_us now);\n"
 # The fields of About in 0.3.0. An adapter may pass them by position.
 PYTHON_FIELDS = """name version messages members_count no_op always_guards_leader
@@ -128,6 +129,17 @@ def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert {"$ref": "#/$defs/call_take_nap"} in schema["$defs"]["call"]["oneOf"]
     assert '| `late` | `"punctual": false` |' in (extended / "docs/engines.md").read_text("utf-8")
     assert "| `take_nap` | | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
+
+
+def test_a_meaning_is_escaped_for_its_place(extended):
+    for name, text in {
+        "docs/engines.md": r"| Late if a < b & `c \| d<e` */ @f. |",
+        "docs/engine_protocol.md": r"| | Rest \| doze. |",
+        "sim/engines/sdk/java/src/main/java/wavetank/About.java": (
+            "/** Late if a &lt; b &amp; <code>c | d&lt;e</code> *&#47; &#64;f. */"
+        ),
+    }.items():
+        assert text in (extended / name).read_text("utf-8")
 
 
 @pytest.mark.parametrize(

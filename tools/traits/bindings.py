@@ -14,6 +14,7 @@ where it is, and a new one goes to the end of the last region.
 
 from __future__ import annotations
 
+import html
 import re
 import textwrap
 from collections.abc import Callable, Iterable
@@ -203,8 +204,20 @@ def python_package(text: str, traits: list[Trait]) -> str:
 # ---- Java -----------------------------------------------------------------------------------
 
 
+def javadoc_escape(text: str) -> str:
+    """Javadoc is HTML, in which @ begins a tag, */ ends the comment, and javac expands \\u."""
+    text = html.escape(text, quote=False)
+    return text.replace("@", "&#64;").replace("*/", "*&#47;").replace("\\", "&#92;")
+
+
+def javadoc_code(text: str) -> str:
+    is_plain = javadoc_escape(text) == text and not re.search("[{}]", text)
+    return f"{{@code {text}}}" if is_plain else f"<code>{javadoc_escape(text)}</code>"
+
+
 def javadoc(text: str) -> list[str]:
-    text = re.sub(r"`(.*?)`", r"{@code \1}", text).replace("…", "...")  # javac may expect ASCII
+    parts = re.split("`(.*?)`", text.replace("…", "..."))  # javac may expect ASCII
+    text = "".join((javadoc_code if i % 2 else javadoc_escape)(x) for i, x in enumerate(parts))
     line = f"    /** {text} */"
     return [line] if len(line) <= WIDTH else ["    /**", *wrap("     * ", text), "     */"]
 

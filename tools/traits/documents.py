@@ -34,13 +34,22 @@ def schema(text: str, traits: list[Trait]) -> str:
     return json.dumps(whole, indent=2) + "\n"
 
 
+def table_row(cells: list[str]) -> str:
+    """A bar would end its cell, also between backticks."""
+    return "|" + "".join(f" {cell} |" if cell else " |" for cell in map(escape_bars, cells))
+
+
+def escape_bars(text: str) -> str:
+    return text.replace("|", r"\|")
+
+
 def with_table(page: str, marker: str, heading: list[str], rows: list[list[str]]) -> str:
     """Replaces the table that follows the marker."""
     head = f"<!-- generated: {marker} -->\n\n"
     before, found, rest = page.partition(head)
     if not found:
         raise SystemExit(f"a page lacks {head.strip()}")
-    lines = [f"| {' | '.join(row)} |" for row in (heading, *rows)]
+    lines = [table_row(row) for row in (heading, *rows)]
     lines.insert(1, "|---" * len(heading) + "|")
     return before + head + "\n".join(lines) + rest[rest.index("\n\n") :]
 
@@ -61,7 +70,8 @@ def protocol_page(page: str, traits: list[Trait]) -> str:
     ]
     page = with_table(page, "can", ["Kind", "Words"], rows)
     # A comment would end the table of calls, so two of its rows enclose the generated ones.
-    calls = "".join(f"| `{x.key}` | | {x.meaning} |\n" for x in traits if x.call == "plain")
+    plain = [x for x in traits if x.call == "plain"]
+    calls = "".join(table_row([f"`{x.key}`", "", x.meaning]) + "\n" for x in plain)
     found = re.search(r"^\| `propose` \|.*\n((?:.*\n)*?)\| `transfer` \|", page, re.M)
     if not found:
         raise SystemExit("the table of calls lacks the row of `propose` or `transfer`")
