@@ -106,6 +106,9 @@ START_TEST(every_placeholder_is_one_that_its_reader_knows)
     const bool compares = rule->harm[0] == '%' && strchr("VEPFSAT", rule->harm[1]);
     assert_placeholders(rule->id, rule->title, "noija");
     assert_placeholders(rule->id, rule->harm + (compares ? 2 : 0), "noija12cCrdsmlLO");
+    ck_assert_msg(_i == RULE_assertion_fails ||
+                      !(strstr(rule->title, "%a") || strstr(rule->harm, "%a")),
+                  "%s has \"%%a\", but no assertion", rule->id);
 }
 END_TEST
 
