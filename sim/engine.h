@@ -434,6 +434,8 @@ typedef struct sim_engine {
     bool stores_leader_as_vote;
     /* A leader that restarts may lead the same term again without an election. */
     bool leader_resumes;
+    /* The SIM_DO_FAILED of the last free(), or NULL.  Wavetank provides it for a plug-in. */
+    const sim_action *(*failure_of_free)(void);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -5,6 +5,9 @@ text_widths = executable('text_widths', 'cli/text_widths.c', dependencies: trace
 mistaken = shared_module('mistaken', 'engines/mistaken.c', '../sim/engines/new/c/raft.c',
   include_directories: root, name_prefix: '', c_args: '-fPIC', link_args: '-shared',
   build_by_default: false)
+wrong_values = shared_module('wrong_values', 'engines/wrong_values.c',
+  '../sim/engines/new/c/raft.c', include_directories: root, name_prefix: '', c_args: '-fPIC',
+  link_args: '-shared', build_by_default: false)
 # The program with faults in its own code.  The linker cannot reach into the joined simulator.
 wavetank_faults = []
 if not is_one and not fuzz and cc.has_link_argument('-Wl,--wrap=raft_step')
@@ -71,5 +74,6 @@ foreach plugin, args : {'xdist': ['--numprocesses=logical', '--dist=loadfile'],
 endforeach
 test('pytest', pytest_python, args: pytest_args, workdir: meson.project_source_root(),
   env: {'WAVETANK': wavetank.full_path()}, priority: 10, timeout: 0, suite: 'cli',
-  depends: [wavetank, wavetank_lib, text_widths, mistaken, trace_print_story, trace_print_tables,
+  depends: [wavetank, wavetank_lib, text_widths, mistaken, wrong_values,
+    trace_print_story, trace_print_tables,
     wavetank_faults, craft, docs_programs])

@@ -49,11 +49,10 @@ static void no_memory(size_t bytes)
 }
 
 /* Runs in a signal handler. */
-static void end_after_fault(outside_culprit culprit, int signal)
+static void end_after_fault(const char *words, int signal)
 {
     const char *const parts[] = {"wavetank: the process ",
-                                 signal == SIGABRT ? "aborted" : "crashed", ": ",
-                                 outside_culprit_words(culprit), "\n"};
+                                 signal == SIGABRT ? "aborted" : "crashed", ": ", words, "\n"};
     unfinished_abandon();
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         cmd_write(STDERR_FILENO, parts[i], strlen(parts[i]));

@@ -186,6 +186,12 @@ static void stop(sim *t, sim_node *n, const char *how, bool torn, bool disk, uin
     sim_disk_lose(&n->disk);
     sim_timers_clear(n);
     forget(t, n);
+    const sim_action *failure =
+        t->engine->failure_of_free ? t->engine->failure_of_free() : NULL;
+    if (failure) {
+        t->hung |= !t->violation.invariant && failure->n == SIM_FAILED_HUNG;
+        sim_engine_failed(t, n->id, failure->text, seq);
+    }
     if (t->hosted)
         sim_library_pass_output(t, n, seq);
     sim_node_inspect_disk(t, n);

@@ -1,6 +1,7 @@
 """Wavetank's own abort or crash is never blamed on an engine, and an engine's still is."""
 
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -13,7 +14,8 @@ from harness import ROOT
 
 OWN = "this is a bug in wavetank itself"
 UNKNOWN = "the cause is unknown"
-BLAME = ["engine failure", "the engine ended", "engine's process", "The engine printed", "left in"]
+LAST_CALL = r"The plug-in's last call was timer\(\) of n\d"
+BLAME = ["engine failure", "the engine ended", "engine's process", "The engine printed", "watched"]
 PROGRAM_ENGINE = f"{shlex.quote(sys.executable)} -S main.py"
 COMMANDS = ["run", "fuzz", "shrink", "conformance", "check"]
 
@@ -108,6 +110,14 @@ def test_a_crash_beside_a_plug_in_has_an_unknown_cause(t, command):
     result = with_fault(t, "checker segv", *arguments(t, command, engine_named(t, "plug-in")))
     assert_no_blame(t, result, UNKNOWN)
     assert OWN not in result.err
+    assert re.search(LAST_CALL, result.err)
+
+
+@pytest.mark.parametrize("kind", ["native", "plug-in"])
+def test_an_assertion_beside_a_plug_in_may_come_from_its_values(t, kind):
+    result = with_fault(t, "checker assert", *arguments(t, "run", engine_named(t, kind)))
+    for words in ("a wrong value from the plug-in", LAST_CALL):
+        assert bool(re.search(words, result.err)) == (kind == "plug-in")
 
 
 @pytest.mark.parametrize("command", ["run", "fuzz", "shrink"])
@@ -156,4 +166,6 @@ def test_a_plug_in_that_fails_where_no_call_is_watched_is_still_blamed(t, name, 
     sources = ["mine.c", template / "raft.c", f"-I{ROOT}", f"-I{template}"]
     subprocess.run(["cc", "-shared", "-fPIC", "-o", "mine.so", *sources], cwd=t.folder, check=True)
     for command, words in (("run", "engine's process died"), ("shrink", "the engine ended")):
-        t.wavetank(*arguments(t, command, "./mine.so")).expect(1, out=words, not_err=OWN)
+        t.wavetank(*arguments(t, command, "./mine.so")).expect(
+            1, out=words, not_out="of its own", not_err=OWN
+        )

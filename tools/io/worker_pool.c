@@ -360,6 +360,7 @@ static void lose(process *p, bool overdue)
         loss.call = watch->function;
     loss.hung = overdue || loss.call;
     loss.culprit = culprit_of(p->shared, &loss);
+    memcpy(loss.last_call, watch->evidence.last_call, sizeof loss.last_call);
     if (loss.call)
         snprintf(loss.reason, sizeof loss.reason,
                  "it was killed because it did not return from %s() within %d s", loss.call,
@@ -571,8 +572,9 @@ int pool_report_refusal(void)
 
 void pool_explain_loss(const pool_loss *loss, const char *during, sim_text *out)
 {
-    sim_text_format(out, "wavetank %s %s: %s", loss->reason, during,
-                    outside_culprit_words(loss->culprit));
+    char words[OUTSIDE_WORDS_BYTES];
+    outside_culprit_words(loss->culprit, loss->last_call, words);
+    sim_text_format(out, "wavetank %s %s: %s", loss->reason, during, words);
 }
 
 int pool_report_loss(const pool_loss *loss, const char *during)
@@ -661,6 +663,7 @@ void pool_end_unless_engine_failed(const pool_loss *loss)
     cmd_write(STDERR_FILENO, loss->output.at, loss->output.len);
     parent.shared->child_status = loss->status;
     parent.shared->child_culprit = loss->culprit;
+    memcpy(parent.shared->watch.evidence.last_call, loss->last_call, sizeof loss->last_call);
     parent.shared->passes_on_loss = true;
     _exit(CMD_SYSTEM);
 }

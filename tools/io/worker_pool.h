@@ -50,6 +50,7 @@ typedef struct pool_loss {
     sim_text output;  /* what it printed, as from pool_take_output() */
     pid_t pid;        /* that it had */
     outside_culprit culprit; /* only the engine's loss, which includes a hang, is a finding */
+    char last_call[OUTSIDE_CALL_BYTES]; /* as in outside_evidence */
 } pool_loss;
 
 typedef struct pool_worker {

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <signal.h>
+#include <string.h>
 
 const int outside_fault_signals[] = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, 0};
 
@@ -26,10 +27,11 @@ outside_culprit outside_culprit_of(const outside_evidence *e, int signal, bool s
     return signal || sanitized ? OUTSIDE_BY_EITHER : OUTSIDE_BY_ENGINE;
 }
 
-const char *outside_culprit_words(outside_culprit culprit)
+void outside_culprit_words(outside_culprit culprit, const char *last_call,
+                           char out[OUTSIDE_WORDS_BYTES])
 {
     static const char *const words[] = {
-        [OUTSIDE_BY_WAVETANK] = "this is a bug in wavetank itself, and not a finding",
+        [OUTSIDE_BY_WAVETANK] = "this is a bug in wavetank itself",
         [OUTSIDE_BY_EITHER] =
             "the cause is unknown. No call of the plug-in was running, so this is a bug in "
             "wavetank, or the plug-in had left bad memory. Sanitizers can tell: see engines.md",
@@ -37,5 +39,11 @@ const char *outside_culprit_words(outside_culprit culprit)
             "it lacked a resource such as memory, or another process ended it",
     };
     assert(culprit != OUTSIDE_BY_ENGINE);
-    return words[culprit];
+    char *end = stpcpy(out, words[culprit]);
+    if (!*last_call || culprit == OUTSIDE_BY_SYSTEM)
+        return;
+    if (culprit == OUTSIDE_BY_WAVETANK)
+        end = stpcpy(end, ". It may have failed to refuse a wrong value from the plug-in");
+    end = stpcpy(end, ". The plug-in's last call was ");
+    *stpncpy(end, last_call, OUTSIDE_CALL_BYTES - 1) = '\0';
 }

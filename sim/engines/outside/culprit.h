@@ -19,12 +19,15 @@ typedef enum outside_culprit {
     OUTSIDE_BY_SYSTEM, /* it was killed, or lacked memory or another resource */
 } outside_culprit;
 
+enum { OUTSIDE_CALL_BYTES = 96, OUTSIDE_WORDS_BYTES = 384 };
+
 typedef struct outside_evidence {
     volatile bool in_core;      /* the built-in core is running */
     volatile bool hosts_engine; /* a user's code has been loaded into the process */
     /* The signal handler sets these, if `hosts_engine`. */
     volatile bool in_engine; /* the fault was in a thread or a function of that code */
     volatile bool aborted;   /* Wavetank's code has called abort(), or failed an assertion */
+    char last_call[OUTSIDE_CALL_BYTES]; /* of a plug-in, as "timer() of n1"; or empty */
 } outside_evidence;
 
 /* The signals with which a bug ends a process.  0 follows the last. */
@@ -34,7 +37,9 @@ extern const int outside_fault_signals[];
  * that ended it, or 0 for an exit that Wavetank did not ask for.  `sanitized`: a sanitizer may
  * have caused that exit. */
 outside_culprit outside_culprit_of(const outside_evidence *e, int signal, bool sanitized);
-/* A clause such as "this is a bug in wavetank, …".  The culprit is not the engine. */
-const char *outside_culprit_words(outside_culprit culprit);
+/* Writes a clause such as "this is a bug in wavetank itself".  The culprit is not the engine.
+ * A signal handler may call this. */
+void outside_culprit_words(outside_culprit culprit, const char *last_call,
+                           char out[OUTSIDE_WORDS_BYTES]);
 
 #endif

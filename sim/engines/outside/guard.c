@@ -9,9 +9,9 @@
 #include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/engines/outside/values.h"
 #include "sim/native_watch.h"
 #include <dlfcn.h>
-#include <inttypes.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -33,8 +33,7 @@
 
 enum {
     STACK_BYTES = 1 << 16,
-    ASKED_BYTES_MAX = 1 << 30, /* more comes from a negative or uninitialized count */
-    ASKED_TOO_MUCH = -1,       /* leads out of a call, like the number of a signal */
+    ASKED_TOO_MUCH = -1, /* leads out of a call, like the number of a signal */
 };
 
 typedef struct watched {
@@ -49,8 +48,10 @@ typedef struct server {
     const sim_engine *real;
     void *self;
     sim_engine_config config;          /* the cluster's, with the allocators that check sizes */
-    const char *name;                  /* of its node */
-    sim_id nodes;                      /* how many there are */
+    outside_call call;                 /* the last one */
+    const char *asked;                 /* the function that look() has called, or NULL */
+    bool is_valid;                     /* what look() has found */
+    sim_view unchecked_view;           /* as inspect() gave it */
     sim_view view;                     /* as the last call left it */
     const sim_actions *todo;           /* the same */
     sim_catch_up catch_up;             /* the same */
@@ -72,7 +73,7 @@ static outside_watch own_watch = {.timeout_s = OUTSIDE_TIMEOUT_S}, *watch = &own
 static uint64_t calls_before;
 static int seconds;
 static const server *called; /* the last one */
-static void (*end_main_process)(outside_culprit culprit, int signal);
+static void (*end_main_process)(const char *words, int signal);
 
 void outside_guard_patience(int s)
 {
@@ -117,6 +118,15 @@ static void say(const char *text)
         return; /* nobody listens */
 }
 
+static void note_last_call(void)
+{
+    enum { NODE_BYTES = OUTSIDE_CALL_BYTES / 2 };
+    if (!called)
+        return;
+    char *end = stpcpy(stpcpy(watch->evidence.last_call, watch->function), "() of ");
+    *stpncpy(end, called->call.node, NODE_BYTES) = '\0';
+}
+
 /* Wavetank starts no threads.  It calls a few functions of a plug-in without a watch, such as
  * message_claim(), and only the stack shows those. */
 static void gather_evidence(outside_evidence *e)
@@ -143,16 +153,18 @@ static void on_fault(int number)
     capturing = false;
     leave(number);
     const outside_culprit culprit = outside_culprit_of(&watch->evidence, number, false);
-    if (culprit != OUTSIDE_BY_ENGINE && watch == &own_watch && end_main_process)
-        end_main_process(culprit, number);
+    note_last_call();
+    if (culprit != OUTSIDE_BY_ENGINE && watch == &own_watch && end_main_process) {
+        char words[OUTSIDE_WORDS_BYTES];
+        outside_culprit_words(culprit, watch->evidence.last_call, words);
+        end_main_process(words, number);
+    }
     if (called && watch->evidence.in_engine) {
-        say("wavetank died of what the engine '");
+        say("wavetank died in the code of the engine '");
         say(called->real->name);
-        say("' left in ");
-        say(watch->function);
-        say("() of ");
-        say(called->name);
-        say(", or of a bug of its own\n");
+        say("', whose last watched call was ");
+        say(watch->evidence.last_call);
+        say("\n");
     }
     signal(number, SIG_DFL);
     raise(number);
@@ -206,7 +218,7 @@ static void catch_faults(void)
         catch (*number, on_fault, SA_ONSTACK);
 }
 
-void outside_guard_main_process(void (*end)(outside_culprit culprit, int signal))
+void outside_guard_main_process(void (*end)(const char *words, int signal))
 {
     end_main_process = end;
     sim_native_watch(&watch->evidence.in_core);
@@ -248,7 +260,7 @@ static struct {
 /* Otherwise Wavetank would run out of memory, and end the process for the engine's mistake. */
 static void check_size(const char *what, size_t bytes)
 {
-    if (bytes <= ASKED_BYTES_MAX)
+    if (bytes <= OUTSIDE_BYTES_MAX)
         return;
     refused.what = what;
     refused.bytes = bytes;
@@ -293,7 +305,7 @@ SIM_COLD static void fell(server *s, int number)
     if (number == SIGALRM) {
         watch->hung_in = watch->function;
         give_up(s, "did not return from %s() within %d s (node %s)", watch->function,
-                watch->timeout_s, s->name);
+                watch->timeout_s, s->call.node);
         s->last_word.n = SIM_FAILED_HUNG;
     } else {
         sim_text stack = {0};
@@ -301,80 +313,48 @@ SIM_COLD static void fell(server *s, int number)
         outside_backtrace_describe(&stack);
         if (number == ASKED_TOO_MUCH)
             give_up(s, "asks for %s of %zu bytes in %s() of %s, perhaps by a negative count%s",
-                    refused.what, refused.bytes, watch->function, s->name, stack.at);
+                    refused.what, refused.bytes, watch->function, s->call.node, stack.at);
+        else if (s->asked && stack.len) /* without a place, the words name a finding's cause */
+            give_up(s, "died in %s() after %s(): %s (node %s)%s", s->asked, watch->function,
+                    strsignal(number), s->call.node, stack.at);
         else
             give_up(s, "died in %s(): %s (node %s)%s", watch->function, strsignal(number),
-                    s->name, stack.at);
+                    s->call.node, stack.at);
         sim_text_free(&stack);
     }
 }
 
-/* The cluster copies what is written, by the counts that the engine gives. */
-static void check_write(server *s, const sim_action *a)
+/* Takes what a call has left, and checks it while a bad pointer is still caught. */
+static bool look(server *s)
 {
-    if (a->kind == SIM_DO_APPEND && a->n > ASKED_BYTES_MAX / sizeof *a->entries)
-        give_up(s, "appends %u entries in %s() of %s, perhaps by a negative count", a->n,
-                watch->function, s->name);
-    else if (a->kind == SIM_DO_SNAPSHOT_CHUNK && a->n_bytes > ASKED_BYTES_MAX)
-        give_up(s, "stores %u bytes of a snapshot in %s() of %s, perhaps by a negative count",
-                a->n_bytes, watch->function, s->name);
+    const sim_engine *real = s->real;
+    s->call.function = watch->function;
+    s->asked = "outbox";
+    s->todo = real->outbox(s->self);
+    if (!outside_check_actions(&s->call, s->todo))
+        return false;
+    s->asked = "inspect";
+    real->inspect(s->self, &s->unchecked_view);
+    s->asked = "catch_up";
+    const sim_catch_up catch_up = real->catch_up ? real->catch_up(s->self) : s->catch_up;
+    if (!outside_check_view(&s->call, &s->unchecked_view, catch_up))
+        return false;
+    s->catch_up = catch_up;
+    s->asked = "reports";
+    if (real->reports)
+        s->reports = real->reports(s->self, &s->reports_n);
+    return outside_check_reports(&s->call, s->reports, s->reports_n);
 }
 
-/* The cluster indexes its timers by that number, and asserts that it can choose a delay. */
-static void check_timer(server *s, const sim_action *a)
+/* The cluster sees nothing of a call that has left a wrong value. */
+static void conclude(server *s)
 {
-    if (a->timer >= SIM_TIMER_COUNT)
-        give_up(s, "names the timer %u in %s() of %s: known are election, heartbeat", a->timer,
-                watch->function, s->name);
-    else if (a->kind == SIM_DO_ARM && a->min > a->max)
-        give_up(s,
-                "asks for a timer of at least %" PRIu64 " and at most %" PRIu64
-                " us in %s() of %s",
-                a->min, a->max, watch->function, s->name);
-}
-
-/* The cluster reads messages by the table of their types, and gives their memory back. */
-static void check_messages(server *s)
-{
-    for (uint32_t i = 0; i < s->todo->n && !s->broken; i++) {
-        const sim_action *a = &s->todo->at[i];
-        const sim_message *m = a->message;
-        if (a->kind != SIM_DO_SEND) {
-            if (a->kind == SIM_DO_ARM || a->kind == SIM_DO_DISARM)
-                check_timer(s, a);
-            else
-                check_write(s, a);
-            continue;
-        }
-        if (!m)
-            give_up(s,
-                    "sends what it has sent before, in %s() of %s: does that call "
-                    "sim_outbox_begin()?",
-                    watch->function, s->name);
-        else if (m->type >= s->real->type_count)
-            give_up(s, "sends a message of type %u in %s() of %s, and its table has %u types",
-                    m->type, watch->function, s->name, s->real->type_count);
-        else if (!m->to || m->to > s->nodes)
-            give_up(s, "sends a %.40s to node %u in %s() of %s: there are 1 to %u",
-                    s->real->types[m->type].name, m->to, watch->function, s->name, s->nodes);
-        else if (m->bytes < s->real->types[m->type].bytes)
-            give_up(s, "sends a %.40s of %u bytes in %s() of %s, and its table says %zu",
-                    s->real->types[m->type].name, m->bytes, watch->function, s->name,
-                    s->real->types[m->type].bytes);
-    }
-}
-
-/* What a call has left; of one that is no good the cluster sees nothing. */
-static void look(server *s)
-{
-    s->todo = s->real->outbox(s->self);
-    check_messages(s);
-    if (!s->broken)
-        s->real->inspect(s->self, &s->view);
-    if (!s->broken && s->real->catch_up)
-        s->catch_up = s->real->catch_up(s->self);
-    if (!s->broken && s->real->reports)
-        s->reports = s->real->reports(s->self, &s->reports_n);
+    if (s->broken)
+        return;
+    if (s->is_valid && outside_check_meanings(&s->call, s->todo))
+        s->view = s->unchecked_view;
+    else
+        give_up(s, "%s", s->call.mistake.at);
 }
 
 /* They are the cluster's now: a list that comes a second time is known by that. */
@@ -400,6 +380,7 @@ static void forget_messages(const server *s)
         }                                                                                      \
         watch->calls++;                                                                        \
         called = s;                                                                            \
+        (s)->asked = NULL;                                                                     \
         watch->function = #name;                                                               \
         watch->state = OUTSIDE_CALLING;                                                        \
         __VA_ARGS__;                                                                           \
@@ -413,7 +394,9 @@ static void forget_messages(const server *s)
     static void watched_##name parameters                                                      \
     {                                                                                          \
         server *s = self;                                                                      \
-        WATCH(s, name, forget_messages(s); s->real->name(s->self, __VA_ARGS__); look(s));      \
+        WATCH(s, name, forget_messages(s); s->real->name(s->self, __VA_ARGS__);                \
+              s->is_valid = look(s));                                                          \
+        conclude(s);                                                                           \
     }
 
 PASS_ON(start, (void *self, sim_us now, const sim_durable *disk), now, disk)
@@ -489,9 +472,9 @@ static void *watched_create(const sim_engine_config *config)
     s->config = *config;
     s->config.take_message = watched_take_message;
     s->config.take_lasting = watched_take_lasting;
-    s->name = config->names[config->id];
-    while (config->names[s->nodes + 1])
-        s->nodes++;
+    s->call = (outside_call){.engine = s->real, .node = config->names[config->id]};
+    while (config->names[s->call.nodes + 1])
+        s->call.nodes++;
     if (!servers++)
         set_clock(1);
     caller = pthread_self();
@@ -502,16 +485,34 @@ static void *watched_create(const sim_engine_config *config)
     return s;
 }
 
+/* A server's failure in free() outlives the server. */
+static struct {
+    bool has_failed;
+    sim_action action;
+    sim_text text;
+} last_free;
+
+static const sim_action *failure_of_free(void)
+{
+    return last_free.has_failed ? &last_free.action : NULL;
+}
+
 static void watched_free(void *self)
 {
     server *s = self;
-    s->broken = s->fell;
+    const bool had_fallen = s->broken = s->fell;
+    sim_text_clear(&s->text);
     if (s->real->free)
         WATCH(s, free, s->real->free(s->self));
+    last_free.has_failed = s->fell && !had_fallen;
+    last_free.action = s->last_word;
+    sim_text_free(&last_free.text);
+    last_free.text = s->text;
     if (!--servers)
         set_clock(0);
+    note_last_call();
     called = NULL;
-    sim_text_free(&s->text);
+    sim_text_free(&s->call.mistake);
     free(s);
 }
 
@@ -533,6 +534,7 @@ const sim_engine *outside_guard(const sim_engine *real)
     sim_engine *e = &w->engine;
     e->create = watched_create;
     e->free = watched_free;
+    e->failure_of_free = failure_of_free;
     e->outbox = watched_outbox;
     e->inspect = watched_inspect;
     e->set_logging = outside_capture_set;

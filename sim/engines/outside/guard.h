@@ -25,8 +25,8 @@ typedef struct outside_watch {
 } outside_watch;
 
 /* The main process calls this once.  When it then dies of a fault that is not the engine's,
- * `end` is called in the signal handler, and must not return. */
-void outside_guard_main_process(void (*end)(outside_culprit culprit, int signal));
+ * `end` is called in the signal handler with outside_culprit_words(), and must not return. */
+void outside_guard_main_process(void (*end)(const char *words, int signal));
 
 /* Call this in a child, with memory that its parent shares.  The child then uses no timer. */
 void outside_guard_share(outside_watch *shared);

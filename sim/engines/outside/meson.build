@@ -3,7 +3,7 @@
 outside_lib = static_library('outside', 'answer.c', 'backtrace.c', 'capture.c', 'child.c',
   'culprit.c', 'entries.c', 'greeting.c', 'guard.c',
   'line_library.c', 'lines.c', 'messages.c', 'output.c',
-  'plugin.c', 'process.c', 'remembered.c', 'reports.c',
+  'plugin.c', 'process.c', 'remembered.c', 'reports.c', 'values.c',
   c_args: '-DWAVETANK_VERSION="@0@"'.format(meson.project_version()), include_directories: root,
   dependencies: os_dep, link_with: sim_lib)
 outside_dep = declare_dependency(link_with: outside_lib, include_directories: root,

@@ -1,0 +1,248 @@
+/* values.c - checks the node IDs, enums and counts that a plug-in gives (see values.h). */
+#include "sim/engines/outside/values.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+static const char negative[] = ", perhaps by a negative count";
+
+/* Says what the engine did, then in which call, then `rest`.  Returns false. */
+SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&c->mistake, format, args);
+    va_end(args);
+    sim_text_format(&c->mistake, " in %s() of %s%s", c->function, c->node, rest);
+    return false;
+}
+
+/* ---- nodes and roles ------------------------------------------------------------------- */
+
+SIM_COLD static bool refuse_node(outside_call *c, const char *does, sim_id id)
+{
+    refuse(c, "", "%s node %u", does, id);
+    sim_text_format(&c->mistake, ": there are 1 to %u", c->nodes);
+    if (id == UINT8_MAX)
+        sim_text_put(&c->mistake, ", and nobody is 0, not -1");
+    return false;
+}
+
+static inline bool check_node(outside_call *c, const char *does, sim_id id)
+{
+    return id <= c->nodes || refuse_node(c, does, id);
+}
+
+static inline bool check_members(outside_call *c, sim_set members)
+{
+    const sim_set unknown = members & ~sim_first_nodes(c->nodes);
+    return !unknown || refuse_node(c, "has a membership with", sim_next(unknown, 0));
+}
+
+static bool check_membership(outside_call *c, const sim_membership *m)
+{
+    return check_members(c, m->voters | m->outgoing | m->learners);
+}
+
+static inline bool check_role(outside_call *c, unsigned role)
+{
+    return role < SIM_ROLE_COUNT ||
+           refuse(c, ": sim_role has no such value", "reports the role %u", role);
+}
+
+bool outside_check_view(outside_call *c, const sim_view *v, sim_catch_up catch_up)
+{
+    return check_role(c, v->role) && check_node(c, "votes for", v->vote) &&
+           check_node(c, "reports as its leader", v->leader) &&
+           check_members(c, v->voters | v->outgoing | v->learners) &&
+           (v->role != SIM_LEADER ||
+            (check_node(c, "transfers its leadership to", v->transferring_to) &&
+             check_node(c, "waits for the catch-up of", catch_up.who)));
+}
+
+/* ---- entries and messages -------------------------------------------------------------- */
+
+static bool check_entries(outside_call *c, const char *does, const sim_entry *at, uint32_t n)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        const sim_entry *e = &at[i];
+        if (e->kind >= SIM_ENTRY_KIND_COUNT)
+            return refuse(c, ": sim_entry_kind has no such value", "%s an entry of kind %u",
+                          does, e->kind);
+        if (e->kind != SIM_ENTRY_NOOP && e->bytes && (!e->data || e->bytes > OUTSIDE_BYTES_MAX))
+            return refuse(c, e->data ? negative : ", and its data is NULL",
+                          "%s an entry of %u bytes", does, e->bytes);
+    }
+    return true;
+}
+
+static bool check_message_value(outside_call *c, const sim_message *m,
+                                const sim_message_type *type, const sim_message_value *v)
+{
+    const char *bytes = (const char *)m;
+    if (v->kind == SIM_VALUE_MEMBERS) {
+        const char *text;
+        memcpy((void *)&text, bytes + v->beside, sizeof text);
+        return text ||
+               refuse(c, "", "sends a %.40s whose text for '%s' is NULL", type->name, v->name);
+    }
+    const bool has_entries = v->kind == SIM_VALUE_ENTRIES;
+    uint32_t n;
+    memcpy(&n, bytes + v->offset, sizeof n);
+    if (n > (has_entries ? (m->bytes - type->bytes) / sizeof(sim_entry) : m->bytes))
+        return refuse(c, ": they do not fit", "sends a %.40s of %u bytes with %u %s",
+                      type->name, m->bytes, n, has_entries ? "entries" : "bytes of data");
+    return !has_entries || check_entries(c, "sends", (const void *)(bytes + type->bytes), n);
+}
+
+/* The cluster reads messages by the table of their types, and gives their memory back. */
+static bool check_message(outside_call *c, const sim_message *m)
+{
+    if (!m)
+        return refuse(c, ": does that call sim_outbox_begin()?",
+                      "sends what it has sent before,");
+    if (m->type >= c->engine->type_count) {
+        refuse(c, "", "sends a message of type %u", m->type);
+        sim_text_format(&c->mistake, ", and its table has %u types", c->engine->type_count);
+        return false;
+    }
+    const sim_message_type *type = &c->engine->types[m->type];
+    const bool has_receiver = m->to && m->to <= c->nodes;
+    if (!has_receiver || m->from > c->nodes) {
+        sim_text_format(&c->mistake, "sends a %.40s ", type->name);
+        return has_receiver ? refuse_node(c, "from", m->from) : refuse_node(c, "to", m->to);
+    }
+    if (m->bytes < type->bytes || m->bytes > OUTSIDE_BYTES_MAX) {
+        refuse(c, "", "sends a %.40s of %u bytes", type->name, m->bytes);
+        sim_text_format(&c->mistake, ", and its table says %zu", type->bytes);
+        return false;
+    }
+    for (const sim_message_value *v = type->values; v->name; v++)
+        if (v->kind >= SIM_VALUE_MEMBERS && !check_message_value(c, m, type, v))
+            return false;
+    return true;
+}
+
+/* ---- actions --------------------------------------------------------------------------- */
+
+/* The cluster indexes its timers by that number, and asserts that it can choose a delay. */
+static bool check_timer(outside_call *c, const sim_action *a)
+{
+    if (a->timer >= SIM_TIMER_COUNT)
+        return refuse(c, ": known are election, heartbeat", "names the timer %u", a->timer);
+    return a->kind != SIM_DO_ARM || a->min <= a->max ||
+           refuse(c, "", "asks for a timer of at least %" PRIu64 " and at most %" PRIu64 " us",
+                  a->min, a->max);
+}
+
+static bool check_append(outside_call *c, const sim_action *a)
+{
+    if (a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries)
+        return refuse(c, negative, "appends %u entries", a->n);
+    if (!a->entries)
+        return refuse(c, ", and their address is NULL", "appends %u entries", a->n);
+    return check_entries(c, "appends", a->entries, a->n);
+}
+
+static bool check_chunk(outside_call *c, const sim_action *a)
+{
+    return !a->n_bytes || (a->bytes && a->n_bytes <= OUTSIDE_BYTES_MAX) ||
+           refuse(c, a->n_bytes > OUTSIDE_BYTES_MAX ? negative : ", and their address is NULL",
+                  "stores %u bytes of a snapshot", a->n_bytes);
+}
+
+static bool check_refusal(outside_call *c, const sim_action *a)
+{
+    if (!a->text)
+        return refuse(c, "", "refuses a request with the text NULL");
+    return a->leader <= c->nodes || strcmp(a->text, "not_leader") != 0 ||
+           refuse_node(c, "redirects a request to", a->leader);
+}
+
+static bool check_action(outside_call *c, const sim_action *a)
+{
+    switch (a->kind) {
+    case SIM_DO_SEND:
+        return check_message(c, a->message);
+    case SIM_DO_ARM:
+    case SIM_DO_DISARM:
+        return check_timer(c, a);
+    case SIM_DO_HARD_STATE:
+        return check_node(c, "votes for", a->vote);
+    case SIM_DO_APPEND:
+        return check_append(c, a);
+    case SIM_DO_SNAPSHOT_CHUNK:
+        return check_chunk(c, a);
+    case SIM_DO_SNAPSHOT_INSTALL:
+    case SIM_DO_COMPACT:
+    case SIM_DO_MEMBERSHIP:
+        return check_membership(c, &a->membership);
+    case SIM_DO_ROLE:
+        return check_role(c, a->from) && check_role(c, a->to);
+    case SIM_DO_REFUSE:
+        return check_refusal(c, a);
+    case SIM_DO_FAILED:
+        return a->text || refuse(c, "", "reports a failure with the text NULL");
+    case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
+    case SIM_DO_COMMIT:
+    case SIM_DO_ACCEPT:
+    case SIM_DO_READ_READY:
+    case SIM_DO_DONE:
+    case SIM_DO_IGNORED:
+    case SIM_DO_WAKE:
+    case SIM_DO_REPLACE_EXTRAS:
+        break;
+    }
+    return true; /* the cluster skips a kind that it does not know */
+}
+
+bool outside_check_actions(outside_call *c, const sim_actions *todo)
+{
+    if (!todo)
+        return refuse(c, "", "returns NULL from outbox()");
+    for (uint32_t i = 0; i < todo->n; i++)
+        if (!check_action(c, &todo->at[i]))
+            return false;
+    return true;
+}
+
+static bool check_meaning(outside_call *c, const sim_action *a)
+{
+    if (a->kind == SIM_DO_SEND && c->engine->message_claim) {
+        const sim_claim claim = c->engine->message_claim(a->message);
+        return claim.kind != SIM_CLAIM_VOTE ||
+               check_node(c, "sends a message whose claim is a vote for", claim.who);
+    }
+    sim_membership m;
+    for (uint32_t i = 0; a->kind == SIM_DO_APPEND && i < a->n; i++)
+        if (sim_engine_membership(c->engine, &a->entries[i], &m) && !check_membership(c, &m))
+            return false;
+    return true;
+}
+
+bool outside_check_meanings(outside_call *c, const sim_actions *todo)
+{
+    for (uint32_t i = 0; i < todo->n; i++)
+        if (!check_meaning(c, &todo->at[i]))
+            return false;
+    return true;
+}
+
+/* ---- reports --------------------------------------------------------------------------- */
+
+bool outside_check_reports(outside_call *c, const sim_library_report *reports, uint32_t n)
+{
+    if (n > OUTSIDE_BYTES_MAX / sizeof *reports || (n && !reports))
+        return refuse(c, reports ? negative : ", and their address is NULL", "makes %u reports",
+                      n);
+    for (uint32_t i = 0; i < n; i++) {
+        const sim_library_report *r = &reports[i];
+        if (!r->name &&
+            (r->kind == SIM_LIBRARY_ASSERTION_FAILED || r->kind == SIM_LIBRARY_REACHED))
+            return refuse(c, "", "makes a report with the name NULL");
+    }
+    return true;
+}
