@@ -1,5 +1,5 @@
 """The rules of Raft, section by section: the only part of docs/reference/thesis.md that is
-written by hand.  Everything else on that page is read from the sources by thesis.py.
+written by hand.  Everything else on that page is read from the sources by test_thesis.py.
 
 Sections are those of Ongaro's thesis, "Consensus: Bridging Theory and Practice" (2014).
 What production systems agreed on beyond it is called practice, and named by its topic.

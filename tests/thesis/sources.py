@@ -1,5 +1,5 @@
 """What the sources say of the thesis: comments of the core and the simulator, scenarios, features
-and planted bugs.  Knows nothing of the rules; thesis.py brings the two together."""
+and planted bugs.  Knows nothing of the rules; test_thesis.py brings the two together."""
 import os
 import re
 import subprocess
