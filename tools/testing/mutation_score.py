@@ -29,7 +29,8 @@ from mutants import Mutant, draw
 from mutation_workload import ROOT
 
 REQUIRED_PERCENT = 90
-QUICK_CPU_S, SLOW_CPU_S, WALL_S, POLL_S = 5, 30, 600, 0.5
+# A test's limit is far above its usual time, or a busy machine would seem to catch a mutant.
+COMMAND_CPU_S, QUICK_CPU_S, SLOW_CPU_S, WALL_S, POLL_S = 5, 15, 90, 600, 0.5
 MEMORY_KIB, FILE_BLOCKS = 2 << 20, 1 << 19
 CAUGHT, SURVIVED, SAME, INVALID = "caught", "survived", "no change shown", "does not compile"
 
@@ -200,7 +201,7 @@ class Variant:
         with tempfile.TemporaryDirectory(dir=self.folder) as folder:
             command = ["env", *settings, program, *arguments[len(settings) :]]
             env = {"PATH": os.environ["PATH"], "WAVETANK_FEATURES": f"{ROOT}/features"}
-            code, output = run(command, QUICK_CPU_S, folder, env)
+            code, output = run(command, COMMAND_CPU_S, folder, env)
             written = [path.read_bytes() for path in sorted(Path(folder).rglob("*.scenario"))]
         text = b"\n".join([b"%d" % code, output, *written])
         text = text.replace(os.fsencode(program), b"wavetank").replace(os.fsencode(folder), b".")
