@@ -95,7 +95,7 @@ class Case:
     def environment(self, **more):
         env = {k: v for k, v in os.environ.items()
                if k not in ("NO_COLOR", "WAVETANK_FEATURES", "TERM")
-               and not k.startswith("PYTEST_")}  # some tests start pytest themselves
+               and not k.startswith(("PYTEST_", "CK_"))}  # some tests run tests themselves
         env.update(WAVETANK_FEATURES=os.path.join(ROOT, "features"), LC_ALL="C.UTF-8",
                    TERM="xterm")
         env.update(more)

@@ -5,7 +5,7 @@
 
 /* The template's table gets another name, and the one below replaces some of its functions. */
 #define wavetank_engine correct_engine
-#include "sim/engines/new/c/my_raft.c"
+#include "sim/engines/new/c/my_raft.c" /* NOLINT(bugprone-suspicious-include) */
 #undef wavetank_engine
 
 enum { NO_NODE = 200 };
