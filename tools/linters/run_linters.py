@@ -6,9 +6,11 @@ import re
 import shutil
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from itertools import chain
 from pathlib import Path
 
 from new_files import new_files
@@ -70,8 +72,7 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
     elif language == "python":
         yield Check(["ruff", "check", "--quiet", "--no-cache", path])
         if is_source(path):
-            yield Check(["mypy", "--strict", "--follow-imports=silent",
-                         f"--cache-dir=build-lint/mypy/{path}", path])
+            yield Check(["mypy", "--strict", "--follow-imports=silent", path])
     elif language == "shell":
         yield Check(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR:tools", path])
     elif language == "javascript":
@@ -95,15 +96,29 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
                      "{extends: relaxed, rules: {line-length: {max: 100}}}", path])
 
 
-def run(check: Check) -> tuple[str, str]:
-    """Returns "passed", "failed" or "skipped", and the text to print."""
-    tool = check.command[0]
+def run(checks: list[Check]) -> list[tuple[str, str]]:
+    """Runs the command that these checks share, such as `go vet` for all files of a package.
+    Returns for each check "passed", "failed" or "skipped", and the text to print."""
+    command, folder = checks[0].command, checks[0].folder
+    tool = command[0]
     if not shutil.which(tool):
-        return "skipped" if tool in OPTIONAL else "failed", f"lint: {tool} is not installed\n"
-    done = subprocess.run(check.command, cwd=check.folder, stdout=subprocess.PIPE,
+        verdict = "skipped" if tool in OPTIONAL else "failed"
+        return [(verdict, f"lint: {tool} is not installed\n")] * len(checks)
+    # A cache saves mypy most of its time, but two of its processes cannot share one.
+    env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
+    done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
-    failed = re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode
-    return ("failed", f"== {tool}\n{done.stdout}") if failed else ("passed", "")
+    failures = [re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode
+                for check in checks]
+    return [("failed", f"== {tool}\n{done.stdout}") if failed else ("passed", "")
+            for failed in failures]
+
+
+def by_command(checks: list[Check]) -> list[list[Check]]:
+    groups: dict[tuple[str, ...], list[Check]] = {}
+    for check in checks:
+        groups.setdefault((str(check.folder), *check.command), []).append(check)
+    return list(groups.values())
 
 
 def main() -> int:
@@ -133,7 +148,8 @@ def main() -> int:
         tidy.append("--checks=-clang-analyzer-*")
     counts = {"passed": 0, "failed": 0, "skipped": 0}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for verdict, text in pool.map(run, [c for f in files for c in checks_of(f, tidy)]):
+        groups = by_command([check for file in files for check in checks_of(file, tidy)])
+        for verdict, text in chain.from_iterable(pool.map(run, groups)):
             counts[verdict] += 1
             print(text, end="", flush=True)
     print(f"Checks of {len(files)} new files:", ", ".join(f"{n} {v}" for v, n in counts.items()))
