@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import sys
 import tempfile
 
 import pytest
@@ -29,6 +30,26 @@ def pytest_report_header():
 def pytest_sessionstart():
     if not os.path.exists(PROGRAM):
         raise pytest.UsageError(f"{PROGRAM} is not built; see docs/developers.md")
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_auto_num_workers():
+    """One more than there are cores, because some cases only wait for a program that hangs."""
+    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    return cores + 1
+
+
+@pytest.fixture(scope="session", autouse=True)
+def same_python():
+    """`python3` in a command is the one that runs the tests.  The one in PATH may be a version
+    manager's shell script, which would take most of an engine's time."""
+    with tempfile.TemporaryDirectory(prefix="python-") as folder:
+        os.chmod(folder, 0o755)
+        os.symlink(sys.executable, os.path.join(folder, "python3"))
+        with pytest.MonkeyPatch.context() as patch:
+            if sys.prefix == sys.base_prefix:  # a link would leave a virtual environment
+                patch.setenv("PATH", folder, prepend=os.pathsep)
+            yield
 
 
 @pytest.fixture

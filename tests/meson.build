@@ -66,7 +66,7 @@ endif
 pytest_args = ['-m', 'pytest', '--quiet', '--tb=short',
   '--junitxml', meson.project_build_root() / 'meson-logs/pytest.junit.xml']
 # The cases of one file go to one process, because they share what they compile.
-foreach plugin, args : {'xdist': ['--numprocesses=logical', '--dist=loadfile'],
+foreach plugin, args : {'xdist': ['--numprocesses=auto', '--dist=loadfile'],
     'pytest_timeout': ['--timeout=600']}
   if run_command(pytest_python, has_module, plugin, check: false).returncode() == 0
     pytest_args += args

@@ -96,11 +96,13 @@ def test_failed_cases_are_repeated_before_the_counts(t):
 
 @pytest.mark.slow
 def test_a_failure_outside_the_cases_counts(t):
-    r = run_tests(t, "".join([
+    checkout(t, "".join([
         tap("leaks at the exit", "1..1", "ok 1 - fine", code=99),
         tap("ends early", "1..3", "not ok 1 - bad", code=1),
         shell_test("hangs", "echo 1..1; exec sleep 600", more="timeout: 1,"),
     ]))
+    t.write("meson.build", re.sub(r"multiplier: \d+", "multiplier: 1", t.read("meson.build")))
+    r = run(t, "tools/test", "--quick")
     expect_end(r, 1, "1 passed, 4 failed, 0 skipped")
     r.expect(1, out="Meson's result: TIMEOUT")
 
