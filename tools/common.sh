@@ -112,6 +112,13 @@ compile() {
     }
 }
 
+# configure_tests FOLDER OPTION… : calls configure for a build that runs the tests.  Line
+# numbers are enough for a backtrace, and compile much faster than full debug information.  Meson
+# reads CFLAGS only when it creates the folder.
+configure_tests() {
+    CFLAGS="-g1 ${CFLAGS-}" configure "$@" -Ddebug=false
+}
+
 # configure FOLDER [--cross-file FILE] OPTION… : makes a build folder, or takes the one that
 # is there, whose machine cannot change.
 configure() {

@@ -75,15 +75,15 @@ def expect(code, out, wanted, *lines):
 
 
 def test_the_one_that_differs_is_named(t):
-    code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", DIFFERS="clang-O3")
-    expect(code, out, 1, "DIFFERS   clang-O3 ", "a.trace.jsonl differ",
-           "3 builds give the same traces, 1 do not")
+    code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", DIFFERS="gcc-O3")
+    expect(code, out, 1, "DIFFERS   gcc-O3 ", "a.trace.jsonl differ",
+           "2 builds give the same traces, 1 do not")
 
 
 def test_a_run_that_fails_is_named(t):
     code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
     expect(code, out, 1, "FAILED    gcc-O3", "the catalogue does not pass",
-           "3 builds give the same traces, 1 do not")
+           "2 builds give the same traces, 1 do not")
 
 
 def test_what_is_not_there_is_left_out(t):
@@ -104,13 +104,13 @@ def test_a_compiler_without_sanitizers_is_used_without(t):
 def test_equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(t):
     stage = Stage(t.folder, ("gcc", "clang"))
     code, out = stage.run("--quick")
-    expect(code, out, 0, "first     gcc-O0", "the same  clang-O3",
-           "the same  webassembly", "4 builds give the same traces, 0 do not")
+    expect(code, out, 0, "first     gcc-O0", "the same  gcc-O3",
+           "the same  webassembly", "3 builds give the same traces, 0 do not")
     assert "left out" not in out and "apt-get" not in out, out
-    expect(*stage.run("--quick"), 0, "4 builds give the same traces")
+    expect(*stage.run("--quick"), 0, "3 builds give the same traces")
     with open(os.path.join(t.folder, "meson.calls"), encoding="utf-8") as calls:
         calls = calls.read().splitlines()
-    assert [c.split()[0] for c in calls] == ["setup"] * 4 + ["configure"] * 4, calls
+    assert [c.split()[0] for c in calls] == ["setup"] * 3 + ["configure"] * 3, calls
     assert calls[0] == "setup build-determinism/gcc-O0 --buildtype=debug", calls
     script = "source tools/common.sh; mkdir x; touch x/build.ninja; configure x --cross-file f -Da=b"
     subprocess.run(["bash", "-c", script], cwd=t.folder, check=True,
