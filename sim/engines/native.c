@@ -36,7 +36,7 @@ typedef struct native {
     raft_entry *in; /* the entries of a message that arrives */
     size_t in_capacity;
     uint32_t catch_up_rounds;
-    volatile bool *in_core; /* see native_watch.h; it points to `unwatched` if nobody watches */
+    volatile bool *in_core; /* the flag given to sim_native_watch(), or else `unwatched` */
     bool unwatched;
 } native;
 
