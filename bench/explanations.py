@@ -27,7 +27,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.environ.get("WAVETANK") or str(ROOT / "build/wavetank")
 INPUTS = {"deliver", "timer", "request", "crash", "restart", "resume", "command"}
-STEP_ROW = re.compile(r"^ {2}[ >] #(\d+) ", re.MULTILINE)
+STEP_ROW = re.compile(r"^ {2}[ >] E(\d+) ", re.MULTILINE)
 Event = dict[str, Any]
 
 
@@ -179,7 +179,7 @@ def score_guilty(
         if step & rows[0] and step & rows[1]:
             score.counts["guilty steps"] += 1
         else:
-            score.misses.append(f"the guilty step #{min(step)} is not shown: {name} --bug {bug}")
+            score.misses.append(f"the guilty step E{min(step)} is not shown: {name} --bug {bug}")
 
 
 # ---- the runs ----

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/editors/highlighting.h"
+#include "traces/notation.h"
 #include "traces/trace.h"
 #include <ctype.h>
 #include <stdlib.h>
@@ -40,9 +41,11 @@ static void add_overview(const cmd *const *all, sim_text *out)
                  "\nSubcommands:\n");
     for (const cmd *const *c = all; *c; c++)
         sim_text_format(out, "  %-10s %s\n", (*c)->name, (*c)->summary);
-    sim_text_put(out, "\n  wavetank SUBCOMMAND --help   its options\n"
-                      "  wavetank help WORD           a word of the scenario language\n"
-                      "\nExit codes:\n");
+    sim_text_put(out,
+                 "\n  wavetank SUBCOMMAND --help   its options\n"
+                 "  wavetank help WORD           a word of the scenario language\n"
+                 "  wavetank help notation       the signs in reports, such as E66 and 3@2\n"
+                 "\nExit codes:\n");
     sim_text_lines(out, exit_codes, "  ");
 }
 
@@ -76,6 +79,7 @@ static words all_words(const cmd *const *all)
     for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
         add_name(&w, *bug);
     add_name(&w, "language");
+    add_name(&w, "notation");
     return w;
 }
 
@@ -159,6 +163,10 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
         cmd_usage(c, stdout);
     if (strcmp(word, "language") == 0) {
         add_language(out);
+        return CMD_OK;
+    }
+    if (strcmp(word, "notation") == 0) {
+        trace_notation_legend(out);
         return CMD_OK;
     }
     bool found = scenario_help(word, out);
@@ -331,7 +339,7 @@ const cmd cmd_help = {
     .text =
         "WORD is a subcommand, a command or condition of the scenario language, a scenario "
         "option, a refusal, an application, a planted bug, an invariant, or 'language' for a "
-        "list of all of these.",
+        "list of all of these. 'notation' explains the signs in reports.",
     .examples = "wavetank help run\ta subcommand\n"
                 "wavetank help partition\ta command of the language\n"
                 "wavetank help language\tall words\n"

@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "tools/load.h"
 #include "tools/run/outputs.h"
+#include "traces/notation.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -175,8 +176,10 @@ static bool read_events(const char *text, uint64_t *first, uint64_t *last)
     sim_text from = {0};
     sim_text_add(&from, text, (size_t)(dots - text));
     *first = 1;
-    bool good = (!from.len || cmd_number("events", from.at, 1, UINT64_MAX, first)) &&
-                (!dots[2] || cmd_number("events", dots + 2, *first, UINT64_MAX, last));
+    bool good = (!from.len ||
+                 cmd_number("events", trace_event_digits(from.at), 1, UINT64_MAX, first)) &&
+                (!dots[2] ||
+                 cmd_number("events", trace_event_digits(dots + 2), *first, UINT64_MAX, last));
     sim_text_free(&from);
     return good;
 }

@@ -124,7 +124,7 @@ typedef struct trace_envelope { /* a message, shared by all events about it */
     uint8_t rpc;    /* trace_rpc, of a request and of its reply */
     uint8_t answer; /* its `granted`, `ok` or `done`: TRACE_UNSAID, TRACE_NO or TRACE_YES */
     bool reply, term_unknown;
-    bool ends; /* some event delivers or drops it */
+    bool ends;             /* some event delivers or drops it */
     sim_message_kind kind; /* all that its type's name says; rpc and reply are parts of it */
 } trace_envelope;
 
@@ -162,8 +162,8 @@ typedef struct trace_event {
     uint16_t unknown; /* SIM_STATE_ bits of the node's values that were unknown before it */
     /* Only the member of the event's kind exists. Absent optional values are zero or NULL. */
     const sim_event_data *as;
-    const sim_state *delta;     /* never NULL; unchanged values are zero */
-    const trace_origin *origin; /* or NULL */
+    const sim_state *delta;            /* never NULL; unchanged values are zero */
+    const trace_origin *origin;        /* or NULL */
     const trace_library_text *library; /* or NULL */
 } trace_event;
 
@@ -359,7 +359,7 @@ bool trace_model_entry(const trace_model *m, uint32_t node, uint64_t index, uint
 
 /* ---- text for people (text.c) ---------------------------------------------------- */
 
-/* One event as one line without newline: "#12  1.5ms  n1  send AppendEntries -> n2 …". */
+/* One event as one line without newline: "E12  1.5ms  n1  send AppendEntries -> n2 …". */
 void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_text *out);
 /* Every node's state as a table, and the queue, at the model's moment. */
 void trace_model_table(const trace_model *m, bool colour, sim_text *out);

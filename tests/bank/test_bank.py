@@ -142,7 +142,7 @@ def is_stepped_through(t):
     crash = next(e for e in map(json.loads, t.lines("run.trace.jsonl")) if e.get("kind") == "crash")
     seen = t.wavetank("replay", "--step", "--at", str(crash["seq"] - 1), "run.trace.jsonl",
                       stdin="\nq\n").expect(0)
-    check(f"#{crash['seq']}" in seen.out and "crash" in seen.out, seen.story())
+    check(f"E{crash['seq']}" in seen.out and "crash" in seen.out, seen.story())
 
 
 def events(t, name):

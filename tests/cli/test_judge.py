@@ -97,7 +97,7 @@ def test_what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
                   '{"seq":12,"kind":"term","node":"c","to":1}\n'
                   '{"seq":12,"kind":"role","node":"c","to":"leader"}\n{"seq":12')).expect(1)
     r = t.wavetank("replay", "--step", "x.trace.jsonl", stdin="f\n1\n2\nn\nn\n/deliver\n").expect(0)
-    check(re.search(r"  deliver #(\d+) .*\n  because of #\d+ .*  send #\1 .*\n(.*\n)*\Z", r.out),
+    check(re.search(r"  deliver #(\d+) .*\n  because of E\d+ .*  send #\1 .*\n(.*\n)*\Z", r.out),
           "what comes later has lost its cause")
     places = [int(x) for x in re.findall(r"^event (\d+) of", r.out, re.M)]
     check(places[1:6] == [14, 11, 13, 14, 15] and places[6] > 15, places)

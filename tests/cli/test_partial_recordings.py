@@ -231,5 +231,5 @@ def test_an_inserted_violation_renumbers_causes_and_messages(t):
         ],
     )
     t.wavetank("replay", "--step", path, stdin=">\np\n").expect(
-        0, out=["its quorum #1 #5", "because of #4", "why 3 source 4"]
+        0, out=["its quorum E1 E5", "because of E4", "why 3 source 4"]
     )

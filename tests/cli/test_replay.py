@@ -114,7 +114,7 @@ def test_stepping_goes_to_the_failure_and_its_cause(t):
 def test_why_an_expectation_failed_is_an_event(t):
     cases = [("n3 term 9", "n3  term 0 -> 1"),
              ("n2 follower vote n3", "n2  votes for n1 in term 1"),
-             ("first failed", "response #1 first ok"),
+             ("first failed", "response R1 first ok"),
              ("n1 n3 follower", "n1  candidate -> leader"),
              ("all log \"1@1\"", "n1  append 2@1"),
              ("leader n2", "n1  candidate -> leader"),
@@ -156,7 +156,7 @@ def test_a_recorded_message_came_from_its_sender(t):
     recording = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
     r = t.wavetank("replay", "--step", recording, stdin="/deliver\nc\nc\n").expect(
         0, out=["because of what was not recorded", "its cause was not recorded"])
-    check(re.search(r"  deliver #(\d+) .*\n  because of #\d+ .*  send #\1 ", r.out), r.out)
+    check(re.search(r"  deliver #(\d+) .*\n  because of E\d+ .*  send #\1 ", r.out), r.out)
 
 
 def test_a_scenario_steps_without_being_written(t):
@@ -204,7 +204,7 @@ def test_the_screen_fits_its_terminal(t):
             lines = [x.rstrip("\r") for x in without_ansi(frame).split("\n")]
             check(len(lines) <= rows, f"{rows}x{columns}: {len(lines)} lines")
             check(all(len(line) <= columns for line in lines), f"{rows}x{columns}: too wide")
-            check(rows < 5 or lines[3][:1] == "#", f"{rows}x{columns}: no event in {lines}")
+            check(rows < 5 or lines[3][:1] == "E", f"{rows}x{columns}: no event in {lines}")
 
 
 def test_a_table_too_wide_is_squeezed(t):

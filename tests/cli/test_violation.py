@@ -89,13 +89,13 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
         check("These two contradict each other:" in block, block)
         one, other = (block.index(f"\n  {v[fact]}\n") for fact in ("one", "other"))
         check(one < other, block)
-        check(re.search(rf"^    > #{v['one_seq']} ", block[one:other], re.M), block)
+        check(re.search(rf"^    > E{v['one_seq']} ", block[one:other], re.M), block)
         same = v["one_seq"] == v["other_seq"]
-        last = "the same event" if same else f"    > #{v['other_seq']} "
+        last = "the same event" if same else f"    > E{v['other_seq']} "
         check(last in block[other:], block)
         steps = block.split("\nHow it came to this\n")[1]
-        check(1 <= len(re.findall(r"^  > #", steps, re.M)), steps)
-        check(len(re.findall(r"^  [ >] #", steps, re.M)) <= 14, steps)
+        check(1 <= len(re.findall(r"^  > E", steps, re.M)), steps)
+        check(len(re.findall(r"^  [ >] E", steps, re.M)) <= 14, steps)
 
 
 def test_every_command_of_the_report_works_as_printed(t):
@@ -152,7 +152,7 @@ def test_a_fact_without_an_event_was_so_from_the_start(t):
     t.write("start.trace.jsonl", re.sub(r',"one_seq":\d+', "", text, count=1))
     out = t.wavetank("replay", "--at", "23", "start.trace.jsonl").expect(0).out
     check("n2 voted for n2 in term 1 (event 14)\n      true from the start" in out, out)
-    check("    > #22 " in out, out)
+    check("    > E22 " in out, out)
     t.wavetank("replay", "--step", "start.trace.jsonl", stdin="1\n").expect(
         0, out="it was so from the start")
     t.wavetank("render", "start.trace.jsonl").expect(0)

@@ -2,6 +2,7 @@
 #include "tools/replay/cause_tree.h"
 #include "sim/base/memory.h"
 #include "traces/dependencies.h"
+#include "traces/notation.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -47,7 +48,7 @@ static void print_event(const tree_printer *p, uint64_t seq, const char *margin,
 {
     const trace_event *e = &p->trace->events[seq - 1];
     if (p->printed[seq]) {
-        sim_text_format(p->out, "#%" PRIu64 " (see above)\n", seq);
+        sim_text_format(p->out, TRACE_PRI_EVENT " (see above)\n", seq);
         return;
     }
     p->printed[seq] = true;
@@ -57,7 +58,7 @@ static void print_event(const tree_printer *p, uint64_t seq, const char *margin,
     if (!causes.n || (depth && trace_ends_chain(p->trace, e)))
         return;
     if (depth == DEPTH_MAX) {
-        sim_text_format(p->out, "%s… g %" PRIu64 " and :why show more\n", margin, seq);
+        sim_text_format(p->out, "%s… g " TRACE_PRI_EVENT " and :why show more\n", margin, seq);
         return;
     }
     for (uint32_t i = 0; i < causes.n; i++) {

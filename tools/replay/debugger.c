@@ -11,6 +11,7 @@
 #include "tools/replay/debugger_commands.h"
 #include "tools/replay/line_editor.h"
 #include "tools/replay/log_view.h"
+#include "traces/notation.h"
 #include "traces/reason.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -127,8 +128,8 @@ static void other_fact(debugger *s, const char *a)
 static void go_to(debugger *s, const char *argument)
 {
     uint64_t seq = 0;
-    if (!sim_parse_u64(argument, strlen(argument), &seq) || seq < 1 ||
-        seq > s->trace->events_n) {
+    const char *digits = trace_event_digits(argument);
+    if (!sim_parse_u64(digits, strlen(digits), &seq) || seq < 1 || seq > s->trace->events_n) {
         sim_text_clear(&s->message);
         sim_text_format(&s->message, "there is no event '%s': 1 to %" PRIu64, argument,
                         s->trace->events_n);

@@ -8,6 +8,7 @@
 #include "tools/replay/log_view.h"
 #include "traces/harm.h"
 #include "traces/library_text.h"
+#include "traces/notation.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
 #include <inttypes.h>
@@ -203,8 +204,8 @@ static void add_cause(const debugger *s, int columns, sim_text *out)
     uint32_t n;
     const uint64_t *quorum = trace_causes(current(s), &n);
     for (uint32_t i = 0; i < n; i++)
-        sim_text_format(out, "%s%s%s #%" PRIu64 "%s", dim(s), i ? "" : "  its quorum", plain(s),
-                        quorum[i], i + 1 < n ? "" : "\n");
+        sim_text_format(out, "%s%s%s " TRACE_PRI_EVENT "%s", dim(s), i ? "" : "  its quorum",
+                        plain(s), quorum[i], i + 1 < n ? "" : "\n");
 }
 
 /* The event, the line of the scenario that it belongs to, and what led to it. A failure is

@@ -4,6 +4,7 @@
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
 #include "traces/leader_history.h"
+#include "traces/notation.h"
 #include "traces/origin.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
@@ -423,7 +424,7 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
         return clock_words(l, value, step);
     const bool seconds = step >= 500000;
     sim_text text = {0};
-    sim_text_put(&text, l->timed ? "" : "#");
+    sim_text_put(&text, l->timed ? "" : TRACE_EVENT_SIGN);
     sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
     const char *words =
         words_join(&l->arena, text.at, l->timed ? " " : NULL, seconds ? "s" : "ms", NULL);

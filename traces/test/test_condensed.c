@@ -40,7 +40,7 @@ START_TEST(each_section_says_what_its_nodes_did)
         "timeout n1|n1: L, election timer; Ask → n2; doubles Ask → n2; Ask × n2 (script), "
         "T1, V n1|n2: F, Ask ← n1, \n",
         "|n1: L, disk durable; asked first: add, 1; answers first: ok; snapshot taken, E2@1, "
-        "C2, S1, M n1 n3|n2: F, answers #2: redirect, \n",
+        "C2, S1, M n1 n3|n2: F, answers R2: redirect, \n",
         "|n2: F, Tell 2 → n1; holds Tell 2 → n1, \n"
         "|n1: L, ignores Tell 2 ← n2, |n3: z, pause, \n"
         "|n1: x, crash, E3@1, C0|n3: F, resume, \n"

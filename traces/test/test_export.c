@@ -175,7 +175,7 @@ static const struct {
     {15, "n1_last_index", "3"},
     {15, "n1_last_term", "1"},
     {15, "detail", "append 3@1 command \"b\\\\c\\nd\""},
-    {18, "detail", "request #1 first to n1: add, 1"},
+    {18, "detail", "request R1 first to n1: add, 1"},
     {20, "n1_commit", "2"},
     {20, "n1_applied", "2"},
     {27, "detail", "ok yes; commit 1; entries 2@1 command \"add \\\"1\\\"\""},

@@ -2,6 +2,7 @@
 #include "traces/condensed.h"
 #include "sim/base/memory.h"
 #include "traces/model/moments.h"
+#include "traces/notation.h"
 #include "traces/text/cycle_label.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -204,7 +205,7 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
         what = e->kind == SIM_EVENT_REQUEST ? as->request.command
                                             : sim_status_name(as->request.status);
         if (!*as->request.name)
-            sim_text_format(&c->text, "#%" PRIu64, as->request.id);
+            sim_text_format(&c->text, TRACE_REQUEST_SIGN "%" PRIu64, as->request.id);
         sim_text_format(&c->text, "%s%s%s", as->request.name, *what ? ": " : "", what);
         what = move_text(c);
     } else if (e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_DISK) {

@@ -1,4 +1,5 @@
 /* report.c - a moment of a trace, and the one at which a person wants to look first. */
+#include "traces/notation.h"
 #include "traces/text/cycle_label.h"
 #include "traces/trace.h"
 
@@ -51,7 +52,7 @@ static void add_cycles(trace_model *model, uint64_t seq, sim_text *out)
         }
         if (!longest)
             break;
-        sim_text_format(out, "repeated from #%" PRIu64 ": ", longest->rounds.first->seq);
+        sim_text_format(out, "repeated from " TRACE_PRI_EVENT ": ", longest->rounds.first->seq);
         trace_cycle_label(t, &cycles, longest, out);
         sim_text_char(out, '\n');
         longest->rounds.count = 0;

@@ -1,6 +1,7 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
+#include "traces/notation.h"
 #include "traces/refusal.h"
 #include "traces/typed_fields.h"
 
@@ -48,7 +49,8 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         "another configuration is in force on the node", AS(config.text), AS(config.index),
         AS(config.why)),
     ROW(DISK,
-        "disk {op}[ #{write}][, term {term}][, vote {vote}][, snapshot {snapshot}][, cut from "
+        "disk {op}[ " TRACE_WRITE_SIGN
+        "{write}][, term {term}][, vote {vote}][, snapshot {snapshot}][, cut from "
         "{truncate}]"
         "[, {written}][, up to {up_to}][, {what}]",
         "a write of the node's disk is submitted, durable, lost, failed, or told late",
@@ -62,9 +64,11 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
     ROW(RESUME, "resume[ ({how})]", "the node goes on", AS(lifecycle.how)),
     ROW(PARTITION, "cut {links}", "links are cut", AS(links.text)),
     ROW(HEAL, "heal {links}", "links work again", AS(links.text)),
-    ROW(REQUEST, "request #{id}[ {name}] to {to}: {command}", "a client asks", AS(request.id),
-        AS(request.name), NODE, AS(request.command)),
-    ROW(RESPONSE, "response #{id}[ {name}] {status}[: {answer}][, leader {leader}][, at {at}]",
+    ROW(REQUEST, "request " TRACE_REQUEST_SIGN "{id}[ {name}] to {to}: {command}",
+        "a client asks", AS(request.id), AS(request.name), NODE, AS(request.command)),
+    ROW(RESPONSE,
+        "response " TRACE_REQUEST_SIGN
+        "{id}[ {name}] {status}[: {answer}][, leader {leader}][, at {at}]",
         "a client is answered; one with a session tries again when nothing came of it",
         AS(request.id), AS(request.name), AS(request.status), AS(request.answer),
         AS(request.leader), AS(request.point)),

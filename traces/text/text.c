@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/model/data.h"
+#include "traces/notation.h"
 #include "traces/origin.h"
 #include "traces/shorthand.h"
 
@@ -96,7 +97,7 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     if (colour)
         sim_text_put(out, dim);
     size_t from = out->len;
-    sim_text_format(out, "#%" PRIu64, e->seq);
+    sim_text_format(out, TRACE_PRI_EVENT, e->seq);
     pad(out, from, SEQ_COLUMNS);
     from = out->len;
     if (t->imported && e->origin->wall_us)

@@ -1,0 +1,58 @@
+"""Events, messages, writes and requests have signs of their own, in every text for people."""
+import json
+import re
+from pathlib import Path
+
+from harness import ROOT
+
+FAILS = """cluster 3
+elect n1
+hold disk n2
+hold n1 -> n3
+propose n1 "add 1"
+settle
+expect n1 commit 2
+"""
+TRACE = "out/json/a.trace.jsonl"
+
+
+def run(t, *options):
+    t.scenario("a.scenario", FAILS)
+    return t.wavetank("run", *options, "a.scenario").expect(1).out
+
+
+def test_only_messages_have_a_number_sign(t):
+    report = run(t, "--csv", "--shiviz")
+    events = [json.loads(line) for line in t.lines(TRACE)[1:-1]]
+    session = "".join(f"g {seq}\n:why\n" for seq in range(1, len(events) + 1))
+    debugger = t.wavetank("replay", "--step", TRACE, stdin=session).expect(0).out
+    table = t.read("out/csv/a.csv")
+    message = r"(send|deliver|hold|release) #\d+|#\d+ +n\d -> n\d"
+    for text in (report, debugger, table):
+        assert not re.findall(r".*#\d.*", re.sub(message, "", text))
+    for text in (debugger, table):
+        assert "request R1 to n1" in text and "disk submitted W3" in text
+    assert re.search(r"^  because of E\d+ ", debugger, re.M)
+
+
+def test_an_event_can_be_typed_as_it_is_printed(t):
+    run(t)
+    outputs = set()
+    for sign in ("", "E", "e"):
+        moment = t.wavetank("replay", "--at", f"{sign}12", TRACE).expect(0, out="\n  E12 ")
+        step = t.wavetank("replay", "--step", TRACE, stdin=f"g {sign}12\n").expect(0, out="event 12 ")
+        t.wavetank("render", "--events", f"{sign}3..{sign}12", "--out", f"p{sign}", TRACE).expect(0)
+        pictures = [path.read_text("utf-8") for path in Path(t.path(f"p{sign}")).rglob("*.svg")]
+        assert pictures
+        outputs.add((moment.out, step.out, *pictures))
+    assert len(outputs) == 1
+    for wrong in ("E", "EE12", "W12", "E-1"):
+        t.wavetank("replay", "--at", wrong, TRACE).expect(2, err=f"not '{wrong}'")
+
+
+def test_the_help_and_the_manual_have_the_same_legend(t):
+    shown = t.wavetank("help", "notation").expect(0).out
+    rows = re.findall(r"^  (.+?)  +(.+)$", shown, re.M)
+    manual = Path(ROOT, "docs/reports.md").read_text("utf-8").split("## Notation")[1]
+    assert rows == re.findall(r"^\| `(.+?)` \| (.+) \|$", manual, re.M)
+    assert {"E66", "#7", "W3", "R1", "3@2", ">"} <= dict(rows).keys()
