@@ -1,5 +1,6 @@
 /* cmd_help.c - `wavetank help`: everything that the tables know, for people, for bash and
  * for man. */
+#include "scenarios/lang/outline.h"
 #include "scenarios/lang/scenario.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
@@ -178,7 +179,7 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
         return CMD_OK;
     }
     sim_text_clear(out);
-    if (help_bug(word, out) || help_invariant(word, out))
+    if (help_bug(word, out) || help_invariant(word, out) || scenario_help_related(word, out))
         return CMD_OK;
     words w = all_words(all);
     const char *near = sim_text_nearest(word, w.at, w.n);

@@ -135,6 +135,8 @@ uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
 bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out);
 /* The same with several nodes on each side. */
 bool lang_parse_wide_filter(lang_parser *p, lang_filter *out);
+/* The same in a condition. */
+bool lang_parse_links_filter(lang_parser *p, bool any, lang_filter *out);
 /* Its end: `[TYPE] [#ID]`. */
 bool lang_parse_type_and_id(lang_parser *p, lang_filter *out);
 bool lang_parse_type(lang_parser *p, uint32_t *out);

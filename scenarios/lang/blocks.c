@@ -175,6 +175,9 @@ static void find_engine(lang_parser *p, const lang_line *l)
     const sim_engine *e = l->n == 2 ? sim_engine_find(l->tokens[1].text) : NULL;
     if (e)
         p->s->config.engine = e;
+    else if (l->n == 2)
+        p->s->missing_engine = l;
+    p->any_fields |= p->s->missing_engine != NULL;
 }
 
 static void read_file(unroller *x, const scenario_file *f, const lang_frame *frame);

@@ -1,6 +1,7 @@
 /* help.c - what the tables know, as text for a terminal, as the reference page, and as
  * words for completion. */
 #include "scenarios/lang/lang.h"
+#include "scenarios/lang/outline.h"
 
 #include <string.h>
 
@@ -248,6 +249,31 @@ bool scenario_help(const char *name, sim_text *out)
     const char *near = found ? NULL : nearest_name(name);
     if (near)
         sim_text_put(out, near);
+    return found;
+}
+
+static void list_mentions(const scenario_group *groups, const char *word, sim_text *out)
+{
+    const scenario_command_info *c;
+    for (uint32_t i = 0; (c = scenario_row(groups, i, NULL)); i++)
+        if (lang_mentions(c->summary, word))
+            put_name(out, c->name, c->summary);
+}
+
+bool scenario_help_related(const char *word, sim_text *out)
+{
+    sim_text list = {0};
+    list_mentions(scenario_commands, word, &list);
+    list_mentions(scenario_conditions, word, &list);
+    for (const sim_option_info *o = sim_option_table; o->name; o++)
+        if (lang_mentions(o->help, word))
+            put_name(&list, o->name, o->help);
+    const bool found = list.len > 0;
+    make_plain(&list, 0);
+    if (found)
+        sim_text_format(out, "Nothing is called '%s'. These are about it:\n\n%s", word,
+                        list.at);
+    sim_text_free(&list);
     return found;
 }
 

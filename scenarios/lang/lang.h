@@ -287,6 +287,7 @@ struct scenario {
     uint32_t lets_n;
     uint32_t option_at[64]; /* the line that sets each row of sim_option_table, or 0 */
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
+    const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 
@@ -341,6 +342,9 @@ const scenario_command_info *lang_row_named(const scenario_group *groups, const 
                                             size_t len);
 const scenario_command_info *lang_command_named(const char *name, size_t len);
 const scenario_command_info *lang_condition_named(const char *name, size_t len);
+
+/* Whether a sentence has the word or its plural.  Words of up to three letters never count. */
+bool lang_mentions(const char *sentence, const char *word);
 
 /* ---- overrides.c ----------------------------------------------------------------------- */
 

@@ -15,6 +15,10 @@ bool lang_parse_type(lang_parser *p, uint32_t *out)
     const sim_engine *e = p->s->config.engine;
     const char *names[257] = {0};
     uint32_t type;
+    if (t && p->s->missing_engine) {
+        *out = 1;
+        return true;
+    }
     for (uint32_t i = 0; i < e->type_count && i < 256; i++)
         names[i] = sim_message_word(e, i);
     const char *called = t && !lang_type_of(p, t) ? lang_message_called(t->text) : NULL;
@@ -93,10 +97,15 @@ bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out)
     return parse_filter(p, any, lang_parse_node, out);
 }
 
+bool lang_parse_links_filter(lang_parser *p, bool any, lang_filter *out)
+{
+    return parse_filter(p, any, parse_nodes_before_type, out);
+}
+
 bool lang_parse_wide_filter(lang_parser *p, lang_filter *out)
 {
     p->hints_forms = true;
-    return parse_filter(p, true, parse_nodes_before_type, out);
+    return lang_parse_links_filter(p, true, out);
 }
 
 static bool field_is_known(lang_parser *p, const lang_token *t, uint32_t type)
@@ -331,12 +340,14 @@ static bool message_matches(lang_run *r, const sim_forged_field *fields, uint32_
     return all_matched(&m);
 }
 
-static bool end_matches(const lang_run *r, lang_nodes nodes, sim_id id)
+static bool end_matches(const lang_run *r, lang_nodes nodes, lang_nodes other_end, sim_id id)
 {
-    sim_set set = 0;
+    sim_set set = 0, named = 0;
     if (!nodes.fixed && !nodes.words)
         return true;
-    return lang_resolve(r, nodes, 0, &set, NULL) && sim_has(set, id);
+    if (nodes.words & LANG_OTHERS)
+        lang_resolve(r, other_end, 0, &named, NULL);
+    return lang_resolve(r, nodes, named, &set, NULL) && sim_has(set, id);
 }
 
 /* Only an engine that runs has aliases, so the message's type is one of its table then. */
@@ -351,8 +362,9 @@ static bool type_matches(const lang_run *r, uint32_t type, const sim_message *m)
 static bool head_matches(const lang_run *r, const lang_filter *f, uint64_t id,
                          const sim_message *m)
 {
-    return (!f->id || f->id == id) && end_matches(r, f->from, m->from) &&
-           end_matches(r, f->to, m->to) && (!f->type || type_matches(r, f->type - 1, m));
+    return (!f->id || f->id == id) && end_matches(r, f->from, f->to, m->from) &&
+           end_matches(r, f->to, f->from, m->to) &&
+           (!f->type || type_matches(r, f->type - 1, m));
 }
 
 bool lang_in_flight_matches(lang_run *r, const lang_match *m, const sim_queued_message *f)

@@ -130,6 +130,15 @@ void scenario_write_includer(const char *path, sim_text *out)
     sim_arena_free(&arena);
 }
 
+const char *scenario_missing_engine(const scenario *s, const scenario_diagnostic *mistake)
+{
+    const lang_line *line = s->missing_engine;
+    const bool is_there = line && mistake->line == line->number &&
+                          mistake->column == line->tokens[1].column &&
+                          strcmp(mistake->file, line->file->path) == 0;
+    return is_there ? line->tokens[1].text : NULL;
+}
+
 /* ---- steps ------------------------------------------------------------------------------- */
 
 static const lang_line *outermost_caller(const lang_line *line, const lang_frame *frame)

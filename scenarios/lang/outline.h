@@ -54,6 +54,10 @@ bool scenario_has_only_definitions(const scenario_outline *outline);
  * mistakes of that file; those of the text itself mean nothing. */
 void scenario_write_includer(const char *path, sim_text *out);
 
+/* If this mistake of the scenario is only that its engine is not loaded, the engine's name;
+ * else NULL. */
+const char *scenario_missing_engine(const scenario *s, const scenario_diagnostic *mistake);
+
 /* ---- the lines of a parsed scenario's steps ---------------------------------------------- */
 
 typedef enum scenario_first_event {
@@ -109,6 +113,12 @@ void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_
 bool scenario_word_is_symbol(const scenario_word *word);
 /* Reports the lowercase words of a row's forms that follow its name. */
 void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
+
+/* ---- help.c ------------------------------------------------------------------------------ */
+
+/* For a word without help of its own, such as "clock": appends a list of the commands,
+ * conditions and options whose summary has it.  False: there is none. */
+bool scenario_help_related(const char *word, sim_text *out);
 
 /* ---- annotation_syntax.c ----------------------------------------------------------------- */
 

@@ -122,7 +122,9 @@ uint32_t lang_type_of(const lang_parser *p, const lang_token *t)
     for (uint32_t i = 0; i < e->type_count; i++)
         if (lang_is_word(t, sim_message_word(e, i)))
             return i + 1;
-    return 0;
+    /* The types of a missing engine are unknown, so whatever looks like one passes. */
+    return p->s->missing_engine && t && !t->quoted && t->text[0] >= 'A' && t->text[0] <= 'Z' &&
+           !lang_is_nodes(p, t);
 }
 
 static const char *message_hint(lang_parser *p)

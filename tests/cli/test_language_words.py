@@ -77,3 +77,35 @@ def test_a_server_that_stays_behind_after_heal_suggests_a_heartbeat(t):
     start = ["cluster 3", "preset elected n1", "isolate n1", "elect n2", "heal", "settle"]
     run(t, *start, "expect n1 follower").expect(1, out="heartbeat n2")
     run(t, *start, "heartbeat n2", "settle", "expect n1 leader").expect(1, not_out="`heartbeat")
+
+
+def test_sent_and_message_take_several_nodes(t):
+    text = """cluster 4
+timeout n1
+expect message n1 -> n2 n3 RequestVote and message n1 -> others and no message others -> n1
+settle
+let boss = leader
+let rest = all followers
+expect sent n1 -> all PreVote 0 times
+expect sent n1 -> all RequestVote 3 times
+expect sent n1 -> n2 n3 RequestVote 2 times
+expect sent n2 n4 -> n1 RequestVoteReply granted yes 2 times
+expect sent others -> n1 RequestVoteReply 3 times
+expect sent n1 n2 -> others RequestVoteReply 0 times
+expect sent boss -> others RequestVote 3 times
+expect sent boss -> rest RequestVote 3 times
+"""
+    t.write("a.scenario", text)
+    t.wavetank("run", "--no-trace", "a.scenario").expect(0)
+    uncountable = ["n1 -> followers", "n2 boss -> n3", "rest -> others"]
+    t.write("a.scenario", text + "".join(f"expect sent {link}\n" for link in uncountable))
+    t.wavetank("check", "a.scenario").expect(2, err=["not 'followers'", "alone", "one node"])
+
+
+def test_a_word_without_help_leads_to_the_commands_that_are_about_it(t):
+    for word in ("clock", "clocks"):
+        out = t.wavetank("help", word).expect(0, out=["    skew ", "    drift "]).out
+        assert "'lock'" not in out
+    t.wavetank("help", "setle").expect(2, err="did you mean 'settle'?")
+    t.write("a.scenario", "cluster 3\nclock n1 +1s\n")
+    t.wavetank("check", "a.scenario").expect(2, err=["'skew'", "'drift'"])

@@ -127,6 +127,8 @@ static bool parse_bug(lang_parser *p, lang_args *out)
     uint32_t bug;
     if (!t || !lang_parse_done(p))
         return false;
+    if (p->s->missing_engine)
+        return true;
     if (!names || !*names)
         return lang_mistake(p, t,
                             "build without -DRAFT_PLANTED_BUGS=0, or choose another engine",

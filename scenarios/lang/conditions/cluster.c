@@ -82,7 +82,7 @@ static bool parse_message(lang_parser *p, lang_predicate *out)
     lang_match *m = sim_arena_take(p->arena, sizeof *m);
     out->match = m;
     m->kind = SIM_EVENT_SEND;
-    return lang_parse_filter(p, true, &m->message) &&
+    return lang_parse_links_filter(p, true, &m->message) &&
            lang_parse_fields(p, m->message.type, &m->fields, &m->fields_n);
 }
 
@@ -173,7 +173,8 @@ const scenario_command_info lang_cluster_conditions[] = {
      .forms =
          "message [A -> B] [TYPE] [FIELD VALUE]…\nno message [A -> B] [TYPE] [FIELD VALUE]…",
      .summary = "A matching message is in flight, or with `no`, none is.",
-     .text = "Held and delayed messages count. \"Messages and their fields\" lists the fields "
+     .text = "Held and delayed messages count. A and B may be several nodes; one message on "
+             "any of those links is enough. \"Messages and their fields\" lists the fields "
              "of each type. `entries 2` matches the number of entries, `entries \"2@1 3@1\"` "
              "their indexes and terms, and `entries \"2@1 add 5\"` also their commands.",
      .example = "cluster 3\ntimeout n1\nexpect message n1 -> n2 RequestVote term 1 last 0@0\n"

@@ -158,20 +158,35 @@ static void move_let(lang_parser *p, lang_match *m, const char *field, lang_node
         *side = (lang_nodes){0};
 }
 
+/* A name of `let` may get its nodes after the messages, so it is counted for each node.  That
+ * cannot be combined with other nodes, or subtracted from `others`. */
+static bool is_countable(lang_parser *p, const lang_token *first, lang_nodes side,
+                         lang_nodes other)
+{
+    static const char hint[] = "what was sent is counted as it happens";
+    if (side.words & (LANG_LEADER | LANG_FOLLOWERS))
+        return lang_mistake(p, first, hint, "nodes must be named here, not '%s'",
+                            side.words & LANG_LEADER ? "leader" : "followers");
+    if (side.lets && (side.fixed || side.words != LANG_NAMED || sim_count(side.lets) > 1))
+        return lang_mistake(p, first, hint,
+                            "a name of 'let' must stand alone on its side of the arrow");
+    return !(side.words & LANG_OTHERS) || !other.lets || lang_is_one(p, other) ||
+           lang_mistake(p, first, hint, "'others' needs a name that stands for one node");
+}
+
 static bool parse_sent(lang_parser *p, lang_predicate *out)
 {
     lang_match *m = sim_arena_take(p->arena, sizeof *m);
     const lang_token *first = lang_peek(p);
     m->kind = SIM_EVENT_SEND;
     m->genuine = true;
-    if (!lang_parse_filter(p, false, &m->message) ||
-        !lang_parse_fields(p, m->message.type, &m->fields, &m->fields_n))
+    if (!lang_parse_links_filter(p, false, &m->message) ||
+        !lang_parse_fields(p, m->message.type, &m->fields, &m->fields_n) ||
+        !is_countable(p, first, m->message.from, m->message.to) ||
+        !is_countable(p, first, m->message.to, m->message.from))
         return false;
     move_let(p, m, "from", &m->message.from);
     move_let(p, m, "to", &m->message.to);
-    if (m->message.from.words || m->message.to.words)
-        return lang_mistake(p, first, "what was sent is counted as it happens",
-                            "nodes must be named here, not 'leader'");
     return parse_times(p, out, m);
 }
 
@@ -227,7 +242,7 @@ static bool value_is_valid(lang_parser *p, sim_event_kind kind, const char *fiel
     uint32_t at;
     if (v && v->type == SIM_TYPE_NODE)
         return lang_node_of(p, t) || lang_is_word(t, "nobody") || lang_no_node(p, t);
-    if (v && v->type == SIM_TYPE_MESSAGE) {
+    if (v && v->type == SIM_TYPE_MESSAGE && !p->s->missing_engine) {
         for (uint32_t n = 0; n < e->type_count && n < FIELD_NAMES_MAX - 1; n++)
             types[n] = sim_message_word(e, n);
         words = types;
@@ -423,8 +438,10 @@ const scenario_command_info lang_history_conditions[] = {
      .forms = "sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]",
      .summary = "The number of matching messages sent since the section began.",
      .text = "Without a number, it means at least once. The link or the type may be omitted. "
-             "Lost messages count; injected messages do not.",
+             "A and B may be several nodes, `all` or `others`; the number is then the sum of "
+             "those links. Lost messages count; injected messages do not.",
      .example = "cluster 3\nelect n1\nexpect sent n1 -> n2 RequestVote 1 times\n"
+                "expect sent n1 -> all RequestVote 2 times\n"
                 "expect sent n2 -> n1 RequestVoteReply granted yes 1 times\n"
                 "expect not sent n2 -> n3 AppendEntries\nadvance 1s\n"
                 "expect sent n1 -> n2 AppendEntries at least 10 times\n",
