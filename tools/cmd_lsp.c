@@ -23,6 +23,11 @@ const cmd cmd_lsp = {
         "See docs/editors.md.\n\n"
         "The exit code is 0 after the editor's 'shutdown' request, and 1 without it.",
     .examples = "wavetank lsp\tthe command to give to an editor\n",
-    .options = (const cmd_option[]){{0}},
+    .options =
+        (const cmd_option[]){
+            {"stdio", 0, NULL, "has no effect; some editors pass it", .makes = NULL},
+            {"clientProcessId", 0, "PID", "has no effect; the server ends with its input",
+             .makes = NULL},
+            {0}},
     .action = action,
 };

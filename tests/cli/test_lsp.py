@@ -1,5 +1,6 @@
 """Transcripts of wavetank lsp."""
 
+import json
 import os
 import re
 import shutil
@@ -9,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, check
-from lsp_session import ask, changed, hints, opened, problems, session
+from lsp_session import START, ask, changed, frame, hints, opened, problems, session
 
 
 def test_effects_and_failures_have_utf16_positions(t):
@@ -18,8 +19,8 @@ def test_effects_and_failures_have_utf16_positions(t):
         t, opened(t, text), ask(t, "inlayHint"), changed(t, 'cluster 3\npropose n1 "😀" oops\n')
     )
     check(problems(found) == [(3, 0, "expected n1 term 2, found n1 term 1")], found)
-    wanted = [(1, 14, "n1 leader T1 last 1@1 commit 1"), (2, 16, "old = n1")]
-    check(hints(shown) == [*wanted, (3, 17, "FAILED: found n1 term 1")], shown)
+    wanted = [(1, 14, "# n1 leader T1 last 1@1 commit 1"), (2, 16, "# old = n1")]
+    check(hints(shown) == wanted, "the failure has only its diagnostic")
     check([p[:2] for p in problems(mistake)] == [(1, 16)], mistake)
     check(not os.listdir(t.folder), "a file was written")
 
@@ -152,11 +153,10 @@ def test_links_restarts_and_damaged_disks_have_hints(t):
         "crash c": "c crashed",
         "corrupt disk c vote": "c disk damaged (vote)",
         "restart c": "c refuses to start (corrupt vote)",
-        "expect c up": "FAILED: found c crashed",
     }
-    found, shown = session(t, opened(t, NAMED + "\n".join(lines)), ask(t, "inlayHint"))
+    found, shown = session(t, opened(t, NAMED + "\n".join([*lines, "expect c up"])), ask(t, "inlayHint"))
     for hint, wanted in zip(hints(shown)[-len(lines) :], lines.values(), strict=True):
-        check(hint[2].startswith(wanted), (hint, wanted))
+        check(hint[2].startswith(f"# {wanted}"), (hint, wanted))
     check(problems(found) == [(13, 0, "expected c up, found c crashed")], found)
 
 
@@ -170,7 +170,7 @@ def test_includes_come_from_the_editor_or_the_disk(t):
         opened(t, "define go\n  elect n7\nend\n", "my parts.inc"),
         changed(t, 'cluster 3\ninclude "pipe"\n'),
     )
-    check(hints(replies[1]) == [(2, 2, "n2 leader T1 last 1@1 commit 1")], replies[1])
+    check(hints(replies[1]) == [(2, 2, "# n2 leader T1 last 1@1 commit 1")], replies[1])
     (place,) = problems(replies[2])
     check(place[0] == 1 and "my parts.inc:2:9: " in place[2] and not problems(replies[3]), replies)
     check("cannot be included" in problems(replies[4])[0][2], replies[4])
@@ -180,7 +180,7 @@ def test_an_endless_scenario_stops_at_the_budget(t):
     text = "cluster 3\nelect n1\nadvance 1000h\n"
     found, shown = session(t, opened(t, text), ask(t, "inlayHint"))
     check("budget of 100000 events" in problems(found)[0][2], found)
-    check(hints(shown)[1][2].endswith("STOPPED here"), shown)
+    check(hints(shown)[0][2].startswith("# n1 leader") and "STOPPED" not in str(shown), shown)
 
 
 def test_the_budget_is_for_all_combinations_together(t):
@@ -206,7 +206,7 @@ def test_no_program_is_started_and_no_plug_in_is_loaded(t):
         heads = [f"engine {engine}", f'engine "{engine}"', 'include "engine.inc"']
         replies = session(t, *(opened(t, f"{head}\ncluster 3\nelect n1\n") for head in heads))
         check(len(replies) == 3 and all(problems(reply) for reply in replies), replies)
-        check("there is no engine" in problems(replies[0])[0][2], replies[0])
+        check("not run" in problems(replies[0])[0][2], replies[0])
         check(not t.exists("started"), engine)
         t.wavetank("run", "--no-trace", "--engine", engine, "plain.scenario")
         check(t.exists("started"), f"{engine} leaves no mark, so this test shows nothing")
@@ -253,3 +253,70 @@ def test_malformed_messages_get_errors_and_the_session_goes_on(t):
     check(codes == [-32700, -32700, -32600, -32601, -32602], replies)
     check(not problems(replies[-1]), replies[-1])
     t.wavetank("lsp").expect(1)
+
+
+def test_a_finding_of_a_library_gets_a_note_and_no_error(t):
+    findings = sorted(Path(ROOT, "sim/engines").glob("*/found/*.scenario"))
+    own = (
+        "engine mine\ncluster 3\nbug own_bug\nhold n1 -> n2 MsgApp\ndrop n1 -> n2 n3 MsgApp\n"
+        "expect sent MsgVote own_field 1\nexpect event send type MsgVote\n"
+    )
+    texts = [own] + [path.read_text() for path in findings[::4]]
+    for reply in session(t, *(opened(t, text) for text in texts if "\nengine " in "\n" + text)):
+        (note,) = reply["params"]["diagnostics"]
+        assert note["severity"] == 3 and note["message"].startswith("not run"), note
+    found, shown = session(t, opened(t, "cluster 3\nengine mine\ncrash n7\n"), ask(t, "inlayHint"))
+    assert problems(found)[1][2] == "there is no node 'n7' in this cluster" and not hints(shown)
+
+
+@pytest.mark.parametrize("with_a_request", [True, pytest.param(False, marks=pytest.mark.slow)])
+def test_the_verdict_follows_an_include_on_the_disk(t, with_a_request):
+    def send(message):
+        server.stdin.write(frame(message))
+        server.stdin.flush()
+
+    def next_problems():
+        while True:
+            reply = json.loads(server.stdout.read(int(server.stdout.readline().split()[1]) + 2))
+            if "params" in reply:
+                return [text for _, _, text in problems(reply)]
+
+    def problems_with(node):
+        t.write("new.inc", f"define go\n  elect {node}\nend\n")
+        os.replace(t.path("new.inc"), t.path("steps.inc"))
+        if with_a_request:
+            send(ask(t, "inlayHint"))
+        return next_problems()
+
+    command = [PROGRAM, "lsp", "--stdio", "--clientProcessId", str(os.getpid())]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+        send(START)
+        send(opened(t, 'include "steps.inc"\ncluster 3\ngo\nexpect n1 leader\n'))
+        assert "cannot be included" in next_problems()[0]
+        assert problems_with("n1") == []
+        assert problems_with("n2") == ["expected n1 leader, found n1 follower follows n2"]
+
+
+def test_completions_have_descriptions(t):
+    wanted = {
+        "hea": ("heal", "link"),
+        "option ": ("pre_vote", "vote"),
+        "bug ": ("vote_twice", "vote"),
+        "expect a ": ("term", "term"),
+        "link a -> b ": ("loss", "link: "),
+        "heal ": ("old", "line 3: let old = leader"),
+    }
+    for line, items in at_the_end_of(t, wanted, "completion"):
+        label, words = wanted[line]
+        (item,) = (item for item in items if item["label"] == label)
+        assert words in item["detail"] and len(item["detail"].split()) > 3, item
+        assert item["labelDetails"]["description"] == item["documentation"] == item["detail"]
+
+
+@pytest.mark.slow
+def test_completion_among_many_names(t):
+    names = "".join(f'propose n2 "x" as r{i}\n' for i in range(5000))
+    text = f'cluster 3\n{names}expect r\npropose n2 "x" as later\n'
+    items = session(t, opened(t, text), ask(t, "completion", 5001, 7))[1]["result"]
+    labels = {item["label"] for item in items}
+    assert {"r0", "r4999"} <= labels and "later" not in labels

@@ -4,11 +4,11 @@ import subprocess
 from pathlib import Path
 
 from harness import check
-from installation import PATH, from_manual, install
+from installation import PATH, SCENARIO, from_manual
 
 
 def test_neovim_shows_diagnostics_hints_help_completions_and_sections(t):
-    install(t)
+    t.write("x.scenario", SCENARIO)  # nothing is installed
     t.write("config/nvim/init.lua", from_manual(t, "lua"))
     homes = {f"XDG_{x.upper()}_HOME": t.path(x) for x in ("config", "data", "state", "cache")}
     done = subprocess.run(

@@ -29,22 +29,23 @@ local function type_and_see(keys, ...)
 end
 
 type_and_see(":set columns=120<CR>",
-  "elect n1 # é😀 n1 leader T1 last 1@1 commit 1",
-  "let old = leader old = n1",
-  "expect old term 2 FAILED: found n1 term 1",
+  "elect n1 # é😀 # n1 leader T1 last 1@1 commit 1",
+  "let old = leader # old = n1",
   "expected n1 term 2, found n1 term 1")
+assert(select(2, screen():gsub("found n1 term 1", "")) == 1, screen())
 local group = vim.rpcrequest(editor, "nvim_eval", "synIDattr(synID(4, 3, 1), 'name')")
 assert(group == "wavetankCommand", group)
 
 -- The changes are never saved.
-type_and_see("G$r1", "expect old term 1 holds")
+type_and_see("G$r1", "expect old term 1 # holds")
 type_and_see("oisolate n7<Esc>", "there is no node 'n7'", "old = n1")
-type_and_see("r3", "isolate n3 cut n3 | n1 n2")
+type_and_see("r3", "isolate n3 # cut n3 | n1 n2")
 type_and_see("4G^K", "let - Gives a name")
 type_and_see("5G^wK", "line 4: let old = leader")
 type_and_see("Goheal ol<C-X><C-O>", "heal old")
 type_and_see("<Esc>orestart n2 with pre_v<C-X><C-O>", "restart n2 with pre_vote")
-type_and_see(" on<Esc>", "restart n2 with pre_vote on n2 option pre_vote on; n2 restarted")
-type_and_see("gO", "[Namespace] Élection 😀")
+type_and_see(" on<Esc>", "restart n2 with pre_vote on # n2 option pre_vote on; n2 restarted")
+type_and_see("ohea<C-X><C-O>", "heartbeat", "heal", "Fires")
+type_and_see("<Esc>gO", "[Namespace] Élection 😀")
 vim.fn.jobstop(editor)
 io.write("finished\n")

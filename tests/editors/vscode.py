@@ -27,7 +27,8 @@ def test_the_extension_shows_what_the_server_finds(t):
         shown = use(t, "wavetank-vscode", **settings)
         check(not shown["messages"], shown)
         check(shown["diagnostics"] == [["expected n1 term 2, found n1 term 1"], []], shown)
-        check(shown["hints"] == ["n1 leader T1 last 1@1 commit 1", "old = n1", "holds"], shown)
+        wanted = ["# n1 leader T1 last 1@1 commit 1", "# old = n1", "# holds"]
+        check(shown["hints"] == wanted, shown)
         check("old = n1" in shown["hover"] and "old" in shown["completions"], shown)
         check(shown["symbols"] == ["Élection 😀"], shown)
 

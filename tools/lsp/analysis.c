@@ -1,6 +1,7 @@
 /* analysis.c - see analysis.h. */
 #include "tools/lsp/analysis.h"
 #include "scenarios/run/line_effects.h"
+#include "sim/base/hash.h"
 #include "tools/load.h"
 #include "tools/lsp/transport.h"
 
@@ -10,6 +11,7 @@ typedef struct analysis {
     const lsp_document *document, *all;
     json_t *diagnostics, *hints, *names;
     json_t *includes; /* for each included path, the line of the document that leads to it */
+    json_t *on_disk;  /* for each included path that is not open, its fingerprint() */
     uint32_t include_line;
     scenario_loader loader;
     scenario_features features;
@@ -42,6 +44,27 @@ static bool read_from_disk(analysis *a, const char *path)
     return !kind && files_read(path, SCENARIO_TEXT_MAX, &a->text, &a->error);
 }
 
+/* Of the text that has just been read.  A time stamp can miss two quick changes. */
+static json_int_t fingerprint(const analysis *a, bool was_read)
+{
+    return was_read ? (json_int_t)(sim_hash_bytes(0, a->text.at, a->text.len) >> 1) : -1;
+}
+
+bool lsp_includes_changed(const lsp_document *document)
+{
+    analysis a = {0};
+    const char *path;
+    json_t *before;
+    bool changed = false;
+    json_object_foreach(json_object_get(document->analysis, "on_disk"), path, before)
+    {
+        const bool was_read = read_from_disk(&a, path);
+        changed |= fingerprint(&a, was_read) != json_integer_value(before);
+    }
+    sim_text_free(&a.text);
+    return changed;
+}
+
 static bool read_include(void *self, const char *from, const char *path, const char **resolved,
                          const char **text, size_t *len, const char **error)
 {
@@ -57,7 +80,10 @@ static bool read_include(void *self, const char *from, const char *path, const c
     const lsp_document *open = a->all;
     while (open && strcmp(open->path.at, *resolved) != 0)
         open = open->next;
-    if (!open && !read_from_disk(a, *resolved))
+    const bool was_read = open || read_from_disk(a, *resolved);
+    if (!open)
+        json_object_set_new(a->on_disk, *resolved, json_integer(fingerprint(a, was_read)));
+    if (!was_read)
         return false;
     *text = open ? open->text.at : a->text.at;
     *len = open ? open->text.len : a->text.len;
@@ -98,12 +124,27 @@ static void report(analysis *a, const scenario_diagnostic *d, uint32_t line,
     sim_text_free(&message);
 }
 
-static void report_mistakes(analysis *a, const scenario_diagnostics *mistakes)
+/* A library's finding names its engine, and the server starts none.  That is no mistake. */
+static void report_not_run(analysis *a, scenario_diagnostic d, const char *engine)
+{
+    sim_text text = {0};
+    sim_text_format(
+        &text, "not run: the editor has only the built-in core, not the engine '%s'", engine);
+    d.hint = "'wavetank run --engine PATH' runs it";
+    report(a, &d, d.line, LSP_INFORMATION, text.at);
+    sim_text_free(&text);
+}
+
+static void report_mistakes(analysis *a, const scenario *s,
+                            const scenario_diagnostics *mistakes)
 {
     for (uint32_t i = 0; i < mistakes->n; i++) {
         const scenario_diagnostic *d = &mistakes->at[i];
         const json_t *line = json_object_get(a->includes, d->file);
-        if (line || is_in_document(a, d))
+        const char *engine = scenario_missing_engine(s, d);
+        if (engine)
+            report_not_run(a, *d, engine);
+        else if (line || is_in_document(a, d))
             report(a, d, (uint32_t)json_integer_value(line),
                    d->warning ? LSP_WARNING : LSP_ERROR, d->text);
     }
@@ -139,21 +180,27 @@ static void count_event(void *self, const sim_event *event)
     a->exhausted = ++a->events >= LSP_EVENTS_MAX;
 }
 
-/* with_failure false: the text is only the beginning of the scenario, so its verdict means
- * nothing. */
-static void set_hints(analysis *a, const run *r, bool with_failure)
+/* A hint is a comment, as in `run --annotate`, so that it reads as one without color.  It omits
+ * a failure, which has its diagnostic. */
+static void set_hints(analysis *a, const run *r)
 {
     line_effects effects;
+    sim_text label = {0};
     line_effects_of_run(r, &effects);
     json_array_clear(a->hints);
     for (const line_effect *e = effects.at; e < effects.at + effects.n; e++) {
         const scenario_line *line = scenario_line_at(&a->document->outline, e->span.line);
-        if (line && *e->text && (with_failure || !e->failed))
-            json_array_append_new(
-                a->hints, json_pack("{sososb}", "position",
-                                    lsp_position(a->document, line->last_number, LSP_LINE_END),
-                                    "label", lsp_string(e->text), "paddingLeft", true));
+        const char *text = e->failed ? e->changes : e->text;
+        if (!line || !*text)
+            continue;
+        sim_text_clear(&label);
+        sim_text_format(&label, "# %s", text);
+        json_array_append_new(
+            a->hints, json_pack("{sososb}", "position",
+                                lsp_position(a->document, line->last_number, LSP_LINE_END),
+                                "label", lsp_string(label.at), "paddingLeft", true));
     }
+    sim_text_free(&label);
     line_effects_free(&effects);
 }
 
@@ -165,7 +212,7 @@ static bool run_within_budget(analysis *a, const scenario *s, trace_detail detai
                                  .record = detail,
                                  .stop = &a->exhausted};
     const bool ran = run_scenario(s, &options, &mistakes, out);
-    report_mistakes(a, &mistakes);
+    report_mistakes(a, s, &mistakes);
     scenario_diagnostics_free(&mistakes);
     return ran;
 }
@@ -189,7 +236,7 @@ static bool run_combination(analysis *a, const scenario *s, const char *name, bo
         recorded = run_within_budget(a, s, TRACE_TYPED, &r);
     }
     if (recorded)
-        set_hints(a, &r, true);
+        set_hints(a, &r);
     run_free(&r);
     return result == SCENARIO_PASSED;
 }
@@ -231,7 +278,7 @@ static void run_beginning(analysis *a, const scenario_diagnostic *first_mistake)
     scenario *s = parse_combination(a, "", d->line_starts[line->top - 1], &mistakes);
     run r;
     if (!mistakes.errors && run_within_budget(a, s, TRACE_TYPED, &r)) {
-        set_hints(a, &r, false);
+        set_hints(a, &r);
         run_free(&r);
     }
     scenario_free(s);
@@ -262,11 +309,14 @@ static void analyze(analysis *a)
                                  &a->loader, &a->features, &mistakes);
     for (uint32_t i = 0; is_part && i < mistakes.n; i++)
         mistakes.at[i].within = NULL; /* it would name the includer */
-    report_mistakes(a, &mistakes);
+    bool needs_engine = false;
+    for (uint32_t i = 0; i < mistakes.n; i++)
+        needs_engine |= scenario_missing_engine(s, &mistakes.at[i]) != NULL;
+    report_mistakes(a, s, &mistakes);
     scenario_own_names(s, add_name, a->names);
     if (!mistakes.errors)
         run_all(a, s);
-    else if (!is_part)
+    else if (!is_part && !needs_engine)
         run_beginning(a, &mistakes.at[0]);
     scenario_free(s);
     scenario_diagnostics_free(&mistakes);
@@ -280,7 +330,8 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all)
                   .diagnostics = json_array(),
                   .hints = json_array(),
                   .names = json_object(),
-                  .includes = json_object()};
+                  .includes = json_object(),
+                  .on_disk = json_object()};
     sim_text folder = {0};
     feature_registry *registry = load_registry_on_demand(
         lsp_features_folder(document, &folder) ? folder.at : NULL, NULL, &a.error);
@@ -292,6 +343,6 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all)
     sim_text_free(&folder);
     sim_text_free(&a.resolved);
     sim_text_free(&a.text);
-    return json_pack("{sosososo}", "diagnostics", a.diagnostics, "hints", a.hints, "names",
-                     a.names, "includes", a.includes);
+    return json_pack("{sososososo}", "diagnostics", a.diagnostics, "hints", a.hints, "names",
+                     a.names, "includes", a.includes, "on_disk", a.on_disk);
 }

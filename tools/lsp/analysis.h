@@ -1,6 +1,7 @@
 /* analysis.h - parses and runs a document, and gives all that an editor shows of the result:
  *
  *     {"diagnostics": [Diagnostic], "hints": [InlayHint], "includes": {path: line},
+ *      "on_disk": {path: fingerprint},
  *      "names": {"node": [name], "request": [name], "definition": [name]}}
  *
  * The run uses the built-in core, because no other engine is ever registered in the server. */
@@ -17,6 +18,8 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all);
  * the parser or a single event arbitrarily expensive, which the budget of events does not
  * bound. */
 json_t *lsp_analyze_isolated(const lsp_document *document, const lsp_document *all);
+/* Whether a file that the last analysis has read from the disk is different now. */
+bool lsp_includes_changed(const lsp_document *document);
 /* Takes the range. */
 json_t *lsp_diagnostic(json_t *range, lsp_severity severity, const char *message);
 

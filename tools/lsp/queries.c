@@ -74,6 +74,12 @@ static const scenario_line *line_that_names(const lsp_document *d, const char *n
     return found;
 }
 
+static void quote_line(const scenario_line *line, sim_text *out)
+{
+    const char *start = line->start + strspn(line->start, " \t");
+    sim_text_format(out, "line %u: %.*s", line->number, (int)(line->words_end - start), start);
+}
+
 /* ---- hover ------------------------------------------------------------------------------- */
 
 typedef struct hover {
@@ -109,16 +115,16 @@ static void explain_own_name(const query *q, const char *name, sim_text *out)
     const scenario_line *line = line_that_names(q->document, name, q->at.line);
     if (!line)
         return;
-    const char *start = line->start + strspn(line->start, " \t");
-    sim_text_format(out, "line %u: %.*s\n", line->number, (int)(line->words_end - start),
-                    start);
+    quote_line(line, out);
+    sim_text_char(out, '\n');
     const json_t *hints = json_object_get(q->document->analysis, "hints");
     for (size_t i = 0; i < json_array_size(hints); i++) {
         const json_t *hint = json_array_get(hints, i);
         lsp_place at;
         if (lsp_place_of(q->document, json_object_get(hint, "position"), &at) &&
             at.line == line->last_number)
-            sim_text_format(out, "%s\n", json_string_value(json_object_get(hint, "label")));
+            sim_text_format(out, "%s\n",
+                            json_string_value(json_object_get(hint, "label")) + strlen("# "));
     }
 }
 
@@ -189,19 +195,44 @@ json_t *lsp_hover(const lsp_document *d, const json_t *params)
 
 typedef struct completion {
     query query;
+    json_t *givers; /* for each of the scenario's names, the place of the line that gives it */
     json_t *items;    /* by label, so that each is offered once */
     json_t *listed;   /* the kinds that have been offered, as keys */
     json_t *range;    /* the beginning of the word, which an item replaces */
     const char *kind; /* that is being listed */
 } completion;
 
-static void offer(completion *c, const char *label, int kind, const char *detail)
+/* Editors differ in which of the three descriptions they show. */
+static void offer(completion *c, const char *label, int kind, const char *description)
 {
-    if (!json_object_get(c->items, label))
-        json_object_set_new(c->items, label,
-                            json_pack("{sssisos{sOss}}", "label", label, "kind", kind, "detail",
-                                      lsp_string(detail), "textEdit", "range", c->range,
-                                      "newText", label));
+    if (json_object_get(c->items, label))
+        return;
+    json_t *text = lsp_string(description);
+    json_object_set_new(c->items, label,
+                        json_pack("{sssisOsOs{so}s{sOss}}", "label", label, "kind", kind,
+                                  "detail", text, "documentation", text, "labelDetails",
+                                  "description", text, "textEdit", "range", c->range, "newText",
+                                  label));
+}
+
+/* The description is the summary of the topic's help, with the topic's name if it is another
+ * word: "link: Sets the loss…" for `loss`. */
+static void offer_with_help(completion *c, const char *label, int kind, const char *topic)
+{
+    sim_text help = {0}, description = {0};
+    if (strcmp(c->kind, "bug") != 0 || !explain_bug(label, &help))
+        explain_topic(topic, &help);
+    const char *heading = trace_or_empty(help.at), *dash = strstr(heading, " - ");
+    const char *name = dash;
+    while (name && name > heading && name[-1] != ' ')
+        name--;
+    if (dash && (strncmp(name, label, strlen(label)) != 0 || name + strlen(label) != dash))
+        sim_text_format(&description, "%.*s: ", (int)(dash - name), name);
+    const char *summary = dash ? dash + strlen(" - ") : c->kind;
+    sim_text_add(&description, summary, strcspn(summary, "\n"));
+    offer(c, label, kind, description.at);
+    sim_text_free(&help);
+    sim_text_free(&description);
 }
 
 static void offer_commands(completion *c)
@@ -226,8 +257,24 @@ static void offer_features(completion *c)
 static void offer_if_wanted(void *self, const char *kind, const char *name)
 {
     completion *c = self;
-    if (strcmp(kind, c->kind) == 0)
+    if (strcmp(kind, c->kind) != 0)
+        return;
+    if (strstr("message event engine", kind)) /* these have no summary of their own */
         offer(c, name, ITEM_CONSTANT, kind);
+    else
+        offer_with_help(c, name, ITEM_CONSTANT, name);
+}
+
+/* As line_that_names() for all names, in one pass. */
+static json_t *find_givers(const lsp_document *d, uint32_t number)
+{
+    json_t *givers = json_object();
+    for (size_t i = 0; i < d->outline.lines_n; i++) {
+        const char *name = scenario_line_new_name(&d->outline.lines[i]);
+        if (name && (d->outline.lines[i].number <= number || !json_object_get(givers, name)))
+            json_object_set_new(givers, name, json_integer((json_int_t)i));
+    }
+    return givers;
 }
 
 /* Outside blocks, lines run in the order of the text, so a later line's name is unknown. */
@@ -238,12 +285,20 @@ static void offer_own_names(completion *c)
     const scenario_line *line = scenario_line_at(&d->outline, number);
     const bool in_order = line && line->top == number && strcmp(c->kind, "definition") != 0;
     const json_t *names = own_names(d, c->kind);
+    sim_text description = {0};
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        const scenario_line *giver = in_order ? line_that_names(d, name, number - 1) : NULL;
-        if (!giver || giver->number < number || giver->top != giver->number)
-            offer(c, name, ITEM_VARIABLE, c->kind);
+        const json_t *place = json_object_get(c->givers, name);
+        const scenario_line *giver =
+            place ? &d->outline.lines[json_integer_value(place)] : NULL;
+        if (in_order && giver && giver->number >= number && giver->top == giver->number)
+            continue;
+        sim_text_clear(&description);
+        if (giver)
+            quote_line(giver, &description);
+        offer(c, name, ITEM_VARIABLE, giver ? description.at : c->kind);
     }
+    sim_text_free(&description);
 }
 
 static void offer_candidate(void *self, const scenario_candidate *candidate)
@@ -251,7 +306,7 @@ static void offer_candidate(void *self, const scenario_candidate *candidate)
     completion *c = self;
     const char *kind = c->kind = candidate->kind;
     if (candidate->keyword) {
-        offer(c, candidate->keyword, ITEM_KEYWORD, kind);
+        offer_with_help(c, candidate->keyword, ITEM_KEYWORD, candidate->topic);
         return;
     }
     if (json_object_get(c->listed, kind))
@@ -279,6 +334,7 @@ json_t *lsp_completion(const lsp_document *d, const json_t *params)
     const scenario_word *word = line ? scenario_word_at(line, at.column - 1) : NULL;
     const uint32_t start = word && !scenario_word_is_symbol(word) ? word->column : at.column;
     completion c = {.query = {d, at},
+                    .givers = find_givers(d, at.line - 1),
                     .items = json_object(),
                     .listed = json_object(),
                     .range = lsp_range(d, at.line, start, at.line, at.column)};
@@ -286,6 +342,7 @@ json_t *lsp_completion(const lsp_document *d, const json_t *params)
                       &(scenario_completer){offer_candidate, is_own, &c});
     const char *label;
     json_object_foreach(c.items, label, item) json_array_append(items, item);
+    json_decref(c.givers);
     json_decref(c.items);
     json_decref(c.listed);
     json_decref(c.range);

@@ -16,7 +16,7 @@ enum { /* the protocol's error codes */
        INVALID_PARAMS = -32602,
        NOT_INITIALIZED = -32002,
 };
-enum { FULL_TEXT_SYNC = 1, SLOW_US = 300000 };
+enum { FULL_TEXT_SYNC = 1, SLOW_US = 300000, LOOK_AT_DISK_MS = 1000 };
 
 typedef struct server {
     lsp_input input;
@@ -69,6 +69,8 @@ static void publish(server *s, const lsp_document *d, json_t *diagnostics)
 static void analyze_outdated(server *s, bool edits_may_follow)
 {
     for (lsp_document *d = s->documents; d; d = d->next) {
+        if (!d->outdated && !edits_may_follow && lsp_includes_changed(d))
+            d->outdated = s->needs_refresh = true;
         if (!d->outdated || (d->slow && edits_may_follow))
             continue;
         const uint64_t began = cmd_wall_us();
@@ -240,19 +242,28 @@ static void handle(server *s, const json_t *message)
                    "this is no request or notification");
 }
 
+/* Another program, such as git, may change an included file.  Many editors do not report that,
+ * so the server looks for itself while it is idle.  False: the editor has gone. */
+static bool await_input(server *s)
+{
+    while (!s->done && !lsp_has_input(&s->input, LOOK_AT_DISK_MS))
+        analyze_outdated(s, false);
+    return !s->done;
+}
+
 int lsp_serve(void)
 {
     server *s = sim_alloc(sizeof *s);
     json_t *message;
     json_error_t error;
-    while (!s->done && lsp_receive(&s->input, &message, &error)) {
+    while (await_input(s) && lsp_receive(&s->input, &message, &error)) {
         if (message)
             handle(s, message);
         else
             send_error(s, NULL, PARSE_ERROR, error.text);
         json_decref(message);
         if (!s->done)
-            analyze_outdated(s, lsp_has_input(&s->input));
+            analyze_outdated(s, lsp_has_input(&s->input, 0));
     }
     for (lsp_document *next; s->documents; s->documents = next) {
         next = s->documents->next;

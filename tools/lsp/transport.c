@@ -29,10 +29,10 @@ static bool fill(lsp_input *input)
     return true;
 }
 
-bool lsp_has_input(const lsp_input *input)
+bool lsp_has_input(const lsp_input *input, int wait_ms)
 {
     return input->at < input->len ||
-           poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) > 0;
+           poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, wait_ms) > 0;
 }
 
 static bool read_line(lsp_input *input, char line[HEADER_BYTES_MAX])
