@@ -174,7 +174,8 @@ def score_guilty(
         rows = [{int(seq) for seq in STEP_ROW.findall(text)} for text in causes]
         inputs = sum(e.get("kind") in INPUTS - {"command"} for e in traces[name][:violation])
         score.counts["violations"] += 1
-        score.report_lines.append(reports[name].partition("\nWhat next\n")[0].count("\n"))
+        short = wavetank(folder, "run", "--no-trace", "--bug", bug, f"{name}.scenario")
+        score.report_lines.append(short.count("\n"))
         score.step_shares.append(min(1.0, len(rows[0]) / max(1, inputs)))
         if step & rows[0] and step & rows[1]:
             score.counts["guilty steps"] += 1
@@ -210,7 +211,7 @@ def catalogue_failures(folder: Path, bug: str, most: int, seed: str) -> dict[str
 
 
 def score_bug(folder: Path, texts: dict[str, str], bug: str, score: Score) -> None:
-    reports = run_all(folder, texts, ["--svg", "--bug", bug])
+    reports = run_all(folder, texts, ["--verbose", "--svg", "--bug", bug])
     score_pale(folder, {name: texts[name] for name in reports}, ["--bug", bug], score)
     score_guilty(folder, texts, reports, bug, score)
 

@@ -38,6 +38,7 @@ enum {
     GOLDEN,
     BLESS,
     QUIET,
+    VERBOSE,
     NO_TRACE,
     FEATURES,
     ENGINE
@@ -80,6 +81,8 @@ static const cmd_option options[] = {
     [BLESS] = {"bless", 0, NULL,
                "with --golden: rewrite the traces that differ, and show the difference"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
+    [VERBOSE] = {"verbose", 'v', NULL,
+                 "print the full report of a failure instead of one screen"},
     [NO_TRACE] = {"no-trace", 0, NULL, "write nothing below --out"},
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
@@ -432,6 +435,8 @@ static int action(const cmd_args *args)
         .golden = args->value[GOLDEN],
         .bless = args->value[BLESS] != NULL,
         .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
+        .verbose = args->value[VERBOSE] || args->value[TAP],
+        .keeps_full = args->value[JUNIT] != NULL,
         .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
         .foreign = engines.at,
@@ -456,8 +461,11 @@ const cmd cmd_run = {
     .usage = "[OPTIONS] PATH…",
     .text =
         "Runs each scenario, and every scenario below each folder, in the order of their "
-        "paths. A scenario that fails is printed with every node's state, the queue, the last "
-        "ten events and the commands to replay and draw it.\n\n"
+        "paths. The report of a failure has what failed, the harm, the guilty steps, why it "
+        "waits, and the commands to replay it. --verbose adds more steps, what the last lines "
+        "did, "
+        "every node's state, the queue and the last ten events. JUnit and TAP always have this "
+        "full report. See docs/reports.md.\n\n"
         "Paths in the catalogue, such as scenarios/elections, work from any folder. The path "
         "- reads standard input. A scenario that has 'with' lines runs once for each "
         "combination, with a name such as x@cluster=5,pre_vote=on.\n\n"
@@ -471,7 +479,7 @@ const cmd cmd_run = {
         "--annotate prints the scenario instead of a report, with the effect of each line as "
         "a comment, up to the failure. The output is a scenario with the same events. "
         "Verdicts go to standard error. See docs/editors.md.\n\n"
-        "--seeds lists the failing seeds and reports the first in full. --every-order tries "
+        "--seeds lists the failing seeds and reports the first. --every-order tries "
         "each order in which settle, elect and converge can deliver, and writes a failing one "
         "to found/NAME.scenario. With --drops or --crashes, only invariants are judged. A "
         "search that reaches a limit exits with 3. See docs/every_order.md.\n\n"

@@ -119,6 +119,14 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
 /* Appends each loss with its event. */
 void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,
                         sim_text *out);
+/* The same without the events. */
+void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
+                              sim_text *out);
+/* Whether a report puts `>` before this step. */
+bool trace_step_is_marked(const trace_dependencies *d, uint64_t step);
+/* Appends the given steps, which must ascend.  It moves the model. */
+void trace_these_steps_print(trace_model *model, const trace_dependencies *d,
+                             const uint64_t *steps, uint32_t n, bool colour, sim_text *out);
 /* Appends the nearest steps, each with its server's state and what it did. */
 void trace_steps_print(const trace *t, const trace_dependencies *d, uint32_t steps_max,
                        bool colour, sim_text *out);

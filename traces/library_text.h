@@ -16,5 +16,8 @@ void trace_library_lines(const trace_event *e, const char *margin, uint32_t line
  * stack of a crash, is shortened to its first and last line. */
 void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
                          bool colour, sim_text *out);
+/* The same for a short report: a few lines of the marked steps. */
+void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
+                               bool colour, sim_text *out);
 
 #endif

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/library_log.h"
 #include "traces/library_text.h"
+#include "traces/short_report.h"
 #include "traces/waiting.h"
 
 #include <assert.h>
@@ -139,15 +140,6 @@ void run_why(const scenario_outcome *outcome, sim_text *out)
                         more < outcome->failures_n ? " more" : "", sim_plural(more));
 }
 
-/* Of a condition with several parts the outcome has the one that failed, the event has all. */
-static void add_reason(const run *r, uint64_t seq, bool colour, sim_text *out)
-{
-    const sim_event_data as = {.expect = {r->outcome.expected, r->outcome.actual, false}};
-    const trace_event asked = {.seq = seq, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
-    trace_failure_report(r->trace, &asked, colour, out);
-    trace_guilty_output(r->trace, &asked, NULL, colour, out);
-}
-
 uint64_t run_failing_seq(const run *r)
 {
     if (!r->outcome.failures_n || r->outcome.ending == SCENARIO_PASSED)
@@ -187,7 +179,27 @@ static void add_ending(const run *r, bool colour, sim_text *out)
     add_failure(&ending, colour, out);
 }
 
-void run_report(const run *r, bool colour, sim_text *out)
+static void add_explanation(const run *r, uint64_t seq, bool is_short, bool colour,
+                            sim_text *out)
+{
+    const scenario_outcome *q = &r->outcome;
+    /* Of a condition with several parts the outcome has the one that failed, the event has all.
+     */
+    const sim_event_data as = {.expect = {q->expected, q->actual, false}};
+    const trace_event asked = {.seq = seq, .kind = SIM_EVENT_EXPECT, .node = "", .as = &as};
+    const bool is_asked = q->expected && q->actual;
+    const trace_event *e = is_asked ? &asked : seq ? &r->trace->events[seq - 1] : NULL;
+    if (e && trace_is_failure(e))
+        (is_short ? trace_short_failure_report : trace_failure_report)(r->trace, e, colour,
+                                                                       out);
+    else if (!q->details)
+        explain_elect(r, colour, out);
+    if (e)
+        (is_short ? trace_guilty_output_short : trace_guilty_output)(
+            r->trace, e, is_asked ? NULL : q->details, colour, out);
+}
+
+static void add_report(const run *r, bool is_short, bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
     if (q->result == SCENARIO_PASSED)
@@ -204,14 +216,19 @@ void run_report(const run *r, bool colour, sim_text *out)
         sim_text_plain(out, q->details, strlen(q->details));
     }
     const uint64_t seq = run_failing_seq(r);
-    annotated_lines_before(r, seq, colour, out);
-    if (q->expected && q->actual)
-        add_reason(r, seq, colour, out);
-    else if (seq && trace_is_failure(&r->trace->events[seq - 1]))
-        trace_failure_report(r->trace, &r->trace->events[seq - 1], colour, out);
-    else if (!q->details)
-        explain_elect(r, colour, out);
-    if (seq && !(q->expected && q->actual))
-        trace_guilty_output(r->trace, &r->trace->events[seq - 1], q->details, colour, out);
-    trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
+    if (!is_short)
+        annotated_lines_before(r, seq, colour, out);
+    add_explanation(r, seq, is_short, colour, out);
+    if (!is_short)
+        trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
+}
+
+void run_report(const run *r, bool colour, sim_text *out)
+{
+    add_report(r, false, colour, out);
+}
+
+void run_report_short(const run *r, bool colour, sim_text *out)
+{
+    add_report(r, true, colour, out);
 }

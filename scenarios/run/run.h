@@ -31,7 +31,7 @@ typedef struct run_options {
     /* A hosted library logs if the trace is written or recorded whole, or if this is set. */
     bool library_logs;
     trace_sink write_for_comparison; /* like `write`, without the library's text */
-} run_options;                   /* zero-initialised: the scenario as it stands */
+} run_options;                       /* zero-initialised: the scenario as it stands */
 
 typedef struct run {
     scenario_outcome outcome;
@@ -57,6 +57,9 @@ void run_why(const scenario_outcome *outcome, sim_text *out);
 /* What a person needs when it did not pass: where and what, the violation with its two facts,
  * and the state of that moment.  Made from the trace: record the whole. */
 void run_report(const run *r, bool colour, sim_text *out);
+/* The part of it that fits one screen: what failed, the harm, the guilty steps and why it
+ * waits. */
+void run_report_short(const run *r, bool colour, sim_text *out);
 /* The event that the report is about. */
 uint64_t run_failing_seq(const run *r);
 

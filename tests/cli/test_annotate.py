@@ -298,5 +298,5 @@ def test_a_report_shows_the_lines_before_the_failure(t):
     t.write("x.scenario", bare(EXAMPLE) + "expect n1 leader\nexpect n3 commit 2\ncrash n1\n")
     wanted = [f"{i:5}  {line}\n" for i, line in enumerate(EXAMPLE.splitlines(), 1)][1:]
     for options in ([], ["--keep-going"]):
-        r = t.wavetank("run", *options, "x.scenario")
+        r = t.wavetank("run", "--verbose", *options, "x.scenario")
         r.expect(1, out="What the last lines did\n" + "".join(wanted) + "\n")

@@ -181,7 +181,8 @@ def plugin(t, statement, *more_flags):
 def test_both_streams_of_a_plugin_are_kept(t):
     flood = 'for (int i = 0; i < 9000; i++) puts("more than a pipe holds")'
     mine = plugin(t, f'if (logs) {{ {flood}; fputs("error\\n", stderr); printf("no newline"); }}')
-    t.wavetank("run", *mine, "x.scenario").expect(1, out=["| error", "| no newline", "more lines"])
+    report = t.wavetank("run", "--verbose", *mine, "x.scenario")
+    report.expect(1, out=["| error", "| no newline", "more lines"])
     ((kind, text),) = outputs(t)
     check(kind == "timer" and "bytes left out" in text, text)
     shown = t.wavetank("replay", *mine, "--at", "3", "x.scenario")  # without a worker

@@ -22,7 +22,7 @@ def run(t, *options):
 
 
 def test_only_messages_have_a_number_sign(t):
-    report = run(t, "--csv", "--shiviz")
+    report = run(t, "--verbose", "--csv")
     events = [json.loads(line) for line in t.lines(TRACE)[1:-1]]
     session = "".join(f"g {seq}\n:why\n" for seq in range(1, len(events) + 1))
     debugger = t.wavetank("replay", "--step", TRACE, stdin=session).expect(0).out

@@ -93,7 +93,7 @@ def test_a_trace_that_leaves_it_to_its_source_replays(t):
 def test_the_printed_commands_work_as_printed(t):
     needs_bugs(t)
     for more in ([], ["--no-trace"], ["--no-trace", "--seed", "4", "--bug", "two_changes"]):
-        commands = next_commands(planted(t, *more).expect(1))
+        commands = next_commands(planted(t, "--verbose", *more).expect(1))
         check(set(commands) == {"replay to it", "step to it", "draw it"}, commands)
         for what in ("replay to it", "step to it"):
             t.wavetank(*shlex.split(commands[what])).expect(

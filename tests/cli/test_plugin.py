@@ -154,7 +154,7 @@ def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
     for name, trouble, told in (
             ("asserts", "__assert_fail(\"all is well\", __FILE__, __LINE__, __func__);",
              ["the engine 'asserts' died in propose(): Aborted (node n1)", "Assertion `all is well' failed",
-              "Last events"]),
+              "What next"]),
             ("ends", "exit(3);", ["the engine's process ended with code 3"]),
             ("hangs", "for (;;) pause();",
              ["the engine 'hangs' did not return from propose() within 1 s"])):

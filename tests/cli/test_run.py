@@ -78,13 +78,15 @@ def test_names_come_from_the_scenario_root(t):
 
 def test_a_failure_is_told_with_all_that_a_person_needs(t):
     t.write("scenarios/a.scenario", FAILING)
-    r = t.wavetank("run", "scenarios/a.scenario").expect(1, out=[
+    r = t.wavetank("run", "-v", "scenarios/a.scenario").expect(1, out=[
         "scenarios/a.scenario:7:", "expect n1 leader term 9", "^", "Nodes after event", "Queue",
         "Last events", "wavetank replay out/json/a.trace.jsonl --at",
         "wavetank replay --step out/json/a.trace.jsonl",
         "wavetank render out/json/a.trace.jsonl", "0 passed, 1 failed"])
     check(r.err == "", r.err)
     golden("failing_report.txt", re.sub(r"\d+\.\d+ s\)", "TIME)", r.out))
+    short = t.wavetank("run", "scenarios/a.scenario").expect(1).out
+    golden("short_report.txt", re.sub(r"\d+\.\d+ s\)", "TIME)", short))
     commands = re.findall(r"wavetank (replay \S+ --at \d+)", r.out)
     t.wavetank(*commands[0].split()).expect(0, out=["Nodes after event", "Last events"])
     footer = json.loads(t.lines("out/json/a.trace.jsonl")[-1])
@@ -93,8 +95,8 @@ def test_a_failure_is_told_with_all_that_a_person_needs(t):
 
 def test_a_command_that_cannot_be_done_fails_the_scenario(t):
     t.write("scenarios/a.scenario", 'scenario "x"\ncluster 3\ndeliver n1 -> n2\nexpect n1 leader\n')
-    t.wavetank("run", "scenarios").expect(1, out=["a.scenario:3:", "Nodes after event",
-                                                  "0 passed, 1 failed"])
+    t.wavetank("run", "-v", "scenarios").expect(1, out=["a.scenario:3:", "Nodes after event",
+                                                        "0 passed, 1 failed"])
 
 
 def test_no_progress_has_an_exit_code_of_its_own(t):
@@ -238,7 +240,7 @@ def test_diagrams_of_a_scenario_whose_name_ends_in_a_number_stay(t):
 def test_a_report_is_no_longer_than_a_person_reads(t):
     t.write("a.scenario", "cluster 3\nelect n1\nhold n1 -> others\n"
             "repeat 99\n  heartbeat n1\nend\nexpect n2 commit 1\n")
-    r = t.wavetank("run", "a.scenario").expect(
+    r = t.wavetank("run", "-v", "a.scenario").expect(
         1, out=["Queue (198 messages in flight)", "(held)\n  and 178 more\n\nLast events"])
     check(len(r.out.splitlines()) < 70, r.out)
 
@@ -280,7 +282,7 @@ def test_a_terminal_shows_one_line_that_is_rewritten(t):
     check(code == 1, seen)
     check("\r\x1b[K[1/6] s1" in seen and "[5/6] s5" in seen, seen)
     check("passed       s1" not in seen, "each that passed has a line of its own")
-    check("\x1b[1mNodes after event" in seen, "the report has no colour")
+    check("\x1b[1mWhat next" in seen, "the report has no colour")
     seen = Screen(t, 24, 8, "run", "--jobs", "1", "scenarios").end()[1]
     check("\x1b[K[1/6] s\r" in seen, f"the line does not fit the terminal: {seen!r}")
     code, seen = Screen(t, 24, 80, "run", "scenarios", env={"NO_COLOR": "1"}).end()

@@ -51,7 +51,8 @@ def test_the_next_steps_after_a_failed_run(t):
     for name in NAMES:
         scenario(t, name)
         for options, columns in ((["--out", name], None), (["--no-trace"], "40")):
-            run = t.wavetank("run", *options, "--", f"{name}.scenario", env={"COLUMNS": columns})
+            run = t.wavetank("run", "-v", *options, "--", f"{name}.scenario",
+                             env={"COLUMNS": columns})
             steps = run.expect(1).out.split("What next")[1]
             pattern = r"^  (?:replay to|step to|draw) it +((?:.*\\\n)*.*)"
             for command in suggestions(pattern, steps, 3):

@@ -41,7 +41,7 @@ def unwanted(t):
 def reports(t):
     """The report of each, by name."""
     names = unwanted(t)
-    out = t.wavetank("run", "scenarios").expect(1).out
+    out = t.wavetank("run", "--verbose", "scenarios").expect(1).out
     parts = re.split(r"^failed  +(\S+)  ", out, flags=re.M)
     found = dict(zip(parts[1::2], parts[2::2]))
     check(sorted(found) == names, sorted(set(names) - set(found)))

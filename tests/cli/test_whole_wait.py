@@ -189,7 +189,7 @@ def test_a_leader_that_resigns_has_heard_no_leader(t):
 
 def test_the_last_events_begin_with_the_cycle_of_the_wait(t):
     t.scenario("x.scenario", "cluster 3\ncrash n2 n3\nawait leader within 5s\n")
-    out = t.wavetank("run", "x.scenario").expect(1).out
+    out = t.wavetank("run", "--verbose", "x.scenario").expect(1).out
     found = re.search(r"Last events\n  repeated from E\d+: n1: (\d+) more × RequestVote", out)
     timers = sum('"kind":"timer"' in line for line in t.lines("out/json/x.trace.jsonl"))
     check(found and timers - 2 <= int(found[1]) < timers, (timers, out))

@@ -20,6 +20,7 @@ from harness import PROGRAM, ROOT, needs_bugs
 PAGES = [
     "README.md",
     "docs/tour.md",
+    "docs/reports.md",
     "docs/raft.md",
     "docs/bugs.md",
     pytest.param("docs/guide.md", marks=pytest.mark.slow),
@@ -114,7 +115,7 @@ def save(path, text):
 
 @pytest.mark.parametrize("page", PAGES)
 def test_the_page_can_be_followed(t, monkeypatch, page):
-    if page in ("README.md", "docs/bugs.md", "docs/raft.md"):
+    if page in ("README.md", "docs/bugs.md", "docs/raft.md", "docs/reports.md"):
         needs_bugs(t)
     with open(os.path.join(ROOT, page), encoding="utf-8") as file:
         found = blocks(file.read())

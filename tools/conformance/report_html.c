@@ -204,7 +204,7 @@ static void put_cause(const conformance *c, const conformance_engine *e,
             "</pre></details>\n");
     if (cause->report.len)
         put(out, "<details><summary>Its report</summary><pre>", cause->report.at,
-            "</pre></details>\n");
+            "</pre><p><code>wavetank help notation</code> explains the signs.</p></details>\n");
     put_scenarios(c, e, &cause->result, "All scenarios with this cause", out);
     if (cause->pictures.len)
         sim_text_format(out, "<figure>%s</figure>\n", cause->pictures.at);

@@ -302,7 +302,7 @@ static void replay(task_state *x, const char *path)
         run_scenario(file.scenario, &options, &file.diags, &ran)) {
         confirmed = confirms(&ran.outcome, x->result.result);
         if (confirmed) {
-            run_report(&ran, false, &x->text);
+            run_report_short(&ran, false, &x->text);
             draw_failure(&ran, &x->extra);
         }
         run_free(&ran);

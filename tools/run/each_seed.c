@@ -67,6 +67,7 @@ static void report_failures(seed_tally *tally, run_result *out)
     if (out->report.len)
         sim_text_format(&tally->report, "\nWith --seed %" PRIu64 ":\n%s", tally->first_failing,
                         out->report.at);
+    out->short_at += tally->report.len - out->report.len;
     sim_text_clear(&out->report);
     sim_text_put(&out->report, tally->report.at);
     if (out->verdict == RUN_PASSED) /* an engine that is not deterministic */

@@ -27,8 +27,8 @@ typedef struct batch {
 /* Moves the texts of a result to a message, or back. */
 static void swap_texts(run_result *r, pool_message *m)
 {
-    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
-                                         &r->trace,  &r->files,    &r->annotated};
+    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes,  &r->why, &r->trace,
+                                         &r->files,  &r->annotated, &r->full};
     for (int i = 0; i < POOL_TEXTS; i++) {
         const sim_text text = *texts[i];
         *texts[i] = m->texts[i];

@@ -20,6 +20,8 @@ typedef struct run_settings {
     const char *golden;         /* folder of traces to compare with, or NULL */
     bool bless;                 /* rewrite them instead */
     bool colour;                /* in reports */
+    bool verbose;               /* reports are full instead of short */
+    bool keeps_full;            /* a result has the full report too, for JUnit */
     bool progress;              /* a terminal shows the progress line */
     feature_registry *features; /* NULL: any name is accepted */
     /* All that --engine said, as it is typed again: such an engine may print, and take its
@@ -27,7 +29,7 @@ typedef struct run_settings {
     const char *foreign;
     run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
     const struct run_variations *variations;
-    bool annotate; /* the annotated scenario takes the place of the report */
+    bool annotate;         /* the annotated scenario takes the place of the report */
     const load_list *list; /* all scenarios of the command, or NULL */
 } run_settings;
 
@@ -53,8 +55,11 @@ typedef struct run_result {
     sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
     sim_text printed;             /* by a plug-in; the worker adds it to one of the above */
-    sim_text files; /* made of the trace: 'A' + its place in outputs, path, NUL, … */
+    sim_text files;     /* made of the trace: 'A' + its place in outputs, path, NUL, … */
     sim_text annotated; /* the scenario with its effects, for --annotate */
+    /* With keeps_full: the full form of the short_len bytes at short_at in `report`. */
+    sim_text full;
+    size_t short_at, short_len;
 } run_result;
 
 void run_result_set(run_result *out, run_verdict verdict, int code);

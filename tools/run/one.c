@@ -35,6 +35,7 @@ void run_result_free(run_result *r)
     sim_text_free(&r->printed);
     sim_text_free(&r->files);
     sim_text_free(&r->annotated);
+    sim_text_free(&r->full);
     *r = (run_result){0};
 }
 
@@ -143,7 +144,7 @@ void run_put_settings(const run_settings *s, sim_text *out)
 
 /* A trace holds all that its run was given; a scenario has to be given it again. */
 static void add_commands(const run_settings *s, const load_name *name, const char *trace_path,
-                         uint64_t seq, sim_text *out)
+                         uint64_t seq, bool is_short, sim_text *out)
 {
     const scenario_overrides *over = &s->over;
     const char *path = trace_path ? trace_path : name->path.at;
@@ -157,8 +158,12 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
     if (trace_path || !(over->options_n || over->keep_going)) { /* replay lacks these options */
         add_command("replay to it", "replay", path, at.at, out);
         add_command("step to it", "replay --step", path, at.at, out);
+    } else if (is_short) {
+        add_command("see more", "run --verbose --no-trace", path, again.at, out);
     }
-    add_command("draw it", trace_path ? "render" : "run --svg", path, again.at, out);
+    if (!is_short)
+        add_command("draw it", trace_path ? "render" : "run --svg", path, again.at, out);
+    add_command("the signs", "help", "notation", "", out);
     sim_text_free(&again);
     sim_text_free(&at);
 }
@@ -241,14 +246,24 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     return true;
 }
 
+static void add_report(const run_settings *s, const load_name *name, const run *ran,
+                       const char *trace_path, bool is_short, sim_text *out)
+{
+    (is_short ? run_report_short : run_report)(ran, s->colour, out);
+    add_commands(s, name, trace_path, run_failing_seq(ran), is_short, out);
+}
+
 static void report(const run_settings *s, const load_name *name, const run *ran,
                    run_result *out)
 {
-    run_report(ran, s->colour, &out->report);
+    out->short_at = out->report.len;
+    add_report(s, name, ran, out->trace.len ? out->trace.at : NULL, !s->verbose, &out->report);
+    if (s->keeps_full && !s->verbose) {
+        out->short_len = out->report.len - out->short_at;
+        add_report(s, name, ran, out->trace.len ? out->trace.at : NULL, false, &out->full);
+    }
     pool_take_output(NULL); /* the report shows the part that matters */
     sim_text_clear(&out->printed);
-    add_commands(s, name, out->trace.len > 0 ? out->trace.at : NULL, run_failing_seq(ran),
-                 &out->report);
 }
 
 /* Moves the files of the wanted output at this place to the result. */

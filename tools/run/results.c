@@ -1,6 +1,7 @@
 /* results.c - what a run came to, for other programs: JUnit's XML and TAP. */
 #include "tools/io/junit.h"
 #include "tools/run/jobs.h"
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -19,6 +20,16 @@ static void add_reason(const run_result *r, sim_text *out)
         sim_text_format(out, ": %s", r->why.at);
 }
 
+static void add_full_report(const run_result *r, sim_text *out)
+{
+    const size_t end = r->short_at + r->short_len;
+    assert(end <= r->report.len);
+    sim_text_add(out, r->report.at, r->short_at);
+    sim_text_add(out, r->full.at, r->full.len);
+    if (end < r->report.len)
+        sim_text_add(out, r->report.at + end, r->report.len - end);
+}
+
 static void add_case(const run_row *row, bool strict, junit_suite *suite)
 {
     const run_result *r = row->result;
@@ -29,7 +40,7 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     if (!strict)
         load_source_path(row->name->path.at, &file);
     add_reason(r, &reason);
-    sim_text_add(&details, r->report.at, r->report.len);
+    add_full_report(r, &details);
     sim_text_add(&details, r->mistakes.at, r->mistakes.len);
     const bool failed = r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
     junit_add(suite, &(junit_case){.group = folder.at,

@@ -98,7 +98,8 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
-void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
+static void put_losses(const trace *t, const trace_dependencies *d, bool with_events,
+                       bool colour, sim_text *out)
 {
     bool durable = false;
     for (uint32_t i = 0; i < d->losses_n; i++) {
@@ -107,7 +108,7 @@ void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour
         trace_loss_sentence(t, loss, out);
         sim_text_put(out, colour ? "\033[0m\n" : "\n");
         durable |= loss->was_durable;
-        if (i + 1 < d->losses_n && loss[1].seq == loss->seq)
+        if (!with_events || (i + 1 < d->losses_n && loss[1].seq == loss->seq))
             continue;
         sim_text_put(out, "    > ");
         trace_event_line(t, &t->events[loss->seq - 1], colour, out);
@@ -115,6 +116,17 @@ void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour
     }
     if (durable)
         sim_text_put(out, "  Raft assumes that a disk keeps what it has written.\n");
+}
+
+void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
+{
+    put_losses(t, d, true, colour, out);
+}
+
+void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
+                              sim_text *out)
+{
+    put_losses(t, d, false, colour, out);
 }
 
 /* ---- steps ---- */
@@ -137,6 +149,14 @@ static bool is_named(const trace_dependencies *d, uint64_t seq)
     bool named = seq == d->facts[0] || seq == d->facts[1];
     for (uint32_t i = 0; i < d->losses_n; i++)
         named |= seq == d->losses[i].seq;
+    return named;
+}
+
+bool trace_step_is_marked(const trace_dependencies *d, uint64_t step)
+{
+    bool named = d->distance[step] == 0;
+    for (uint64_t seq = step; seq; seq = d->next[seq])
+        named |= is_named(d, seq);
     return named;
 }
 
@@ -312,10 +332,7 @@ static void put_step(const step_printer *p, uint64_t step)
     const bool commanded = cause && cause->kind == SIM_EVENT_COMMAND;
     trace_event head = commanded && !is_input(first) ? *cause : *first;
     head.node = first->node;
-    bool named = p->d->distance[step] == 0;
-    for (uint64_t seq = step; seq; seq = p->d->next[seq])
-        named |= is_named(p->d, seq);
-    sim_text_put(p->out, named ? "  > " : "    ");
+    sim_text_put(p->out, trace_step_is_marked(p->d, step) ? "  > " : "    ");
     trace_event_line(p->t, &head, p->colour, p->out);
     if (commanded || head.kind == SIM_EVENT_COMMAND)
         put_line_number(&head, p->out);
@@ -326,18 +343,25 @@ static void put_step(const step_printer *p, uint64_t step)
     sim_text_char(p->out, '\n');
 }
 
+void trace_these_steps_print(trace_model *model, const trace_dependencies *d,
+                             const uint64_t *steps, uint32_t n, bool colour, sim_text *out)
+{
+    const step_printer p = {trace_model_trace(model), d, steps, n, model, colour, out};
+    for (uint32_t i = 0; i < n; i++)
+        put_step(&p, steps[i]);
+}
+
 void trace_steps_print(const trace *t, const trace_dependencies *d, uint32_t steps_max,
                        bool colour, sim_text *out)
 {
     uint64_t *steps = sim_alloc(steps_max * sizeof *steps);
     uint64_t further;
     const uint32_t n = trace_nearest_steps(t, d, steps, steps_max, &further);
-    const step_printer p = {t, d, steps, n, trace_model_new(t), colour, out};
+    trace_model *model = trace_model_new(t);
     if (further)
         sim_text_format(out, "    (the nearest %" PRIu32 " of %" PRIu64 " steps)\n", n,
                         n + further);
-    for (uint32_t i = 0; i < n; i++)
-        put_step(&p, steps[i]);
-    trace_model_free(p.model);
+    trace_these_steps_print(model, d, steps, n, colour, out);
+    trace_model_free(model);
     free(steps);
 }

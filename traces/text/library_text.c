@@ -8,6 +8,7 @@
 #include <string.h>
 
 enum { LINES_OF_AN_EVENT = 16, LINES_OF_A_REPETITION = 3, LAST_EVENTS = 4 };
+enum { SHORT_EVENTS = 3, SHORT_LINES_OF_AN_EVENT = 4 };
 
 /* ---- one event --------------------------------------------------------------------------- */
 
@@ -48,7 +49,8 @@ void trace_library_lines(const trace_event *e, const char *margin, uint32_t line
 /* ---- a failure --------------------------------------------------------------------------- */
 
 /* Each of these two sets `chosen`, by seq. */
-static bool choose_guilty(const trace *t, const trace_event *failure, bool *chosen)
+static bool choose_guilty(const trace *t, const trace_event *failure, bool only_marked,
+                          bool *chosen)
 {
     const bool violates = failure->kind == SIM_EVENT_VIOLATION;
     if (!trace_is_failure(failure))
@@ -59,6 +61,8 @@ static bool choose_guilty(const trace *t, const trace_event *failure, bool *chos
     uint64_t further;
     const uint32_t n = trace_nearest_steps(t, &d, steps, trace_report_steps(t, &d), &further);
     for (uint32_t i = 0; i < n; i++) {
+        if (only_marked && !trace_step_is_marked(&d, steps[i]))
+            continue;
         const uint64_t cause = t->events[steps[i] - 1].cause;
         chosen[cause] |= cause && t->events[cause - 1].kind == SIM_EVENT_COMMAND;
         for (uint64_t seq = steps[i]; seq && seq <= failure->seq; seq = d.next[seq])
@@ -105,25 +109,42 @@ static bool is_shown(const char *text, const char *shown)
     return shown != NULL;
 }
 
-void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
-                         bool colour, sim_text *out)
+static bool has_lines(const trace_event *e, bool shows_reports)
+{
+    return e->library && (e->library->output || shows_reports);
+}
+
+static void keep_last(const trace *t, uint64_t end, bool shows_reports, bool *chosen)
+{
+    uint32_t n = 0;
+    for (uint64_t seq = end; seq > 0; seq--)
+        chosen[seq] =
+            chosen[seq] && has_lines(&t->events[seq - 1], shows_reports) && n++ < SHORT_EVENTS;
+}
+
+static void put_output(const trace *t, const trace_event *failure, const char *shown,
+                       bool is_short, bool colour, sim_text *out)
 {
     if (!has_library_text(t))
         return;
     failure = failure ? failure : &t->events[trace_failing_seq(t) - 1];
     bool *chosen = sim_alloc((size_t)t->events_n + 1);
-    const bool has_steps = choose_guilty(t, failure, chosen);
+    const bool has_steps = choose_guilty(t, failure, is_short, chosen);
     if (!has_steps)
         choose_last(t, failure, chosen);
     const bool shows_reports =
         failure->kind == SIM_EVENT_VIOLATION &&
         check_rule_is_about_reports(check_rule_named(failure->as->violation.rule));
+    if (is_short)
+        keep_last(t, failure->seq, shows_reports, chosen);
+    const uint32_t lines_max =
+        is_short && has_steps ? SHORT_LINES_OF_AN_EVENT : LINES_OF_AN_EVENT;
     const char *heading = !has_steps ? "What the library printed last"
                           : shows_reports
                               ? "What the library printed (|) and reported (=) in these steps"
                               : "What the library printed in these steps";
     for (const trace_event *e = t->events; e < t->events + failure->seq; e++) {
-        if (!chosen[e->seq] || !e->library || !(e->library->output || shows_reports))
+        if (!chosen[e->seq] || !has_lines(e, shows_reports))
             continue;
         if (heading)
             sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
@@ -134,9 +155,21 @@ void trace_guilty_output(const trace *t, const trace_event *failure, const char 
         sim_text_char(out, '\n');
         const bool repeats = is_shown(e->library->output, shown);
         put_lines(e->library->output, "      ", '|',
-                  repeats ? LINES_OF_A_REPETITION : LINES_OF_AN_EVENT, out);
+                  repeats ? LINES_OF_A_REPETITION : lines_max, out);
         if (shows_reports)
             put_lines(e->library->reports, "      ", '=', LINES_OF_AN_EVENT, out);
     }
     free(chosen);
+}
+
+void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
+                         bool colour, sim_text *out)
+{
+    put_output(t, failure, shown, false, colour, out);
+}
+
+void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
+                               bool colour, sim_text *out)
+{
+    put_output(t, failure, shown, true, colour, out);
 }

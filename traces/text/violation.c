@@ -5,6 +5,8 @@
 #include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
+#include "traces/short_report.h"
+#include "traces/text/few_steps.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -31,13 +33,15 @@ static void add_event(const trace *t, uint64_t seq, const char *before, bool col
     sim_text_char(out, '\n');
 }
 
-static void add_fact(const trace *t, const trace_event *violation, int fact, bool colour,
-                     sim_text *out)
+static void add_fact(const trace *t, const trace_event *violation, int fact, bool is_short,
+                     bool colour, sim_text *out)
 {
     const uint64_t seq = trace_violation_seq(violation, fact);
     sim_text_format(out, "  %s%s%s\n", colour ? "\033[31m" : "",
                     fact ? violation->as->violation.other : violation->as->violation.one,
                     colour ? "\033[0m" : "");
+    if (is_short && seq)
+        return;
     if (!seq) {
         sim_text_put(out, "      true from the start: no event led to it\n");
     } else if (fact == 1 && seq == trace_violation_seq(violation, 0)) {
@@ -57,15 +61,25 @@ static void add_heading(const char *text, bool colour, sim_text *out)
     sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
 }
 
-static void add_losses(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
+static void add_losses(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
+                       sim_text *out)
 {
     if (d->losses_n)
         add_heading("What was lost", colour, out);
-    trace_losses_print(t, d, colour, out);
+    (is_short ? trace_losses_print_short : trace_losses_print)(t, d, colour, out);
 }
 
-void trace_violation_report(const trace *t, const trace_event *violation, bool colour,
-                            sim_text *out)
+static void add_steps(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
+                      sim_text *out)
+{
+    if (is_short)
+        trace_few_steps_print(t, d, colour, out);
+    else
+        trace_steps_print(t, d, trace_report_steps(t, d), colour, out);
+}
+
+static void add_violation(const trace *t, const trace_event *violation, bool is_short,
+                          bool colour, sim_text *out)
 {
     const char *invariant = violation->as->violation.invariant;
     const char *promise = promise_of(invariant);
@@ -78,23 +92,24 @@ void trace_violation_report(const trace *t, const trace_event *violation, bool c
         sim_text_put(out, ".\n");
     }
     sim_text_put(out, "  These two contradict each other:\n");
-    add_fact(t, violation, 0, colour, out);
-    add_fact(t, violation, 1, colour, out);
+    add_fact(t, violation, 0, is_short, colour, out);
+    add_fact(t, violation, 1, is_short, colour, out);
     trace_harm_report(t, violation, colour, out);
     trace_dependencies d;
     trace_dependencies_of(t, violation, &d);
-    add_losses(t, &d, colour, out);
+    add_losses(t, &d, is_short, colour, out);
     if (d.distance) {
         add_heading("How it came to this", colour, out);
-        trace_steps_print(t, &d, TRACE_VIOLATION_STEPS, colour, out);
+        add_steps(t, &d, is_short, colour, out);
     }
     trace_dependencies_free(&d);
 }
 
-void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim_text *out)
+static void add_failure(const trace *t, const trace_event *e, bool is_short, bool colour,
+                        sim_text *out)
 {
     if (e->kind == SIM_EVENT_VIOLATION)
-        trace_violation_report(t, e, colour, out);
+        add_violation(t, e, is_short, colour, out);
     trace_waiting why;
     if (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
         trace_why_waiting(t, e->seq, &why))
@@ -105,14 +120,32 @@ void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim
     trace_dependencies_of(t, e, &d);
     if (!d.distance)
         return;
-    add_losses(t, &d, colour, out);
+    add_losses(t, &d, is_short, colour, out);
     add_heading("How it came to this", colour, out);
-    sim_text_format(out, "  %s\n", e->as->expect.actual);
-    trace_steps_print(t, &d, trace_report_steps(t, &d), colour, out);
+    if (!is_short) /* it stands a few lines above */
+        sim_text_format(out, "  %s\n", e->as->expect.actual);
+    add_steps(t, &d, is_short, colour, out);
     const uint64_t seq = trace_reason(t, e);
     const bool is_late_answer =
         seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE && d.step[seq] != d.handling[0];
     if (!d.handling_n || is_late_answer) /* else it is no conclusion of these steps */
         add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);
+}
+
+void trace_violation_report(const trace *t, const trace_event *violation, bool colour,
+                            sim_text *out)
+{
+    add_violation(t, violation, false, colour, out);
+}
+
+void trace_failure_report(const trace *t, const trace_event *e, bool colour, sim_text *out)
+{
+    add_failure(t, e, false, colour, out);
+}
+
+void trace_short_failure_report(const trace *t, const trace_event *e, bool colour,
+                                sim_text *out)
+{
+    add_failure(t, e, true, colour, out);
 }
