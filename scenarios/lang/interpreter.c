@@ -178,6 +178,8 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.seed = o->seed ? *o->seed : config.seed;
         config.seeds_by_event = o->seeds_by_event;
         config.counts_replaced_entries = o->counts_replaced_entries;
+        config.shares_seeds = o->shares_seeds;
+        config.guesses_outcomes = o->guesses_outcomes;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;

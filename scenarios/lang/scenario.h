@@ -144,6 +144,7 @@ typedef struct scenario_overrides {
     bool seeds_by_event; /* see sim_config */
     sim_library_observer library_observer; /* the same */
     bool counts_replaced_entries;          /* the same */
+    bool shares_seeds, guesses_outcomes;   /* the same */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

@@ -82,6 +82,18 @@ sim_id sim_check_raise_deferred(sim_check *c);
  * reported so far.  At least its commit index, unless `to` is lower. */
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);
 
+typedef enum sim_entry_fate {
+    SIM_ENTRY_OPEN,
+    SIM_ENTRY_COMMITTED,
+    SIM_ENTRY_LOST,
+    SIM_ENTRY_FORGOTTEN, /* it will never be known */
+} sim_entry_fate;
+/* What the committed log says of an entry.  `leader` wrote it; that matters only where a term
+ * can have several leaders. */
+sim_entry_fate sim_check_fate(const sim_check *c, sim_entry_id entry, sim_id leader);
+/* Whether the node's log has such an entry after its snapshot. */
+bool sim_check_log_has(const sim_check *c, sim_id node, sim_entry_id entry, sim_id leader);
+
 /* ---- events; false: an invariant is violated ----------------------------------------- */
 
 /* Each of these judges one kind of event.  The frequent ones take values, so that a caller who

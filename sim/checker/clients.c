@@ -81,6 +81,30 @@ bool check_session(sim_check *c, const sim_event *event)
     return true;
 }
 
+/* ---- what has become of a request's entry ------------------------------------------------ */
+
+sim_entry_fate sim_check_fate(const sim_check *c, sim_entry_id entry, sim_id leader)
+{
+    const uint64_t rank = check_rank(c, entry.term, leader);
+    const bool is_decided = entry.index <= c->committed;
+    const check_index *at = check_index_at(c, is_decided ? entry.index : c->committed);
+    if (c->design.leaders_ordered_by_node && !check_entry_at(c, entry.index, rank))
+        return SIM_ENTRY_FORGOTTEN; /* or it was forwarded, and its leader is not known */
+    if (!at || !at->committed)
+        return is_decided ? SIM_ENTRY_FORGOTTEN : SIM_ENTRY_OPEN;
+    if (is_decided)
+        return at->entry.term == rank ? SIM_ENTRY_COMMITTED : SIM_ENTRY_LOST;
+    /* The terms of a log never fall, so it cannot follow a committed entry of a later term. */
+    return at->entry.term > rank ? SIM_ENTRY_LOST : SIM_ENTRY_OPEN;
+}
+
+bool sim_check_log_has(const sim_check *c, sim_id node, sim_entry_id entry, sim_id leader)
+{
+    const check_node *n = &c->at[node];
+    return n->base < entry.index && entry.index <= n->last &&
+           check_term_at(n, entry.index) == check_rank(c, entry.term, leader);
+}
+
 /* ---- answers ----------------------------------------------------------------------------- */
 
 /* Nothing that is committed stands where the answer says. */

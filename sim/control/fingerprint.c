@@ -197,7 +197,7 @@ static void fold_queues(hasher *h, const sim_node *n)
     }
     for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++) {
         const sim_in_progress *it = SIM_RING_AT(&n->in_progress, i);
-        SIM_FOLD(&h->hash, it->id, it->ready ? it->index : UINT64_MAX);
+        SIM_FOLD(&h->hash, it->id, it->ready ? it->index : UINT64_MAX, it->until);
     }
     for (uint64_t i = n->inbox.first; i < n->inbox.last; i++)
         SIM_FOLD(&h->hash, *SIM_RING_AT(&n->inbox, i));
@@ -210,8 +210,8 @@ static void fold_node(hasher *h, const sim_node *n)
              n->snapshot_at, n->app_fails, n->app_retriable, n->app_stuck, n->noop_held,
              n->noop_withheld,
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
-    if (h->t->hosted) /* the built-in core does not use its seed */
-        SIM_FOLD(&h->hash, n->boots);
+    if (h->t->hosted) /* the built-in core does not use its seed, and queues no input */
+        SIM_FOLD(&h->hash, n->boots, n->heard_request);
     if (n->options != &h->t->options)
         SIM_FOLD(&h->hash, sim_hash_bytes(1, n->options, sizeof *n->options));
     if (n->engine)
@@ -249,7 +249,12 @@ static void fold_clients(hasher *h)
                  sim_text_value(r.answer),
                  sim_hash_bytes(1, record->command, record->command_len));
         if (record->args)
-            SIM_FOLD(&h->hash, record->args->session, record->args->refused);
+            SIM_FOLD(&h->hash, record->args->session, record->args->refused,
+                     record->args->was_in_force);
+    }
+    for (size_t i = 0; i < t->doubts.n; i++) {
+        const sim_doubt *d = &t->doubts.at[i];
+        SIM_FOLD(&h->hash, d->id, d->node, d->point.index, d->point.term, d->replaced_by);
     }
     for (size_t i = 0; i < t->clients_n; i++) {
         const sim_client *c = &t->clients[i];

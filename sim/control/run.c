@@ -435,6 +435,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->seed = c->seed;
     t->seeds_by_event = c->seeds_by_event;
     t->counts_replaced_entries = c->counts_replaced_entries;
+    t->shares_seeds = c->shares_seeds;
+    t->guesses_outcomes = c->guesses_outcomes;
     t->chooser = c->chooser;
     t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;

@@ -186,6 +186,8 @@ void sim_apply(sim *t, sim_node *n, uint64_t to, uint64_t cause)
         uint64_t seq = 0;
         while (n->applied < end && !t->violation.invariant)
             seq = apply_some(t, n, end, cause);
+        if (t->lost.n)
+            sim_lost_writes_check(t, n);
         if (n->in_progress.first != n->in_progress.last)
             sim_reads_answer(t, n, seq);
         if (n->applied >= n->snapshot_at)

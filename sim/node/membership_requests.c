@@ -1,10 +1,20 @@
 /* membership_requests.c - the answers to requests for a change of membership.
  *
- * Until the change has a place in the log, the engine says what becomes of it.  Then the log
- * does: the entry is committed, or replaced.  A node that the change leaves out may never learn
- * of it; when it leads no more it says so. */
+ * The engine's `done` or refusal is the answer.  But an engine often gives none, for example
+ * after it has lost its leadership, and then the log decides: the change is ok when its entry
+ * is applied, and lost as any other write.
+ *
+ * The log alone is not enough where a change counts when the library applies it.  Such a
+ * library may commit "add n2" in one call, and reject it in a later one.  So there the change
+ * waits until the engine answers, or reports the members that were asked for.
+ *
+ * A node that the change leaves out may never learn the outcome.  When it leads no more, the
+ * request ends as `timeout`. */
 #include "sim/base/ring.h"
 #include "sim/node/node.h"
+
+/* How long a committed change waits for an engine that neither answers nor applies it. */
+enum { PATIENCE_ELECTION_TIMEOUTS = 10 };
 
 /* Thesis 4.3: joint consensus is over when the configuration behind it is committed, and only
  * that can come behind it, whoever leads by then.  Unless it is to be left by hand. */
@@ -37,15 +47,96 @@ static uint64_t place_of(const sim *t, uint64_t id)
     return open ? sim_request_record(t, id)->point.index : 0;
 }
 
-static void refuse(sim *t, sim_node *n, uint64_t id, uint64_t cause)
+bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
+{
+    const sim_view *v = &n->view;
+    switch (change->what) {
+    case SIM_CHANGE_ADD_VOTER:
+    case SIM_CHANGE_PROMOTE:
+        return sim_has(v->voters, change->who);
+    case SIM_CHANGE_ADD_LEARNER:
+    case SIM_CHANGE_DEMOTE:
+        return sim_has(v->learners, change->who);
+    case SIM_CHANGE_REMOVE:
+        return !sim_has(v->voters | v->learners, change->who);
+    case SIM_CHANGE_RECONFIGURE: /* an outgoing voter may become a learner only later */
+        return v->voters == change->wanted.voters &&
+               (v->outgoing || v->learners == change->wanted.learners);
+    case SIM_CHANGE_LEAVE:
+        break;
+    }
+    return !v->outgoing;
+}
+
+/* ---- what the engine says ---------------------------------------------------------------- */
+
+typedef struct engine_answers {
+    bool is_done, is_refused;
+    bool other_is_done; /* then new members may be the result of that other change */
+} engine_answers;
+
+/* A call's commit and its new role may be carried out before its answers, so we look ahead. */
+static engine_answers answers_to(const sim *t, const sim_node *n, uint64_t id)
+{
+    engine_answers found = {0};
+    if (!t->hosted || t->guesses_outcomes)
+        return found;
+    const sim_actions *call = t->engine->outbox(n->engine);
+    for (uint32_t i = 0; i < call->n; i++) {
+        const sim_action *a = &call->at[i];
+        found.is_done |= a->kind == SIM_DO_DONE && a->ticket == id;
+        found.is_refused |= a->kind == SIM_DO_REFUSE && a->ticket == id;
+        found.other_is_done |= a->kind == SIM_DO_DONE && a->ticket && a->ticket != id;
+    }
+    return found;
+}
+
+static bool waits_for_library(const sim *t)
+{
+    return t->engine->members_count == SIM_MEMBERS_FROM_APPLY && !t->guesses_outcomes;
+}
+
+/* Whether the engine agrees that a committed change has taken effect. */
+static bool is_confirmed(const sim *t, const sim_node *n, uint64_t id)
+{
+    const engine_answers said = answers_to(t, n, id);
+    if (said.is_refused || said.is_done)
+        return !said.is_refused;
+    if (!waits_for_library(t))
+        return true;
+    sim_request_args *change = sim_request_record(t, id)->args;
+    const bool is_in_force = sim_change_is_in_force(n, change);
+    const bool is_its_result = is_in_force && !change->was_in_force && !said.other_is_done;
+    change->was_in_force = is_in_force;
+    return is_its_result;
+}
+
+/* ---- answers ----------------------------------------------------------------------------- */
+
+/* Its entry may still be committed, so this is no refusal.  The reason says why n cannot tell.
+ */
+static void abandon(sim *t, sim_node *n, uint64_t id, uint64_t cause)
 {
     const sim_id leader = n->view.leader;
-    if (place_of(t, id))
-        sim_request_refused(t, n, id, leader ? "not_leader" : "no_leader_yet", leader, cause);
+    const char *why = leader ? "not_leader" : "no_leader_yet";
+    const engine_answers said = answers_to(t, n, id);
+    if (!place_of(t, id) || said.is_done || said.is_refused)
+        return;
+    sim_in_progress_remove(&n->in_progress, id);
+    if (t->guesses_outcomes)
+        sim_request_refused(t, n, id, why, leader, cause);
+    else
+        sim_request_time_out(t, n, id, why, cause);
 }
 
 void sim_change_applied(sim *t, sim_node *n, uint64_t id, uint64_t cause)
 {
+    if (!is_confirmed(t, n, id)) {
+        const sim_us patience = PATIENCE_ELECTION_TIMEOUTS * n->options->election_timeout.high;
+        const sim_in_progress unconfirmed = {.id = id, .until = t->now + patience};
+        SIM_RING_PUSH(t->pool, &n->in_progress, unconfirmed);
+        return;
+    }
     sim_membership m;
     const uint64_t index = sim_request_record(t, id)->point.index;
     const sim_entry *e = sim_disk_written(&n->disk, index);
@@ -64,11 +155,34 @@ void sim_changes_settled(sim *t, sim_node *n, uint64_t index, const sim_membersh
     if (goes_on(m))
         return;
     for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++) {
-        const uint64_t id = SIM_RING_AT(&n->in_progress, i)->id, at = place_of(t, id);
-        if (!at || at >= index)
+        const sim_in_progress change = *SIM_RING_AT(&n->in_progress, i);
+        const uint64_t at = place_of(t, change.id);
+        if (!at || at >= index || change.until || answers_to(t, n, change.id).is_refused)
             continue;
-        sim_in_progress_remove(&n->in_progress, id); /* those before it move up by one */
-        sim_request_acknowledge(t, id, &(sim_text){0}, cause);
+        sim_request_done(t, n, change.id, cause); /* those before it move up by one */
+    }
+}
+
+void sim_changes_review(sim *t, sim_node *n, uint64_t cause)
+{
+    if (!waits_for_library(t))
+        return;
+    for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++) {
+        sim_in_progress *change = SIM_RING_AT(&n->in_progress, i);
+        const uint64_t id = change->id;
+        if (!place_of(t, id))
+            continue;
+        if (change->until && is_confirmed(t, n, id))
+            change->until = 0;
+        const bool stays_joint = sim_request_record(t, id)->args->wanted.manual_leave;
+        if (!change->until && (!n->view.outgoing || stays_joint)) {
+            sim_request_done(t, n, id, cause); /* those before it move up by one */
+        } else if (n->view.role != SIM_LEADER && !is_member(n)) {
+            abandon(t, n, id, cause);
+        } else if (change->until && change->until <= t->now) {
+            sim_in_progress_remove(&n->in_progress, id);
+            sim_request_time_out(t, n, id, "timeout", cause);
+        }
     }
 }
 
@@ -76,10 +190,17 @@ void sim_changes_deposed(sim *t, sim_node *n, uint64_t cause)
 {
     if (is_member(n))
         return;
-    for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++)
-        refuse(t, n, SIM_RING_AT(&n->in_progress, i)->id, cause);
+    /* The rest of this step applies what the node has committed, and answers it. */
+    const sim_view *v = &n->view;
+    const uint64_t committed = t->guesses_outcomes ? 0 : v->commit;
+    const bool ends_joint =
+        !v->outgoing && n->applied < v->config_index && v->config_index <= committed;
+    if (!ends_joint && !waits_for_library(t)) /* else sim_changes_review() does it */
+        for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++)
+            abandon(t, n, SIM_RING_AT(&n->in_progress, i)->id, cause);
     for (uint64_t i = n->pending.first; i < n->pending.last; i++)
-        refuse(t, n, SIM_RING_AT(&n->pending, i)->id, cause);
+        if (SIM_RING_AT(&n->pending, i)->point.index > committed)
+            abandon(t, n, SIM_RING_AT(&n->pending, i)->id, cause);
 }
 
 bool sim_adds_stopped(const sim *t, sim_id node, sim_set servers)

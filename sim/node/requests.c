@@ -78,6 +78,12 @@ void sim_request_fail(sim *t, uint64_t id, const char *why, uint64_t cause)
     respond_why(t, id, SIM_STATUS_FAILED, why, cause);
 }
 
+void sim_request_time_out(sim *t, sim_node *n, uint64_t id, const char *why, uint64_t cause)
+{
+    if (sim_request_is_pending(t, id))
+        give_up(t, n, id, SIM_STATUS_TIMEOUT, why, 0, cause);
+}
+
 /* A node works at it no more: the others close up. */
 void sim_in_progress_remove(sim_in_progress_ring *r, uint64_t id)
 {
@@ -91,29 +97,62 @@ void sim_in_progress_remove(sim_in_progress_ring *r, uint64_t id)
     r->first++;
 }
 
-void sim_request_accepted(sim *t, sim_node *n, uint64_t id, sim_entry_id point)
+/* Moves the newest of the node's pending requests to its place in the order of indexes.  If
+ * another request has that index, we cannot tell what has become of that one. */
+SIM_COLD static void sort_in(sim *t, sim_node *n)
 {
     sim_pending_ring *r = &n->pending;
+    const sim_pending added = *SIM_RING_AT(r, r->last - 1);
+    uint64_t i = r->last - 1;
+    for (; i != r->first && SIM_RING_AT(r, i - 1)->point.index >= added.point.index; i--) {
+        const sim_pending other = *SIM_RING_AT(r, i) = *SIM_RING_AT(r, i - 1);
+        if (other.point.index == added.point.index && other.id != added.id)
+            sim_request_time_out(t, n, other.id, "timeout", t->seq);
+    }
+    *SIM_RING_AT(r, i) = added;
+}
+
+static inline void wait_for_entry(sim *t, sim_node *n, uint64_t id, sim_entry_id point)
+{
+    sim_pending_ring *r = &n->pending;
+    const bool is_last =
+        r->first == r->last || SIM_RING_AT(r, r->last - 1)->point.index < point.index;
+    SIM_RING_PUSH(t->pool, r, ((sim_pending){.id = id, .point = point}));
+    if (!is_last)
+        sort_in(t, n);
+}
+
+void sim_request_accepted(sim *t, sim_node *n, uint64_t id, sim_entry_id point)
+{
     if (!sim_request_is_pending(t, id))
         return;
-    if (r->first != r->last && SIM_RING_AT(r, r->last - 1)->point.index >= point.index)
-        sim_request_cut(t, n, point.index); /* their places were given to another */
     if (record(t, id)->kind == SIM_REQUEST_CHANGE)
         sim_in_progress_remove(&n->in_progress, id);
     sim_request_placed(t, id, point);
-    SIM_RING_PUSH(t->pool, r, ((sim_pending){.id = id, .point = point}));
+    wait_for_entry(t, n, id, point);
+}
+
+static bool is_asking_for_transfer(const sim *t)
+{
+    return sim_request_is_pending(t, t->asking) &&
+           record(t, t->asking)->kind == SIM_REQUEST_TRANSFER;
 }
 
 void sim_request_refused(sim *t, sim_node *n, uint64_t id, const char *why, sim_id leader,
                          uint64_t cause)
 {
-    if (!id) /* a transfer has no ticket */
-        id = t->asking ? t->asking : n->transfer;
+    if (!id) /* a transfer has no ticket, and may end during a call for another request */
+        id = is_asking_for_transfer(t) || !n->transfer ? t->asking : n->transfer;
     if (id == n->transfer)
         n->transfer = 0;
     if (!sim_request_is_pending(t, id))
         return;
     sim_in_progress_remove(&n->in_progress, id);
+    if (!leader && strcmp(why, "not_leader") == 0 && !t->guesses_outcomes) {
+        /* The engine says whom it follows in its state, and need not repeat that here. */
+        leader = n->view.leader == n->id ? 0 : n->view.leader;
+        why = n->view.leader ? why : "no_leader_yet";
+    }
     sim_status status = SIM_STATUS_FAILED;
     if (leader && strcmp(why, "not_leader") == 0)
         status = SIM_STATUS_REDIRECT;
@@ -145,13 +184,17 @@ bool sim_request_wants_answer(const sim *t, const sim_node *n)
     return wants_answer(t, SIM_RING_AT(&n->pending, n->pending.first)->id);
 }
 
-static void give_up_replaced(sim *t, sim_node *n, uint64_t id, sim_entry_id by, uint64_t cause)
+static void give_up_lost(sim *t, const sim_doubt *write, uint64_t cause)
 {
-    char why[80];
-    int len =
-        snprintf(why, sizeof why, "lost: replaced by %" PRIu64 "@%" PRIu64, by.index, by.term);
-    const char *kept = sim_arena_text(sim_request_texts(t, id), why, (size_t)len);
-    give_up(t, n, id, SIM_STATUS_FAILED, kept, 0, cause);
+    const char *why = "lost: cut off";
+    if (write->replaced_by) {
+        char text[80];
+        const int len = snprintf(text, sizeof text, "lost: replaced by %" PRIu64 "@%" PRIu64,
+                                 write->point.index, write->replaced_by);
+        why = sim_arena_text(sim_request_texts(t, write->id), text, (size_t)len);
+    }
+    sim_lost_write_note(t, write);
+    give_up(t, sim_node_at(t, write->node), write->id, SIM_STATUS_FAILED, why, 0, cause);
 }
 
 /* The app's answer, kept when somebody may ask for it. */
@@ -187,7 +230,9 @@ uint64_t sim_request_take(sim *t, sim_node *n, sim_entry_id point, uint64_t caus
     const sim_pending p = *SIM_RING_AT(&n->pending, n->pending.first++);
     if (p.point.term == point.term)
         return p.id;
-    give_up_replaced(t, n, p.id, point, cause);
+    const sim_doubt write = {
+        .id = p.id, .point = p.point, .replaced_by = point.term, .node = n->id};
+    give_up_lost(t, &write, cause);
     return 0;
 }
 
@@ -211,7 +256,7 @@ void sim_session_expired(sim *t, uint64_t id, uint64_t cause)
 void sim_request_done(sim *t, sim_node *n, uint64_t id, uint64_t cause)
 {
     if (!id) {
-        id = n->transfer;
+        id = n->transfer || !is_asking_for_transfer(t) ? n->transfer : t->asking;
         n->transfer = 0;
     }
     if (!sim_request_is_pending(t, id))
@@ -275,54 +320,103 @@ void sim_reads_answer(sim *t, sim_node *n, uint64_t cause)
 
 /* ---- what a truncation takes ------------------------------------------------------- */
 
+/* A request whose entry is truncated is in doubt.  It stays pending until lost_writes.c knows
+ * that it is lost, or its entry returns to the node's log, or the node can no longer answer. */
+
 void sim_request_cut(sim *t, sim_node *n, uint64_t index)
 {
     sim_pending_ring *r = &n->pending;
     uint64_t keep = r->last;
     while (keep != r->first && SIM_RING_AT(r, keep - 1)->point.index >= index)
         keep--;
-    for (uint64_t i = keep; i != r->last; i++)
-        SIM_RING_PUSH(t->pool, &n->truncated, *SIM_RING_AT(r, i));
+    for (uint64_t i = keep; i != r->last; i++) {
+        const sim_pending *p = SIM_RING_AT(r, i);
+        const sim_doubt write = {
+            .id = p->id, .point = p->point, .node = n->id, .is_fresh = true};
+        sim_doubts_add(t, &t->doubts, write);
+    }
     r->last = keep;
 }
 
-void sim_request_replaced(sim *t, sim_node *n, uint64_t first, const sim_entry *entries,
-                          uint32_t entries_n, uint64_t cause)
+/* A client with a session may have gone on to another attempt. */
+static bool is_awaited(const sim *t, const sim_doubt *write)
 {
-    sim_pending_ring *r = &n->truncated;
-    for (; r->first != r->last; r->first++) {
-        const sim_pending p = *SIM_RING_AT(r, r->first);
-        const uint64_t index = p.point.index;
-        if (!sim_request_is_pending(t, p.id))
-            continue;
-        if (!entries_n || index < first) {
-            give_up(t, n, p.id, SIM_STATUS_FAILED, "lost: cut off", 0, cause);
-        } else if (index - first < entries_n) {
-            give_up_replaced(t, n, p.id, (sim_entry_id){index, entries[index - first].term},
-                             cause);
-        } else {
-            break; /* nothing came in its place in this append */
-        }
-    }
+    if (!sim_request_is_pending(t, write->id))
+        return false;
+    const sim_entry_id latest = record(t, write->id)->point;
+    return write->is_fresh ||
+           (latest.index == write->point.index && latest.term == write->point.term);
 }
 
-/* The client cannot know: it may have been carried out. */
-static void time_out(sim *t, sim_node *n, uint64_t id, const char *why, uint64_t cause)
+/* False: it is still in doubt. */
+static bool try_to_answer(sim *t, sim_doubt *write, uint64_t cause)
 {
-    if (sim_request_is_pending(t, id))
-        give_up(t, n, id, SIM_STATUS_TIMEOUT, why, 0, cause);
+    sim_node *n = sim_node_at(t, write->node);
+    if (!is_awaited(t, write))
+        return true;
+    write->is_fresh = false;
+    const sim_entry_fate fate =
+        n->lifecycle == SIM_UP ? sim_write_fate(t, write) : SIM_ENTRY_OPEN;
+    if (fate == SIM_ENTRY_LOST)
+        give_up_lost(t, write, cause);
+    else if (fate == SIM_ENTRY_FORGOTTEN)
+        sim_request_time_out(t, n, write->id, "timeout", cause);
+    return fate == SIM_ENTRY_LOST || fate == SIM_ENTRY_FORGOTTEN;
+}
+
+void sim_doubts_appended(sim *t, sim_node *n, uint64_t first, const sim_entry *entries,
+                         uint32_t entries_n, uint64_t cause)
+{
+    size_t left = 0;
+    for (size_t i = 0; i < t->doubts.n; i++) {
+        sim_doubt write = t->doubts.at[i];
+        const uint64_t index = write.point.index;
+        const bool is_reached = write.node == n->id && index < first + entries_n;
+        if (is_reached && index >= first && !t->guesses_outcomes &&
+            sim_check_log_has(t->check, n->id, write.point, n->id)) {
+            wait_for_entry(t, n, write.id, write.point);
+            continue;
+        }
+        if (is_reached && index >= first)
+            write.replaced_by = entries[index - first].term;
+        if (!is_reached || !try_to_answer(t, &write, cause))
+            t->doubts.at[left++] = write;
+    }
+    t->doubts.n = left;
+}
+
+void sim_doubts_review(sim *t, uint64_t cause)
+{
+    if (t->violation.invariant)
+        return;
+    size_t left = 0;
+    for (size_t i = 0; i < t->doubts.n; i++)
+        if (!try_to_answer(t, &t->doubts.at[i], cause))
+            t->doubts.at[left++] = t->doubts.at[i];
+    t->doubts.n = left;
+}
+
+/* ---- requests of which the node will never learn the outcome ----------------------- */
+
+static void time_out_up_to(sim *t, sim_node *n, uint64_t index, const char *why, uint64_t cause)
+{
+    sim_pending_ring *r = &n->pending;
+    while (r->first != r->last && SIM_RING_AT(r, r->first)->point.index <= index)
+        sim_request_time_out(t, n, SIM_RING_AT(r, r->first++)->id, why, cause);
+    size_t left = 0;
+    for (size_t i = 0; i < t->doubts.n; i++) {
+        const sim_doubt write = t->doubts.at[i];
+        if (write.node != n->id || write.point.index > index)
+            t->doubts.at[left++] = write;
+        else if (is_awaited(t, &write))
+            sim_request_time_out(t, n, write.id, why, cause);
+    }
+    t->doubts.n = left;
 }
 
 void sim_requests_passed(sim *t, sim_node *n, uint64_t index, uint64_t cause)
 {
-    sim_pending_ring *r = &n->pending;
-    while (r->first != r->last && SIM_RING_AT(r, r->first)->point.index <= index)
-        time_out(t, n, SIM_RING_AT(r, r->first++)->id, "timeout", cause);
-}
-
-void sim_request_unheard(sim *t, sim_node *n, uint64_t id, uint64_t cause)
-{
-    time_out(t, n, id, "timeout", cause);
+    time_out_up_to(t, n, index, "timeout", cause);
 }
 
 void sim_requests_without_members(sim *t, sim_node *n, uint64_t cause)
@@ -333,13 +427,11 @@ void sim_requests_without_members(sim *t, sim_node *n, uint64_t cause)
 void sim_requests_stopped(sim *t, sim_node *n, bool disk, uint64_t cause)
 {
     const char *why = disk ? "disk_failed" : "timeout";
-    sim_pending_ring *const rings[] = {&n->pending, &n->truncated};
-    for (size_t i = 0; i < sizeof rings / sizeof *rings; i++)
-        while (rings[i]->first != rings[i]->last)
-            time_out(t, n, SIM_RING_AT(rings[i], rings[i]->first++)->id, why, cause);
-    while (n->in_progress.first != n->in_progress.last)
-        time_out(t, n, SIM_RING_AT(&n->in_progress, n->in_progress.first++)->id, why, cause);
+    sim_in_progress_ring *open = &n->in_progress;
+    time_out_up_to(t, n, UINT64_MAX, why, cause);
+    while (open->first != open->last)
+        sim_request_time_out(t, n, SIM_RING_AT(open, open->first++)->id, why, cause);
     while (n->inbox.first != n->inbox.last)
-        time_out(t, n, *SIM_RING_AT(&n->inbox, n->inbox.first++), why, cause);
-    n->transfer = 0;
+        sim_request_time_out(t, n, *SIM_RING_AT(&n->inbox, n->inbox.first++), why, cause);
+    n->transfer = n->heard_request = 0;
 }

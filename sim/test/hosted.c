@@ -149,7 +149,7 @@ START_TEST(a_place_that_is_given_twice_is_the_lasts)
     lie.kind = SIM_DO_ACCEPT;
     lie.change = give_the_place_before;
     propose(t, A, "add 1", "two");
-    ck_assert_str_eq(request(t, one), "failed lost: cut off");
+    ck_assert_str_eq(request(t, one), "timeout timeout");
     DO(settle(t, e));
     sim_free(t);
 }

@@ -314,19 +314,19 @@ START_TEST(a_snapshot_tells_that_joint_consensus_is_over)
 END_TEST
 
 /* Nobody will tell it more. */
-START_TEST(a_deposed_leader_that_leaves_refuses_what_it_will_not_hear)
+START_TEST(a_deposed_leader_that_leaves_times_out_what_it_will_not_hear)
 {
     sim *t = cluster_of(4, sim_one(D), 0, NULL);
     uint64_t joint = half_way(t, sim_one(B) | sim_one(C) | sim_one(D));
     DO(sim_step_down(t, A, e));
-    REQUEST(joint, "retry no_leader_yet");
+    REQUEST(joint, "timeout no_leader_yet");
     sim_free(t);
 
     t = cluster_of(3, 0, 0, NULL);
     DO(sim_elect(t, A, e));
     uint64_t gone = change(t, A, SIM_CHANGE_REMOVE, A), other = propose(t, A, "add 1", "it");
     DO(sim_step_down(t, A, e));
-    REQUEST(gone, "retry no_leader_yet");
+    REQUEST(gone, "timeout no_leader_yet");
     REQUEST(other, "pending"); /* it may be carried out or not */
     sim_free(t);
 }
@@ -349,7 +349,7 @@ int main(void)
     tcase_add_test(tc, joint_consensus_is_left_by_hand);
     tcase_add_test(tc, a_deposed_leader_answers_when_another_ends_joint_consensus);
     tcase_add_test(tc, a_snapshot_tells_that_joint_consensus_is_over);
-    tcase_add_test(tc, a_deposed_leader_that_leaves_refuses_what_it_will_not_hear);
+    tcase_add_test(tc, a_deposed_leader_that_leaves_times_out_what_it_will_not_hear);
     suite_add_tcase(suite, tc);
     return suite_main(suite);
 }

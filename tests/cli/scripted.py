@@ -48,6 +48,6 @@ def play(t, steps, *options, **greeting):
     engine = shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/scripted_engine.py", script])
     scenario = t.scenario("x.scenario", "\n".join([*lines, ""]))
     result = t.wavetank("run", "--engine", engine, *options, scenario)
-    if result.code != 2:
+    if result.code not in (2, 4):
         t.wavetank("check", "out/json/x.trace.jsonl").expect(int("is violated" in result.out))
     return result

@@ -33,7 +33,7 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] == "snapshot":
             snapshots.append(call["data"])
             answer = {"do": [{"do": "compact", "last": call["last"], "extra": "compacted"}]}
-        elif call["call"] in ("timer", "propose", "change", "transfer"):
+        elif call["call"] in ("timer", "propose", "change", "transfer", "read"):
             answer = next(answers)
             answer["do"].append(TIMER)
             for text, count in answer.pop("prints", []):

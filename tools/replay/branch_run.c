@@ -60,13 +60,14 @@ static bool has_seeds_by_event(const char *version)
     return strncmp(version, "0.1.", 4) == 0 || strncmp(version, "0.2.", 4) == 0;
 }
 
-static bool counts_replaced_entries(const char *version)
+static bool is_before_0_4(const char *version)
 {
     return has_seeds_by_event(version) || strncmp(version, "0.3.", 4) == 0;
 }
 
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
+    const bool is_old = is_before_0_4(header->program);
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
@@ -74,8 +75,9 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
                                 .seeds_by_event = has_seeds_by_event(header->program),
-                                .counts_replaced_entries =
-                                    counts_replaced_entries(header->program)};
+                                .counts_replaced_entries = is_old,
+                                .shares_seeds = is_old,
+                                .guesses_outcomes = is_old};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

@@ -31,9 +31,11 @@ const lang_refusal lang_refusals[] = {
     {"no_lease",
      "the leader has no lease: it has expired, has not yet been established by a heartbeat, "
      "was given up for a transfer, or `lease_reads` is off"},
-    {"timeout", "the node crashed or left the cluster, a new server did not respond, or a "
-                "transfer did not complete; a command may or may not have been applied"},
-    {"nothing_to_snapshot", "the node has applied nothing since its last snapshot"},
+    {"timeout", "the node crashed, left the cluster or cannot learn the outcome, a new server "
+                "did not respond, or a transfer did not complete; a command may or may not "
+                "have been applied"},
+    {"nothing_to_snapshot", "the node has applied nothing since its last snapshot, or its "
+                            "library has declined to take one"},
     {NULL, NULL},
 };
 
@@ -150,10 +152,12 @@ const scenario_command_info lang_request_conditions[] = {
      .summary = "The result of the request that was named with `as NAME`.",
      .text =
          "`pending`: no result yet. `ok`: committed and applied, with the application's "
-         "answer. `failed`: the request was refused, or another leader replaced its entry. "
+         "answer. `failed`: the request was refused, or its entry is lost and can no longer "
+         "be committed. "
          "`redirect`: the node is not the leader, and named the leader. `retry`: no leader is "
-         "known yet. `timeout`: the node crashed or left the cluster; the command may or may "
-         "not have been applied. `refused`: the request did not succeed, whatever its status; "
+         "known yet. `timeout`: the outcome is unknown, for example because the node crashed "
+         "or left the cluster; the request may or may not take effect. `refused`: the request "
+         "did not succeed, whatever its status; "
          "WHY is a name from \"Refusals\", each of which has its own help.",
      .example = "cluster 3\npropose n1 \"add 1\" as early\nexpect early retry\nelect n1\n"
                 "propose n2 \"add 1\" as there\nexpect there redirect n1\n"

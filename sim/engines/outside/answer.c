@@ -467,12 +467,16 @@ static void read_state(outside_node *n, const sim_json *a, sim_view *v)
 static void add_transfer(outside_node *n, bool gave_up)
 {
     const sim_view *v = &n->out.view;
-    const bool is_done = v->leader && v->leader != n->config.id;
-    if (!n->transfers || (!is_done && !gave_up))
+    const bool is_replaced = v->leader && v->leader != n->config.id;
+    if (!n->transfer.is_open || (!is_replaced && !gave_up))
         return;
-    sim_action *a = sim_outbox_add(&n->out, is_done ? SIM_DO_DONE : SIM_DO_REFUSE);
-    a->text = "timeout";
-    n->transfers = false;
+    if (!is_replaced)
+        sim_outbox_refuse(&n->out, 0, "timeout", 0);
+    else if (n->transfer.to && n->transfer.to != v->leader)
+        sim_outbox_refuse(&n->out, 0, "not_leader", v->leader);
+    else
+        sim_outbox_done(&n->out, 0);
+    n->transfer.is_open = false;
     n->out.view.transferring_to = 0;
 }
 
@@ -489,7 +493,8 @@ static void add_refusal(outside_node *n, const sim_json *a)
         r->ticket = n->ticket;
         r->text = outside_keep(n->cluster, refused);
         r->leader = n->out.view.leader == n->config.id ? 0 : n->out.view.leader;
-        n->transfers &= strcmp(n->call, "transfer") != 0;
+        if (strcmp(n->call, "transfer") == 0)
+            n->transfer = n->earlier_transfer;
         if (strcmp(n->call, "propose") == 0)
             outside_refused(n->cluster);
     }
@@ -556,8 +561,7 @@ static void read_answer(outside_node *n, const sim_json *a)
     const bool starts = sim_json_same(n->call, "start");
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;
-    if (n->transfers && sim_json_same(n->call, "transfer") &&
-        *outside_text(n->child, a, "refused", NULL))
+    if (sim_json_same(n->call, "transfer") && *outside_text(n->child, a, "refused", NULL))
         now.transferring_to = n->earlier_target; /* an answer may omit what has not changed */
     read_state(n, a, &now);
     outside_read_match(n, a);

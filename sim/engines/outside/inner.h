@@ -120,7 +120,10 @@ typedef struct outside_node {
     sim_text saved_extra;
     sim_start_details details; /* of the call `start` */
     sim_id earlier_target;     /* transferring_to before the latest `transfer` */
-    bool transfers; /* somebody waits for the end of that */
+    struct {
+        bool is_open; /* somebody waits for its end */
+        sim_id to;    /* 0: any voter */
+    } transfer, earlier_transfer;
     sim_us now;
     sim_arena step; /* what its actions point to */
     /* For remembered.c: hashes of its calls, and of those that the engine has seen. */
