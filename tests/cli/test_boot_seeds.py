@@ -4,11 +4,14 @@ import json
 import shlex
 import sys
 
+import pytest
 from harness import ROOT, check
 
 FOLDER = f"{ROOT}/tests/engines/seeded"
 ENGINE = ["--engine", shlex.join([sys.executable, "-S", f"{FOLDER}/seeded_engine.py"])]
 STORED = f"{FOLDER}/restart-0.2.0.trace.jsonl"
+SHARED = f"{FOLDER}/shared_seed-0.3.0.trace.jsonl"
+SEEDS_OF_0_3 = [5684505498255485, 8791794920185722, 1737202362765408, 6770661177402757, 274350873184640, 1719493225623005]
 RESTART = "crash n1\nrestart n1\n"
 
 
@@ -29,6 +32,22 @@ def test_each_boot_of_each_node_and_run_has_its_own_seed(t):
     text = f"cluster 2\n{RESTART}{RESTART}crash n2\nrestart n2\ncrash n1\nrestart n1 wiped\n"
     found = seeds(t, text) + seeds(t, f"seed 7\n{text}")
     check(len(set(found)) == 12, found)
+
+
+@pytest.mark.parametrize("seed", [1, 711, 2**64 - 3])
+def test_fifty_boots_have_fifty_seeds(t, seed):
+    restarts = "".join(RESTART.replace("n1", f"n{1 + i % 5}") for i in range(45))
+    found = seeds(t, f"cluster 5\nseed {seed}\n{restarts}")
+    assert len(set(found)) == 50
+
+
+def test_only_a_seed_that_was_shared_differs_from_the_last_release(t):
+    header, *events = t.lines(SHARED)
+    t.wavetank("replay", *ENGINE, SHARED).expect(0, out="the same again")
+    t.write("new.jsonl", "\n".join([header.replace("0.3.0", "0.4.0"), *events, ""]))
+    t.wavetank("replay", *ENGINE, "new.jsonl").expect(1, out="at_us")
+    found = seeds(t, "cluster 3\nseed 711\n" + RESTART + 3 * RESTART.replace("n1", "n3"))
+    assert found[:-1] == SEEDS_OF_0_3 and found[-1] not in SEEDS_OF_0_3
 
 
 def test_an_older_trace_runs_again_with_its_old_seeds(t):
