@@ -32,7 +32,7 @@ static void add_types(lang_parser *p, const scenario_subject *subject, sim_engin
 static const lang_condition *parse_text(lang_parser *p)
 {
     lang_lines *lines = &p->s->lines[0];
-    lang_lex(&p->s->files[0], p->arena, p->diags, lines);
+    lang_lex_query(&p->s->files[0], p->arena, p->diags, lines);
     p->line = lines->n ? &lines->at[0] : p->s->setup_last;
     p->tokens = p->line->tokens;
     p->n = p->line->n;

@@ -103,6 +103,9 @@ char *lang_keep(sim_arena *a, sim_text *t); /* copies, and frees the text */
  * the arena, the list on the heap. */
 void lang_lex(const scenario_file *file, sim_arena *a, scenario_diagnostics *d,
               lang_lines *out);
+/* The same for a debugger's condition, in which `#7` is a message and no comment. */
+void lang_lex_query(const scenario_file *file, sim_arena *a, scenario_diagnostics *d,
+                    lang_lines *out);
 
 /* ---- what a step knows ------------------------------------------------------------- */
 

@@ -21,6 +21,7 @@ typedef struct lexer {
     size_t at;       /* of the next line */
     uint32_t number; /* of the line that was taken last */
     uint32_t bad_lines;
+    bool is_query; /* a condition that was typed in the debugger */
     /* The line at hand */
     lang_line line;
     lang_token *tokens;
@@ -304,6 +305,9 @@ static bool starts_id(const lexer *x)
     for (size_t i = 0; i < sizeof takers / sizeof *takers; i++)
         if (!strcmp(x->tokens[0].text, takers[i]))
             return true;
+    for (size_t i = 0; x->is_query && i < x->n; i++)
+        if (lang_has_word("message sent event", x->tokens[i].text))
+            return true;
     return false;
 }
 
@@ -359,10 +363,9 @@ static void add_line(lexer *x)
     out->at[out->n++] = x->line;
 }
 
-void lang_lex(const scenario_file *file, sim_arena *a, scenario_diagnostics *d, lang_lines *out)
+static void lex_file(lexer x)
 {
-    lexer x = {.file = file, .arena = a, .diags = d, .out = out};
-    if (file->len >= 3 && !memcmp(file->text, "\xEF\xBB\xBF", 3))
+    if (x.file->len >= 3 && !memcmp(x.file->text, "\xEF\xBB\xBF", 3))
         x.at = 3; /* a byte order mark */
     while (next_line(&x)) {
         lex_line(&x);
@@ -455,4 +458,15 @@ const scenario_file *lang_add_file(lang_parser *p, const char *path, const char 
         report_length(p, f, text, len);
     decode(p, f);
     return f;
+}
+
+void lang_lex(const scenario_file *file, sim_arena *a, scenario_diagnostics *d, lang_lines *out)
+{
+    lex_file((lexer){.file = file, .arena = a, .diags = d, .out = out});
+}
+
+void lang_lex_query(const scenario_file *file, sim_arena *a, scenario_diagnostics *d,
+                    lang_lines *out)
+{
+    lex_file((lexer){.file = file, .arena = a, .diags = d, .out = out, .is_query = true});
 }

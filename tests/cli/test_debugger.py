@@ -138,7 +138,7 @@ def test_values_lines_and_the_words_of_gdb(t):
         :rc
         :info break
         :delete 3
-        :step"""
+        :re"""
     trace = traced(t, HEALTHY)
     transcript(t, "values", trace, script, code=2)
     check(step(t, trace, "g 30", "bt").out == step(t, trace, "g 30", ":why").out, "bt differs")
@@ -361,11 +361,86 @@ def test_a_failed_run_opens_at_its_readable_violation(t):
         result.expect(0, out="n1", not_out="vote_twice")
 
 
-def test_a_narrow_screen_keeps_the_reason_for_a_drop(t):
+def test_a_narrow_screen_wraps_events_and_marks_what_it_cuts(t):
     for name in ("c", "a_server_with_a_long_name"):
         trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
-        drops = re.findall(r".* drop #.*", frame(t, 80, "/drop\r", trace))
-        check(len(drops) == 2 and all(line.endswith(": cut") for line in drops), drops)
+        shown = frame(t, 80, "/drop\r", trace)
+        drops = re.findall(rf"drop #\d+ [^#]* {name}: cut", " ".join(shown.split()))
+        assert len(drops) == 2 and ("…" in shown) == (name != "c"), shown
+
+
+def test_the_causes_of_a_failure_open_at_the_failure(t):
+    needs_bugs(t)
+    screen = Screen(t, 12, 60, "replay", "--step", traced(t, BUGGY))
+    screen.wait_for("h help")
+    page = without_ansi(screen.press(":why\r", "q goes back").split("\x1b[H")[-1])
+    last, total = re.search(r"line (\d+) of (\d+)", page).groups()
+    assert "VIOLATION" in page and int(last) > 11 and last == total, page
+    os.write(screen.fd, b"qq")
+    screen.end()
+
+
+def test_an_empty_command_repeats_the_last_move(t):
+    assert "event 10 of" in frame(t, 80, ":step 3\r:\r:print n1\r:\r", traced(t, HEALTHY))
+
+
+def test_the_habits_of_gdb_and_rr(t):
+    script = """:step
+        :s 9
+        :reverse-step 2
+        :next 2
+        :finish
+        :reverse-finish
+        :reverse-next
+        :until n2 leader
+        :up 2
+        :down 2
+        :when
+        :seek E30
+        :step many
+        :break a.scenario:10 if n3 leader
+        :run
+        :condition 1 n2 candidate
+        :run
+        :disable 1
+        :tbreak 9
+        :run
+        :info b
+        :enable
+        :cont
+        :clear 10
+        :clear 10
+        :watch n2 last if n2 leader
+        :run
+        :break if n1 term 2
+        :break 6 if n1 leeder
+        :delete 3 4
+        :watch n1 match
+        :display n1 match
+        :goto 1
+        :continue 3
+        :undisplay 1
+        :watch n1 lease
+        :help until
+        :help clock"""
+    transcript(t, "habits", traced(t, HEALTHY), script, code=2)
+
+
+def test_a_message_is_found_by_its_number(t):
+    text = "cluster 3\ntimeout n1\nduplicate #1\ndrop #2\nsettle\n"
+    script = """:print #1
+        :until #2
+        :print message 2
+        :print message #1 and sent #2
+        :until #2
+        :until #2
+        :print #2
+        g #3
+        :break deliver #1
+        :continue
+        :back #1
+        :print #99"""
+    transcript(t, "messages", traced(t, text), script, code=2)
 
 
 def test_answers_fit_80_columns_and_a_search_leaves_a_page(t):
@@ -413,6 +488,7 @@ def test_the_command_line_has_history_and_completion(t):
     for keys, wanted in (
         (":unt\tn1 lead\t\r", "n1    leader*"),
         (":until n1 leader\r:\x1b[A" + "\x1b[D" * 7 + "\x7f2\r", "n2    leader*"),
+        (":reverse-n\t\r:print n1 mat\t\r", "n1 match: it is not a leader"),
         (":until n1 leader\r:sa\t! f\r", "saved f"),
         (':do not\t"größer"\r', 'step 1: note "größer"'),
     ):

@@ -172,8 +172,11 @@ void terminal_draw(const sim_text *lines)
         if (row > 0)
             sim_text_put(&out, "\r\n");
         sim_text_put(&out, "\033[K"); /* after a full row, it would erase the last column */
+        const size_t fits = len ? terminal_fitting(at, len, columns) : 0;
+        const bool is_cut = len && fits + strspn(at + fits, " ") < len;
         if (len > 0)
-            sim_text_add(&out, at, terminal_fitting(at, len, columns));
+            sim_text_add(&out, at, is_cut ? terminal_fitting(at, len, columns - 1) : fits);
+        sim_text_put(&out, is_cut ? "…" : "");
         sim_text_put(&out, "\033[0m");
         if (at)
             at += len + (at[len] == '\n');

@@ -30,8 +30,8 @@ bool terminal_is_dumb(void);
 bool terminal_open(void);
 void terminal_close(void);
 void terminal_size(int *rows, int *columns);
-/* Replaces the screen by these lines, each cut at the last column; colour sequences take
- * no room. */
+/* Replaces the screen by these lines, each cut at the last column with a "…"; colour sequences
+ * take no room. */
 void terminal_draw(const sim_text *lines);
 /* Empties the line that the cursor is on, after what was printed. */
 void terminal_clear_line(void);

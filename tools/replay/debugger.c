@@ -5,15 +5,12 @@
 #include "tools/replay/debugger.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
-#include "sim/options.h"
 #include "tools/cmd.h"
 #include "tools/io/terminal.h"
 #include "tools/replay/debugger_commands.h"
+#include "tools/replay/debugger_moves.h"
 #include "tools/replay/line_editor.h"
 #include "tools/replay/log_view.h"
-#include "traces/notation.h"
-#include "traces/reason.h"
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -80,24 +77,13 @@ static void failure(debugger *s, const char *a)
 static void cause(debugger *s, const char *a)
 {
     (void)a;
-    uint64_t seq = trace_reason(s->trace, event_at(s, s->seq));
-    if (seq == 0)
-        say(s, trace_is_recording(s->trace) ? "its cause was not recorded"
-                                            : "its cause is the script itself");
-    else
-        s->seq = seq;
+    say(s, trace_or_empty(debugger_go_to_cause(s)));
 }
 
-/* The first event that this one led to. */
 static void effect(debugger *s, const char *a)
 {
     (void)a;
-    for (uint64_t i = s->seq + 1; i <= s->trace->events_n; i++)
-        if (event_at(s, i)->cause == s->seq) {
-            s->seq = i;
-            return;
-        }
-    say(s, "it led to nothing");
+    say(s, trace_or_empty(debugger_go_to_effect(s)));
 }
 
 /* To what caused a fact of the violation, wherever in the trace one stands. */
@@ -127,16 +113,7 @@ static void other_fact(debugger *s, const char *a)
 
 static void go_to(debugger *s, const char *argument)
 {
-    uint64_t seq = 0;
-    const char *digits = trace_event_digits(argument);
-    if (!sim_parse_u64(digits, strlen(digits), &seq) || seq < 1 || seq > s->trace->events_n) {
-        sim_text_clear(&s->message);
-        sim_text_format(&s->message, "there is no event '%s': 1 to %" PRIu64, argument,
-                        s->trace->events_n);
-        s->mistakes++;
-    } else {
-        s->seq = seq;
-    }
+    s->mistakes += !debugger_goto(s, argument);
 }
 
 static void search(debugger *s, const char *argument)
@@ -222,7 +199,11 @@ static const struct key {
      .act = cause},
     {{'v'}, "v", "the effect: the first event that this one led to", .act = effect},
     {{'o', 'O' & 0x1f}, "o  Ctrl-O", "return from the last jump", .act = jump_back},
-    {{'g'}, "g SEQ", "go to an event", .act = go_to, .ask = "go to event: "},
+    {{'g'},
+     "g SEQ",
+     "go to an event, or to a message such as #7",
+     .act = go_to,
+     .ask = "go to event: "},
     {{'/'}, "/ TEXT", "search on; empty: the same again", .act = search, .ask = "/"},
     {{KEY_PAGE_DOWN, 'd'}, "d  PgDn", "ten events on", .by = 10},
     {{KEY_PAGE_UP, 'u'}, "u  PgUp", "ten events back", .by = -10},
@@ -256,6 +237,8 @@ static void press(debugger *s, const struct key *k, const char *argument)
         move(s, k->by);
     if (k->wanted || (k->act && k->act != jump_back))
         remember_jump(s, from);
+    if (s->seq != from)
+        debugger_show_displays(s);
 }
 
 static void show_help(debugger *s, const char *a)
@@ -279,7 +262,7 @@ static void clear_answer(debugger *s)
     sim_text_clear(&s->message);
     sim_text_clear(&s->answer);
     s->help = s->only_answers = false;
-    s->scrolled = 0;
+    s->scrolled = s->focus = 0;
 }
 
 static const struct key *key_of(int code)
@@ -349,8 +332,11 @@ static void ask_command(debugger *s, line_editor *editor)
 {
     sim_text line = {0};
     terminal_interrupt_cancels(true);
-    if (line_editor_read(editor, &line))
+    if (line_editor_read(editor, &line)) {
+        if (!line.len) /* as in gdb */
+            sim_text_put(&line, trace_or_empty(s->repeated));
         run_command(s, line.at);
+    }
     terminal_interrupt_cancels(false);
     sim_text_free(&line);
 }

@@ -1,335 +1,117 @@
 /* debugger_commands.c - one function and one table row per command. */
 #include "tools/replay/debugger_commands.h"
+#include "scenarios/lang/outline.h"
 #include "sim/base/input.h"
-#include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
+#include "tools/replay/debugger_breakpoints.h"
 #include "tools/replay/debugger_lines.h"
+#include "tools/replay/debugger_moves.h"
 #include "tools/replay/debugger_values.h"
+#include "tools/replay/debugger_words.h"
 #include "tools/replay/log_view.h"
-#include "tools/replay/probe.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the word's position among the names, or -1 with a hint in the answer. */
-static int choose(debugger *d, const char *kind, const char *word, size_t len,
-                  const char *const *names, size_t n)
-{
-    const char *wanted = sim_arena_text(&d->arena, word, len);
-    for (size_t i = 0; i < n; i++)
-        if (strcmp(names[i], wanted) == 0)
-            return (int)i;
-    const char *near = sim_text_nearest(wanted, names, n);
-    sim_text_format(&d->answer, "there is no %s '%s'\n  = ", kind, wanted);
-    sim_text_put(&d->answer, cmd_hint_near(near, "choose from:"));
-    for (size_t i = 0; !near && i < n; i++)
-        sim_text_format(&d->answer, " %s", names[i]);
-    sim_text_char(&d->answer, '\n');
-    return -1;
-}
-
-static int choose_node(debugger *d, const char *word, size_t len)
-{
-    return choose(d, "node", word, len, d->trace->header.nodes, d->trace->header.nodes_n);
-}
-
-static size_t word_len(const char *text)
-{
-    return strcspn(text, " \t");
-}
-
-static const char *next_word(const char *text)
-{
-    text += word_len(text);
-    return text + strspn(text, " \t");
-}
-
-/* ---- moving by conditions ----------------------------------------------------------- */
-
-static bool parse_line(const char *argument, uint64_t *line)
-{
-    return sim_parse_u64(argument, strlen(argument), line);
-}
-
-/* As debugger_stop_find(), but also for a breakpoint on a line. */
-static bool find_stop(debugger *d, debugger_stop stop, uint64_t low, uint64_t high,
-                      bool wants_last, stop_hit *hit)
-{
-    if (!stop.line)
-        return debugger_stop_find(&d->branches, stop, low, high, wants_last, hit, &d->answer);
-    *hit = (stop_hit){.seq = debugger_find_line(d, stop.line, low, high, wants_last)};
-    return true;
-}
-
-static bool seek_condition(debugger *d, const char *condition, bool backward)
-{
-    uint64_t line = 0;
-    if (parse_line(condition, &line) && !debugger_check_line(d, line))
-        return false;
-    stop_hit hit;
-    const bool valid = find_stop(
-        d, (debugger_stop){.condition = condition, .line = (uint32_t)line},
-        backward ? 1 : d->seq + 1, backward ? d->seq - 1 : d->trace->events_n, backward, &hit);
-    if (valid && hit.seq)
-        d->seq = hit.seq;
-    else if (valid)
-        sim_text_format(&d->answer,
-                        line ? "line %s does not begin %s this event%s\n"
-                             : "'%s' never becomes true %s this event%s\n",
-                        condition, backward ? "before" : "after",
-                        hit.met_unknown ? ", as far as it is recorded" : "");
-    stop_hit_free(&hit);
-    return valid;
-}
-
-static bool command_until(debugger *d, const char *condition)
-{
-    return seek_condition(d, condition, false);
-}
-
-static bool command_back(debugger *d, const char *condition)
-{
-    return seek_condition(d, condition, true);
-}
-
-/* A recording has no commands, so its next step is the next event. */
-static bool command_next(debugger *d, const char *unused)
-{
-    (void)unused;
-    const trace *t = d->trace;
-    while (d->seq < t->events_n)
-        if (line_event_opens_step(&t->events[d->seq++]) || trace_is_recording(t))
-            return true;
-    sim_text_put(&d->answer, "this is the last event\n");
-    return true;
-}
-
-static void describe_stop(const debugger_stop *stop, const char *label, sim_text *out)
-{
-    sim_text_format(out, "%s %u: %s%s", stop->watched ? "watch" : "breakpoint", stop->number,
-                    stop->line ? "line " : "", label);
-}
-
-static const char *keep(debugger *d, const char *text)
-{
-    return sim_arena_text(&d->arena, text, strlen(text));
-}
-
-/* The stop gets the next number, which announce_stop() then uses up. */
-static bool add_stop(debugger *d, debugger_stop stop, const char *label)
-{
-    if (stop.selector) {
-        stop_hit hit;
-        const bool valid = find_stop(d, stop, d->seq + 1, d->seq, false, &hit);
-        stop_hit_free(&hit);
-        if (!valid)
-            return false;
-    } else if (!stop.line) {
-        probe *p = probe_new(&d->branches, stop.condition, &d->answer);
-        if (!p)
-            return false;
-        probe_evaluate(p, NULL);
-        if (!probe_finish(p))
-            return false;
-    }
-    stop.condition = keep(d, stop.condition);
-    stop.watched = stop.watched ? keep(d, stop.watched) : NULL;
-    stop.label = keep(d, label);
-    stop.number = d->stops_numbered + 1;
-    d->stops = sim_grow(d->stops, &d->stops_capacity, d->stops_n + 1, sizeof *d->stops);
-    d->stops[d->stops_n++] = stop;
-    return true;
-}
-
-static bool announce_stop(debugger *d)
-{
-    const debugger_stop *stop = &d->stops[d->stops_n - 1];
-    d->stops_numbered++;
-    describe_stop(stop, stop->label, &d->answer);
-    sim_text_char(&d->answer, '\n');
-    return true;
-}
-
-static bool command_break(debugger *d, const char *condition)
-{
-    uint64_t line = 0;
-    if (parse_line(condition, &line) && !debugger_check_line(d, line))
-        return false;
-    if (*condition)
-        return add_stop(d, (debugger_stop){.condition = condition, .line = (uint32_t)line},
-                        condition) &&
-               announce_stop(d);
-    for (size_t i = 0; i < d->stops_n; i++) {
-        if (!d->stops[i].condition || (i && d->stops[i - 1].number == d->stops[i].number))
-            continue;
-        describe_stop(&d->stops[i], d->stops[i].label, &d->answer);
-        sim_text_char(&d->answer, '\n');
-    }
-    if (!d->answer.len)
-        sim_text_put(&d->answer, "there are no breakpoints or watches\n");
-    return true;
-}
-
-static bool add_watch(debugger *d, sim_id node, const debugger_field *field, const char *label)
-{
-    sim_text condition = {0}, watched = {0};
-    sim_text_format(&condition, "%s %s", d->trace->names[node], field->condition);
-    sim_text_format(&watched, "%s %s", d->trace->names[node], field->name);
-    const bool added =
-        add_stop(d,
-                 (debugger_stop){.condition = condition.at,
-                                 .watched = watched.at,
-                                 .leader_of = strcmp(field->name, "leader") == 0 ? node : 0},
-                 label);
-    sim_text_free(&condition);
-    sim_text_free(&watched);
-    return added;
-}
-
-/* Whether the words mean the same nodes at every event. */
-static bool are_fixed_nodes(const debugger *d, const char *words)
-{
-    for (; *words; words = next_word(words))
-        if (trace_node_index(&d->trace->header, words, word_len(words)) < 0 &&
-            (word_len(words) != strlen("all") || strncmp(words, "all", strlen("all")) != 0))
-            return false;
-    return true;
-}
-
-static bool add_selection_watch(debugger *d, const char *selector, const debugger_field *field,
-                                const char *label)
-{
-    sim_text watched = {0};
-    sim_text_format(&watched, "%s %s", selector, field->name);
-    const bool added = add_stop(d,
-                                (debugger_stop){.condition = field->condition,
-                                                .watched = watched.at,
-                                                .leader_of = strcmp(field->name, "leader") == 0,
-                                                .selector = keep(d, selector)},
-                                label);
-    sim_text_free(&watched);
-    return added;
-}
-
-static bool command_watch(debugger *d, const char *argument)
-{
-    const char *names[DEBUGGER_FIELDS], *word;
-    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
-        names[i] = debugger_fields[i].name;
-    sim_set nodes;
-    const char *selector = debugger_split_field(d, argument, &word);
-    const char *unknown = debugger_select(d, selector, &nodes);
-    if (*unknown) {
-        choose_node(d, unknown, word_len(unknown));
-        return false;
-    }
-    const int field = choose(d, "field", word, strlen(word), names, DEBUGGER_FIELDS);
-    if (field < 0)
-        return false;
-    if (!are_fixed_nodes(d, selector))
-        return add_selection_watch(d, selector, &debugger_fields[field], argument) &&
-               announce_stop(d);
-    const size_t before = d->stops_n;
-    for (sim_id id = 0; (id = sim_next(nodes, id));)
-        if (!add_watch(d, id, &debugger_fields[field], argument)) {
-            d->stops_n = before;
-            return false;
-        }
-    return announce_stop(d);
-}
-
-static bool command_delete(debugger *d, const char *argument)
-{
-    uint64_t number = 0;
-    bool found = !*argument;
-    const bool is_number = sim_parse_u64(argument, strlen(argument), &number);
-    if (!*argument)
-        d->stops_n = d->stops_numbered = 0;
-    for (size_t i = 0; is_number && i < d->stops_n; i++)
-        if (d->stops[i].number == number && d->stops[i].condition) {
-            d->stops[i].condition = NULL;
-            found = true;
-        }
-    if (!found)
-        sim_text_format(&d->answer,
-                        "there is no breakpoint or watch '%s'\n  = :break lists them\n",
-                        argument);
-    return found && command_break(d, "");
-}
-
-/* Each hit narrows the range for the remaining stops. All stops of the nearest event are named.
- */
-static bool run_to_stop(debugger *d, bool backward)
-{
-    uint64_t target = backward ? 1 : d->trace->events_n;
-    sim_text hits = {0};
-    bool valid = true;
-    for (size_t i = 0; valid && i < d->stops_n; i++) {
-        const debugger_stop stop = d->stops[i];
-        if (!stop.condition)
-            continue;
-        stop_hit hit;
-        valid = find_stop(d, stop, backward ? target : d->seq + 1,
-                          backward ? d->seq - 1 : target, backward, &hit);
-        if (hit.seq) {
-            if (hit.seq != target)
-                sim_text_clear(&hits);
-            target = hit.seq;
-            describe_stop(&stop, stop.watched ? stop.watched : stop.label, &hits);
-            const char *said = stop.selector ? "" : stop.watched;
-            if (stop.watched)
-                sim_text_format(&hits, " %s -> %s", debugger_bare_value(hit.was.at, said),
-                                debugger_bare_value(hit.is_now.at, said));
-            sim_text_char(&hits, '\n');
-        }
-        stop_hit_free(&hit);
-    }
-    if (valid) {
-        d->seq = target;
-        if (!hits.len)
-            sim_text_format(&hits, "this is the %s event\n", backward ? "first" : "last");
-        sim_text_put(&d->answer, hits.at);
-    }
-    sim_text_free(&hits);
-    return valid;
-}
-
-static bool command_continue(debugger *d, const char *unused)
-{
-    (void)unused;
-    return run_to_stop(d, false);
-}
-
-static bool command_reverse(debugger *d, const char *unused)
-{
-    (void)unused;
-    return run_to_stop(d, true);
-}
-
 /* ---- inspecting --------------------------------------------------------------------- */
 
 static bool command_list(debugger *d, const char *argument)
 {
     uint64_t line = 0;
-    if (!*argument || (parse_line(argument, &line) && line && line <= UINT32_MAX))
+    if (!*argument || (debugger_parse_line(argument, &line) && line && line <= UINT32_MAX))
         return debugger_list_lines(d, line);
     sim_text_format(&d->answer, "'%s' is no line number\n", argument);
     return false;
 }
 
-/* gdb's `info breakpoints`, `info watchpoints` and `info locals`, or a prefix of these. */
+static bool command_frame(debugger *d, const char *unused)
+{
+    (void)unused;
+    const trace_event *e = &d->trace->events[d->seq - 1];
+    trace_event_line(d->trace, e, d->colour, &d->answer);
+    sim_text_format(&d->answer, "\n  event %" PRIu64 " of %" PRIu64, d->seq,
+                    d->trace->events_n);
+    if (e->line && !trace_is_recording(d->trace))
+        sim_text_format(&d->answer, ", line %u", e->line);
+    sim_text_char(&d->answer, '\n');
+    return true;
+}
+
+static bool show_display(debugger *d, size_t i)
+{
+    sim_text before = d->answer;
+    d->answer = (sim_text){0};
+    trace_model_seek(d->model, d->seq);
+    const bool valid = debugger_print_value(d, d->displays[i]);
+    const char *value = trace_or_empty(d->answer.at);
+    if (valid)
+        sim_text_format(&before, "%zu:%s", i + 1, *value == ' ' ? "\n" : " ");
+    sim_text_put(&before, value);
+    sim_text_free(&d->answer);
+    d->answer = before;
+    return valid;
+}
+
+void debugger_show_displays(debugger *d)
+{
+    for (size_t i = 0; i < DEBUGGER_DISPLAYS_MAX; i++)
+        if (d->displays[i])
+            show_display(d, i);
+}
+
+static bool command_display(debugger *d, const char *what)
+{
+    size_t i = 0;
+    while (i < DEBUGGER_DISPLAYS_MAX && d->displays[i])
+        i++;
+    if (!*what) {
+        debugger_show_displays(d);
+        sim_text_put(&d->answer, d->answer.len ? "" : "nothing is displayed\n");
+        return true;
+    }
+    if (i == DEBUGGER_DISPLAYS_MAX) {
+        sim_text_put(&d->answer, "too much is displayed\n  = :undisplay N removes one\n");
+        return false;
+    }
+    d->displays[i] = sim_arena_text(&d->arena, what, strlen(what));
+    if (!show_display(d, i))
+        d->displays[i] = NULL;
+    return d->displays[i] != NULL;
+}
+
+static bool command_undisplay(debugger *d, const char *number)
+{
+    uint64_t n = 0;
+    if (*number && !(sim_parse_u64(number, strlen(number), &n) &&
+                     n - 1 < DEBUGGER_DISPLAYS_MAX && d->displays[n - 1])) {
+        sim_text_format(&d->answer, "there is no display '%s'\n  = :display lists them\n",
+                        number);
+        return false;
+    }
+    for (size_t i = 0; i < DEBUGGER_DISPLAYS_MAX; i++)
+        d->displays[i] = !n || i == n - 1 ? NULL : d->displays[i];
+    return command_display(d, "");
+}
+
+/* gdb's `info locals`, `info breakpoints` and so on, or a prefix of these. */
 static bool command_info(debugger *d, const char *topic)
 {
     const size_t len = strlen(topic);
-    if (strncmp(topic, "locals", len) == 0)
-        return debugger_print_value(d, "all");
+    if (strncmp(topic, "locals", len) == 0 || strncmp(topic, "threads", len) == 0) {
+        debugger_answer_nodes(d, sim_first_nodes(d->trace->header.nodes_n));
+        return true;
+    }
     if (strncmp(topic, "breakpoints", len) == 0 || strncmp(topic, "watchpoints", len) == 0)
-        return command_break(d, "");
+        return debugger_break(d, "");
+    if (strncmp(topic, "display", len) == 0)
+        return command_display(d, "");
+    if (strncmp(topic, "frame", len) == 0 || strncmp(topic, "line", len) == 0)
+        return command_frame(d, "");
     sim_text_format(&d->answer,
                     "there is no info '%s'\n  = use :info break, :info locals, :list or :why\n",
                     topic);
@@ -338,7 +120,7 @@ static bool command_info(debugger *d, const char *topic)
 
 static bool command_log(debugger *d, const char *name)
 {
-    const int node = choose_node(d, name, strlen(name));
+    const int node = debugger_choose_node(d, name, strlen(name));
     if (node >= 0)
         log_view_list(d->model, (uint32_t)node, &d->answer);
     return node >= 0;
@@ -373,6 +155,20 @@ bool debugger_explain_wait(debugger *d)
     return stuck;
 }
 
+/* The steps before a failure are in the order of time, so a long list opens at its end. */
+static void focus_on_event(debugger *d, const trace_event *e)
+{
+    sim_text line = {0};
+    trace_event_line(d->trace, e, d->colour, &line);
+    const char *found = NULL;
+    for (const char *at = d->answer.at; (at = strstr(at, line.at)); at++)
+        found = at;
+    d->focus = found != NULL;
+    for (const char *at = d->answer.at; found && at < found; at++)
+        d->focus += *at == '\n';
+    sim_text_free(&line);
+}
+
 static bool command_why(debugger *d, const char *unused)
 {
     (void)unused;
@@ -388,6 +184,8 @@ static bool command_why(debugger *d, const char *unused)
         add_waiting(d, &why);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);
+    if (trace_is_failure(e) && !waits && !is_view)
+        focus_on_event(d, e);
     if (waits && !at_failure) {
         sim_text_format(&d->answer, "\nThe run is stuck at event %" PRIu64 ".\n",
                         trace_failing_seq(t));
@@ -537,125 +335,177 @@ static bool command_quit(debugger *d, const char *unused)
 
 /* ---- the table ---------------------------------------------------------------------- */
 
-static bool command_help(debugger *d, const char *topic)
-{
-    if (!*topic) {
-        debugger_list_commands(&d->answer);
-    } else if (!scenario_help(topic, &d->answer)) {
-        sim_text_clear(&d->answer);
-        debugger_list_commands(&d->answer);
-    }
-    return true;
-}
+static bool command_help(debugger *d, const char *topic);
+
+/* What a command does, and what Tab offers for its argument. */
+enum { MOVES = 1, REPEATS = 2, TAKES_CONDITION = 4, TAKES_DETAIL = 8 };
 
 static const struct command {
     const char *name;
     const char *arguments; /* in brackets if they are optional */
     const char *help;
     bool (*run)(debugger *d, const char *arguments); /* false: a mistake */
-    bool moves;
-    char letter; /* its abbreviation, as in gdb */
+    unsigned flags;
+    const char *aliases; /* of gdb and rr, with blanks between them */
 } commands[] = {
-    {"until", "CONDITION", "go to where it next becomes true", command_until, true, 'u'},
-    {"back", "CONDITION", "go to where it last became true", command_back, true, 0},
-    {"next", "", "go to the next command of the scenario", command_next, true, 'n'},
-    {"break", "[CONDITION]", "stop where it becomes true, or at a LINE; alone: list",
-     command_break, false, 'b'},
+    {"step", "[N]", "go to the next event", debugger_step, MOVES | REPEATS,
+     "s si stepi ni nexti"},
+    {"next", "[N]", "go to the next command of the scenario", debugger_next, MOVES | REPEATS,
+     "n"},
+    {"finish", "", "go to the last event of this command", debugger_finish, MOVES, "fin"},
+    {"continue", "[N]", "go to the next stop", debugger_continue, MOVES | REPEATS, "c"},
+    {"until", "PLACE", "go to the next CONDITION, LINE or message such as #7", debugger_until,
+     MOVES | REPEATS | TAKES_CONDITION, "u"},
+    {"reverse-step", "[N]", "go to the previous event", debugger_reverse_step, MOVES | REPEATS,
+     "rs rsi reverse-stepi rni reverse-nexti"},
+    {"reverse-next", "[N]", "go to the previous command", debugger_reverse_next,
+     MOVES | REPEATS, "rn"},
+    {"reverse-finish", "", "go to the first event of this command", debugger_reverse_finish,
+     MOVES, ""},
+    {"reverse", "[N]", "go to the previous stop", debugger_reverse, MOVES | REPEATS,
+     "rc reverse-continue reverse-cont"},
+    {"back", "PLACE", "as :until, backward", debugger_back, MOVES | REPEATS | TAKES_CONDITION,
+     ""},
+    {"up", "[N]", "go to the cause", debugger_up, MOVES | REPEATS, ""},
+    {"down", "[N]", "go back from :up, or to the first effect", debugger_down, MOVES | REPEATS,
+     ""},
+    {"goto", "EVENT", "go to an event, or to the send of a message", debugger_goto, MOVES,
+     "seek"},
+    {"run", "[EVENT]", "go from the start to the first stop", debugger_run, MOVES, "r"},
+    {"break", "[PLACE]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,
+     TAKES_CONDITION, "b br"},
+    {"tbreak", "PLACE", "the same, only once", debugger_break_once, TAKES_CONDITION, ""},
     {"watch", "NODES FIELD", "stop where this value changes, such as: leader term",
-     command_watch, false, 0},
-    {"delete", "[N]", "remove one stop, or all", command_delete, false, 0},
-    {"continue", "", "go to the next stop", command_continue, true, 'c'},
-    {"reverse", "", "go to the previous stop; also :rc", command_reverse, true, 0},
-    {"print", "WHAT", "show a NODE, NODE FIELD, REQUEST or CONDITION", debugger_print_value,
-     false, 'p'},
-    {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, false,
-     'l'},
-    {"info", "[break]", "show all nodes, or the stops", command_info, false, 'i'},
-    {"log", "NODE", "show a server's log", command_log, false, 0},
-    {"queue", "", "show all messages in flight", command_queue, false, 0},
-    {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, false, 0},
+     debugger_watch, 0, ""},
+    {"condition", "N [IF]", "change the condition after the `if` of a stop", debugger_condition,
+     TAKES_CONDITION, ""},
+    {"delete", "[N…]", "remove these stops, or all", debugger_delete, 0, "d"},
+    {"clear", "LINE", "remove the breakpoints on a line", debugger_clear, 0, ""},
+    {"disable", "[N…]", "pass over these stops, or all", debugger_disable, 0, "dis"},
+    {"enable", "[N…]", "stop at them again", debugger_enable, 0, ""},
+    {"print", "WHAT", "show a NODE, NODE FIELD, #7, REQUEST or CONDITION", debugger_print_value,
+     TAKES_CONDITION | TAKES_DETAIL, "p"},
+    {"display", "[WHAT]", "the same after each move", command_display,
+     TAKES_CONDITION | TAKES_DETAIL, ""},
+    {"undisplay", "[N]", "remove one display, or all", command_undisplay, 0, ""},
+    {"frame", "", "show the current event", command_frame, 0, "f when"},
+    {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, 0, "l"},
+    {"info", "[break]", "show all nodes, or the stops", command_info, 0, "i"},
+    {"log", "NODE", "show a server's log", command_log, 0, ""},
+    {"queue", "", "show all messages in flight", command_queue, 0, ""},
+    {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, 0,
+     "bt backtrace where"},
 #ifndef __wasm__
-    {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, true, 0},
-    {"resume", "", "run the rest of the scenario on this branch", command_resume, true, 0},
-    {"undo", "", "remove the last step of the branch", command_undo, true, 0},
-    {"save", "FILE", "write the branch as a scenario", command_save, false, 0},
+    {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, MOVES,
+     ""},
+    {"resume", "", "run the rest of the scenario on this branch", command_resume, MOVES, ""},
+    {"undo", "", "remove the last step of the branch", command_undo, MOVES, ""},
+    {"save", "FILE", "write the branch as a scenario", command_save, 0, ""},
     {"save!", "FILE", "the same, even over a file that you wrote or edited",
-     command_save_forced, false, 0},
+     command_save_forced, 0, ""},
 #endif
-    {"help", "[WORD]", "show this list, or explain a word of the language", command_help, false,
-     'h'},
+    {"help", "[WORD]", "show this list, or explain a command or a word", command_help, 0, "h"},
 #ifndef __wasm__
-    {"quit", "", "quit", command_quit, false, 'q'},
+    {"quit", "", "quit", command_quit, 0, "q exit"},
 #endif
 };
 enum { COMMANDS = sizeof commands / sizeof *commands };
 
-/* Commands of gdb: another name of one of ours, or else what to do instead. */
-static const struct gdb_word {
-    const char *word, *command, *advice;
-} gdb_words[] = {
-    {"bt", "why", NULL},
-    {"backtrace", "why", NULL},
-    {"where", "why", NULL},
-    {"rc", "reverse", NULL},
-    {"reverse-continue", "reverse", NULL},
-#ifndef __wasm__ /* the web page has other keys */
-    {"step", NULL, "the key n goes to the next event, and :next to the next command"},
-    {"reverse-step", NULL, "the key p goes to the previous event"},
-    {"reverse-next", NULL, "the key p goes to the previous event, and :back LINE to a line"},
-    {"up", NULL, "the key c goes to the cause"},
-    {"down", NULL, "the key v goes to the first effect"},
-    {"run", NULL, "the key < goes to the start, and :continue to the next stop"},
-#endif
-    {"frame", NULL, ":list shows the current line"},
-    {"finish", NULL, ":next goes to the end of this command"},
-    {"display", NULL, ":watch NODE FIELD stops where a value changes"},
-    {"tbreak", NULL, ":until CONDITION or :until LINE stops once"},
-};
-
-static const struct gdb_word *gdb_word_of(const char *line)
+static bool has_word(const char *words, const char *word, size_t len)
 {
-    for (size_t i = 0; i < sizeof gdb_words / sizeof *gdb_words; i++)
-        if (strlen(gdb_words[i].word) == word_len(line) &&
-            strncmp(gdb_words[i].word, line, word_len(line)) == 0)
-            return &gdb_words[i];
-    return NULL;
+    for (; *words; words = debugger_next_word(words))
+        if (debugger_word_len(words) == len && strncmp(words, word, len) == 0)
+            return true;
+    return false;
 }
 
-static const struct command *command_of(const char *line)
+/* By its name or an alias. */
+static const struct command *command_named(const char *line)
 {
-    const struct gdb_word *alias = gdb_word_of(line);
-    line = alias && alias->command ? alias->command : line;
-    const size_t len = word_len(line);
+    const size_t len = debugger_word_len(line);
     for (const struct command *c = commands; c < commands + COMMANDS; c++)
-        if (len == 1 ? *line == c->letter
-                     : strlen(c->name) == len && !strncmp(c->name, line, len))
+        if (has_word(c->name, line, len) || has_word(c->aliases, line, len))
             return c;
     return NULL;
 }
 
+/* As in gdb, the beginning of only one name is enough. */
+static const struct command *command_of(const char *line)
+{
+    const size_t len = debugger_word_len(line);
+    const struct command *found = command_named(line);
+    if (found || len < 2)
+        return found;
+    for (const struct command *c = commands; c < commands + COMMANDS; c++) {
+        if (strncmp(c->name, line, len) != 0)
+            continue;
+        if (found)
+            return NULL;
+        found = c;
+    }
+    return found;
+}
+
 bool debugger_is_command(const char *line)
 {
-    return word_len(line) > 1 && (command_of(line) || gdb_word_of(line));
+    return debugger_word_len(line) > 1 && command_of(line);
+}
+
+static void list_command(const struct command *c, sim_text *out)
+{
+    sim_text_format(out, "  :%s %s", c->name, c->arguments);
+    sim_text_pad(out, 23);
+    sim_text_format(out, "%s\n", c->help);
 }
 
 void debugger_list_commands(sim_text *out)
 {
-    for (const struct command *c = commands; c < commands + COMMANDS; c++) {
-        sim_text_format(out, "  :%s %s", c->name, c->arguments);
-        sim_text_pad(out, 23);
-        sim_text_format(out, "%s\n", c->help);
-    }
+    for (const struct command *c = commands; c < commands + COMMANDS; c++)
+        list_command(c, out);
+}
+
+static void explain_command(const struct command *c, sim_text *out)
+{
+    list_command(c, out);
+    if (*c->aliases)
+        sim_text_format(out, "  Other names: %s\n", c->aliases);
+    if (strstr(c->arguments, "PLACE"))
+        sim_text_put(
+            out, "  A PLACE is where a condition becomes true (n1 leader), a line begins (12),"
+                 " or something happens to a message (#7, deliver #7). 'if CONDITION' "
+                 "may follow it.\n");
+    if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
+        return;
+    sim_text_put(out, "  Fields:");
+    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
+        sim_text_format(out, " %s", debugger_fields[i].name);
+    for (node_detail i = 0; i < DETAIL_ALL; i++)
+        if (c->flags & TAKES_DETAIL || i == DETAIL_MATCH)
+            sim_text_format(out, " %s", node_detail_names[i]);
+    sim_text_char(out, '\n');
+}
+
+/* A word such as `resume` is a command of both the debugger and the language. */
+static bool command_help(debugger *d, const char *topic)
+{
+    topic += *topic == ':';
+    const struct command *c = command_named(topic);
+    sim_text of_language = {0};
+    if (c)
+        explain_command(c, &d->answer);
+    if (*topic && scenario_help(topic, &of_language) &&
+        (!c || strncmp(of_language.at, topic, strlen(topic)) == 0))
+        sim_text_format(&d->answer, "%s%s", c ? "\n" : "", of_language.at);
+    else if (!c && !scenario_help_related(topic, &d->answer))
+        debugger_list_commands(&d->answer);
+    sim_text_free(&of_language);
+    return true;
 }
 
 static void explain_unknown(debugger *d, const char *line)
 {
-    const char *word = sim_arena_text(&d->arena, line, word_len(line));
+    const char *word = sim_arena_text(&d->arena, line, debugger_word_len(line));
     sim_text_format(&d->answer, "there is no command ':%s'\n  = ", word);
-    if (gdb_word_of(line)) {
-        sim_text_format(&d->answer, "%s\n", gdb_word_of(line)->advice);
-        return;
-    }
     const scenario_command_info *row;
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
@@ -666,10 +516,16 @@ static void explain_unknown(debugger *d, const char *line)
             return;
         }
     const char *names[COMMANDS];
-    for (size_t i = 0; i < COMMANDS; i++)
+    uint32_t begun = 0;
+    for (size_t i = 0; i < COMMANDS; i++) {
         names[i] = commands[i].name;
-    sim_text_format(&d->answer, "%s\n",
-                    cmd_hint_near(sim_text_nearest(word, names, COMMANDS), ":help lists them"));
+        if (strncmp(names[i], word, strlen(word)) == 0)
+            sim_text_format(&d->answer, "%s :%s", begun++ ? "," : "it could be", names[i]);
+    }
+    sim_text_format(
+        &d->answer, "%s\n",
+        begun ? ""
+              : cmd_hint_near(sim_text_nearest(word, names, COMMANDS), ":help lists them"));
 }
 
 /* Returns the line without outer blanks. Unusual spaces before the first quote become blanks.
@@ -688,12 +544,13 @@ static const char *tidy(char *line)
 
 void debugger_command(debugger *d, char *line)
 {
-    const char *text = tidy(line), *arguments = next_word(text);
+    const char *text = tidy(line), *arguments = debugger_next_word(text);
     const struct command *c = command_of(text);
     bool succeeded = false;
     if (!*text)
         return;
     trace_model_seek(d->model, d->seq);
+    d->focus = 0;
     if (!c)
         explain_unknown(d, text);
     else if (*c->arguments != '[' && !*c->arguments != !*arguments)
@@ -704,7 +561,14 @@ void debugger_command(debugger *d, char *line)
     if (!succeeded && cmd_interrupted)
         sim_text_put(&d->answer, "interrupted\n");
     d->mistakes += !succeeded;
-    d->only_answers = !succeeded || !c->moves;
+    d->only_answers = !succeeded || !(c->flags & MOVES);
+    if (d->only_answers)
+        return;
+    if (!(c->flags & REPEATS))
+        d->repeated = NULL;
+    else if (!d->repeated || strcmp(d->repeated, text) != 0)
+        d->repeated = sim_arena_text(&d->arena, text, strlen(text));
+    debugger_show_displays(d);
 }
 
 /* ---- completion --------------------------------------------------------------------- */
@@ -721,32 +585,45 @@ static void offer_word(void *self, const char *kind, const char *name)
         sim_text_format(filter->out, "%s\n", name);
 }
 
+static void offer_fields(bool with_details, sim_text *out)
+{
+    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
+        sim_text_format(out, "%s\n", debugger_fields[i].name);
+    for (node_detail i = 0; i < DETAIL_ALL; i++)
+        if (with_details || i == DETAIL_MATCH)
+            sim_text_format(out, "%s\n", node_detail_names[i]);
+}
+
 void debugger_complete(void *self, const char *start, sim_text *out)
 {
     const trace *t = ((const debugger *)self)->trace;
     start += strspn(start, " ");
-    for (size_t i = 0; !*start && i < COMMANDS; i++)
-        sim_text_format(out, "%s\n", commands[i].name);
     const struct command *c = command_of(start);
-    const bool is_first = !*next_word(start);
-    if (!c || !*c->arguments || strcmp(c->arguments, "FILE") == 0 || c->run == command_delete ||
-        c->run == command_list || c->run == command_info)
+    for (size_t i = 0; (!*start || (c && c->run == command_help)) && i < COMMANDS; i++)
+        sim_text_format(out, "%s\n", commands[i].name);
+    if (!c)
         return;
-    const bool is_do = strcmp(c->name, "do") == 0;
+    const bool is_first = !*debugger_next_word(start), is_do = strcmp(c->name, "do") == 0;
+    const bool is_watch = c->run == debugger_watch && !strstr(start, " if ");
+    const bool takes_condition =
+        c->flags & TAKES_CONDITION || is_do || (c->run == debugger_watch && !is_watch);
     if (c->run == command_help || (is_do && is_first)) {
         scenario_names(offer_word,
                        &(word_filter){is_do ? "command" : "command condition", out});
         return;
     }
-    if (c->run == command_watch && !is_first) {
-        for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
-            sim_text_format(out, "%s\n", debugger_fields[i].name);
+    if (c->run == command_info)
+        sim_text_put(out, "breakpoints\ndisplay\nframe\nlocals\n");
+    if (!is_first && (is_watch || c->flags & TAKES_DETAIL))
+        offer_fields(!is_watch, out);
+    if (!is_first && (is_watch || strstr(c->arguments, "PLACE")))
+        sim_text_put(out, "if\n");
+    if (!takes_condition && !(is_first && (is_watch || c->run == command_log)))
         return;
-    }
     for (uint32_t i = 0; i < t->header.nodes_n; i++)
         sim_text_format(out, "%s\n", t->header.nodes[i]);
-    sim_text_put(out, c->run == command_watch ? "all\n" : "");
-    if (c->run == command_watch || c->run == command_log)
+    sim_text_put(out, is_watch ? "all\n" : "");
+    if (!takes_condition)
         return;
     scenario_names(
         offer_word,

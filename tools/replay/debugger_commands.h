@@ -10,6 +10,8 @@ bool debugger_explain_wait(debugger *d);
 /* Carries out a line without its colon, and puts the answer into d->answer. The line is
  * modified. A mistake is counted and changes nothing else. */
 void debugger_command(debugger *d, char *line);
+/* Adds what :display has asked for to the answer. */
+void debugger_show_displays(debugger *d);
 /* Appends one line of help per command. */
 void debugger_list_commands(sim_text *out);
 /* A line_editor_words_fn; self is the debugger. */

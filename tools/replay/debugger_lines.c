@@ -34,14 +34,14 @@ static bool begins_line(const trace *t, uint64_t seq)
 }
 
 typedef struct line_search {
-    uint64_t low, high, found;
-    bool wants_last;
+    const stop_range *range;
+    uint64_t found;
 } line_search;
 
 static void offer_event(void *self, uint64_t seq)
 {
     line_search *search = self;
-    if (search->low <= seq && seq <= search->high && (search->wants_last || !search->found))
+    if (stop_range_has(search->range, seq) && (search->range->wants_last || !search->found))
         search->found = seq;
 }
 
@@ -52,18 +52,17 @@ static void search_in_blocks(const trace *t, uint32_t line, line_search *search)
     const scenario *s = load_from_header(&parsed, &t->header) ? parsed.scenario : NULL;
     line = s ? scenario_skip_loop_heads(s, line) : line;
     if (!s || !line_calls_find(t, s, line, offer_event, search))
-        for (uint64_t seq = search->low; seq <= search->high; seq++)
+        for (uint64_t seq = search->range->low; seq <= search->range->high; seq++)
             if (t->events[seq - 1].line == line && begins_line(t, seq))
                 offer_event(search, seq);
     load_free(&parsed);
 }
 
-uint64_t debugger_find_line(debugger *d, uint32_t line, uint64_t low, uint64_t high,
-                            bool wants_last)
+uint64_t debugger_find_line(debugger *d, uint32_t line, const stop_range *range)
 {
     annotate(d);
     const line_effect *effect = line_effect_of(&d->effects, line);
-    line_search search = {.low = low, .high = high, .wants_last = wants_last};
+    line_search search = {.range = range};
     if (effect)
         offer_event(&search, effect->span.first);
     else
@@ -83,7 +82,8 @@ bool debugger_check_line(debugger *d, uint64_t line)
     if (!has_scenario(d))
         return false;
     if (line && line <= UINT32_MAX &&
-        debugger_find_line(d, (uint32_t)line, 1, d->trace->events_n, false))
+        debugger_find_line(d, (uint32_t)line,
+                           &(stop_range){.low = 1, .high = d->trace->events_n}))
         return true;
     sim_text_format(&d->answer,
                     "no event of this run begins at line %" PRIu64 "\n"

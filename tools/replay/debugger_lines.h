@@ -4,10 +4,8 @@
 #define TOOLS_REPLAY_DEBUGGER_LINES_H
 #include "tools/replay/debugger_view.h"
 
-/* The first or the last of the events low to high with which the line begins to run; 0: none.
- */
-uint64_t debugger_find_line(debugger *d, uint32_t line, uint64_t low, uint64_t high,
-                            bool wants_last);
+/* The event of the range with which the line begins to run; 0: none. */
+uint64_t debugger_find_line(debugger *d, uint32_t line, const stop_range *range);
 /* Whether the line runs anywhere in the trace.  If not, the answer says so. */
 bool debugger_check_line(debugger *d, uint64_t line);
 /* Answers with the annotated lines around this one; 0: around the current one.  False: there is

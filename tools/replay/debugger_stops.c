@@ -1,8 +1,10 @@
 /* debugger_stops.c - one pass over the trace for each search (see debugger_stops.h). */
 #include "tools/replay/debugger_stops.h"
+#include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/replay/probe.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static void assign(sim_text *text, const char *value)
@@ -21,13 +23,22 @@ static void read_value(probe *p, debugger_stop stop, sim_text *value)
         assign(value, "unknown");
 }
 
-static void compare_value(const char *value, uint64_t seq, stop_hit *hit)
+static bool goes_on(const stop_range *range, uint64_t seq, const stop_hit *hit)
 {
-    if (strcmp(value, hit->is_now.at) == 0)
+    return seq <= range->high && (range->wants_last || !hit->seq) && !cmd_interrupted;
+}
+
+static void compare_value(sim_text *before, const char *value, uint64_t seq,
+                          const stop_range *range, stop_hit *hit)
+{
+    if (strcmp(value, before->at) == 0)
         return;
-    hit->seq = seq;
-    assign(&hit->was, hit->is_now.at);
-    assign(&hit->is_now, value);
+    if (stop_range_has(range, seq)) {
+        hit->seq = seq;
+        assign(&hit->was, before->at);
+        assign(&hit->is_now, value);
+    }
+    assign(before, value);
 }
 
 const char *debugger_bare_value(const char *value, const char *label)
@@ -41,32 +52,45 @@ const char *debugger_bare_value(const char *value, const char *label)
     return value;
 }
 
-static void find_change(probe *p, debugger_stop stop, uint64_t low, uint64_t high,
-                        bool wants_last, stop_hit *hit)
+static void find_change(probe *p, debugger_stop stop, const stop_range *range, stop_hit *hit)
 {
-    sim_text value = {0};
-    read_value(p, stop, &hit->is_now);
-    for (uint64_t seq = low; seq <= high && (wants_last || !hit->seq) && !cmd_interrupted;
-         seq++) {
+    sim_text before = {0}, value = {0};
+    read_value(p, stop, &before);
+    for (uint64_t seq = range->low; goes_on(range, seq, hit); seq++) {
         if (!probe_step(p))
             continue;
         read_value(p, stop, &value);
-        compare_value(value.at, seq, hit);
+        compare_value(&before, value.at, seq, range, hit);
     }
+    sim_text_free(&before);
     sim_text_free(&value);
 }
 
-static void find_rise(probe *p, uint64_t low, uint64_t high, bool wants_last, stop_hit *hit)
+static void find_rise(probe *p, const stop_range *range, stop_hit *hit)
 {
     probe_truth before = probe_evaluate(p, NULL);
-    for (uint64_t seq = low; seq <= high && (wants_last || !hit->seq) && !cmd_interrupted;
-         seq++) {
+    for (uint64_t seq = range->low; goes_on(range, seq, hit); seq++) {
         const probe_truth now = probe_step(p) ? probe_evaluate(p, NULL) : before;
         hit->met_unknown |= now == PROBE_UNKNOWN;
-        if (now == PROBE_TRUE && before != PROBE_TRUE)
+        if (now == PROBE_TRUE && before != PROBE_TRUE && stop_range_has(range, seq))
             hit->seq = seq;
         before = now;
     }
+}
+
+bool *debugger_where_true(branches *b, const char *condition, uint64_t last, sim_text *error)
+{
+    probe *p = probe_new(b, condition, error);
+    if (!p)
+        return NULL;
+    bool *holds = sim_alloc((size_t)last + 1);
+    holds[0] = probe_evaluate(p, NULL) == PROBE_TRUE;
+    for (uint64_t seq = 1; seq <= last && !cmd_interrupted; seq++)
+        holds[seq] = probe_step(p) ? probe_evaluate(p, NULL) == PROBE_TRUE : holds[seq - 1];
+    if (probe_finish(p) && !cmd_interrupted)
+        return holds;
+    free(holds);
+    return NULL;
 }
 
 /* ---- a watch of changing nodes ---------------------------------------------------------- */
@@ -91,7 +115,7 @@ static void read_selection(selection_watch *w, sim_text *out)
 {
     sim_set nodes = 0;
     sim_text value = {0}, label = {0};
-    const char *field = strrchr(w->stop.watched, ' ') + 1;
+    const char *field = w->stop.watched + strlen(w->stop.selector) + 1;
     probe_select(w->probes[0], w->stop.selector, &nodes);
     assign(out, nodes ? "" : "no node");
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
@@ -106,25 +130,24 @@ static void read_selection(selection_watch *w, sim_text *out)
     sim_text_free(&label);
 }
 
-static void find_selection_change(selection_watch *w, uint64_t low, uint64_t high,
-                                  bool wants_last, stop_hit *hit)
+static void find_selection_change(selection_watch *w, const stop_range *range, stop_hit *hit)
 {
-    sim_text value = {0};
-    for (uint64_t seq = 1; seq < low; seq++)
+    sim_text before = {0}, value = {0};
+    for (uint64_t seq = 1; seq < range->low; seq++)
         step_all(w);
-    read_selection(w, &hit->is_now);
-    for (uint64_t seq = low; seq <= high && (wants_last || !hit->seq) && !cmd_interrupted;
-         seq++) {
+    read_selection(w, &before);
+    for (uint64_t seq = range->low; goes_on(range, seq, hit); seq++) {
         if (!step_all(w))
             continue;
         read_selection(w, &value);
-        compare_value(value.at, seq, hit);
+        compare_value(&before, value.at, seq, range, hit);
     }
+    sim_text_free(&before);
     sim_text_free(&value);
 }
 
-static bool find_in_selection(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
-                              bool wants_last, stop_hit *hit, sim_text *error)
+static bool find_in_selection(branches *b, debugger_stop stop, const stop_range *range,
+                              stop_hit *hit, sim_text *error)
 {
     selection_watch w = {stop, branches_trace(b), {probe_new_selector(b, error)}, 1};
     sim_text condition = {0};
@@ -138,7 +161,7 @@ static bool find_in_selection(branches *b, debugger_stop stop, uint64_t low, uin
     }
     sim_text_free(&condition);
     if (valid)
-        find_selection_change(&w, low, high, wants_last, hit);
+        find_selection_change(&w, range, hit);
     while (w.probes_n)
         valid &= probe_finish(w.probes[--w.probes_n]);
     return valid && !cmd_interrupted;
@@ -146,21 +169,21 @@ static bool find_in_selection(branches *b, debugger_stop stop, uint64_t low, uin
 
 /* ---- any stop --------------------------------------------------------------------------- */
 
-bool debugger_stop_find(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
-                        bool wants_last, stop_hit *hit, sim_text *error)
+bool debugger_stop_find(branches *b, debugger_stop stop, const stop_range *range, stop_hit *hit,
+                        sim_text *error)
 {
     *hit = (stop_hit){0};
     if (stop.selector)
-        return find_in_selection(b, stop, low, high, wants_last, hit, error);
+        return find_in_selection(b, stop, range, hit, error);
     probe *p = probe_new(b, stop.condition, error);
     if (!p)
         return false;
-    for (uint64_t seq = 1; seq < low; seq++)
+    for (uint64_t seq = 1; seq < range->low; seq++)
         probe_step(p);
     if (stop.watched)
-        find_change(p, stop, low, high, wants_last, hit);
+        find_change(p, stop, range, hit);
     else
-        find_rise(p, low, high, wants_last, hit);
+        find_rise(p, range, hit);
     return probe_finish(p) && !cmd_interrupted;
 }
 

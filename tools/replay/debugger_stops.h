@@ -17,7 +17,22 @@ typedef struct debugger_stop {
     /* A watch of nodes that change during the run, such as "leader"; or NULL.  The condition
      * then lacks its node, and leader_of is only a flag. */
     const char *selector;
+    uint64_t message;  /* a breakpoint on each event of this message, or 0 */
+    const char *guard; /* the condition after `if`, or NULL */
+    bool once, disabled;
 } debugger_stop;
+
+/* The events among which a stop is searched. */
+typedef struct stop_range {
+    uint64_t low, high;
+    bool wants_last;     /* of several, instead of the first */
+    const bool *allowed; /* by seq, up to high; NULL: all are */
+} stop_range;
+
+static inline bool stop_range_has(const stop_range *range, uint64_t seq)
+{
+    return range->low <= seq && seq <= range->high && (!range->allowed || range->allowed[seq]);
+}
 
 typedef struct stop_hit {
     uint64_t seq;         /* 0: none */
@@ -25,10 +40,13 @@ typedef struct stop_hit {
     sim_text was, is_now; /* the values of a watch */
 } stop_hit;
 
-/* Finds the first or the last stop among the events low to high. False if the condition cannot
- * be evaluated; error then explains it. The caller frees *hit in both cases. */
-bool debugger_stop_find(branches *b, debugger_stop stop, uint64_t low, uint64_t high,
-                        bool wants_last, stop_hit *hit, sim_text *error);
+/* Finds where a condition becomes true, or a watched value changes.  False if the condition
+ * cannot be evaluated; error then explains it.  The caller frees *hit in both cases. */
+bool debugger_stop_find(branches *b, debugger_stop stop, const stop_range *range, stop_hit *hit,
+                        sim_text *error);
+/* For each seq up to `last`, whether the condition is true after that event.  The caller frees
+ * it.  NULL if the condition cannot be evaluated; error then explains it. */
+bool *debugger_where_true(branches *b, const char *condition, uint64_t last, sim_text *error);
 /* "n1 term 2" without the words that the label "n1 term" has already. */
 const char *debugger_bare_value(const char *value, const char *label);
 /* Frees both values. */

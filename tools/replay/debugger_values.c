@@ -1,7 +1,9 @@
 /* debugger_values.c - see debugger_values.h. */
 #include "tools/replay/debugger_values.h"
+#include "tools/replay/debugger_words.h"
 #include "tools/replay/probe.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 const debugger_field debugger_fields[DEBUGGER_FIELDS] = {
@@ -78,6 +80,14 @@ static const debugger_field *field_named(const char *name)
     return NULL;
 }
 
+node_detail debugger_detail_named(const char *word)
+{
+    node_detail detail = 0;
+    while (detail < DETAIL_ALL && strcmp(node_detail_names[detail], word) != 0)
+        detail++;
+    return strcmp(word, "timer") == 0 ? DETAIL_TIMERS : detail;
+}
+
 const char *debugger_select(debugger *d, const char *words, sim_set *nodes)
 {
     probe *p = probe_new_selector(&d->branches, &d->answer);
@@ -105,7 +115,8 @@ static bool print_nodes(debugger *d, const char *argument, bool *valid)
 {
     const char *word, *selector = debugger_split_field(d, argument, &word);
     const debugger_field *field = field_named(word);
-    selector = field ? selector : argument;
+    const node_detail detail = debugger_detail_named(word);
+    selector = field || detail != DETAIL_ALL ? selector : argument;
     sim_set nodes;
     if (*debugger_select(d, selector, &nodes))
         return false;
@@ -114,8 +125,35 @@ static bool print_nodes(debugger *d, const char *argument, bool *valid)
         sim_text_format(&d->answer, "'%s' means no node at this event\n", selector);
     else if (field)
         *valid = print_field(d, nodes, field);
-    else
+    else if (detail == DETAIL_ALL)
         debugger_answer_nodes(d, nodes);
+    for (sim_id id = 0; !field && (id = sim_next(nodes, id));)
+        node_details_print(d, id, detail, &d->answer);
+    return true;
+}
+
+/* All events of a message, also later ones, and where it is now. */
+static bool print_message(debugger *d, uint64_t id)
+{
+    if (!debugger_check_message(d, id))
+        return false;
+    const char *state = "is not sent yet";
+    sim_text lines = {0};
+    for (const trace_event *e = d->trace->events; e < d->trace->events + d->trace->events_n;
+         e++) {
+        if (!debugger_is_about_message(e, id))
+            continue;
+        sim_text_put(&lines, e->seq == d->seq ? "> " : "  ");
+        trace_event_line(d->trace, e, d->colour, &lines);
+        sim_text_char(&lines, '\n');
+        if (e->seq <= d->seq)
+            state = e->kind == SIM_EVENT_DELIVER   ? "was delivered"
+                    : e->kind == SIM_EVENT_DROP    ? "was lost"
+                    : trace_is_recording(d->trace) ? "was sent"
+                                                   : "is in flight";
+    }
+    sim_text_format(&d->answer, "#%" PRIu64 " %s\n%s", id, state, lines.at);
+    sim_text_free(&lines);
     return true;
 }
 
@@ -126,6 +164,9 @@ bool debugger_print_value(debugger *d, const char *argument)
     const size_t len = strlen(argument);
     const bool is_word = !strpbrk(argument, " \t");
     bool valid = false;
+    uint64_t id;
+    if (debugger_parse_message(argument, &id))
+        return print_message(d, id);
     probe *p = try_probe(d, argument, len, "");
     if (p)
         return answer_with(d, p, true);

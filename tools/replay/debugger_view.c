@@ -6,6 +6,7 @@
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
+#include "tools/replay/node_details.h"
 #include "traces/harm.h"
 #include "traces/library_text.h"
 #include "traces/notation.h"
@@ -16,6 +17,7 @@
 #include <string.h>
 
 enum { LIBRARY_ROWS = 4 }; /* on a screen, of an event's output, and of its reports */
+enum { LINE_ROWS = 3 };    /* that one line may take when it is wrapped */
 
 static const char *dim(const debugger *s)
 {
@@ -42,8 +44,19 @@ static const trace_event *current(const debugger *s)
     return &s->trace->events[s->seq - 1];
 }
 
+static void forget_samples(debugger *s)
+{
+    for (size_t kind = 0; kind < SAMPLE_KINDS; kind++) {
+        sampled_state_free(s->samples[kind]);
+        s->samples[kind] = NULL;
+        s->was_sampled[kind] = false;
+    }
+}
+
 void debugger_switch_trace(debugger *s, uint64_t seq)
 {
+    forget_samples(s);
+    s->climbed_n = 0;
     trace_model_free(s->model);
     s->trace = branches_trace(&s->branches);
     s->model = trace_model_new(s->trace);
@@ -56,6 +69,7 @@ void debugger_switch_trace(debugger *s, uint64_t seq)
 
 void debugger_free(debugger *s)
 {
+    forget_samples(s);
     trace_model_free(s->model);
     sim_text_free(&s->message);
     sim_text_free(&s->wanted);
@@ -77,34 +91,59 @@ static void continue_margin(const char *line, sim_text *margin)
 {
     const size_t bar = strlen("│");
     for (;;) {
+        if (*line == '\033' && strchr(line, 'm')) { /* a colour */
+            line = strchr(line, 'm') + 1;
+            continue;
+        }
         const bool goes_on = !strncmp(line, "│", bar) || !strncmp(line, "├", bar);
-        if (!goes_on && *line != ' ' && strncmp(line, "└", bar) != 0)
+        const bool is_narrow = *line == ' ' || *line == '>';
+        if (!goes_on && !is_narrow && strncmp(line, "└", bar) != 0)
             break;
         sim_text_put(margin, goes_on ? "│" : " ");
-        line += *line == ' ' ? 1 : bar;
+        line += is_narrow ? 1 : bar;
     }
     sim_text_put(margin, "  ");
 }
 
-/* Breaks long lines between words. */
-static void add_wrapped(const char *text, int columns, sim_text *out)
+static int count_lines(const sim_text *text)
 {
-    sim_text margin = {0};
-    sim_text_put(&margin, "");
-    while (*text) {
-        const int room = columns - (int)sim_text_columns(margin.at, margin.len);
-        const size_t len = strcspn(text, "\n");
-        const size_t fits = terminal_fitting(text, len, room > 0 ? room : columns);
+    int n = 0;
+    for (size_t i = 0; i < text->len; i++)
+        n += text->at[i] == '\n';
+    return n;
+}
+
+/* Breaks one line between words, and returns the next line.  Later rows begin with the margin.
+ * The last allowed row gets all the rest, which the screen then cuts with a mark. */
+static const char *add_rows(const char *text, const char *margin, int rows_max, int columns,
+                            sim_text *out)
+{
+    const int indent = (int)sim_text_columns(margin, strlen(margin));
+    const char *const end_of_line = text + strcspn(text, "\n");
+    for (int row = 1; row == 1 || text < end_of_line; row++) {
+        const bool indents = row > 1 && indent < columns;
+        const size_t len = (size_t)(end_of_line - text);
+        const size_t fits = row == rows_max
+                                ? len
+                                : terminal_fitting(text, len, columns - (indents ? indent : 0));
         size_t end = fits;
         while (fits < len && end > fits / 2 && text[end] != ' ')
             end--;
         end = text[end] == ' ' ? end : fits;
-        sim_text_format(out, "%s%.*s\n", room > 0 ? margin.at : "", (int)end, text);
-        if (end == len)
-            sim_text_clear(&margin);
-        else if (!margin.len)
-            continue_margin(text, &margin);
-        text += end + (text[end] == ' ' || text[end] == '\n');
+        sim_text_format(out, "%s%.*s\n", indents ? margin : "", (int)end, text);
+        text += end + (text[end] == ' ');
+    }
+    return end_of_line + (*end_of_line == '\n');
+}
+
+/* Wraps each line into at most rows_max rows; 0: any number. */
+static void add_wrapped(const char *text, int rows_max, int columns, sim_text *out)
+{
+    sim_text margin = {0};
+    while (*text) {
+        sim_text_clear(&margin);
+        continue_margin(text, &margin);
+        text = add_rows(text, margin.at, rows_max, columns, out);
     }
     sim_text_free(&margin);
 }
@@ -160,38 +199,13 @@ static void add_source(const debugger *s, sim_text *out)
     sim_text_format(out, "%s%5u |%s %.*s\n", dim(s), line, plain(s), (int)len, at ? at : "");
 }
 
-static bool fits(const sim_text *line, int columns)
+static void add_event(const debugger *s, uint64_t seq, sim_text *out)
 {
-    return terminal_fitting(line->at, line->len, columns) == line->len;
+    trace_event_line(s->trace, &s->trace->events[seq - 1], s->colour, out);
+    sim_text_char(out, '\n');
 }
 
-/* The screen cuts lines at its edge, where the reason for a drop stands.  So the fields of a
- * lost message give way first, and then the rest of the line's middle. */
-static void add_event(const debugger *s, uint64_t seq, int columns, sim_text *out)
-{
-    trace_event e = s->trace->events[seq - 1];
-    sim_text line = {0};
-    trace_event_line(s->trace, &e, s->colour, &line);
-    if (e.kind == SIM_EVENT_DROP && !fits(&line, columns)) {
-        trace_envelope brief = *trace_envelope_of(&e);
-        const sim_event_data as = {.message = {.id = e.as->message.id,
-                                               .message = &brief.head,
-                                               .drop = e.as->message.drop}};
-        brief.own_n = 0;
-        e.as = &as;
-        sim_text_clear(&line);
-        trace_event_line(s->trace, &e, s->colour, &line);
-        const char *reason = sim_drop_name(as.message.drop);
-        if (!fits(&line, columns)) {
-            line.len = terminal_fitting(line.at, line.len, columns - (int)strlen(reason) - 3);
-            sim_text_format(&line, "…: %s%s", reason, plain(s));
-        }
-    }
-    sim_text_format(out, "%s\n", line.at);
-    sim_text_free(&line);
-}
-
-static void add_cause(const debugger *s, int columns, sim_text *out)
+static void add_cause(const debugger *s, sim_text *out)
 {
     sim_text_format(out, "%s  because of%s ", dim(s), plain(s));
     const uint64_t seq = trace_reason(s->trace, current(s));
@@ -200,7 +214,7 @@ static void add_cause(const debugger *s, int columns, sim_text *out)
                         trace_is_recording(s->trace) ? "what was not recorded" : "the script",
                         plain(s));
     else
-        add_event(s, seq, columns - (int)strlen("  because of "), out);
+        add_event(s, seq, out);
     uint32_t n;
     const uint64_t *quorum = trace_causes(current(s), &n);
     for (uint32_t i = 0; i < n; i++)
@@ -208,16 +222,18 @@ static void add_cause(const debugger *s, int columns, sim_text *out)
                         plain(s), quorum[i], i + 1 < n ? "" : "\n");
 }
 
-/* The event, the line of the scenario that it belongs to, and what led to it. A failure is
- * wrapped, and a violation's facts get lines of their own. */
-static void add_current(const debugger *s, int columns, sim_text *out)
+/* The event, the line of the scenario that it belongs to, and what led to it. A violation's
+ * facts get lines of their own. */
+static void add_current(const debugger *s, int line_rows, int columns, sim_text *out)
 {
     const trace_event *e = current(s);
     sim_text lines = {0};
     trace_model_seek(s->model, s->seq);
-    add_title(s, out);
-    add_source(s, out);
-    add_event(s, s->seq, columns, &lines);
+    add_title(s, &lines);
+    add_source(s, &lines);
+    add_wrapped(lines.at, line_rows, columns, out);
+    sim_text_clear(&lines);
+    add_event(s, s->seq, &lines);
     if (e->kind == SIM_EVENT_VIOLATION) {
         const char *name = strstr(lines.at, e->as->violation.invariant);
         lines.len = name ? (size_t)(name - lines.at) + strlen(e->as->violation.invariant)
@@ -226,69 +242,86 @@ static void add_current(const debugger *s, int columns, sim_text *out)
                         e->as->violation.one, bold(s), plain(s), e->as->violation.other);
         trace_harm(s->trace, e, &lines);
     }
-    add_wrapped(lines.at, trace_is_failure(e) ? columns : INT32_MAX, out);
-    trace_library_lines(e, "  ", columns == INT32_MAX ? TRACE_ALL_LINES : LIBRARY_ROWS, out);
-    add_cause(s, columns, out);
+    add_wrapped(lines.at, trace_is_failure(e) ? 0 : line_rows, columns, out);
+    sim_text_clear(&lines);
+    trace_library_lines(e, "  ", columns == INT32_MAX ? TRACE_ALL_LINES : LIBRARY_ROWS, &lines);
+    add_cause(s, &lines);
+    add_wrapped(lines.at, line_rows, columns, out);
     sim_text_free(&lines);
 }
 
-static uint32_t add_queue(const debugger *s, int rows, sim_text *out)
+static void add_queue(const debugger *s, int rows, int columns, sim_text *out)
 {
     uint32_t n = 0;
     trace_model_queue(s->model, &n);
     sim_text_format(out, "%sQueue (%u)%s\n", bold(s), n, plain(s));
-    if (n == 0)
-        return 1;
-    sim_text lines = {0};
+    sim_text lines = {0}, one = {0};
     trace_model_queue_lines(s->model, s->colour, &lines);
-    uint32_t added = 1;
     const char *at = lines.at;
-    while (at && *at && (int)added < rows) {
-        size_t len = strcspn(at, "\n");
-        bool more =
-            added > 1 && (int)added == rows - 1 && at[len] == '\n' && at[len + 1] != '\0';
-        if (more) {
-            sim_text_format(out, "  %sand %u more%s\n", dim(s), n - (added - 1), plain(s));
-        } else {
-            sim_text_put(out, "  ");
-            sim_text_add(out, at, len);
-            sim_text_char(out, '\n');
-        }
-        added++;
-        at += len + (at[len] == '\n');
+    rows--;
+    for (uint32_t i = 0; i < n && rows > 0; i++) {
+        sim_text_clear(&one);
+        sim_text_put(&one, "  ");
+        at = add_rows(at, "          ", rows < LINE_ROWS ? rows : LINE_ROWS, columns - 2, &one);
+        rows -= count_lines(&one);
+        if (i && i + 1 < n && rows < 1)
+            sim_text_format(out, "  %sand %u more%s\n", dim(s), n - i, plain(s));
+        else
+            sim_text_put(out, one.at);
     }
     sim_text_free(&lines);
-    return added;
+    sim_text_free(&one);
 }
 
-/* Continues an event's line with the beginning of its output, as far as there is room. */
-static void add_first_output(const debugger *s, const trace_event *e, sim_text *out)
+/* One event of the list, wrapped, and then the beginning of its output.  Returns its rows. */
+static int add_listed(const debugger *s, uint64_t seq, const char *mark, int columns,
+                      sim_text *out)
 {
-    if (!e->library || !e->library->output)
-        return;
-    out->len--; /* the newline */
-    sim_text_format(out, "  %s| %.*s%s\n", dim(s), (int)strcspn(e->library->output, "\n"),
-                    e->library->output, plain(s));
+    const trace_event *e = &s->trace->events[seq - 1];
+    sim_text line = {0}, wrapped = {0};
+    sim_text_put(&line, mark);
+    add_event(s, seq, &line);
+    add_rows(line.at, "         ", LINE_ROWS, columns, &wrapped);
+    const int rows = count_lines(&wrapped);
+    if (out)
+        sim_text_add(out, wrapped.at, wrapped.len - 1);
+    if (out && e->library && e->library->output)
+        sim_text_format(out, "  %s| %.*s%s", dim(s), (int)strcspn(e->library->output, "\n"),
+                        e->library->output, plain(s));
+    if (out)
+        sim_text_char(out, '\n');
+    sim_text_free(&line);
+    sim_text_free(&wrapped);
+    return rows;
+}
+
+/* Moves *edge by `step` towards `limit` while the events fit.  Returns the rows they take. */
+static int extend(const debugger *s, uint64_t *edge, int step, uint64_t limit, int rows,
+                  int columns)
+{
+    int taken = 0;
+    for (; *edge != limit; *edge += (uint64_t)step) {
+        const int needed = add_listed(s, *edge + (uint64_t)step, "  ", columns, NULL);
+        if (taken + needed > rows)
+            break;
+        taken += needed;
+    }
+    return taken;
 }
 
 /* Events around the current one, which is marked. So are its causes. */
 static void add_around(const debugger *s, int rows, int columns, sim_text *out)
 {
-    uint64_t n = s->trace->events_n, room = (uint64_t)rows;
-    uint64_t before = room * 2 / 3;
-    uint64_t from = s->seq > before ? s->seq - before : 1;
-    if (from + room > n + 1)
-        from = n + 1 > room ? n + 1 - room : 1;
-    bool *is_cause = sim_alloc((size_t)room);
+    uint64_t from = s->seq, to = s->seq;
+    int left = rows - add_listed(s, s->seq, "  ", columns, NULL);
+    left -= extend(s, &from, -1, 1, rows * 2 / 3 < left ? rows * 2 / 3 : left, columns);
+    left -= extend(s, &to, 1, s->trace->events_n, left, columns);
+    extend(s, &from, -1, 1, left, columns);
+    bool *is_cause = sim_alloc((size_t)(to - from + 1));
     cause_tree_mark(s->trace, from, s->seq, is_cause);
-    for (uint64_t i = from; i <= n && i < from + room; i++) {
-        if (i == s->seq)
-            sim_text_put(out, s->colour ? "\033[7m>\033[0m " : "> ");
-        else
-            sim_text_put(out, is_cause[i - from] ? "* " : "  ");
-        add_event(s, i, columns - 2, out);
-        add_first_output(s, &s->trace->events[i - 1], out);
-    }
+    const char *const here = s->colour ? "\033[7m>\033[0m " : "> ";
+    for (uint64_t i = from; i <= to; i++)
+        add_listed(s, i, i == s->seq ? here : is_cause[i - from] ? "* " : "  ", columns, out);
     free(is_cause);
 }
 
@@ -427,20 +460,17 @@ static void add_table(const debugger *s, int rows, int columns, sim_text *out)
     sim_text_free(&table);
 }
 
-static int count_lines(const sim_text *text)
-{
-    int n = 0;
-    for (size_t i = 0; i < text->len; i++)
-        n += text->at[i] == '\n';
-    return n;
-}
-
 /* ---- whole views ---------------------------------------------------------------------- */
 
 static void add_footer(const debugger *s, sim_text *out)
 {
+    enum { FOOTER_COLUMNS = 79 };
     if (s->message.len > 0) {
         sim_text_format(out, "%s%s%s", s->colour ? "\033[33m" : "", s->message.at, plain(s));
+        return;
+    }
+    if (s->columns < FOOTER_COLUMNS) {
+        sim_text_format(out, "%sh help  q quit%s", dim(s), plain(s));
         return;
     }
     sim_text_format(
@@ -491,7 +521,7 @@ static void add_lists(debugger *s, int rows, int columns, sim_text *out)
     enum { LISTS_MIN = 4 }; /* two headings and two events */
     if (rows - count_lines(out) > (int)s->trace->header.nodes_n + LISTS_MIN)
         overview_print(&s->overview, s->trace, s->seq, columns, s->colour, out);
-    add_queue(s, (rows - count_lines(out)) * 2 / 5, out);
+    add_queue(s, (rows - count_lines(out)) * 2 / 5, columns, out);
     const int left = rows - count_lines(out);
     if (left > 1) {
         sim_text_format(out, "%sEvents%s  %s* cause%s\n", bold(s), plain(s), dim(s), plain(s));
@@ -499,17 +529,46 @@ static void add_lists(debugger *s, int rows, int columns, sim_text *out)
     }
 }
 
+/* Wraps the answer, and scrolls to its focus once. */
+static void wrap_answer(debugger *s, int columns, sim_text *out)
+{
+    enum { ROWS_ABOVE_FOCUS = 12 };
+    const char *text = trace_or_empty(s->answer.at), *focus = text;
+    for (int line = 1; line < s->focus && *focus; line++)
+        focus += strcspn(focus, "\n") + (strchr(focus, '\n') != NULL);
+    add_wrapped(text, 0, columns, out);
+    if (s->focus) {
+        sim_text rest = {0};
+        add_wrapped(focus, 0, columns, &rest);
+        s->scrolled = count_lines(out) - count_lines(&rest) - ROWS_ABOVE_FOCUS;
+        s->focus = 0;
+        sim_text_free(&rest);
+    }
+}
+
+/* What the event's server knows of its leader or its followers. */
+static void add_details(const debugger *s, int columns, sim_text *out)
+{
+    sim_text line = {0};
+    if (current(s)->node_id)
+        node_details_summary(s, current(s)->node_id, &line);
+    add_wrapped(trace_or_empty(line.at), 2, columns, out);
+    sim_text_free(&line);
+}
+
 void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
 {
-    enum { LIST_ROWS = 9, TABLE_MIN = 8 };
+    enum { LIST_ROWS = 9, TABLE_MIN = 8, WRAPPING_ROWS_MIN = 16 };
     sim_text answer = {0};
     s->columns = columns;
     if (s->hide_bug)
         bugs_hide(&s->trace->header, &s->answer);
-    add_wrapped(trace_or_empty(s->answer.at), columns, &answer);
-    add_current(s, columns, out);
+    wrap_answer(s, columns, &answer);
+    add_current(s, rows < WRAPPING_ROWS_MIN ? 1 : LINE_ROWS, columns, out);
     const int table_rows = rows - 1 - LIST_ROWS - count_lines(out);
     add_table(s, table_rows < TABLE_MIN && rows >= 24 ? TABLE_MIN : table_rows, columns, out);
+    if (!answer.len)
+        add_details(s, columns, out);
     const int above_answer = rows - 1 - (answer.len ? count_lines(&answer) + 1 : 0);
     s->paging = s->help || (answer.len && count_lines(out) > above_answer);
     if (s->paging) {
@@ -536,9 +595,9 @@ void debugger_print(debugger *s, sim_text *out)
         sim_text_format(out, "%s\n", s->message.at);
     sim_text_put(out, trace_or_empty(s->answer.at));
     if (!s->only_answers) {
-        add_current(s, INT32_MAX, out);
+        add_current(s, 1, INT32_MAX, out);
         trace_model_table(s->model, s->colour, out);
-        add_queue(s, INT32_MAX, out);
+        add_queue(s, INT32_MAX, INT32_MAX, out);
     }
     sim_text_char(out, '\n');
     if (s->hide_bug)

@@ -4,6 +4,9 @@
 #include "scenarios/run/line_effects.h"
 #include "tools/replay/debugger_stops.h"
 #include "tools/replay/overview.h"
+#include "tools/replay/sampled_state.h"
+
+enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16 };
 
 typedef struct debugger {
     const char *path;   /* of the file being replayed */
@@ -30,6 +33,14 @@ typedef struct debugger {
     line_effects effects; /* of the trace; both are made when they are first needed */
     sim_text annotated;
     int columns; /* of the last screen; 0: there is none */
+    int focus;   /* the line of a long answer, from 1, that must be in view at first; or 0 */
+    sampled_state *samples[SAMPLE_KINDS]; /* of the trace; NULL: not tried, or not possible */
+    bool was_sampled[SAMPLE_KINDS];
+    uint64_t climbed_from[DEBUGGER_CLIMBS_MAX], climbed_to; /* the way of :up, for :down */
+    uint32_t climbed_n;
+    const char
+        *displays[DEBUGGER_DISPLAYS_MAX]; /* what :print shows after each move; or NULL */
+    const char *repeated;                 /* the last command that moved, or NULL */
 } debugger;
 
 /* Goes to an event of the branches' current trace, after that has changed. */

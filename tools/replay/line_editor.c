@@ -148,10 +148,11 @@ static bool edit_line(line_editor *editor, sim_text *line)
     terminal_begin_line();
     const char *typed = el_gets(editor->libedit, &len);
     terminal_end_line();
-    if (!typed || len <= 1)
+    if (!typed || len < 1)
         return false;
     sim_text_format(line, "%.*s", (int)strcspn(typed, "\r\n"), typed);
-    history(editor->history, &(HistEvent){0}, H_ENTER, line->at);
+    if (line->len)
+        history(editor->history, &(HistEvent){0}, H_ENTER, line->at);
     return true;
 }
 

@@ -20,6 +20,9 @@ struct sampled_state {
     const sim *cluster;                                      /* during the rerun */
     sim_arena texts;
     size_t text_bytes;
+    bool uses_timer[SIM_TIMER_COUNT]; /* false: the engine may keep it by wake-ups instead */
+    uint64_t seq;                     /* of the latest event */
+    sim_id rearming;                  /* the node that may have armed a timer since, or 0 */
 };
 
 static bool is_full(const sampled_state *state)
@@ -57,6 +60,32 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
     }
 }
 
+/* Arming a timer has no event, and usually follows the last event of a step.  So the deadlines
+ * after an event are read when the next one comes, or at the end (next is NULL).  By then, a
+ * timer that fires in the next event is disarmed already, and so are those of a crash. */
+static void sample_deadlines(sampled_state *state, const sim_event *next)
+{
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(state->cluster)), id));)
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++) {
+            const bool is_next = next && next->node == id;
+            const bool fires =
+                is_next && next->kind == SIM_EVENT_TIMER && next->as.timer.timer == timer;
+            sim_us due =
+                fires ? sim_now(state->cluster) : sim_deadline(state->cluster, id, timer);
+            state->uses_timer[timer] |= due != SIM_US_MAX;
+            due = state->uses_timer[timer] ? due : SAMPLE_UNKNOWN;
+            if (fires ? state->rearming == id : !(is_next && next->kind == SIM_EVENT_CRASH))
+                add_sample(&state->lists[id][timer], (sample){state->seq, .number = due});
+        }
+    state->seq = next ? next->seq : state->seq;
+    state->rearming = next && next->kind != SIM_EVENT_RESUME ? next->node : 0;
+}
+
+static void observe_deadlines(void *self, const sim_event *e)
+{
+    sample_deadlines(self, e);
+}
+
 static void observe(void *self, const sim_event *e)
 {
     sampled_state *state = self;
@@ -87,12 +116,19 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
     if (cluster) {
         state->kind = kind;
         state->cluster = cluster;
-        for (uint32_t node = 1; node <= sim_nodes(cluster); node++)
+        const bool of_timers = kind == SAMPLE_DEADLINE;
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+            state->uses_timer[timer] = !engine->wake;
+        if (of_timers)
+            sample_deadlines(state, NULL);
+        for (uint32_t node = 1; !of_timers && node <= sim_nodes(cluster); node++)
             sample_node(state, (sim_id)node, 0);
-        sim_observe(cluster, (sim_observer){observe, state});
+        sim_observe(cluster, (sim_observer){of_timers ? observe_deadlines : observe, state});
         scenario_outcome outcome;
         scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,
                           &outcome);
+        if (of_timers)
+            sample_deadlines(state, NULL);
         repeats = sim_digest(cluster) == digest;
         sim_free(cluster);
         scenario_outcome_free(&outcome);
@@ -127,6 +163,8 @@ sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq)
 {
     sample_list *list = &state->lists[node][peer];
+    while (list->passed && list->at[list->passed - 1].seq > seq)
+        list->passed--;
     while (list->passed < list->n && list->at[list->passed].seq <= seq)
         list->passed++;
     return list->passed ? list->at[list->passed - 1] : (sample){0};

@@ -1,33 +1,12 @@
 /* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
  * option. */
-#include "sim/membership.h"
+#include "traces/contacts.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-/* options: as in sim_event_data.command. */
-static bool sets_option(const char *options, const char *name)
-{
-    for (const char *at = options; at; at = strchr(at, ',')) {
-        at += strspn(at, ", ");
-        if (wait_starts_with(at, name) && at[strlen(name)] == ' ')
-            return true;
-    }
-    return false;
-}
-
 const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers)
 {
-    for (uint64_t i = q->seq; i--;) {
-        const trace_event *e = &q->t->events[i];
-        if (e->kind != SIM_EVENT_COMMAND || !sets_option(e->as->command.options, name))
-            continue;
-        const char *on = e->as->command.on;
-        sim_membership nodes;
-        if (on && sim_membership_parse(on, strlen(on), q->t->names, &nodes) &&
-            nodes.voters & servers)
-            return e;
-    }
-    return NULL;
+    return trace_own_option(q->t, q->seq, name, servers, NULL);
 }
 
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send)

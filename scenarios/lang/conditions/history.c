@@ -257,6 +257,10 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
     sim_forged_field fields[FIELDS_MAX + 1];
     const char *names[FIELD_NAMES_MAX];
     field_names(p, m->kind, names);
+    const lang_token *first = lang_peek(p);
+    if (first && first->text[0] == '#' && sim_event_is_message(m->kind) &&
+        !lang_parse_type_and_id(p, &m->message))
+        return false;
     while (!lang_at_end(p) && !lang_next_is_count(p)) {
         const lang_token *t = lang_take(p);
         uint32_t at;

@@ -1,0 +1,290 @@
+/* node_details.c - see node_details.h. */
+#include "tools/replay/node_details.h"
+#include "tools/cmd.h"
+#include "traces/contacts.h"
+#include "traces/faults.h"
+#include "traces/notation.h"
+#include "traces/typed_fields.h"
+
+#include <inttypes.h>
+
+const char *const node_detail_names[DETAIL_ALL] = {"timers", "contact", "match", "lease"};
+
+typedef struct details {
+    const trace *trace;
+    const trace_model *model;
+    sim_id node;
+    const trace_node *state;
+    trace_contacts contacts;
+    sim_text *out;
+} details;
+
+/* False: the server is down. */
+static bool find_details(const debugger *d, sim_id node, sim_text *out, details *x)
+{
+    uint32_t n;
+    trace_model_seek(d->model, d->seq);
+    *x = (details){d->trace, d->model, node, &trace_model_nodes(d->model, &n)[node - 1],
+                   .out = out};
+    if (!x->state->crashed)
+        trace_model_contacts(d->model, node, &x->contacts);
+    return !x->state->crashed;
+}
+
+/* NULL if the trace cannot be rerun.  One that was cut short might never end, and an engine
+ * that has failed would take the debugger with it. */
+static sampled_state *samples_of(debugger *d, sample_kind kind)
+{
+    if (!d->was_sampled[kind] && d->trace->complete && !trace_engine_failure(d->trace)) {
+        sim_text ignored = {0};
+        d->samples[kind] = sampled_state_new(&d->branches, kind, &ignored);
+        d->was_sampled[kind] = d->samples[kind] || !cmd_interrupted;
+        sim_text_free(&ignored);
+    }
+    return d->samples[kind];
+}
+
+static void put_us(const details *x, const char *before, uint64_t us, const char *after)
+{
+    sim_text_put(x->out, before);
+    sim_text_us(x->out, us);
+    sim_text_put(x->out, after);
+}
+
+static void put_ago(const details *x, const char *before, const trace_event *e)
+{
+    put_us(x, before, trace_model_at_us(x->model) - e->at_us, " ago");
+    sim_text_format(x->out, " (" TRACE_PRI_EVENT ")", e->seq);
+}
+
+static void begin_line(const details *x, const char *label)
+{
+    sim_text_format(x->out, "%s %s: ", x->trace->names[x->node], label);
+}
+
+static bool leads(const details *x)
+{
+    return x->state->role_id == SIM_LEADER;
+}
+
+/* The members, and a server that catches up before it becomes one. */
+static sim_set peers_of(const details *x)
+{
+    const sim_membership *m = &x->state->members;
+    sim_set peers = m->voters | m->outgoing | m->learners;
+    for (uint32_t id = 1; id <= x->trace->header.nodes_n; id++)
+        peers |= x->contacts.peers[id].heard ? sim_one((sim_id)id) : 0;
+    return peers & sim_first_nodes(x->trace->header.nodes_n) & ~sim_one(x->node);
+}
+
+/* ---- timers ------------------------------------------------------------------------------ */
+
+static void put_deadline(const details *x, uint64_t deadline_us)
+{
+    const uint64_t now_us = trace_model_at_us(x->model);
+    if (deadline_us == SAMPLE_UNKNOWN) {
+        sim_text_put(x->out, "deadline unknown");
+    } else if (deadline_us == SIM_US_MAX) {
+        sim_text_put(x->out, "not running");
+    } else if (deadline_us < now_us) {
+        put_us(x, "overdue since ", deadline_us, "");
+    } else {
+        put_us(x, "due in ", deadline_us - now_us, "");
+        put_us(x, ", at ", deadline_us, "");
+    }
+}
+
+static void put_timers(const details *x, sampled_state *deadlines)
+{
+    static const char *const labels[] = {[SIM_TIMER_ELECTION] = "election timer",
+                                         [SIM_TIMER_HEARTBEAT] = "heartbeat timer",
+                                         [SIM_TIMER_WAKE] = "wake-up"};
+    for (sim_timer timer = 0; timer <= SIM_TIMER_WAKE; timer++) {
+        const trace_event *last = trace_model_firing(x->model, x->node, timer, false);
+        const trace_event *next = trace_model_firing(x->model, x->node, timer, true);
+        const uint64_t deadline_us =
+            deadlines && timer < SIM_TIMER_COUNT
+                ? sampled_state_at(deadlines, x->node, (sim_id)timer, trace_model_seq(x->model))
+                      .number
+                : SAMPLE_UNKNOWN;
+        if ((timer == SIM_TIMER_WAKE && !last && !next) ||
+            (timer == SIM_TIMER_HEARTBEAT && !leads(x) && deadline_us >= SAMPLE_UNKNOWN))
+            continue;
+        begin_line(x, labels[timer]);
+        put_deadline(x, deadline_us);
+        if (last)
+            put_ago(x, "; last fired ", last);
+        if (next && deadline_us == SAMPLE_UNKNOWN) {
+            put_us(x, "; next fires at ", next->at_us, "");
+            sim_text_format(x->out, " (" TRACE_PRI_EVENT ")", next->seq);
+        }
+        sim_text_char(x->out, '\n');
+    }
+}
+
+/* ---- contacts and match indexes ---------------------------------------------------------- */
+
+static void put_leader_contact(const details *x)
+{
+    const trace_contacts *c = &x->contacts;
+    if (c->leader) {
+        const sim_message *m = &trace_envelope_of(c->leader)->head;
+        sim_text_format(x->out, "%sheard leader %s", c->incomplete ? "unknown; it " : "",
+                        x->trace->names[m->from]);
+        if (m->term < x->state->term && !trace_envelope_of(c->leader)->term_unknown)
+            sim_text_format(x->out, " of term %" PRIu64, m->term);
+        put_ago(x, " ", c->leader);
+    } else if (c->incomplete || x->trace->foreign) {
+        sim_text_put(x->out, "unknown");
+    } else {
+        sim_text_put(x->out, c->restart ? "has heard no leader since its restart"
+                                        : "has heard no leader");
+    }
+}
+
+static void put_peer_contacts(const details *x)
+{
+    const sim_set peers = peers_of(x);
+    sim_text_put(x->out, x->trace->imported ? "unknown" : peers ? "" : "it has no peers");
+    for (sim_id id = 0; !x->trace->imported && (id = sim_next(peers, id));) {
+        sim_text_format(x->out, "%s%s ", id == sim_next(peers, 0) ? "" : ", ",
+                        x->trace->names[id]);
+        if (x->contacts.peers[id].heard)
+            put_ago(x, "", x->contacts.peers[id].heard);
+        else
+            sim_text_put(x->out, x->trace->foreign ? "unknown" : "not in this term");
+    }
+}
+
+/* An engine with a bug may believe something else than the replies say.  Both are shown then.
+ */
+static void put_match(const details *x, sampled_state *own)
+{
+    const sim_membership *m = &x->state->members;
+    const sim_set peers = peers_of(x), members = m->voters | m->outgoing | m->learners;
+    sim_text_put(x->out, peers ? "" : "it has no peers");
+    for (sim_id id = 0; (id = sim_next(peers, id));) {
+        const trace_peer_contact *peer = &x->contacts.peers[id];
+        const bool is_own = own && sim_has(members, id);
+        const uint64_t match =
+            is_own ? sampled_state_at(own, x->node, id, trace_model_seq(x->model)).number
+                   : peer->match;
+        sim_text_format(x->out, "%s%s ", id == sim_next(peers, 0) ? "" : ", ",
+                        x->trace->names[id]);
+        if (!is_own && (peer->match_unknown || (x->trace->foreign && !peer->heard)))
+            sim_text_put(x->out, "unknown");
+        else
+            sim_text_u64(x->out, match);
+        if (match != peer->match && !peer->match_unknown)
+            sim_text_format(x->out, " (its replies acknowledge %" PRIu64 ")", peer->match);
+    }
+}
+
+/* ---- leases ------------------------------------------------------------------------------ */
+
+static void put_lease_end(const details *x)
+{
+    const uint64_t now_us = trace_model_at_us(x->model), until_us = x->contacts.lease_until_us;
+    put_us(x, now_us < until_us ? "until " : "ended at ", until_us, "");
+    if (now_us < until_us)
+        put_us(x, ", ", until_us - now_us, " left");
+}
+
+static void put_lease(const details *x)
+{
+    const trace_contacts *c = &x->contacts;
+    switch (c->lease) {
+    case TRACE_LEASE_OFF:
+        sim_text_put(x->out, c->lease_reads ? "none, because disruption_guard is off"
+                                            : "none, because lease_reads is off");
+        break;
+    case TRACE_LEASE_UNKNOWN:
+        sim_text_put(x->out, "unknown");
+        break;
+    case TRACE_LEASE_NONE:
+        sim_text_put(x->out, leads(x) ? "none; no quorum has answered a heartbeat of this term"
+                                      : "none; it has heard no leader");
+        break;
+    case TRACE_LEASE_ALONE:
+        sim_text_put(x->out, "it is a quorum by itself");
+        break;
+    case TRACE_LEASE_TIMED:
+        put_lease_end(x);
+        if (leads(x))
+            put_us(x, "; a quorum answered what it sent at ", c->lease_from_us, "");
+        else if (c->leader)
+            sim_text_format(x->out, "; promised to %s",
+                            x->trace->names[trace_envelope_of(c->leader)->head.from]);
+        else
+            sim_text_put(x->out, "; it may have promised one before its crash");
+        if (trace_model_fault(x->model, TRACE_FAULT_CLOCK_SKEWED, x->node, 0) ||
+            trace_model_fault(x->model, TRACE_FAULT_CLOCK_DRIFTS, x->node, 0))
+            sim_text_put(x->out, "; its own clock is wrong");
+        break;
+    }
+}
+
+/* Without lease reads, a follower's promise is only the guard against disruptive servers. */
+static const char *lease_label(const details *x)
+{
+    const trace_contacts *c = &x->contacts;
+    return !c->lease_reads && (c->lease == TRACE_LEASE_TIMED || c->lease == TRACE_LEASE_NONE)
+               ? "disruption guard"
+               : "lease";
+}
+
+/* ---- the whole --------------------------------------------------------------------------- */
+
+void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *out)
+{
+    details x;
+    const bool all = which == DETAIL_ALL;
+    if (!find_details(d, node, out, &x)) {
+        if (!all)
+            sim_text_format(out, "%s is down\n", d->trace->names[node]);
+        return;
+    }
+    if (all || which == DETAIL_TIMERS)
+        put_timers(&x, samples_of(d, SAMPLE_DEADLINE));
+    if (all || which == DETAIL_CONTACT) {
+        begin_line(&x, "contact");
+        (leads(&x) ? put_peer_contacts : put_leader_contact)(&x);
+        sim_text_char(out, '\n');
+    }
+    if ((all || which == DETAIL_MATCH) && leads(&x)) {
+        sampled_state *own = samples_of(d, SAMPLE_MATCH);
+        begin_line(&x, own ? "match" : "match, by the replies");
+        put_match(&x, own);
+        sim_text_char(out, '\n');
+    } else if (which == DETAIL_MATCH) {
+        begin_line(&x, "match");
+        sim_text_put(out, x.state->role_id == TRACE_ROLE_UNKNOWN ? "unknown\n"
+                                                                 : "it is not a leader\n");
+    }
+    if (which == DETAIL_LEASE || (all && x.contacts.lease != TRACE_LEASE_OFF)) {
+        begin_line(&x, lease_label(&x));
+        put_lease(&x);
+        sim_text_char(out, '\n');
+    }
+}
+
+void node_details_summary(const debugger *d, sim_id node, sim_text *out)
+{
+    details x;
+    if (!find_details(d, node, out, &x))
+        return;
+    const bool is_known = leads(&x) ? peers_of(&x) : x.contacts.leader || !d->trace->foreign;
+    if (x.contacts.incomplete || !is_known)
+        return;
+    sim_text_format(out, "  %s %s", d->trace->names[node],
+                    leads(&x) ? "match, by the replies: " : "");
+    if (leads(&x))
+        put_match(&x, NULL);
+    else
+        put_leader_contact(&x);
+    if (x.contacts.lease == TRACE_LEASE_TIMED) {
+        sim_text_format(out, "; %s ", lease_label(&x));
+        put_lease_end(&x);
+    }
+    sim_text_char(out, '\n');
+}
