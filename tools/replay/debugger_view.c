@@ -530,9 +530,8 @@ static void add_lists(debugger *s, int rows, int columns, sim_text *out)
 }
 
 /* Wraps the answer, and scrolls to its focus once. */
-static void wrap_answer(debugger *s, int columns, sim_text *out)
+static void wrap_answer(debugger *s, int rows, int columns, sim_text *out)
 {
-    enum { ROWS_ABOVE_FOCUS = 12 };
     const char *text = trace_or_empty(s->answer.at), *focus = text;
     for (int line = 1; line < s->focus && *focus; line++)
         focus += strcspn(focus, "\n") + (strchr(focus, '\n') != NULL);
@@ -540,7 +539,7 @@ static void wrap_answer(debugger *s, int columns, sim_text *out)
     if (s->focus) {
         sim_text rest = {0};
         add_wrapped(focus, 0, columns, &rest);
-        s->scrolled = count_lines(out) - count_lines(&rest) - ROWS_ABOVE_FOCUS;
+        s->scrolled = count_lines(out) - count_lines(&rest) - rows / 2;
         s->focus = 0;
         sim_text_free(&rest);
     }
@@ -563,7 +562,7 @@ void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
     s->columns = columns;
     if (s->hide_bug)
         bugs_hide(&s->trace->header, &s->answer);
-    wrap_answer(s, columns, &answer);
+    wrap_answer(s, rows, columns, &answer);
     add_current(s, rows < WRAPPING_ROWS_MIN ? 1 : LINE_ROWS, columns, out);
     const int table_rows = rows - 1 - LIST_ROWS - count_lines(out);
     add_table(s, table_rows < TABLE_MIN && rows >= 24 ? TABLE_MIN : table_rows, columns, out);
