@@ -26,9 +26,9 @@ typedef struct sim_outbox {
     const sim_engine_config *config; /* a copy that lives as long as the engine */
     sim_view view;                   /* the server as the last call left it */
     uint64_t term, last;             /* before this call: its term, and the end of its log */
-    uint32_t placed;                 /* sim_outbox_end() has gone through so many actions */
-    /* Who counts from now on, by the entry at that index, if sim_outbox_end() shall find the
-     * place for that; NULL: nothing has changed. */
+    uint32_t placed;                 /* the actions before the last sim_outbox_end() of a call */
+    /* Who counts from now on, by the entry at that index, for sim_outbox_end() to report; NULL:
+     * nothing has changed. */
     const sim_membership *members;
     uint64_t members_index;
     const char *stands; /* why it stands for election, if anybody knows */
@@ -486,68 +486,27 @@ static inline void sim_outbox_members(sim_outbox *o, const sim_membership *m, ui
         sim_outbox_put_members(o, o->todo.n, m, index);
 }
 
-/* What has changed is told before the action at this place, as soon as it can be true there; at
- * the end all is.  Gives the new place of that action.
- *
- * A leader commits what it has, and may append because of that; anybody else commits what it
- * appends now.  Who gives up its leadership within its term may do so for what it has
- * committed: that it is no member any more (thesis 4.2.2).  With a change that is applied
- * others count, and more may be committed at once by their majority: so that is told in
- * between. */
-static inline uint32_t sim_outbox_place(sim_outbox *o, uint32_t at, sim_role role,
-                                        uint64_t commit, bool led, bool can_commit)
-{
-    const bool is_end = at == o->todo.n;
-    const bool applies = o->config->engine->members_count == SIM_MEMBERS_FROM_APPLY;
-    if (role != o->view.role && !led)
-        sim_outbox_put_role(o, at++, role);
-    if (o->members && !applies && is_end)
-        sim_outbox_put_members(o, at++, o->members, o->members_index);
-    if (commit > o->view.commit && (can_commit || is_end)) {
-        if (o->members && o->members_index > o->view.commit && o->members_index < commit) {
-            sim_outbox_insert(o, at++, SIM_DO_COMMIT)->index = o->members_index;
-            sim_outbox_put_members(o, at++, o->members, o->members_index);
-        }
-        sim_outbox_insert(o, at++, SIM_DO_COMMIT)->index = o->view.commit = commit;
-    }
-    if (o->members && applies && commit <= o->view.commit)
-        sim_outbox_put_members(o, at++, o->members, o->members_index);
-    if (role != o->view.role && commit <= o->view.commit && !o->members)
-        sim_outbox_put_role(o, at++, role);
-    return at;
-}
+/* The `n` of a ROLE, COMMIT or MEMBERSHIP whose place the engine does not know.  It happened
+ * somewhere between the action at `offset` and its own position, and the simulator finds a place
+ * at which it can be true. */
+#define SIM_OUTBOX_UNPLACED UINT32_MAX
 
-static inline bool sim_outbox_is_of_log(sim_action_kind kind)
-{
-    return kind == SIM_DO_APPEND || kind == SIM_DO_TRUNCATE ||
-           kind == SIM_DO_SNAPSHOT_INSTALL || kind == SIM_DO_COMPACT;
-}
-
-/* Whoever reads the trace hears of the role before the messages that are sent in it, and of
- * what is committed as soon as the log has it; term and vote stand before both. */
+/* Reports what has changed since the call began, or since the last sim_outbox_end() in it. */
 static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, uint64_t commit)
 {
-    const bool led =
-        o->view.role == SIM_LEADER && o->view.term == o->term && !sim_outbox_is_displaced(o);
-    uint32_t i = o->placed, changes = 0; /* of the log that are still to come */
+    const uint32_t first = o->todo.n;
     o->view.leader = leader;
-    for (uint32_t k = i; k < o->todo.n; k++)
-        changes += sim_outbox_is_of_log(o->actions[k].kind);
-    for (; i < o->todo.n; i++) {
-        const sim_action_kind kind = o->actions[i].kind;
-        if (kind != SIM_DO_HARD_STATE)
-            i = sim_outbox_place(o, i, role, commit, led,
-                                 commit <= o->last && (led || !changes));
-        const sim_action *a = &o->actions[i];
-        changes -= sim_outbox_is_of_log(kind);
-        if (kind == SIM_DO_APPEND)
-            o->last = a->index + a->n - 1;
-        else if (kind == SIM_DO_TRUNCATE)
-            o->last = a->index - 1;
-        else if (kind == SIM_DO_SNAPSHOT_INSTALL)
-            o->last = a->point.index;
+    if (role != o->view.role)
+        sim_outbox_put_role(o, o->todo.n, role);
+    if (o->members)
+        sim_outbox_put_members(o, o->todo.n, o->members, o->members_index);
+    if (commit > o->view.commit)
+        sim_outbox_add(o, SIM_DO_COMMIT)->index = o->view.commit = commit;
+    for (uint32_t i = first; i < o->todo.n; i++) {
+        o->actions[i].n = SIM_OUTBOX_UNPLACED;
+        o->actions[i].offset = o->placed;
     }
-    o->placed = sim_outbox_place(o, i, role, commit, led, true);
+    o->placed = o->todo.n;
 }
 
 static inline const sim_actions *sim_outbox_todo(sim_outbox *o)

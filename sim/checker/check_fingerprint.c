@@ -36,7 +36,7 @@ static void fold_node(uint64_t *hash, const check_node *n)
 {
     SIM_FOLD(hash, n->base, n->last, n->synced, n->truncate_from, n->lost.index, n->lost.term,
              n->disk_damaged, n->voted, n->config.index, n->config_changed,
-             n->previous_members.voters, n->previous_members.outgoing);
+             n->previous_members.voters, n->previous_members.outgoing, n->term_is_unsaved);
     SIM_FOLD(hash, n->reported_term, n->reported_vote_term, n->reported_vote, n->reported_last,
              n->truncate_term, n->forged_term, n->forged_up_to, n->commit, n->applied);
     for (size_t i = 0; i < n->runs_n; i++)

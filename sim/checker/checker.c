@@ -140,6 +140,8 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
         check_request(c, n);
         return true;
     case SIM_EVENT_NOTE:
+        if (n->state.changed & SIM_STATE_TERM && !c->without_disks)
+            return check_term(c, n);
         return check_log_end(c, n);
     default:
         return true;

@@ -61,9 +61,9 @@ void sim_check_without(sim_check *c, sim_event_kind kind);
 /* Nothing is forgotten: what a checker that forgets is measured by. */
 void sim_check_keep_all(sim_check *c);
 
-/* Two checks are early: they report a false acknowledgment, and an older term's entry that is
- * committed by counting, before these do damage.  invariant says what becomes of their
- * findings:
+/* Three checks are early: they report a false acknowledgment, an older term's entry that is
+ * committed by counting, and a message in an unsaved term, before these do damage.  invariant
+ * says what becomes of their findings:
  *   NULL    They are violations at once.
  *   ""      The first is deferred, and judging goes on.  A new checker starts like this.
  *   a name  The first of this invariant is deferred, and takes the place of a later violation
@@ -78,6 +78,8 @@ void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void 
  * the node of that event, or 0 if nothing is deferred or there is a violation already. */
 sim_id sim_check_raise_deferred(sim_check *c);
 
+/* The highest index that any node has shown as committed. */
+uint64_t sim_check_committed(const sim_check *c);
 /* The highest index up to `to` that the node can commit now, by the membership that it has
  * reported so far.  At least its commit index, unless `to` is lower. */
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);

@@ -192,6 +192,27 @@ static bool was_safe_by_past_members(sim_check *c, const check_node *leader, uin
     return safe;
 }
 
+uint64_t sim_check_committed(const sim_check *c)
+{
+    return c->committed;
+}
+
+bool check_could_be_committed(sim_check *c, const check_node *leader, uint64_t index,
+                              const sim_membership *members)
+{
+    const check_run *own = &leader->runs[leader->runs_n - 1];
+    const uint64_t counted = index > own->first ? index : own->first; /* thesis 3.6.2 */
+    const sim_membership in_force = c->members;
+    bool is_held = false;
+    for (size_t cursor = 0; members && !is_held && own->term == leader->term;
+         members = check_past_membership_next(c, leader, counted, &cursor)) {
+        c->members = *members;
+        is_held = entry_is_on_quorum(c, leader, counted);
+    }
+    c->members = in_force;
+    return is_held;
+}
+
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)
 {
     const check_node *n = &c->at[node];

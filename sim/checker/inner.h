@@ -126,6 +126,7 @@ typedef struct check_node {
     uint64_t role_term, role_seq;
     uint64_t term, commit, applied;
     check_source term_source, commit_source, applied_source;
+    bool term_is_unsaved; /* it has asked for no write of this term */
     sim_id voted; /* in this term; 0: for nobody */
     check_source voted_source;
     uint64_t start_seq, start_term;
@@ -235,6 +236,12 @@ void check_leadership_ends(sim_check *c, const check_node *n);
  * cursor starts at 0. */
 const sim_membership *check_past_membership_next(const sim_check *c, const check_node *n,
                                                  uint64_t index, size_t *cursor);
+
+/* ---- commit.c ---------------------------------------------------------------------------- */
+
+/* Whether the leader may commit its entry now, by these members or by its earlier ones. */
+bool check_could_be_committed(sim_check *c, const check_node *leader, uint64_t index,
+                              const sim_membership *members);
 
 /* ---- history.c --------------------------------------------------------------------------- */
 

@@ -84,6 +84,11 @@ static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
     const check_config *before = pending_voter_change(c, n, now->index);
     if (!before)
         return true;
+    /* A library may report a commit late, so the disks decide. */
+    const bool counts_by_log = !c->members_from_events && !before->forgotten;
+    if (check_could_be_committed(c, n, before->index,
+                                 counts_by_log ? &before->members : &n->active_members))
+        return true;
     const uint64_t seq = before->index == n->config.index ? n->config.seq : before->seq;
     if (before->index > c->committed)
         check_say_one(c, seq, node, before->index,

@@ -127,6 +127,7 @@ static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
     n->role = SIM_FOLLOWER;
     n->start_seq = seq;
     n->start_term = n->term = s->term;
+    n->term_is_unsaved = false;
     n->term_source = n->commit_source = n->applied_source = check_source_of(seq, node);
     n->commit = s->commit;
     n->applied = s->applied;

@@ -180,6 +180,17 @@ static bool keeps_others(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq
                                                         : RULE_keeps_conflicting_tail);
 }
 
+static bool still_leads(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+{
+    const check_node *n = &c->at[node];
+    check_say_one(c, n->role_seq, node, 0, "%s leads term %" PRIu64, check_name(c, node),
+                  check_term_of_rank(c, n->term));
+    check_say_other(c, seq, p.index,
+                    "%s installed a snapshot up to %s, of a later term, and still leads",
+                    check_name(c, node), check_entry_name(c, p.index, p.term));
+    return check_violated(c, RULE_leads_after_later_snapshot);
+}
+
 /* It came from another node, and the log ends at last now. */
 static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last, uint64_t seq)
 {
@@ -187,6 +198,10 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     const bool keeps_log = last.index > p.index;
     if (!check_is_committed(c, p))
         return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_INSTALLED, seq);
+    if (n->role == SIM_LEADER && n->role_term == n->term &&
+        check_term_of_rank(c, p.term) > check_term_of_rank(c, n->term) &&
+        !still_leads(c, node, p, seq))
+        return false;
     if (p.index < n->commit)
         return rolls_back(c, node, p, keeps_log, seq);
     if (keeps_log && !check_agrees(c, n, p.index))

@@ -44,54 +44,28 @@ static void expect(world *w, const sim_action_kind *kinds, uint32_t n, uint32_t 
     expect(w, (const sim_action_kind[]){__VA_ARGS__},                                          \
            sizeof((const sim_action_kind[]){__VA_ARGS__}) / sizeof(sim_action_kind), writes)
 
-START_TEST(a_role_is_told_before_what_is_sent_in_it)
+START_TEST(what_has_changed_is_reported_without_a_place)
 {
+    static const sim_membership two = {.voters = 3};
+    const sim_entry noop = {.term = 1};
     world w;
     begin(&w, &(sim_durable){0});
     sim_outbox_save(&w.out, 1, 1);
     sim_outbox_send(&w.out, 0, 2, 1, sizeof(sim_message));
     sim_outbox_end(&w.out, SIM_CANDIDATE, 0, 0);
-    EXPECT(&w, 1, SIM_DO_HARD_STATE, SIM_DO_ROLE, SIM_DO_SEND);
-    ck_assert(w.out.todo.role && w.out.todo.at[2].after_writes);
-
-    const sim_entry noop = {.term = 1};
-    sim_outbox_begin(&w.out);
     sim_outbox_append(&w.out, 1, &noop, 1);
-    sim_outbox_end(&w.out, SIM_LEADER, 1, 0);
-    EXPECT(&w, 2, SIM_DO_ROLE, SIM_DO_APPEND);
-    ck_assert_uint_eq(w.out.view.last.index, 1);
-    end(&w);
-}
-END_TEST
-
-START_TEST(a_leader_steps_down_behind_what_it_commits)
-{
-    world w;
-    begin(&w, &(sim_durable){0});
-    sim_outbox_end(&w.out, SIM_LEADER, 1, 0);
+    w.out.members = &two;
+    sim_outbox_end(&w.out, SIM_LEADER, 1, 1);
+    EXPECT(&w, 4, SIM_DO_HARD_STATE, SIM_DO_SEND, SIM_DO_ROLE, SIM_DO_APPEND, SIM_DO_ROLE,
+           SIM_DO_MEMBERSHIP, SIM_DO_COMMIT);
+    const sim_action *a = w.out.todo.at;
+    ck_assert(w.out.todo.role && a[1].after_writes);
+    ck_assert(a[2].n == SIM_OUTBOX_UNPLACED && a[2].offset == 0);
+    for (int i = 4; i < 7; i++)
+        ck_assert(a[i].n == SIM_OUTBOX_UNPLACED && a[i].offset == 3);
     sim_outbox_begin(&w.out);
-    sim_outbox_end(&w.out, SIM_FOLLOWER, 0, 1);
-    EXPECT(&w, 0, SIM_DO_COMMIT, SIM_DO_ROLE);
-    sim_outbox_begin(&w.out);
-    sim_outbox_end(&w.out, SIM_FOLLOWER, 0, 1); /* all is as it was */
+    sim_outbox_end(&w.out, SIM_LEADER, 1, 1); /* all is as it was */
     ck_assert_uint_eq(sim_outbox_todo(&w.out)->n, 0);
-    end(&w);
-}
-END_TEST
-
-START_TEST(a_follower_commits_what_takes_the_place_of_its_own)
-{
-    static const sim_entry kept = {.term = 1}, new = {.term = 2};
-    world w;
-    begin(&w, &(sim_durable){.term = 1, .entries = &kept, .n = 1});
-    sim_outbox_begin(&w.out);
-    sim_outbox_save(&w.out, 2, 0);
-    sim_outbox_timer(&w.out, SIM_TIMER_ELECTION, 1, 2);
-    sim_outbox_append(&w.out, 1, &new, 1);
-    sim_outbox_send(&w.out, 0, 2, 2, sizeof(sim_message));
-    sim_outbox_end(&w.out, SIM_FOLLOWER, 2, 1);
-    EXPECT(&w, 4, SIM_DO_HARD_STATE, SIM_DO_ARM, SIM_DO_TRUNCATE, SIM_DO_APPEND, SIM_DO_COMMIT,
-           SIM_DO_SEND);
     end(&w);
 }
 END_TEST
@@ -165,9 +139,7 @@ int main(void)
 {
     Suite *suite = suite_create("sim outbox");
     TCase *tc = tcase_create("outbox");
-    tcase_add_test(tc, a_role_is_told_before_what_is_sent_in_it);
-    tcase_add_test(tc, a_leader_steps_down_behind_what_it_commits);
-    tcase_add_test(tc, a_follower_commits_what_takes_the_place_of_its_own);
+    tcase_add_test(tc, what_has_changed_is_reported_without_a_place);
     tcase_add_test(tc, entries_take_the_place_of_others);
     tcase_add_test(tc, messages_may_wait_for_the_vote_alone);
     tcase_add_test(tc, numbers_stand_for_entries);

@@ -3,11 +3,13 @@
 import subprocess
 
 import pytest
-from harness import ROOT, check
+from harness import ROOT, check, needs_bugs
 from scripted import append, config, members, noop, play, save, step
 
 VOTED = ["cluster 3", step("n2", save(1, "n1"))]
 TWO_VOTES = ["n2 voted for n1 in term", "n2 voted for n3 in term"]
+LEARNERS = ["change", "learners"]
+SYNCHRONOUS = {"synchronous_writes": True}
 
 
 def grant(term, to, name="RequestVoteReply"):
@@ -128,3 +130,94 @@ def test_a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
     t.wavetank("run", "--engine", plugin(t, "-DCOMMITS_ALONE"), one).expect(
         1, out="is durable only on n1; a quorum is 2 of 3"
     )
+
+
+LEADS_ALONE = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")
+DONE = {"do": "done", "ticket": 1}
+
+
+def test_a_reply_follows_its_commit_although_the_leader_is_deposed_in_that_call(t):
+    add = step("n1", append(2, config(1)), command="add n2 learner at n1 as change")
+    batch = [DONE, append(3, noop(1)), save(2)]
+    steps = ["cluster 2", "spare n2", LEADS_ALONE, add]
+    deposed = step("n1", *batch, role="follower", commit=2)
+    play(t, [*steps, deposed, "expect change ok"], members_count="applied", can=LEARNERS).expect(0)
+    too_early = step("n1", *batch, role="follower", commit=1)
+    play(t, [*steps, too_early], members_count="applied", can=LEARNERS).expect(
+        1, out="no node has committed more than index 1"
+    )
+
+
+def test_a_commit_follows_the_snapshot_that_replaces_its_entries(t):
+    install = {"do": "install", "last": "2@2", "members": members("n1 n2 n3")}
+    stale = step("n1", save(1, "n1"), append(1, noop(1), noop(1)), role="leader")
+    steps = ["cluster 3", stale, *REPLACED_CHANGE[2:]]
+    play(t, [*steps, step("n1", install, save(2), role="follower", commit=2)]).expect(0)
+    play(t, [*steps, step("n1", install, commit=2)]).expect(
+        1, out=["n1 leads term 1", "of a later term, and still leads"], not_out="another entry"
+    )
+
+
+def test_a_new_commit_belongs_to_the_term_that_is_saved_later_in_the_call(t):
+    """n1 still leads term 2 without the entry. n3 leads term 3, and has not shown its commit."""
+    steps = [
+        "cluster 3",
+        step("n1", save(2, "n1"), role="leader"),
+        step("n3", save(3, "n3"), append(1, noop(3)), role="leader"),
+        step("n2", save(1), append(1, noop(3))),
+    ]
+    stop = {"do": "timer", "timer": "heartbeat", "stop": True}
+    play(t, [*steps, step("n2", stop, save(3), commit=1)]).expect(0)
+    play(t, [*steps, step("n2", stop, commit=1)]).expect(1, out="n1 leads term 2 without 1@3")
+
+
+def test_a_leader_is_elected_after_the_writes_of_earlier_terms(t):
+    steps = ["cluster 1", step("n1", save(1), append(1, noop(1)))]
+    writes = [append(1, noop(2)), save(3, "n1"), append(2, noop(3))]
+    play(t, [*steps, step("n1", *writes, role="leader")]).expect(0)
+    campaigns = step("n1", save(3, "n1"), role="candidate")
+    play(t, [*steps, campaigns, step("n1", append(1, noop(3)), role="leader")]).expect(
+        1, out="n1 truncated its own log"
+    )
+
+
+def test_a_leader_may_begin_a_change_before_it_reports_the_commit_of_the_last(t):
+    log = [noop(1), config(1, "n1 n2 n3 n4")]
+    four = {"voters": "n1 n2 n3 n4"}
+    steps = [
+        "cluster 5",
+        step("n1", save(1, "n1"), append(1, *log), role="leader", **four),
+        step("n2", save(1), append(1, *log), **four),
+        step("n3", save(1), append(1, *log), **four),
+    ]
+    change = step("n1", append(3, config(1, "n1 n2 n3")), voters="n1 n2 n3")
+    play(t, [*steps, change]).expect(0)
+    play(t, [*steps[:3], change]).expect(1, out="began another change at index 3")
+
+
+def test_a_synchronous_leader_may_pass_a_membership_within_a_call(t):
+    changes = append(2, config(1, "n1")), append(3, config(1, "n1 n3"), noop(1))
+    steps = ["cluster 3", "spare n3", LEADS_ALONE]
+    play(t, [*steps, step("n1", *changes, voters="n1 n3", commit=2)], **SYNCHRONOUS).expect(0)
+    play(t, [*steps, step("n1", *changes, voters="n1 n3", commit=4)], **SYNCHRONOUS).expect(
+        1, out="entry 4@1 is durable only on n1"
+    )
+
+
+def test_a_term_may_be_saved_in_a_later_call(t):
+    steps = ["cluster 1", LEADS_ALONE, "crash n1", "restart n1"]
+    leads = step("n1", role="leader", term=3, vote="n1")
+    play(t, [*steps, leads, step("n1", save(2, "n1"), save(3, "n1")), "expect n1 term 3"]).expect(0)
+    play(t, [*steps, leads, "crash n1", "restart n1", "expect n1 term 1"]).expect(0)
+
+
+def test_a_vote_in_an_unsaved_term_is_the_finding(t):
+    play(t, ["cluster 3", step("n2", grant(1, "n1"), term=1, vote="n1")]).expect(
+        1, out=["monotonic term", "n2 entered term 1 and has not saved it", "n2 told n1 of that"]
+    )
+
+
+def test_a_core_that_saves_no_term_has_no_leaders_of_term_0(t):
+    needs_bugs(t)
+    found = t.wavetank("fuzz", "--bug", "term_not_durable", "--seeds", "1..40", "--jobs", "1")
+    found.expect(1, out="has not saved", not_out=["Election Safety", "term 0"])

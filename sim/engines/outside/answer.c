@@ -1,7 +1,7 @@
 /* answer.c - an answer of the library becomes actions, and what inspect() shows.
  *
  * The actions stand in the order in which it asks for them; where among them its role and what
- * is committed belong, sim/outbox.h knows. */
+ * is committed belong, sim/node/call_order.c finds out. */
 #include "sim/base/hash.h"
 #include "sim/base/ring.h"
 #include "sim/engines/outside/capture.h"

@@ -1,0 +1,227 @@
+/* call_order.c - finds a legal order for the reports of one call of a hosted engine.
+ *
+ * An engine gives its writes, messages and timers in order.  Its role, its commit index and its
+ * membership it usually knows only at the end of the call, although they changed somewhere
+ * within it.  The checkers judge one event at a time, so each report needs a place.
+ *
+ * For example, a busy leader commits entry 2, answers `done`, appends entry 3, and then hears of
+ * a higher term.  It reports "done, append 3, save term 2" and "follower, commit 2".  With the
+ * reports at the end, the reply would precede its commit.  With the reports at the beginning,
+ * another call would commit entries that only its later writes bring.
+ *
+ * So each report has a first position at which it can be true, and waits for it:
+ *
+ *   a new leader   after the writes of the terms before its own
+ *   a commit       after the last write that changes the entries up to its index.  If no server
+ *                  has shown this commit before, also after the save of the term that has it
+ *   a reply        after the commit, and a read after the entries are applied
+ *
+ * Waiting longer never helps, with one exception: a commit may need the call's new membership,
+ * and then the part that needs it follows the membership.  So if this order breaks a rule, every
+ * order does.
+ *
+ * A report that sim_outbox_end() has made comes as early as it can, so that a trace shows a role
+ * before the messages that are sent in it.  Any other report has a place that the engine chose,
+ * perhaps by the sim_outbox_end() of an earlier release, and is only moved back. */
+#include "sim/checker/checker.h"
+#include "sim/membership.h"
+#include "sim/node/node.h"
+#include "sim/outbox.h"
+
+#include <assert.h>
+
+const sim_action *sim_find_action(const sim_actions *todo, uint32_t from, sim_action_kind kind)
+{
+    while (from < todo->n && todo->at[from].kind != kind)
+        from++;
+    return from < todo->n ? &todo->at[from] : NULL;
+}
+
+static uint32_t position(const sim_call_order *o, const sim_action *a)
+{
+    return (uint32_t)(a - o->todo->at);
+}
+
+static bool is_report(const sim_action *a)
+{
+    return a->kind == SIM_DO_ROLE || a->kind == SIM_DO_COMMIT || a->kind == SIM_DO_MEMBERSHIP;
+}
+
+static bool is_unplaced(const sim_action *a)
+{
+    return is_report(a) && a->n == SIM_OUTBOX_UNPLACED;
+}
+
+/* ---- the first position at which a report can be true ---------------------------------- */
+
+/* Whether the write stems from before the node's election in its present term. */
+static bool precedes_election(const sim_call_order *o, const sim_action *a)
+{
+    const uint64_t term = o->node->view.term;
+    return a->kind == SIM_DO_TRUNCATE || a->kind == SIM_DO_SNAPSHOT_INSTALL ||
+           (a->kind == SIM_DO_APPEND && a->n && a->entries[0].term < term) ||
+           (a->kind == SIM_DO_HARD_STATE && a->term < term);
+}
+
+static uint32_t role_begins(const sim_call_order *o, const sim_action *role)
+{
+    /* A candidate that wins has followed nobody during the call. */
+    if (role->to != SIM_LEADER || !o->term_rose)
+        return 0;
+    uint32_t at = o->todo->n;
+    while (at && !precedes_election(o, &o->todo->at[at - 1]))
+        at--;
+    return at;
+}
+
+static bool must_precede_commit(const sim_call_order *o, const sim_action *a,
+                                const sim_action *commit)
+{
+    if (a->kind == SIM_DO_HARD_STATE)
+        return o->term_rose && commit->index > sim_check_committed(o->cluster->check);
+    /* A leader may append because it has committed.  Others commit what they append. */
+    const bool follows_log = !o->leads_term && is_unplaced(commit) && a < commit;
+    if (a->kind == SIM_DO_APPEND || a->kind == SIM_DO_TRUNCATE)
+        return follows_log || a->index <= commit->index;
+    return a->kind == SIM_DO_SNAPSHOT_INSTALL || (a->kind == SIM_DO_COMPACT && follows_log);
+}
+
+static uint32_t commit_begins(const sim_call_order *o, const sim_action *commit)
+{
+    if (commit->index > o->node->view.last.index)
+        return o->todo->n; /* it is true nowhere */
+    uint32_t at = o->todo->n;
+    while (at && !must_precede_commit(o, &o->todo->at[at - 1], commit))
+        at--;
+    return at;
+}
+
+static void find_role(sim_call_order *o, uint32_t from)
+{
+    o->role = sim_find_action(o->todo, from, SIM_DO_ROLE);
+    o->role_begins = o->role ? role_begins(o, o->role) : 0;
+}
+
+static void find_commit(sim_call_order *o, uint32_t from)
+{
+    o->commit = sim_find_action(o->todo, from, SIM_DO_COMMIT);
+    o->commit_begins = o->commit ? commit_begins(o, o->commit) : 0;
+}
+
+void sim_call_order_begin(sim_call_order *o, const sim *t, const sim_node *n,
+                          const sim_actions *todo, sim_role role_before, uint64_t term_before)
+{
+    const bool is_displaced = t->engine->leaders_ordered_by_node && n->view.vote > n->id;
+    *o = (sim_call_order){.cluster = t,
+                          .node = n,
+                          .todo = todo,
+                          .term_rose = n->view.term > term_before,
+                          .leads_term = role_before == SIM_LEADER &&
+                                        n->view.term == term_before && !is_displaced,
+                          .members = sim_find_action(todo, 0, SIM_DO_MEMBERSHIP)};
+    for (uint32_t i = 0; i < todo->n; i++)
+        if (todo->at[i].kind == SIM_DO_HARD_STATE)
+            o->saves_end = i + 1;
+    find_role(o, 0);
+    find_commit(o, 0);
+}
+
+/* ---- which report comes next ----------------------------------------------------------- */
+
+static bool is_passed(const sim_call_order *o, const sim_action *report)
+{
+    const bool is_inside_group = o->at < o->todo->n && is_unplaced(&o->todo->at[o->at]);
+    return o->at > position(o, report) && !(is_unplaced(report) && is_inside_group);
+}
+
+/* Term and vote stand before a report that comes early. */
+static bool may_come(const sim_call_order *o, const sim_action *report)
+{
+    if (is_passed(o, report))
+        return true;
+    const sim_action *next = &o->todo->at[o->at];
+    return is_unplaced(report) && o->at >= report->offset && next->kind != SIM_DO_HARD_STATE &&
+           !is_unplaced(next);
+}
+
+static bool counts_when_applied(const sim_call_order *o)
+{
+    return o->cluster->engine->members_count == SIM_MEMBERS_FROM_APPLY;
+}
+
+/* A leader may give up its term because it has committed its own removal (thesis 4.2.2). */
+static bool role_is_due(const sim_call_order *o)
+{
+    if (!o->role || o->at < o->role_begins || !may_come(o, o->role))
+        return false;
+    return !o->leads_term || !is_unplaced(o->role) ||
+           !(o->commit || (o->members && is_unplaced(o->members)));
+}
+
+static bool members_are_due(const sim_call_order *o)
+{
+    const sim_action *members = o->members;
+    if (!members)
+        return false;
+    if (!is_unplaced(members))
+        return is_passed(o, members);
+    if (counts_when_applied(o))
+        return (!o->commit || o->commit_waits) && may_come(o, members);
+    return is_passed(o, members) || (o->commit_waits && o->commit_passes_change);
+}
+
+const sim_action *sim_call_take_members(sim_call_order *o)
+{
+    const sim_action *members = o->members;
+    assert(members);
+    o->members = sim_find_action(o->todo, position(o, members) + 1, SIM_DO_MEMBERSHIP);
+    o->commit_waits = false;
+    return members;
+}
+
+const sim_action *sim_call_next_report(sim_call_order *o)
+{
+    if (role_is_due(o)) {
+        const sim_action *role = o->role;
+        find_role(o, position(o, role) + 1);
+        return role;
+    }
+    if (members_are_due(o))
+        return sim_call_take_members(o);
+    const bool commit_is_due =
+        o->commit && !o->commit_waits && o->at >= o->commit_begins && may_come(o, o->commit);
+    return commit_is_due ? o->commit : NULL;
+}
+
+/* ---- a commit and a change in one call ------------------------------------------------- */
+
+/* The part of a commit up to `index` that comes before the next membership. */
+static uint64_t part_before_change(const sim_call_order *o, uint64_t index)
+{
+    const sim_action *change = o->members;
+    if (!change || sim_membership_equal(&change->membership, &o->node->reported_config))
+        return index;
+    const uint64_t before = sim_check_committable(o->cluster->check, o->node->id, index);
+    /* A change that counts when it is applied cannot help to commit its own entry. */
+    return counts_when_applied(o) && change->index > before ? index : before;
+}
+
+uint64_t sim_call_take_commit(sim_call_order *o, uint64_t committed)
+{
+    const sim_action *commit = o->commit, *change = o->members;
+    assert(commit && !o->commit_waits);
+    o->commit_passes_change = change && is_unplaced(change) && committed < change->index &&
+                              change->index < commit->index;
+    const uint64_t part =
+        part_before_change(o, o->commit_passes_change ? change->index : commit->index);
+    o->commit_waits = part < commit->index;
+    if (!o->commit_waits)
+        sim_call_drop_commit(o);
+    return part;
+}
+
+void sim_call_drop_commit(sim_call_order *o)
+{
+    assert(o->commit);
+    find_commit(o, position(o, o->commit) + 1);
+}
