@@ -104,7 +104,7 @@ def test_a_scenario_that_expects_its_violation_can_be_known(t):
 
 @pytest.mark.slow
 def test_shards_and_jobs_do_not_change_the_findings(t):
-    search = ("--bug", "term_not_durable", "--seeds", "5..120")
+    search = ("--bug", "reply_before_durable", "--seeds", "5..120")
     whole, _ = fuzz(t, *search, "-j1", "--found", "whole")
     fuzz(t, *search, "-j3", "--found", "jobs")
     for shard in "123":
@@ -114,7 +114,7 @@ def test_shards_and_jobs_do_not_change_the_findings(t):
     check([f["runs"] for f in whole] == [f["runs"] for f in merged], (whole, merged))
     check(scenarios(t, "whole") == scenarios(t, "jobs") == scenarios(t, "merged"), "they differ")
     t.wavetank("fuzz", "--merge", "shards/2", "absent").expect(
-        1, out=["missing shard 1/3\nmissing shard 3/3\n", "run --bug term_not_durable found/"]
+        1, out=["missing shard 1/3\nmissing shard 3/3\n", "run --bug reply_before_durable found/"]
     )
     fuzz(t, "--seeds", "1..3", "--shard", "1/3", "--found", "other", code=0)
     t.wavetank("fuzz", "--merge", "shards", "other").expect(2, err="from another search")

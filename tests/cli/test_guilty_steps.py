@@ -107,10 +107,12 @@ def test_planted_bugs_lose_entries_votes_and_terms(t):
         ("snapshot_ack_early", "n3 loses 3@1 here: it crashes, and its disk does not have"),
         ("vote_not_durable", "n3 loses its vote for n1 in term 1 here: it crashes"),
         ("vote_cleared_on_step_down", "n1 forgets its vote for n1 in term 1 here"),
-        ("term_not_durable", "n2 loses term 1 and its vote for n1 here: it crashes"),
         ("config_survives_truncation", "n1 loses 2@1 here: it truncates its log from index 2"),
     ):
         all_say(t, planted(name), sentence)
+    # A run that awaits another violation goes on past the first message in the unsaved term.
+    past_the_message = planted("term_not_durable") + 'expect violation "Log Matching"\n'
+    all_say(t, past_the_message, "n2 loses term 1 and its vote for n1 here: it crashes")
 
 
 def test_a_harmless_loss_is_not_named(t):

@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 from harness import PROGRAM, ROOT, check, needs_bugs
 
-BUGS = ("--bug", "term_not_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
+BUGS = ("--bug", "reply_before_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
 ENDLESS = ("--seeds", "1..1000000000")
 PIPES = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE, "text": True}
 
