@@ -53,6 +53,20 @@ def test_each_line_gets_its_effect(t):
     check((r.out, r.err) == (EXAMPLE, ""), r.story())
 
 
+@pytest.mark.parametrize(("old", "loss"), [
+    ("1@1 2@2 3@2", "; n3 loses 2@2 3@2"),
+    ("1@1 2@2", "; n3 loses 2@2"),
+    ("1@1 2@2 3@2 4@2 5@2", "; n3 loses 2@2 3@2 4@2 5@2"),
+    ("1@1 2@2 3@2 4@2 5@2 6@2", "; n3 loses 2@2 to 6@2"),
+    ("1@1", ""),
+])
+def test_overwritten_entries_are_named(t, old, loss):
+    text = f'cluster 3\npreset log n1 n2 "1@1 2@3"\npreset log n3 "{old}"\nelect n1\n'
+    once = annotate(t, text)
+    assert once.endswith(f"commit 3{loss}\n"), once
+    assert annotate(t, once) == once
+
+
 def test_the_manual_shows_real_output(t):
     manual = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
     expect_annotated(t, manual.split("```scenario\n")[1].split("```")[0])

@@ -12,6 +12,7 @@ void trace_comparison_reset(trace_node_comparison *c, const trace_model *before,
 {
     uint32_t n;
     c->model = after;
+    c->earlier = before;
     c->since = trace_model_seq(before);
     c->before = trace_model_nodes(before, &n);
     c->after = trace_model_nodes(after, &n);
@@ -26,6 +27,15 @@ static bool ends_at_restart(const sim_event_data *as)
            (as->disk.op_id == SIM_DISK_OP_CORRUPT && as->disk.what);
 }
 
+static uint64_t first_index_written(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
+        return e->as->snapshot.last.index;
+    return e->kind == SIM_EVENT_TRUNCATE ? e->as->truncate.index
+           : e->kind == SIM_EVENT_APPEND ? e->as->append.index
+                                         : 0;
+}
+
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
 {
     c->link_events += e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
@@ -34,6 +44,9 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
     if (!e->node_id)
         return;
     trace_node_history *history = &c->history[e->node_id - 1];
+    const uint64_t written = first_index_written(e);
+    if (written && (!history->written_from || written < history->written_from))
+        history->written_from = written;
     if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk->as))
         history->disk = NULL;
     if (e->kind == SIM_EVENT_RESTART)
@@ -237,6 +250,43 @@ static void put_values(const trace_node *n, uint32_t shown, sim_text *out)
         sim_text_format(out, " config %s", *n->config ? n->config : "nobody");
 }
 
+/* An entry that a snapshot covers by now has no known term, and does not count as lost. */
+static bool is_replaced(const trace_node_comparison *c, uint32_t node, sim_entry_id old)
+{
+    const trace_node *is = &c->after[node];
+    uint64_t term = old.index == is->snapshot.index ? is->snapshot.term : old.term;
+    trace_model_entry(c->model, node, old.index, &term, NULL);
+    return old.index > is->last.index || term != old.term;
+}
+
+/* " loses 2@2 3@2".  `last` alone would hide this if the new log is as long as the old one. The
+ * losses of a crash are not meant: `last` falls then. */
+static void put_lost_entries(const trace_node_comparison *c, uint32_t node, sim_text *out)
+{
+    enum {
+        SHOWN_MAX = 4
+    }; /* scenarios/lang/annotation_syntax.c has a phrase for each number */
+    sim_entry_id lost[SHOWN_MAX], last = {0};
+    uint64_t n = 0;
+    const uint64_t from = c->history[node].written_from;
+    const bool crashed = c->history[node].crash != NULL;
+    for (sim_entry_id old = {from, 0}; from && old.index <= c->before[node].last.index;
+         old.index++) {
+        if (!trace_model_entry(c->earlier, node, old.index, &old.term, NULL) ||
+            !is_replaced(c, node, old) || (crashed && old.index > c->after[node].last.index))
+            continue;
+        if (n < SHOWN_MAX)
+            lost[n] = old;
+        last = old;
+        n++;
+    }
+    for (uint64_t i = 0; i < (n > SHOWN_MAX ? 1 : n); i++)
+        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64, i ? "" : " loses", lost[i].index,
+                        lost[i].term);
+    if (n > SHOWN_MAX)
+        put_entry("to", last, out);
+}
+
 /* ---- all nodes ------------------------------------------------------------------------ */
 
 /* After an election, a follower with the new leader's term and last entry is no news.  If such
@@ -258,6 +308,33 @@ static void omit_followers(const trace_node_comparison *c, const trace_node *lea
     }
     for (sim_id id = 0; omitted && (id = sim_next(omitted | behind, id));)
         shown[id - 1] = sim_has(behind, id) ? SHOWS_STILL | usual : 0;
+}
+
+/* Servers with the same words share a clause.  Frees the words. */
+static void put_clauses(const trace_node_comparison *c, sim_set changed, sim_text *words,
+                        sim_text *out)
+{
+    for (sim_id first = 0; (first = sim_next(changed, first)) && trace_begin_clause(out);) {
+        sim_set same = 0;
+        for (sim_id id = 0; (id = sim_next(changed, id));)
+            same |= strcmp(words[id - 1].at, words[first - 1].at) == 0 ? sim_one(id) : 0;
+        trace_put_names(c->t, same, out);
+        sim_text_put(out, words[first - 1].at);
+        changed &= ~same;
+    }
+    for (uint32_t i = 0; i < c->t->header.nodes_n; i++)
+        sim_text_free(&words[i]);
+}
+
+static void put_losses(const trace_node_comparison *c, sim_text *out)
+{
+    sim_text words[SIM_NODES_MAX] = {0};
+    sim_set losers = 0;
+    for (uint32_t i = 0; i < c->t->header.nodes_n; i++) {
+        put_lost_entries(c, i, &words[i]);
+        losers |= words[i].len ? sim_one((sim_id)(i + 1)) : 0;
+    }
+    put_clauses(c, losers, words, out);
 }
 
 void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
@@ -286,14 +363,6 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
         put_values(&c->after[i], shown[i], &words[i]);
         changed |= sim_one((sim_id)(i + 1));
     }
-    for (sim_id first = 0; (first = sim_next(changed, first)) && trace_begin_clause(out);) {
-        sim_set same = 0;
-        for (sim_id id = 0; (id = sim_next(changed, id));)
-            same |= strcmp(words[id - 1].at, words[first - 1].at) == 0 ? sim_one(id) : 0;
-        trace_put_names(c->t, same, out);
-        sim_text_put(out, words[first - 1].at);
-        changed &= ~same;
-    }
-    for (uint32_t i = 0; i < n; i++)
-        sim_text_free(&words[i]);
+    put_clauses(c, changed, words, out);
+    put_losses(c, out);
 }

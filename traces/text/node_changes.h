@@ -8,12 +8,14 @@ typedef struct trace_node_history {
     bool restarted;
     const sim_event_data *crash; /* its last crash, or NULL */
     const trace_event *disk;     /* the last change of the disk itself, or NULL */
+    uint64_t written_from;       /* the lowest index at which its log was changed, or 0 */
 } trace_node_history;
 
 typedef struct trace_node_comparison {
     const trace *t;
-    const trace_model *model; /* at the second moment */
-    uint64_t since;           /* the seq of the first */
+    const trace_model *model;   /* at the second moment */
+    const trace_model *earlier; /* at the first */
+    uint64_t since;             /* the seq of the first moment */
     const trace_node *before, *after;
     trace_node_history history[SIM_NODES_MAX];
     const trace_event *last_cut;
