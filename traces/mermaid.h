@@ -3,10 +3,17 @@
 #define TRACES_MERMAID_H
 #include "traces/trace.h"
 
+/* Rewrites a title, a note or a label before it is broken into lines. */
+typedef struct trace_text_filter {
+    void (*put)(const void *self, const char *text, sim_text *out);
+    const void *self;
+} trace_text_filter;
+
 /* Appends what trace_export_mermaid() writes for the section. Section 0 is the one with the
  * first failure, or else the last one. Beyond about 12,000 characters, it loses its middle.
  * The text ends with a newline and contains no backtick, so it can stand in a Markdown code
- * block. False: there is no such section. */
-bool trace_mermaid_section(const trace *t, uint32_t section, sim_text *out);
+ * block. False: there is no such section.  filter: or NULL. */
+bool trace_mermaid_section(const trace *t, uint32_t section, const trace_text_filter *filter,
+                           sim_text *out);
 
 #endif

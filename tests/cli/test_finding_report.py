@@ -34,6 +34,14 @@ class Server(main.Server):
 
 wavetank.run(wavetank.About("forgetful", "2.5", main.MESSAGES, settings=["Memory=short"]), Server)
 """
+FAILS_WITH_A_PATH = """
+import json, os, sys
+for call in map(json.loads, sys.stdin):
+    if call["call"] == "timer":
+        sys.exit("ValueError: no room in " + os.environ["WHERE"])
+    print(json.dumps({"protocol": 1, "name": "full", "messages": {"Ask": {}}} if call["call"] == "hello"
+                     else {"do": [{"do": "timer", "timer": "election"}]}), flush=True)
+"""
 
 
 def blocks(text, language):
@@ -41,8 +49,8 @@ def blocks(text, language):
     return [body for _, body in re.findall(pattern, text, re.M | re.S)]
 
 
-def report_of(t, scenario, *options, code=1):
-    t.wavetank("run", "--report", *options, scenario).expect(code, out="out/report/")
+def report_of(t, scenario, *options, code=1, env=None):
+    t.wavetank("run", "--report", *options, scenario, env=env).expect(code, out="out/report/")
     return t.read(f"out/report/{os.path.basename(scenario).removesuffix('.scenario')}.md")
 
 
@@ -237,3 +245,37 @@ def test_folders_stay_only_to_keep_two_reports_apart(t):
         folder = Path(t.path(f"{number}/report"))
         found = sorted(str(path.relative_to(folder)) for path in folder.rglob("*.md"))
         check(found == wanted, (paths, found))
+
+
+@pytest.mark.parametrize("commands", [
+    'for k in a b; propose n1 "put /config/$k 1"; end; settle; expect n2 leader',
+    'for d in a tmp; propose n1 "put /$d/x /$d/y/z"; end; settle; expect n1 state "nothing"',
+    'propose n1 "put /a/x 1"; propose n1 "put /b/x 2"; settle; expect n1 state "nothing"',
+])
+def test_keys_that_look_like_paths_stay(t, commands):
+    script = "cluster 3; app kv; elect n1  # see /srv/anna/notes; " + commands
+    text = report_of(t, t.write("x.scenario", script.replace("; ", "\n") + "\n"))
+    assert "anna" not in text and re.findall(r"…/\w+", text) == ["…/notes"], text
+    repeat_as_stranger(t, text).expect(1)
+    assert t.lines("elsewhere/out/json/x.trace.jsonl")[1:] == t.lines("out/json/x.trace.jsonl")[1:]
+
+
+def test_no_folder_stays_wherever_a_note_is_wrapped(t):
+    engine = t.write("engine.py", FAILS_WITH_A_PATH)
+    t.write("x.scenario", "cluster 3\ntimeout n1\n")
+    for length in range(1, 80, 9):
+        path = t.path(t.write(f"{'p' * length}/private folder (2)/log.py", ""))
+        text = report_of(t, "x.scenario", "--engine", shlex.join([sys.executable, "-S", engine]),
+                         env={"WHERE": path})
+        assert "…/log.py" in blocks(text, "mermaid")[0], text
+        assert not re.search(r"private|folder|\(2\)", text), text
+
+
+def test_a_report_that_a_tracker_would_reject_gets_a_warning(t):
+    padding = ("# " + "é" * 98 + "\n") * 400  # 40,400 characters, but more than 65,536 bytes
+    for text, code in ((padding, 1), (padding * 2, 1), (padding * 2, 0)):
+        t.write("x.scenario", f"cluster 3\n{text}expect n1 {'leader' if code else 'follower'}\n")
+        run = t.wavetank("run", "-q", "--report", "x.scenario").expect(code)
+        length = len(t.read("out/report/x.md"))
+        warning = f"it has {length} characters, and GitHub takes 65536\n  = `wavetank shrink`"
+        assert (warning in (run.out if code else run.err)) == (length > 65536) == (text != padding)

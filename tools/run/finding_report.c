@@ -1,5 +1,6 @@
 /* finding_report.c - writes a run as Markdown for an issue tracker (see finding_report.h). */
 #include "tools/run/finding_report.h"
+#include "scenarios/lang/outline.h"
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/engine_settings.h"
@@ -23,7 +24,7 @@ typedef struct report {
     const scenario *scenario;
     const run *ran;             /* NULL: the run was lost with its process */
     const trace_event *failure; /* NULL: the trace has none */
-    sim_text commands;          /* the scenario without its comments and titles */
+    data_folders data;          /* that the scenario names outside its comments and titles */
     sim_text piece;             /* what is added next */
     sim_text out;
 } report;
@@ -36,7 +37,7 @@ static void take_piece(report *r, sim_text *to)
     sim_text plain = {0};
     sim_text_put(&plain, "");
     sim_text_plain(&plain, r->piece.at, r->piece.len);
-    machine_paths_remove(plain.at, "…/", r->commands.at, to);
+    machine_paths_remove(plain.at, &r->data, to);
     sim_text_free(&plain);
     sim_text_clear(&r->piece);
 }
@@ -198,6 +199,18 @@ static bool has_named_drop(const trace *t, const trace_waiting *why, uint32_t se
     return false;
 }
 
+static void remove_paths(const void *data, const char *text, sim_text *out)
+{
+    machine_paths_remove(text, data, out);
+}
+
+/* The paths must go before the notes are wrapped: a line break would hide the rest of one. */
+static bool draw_section(report *r, uint32_t section)
+{
+    const trace_text_filter filter = {remove_paths, &r->data};
+    return trace_mermaid_section(r->ran->trace, section, &filter, &r->piece);
+}
+
 static void add_earlier_diagrams(report *r)
 {
     enum { EARLIER_BYTES_MAX = 10000 }; /* trackers limit the length of an issue */
@@ -210,7 +223,7 @@ static void add_earlier_diagrams(report *r)
         trace_why_waiting(t, r->failure->seq, &why);
     for (uint32_t section = 1; section < r->failure->section; section++) {
         if (!(has_cause(t, &causes, section) || has_named_drop(t, &why, section)) ||
-            !trace_mermaid_section(t, section, &r->piece))
+            !draw_section(r, section))
             continue;
         const bool fits = r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX;
         sim_text_format(&r->out, "## Messages of section %" PRIu32 "\n\n", section);
@@ -229,7 +242,7 @@ static void add_diagram(report *r)
     if (r->failure &&
         (r->failure->kind == SIM_EVENT_VIOLATION || r->failure->kind == SIM_EVENT_EXPECT))
         add_earlier_diagrams(r);
-    if (!trace_mermaid_section(r->ran->trace, 0, &r->piece))
+    if (!draw_section(r, 0))
         return;
     sim_text_format(&r->out, "## Messages of the %s\n\n",
                     r->failure ? "section that fails" : "last section");
@@ -345,11 +358,35 @@ static void put_file_name(const char *name, sim_text *out)
     sim_text_put(out, ".scenario");
 }
 
+static bool is_description(const scenario_line *line)
+{
+    static const char *const words[] = {"scenario", "about", "cite", "include"};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strcmp(line->words[0].text, words[i]) == 0)
+            return true;
+    return scenario_line_section(line) != NULL;
+}
+
+/* The commands as they are written, which the copy has, and as they run, which the events have:
+ * "/$folder/x" and "/a/x". */
 static void begin_report(report *r)
 {
-    sim_text_put(&r->commands, "");
+    uint32_t files_n;
+    const scenario_file *file = scenario_files(r->scenario, &files_n);
+    scenario_outline outline;
+    scenario_outline_read(file->text, file->len, &outline);
+    sim_text commands = {0};
+    sim_text_put(&commands, "");
+    scenario_flatten(r->scenario, &commands);
+    for (const scenario_line *line = outline.lines; line < outline.lines + outline.lines_n;
+         line++)
+        if (line->words_n && !is_description(line))
+            sim_text_format(&commands, "%.*s\n", (int)(line->words_end - line->start),
+                            line->start);
+    data_folders_add(&r->data, commands.at);
+    sim_text_free(&commands);
+    scenario_outline_free(&outline);
     sim_text_put(&r->piece, "");
-    scenario_flatten(r->scenario, &r->commands);
 }
 
 static void add_reproduction(report *r, const load_name *name)
@@ -362,9 +399,25 @@ static void add_reproduction(report *r, const load_name *name)
     sim_text_free(&file);
 }
 
+static void warn_of_length(const report *r, const char *path, sim_text *out)
+{
+    enum { ISSUE_CHARACTERS_MAX = 65536 };
+    size_t characters = 0;
+    for (size_t i = 0; i < r->out.len; i++)
+        characters += (r->out.at[i] & 0xC0) != 0x80;
+    if (characters <= ISSUE_CHARACTERS_MAX)
+        return;
+    sim_text_format(
+        out,
+        "\nwarning: %s is too long for an issue: it has %zu characters, and GitHub "
+        "takes %d\n  = `wavetank shrink` makes a short scenario with the same failure; "
+        "report that one\n",
+        path, characters, ISSUE_CHARACTERS_MAX);
+}
+
 /* Writes the report and frees it. */
 static bool finish_report(report *r, const load_name *name, files_list *written,
-                          files_error *error)
+                          sim_text *warnings, files_error *error)
 {
     const run_settings *s = r->settings;
     sim_text path = {0};
@@ -373,9 +426,11 @@ static bool finish_report(report *r, const load_name *name, files_list *written,
     outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
                  outputs_report.ending, &path);
     const bool good = files_write(path.at, FILE_REPORT, r->out.at, r->out.len, error);
-    if (good)
+    if (good) {
         files_list_add(written, path.at);
-    sim_text_free(&r->commands);
+        warn_of_length(r, path.at, warnings);
+    }
+    data_folders_free(&r->data);
     sim_text_free(&r->piece);
     sim_text_free(&r->out);
     sim_text_free(&path);
@@ -383,7 +438,8 @@ static bool finish_report(report *r, const load_name *name, files_list *written,
 }
 
 bool finding_report_write(const run_settings *s, const scenario *parsed, const load_name *name,
-                          const run *ran, files_list *written, files_error *error)
+                          const run *ran, files_list *written, sim_text *warnings,
+                          files_error *error)
 {
     const uint64_t seq = run_failing_seq(ran);
     const trace_event *last = seq ? &ran->trace->events[seq - 1] : NULL;
@@ -394,7 +450,7 @@ bool finding_report_write(const run_settings *s, const scenario *parsed, const l
     add_diagram(&r);
     add_evidence(&r);
     add_library_log(&r);
-    return finish_report(&r, name, written, error);
+    return finish_report(&r, name, written, warnings, error);
 }
 
 static void add_last_output(report *r, const sim_text *output)
@@ -419,7 +475,7 @@ static void add_last_output(report *r, const sim_text *output)
 
 bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
                                const load_name *name, const char *why, const sim_text *output,
-                               files_list *written, files_error *error)
+                               files_list *written, sim_text *warnings, files_error *error)
 {
     report r = {.settings = s, .scenario = parsed};
     begin_report(&r);
@@ -430,5 +486,5 @@ bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
     sim_text_put(&r.out, "There is no diagram, because the events were lost with the "
                          "process.\n\n");
     add_last_output(&r, output);
-    return finish_report(&r, name, written, error);
+    return finish_report(&r, name, written, warnings, error);
 }

@@ -7,13 +7,14 @@
 extern const outputs_export outputs_report;
 
 /* Writes OUT/report/NAME.md of a run that was recorded whole, and adds the path to `written`.
- */
+ * A report that a tracker would reject gets a warning. */
 bool finding_report_write(const run_settings *s, const scenario *parsed, const load_name *name,
-                          const run *ran, files_list *written, files_error *error);
+                          const run *ran, files_list *written, sim_text *warnings,
+                          files_error *error);
 /* The same for a run whose engine took the process down.  `why` says how, and `output` is what
  * the process printed. */
 bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
                                const load_name *name, const char *why, const sim_text *output,
-                               files_list *written, files_error *error);
+                               files_list *written, sim_text *warnings, files_error *error);
 
 #endif

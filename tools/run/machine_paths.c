@@ -1,8 +1,11 @@
 /* machine_paths.c - finds paths in a text, and cuts them (see machine_paths.h). */
 #include "tools/run/machine_paths.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
 
 #include <ctype.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -28,23 +31,27 @@ static bool is_folder_or_file(const char *path, size_t length)
     return exists;
 }
 
-/* A name can contain blanks and brackets, which only the file system can tell. */
-static size_t path_length(const char *at)
-{
-    size_t length = strcspn(at, ends);
-    const size_t line = strcspn(at, "\n");
-    for (size_t end = length + 1; end < line && end < PATH_MAX; end++)
-        if (at[end] == '/' && at[end - 1] != ' ' && is_folder_or_file(at, end))
-            length = end + strcspn(at + end, ends);
-    return length;
-}
-
 /* The length of the folders, with the last slash. */
 static size_t folders_length(const char *path, size_t length)
 {
     while (length && path[length - 1] != '/')
         length--;
     return length;
+}
+
+/* A folder's name can contain blanks and brackets, which only the file system can tell.  If the
+ * text up to the next slash is no folder, no longer text is. */
+static size_t path_length(const char *at)
+{
+    size_t length = strcspn(at, ends);
+    for (;;) {
+        size_t end = length;
+        while (at[end] && at[end] != '\n' && at[end] != '/' && end - length <= NAME_MAX)
+            end++;
+        if (at[end] != '/' || at[end - 1] == ' ' || !is_folder_or_file(at, end))
+            return length;
+        length = end + strcspn(at + end, ends);
+    }
 }
 
 typedef void cut_fn(const char *path, size_t length, const void *how, sim_text *out);
@@ -62,22 +69,90 @@ static void cut_all(const char *text, cut_fn *cut, const void *how, sim_text *ou
     }
 }
 
-typedef struct text_rule {
-    const char *mark, *keep;
-} text_rule;
+/* ---- a user's data ---- */
+
+static int compare_hashes(const void *a, const void *b)
+{
+    const uint64_t *x = a, *y = b;
+    return (*x > *y) - (*x < *y);
+}
+
+/* The folders are hashed part by part, so that all those of a path take linear time. */
+static uint64_t hash_next_part(uint64_t hash, const char **at)
+{
+    const size_t length = strcspn(*at, "/") + 1;
+    hash = sim_hash_bytes(hash, *at, length);
+    *at += length;
+    return hash;
+}
+
+static void add_folders(data_folders *folders, const char *path, size_t length)
+{
+    const char *const end = path + folders_length(path, length);
+    for (uint64_t hash = 0; path < end;) {
+        hash = hash_next_part(hash, &path);
+        folders->hashes = sim_grow(folders->hashes, &folders->capacity, folders->n + 1,
+                                   sizeof *folders->hashes);
+        folders->hashes[folders->n++] = hash;
+    }
+}
+
+void data_folders_add(data_folders *folders, const char *text)
+{
+    for (const char *at = text; *at;) {
+        const size_t length = begins_path(text, at) ? path_length(at) : 0;
+        add_folders(folders, at, length);
+        at += length ? length : 1;
+    }
+    if (folders->n)
+        qsort(folders->hashes, folders->n, sizeof *folders->hashes, compare_hashes);
+}
+
+void data_folders_free(data_folders *folders)
+{
+    free(folders->hashes);
+    *folders = (data_folders){0};
+}
+
+static bool has_folder(const data_folders *data, const char *folder, size_t length)
+{
+    uint64_t hash = 0;
+    for (const char *at = folder; at < folder + length;)
+        hash = hash_next_part(hash, &at);
+    return data->n && bsearch(&hash, data->hashes, data->n, sizeof hash, compare_hashes);
+}
+
+/* An application may derive new keys, so a first folder that this machine lacks is enough. */
+static bool is_key(const data_folders *data, const char *path, size_t length)
+{
+    const size_t folders = folders_length(path, length), root = strcspn(path, "/") + 1;
+    const size_t first = root < folders ? root + strcspn(path + root, "/") + 1 : root;
+    return has_folder(data, path, folders) ||
+           (has_folder(data, path, first) && !is_folder_or_file(path, first));
+}
+
+/* A state joins keys and values, as in "/a/x=/b/y". */
+static bool is_data(const data_folders *data, const char *path, size_t length)
+{
+    const char *joint = memmem(path, length, "=/", 2);
+    const size_t key = joint ? (size_t)(joint - path) : length;
+    return is_key(data, path, length) ||
+           (joint && is_key(data, path, key) && is_key(data, joint + 1, length - key - 1));
+}
+
+/* ---- texts and commands ---- */
 
 static void cut_in_text(const char *path, size_t length, const void *how, sim_text *out)
 {
-    const text_rule *rule = how;
-    const bool stays = memmem(rule->keep, strlen(rule->keep), path, length) != NULL;
-    const size_t folders = stays ? 0 : folders_length(path, length);
-    sim_text_put(out, stays ? "" : rule->mark);
-    sim_text_add(out, path + folders, length - folders);
+    const size_t folders = folders_length(path, length);
+    const size_t dropped = is_data(how, path, length) ? 0 : folders;
+    sim_text_put(out, dropped ? "…/" : "");
+    sim_text_add(out, path + dropped, length - dropped);
 }
 
-void machine_paths_remove(const char *text, const char *mark, const char *keep, sim_text *out)
+void machine_paths_remove(const char *text, const data_folders *data, sim_text *out)
 {
-    cut_all(text, cut_in_text, &(text_rule){mark, keep}, out);
+    cut_all(text, cut_in_text, data, out);
 }
 
 /* A path below the current folder stays usable, and so does that of an engine that

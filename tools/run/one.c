@@ -291,6 +291,12 @@ static void say_no_report(const load_name *name, const char *reason, run_result 
                     reason);
 }
 
+/* A warning ends the report of a failure.  Other runs may print nothing on standard output. */
+static sim_text *warnings_of(const run_settings *s, run_result *out)
+{
+    return out->code != CMD_OK && !s->annotate ? &out->report : &out->mistakes;
+}
+
 static bool write_outputs(const run_settings *s, const load_name *name, const load *l,
                           const run *ran, bool is_whole, run_result *out, files_error *error)
 {
@@ -302,7 +308,8 @@ static bool write_outputs(const run_settings *s, const load_name *name, const lo
     files_list_free(&written); /* it is there always: nobody asks where */
     for (uint32_t i = 0; good && is_whole && i < s->outputs->n; i++) {
         good = s->outputs->wanted[i] == &outputs_report
-                   ? finding_report_write(s, l->scenario, name, ran, &written, error)
+                   ? finding_report_write(s, l->scenario, name, ran, &written,
+                                          warnings_of(s, out), error)
                    : outputs_write_with(s->out, name->short_name.at, t, s->outputs->wanted[i],
                                         &s->outputs->picture, &written, error);
         take_written(i, &written, out);
@@ -362,7 +369,7 @@ void run_report_loss(const run_settings *s, const load_name *name, const sim_tex
     if (!load_scenario(&l, name->path.at, s->features))
         say_no_report(name, "the scenario cannot be loaded", out);
     else if (!finding_report_write_lost(s, l.scenario, name, out->why.at, output, &written,
-                                        &error))
+                                        &out->mistakes, &error))
         run_result_write_failed(out, name, &error);
     take_written((uint32_t)place, &written, out);
     load_free(&l);

@@ -153,11 +153,13 @@ bool markup_export(const trace *t, markup_writer *write, trace_files files)
     return good;
 }
 
-bool markup_section(const trace *t, markup_writer *write, uint32_t section, sim_text *out)
+bool markup_section(const trace *t, markup_writer *write, uint32_t section,
+                    const struct trace_text_filter *filter, sim_text *out)
 {
     if (!t->events_n)
         return false;
     excerpt *s = start_text(t, section ? section : t->events[trace_failing_seq(t) - 1].section);
+    s->filter = filter;
     /* With section 0, a failure before the first section is the first thing that is drawn. */
     const bool found = diagram_next(s);
     if (found)

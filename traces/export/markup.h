@@ -32,6 +32,7 @@ typedef void markup_writer(excerpt *s, sim_text *out);
 bool markup_export(const trace *t, markup_writer *write, trace_files files);
 /* Appends one section, or for 0 that of trace_failing_seq(). False if there is no such section.
  */
-bool markup_section(const trace *t, markup_writer *write, uint32_t section, sim_text *out);
+bool markup_section(const trace *t, markup_writer *write, uint32_t section,
+                    const struct trace_text_filter *filter, sim_text *out);
 
 #endif

@@ -293,7 +293,8 @@ bool trace_export_mermaid(const trace *t, trace_files files)
     return markup_export(t, write_for_file, files);
 }
 
-bool trace_mermaid_section(const trace *t, uint32_t section, sim_text *out)
+bool trace_mermaid_section(const trace *t, uint32_t section, const trace_text_filter *filter,
+                           sim_text *out)
 {
-    return markup_section(t, write_for_report, section, out);
+    return markup_section(t, write_for_report, section, filter, out);
 }

@@ -2,6 +2,7 @@
 #include "traces/export/statements.h"
 
 #include "sim/base/memory.h"
+#include "traces/mermaid.h"
 #include "traces/picture/entries.h"
 
 #include <assert.h>
@@ -51,6 +52,17 @@ static const char *wrapped(sim_arena *a, const char *text, size_t columns)
     return out;
 }
 
+static const char *filtered(excerpt *s, const char *text)
+{
+    if (!s->filter)
+        return text;
+    sim_text out = {0};
+    s->filter->put(s->filter->self, text, &out);
+    text = sim_arena_text(&s->arena, trace_or_empty(out.at), out.len);
+    sim_text_free(&out);
+    return text;
+}
+
 static void begin_line(builder *b)
 {
     sim_text_put(&b->text, b->text.len ? "\n" : "");
@@ -78,7 +90,7 @@ static void put_pieces(builder *b, const pieces *p, bool named, size_t columns)
 static void add(builder *b, statement made, size_t columns)
 {
     statements *out = b->out;
-    made.text = wrapped(&b->s->arena, trace_or_empty(b->text.at), columns);
+    made.text = wrapped(&b->s->arena, filtered(b->s, trace_or_empty(b->text.at)), columns);
     made.frame = b->frame;
     sim_text_clear(&b->text);
     out->has_pale |= made.pale;
@@ -108,7 +120,7 @@ const char *statements_title(excerpt *s, size_t columns)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
     for (uint32_t i = 0; i < h->bugs_n; i++)
         sim_text_put(&text, words_join(a, i ? " " : "\nplanted: ", h->bugs[i], NULL));
-    const char *title = wrapped(a, text.at, columns);
+    const char *title = wrapped(a, filtered(s, text.at), columns);
     sim_text_free(&text);
     return title;
 }

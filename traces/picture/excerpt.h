@@ -75,11 +75,11 @@ typedef struct effect { /* what a node did, to be said beside its lifeline */
     struct effect *next;
     const trace_event *e, *last; /* last: of several that are told at once */
     uint32_t count;
-    bool differ;         /* what the clients asked or were told is not the same */
-    uint64_t term;       /* the node's, after it */
-    const log_link *log; /* the node's, before it */
+    bool differ;                      /* what the clients asked or were told is not the same */
+    uint64_t term;                    /* the node's, after it */
+    const log_link *log;              /* the node's, before it */
     const struct crash_states *crash; /* of a CRASH */
-    const char *again;   /* why a candidate stands once more, or NULL */
+    const char *again;                /* why a candidate stands once more, or NULL */
 } effect;
 
 typedef struct script_line {
@@ -132,15 +132,15 @@ typedef struct moment {
     const char *names;              /* that `let` has given by now: "old = n2"; or NULL */
     uint64_t silence_us; /* before its row, if it is the first there and that is long */
     bool typical;        /* it is folded, and part of the round that stands for its cycle */
-    node_state after; /* of a NODE */
-    uint32_t marks;   /* bits: the first, the second fact of a violation; MARK_LOSS */
-    uint32_t count;   /* how often the same happened */
-    uint32_t steps;   /* how many that say the same stand directly above it */
-    uint32_t losses;  /* a bit for each of focus.losses that happens here */
-    bool near;        /* a LOSS that is drawn beside its sender */
-    bool in_flight;   /* a LOSS of this page only: the message may still arrive */
-    int32_t toward;   /* which side its message comes from, or leaves to: -1 left, 1 right */
-    struct {          /* of a FOLD */
+    node_state after;    /* of a NODE */
+    uint32_t marks;      /* bits: the first, the second fact of a violation; MARK_LOSS */
+    uint32_t count;      /* how often the same happened */
+    uint32_t steps;      /* how many that say the same stand directly above it */
+    uint32_t losses;     /* a bit for each of focus.losses that happens here */
+    bool near;           /* a LOSS that is drawn beside its sender */
+    bool in_flight;      /* a LOSS of this page only: the message may still arrive */
+    int32_t toward;      /* which side its message comes from, or leaves to: -1 left, 1 right */
+    struct {             /* of a FOLD */
         fold_kind kind;
         sim_id node;     /* that sends all its chunks, or 0 */
         bool has_links;  /* links are cut or healed in it */
@@ -173,11 +173,12 @@ typedef struct excerpt {
     trace_model *cycles_model; /* follows it, for trace_cycles_find() */
     trace_dependencies focus;
     entry_variants variants;
-    const trace_event *engine_failure;   /* or NULL */
-    bool has_harm;                       /* only the first violation shows its harm */
-    bool as_text;                        /* for PlantUML or Mermaid */
-    const trace_event *lets[NAMES_KEPT]; /* the latest for each name, newest first */
-    const char *names, *names_at_start;  /* as in a moment */
+    const trace_event *engine_failure;      /* or NULL */
+    bool has_harm;                          /* only the first violation shows its harm */
+    bool as_text;                           /* for PlantUML or Mermaid */
+    const struct trace_text_filter *filter; /* of their texts, or NULL */
+    const trace_event *lets[NAMES_KEPT];    /* the latest for each name, newest first */
+    const char *names, *names_at_start;     /* as in a moment */
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */

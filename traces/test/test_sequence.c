@@ -218,9 +218,9 @@ START_TEST(one_section_is_written_to_a_buffer)
     sim_text text = {0};
     for (uint32_t i = 0; i < 3; i++) {
         sim_text_format(&text, "# %u\n", i + 1);
-        ck_assert(trace_mermaid_section(t, asked[i], &text));
+        ck_assert(trace_mermaid_section(t, asked[i], NULL, &text));
     }
-    ck_assert(!trace_mermaid_section(t, 4, &text));
+    ck_assert(!trace_mermaid_section(t, 4, NULL, &text));
     ck_assert_str_eq(text.at, all);
     sim_text_free(&text);
     trace_free(t);
