@@ -62,6 +62,8 @@ bool trace_note_adds_error(const trace_event *note, const trace_event *other);
 bool trace_reason_is_leader(const char *why);
 /* The other servers that a transfer or a membership change waits for; 0 for other requests. */
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
+/* Changes the members as the request asks.  False: it is no change of members. */
+bool trace_request_change(const trace *t, const trace_event *request, sim_membership *members);
 /* The query in the command of a read: *bytes of them.  Any other command is returned whole. */
 const char *trace_read_query(const char *command, size_t *bytes);
 /* Why the run did not pass, if the footer blames this line of the scenario; else NULL. */

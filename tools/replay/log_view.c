@@ -1,5 +1,6 @@
 /* log_view.c - prints logs as lists and as strips (see log_view.h). */
 #include "tools/replay/log_view.h"
+#include "traces/model/entry_members.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -44,7 +45,14 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
     while (index++ < last.index && trace_model_entry(model, node, index, &term, &text)) {
         sim_text_format(out, "  %" PRIu64 "@%" PRIu64, index, term);
         sim_text_pad(out, 2 + (size_t)entry_width(last.index, last.term));
-        sim_text_format(out, "  %-11s  %s\n", progress_of(server, index), text);
+        sim_text members = {0};
+        if (strncmp(text, "config", strlen("config")) == 0 &&
+            entry_members_put_stored(model, (sim_id)(node + 1), (sim_entry_id){index, term},
+                                     &members))
+            text = "config ";
+        sim_text_format(out, "  %-11s  %s%s\n", progress_of(server, index), text,
+                        trace_or_empty(members.at));
+        sim_text_free(&members);
     }
 }
 

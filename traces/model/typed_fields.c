@@ -285,6 +285,30 @@ sim_set trace_request_targets(const trace *t, const trace_event *request, sim_se
     return named & ~asked;
 }
 
+bool trace_request_change(const trace *t, const trace_event *request, sim_membership *members)
+{
+    sim_arena arena = {0};
+    words word = split(&arena, request->as->request.command);
+    const char *verb = *word;
+    sim_set named = 0;
+    bool as_learner = is(verb, "demote");
+    while (*verb && **++word && !is(*word, "learners")) { /* these stay what they are */
+        const int node = trace_node_of(t, *word);
+        named |= sim_one((sim_id)(node + 1));
+        as_learner |= node < 0 && is(*word, "learner");
+    }
+    const bool is_change =
+        named ? is(verb, "add remove promote demote reconfigure") : is(verb, "leave");
+    if (is_change) {
+        const sim_set others = is(verb, "reconfigure") ? 0 : members->voters & ~named;
+        *members = (sim_membership){
+            .voters = others | (as_learner || is(verb, "remove") ? 0 : named),
+            .learners = (members->learners & ~named) | (as_learner ? named : 0)};
+    }
+    sim_arena_free(&arena);
+    return is_change;
+}
+
 sim_set trace_command_nodes(const trace *t, const trace_event *command)
 {
     const char *nodes = command->as->text.nodes;

@@ -1,5 +1,6 @@
 /* entry_words.c - see entry_words.h. */
 #include "traces/text/entry_words.h"
+#include "traces/model/entry_members.h"
 
 #include <inttypes.h>
 
@@ -76,8 +77,29 @@ static bool has_command(const entry_history *h, const history_entry *entry)
     return entry_words_is_write(entry) && (entry->content->data || !h->t->foreign);
 }
 
-static void put_membership(const history_entry *entry, const char *article, sim_text *out)
+static bool put_derived_members(const entry_history *h, const history_entry *entry,
+                                sim_text *out)
 {
+    const history_entry *written = h->written.at;
+    while (written < h->written.at + h->written.n && written->content != entry->content)
+        written++;
+    if (written == h->written.at + h->written.n)
+        return false;
+    sim_text members = {0};
+    const trace_event *append = written->event;
+    const bool found = entry_members_put(
+        h->t, append, (uint32_t)(written->id.index - append->as->append.index), "", &members);
+    if (found)
+        sim_text_format(out, "the membership %s", members.at);
+    sim_text_free(&members);
+    return found;
+}
+
+static void put_membership(const entry_history *h, const history_entry *entry,
+                           const char *article, sim_text *out)
+{
+    if (!(entry->members && *entry->members) && put_derived_members(h, entry, out))
+        return;
     const char *members = entry->members ? entry->members : (const char *)entry->content->data;
     const size_t bytes = entry->members ? strlen(members) : entry->content->bytes;
     if (bytes) {
@@ -107,7 +129,7 @@ static void put_value(const entry_history *h, const history_entry *entry, size_t
     } else if (!entry->content || entry_words_is_write(entry)) {
         sim_text_put(out, entry->content ? "an unknown command" : "an unknown entry");
     } else if (entry->content->kind == SIM_ENTRY_CONFIG) {
-        put_membership(entry, "a", out);
+        put_membership(h, entry, "a", out);
     } else if (entry->content->kind == SIM_ENTRY_SESSION) {
         sim_text_put(out, "the start of a session for ");
         entry_words_quote(entry->content->data, entry->content->bytes, out);
@@ -166,7 +188,7 @@ void entry_words_entry(const entry_history *h, const history_entry *entry, sim_t
     if (entry_words_is_write(entry))
         sim_text_put(out, response ? "the acknowledged write " : "the write ");
     if (entry->content->kind == SIM_ENTRY_CONFIG)
-        put_membership(entry, "the", out);
+        put_membership(h, entry, "the", out);
     else
         put_value(h, entry, 0, false, out);
     sim_text_put(out, " (");

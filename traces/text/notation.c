@@ -24,6 +24,7 @@ static const struct {
     {"prev 1@1 +2", "an AppendEntries with two entries that follow 1@1"},
     {"match 3", "the follower's log agrees with the leader's up to index 3"},
     {"commit 3", "the commit index is 3, or rises to 3"},
+    {"commit 2..4", "the entries 2 to 4 become committed"},
     {"durable", "a write has reached the disk; a send before it did not wait"},
     {"durable 2", "the log is on the disk up to index 2"},
     {"[follower T1, …]", "the server's state before a step; the step's effects follow"},

@@ -1,6 +1,7 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
+#include "traces/model/entry_members.h"
 #include "traces/notation.h"
 #include "traces/refusal.h"
 #include "traces/typed_fields.h"
@@ -148,12 +149,27 @@ static void put_range(sim_text *out, bool first_unknown, uint64_t first, uint64_
     sim_text_u64(out, last);
 }
 
+/* A configuration that is stored in a library's own form. */
+static bool put_members(const filler *f, const sim_field *field, uint32_t item)
+{
+    if (field->kind != SIM_FIELD_ENTRIES || f->e->kind != SIM_EVENT_APPEND || item >= field->n)
+        return false;
+    sim_text members = {0};
+    const bool found = entry_members_put(f->t, f->e, item, "\"", &members);
+    if (found)
+        sim_text_format(f->out, "%" PRIu64 "@%" PRIu64 " config %s", field->number + item,
+                        field->entries[item].term, members.at);
+    sim_text_free(&members);
+    return found;
+}
+
 static void put_value(void *self, const sim_field *field)
 {
     const filler *f = self;
     for (uint32_t i = 0; !i || (i < field->n && i < ENTRIES_SHOWN); i++) {
         sim_text_put(f->out, i ? ", " : "");
-        trace_field_print(f->t, field, i, f->out);
+        if (!put_members(f, field, i))
+            trace_field_print(f->t, field, i, f->out);
     }
     if (field->n > ENTRIES_SHOWN)
         sim_text_format(f->out, " and %" PRIu32 " more", field->n - ENTRIES_SHOWN);
