@@ -26,8 +26,12 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown;     /* no cause was found, and the last line says so */
-    uint64_t request; /* the seq of the pending or failed request that is awaited, or 0 */
+    bool unknown; /* no cause was found, and the last line says so */
+    /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
+     * this is the attempt with which the wait began. */
+    uint64_t request;
+    uint64_t
+        append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.

@@ -201,7 +201,7 @@ def test_a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
         script = 'cluster 3; elect n1; crash n3; propose n1 "add 1" as w; expect w ok'
         lines = paragraph(run(t, script, "--engine", engine).expect(1).out)
         doubt = f"That is the engine's reason, but {wanted}."
-        check(lines[1:] == [doubt, "The cause is unknown."], lines)
+        check(lines[1:] == [doubt], lines)
 
 
 def violation(t):

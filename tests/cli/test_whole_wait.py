@@ -141,7 +141,7 @@ def test_a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
 
 def test_a_value_that_was_passed_is_no_unknown_cause(t):
     text = why(t, 'cluster 3; elect n1; propose n1 "add 1"; settle; await n1 commit 1 within 1s')
-    check(text == "n1 has passed commit 1; try `at least`.", text)
+    check(text == "n1 has passed commit 1; try `commit at least 1`.", text)
 
 
 def test_votes_that_restart_timers_are_named_with_their_cut(t):

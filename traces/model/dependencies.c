@@ -244,10 +244,12 @@ static void read_facts(const trace_event *violation, trace_dependencies *d)
 }
 
 /* Returns false if no event explains the failure. */
-static bool start_at_failure(const trace *t, const trace_event *e, trace_dependencies *d)
+static bool start_at_failure(const trace *t, const trace_event *e, const trace_waiting *why,
+                             trace_dependencies *d)
 {
     const bool violates = e->kind == SIM_EVENT_VIOLATION;
-    const uint64_t reasons[] = {violates ? e->as->violation.one_seq : trace_reason(t, e),
+    const uint64_t reasons[] = {violates ? e->as->violation.one_seq
+                                         : request_steps_start(t, why, trace_reason(t, e)),
                                 violates ? e->as->violation.other_seq : 0};
     distance_lower(d, reasons[0], 0);
     distance_lower(d, reasons[1], 0);
@@ -384,7 +386,7 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         if (e->kind == SIM_EVENT_VIOLATION && !violation)
             read_facts(violation = e, out);
         if (e->kind == SIM_EVENT_VIOLATION || expectations++ < EXPECTATIONS_MAX)
-            any |= start_at_failure(t, e, out);
+            any |= start_at_failure(t, e, &out->waiting, out);
     }
     if (!start_at_waiting(t, out) && !any) {
         trace_dependencies_free(out);
@@ -406,7 +408,7 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
         read_facts(failure, out);
     else if (trace_is_failure(failure))
         trace_why_waiting(t, failure->seq, &why);
-    if (start_at_failure(t, failure, out) || why.request)
+    if (start_at_failure(t, failure, &why, out) || why.request)
         finish(t, failure, &why, out);
     else
         trace_dependencies_free(out);

@@ -49,6 +49,11 @@ static uint32_t order_by_nearness(const trace *t, const trace_dependencies *d, u
     const uint32_t steps_max = trace_report_steps(t, d);
     assert(steps_max <= TRACE_REPORT_STEPS_MAX);
     uint32_t order_n = 0;
+    /* Of the steps that handled a request, the first ones show where it went wrong. */
+    for (uint64_t seq = 1; order_n < d->handling_n && order_n < steps_max && seq <= d->failure;
+         seq++)
+        if (trace_handles_request(d, seq))
+            order[order_n++] = seq;
     for (uint32_t count = 1; count <= steps_max; count++) {
         uint64_t nearest[TRACE_REPORT_STEPS_MAX];
         uint64_t further;
@@ -75,7 +80,7 @@ static bool try_step(selection *s, uint64_t step, size_t lines_max)
 }
 
 /* Steps of one line come first: they are the crashes, cuts and held disks that set the scene.
- */
+ * For an awaited request, "Why it waits" has named these already. */
 static void add_context(const trace *t, selection *s)
 {
     uint64_t order[TRACE_REPORT_STEPS_MAX];
@@ -83,7 +88,7 @@ static void add_context(const trace *t, selection *s)
     const size_t marked_lines = lines_of(s);
     const size_t least = marked_lines + CONTEXT_LINES_MIN;
     size_t faults = 0;
-    for (uint32_t i = 0; i < n && faults < CONTEXT_LINES_MIN; i++)
+    for (uint32_t i = 0; i < n && !s->d->handling_n && faults < CONTEXT_LINES_MIN; i++)
         faults += try_step(s, order[i], marked_lines + faults + 1);
     for (uint32_t i = 0; i < n; i++)
         try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);

@@ -126,8 +126,8 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         sim_text_format(out, "  %s\n", e->as->expect.actual);
     add_steps(t, &d, is_short, colour, out);
     const uint64_t seq = trace_reason(t, e);
-    const bool is_late_answer =
-        seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE && d.step[seq] != d.handling[0];
+    const bool is_late_answer = seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE &&
+                                d.step[seq] != d.handling[0] && d.distance[seq] == 0;
     if (!d.handling_n || is_late_answer) /* else it is no conclusion of these steps */
         add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);

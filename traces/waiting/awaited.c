@@ -54,9 +54,33 @@ typedef struct goal {
     uint32_t stage;   /* of its row */
 } goal;
 
+/* The thesis and the help promise a membership from its append on, which some engines delay. */
+static void say_membership_delay(inquiry *q, sim_id id)
+{
+    const sim_members_count from = q->t->header.members_count;
+    const trace_node *n = wait_node(q, id);
+    if (from == SIM_MEMBERS_FROM_APPEND || n->crashed)
+        return;
+    const bool applies = from == SIM_MEMBERS_FROM_APPLY;
+    const uint64_t reached = applies ? n->applied : n->durable;
+    for (sim_entry_id entry = {.index = n->last.index};
+         entry.index > reached && entry.index > q->servers[id].config_index; entry.index--) {
+        const char *text = NULL;
+        trace_model_entry(q->model, id - 1U, entry.index, &entry.term, &text);
+        if (!wait_starts_with(text, "config"))
+            continue;
+        wait_say(q, WAIT_SUBJECT,
+                 "%s has the change %s in its log, but in this engine it counts only when it "
+                 "is %s (`help config`)",
+                 n->name, wait_entry(q, entry), applies ? "applied" : "durable");
+        return;
+    }
+}
+
 static void explain_membership(inquiry *q, const goal *g)
 {
     const sim_id id = g->id;
+    say_membership_delay(q, id);
     const wait_server *leader = &q->servers[q->leader];
     const wait_request open = wait_find_request(q, NULL);
     if (q->leader && leader->members.outgoing && !open.attempt &&
@@ -116,8 +140,8 @@ static void explain_leader(inquiry *q, const goal *g)
 static void explain_term(inquiry *q, const goal *g)
 {
     if (wait_node(q, g->id)->term >= g->number)
-        return;
-    if (!q->leader)
+        wait_say_overshoot(q, g->id, g->part->subject, SIM_STATE_TERM, g->number);
+    else if (!q->leader)
         wait_for_leadership(q, g->id);
     else if (wait_node(q, q->leader)->term >= g->number)
         wait_for_contact(q, g->id);
@@ -125,6 +149,10 @@ static void explain_term(inquiry *q, const goal *g)
 
 static void explain_follows(inquiry *q, const goal *g)
 {
+    /* `follows leader` names no server while there is no leader. */
+    if (!g->named && !q->leader && !*wait_node(q, g->id)->leader &&
+        !wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+        wait_for_election(q, q->all);
     if (!g->named || g->named == wait_id(q, wait_node(q, g->id)->leader))
         return;
     if (g->named == q->leader)
@@ -142,19 +170,13 @@ static void explain_vote(inquiry *q, const goal *g)
 
 static void explain_index(inquiry *q, const goal *g)
 {
-    const trace_node *n = wait_node(q, g->id);
-    const uint64_t reached = g->stage == SIM_STATE_LAST      ? n->last.index
-                             : g->stage == SIM_STATE_DURABLE ? n->durable
-                             : g->stage == SIM_STATE_COMMIT  ? n->commit
-                                                             : n->applied;
+    const uint64_t reached = wait_value_of(wait_node(q, g->id), g->stage);
     const bool may_be_other_term =
         g->stage == SIM_STATE_LAST && reached == g->number && q->leader;
     if (reached < g->number || may_be_other_term)
         wait_for_entry(q, g->id, g->stage, g->number);
-    else if (g->number && reached > g->number && trace_verb(q->command) == SIM_VERB_AWAIT &&
-             q->command->line == q->t->events[q->seq - 1].line)
-        wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; try `at least`", n->name,
-                 g->part->subject, g->number);
+    else
+        wait_say_overshoot(q, g->id, g->part->subject, g->stage, g->number);
 }
 
 static void explain_log(inquiry *q, const goal *g)
@@ -214,7 +236,8 @@ static void explain_request(inquiry *q, const goal *g)
     }
     if (!request.attempt)
         return;
-    q->awaited = q->awaited ? q->awaited : request.attempt;
+    if (!q->awaited)
+        q->awaited = pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;
     wait_for_request(q, request);
 }
 
@@ -380,14 +403,16 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_whole_wait(q);
         say_failed_request(q);
     }
-    *out = (trace_waiting){.unknown = waits && !(q->explained && certain),
-                           .request = wait_seq(q->awaited)};
+    const bool found = q->explained || q->named;
+    *out = (trace_waiting){.unknown = waits && !(found && certain),
+                           .request = wait_seq(q->awaited),
+                           .append = wait_seq(q->stuck_append)};
     if (waits) {
         wait_say_obstacles(q);
         if (out->unknown)
             wait_say(q, WAIT_CONTEXT, "%s",
-                     q->explained ? "whether this is the cause is unknown"
-                                  : "the cause is unknown");
+                     found ? "the condition may wait for something else"
+                           : "the cause is unknown");
         wait_pack(q, out);
     }
     wait_close(q);

@@ -80,6 +80,21 @@ const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e)
     return NULL;
 }
 
+wait_leg wait_leg_of(const inquiry *q, const trace_event *send)
+{
+    wait_leg leg = {send, NULL};
+    for (uint64_t i = send->seq; i < q->seq; i++) {
+        const trace_event *e = &q->t->events[i];
+        if (!sim_event_is_message(e->kind) || e->kind == SIM_EVENT_DUPLICATE ||
+            trace_send_of(q->t, e) != send)
+            continue;
+        leg.end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
+        if (e->kind == SIM_EVENT_DELIVER)
+            break;
+    }
+    return leg;
+}
+
 /* WAIT_TOPICS for a reply. With an engine's own type names, the sender's role decides. */
 static wait_topic topic_of(const inquiry *q, const trace_envelope *m)
 {

@@ -10,10 +10,12 @@
  *     replication.c finds the single message that an entry still waits for
  *     counts.c      counts what each server did during the whole wait
  *     whole_wait.c  names the omissions and repetitions in these counts
+ *     idle_voters.c says why servers that could win an election start none
+ *     overshoot.c   finds the step in which a value skipped the awaited number
  *     request_history.c   tells what became of a request earlier
  *     request_progress.c  tells how far a pending request has got
  *     refusals.c    compares an engine's reason for a refusal with the events
- *     logged.c      replaces the last nine for a recording that was imported from logs
+ *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     unmet.c       words the failed condition itself (traces/unmet.h)
  *
@@ -109,7 +111,10 @@ typedef struct wait_counts {
 
 typedef enum wait_rank { /* in the order of the text */
                          WAIT_SUBJECT,
-                         WAIT_COUNTED, /* in the whole wait */
+                         WAIT_OMISSION, /* a server has not done what was its turn; it stands
+                                           with the subjects, and the search for faults goes on
+                                         */
+                         WAIT_COUNTED,  /* in the whole wait */
                          WAIT_OBSTACLE,
                          WAIT_DETAIL,
                          WAIT_SYMPTOM, /* a detail of the last messages, which a counted
@@ -117,6 +122,7 @@ typedef enum wait_rank { /* in the order of the text */
                          WAIT_CONTEXT,
 } wait_rank;
 enum { WAIT_SENTENCES_MAX = 24 };
+enum { WAIT_UNSTABLE_STEP_DOWNS = 3 }; /* without a new fault: leaders do not last */
 
 typedef struct inquiry {
     const trace *t;
@@ -136,15 +142,20 @@ typedef struct inquiry {
     const wait_counts *counts;        /* see wait_count() */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
+    const trace_event *stuck_append;  /* see trace_waiting.append */
     sim_id lagging;                   /* the follower that the text is about, or 0 */
 
     sim_set blamed[WAIT_FAULTS];
     bool explained; /* a cause was found */
+    bool named;     /* an omission was found */
     bool blocked;   /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
     uint32_t earlier_sentences; /* about the previous alternatives of an `or` */
+    sim_set idle;               /* the servers that idle_sentence is about */
+    const char *idle_sentence;
+    bool suggests_timeout;
     sim_arena arena;
 } inquiry;
 
@@ -192,6 +203,8 @@ inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
 /* The delivery that led to an event on the same server, or NULL. */
 const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e);
+/* What has become of this message so far. */
+wait_leg wait_leg_of(const inquiry *q, const trace_event *send);
 /* Whether a reply of one type can answer a request of another.  Many engines answer a snapshot
  * with an AppendEntriesReply. */
 static inline bool wait_answers_other_type(const trace_envelope *reply,
@@ -264,6 +277,11 @@ const char *wait_undelivered(inquiry *q, wait_leg leg);
 /* For an entry that a quorum has.  since: the seq before the leader appended it. */
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
                               uint64_t since);
+/* If no acknowledgment of its last entry had reached the leader from the peer by the moment
+ * `then`, returns "n1 had no acknowledgment of entry 2@1 from n4" and the reason.  Else NULL.
+ */
+const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id leader,
+                                        sim_id peer);
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
@@ -279,10 +297,27 @@ void wait_say_whole_wait(inquiry *q);
 sim_set wait_say_idle_voters(inquiry *q, sim_set idle);
 void wait_say_unheard_leader(inquiry *q, sim_id leader);
 
+/* ---- idle_voters.c ---- */
+
+/* Names the servers whose votes for others, after event `since`, have kept their election
+ * timers from firing, if one of them is in `idle`.  Returns those. */
+sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since);
+void wait_say_no_election(inquiry *q, sim_set idle, uint64_t since);
+
+/* ---- overshoot.c ---- */
+
+/* value: SIM_STATE_TERM, _LAST, _DURABLE, _COMMIT or _APPLIED. */
+uint64_t wait_value_of(const trace_node *n, uint32_t value);
+/* Says nothing unless a command waits for this number, and the server has passed it. */
+void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t value,
+                        uint64_t wanted);
+
 /* ---- request_history.c ---- */
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
 const char *wait_answer(const trace_event *response);
+/* Of a request that is retried, the attempt with which the present wait began. */
+const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest);
 /* The latest one that is older than the request that the text is about. */
 wait_request wait_failed_request(const inquiry *q);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
@@ -326,10 +361,12 @@ bool wait_for_logged_leader(inquiry *q);
 
 const char *wait_format(inquiry *q, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT
- * and WAIT_CONTEXT states a cause. */
+/* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT,
+ * WAIT_OMISSION and WAIT_CONTEXT states a cause. */
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Removes the sentence that was said with this text, if it still stands alone. */
+void wait_retract(inquiry *q, const char *text);
 void wait_forget_symptoms(inquiry *q);
 const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */

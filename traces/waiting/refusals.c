@@ -167,6 +167,24 @@ static uint64_t end_of_step(const inquiry *q, const trace_event *e)
     return seq;
 }
 
+/* A leader knows of a log only what the acknowledgments have told it.  So its refusal is right
+ * although the target has the whole log, if that acknowledgment is missing. */
+static bool say_missing_acknowledgments(inquiry *q, wait_request r)
+{
+    inquiry *then = wait_open(q->t, r.response->seq - 1);
+    const sim_id leader = r.attempt->node_id;
+    const sim_set targets = trace_request_targets(q->t, r.attempt, wait_voters(then, leader));
+    bool said = false;
+    for (sim_id id = 0; (id = sim_next(targets, id));) {
+        const char *missing = wait_missing_acknowledgment(q, then, leader, id);
+        if (missing)
+            wait_say(q, WAIT_DETAIL, "%s", missing);
+        said |= missing != NULL;
+    }
+    wait_close(then);
+    return said;
+}
+
 bool wait_explain_refusal(inquiry *q, wait_request r)
 {
     assert(r.response);
@@ -181,8 +199,10 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     }
     /* An engine may report its answer and its new state in either order. */
     const char *doubt = ask_at(q, r, before, given->doubt);
+    if (doubt && given->doubt == doubt_lag && say_missing_acknowledgments(q, r))
+        return true;
     if (doubt && ask_at(q, r, end_of_step(q, r.response), given->doubt)) {
-        wait_say(q, WAIT_SUBJECT, "that is the engine's reason, but %s", doubt);
+        wait_say(q, WAIT_OMISSION, "that is the engine's reason, but %s", doubt);
         q->explained = false;
         return given->is_final ||
                (wait_is_answered_at_once(r) && !r.response->as->request.session);

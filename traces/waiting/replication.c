@@ -29,6 +29,43 @@ static bool confirmed_index(const inquiry *q, const trace_event *reply, uint64_t
     return true;
 }
 
+static bool is_quorum(const inquiry *q, sim_id leader, sim_set set)
+{
+    const sim_membership *members = &q->servers[leader].members;
+    return sim_is_quorum(set, members->voters, members->outgoing,
+                         q->t->header.commits_with_half);
+}
+
+/* The accepting replies of one server that confirm less than the entry, although it has it. */
+typedef struct short_replies {
+    const trace_event *first;
+    uint64_t count, highest;
+} short_replies;
+
+static void add_short_reply(inquiry *q, short_replies *replies, const trace_event *delivery,
+                            uint64_t index, uint64_t confirmed)
+{
+    const trace_event *send = trace_send_of(q->t, delivery);
+    if (!replies->first) {
+        uint32_t n;
+        trace_model_seek(q->past, send->seq);
+        if (!send->node_id || trace_model_nodes(q->past, &n)[send->node_id - 1].durable < index)
+            return;
+        replies->first = send;
+    }
+    replies->count++;
+    replies->highest = confirmed > replies->highest ? confirmed : replies->highest;
+}
+
+static void say_short_replies(inquiry *q, sim_id id, const short_replies *replies)
+{
+    if (replies->count < HEARTBEATS_MIN)
+        return;
+    wait_cite(q, replies->first);
+    wait_say(q, WAIT_OMISSION, "%s has the entry, but its %s acknowledge only index %" PRIu64,
+             wait_name(q, id), trace_envelope_of(replies->first)->type, replies->highest);
+}
+
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
                               uint64_t since)
 {
@@ -36,6 +73,8 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         return;
     const trace_event *lost[SIM_NODES_MAX + 1] = {0};
     sim_set heard = 0; /* a reply has arrived that acknowledges the entry, or may do so */
+    sim_set sure = sim_one(leader); /* such a reply is known to acknowledge it */
+    short_replies lower[SIM_NODES_MAX + 1] = {0};
     bool all_accepted = true;
     for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
         if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_DROP)
@@ -53,16 +92,22 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
             heard |= sim_one(m->head.from);
         else if (is_lost && confirmed >= index)
             lost[m->head.from] = e;
+        sure |= !is_lost && confirmed >= index ? sim_one(m->head.from) : 0;
+        if (!is_lost && is_known && confirmed < index)
+            add_short_reply(q, &lower[m->head.from], e, index, confirmed);
     }
-    if (all_accepted)
-        wait_say(q, WAIT_SUBJECT, "no acknowledgment was lost or refused");
-    const sim_membership *members = &q->servers[leader].members;
-    if (sim_is_quorum(heard | sim_one(leader), members->voters, members->outgoing,
-                      q->t->header.commits_with_half))
+    if (is_quorum(q, leader, sim_one(leader) & holders))
+        wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
+    else if (all_accepted)
+        wait_say(q, is_quorum(q, leader, sure & holders) ? WAIT_OMISSION : WAIT_SUBJECT,
+                 "no acknowledgment was lost or refused");
+    if (is_quorum(q, leader, heard | sim_one(leader)))
         return;
     for (sim_id id = 0; (id = sim_next(holders & ~heard, id));) {
-        if (!lost[id])
+        if (!lost[id]) {
+            say_short_replies(q, id, &lower[id]);
             continue;
+        }
         wait_cite(q, lost[id]);
         wait_say(q, WAIT_DETAIL,
                  "the %s in which %s acknowledged it%s, and no other acknowledgment of it has "
@@ -70,6 +115,66 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
                  trace_envelope_of(lost[id])->type, wait_name(q, id),
                  wait_loss(q, id, leader, lost[id]), wait_name(q, id));
     }
+}
+
+/* Whether the reply may tell the leader that its sender has the log up to `index`. */
+static bool may_acknowledge(const inquiry *q, const trace_event *send, uint64_t index)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    uint64_t confirmed;
+    return (!m->rpc || (m->reply && m->rpc >= TRACE_RPC_APPEND)) && m->answer != TRACE_NO &&
+           (!confirmed_index(q, send, &confirmed) || confirmed >= index);
+}
+
+/* Whether the events up to `end` show that the peer has the entry, and that the leader has
+ * heard nothing since that may acknowledge it.  *reply: the latest such message that was sent.
+ */
+static bool is_unacknowledged(const inquiry *q, uint64_t end, const trace_event *elected,
+                              sim_id peer, uint64_t index, const trace_event **reply)
+{
+    uint64_t stored = 0; /* the seq since which the peer's log reaches the index */
+    *reply = NULL;
+    for (const trace_event *e = q->t->events; e < q->t->events + end; e++) {
+        if (e->node_id == peer && e->delta->changed & SIM_STATE_LAST &&
+            (!stored || e->delta->last.index < index))
+            stored = e->delta->last.index < index ? 0 : e->seq;
+        if (e->kind != SIM_EVENT_SEND && e->kind != SIM_EVENT_DELIVER)
+            continue;
+        const trace_event *send = trace_send_of(q->t, e);
+        const sim_message *m = &trace_envelope_of(e)->head;
+        if (m->from != peer || m->to != elected->node_id || !stored || send->seq < stored ||
+            send < elected || !may_acknowledge(q, send, index))
+            continue;
+        if (e->kind == SIM_EVENT_DELIVER)
+            return false;
+        *reply = send;
+    }
+    return stored != 0;
+}
+
+const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id leader,
+                                        sim_id peer)
+{
+    const sim_entry_id last = wait_node(then, leader)->last;
+    const trace_event *elected = then->servers[leader].elected, *reply, *later;
+    if (!elected || !is_unacknowledged(q, then->seq, elected, peer, last.index, &reply))
+        return NULL;
+    const bool lasts = is_unacknowledged(q, q->seq, elected, peer, last.index, &later);
+    const char *name = wait_name(q, peer);
+    const char *why = wait_format(q, "%s had sent none", name);
+    const wait_leg leg = reply ? wait_leg_of(q, reply) : (wait_leg){0};
+    if (leg.end && leg.end->kind == SIM_EVENT_DELIVER)
+        why = wait_format(q, "the %s arrived only later (%s)", trace_envelope_of(reply)->type,
+                          wait_place(q, leg.end));
+    else if (reply)
+        why = wait_undelivered(q, leg);
+    else if (wait_node(then, peer)->durable < last.index)
+        why = wait_format(q, "%s was still writing it%s", name, wait_option(q, "disk_latency"));
+    if (lasts)
+        wait_blame_paths(q, leader, sim_one(peer), true);
+    return wait_format(q, "%s %s no acknowledgment from %s for entry %s: %s",
+                       wait_name(q, leader), lasts ? "has" : "had", name, wait_entry(q, last),
+                       why);
 }
 
 static bool is_accepted_heartbeat(const wait_call *call)

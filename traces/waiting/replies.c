@@ -113,6 +113,25 @@ static const char *compared_values(inquiry *q, const wait_call *call)
     return text;
 }
 
+/* A server that sends nothing has refused nothing, and only its engine's reason counts: one
+ * that has shut down may also have a longer log. */
+static clause ignoring(inquiry *q, const wait_call *call, const char *why, bool has_leader)
+{
+    const trace_envelope *m = trace_envelope_of(call->request.send);
+    const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
+    if (!has_leader)
+        return verbs(q, "ignores", "ignore",
+                     wait_format(q, " %s (%s%s)", m->type, why,
+                                 is_stale || !call->round ? compared_values(q, call) : ""));
+    const bool leads = call->voter.leader == m->head.to;
+    return verbs(
+        q,
+        wait_format(q, "ignores %s, because it %s", m->type,
+                    leads ? "leads" : "still follows "),
+        wait_format(q, "ignore %s, because they %s", m->type, leads ? "lead" : "still follow "),
+        leads ? "" : wait_name(q, call->voter.leader));
+}
+
 /* The rules of thesis 3.4 and 3.6.1 explain a refusal in any engine. */
 static clause refusal(inquiry *q, const wait_call *call, bool answered)
 {
@@ -124,11 +143,20 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     const bool pre_vote = m->rpc == TRACE_RPC_PRE_VOTE;
     sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
     sim_entry_id last;
+    const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
+    if (!call->reply.send && why)
+        return ignoring(q, call, why, has_leader);
     if (offered && trace_parse_point(offered->text, &last) &&
         wait_log_is_ahead(call->voter.last, last) &&
         /* else the entries' leaders decide, which a trace does not give */
         !(q->t->header.leaders_ordered_by_node && call->voter.last.term == last.term))
-        return verbs(q, "refuses, because its log is", "refuse, because their logs are",
+        return verbs(q,
+                     call->reply.send
+                         ? "refuses, because its log is"
+                         : wait_format(q, "has not answered %s, and its log is", m->type),
+                     call->reply.send
+                         ? "refuse, because their logs are"
+                         : wait_format(q, "have not answered %s, and their logs are", m->type),
                      wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
                                  wait_entry(q, call->voter.last), last.index, last.term,
                                  reply_fields(q, call)));
@@ -152,7 +180,6 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
         q->t->header.stores_leader_as_vote ? "had voted for or followed " : "had voted for ";
     if (vote && vote != m->head.from)
         return verbs(q, had, had, wait_name(q, vote));
-    const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
     if (has_leader && call->voter.leader == m->head.to)
         return verbs(q, "refuses, because it leads", "refuse, because they lead", "");
     if (has_leader)
@@ -170,8 +197,7 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     const char *rest = wait_format(q, " %s (%s%s%s%s)", m->type, why ? why : "reason unknown",
                                    leader ? wait_format(q, "; %s", leader) : "",
                                    compared_values(q, call), reply_fields(q, call));
-    return call->reply.send ? verbs(q, "refuses", "refuse", rest)
-                            : verbs(q, "ignores", "ignore", rest);
+    return verbs(q, "refuses", "refuse", rest);
 }
 
 /* The cut that a message was lost to, if it has been healed since; else zero. */

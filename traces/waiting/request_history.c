@@ -15,6 +15,24 @@ const char *wait_answer(const trace_event *response)
     return *answer ? answer : sim_status_name(response->as->request.status);
 }
 
+/* A client's first attempts may meet an ordinary election, or a fault that is over by now. */
+const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest)
+{
+    const bool has_lasting_leader = q->leader && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;
+    const trace_event *since_change = NULL;
+    for (const trace_event *e = q->t->events; e <= latest; e++) {
+        if (e->kind != SIM_EVENT_REQUEST || e->as->request.id != latest->as->request.id ||
+            !e->node_id)
+            continue;
+        if (has_lasting_leader && e->node_id == q->leader &&
+            e->seq > wait_seq(q->servers[q->leader].elected))
+            return e;
+        if (!since_change && e->seq > q->changed)
+            since_change = e;
+    }
+    return since_change ? since_change : latest;
+}
+
 wait_request wait_failed_request(const inquiry *q)
 {
     enum { REQUESTS_MAX = 32 }; /* each takes a pass over the later events */

@@ -13,21 +13,6 @@ static bool sends_own_type(const trace_event *e, sim_id from, bool reply)
            trace_envelope_of(e)->reply == reply;
 }
 
-static wait_leg leg_of(const inquiry *q, const trace_event *send)
-{
-    wait_leg leg = {send, NULL};
-    for (uint64_t i = send->seq; i < q->seq; i++) {
-        const trace_event *e = &q->t->events[i];
-        if (!sim_event_is_message(e->kind) || e->kind == SIM_EVENT_DUPLICATE ||
-            trace_send_of(q->t, e) != send)
-            continue;
-        leg.end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
-        if (e->kind == SIM_EVENT_DELIVER)
-            break;
-    }
-    return leg;
-}
-
 static bool is_delivered(wait_leg leg)
 {
     return leg.end && leg.end->kind == SIM_EVENT_DELIVER;
@@ -121,7 +106,7 @@ static wait_read explain_reply(inquiry *q, wait_leg reply)
                  reader->name, m->type);
         return (wait_read){WAIT_READ_UNAPPLIED, .index = index->number};
     }
-    wait_say(q, has_index ? WAIT_DETAIL : WAIT_SUBJECT,
+    wait_say(q, has_index ? WAIT_DETAIL : WAIT_OMISSION,
              "%s received the %s%s, but has not answered the read", reader->name, m->type,
              has_index ? " and has applied that index" : "");
     return (wait_read){.stage = WAIT_READ_EXPLAINED};
@@ -133,10 +118,10 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
     bool others;
     const trace_event *send = find_forward(q, r.attempt, &others);
     if (!send && !others)
-        wait_say(q, WAIT_SUBJECT, "%s has not forwarded it", r.attempt->node);
+        wait_say(q, WAIT_OMISSION, "%s has not forwarded it", r.attempt->node);
     if (!send)
         return (wait_read){.stage = WAIT_READ_UNKNOWN};
-    const wait_leg forward = leg_of(q, send);
+    const wait_leg forward = wait_leg_of(q, send);
     const trace_envelope *m = trace_envelope_of(send);
     if (!is_delivered(forward)) {
         explain_undelivered(q, forward);
@@ -146,7 +131,7 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
     const trace_event *reply = own ? own : find_reply(q, forward, false);
     wait_cite(q, forward.end);
     if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send)))
-        return explain_reply(q, leg_of(q, reply));
+        return explain_reply(q, wait_leg_of(q, reply));
     wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
              wait_name(q, m->head.to),
              reply ? "whose replies may be for other reads" : "which has not replied");
@@ -182,19 +167,22 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
     }
     const trace_node *leader = wait_node(q, begun->node_id);
     if (!order) {
-        wait_say(q, WAIT_SUBJECT, "%s has sent no TimeoutNow to %s%s", leader->name,
-                 wait_name(q, target),
-                 wait_log_is_ahead(leader->last, wait_node(q, target)->last)
-                     ? ", whose log is behind"
-                     : ", which has its whole log");
+        const bool lags = wait_log_is_ahead(leader->last, wait_node(q, target)->last);
+        wait_say(q, lags ? WAIT_SUBJECT : WAIT_OMISSION, "%s has sent no TimeoutNow to %s, %s",
+                 leader->name, wait_name(q, target),
+                 lags ? "whose log is behind" : "which has its whole log");
+        const char *missing =
+            lags ? NULL : wait_missing_acknowledgment(q, q, begun->node_id, target);
+        if (missing)
+            wait_say(q, WAIT_DETAIL, "%s", missing);
         return;
     }
-    const wait_leg leg = leg_of(q, order);
+    const wait_leg leg = wait_leg_of(q, order);
     if (!is_delivered(leg)) {
         explain_undelivered(q, leg);
     } else if (wait_seq(q->servers[target].election) < leg.end->seq) {
         wait_cite(q, leg.end);
-        wait_say(q, WAIT_SUBJECT, "%s received the TimeoutNow, but has started no election",
+        wait_say(q, WAIT_OMISSION, "%s received the TimeoutNow, but has started no election",
                  wait_name(q, target));
     }
 }
@@ -212,9 +200,9 @@ void wait_say_progress(inquiry *q, wait_request r)
         trace_verb(command) == SIM_VERB_SNAPSHOT)
         return;
     if (wait_seq(q->servers[id].appended) < r.attempt->seq)
-        wait_say(q, WAIT_SUBJECT, "%s has appended no entry for it", r.attempt->node);
+        wait_say(q, WAIT_OMISSION, "%s has appended no entry for it", r.attempt->node);
     else if (r.index && r.index <= wait_node(q, id)->applied &&
              wait_seq(q->servers[id].deposed) < r.attempt->seq)
-        wait_say(q, WAIT_SUBJECT, "%s has committed and applied its entry, at index %" PRIu64,
+        wait_say(q, WAIT_OMISSION, "%s has committed and applied its entry, at index %" PRIu64,
                  r.attempt->node, r.index);
 }

@@ -160,7 +160,7 @@ static void join_shortest(inquiry *q)
 
 static wait_rank place_of(wait_rank rank)
 {
-    return rank == WAIT_SYMPTOM ? WAIT_DETAIL : rank;
+    return rank == WAIT_SYMPTOM ? WAIT_DETAIL : rank == WAIT_OMISSION ? WAIT_SUBJECT : rank;
 }
 
 void wait_forget_symptoms(inquiry *q)
@@ -168,6 +168,19 @@ void wait_forget_symptoms(inquiry *q)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         if (q->ranks[i] != WAIT_SYMPTOM) {
+            q->sentences[kept] = q->sentences[i];
+            q->ranks[kept++] = q->ranks[i];
+        }
+    q->sentences_n = kept;
+}
+
+void wait_retract(inquiry *q, const char *text)
+{
+    const size_t len = strlen(text);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (strncmp(q->sentences[i].text, text, len) != 0 ||
+            strlen(q->sentences[i].text) != len + 1) {
             q->sentences[kept] = q->sentences[i];
             q->ranks[kept++] = q->ranks[i];
         }
@@ -191,7 +204,8 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     q->draft.events_n = 0;
     append(&sentence, text.at);
     sim_text_free(&text);
-    q->explained |= rank != WAIT_SUBJECT && rank != WAIT_CONTEXT;
+    q->explained |= place_of(rank) != WAIT_SUBJECT && rank != WAIT_CONTEXT;
+    q->named |= rank == WAIT_OMISSION;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         if (strcmp(q->sentences[i].text, sentence.text) == 0)
             return;

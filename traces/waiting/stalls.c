@@ -9,10 +9,7 @@
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-enum {
-    UNSTABLE_STEP_DOWNS = 3, /* without a new fault: leaders do not last */
-    REPEATS_MIN = 4,         /* accepted calls that bring no progress */
-};
+enum { REPEATS_MIN = 4 }; /* accepted calls that bring no progress */
 
 /* ---- quorums ---- */
 
@@ -114,7 +111,7 @@ static void explain_step_down(inquiry *q, const trace_event *e)
         wait_blame_paths(q, e->node_id, wait_voters(q, e->node_id), true);
     wait_blame(q, sim_one(e->node_id), WAIT_APP_FAILS, WAIT_APP_FAILS);
     wait_cite(q, e);
-    if (q->step_downs < UNSTABLE_STEP_DOWNS) {
+    if (q->step_downs < WAIT_UNSTABLE_STEP_DOWNS) {
         wait_say(q, WAIT_DETAIL, "%s stepped down (%s)%s", e->node,
                  q->timers_run ? wait_format(q, "at %s", wait_time(q, e->at_us))
                                : wait_place(q, e),
@@ -131,7 +128,7 @@ static void explain_step_down(inquiry *q, const trace_event *e)
 
 static void explain_instability(inquiry *q)
 {
-    if (q->step_downs >= UNSTABLE_STEP_DOWNS)
+    if (q->step_downs >= WAIT_UNSTABLE_STEP_DOWNS)
         explain_step_down(q, q->step_down);
 }
 
@@ -163,6 +160,16 @@ static const char *election_result(inquiry *q, sim_id id)
     return "the others had voted for themselves";
 }
 
+static void say_sole_candidate(inquiry *q, sim_id id)
+{
+    if (q->servers[id].elections < 2 || lacking_quorum(q, id, sim_one(id), false))
+        return;
+    wait_cite(q, q->servers[id].first_election);
+    wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
+             wait_name(q, id), wait_option(q, "disk_latency"));
+    wait_blame(q, sim_one(id), WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
+}
+
 /* Candidates with the same result share a sentence. */
 static void explain_candidates(inquiry *q, sim_set candidates)
 {
@@ -183,6 +190,8 @@ static void explain_candidates(inquiry *q, sim_set candidates)
         wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s election%s%s%s",
                  wait_names(q, alike), wait_number(q, elections), sim_plural(elections),
                  *result ? ": " : "", result);
+        for (sim_id id = 0; (id = sim_next(alike, id));)
+            say_sole_candidate(q, id);
         candidates &= ~alike;
     }
 }
@@ -224,20 +233,21 @@ void wait_for_election(inquiry *q, sim_set candidates)
     explain_candidates(q, able & started);
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);
-    const sim_set idle = able & ~(q->leader ? able : wait_say_idle_voters(q, able & ~started));
-    if (idle && !(able & started) && !q->leader && q->step_downs < UNSTABLE_STEP_DOWNS) {
+    sim_set idle = able & ~(q->leader ? able : wait_say_idle_voters(q, able & ~started));
+    if (idle && !(able & started) && !q->leader && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS) {
         const uint64_t since = q->step_downs ? q->step_down->seq : q->changed;
-        const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
         if (q->step_downs)
             explain_step_down(q, q->step_down);
-        wait_say(q, WAIT_DETAIL, "%s %s not started an election%s", wait_names(q, idle),
-                 wait_verb(idle, "has", "have"),
-                 q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
-                                             wait_option(q, "election_timeout"))
-                               : "");
+        idle &= ~wait_say_busy_voters(q, idle, since);
+        if (idle)
+            wait_say_no_election(q, idle, since);
     }
-    if (able && !q->timers_run && (!in_flight || !(able & started)))
-        say_no_timer(q, "timeout", most_up_to_date(q, able));
+    if (able && !q->timers_run && (!in_flight || !(able & started))) {
+        if (!q->suggests_timeout) /* one is enough for all alternatives of an `or` */
+            say_no_timer(q, "timeout", most_up_to_date(q, able));
+        q->explained |= !q->endless;
+        q->suggests_timeout = true;
+    }
 }
 
 static void explain_no_leader(inquiry *q)
@@ -318,7 +328,7 @@ void wait_for_leadership(inquiry *q, sim_id id)
     }
     if (q->leader)
         say_leader(q, WAIT_SUBJECT);
-    if (s->deposed && !s->elections && q->step_downs < UNSTABLE_STEP_DOWNS)
+    if (s->deposed && !s->elections && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
         explain_step_down(q, s->deposed);
     wait_for_election(q, sim_one(id));
     const wait_request failed = wait_failed_request(q);
@@ -476,6 +486,8 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
                 sim_one(id);
     const sim_set lacking = lacking_quorum(q, leader, durable, true);
     const uint64_t since = appended_at(q, leader, index);
+    if (!q->stuck_append && q->t->events[since].kind == SIM_EVENT_APPEND)
+        q->stuck_append = &q->t->events[since];
     const char *stored = q->t->without_disks ? "stored" : "durable";
     bool others_have_it = false;
     for (sim_id id = 0; (id = sim_next(q->all & ~voters, id));)
@@ -525,7 +537,7 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
 static void explain_apply(inquiry *q, sim_id id)
 {
     wait_cite(q, q->servers[id].committed);
-    wait_say(q, WAIT_SUBJECT, "entry %s is committed, but %s has not applied it",
+    wait_say(q, WAIT_OMISSION, "entry %s is committed, but %s has not applied it",
              wait_entry(q, entry_at(q, id, wait_node(q, id)->applied + 1)), wait_name(q, id));
     if (!wait_blame(q, sim_one(id), WAIT_APP_FAILS, WAIT_APP_FAILS))
         wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW);
@@ -657,9 +669,9 @@ static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_even
         wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
         explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : arrival->seq);
     } else if (confirmers == sim_one(id)) {
-        wait_say(q, WAIT_SUBJECT, "%s is a quorum by itself", n->name);
+        wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", n->name);
     } else {
-        wait_say(q, WAIT_SUBJECT,
+        wait_say(q, WAIT_OMISSION,
                  "since the read arrived, a quorum (%s) has accepted %s as leader",
                  wait_names(q, confirmers), n->name);
     }
@@ -734,7 +746,7 @@ void wait_for_request(inquiry *q, wait_request r)
         return;
     wait_say_failed_transfer(q, r);
     if (wait_seq(q->servers[id].deposed) > r.attempt->seq &&
-        q->step_downs < UNSTABLE_STEP_DOWNS)
+        q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
         explain_step_down(q, q->servers[id].deposed);
     if (leads)
         explain_leader(q, id, r, wait_is_answered_at_once(r) ? NULL : r.attempt);

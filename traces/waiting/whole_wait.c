@@ -150,16 +150,27 @@ static bool carries_data(const trace_envelope *m)
     return m->rpc == TRACE_RPC_SNAPSHOT || (entries && entries->n);
 }
 
-/* The last or else the first call of the series, if its reply has arrived.  Or NULL. */
+static const char *prev_of(const trace_event *send)
+{
+    const trace_value *prev = trace_own(trace_envelope_of(send), "prev", TRACE_TEXT);
+    return prev ? prev->text : "";
+}
+
+/* The latest call of the series whose reply has arrived, or NULL.  An earlier one would not do:
+ * a follower refuses a heartbeat once, catches up, and accepts the same one from then on. */
 static const wait_call *answered_call(const inquiry *q, const trace_series *series)
 {
-    const sim_message *m = &trace_envelope_of(series->rhythm.last)->head;
-    for (const wait_call *call = q->servers[m->from].to[m->to].latest[WAIT_LOG];
-         call && call->request.send >= series->rhythm.first; call = call->previous)
-        if ((call->request.send == series->rhythm.last ||
-             call->request.send == series->rhythm.first) &&
-            call->reply.end && call->reply.end->kind == SIM_EVENT_DELIVER)
+    const trace_event *last = series->rhythm.last;
+    const trace_envelope *m = trace_envelope_of(last);
+    for (const wait_call *call = q->servers[m->head.from].to[m->head.to].latest[WAIT_LOG];
+         call && call->request.send >= series->rhythm.first; call = call->previous) {
+        const trace_event *send = call->request.send;
+        if (send <= last && trace_same_type(trace_envelope_of(send), m) &&
+            carries_data(trace_envelope_of(send)) == carries_data(m) &&
+            strcmp(prev_of(send), prev_of(last)) == 0 && call->reply.end &&
+            call->reply.end->kind == SIM_EVENT_DELIVER)
             return call;
+    }
     return NULL;
 }
 
@@ -179,12 +190,6 @@ static const wait_call *futile_call(const inquiry *q, const trace_series *series
     return call && (carries_data(m) || trace_envelope_of(call->reply.send)->answer == TRACE_NO)
                ? call
                : NULL;
-}
-
-static const char *prev_of(const trace_event *send)
-{
-    const trace_value *prev = trace_own(trace_envelope_of(send), "prev", TRACE_TEXT);
-    return prev ? prev->text : "";
 }
 
 /* A client's retries add entries, so the same append comes in many series. */
@@ -294,7 +299,9 @@ sim_set wait_say_idle_voters(inquiry *q, sim_set idle)
             }
         if (!(voters & idle))
             continue;
-        wait_say(q, WAIT_COUNTED, "%s %s voting for %s (%s votes %s), and started no election",
+        wait_say(q, WAIT_COUNTED,
+                 "%s %s voting for %s (%s votes %s), and started no election; a vote restarts "
+                 "the voter's election timer",
                  wait_names(q, voters), wait_verb(voters, "keeps", "keep"),
                  wait_name(q, candidate), wait_number(q, votes), since(q));
         wait_blame_paths(q, candidate, voters, false);

@@ -684,8 +684,13 @@ const scenario_command_info lang_node_conditions[] = {
      .forms = "NODES config NODE…\nNODES config NODE… | NODE…",
      .summary = "The voters in the nodes' configuration; if it is joint, old | new (thesis 4).",
      .text =
-         "A configuration takes effect as soon as it is in a node's log, committed or not "
-         "(thesis 4.1), so nodes can differ. A spare knows the voters but is not one of them.",
+         "In the built-in core, a configuration takes effect as soon as it is in a node's log, "
+         "committed or not "
+         "(thesis 4.1), so nodes can differ. Some libraries use it later: etcd and raft-rs "
+         "when "
+         "its entry is applied, and C-Raft when it is durable. Their adapters declare this as "
+         "`members_count`, and `await` works with all of them. A spare knows the voters but is "
+         "not one of them.",
      .example = "cluster 3\nspare n4\npreset elected n1\nexpect n1 config n1 n2 n3\n"
                 "add n4\nsettle\nexpect n1 config n1 n2 n3 n4\n",
      .ops = &(const lang_ops){.node_parse = parse_members,
