@@ -123,3 +123,41 @@ def test_a_solution_that_does_not_build_is_not_judged(t):
     check(done.returncode == 0 and not t.exists("x/build_errors.txt"), done)
     [result] = judge(t, ["x/engine"], [VOTE], "forgets_vote", code=1)
     check(result["parts"][2]["verdict"] == "unsafe", result)
+
+
+REFUSED_SNAPSHOT = """cluster 3
+elect n1
+heartbeat n1
+settle
+snapshot n3
+isolate n3
+propose n1 "add 1"
+settle
+snapshot n1
+heal
+disk n3 full
+heartbeat n1
+settle
+restart n3
+"""
+# n2 saves the snapshot of n1, but the simulator keeps the entry that it stands for.
+LEADER_WITH_A_SNAPSHOT = """cluster 2
+preset elected n1
+snapshot n1
+heartbeat n1
+settle
+elect n2
+crash n2
+restart n2
+"""
+
+
+@pytest.mark.slow
+def test_a_persister_with_a_newer_snapshot_than_the_simulators_disk_is_not_accused(t):
+    engine = build(t, write(t, "lab", replaced(layout(2025), ("leads", "Leads"))), "x")
+    for text, reason in [
+        (REFUSED_SNAPSHOT, "cannot start from this prepared or damaged disk"),
+        (LEADER_WITH_A_SNAPSHOT, "cannot restart a leader as a follower"),
+    ]:
+        done = t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text))
+        check("0 failed, 1 not applicable" in done.out and reason in done.out, done.out)
