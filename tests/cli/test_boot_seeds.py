@@ -11,7 +11,14 @@ FOLDER = f"{ROOT}/tests/engines/seeded"
 ENGINE = ["--engine", shlex.join([sys.executable, "-S", f"{FOLDER}/seeded_engine.py"])]
 STORED = f"{FOLDER}/restart-0.2.0.trace.jsonl"
 SHARED = f"{FOLDER}/shared_seed-0.3.0.trace.jsonl"
-SEEDS_OF_0_3 = [5684505498255485, 8791794920185722, 1737202362765408, 6770661177402757, 274350873184640, 1719493225623005]
+SEEDS_OF_0_3 = [
+    5684505498255485,
+    8791794920185722,
+    1737202362765408,
+    6770661177402757,
+    274350873184640,
+    1719493225623005,
+]
 RESTART = "crash n1\nrestart n1\n"
 
 

@@ -24,9 +24,10 @@ PROPOSE = 'propose n1 "add 1"'
 N2_COMMITS = "cut n3 <-> n4\nawait n2 leader within 5s\nconverge\nexpect w pending\n"
 ENDINGS = {
     "comes_back": N2_COMMITS + 'heal\nconverge\nexpect w ok "1"',
-    "replacement_is_committed": 'heal\nisolate n2\nheartbeat n5\nsettle\nexpect w failed "lost: replaced by 2@2"',
-    "last_copy_is_replaced": "heal\npartition n1 n2 n5 | n3 n4\ncut n2 -> n5\nheartbeat n5\nsettle\n"
-    "expect n5 commit 0 and w failed",
+    "replacement_is_committed": "heal\nisolate n2\nheartbeat n5\nsettle\n"
+    'expect w failed "lost: replaced by 2@2"',
+    "last_copy_is_replaced": "heal\npartition n1 n2 n5 | n3 n4\ncut n2 -> n5\nheartbeat n5\n"
+    "settle\nexpect n5 commit 0 and w failed",
     "node_crashes": "crash n1\nexpect w timeout",
     "snapshot_passes_it": N2_COMMITS + "snapshot n2\nheal\nisolate n5\nconverge\nexpect w timeout",
     "node_is_paused": "pause n1\nheal\nheartbeat n5\nsettle\nexpect n5 commit 2 and w pending\n"
@@ -70,7 +71,8 @@ def test_a_write_of_which_no_copy_is_left_is_lost_before_any_commit(t):
 
 
 def test_a_copy_on_the_disk_counts_until_the_truncation_is_durable(t):
-    text = ALONE.format(before="isolate n1", between=f"{APART}\nhold disk n1") + "expect w pending\n"
+    text = ALONE.format(before="isolate n1", between=f"{APART}\nhold disk n1")
+    text += "expect w pending\n"
     run(t, f"{text}release disk n1\n{LOST}").expect(0)
     run(t, f"{text}crash n1\nexpect w timeout\nrestart n1\nexpect n1 last 3@1").expect(0)
 
