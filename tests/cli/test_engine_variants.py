@@ -143,7 +143,7 @@ def test_a_sole_voter_may_lead_at_its_start(t):
 
 
 def test_a_read_can_fail_in_a_later_call(t):
-    text = f'{ELECTED}read n1 "get" as r\nexpect r pending\nelect n2\nexpect r failed\n'
+    text = f'{ELECTED}read n1 "get" as r\nexpect r pending\nelect n2\nexpect r retry\n'
     run(t, "slow_reads", text).expect(0, out="1 passed")
 
 

@@ -196,7 +196,7 @@ def test_a_change_that_is_never_applied_ends_as_timeout(t):
 )
 def test_a_refusal_means_the_same_as_a_field_and_as_an_action(t, as_action, leader, result):
     actions, field = ([refuse("not_leader")], {}) if as_action else ([], {"refused": "not_leader"})
-    read = step("n1", *actions, command='read n1 "get" as r', leader=leader, **field)
+    read = step("n1", *actions, command='read n1 "get" as r', call="read", leader=leader, **field)
     play(t, ["cluster 2", read, f"expect r {result}"], **APPLIED).expect(0)
 
 

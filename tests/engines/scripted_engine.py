@@ -1,7 +1,8 @@
 """An engine whose answers come from a JSON file, so that a test controls their exact order.
 
 The file has additions to the `greeting`, and `answers`. Each timeout and request takes
-the next answer. A snapshot is always compacted, and `install` gets the newest one's data.
+the next answer; a read does so only if that answer's `call` is "read".
+A snapshot is always compacted, and `install` gets the newest one's data.
 A number as the data of `restored` is the position of a snapshot among all so far.
 An answer's `prints` is a list of texts and counts for standard error, in Latin-1.
 """
@@ -17,11 +18,12 @@ GREETING = {
     "can": ["snapshot", "change"],
     "messages": {"RequestVote": {}, "RequestVoteReply": {"granted": "yesno"}},
 }
+TAKE_AN_ANSWER = ("timer", "propose", "change", "transfer")
 TIMER = {"do": "timer", "timer": "election", "min": 10**9, "max": 10**9}
 
 
 def serve(script: dict[str, Any]) -> None:
-    answers = iter(script["answers"])
+    answers = list(script["answers"])
     snapshots = [""]
     for line in sys.stdin:
         call = json.loads(line)
@@ -33,8 +35,8 @@ def serve(script: dict[str, Any]) -> None:
         elif call["call"] == "snapshot":
             snapshots.append(call["data"])
             answer = {"do": [{"do": "compact", "last": call["last"], "extra": "compacted"}]}
-        elif call["call"] in ("timer", "propose", "change", "transfer", "read"):
-            answer = next(answers)
+        elif call["call"] in TAKE_AN_ANSWER or (answers and answers[0].get("call") == call["call"]):
+            answer = answers.pop(0)
             answer["do"].append(TIMER)
             for text, count in answer.pop("prints", []):
                 sys.stderr.buffer.write(text.encode("latin-1") * count)
