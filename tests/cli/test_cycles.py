@@ -30,7 +30,7 @@ def count(events, **fields):
 
 def test_one_lost_heartbeat_is_not_all_of_them(t):
     (words,), _ = draw(t, 'cluster 3; elect n1; section "a"; advance 500ms; isolate n1')
-    check("n1: 9 heartbeats, 1 of them with no answer from n2 n3, every 50ms" in words, words)
+    check("n1: 9 heartbeats, 1 of them still in flight to n2 n3, every 50ms" in words, words)
 
 
 def test_a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):

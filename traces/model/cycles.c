@@ -101,6 +101,7 @@ typedef struct event_note {
     uint64_t message_form;     /* of a send */
     uint32_t exchange;         /* 1 + its index; 0: none */
     flight flight;             /* of a send */
+    uint32_t epoch;            /* of a send */
     bool answered;             /* of a delivery */
 } event_note;
 
@@ -108,6 +109,7 @@ typedef struct exchange {
     const trace_event *first;
     uint64_t types, term;
     sim_set asked, heard, refusers;
+    sim_set flying_to, flying_from; /* when its epoch ended */
     uint32_t events, flying, requests, answers;
     uint32_t cycle;      /* as in trace_cycles.of */
     bool is_new;         /* it shows something for the first time */
@@ -195,14 +197,49 @@ static bool is_election(const finder *f, const trace_event *e, bool with_new_rol
     return false;
 }
 
+static bool is_pre_vote(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_ROLE
+               ? e->as->role.to == SIM_PRE_CANDIDATE
+               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_PRE_VOTE;
+}
+
+static bool shows_candidate(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_ROLE
+               ? e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_LEADER
+               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_VOTE;
+}
+
+/* A pre-vote raises no term, so it counts as an election only if its server goes on to one. */
+static void count_campaign(const finder *f, trace_campaign_counts *c, const trace_event *timer)
+{
+    bool asks_first = false;
+    const trace_event *e = timer;
+    while ((e = event_at(f, e->seq + 1))) {
+        if (e->node_id != timer->node_id)
+            continue;
+        asks_first |= is_pre_vote(e);
+        if (shows_candidate(e) ||
+            (asks_first && e->kind == SIM_EVENT_ROLE && !is_pre_vote(e)) ||
+            e->kind == SIM_EVENT_CRASH || is_election(f, e, false))
+            break;
+    }
+    const bool elects = !asks_first || (e && shows_candidate(e));
+    c->elections += elects;
+    c->pre_votes += !elects;
+    c->some_undecided |= !elects && !e;
+}
+
 static void count_in_turn(const finder *f, trace_cycle *c, const trace_event *e)
 {
     const bool elects = is_election(f, e, false);
     const trace_event *cause = elects && e->cause ? &f->t->events[e->cause - 1] : NULL;
-    c->elections += elects;
-    c->timed_elections += elects && trace_verb(cause) != SIM_VERB_TIMEOUT &&
-                          trace_verb(cause) != SIM_VERB_ELECT &&
-                          trace_verb(cause) != SIM_VERB_CAMPAIGN;
+    if (elects)
+        count_campaign(f, &c->campaigns, e);
+    if (elects && trace_verb(cause) != SIM_VERB_TIMEOUT &&
+        trace_verb(cause) != SIM_VERB_ELECT && trace_verb(cause) != SIM_VERB_CAMPAIGN)
+        count_campaign(f, &c->timed_campaigns, e);
     c->attempts += e->kind == SIM_EVENT_REQUEST;
     if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
         c->term = e->as->term.to;
@@ -527,6 +564,7 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
     const bool is_parked =
         trace_model_fault(f->range->model, TRACE_FAULT_PAUSED, to, 0) != NULL;
     note_of(f, e)->flight = is_parked ? PARKED : FLYING;
+    note_of(f, e)->epoch = f->epoch;
     x->flying += !is_parked;
     x->beyond_beating |= !is_heartbeat(x, m);
     if (from == node && !m->reply) {
@@ -554,6 +592,10 @@ static void read_fate(finder *f, exchange *x, const trace_event *e)
                   (holds && e->as->message.due) ||
                   (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT);
     x->beyond_beating |= holds;
+    if (note->flight == FLYING && note->epoch != f->epoch) {
+        x->flying_to |= m->head.from == x->first->node_id ? sim_one(m->head.to) : 0;
+        x->flying_from |= m->head.to == x->first->node_id ? sim_one(m->head.from) : 0;
+    }
     x->flying -= note->flight == FLYING;
     note->flight = holds ? HELD : ENDED;
     if (e->kind != SIM_EVENT_DELIVER)
@@ -655,8 +697,12 @@ static void add_repeat(finder *f, exchange *x, size_t open)
     c->term = x->term > c->term ? x->term : c->term;
     c->refusers &= x->refusers;
     c->all_answered &= x->answers >= x->requests;
-    for (sim_id id = 0; (id = sim_next(x->asked & ~x->heard, id));)
-        c->unanswered[id]++;
+    for (sim_id id = 0; (id = sim_next(x->asked & ~x->heard, id));) {
+        uint64_t *rounds = sim_has(x->flying_to, id)     ? c->flying_to
+                           : sim_has(x->flying_from, id) ? c->flying_from
+                                                         : c->unanswered;
+        rounds[id]++;
+    }
     x->cycle = (uint32_t)open + 1;
 }
 

@@ -43,6 +43,12 @@ typedef enum trace_cycle_kind {
     TRACE_CYCLE_LOOP,    /* turns of the script */
 } trace_cycle_kind;
 
+typedef struct trace_campaign_counts {
+    uint64_t elections;  /* a server became a candidate, with or without a pre-vote */
+    uint64_t pre_votes;  /* that led to no election */
+    bool some_undecided; /* one of these had not ended at the end of the range */
+} trace_campaign_counts;
+
 typedef struct trace_cycle {
     trace_cycle_kind kind;
     trace_rhythm rounds; /* the first event of each */
@@ -55,11 +61,16 @@ typedef struct trace_cycle {
     sim_set late;     /* servers that also send it replies outside the round of the request */
     bool all_answered;
     uint64_t unanswered[SIM_NODES_MAX + 1]; /* by id: rounds that asked it and got no answer */
+    /* Rounds that got no answer either, but whose request or answer was still in flight at the
+     * fault or repair that ends the cycle. They are not in `unanswered`. */
+    uint64_t flying_to[SIM_NODES_MAX + 1], flying_from[SIM_NODES_MAX + 1];
 
     /* Of turns. */
-    uint64_t elections, attempts;
-    uint64_t timed_elections, heartbeats; /* of timers that the script did not fire */
-    uint64_t commit_from, commit_to;      /* 0: nothing was committed */
+    trace_campaign_counts campaigns;
+    trace_campaign_counts timed_campaigns; /* of timers that the script did not fire */
+    uint64_t heartbeats;                   /* likewise */
+    uint64_t attempts;
+    uint64_t commit_from, commit_to; /* 0: nothing was committed */
     const trace_event *first_response, *last_response;
     bool answers_differ; /* from those of the turn before */
 } trace_cycle;

@@ -27,28 +27,48 @@ static void put_names(const trace *t, sim_set set, sim_text *out)
         sim_text_format(out, " %s", t->names[id]);
 }
 
-/* Servers with the same count share a clause. Returns whether all of them answered. */
-static bool put_unanswered(const trace *t, const trace_cycle *c, sim_text *out)
+typedef struct clause {     /* about the rounds in which a server did not answer */
+    const uint64_t *rounds; /* by id */
+    sim_set servers;        /* that it may name */
+    const char *of_all, *of_some;
+} clause;
+
+/* Servers with the same count share a clause. Returns whether it names any. */
+static bool put_clause(const trace *t, const trace_cycle *c, const clause *is, sim_text *out)
 {
     sim_set left = 0;
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
-        left |= c->unanswered[id] ? sim_one(id) : 0;
-    const bool all_answered = !left;
+        left |= is->rounds[id] ? sim_one(id) & is->servers : 0;
+    const bool any = left != 0;
     for (sim_id first; (first = sim_next(left, 0));) {
-        const bool late = sim_has(c->late, first);
         sim_set alike = 0;
         for (sim_id id = 0; (id = sim_next(left, id));)
-            if (c->unanswered[id] == c->unanswered[first] && sim_has(c->late, id) == late)
-                alike |= sim_one(id);
-        if (c->unanswered[first] < c->rounds.count)
-            sim_text_format(out, ", %" PRIu64 " of them with", c->unanswered[first]);
+            alike |= is->rounds[id] == is->rounds[first] ? sim_one(id) : 0;
+        if (is->rounds[first] < c->rounds.count)
+            sim_text_format(out, ", %" PRIu64 " of them %s", is->rounds[first], is->of_some);
         else
-            sim_text_char(out, ',');
-        sim_text_put(out, late ? " no immediate answer from" : " no answer from");
+            sim_text_format(out, ", %s", is->of_all);
         put_names(t, alike, out);
         left &= ~alike;
     }
-    return all_answered;
+    return any;
+}
+
+/* Returns whether all servers answered. */
+static bool put_unanswered(const trace *t, const trace_cycle *c, sim_text *out)
+{
+    const sim_set all = sim_first_nodes(t->header.nodes_n);
+    const clause clauses[] = {
+        {c->unanswered, ~c->late, "no answer from", "with no answer from"},
+        {c->unanswered, c->late, "no immediate answer from", "with no immediate answer from"},
+        {c->flying_to, all, "still in flight to", "still in flight to"},
+        {c->flying_from, all, "answer still in flight from",
+         "with the answer still in flight from"},
+    };
+    bool any = false;
+    for (size_t i = 0; i < sizeof clauses / sizeof *clauses; i++)
+        any |= put_clause(t, c, &clauses[i], out);
+    return !any;
 }
 
 static void put_heartbeats(const trace *t, const trace_cycle *c, sim_text *out)
@@ -78,14 +98,33 @@ static void put_exchange(const trace *t, const trace_cycles *all, const trace_cy
     put_unanswered(t, c, out);
 }
 
+typedef struct tally {
+    uint64_t count;
+    const char *noun, *after; /* `after` follows the plural's s */
+} tally;
+
+/* "2 elections, 3 failed pre-votes and 9 heartbeats", after `opening`. Zeros are left out. */
+static void put_tallies(const trace_campaign_counts *c, tally third, const char *opening,
+                        const char *more, sim_text *out)
+{
+    const tally all[] = {{c->elections, "election", ""},
+                         {c->pre_votes, c->some_undecided ? "pre-vote" : "failed pre-vote", ""},
+                         third};
+    int left = (c->elections > 0) + (c->pre_votes > 0) + (third.count > 0);
+    const char *separator = opening;
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        if (!all[i].count)
+            continue;
+        sim_text_format(out, "%s%" PRIu64 " %s%s%s%s", separator, all[i].count, more,
+                        all[i].noun, sim_plural(all[i].count), all[i].after);
+        separator = --left == 1 ? " and " : ", ";
+    }
+}
+
 static void put_retries(const trace_cycle *c, sim_text *out)
 {
-    if (c->elections)
-        sim_text_format(out, "%" PRIu64 " more election%s%s", c->elections,
-                        sim_plural(c->elections), c->attempts ? " and " : "");
-    if (c->attempts)
-        sim_text_format(out, "%" PRIu64 " more attempt%s of clients", c->attempts,
-                        sim_plural(c->attempts));
+    put_tallies(&c->campaigns, (tally){c->attempts, "attempt", " of clients"}, "", "more ",
+                out);
 }
 
 static const char *answer_of(const trace_event *response)
@@ -98,7 +137,8 @@ static void put_loop(const trace_cycle *c, sim_text *out)
 {
     sim_text_format(out, "%s%" PRIu64 " times more%s", c->answers_differ ? "" : "the same ",
                     c->rounds.count, c->answers_differ ? ", with different answers" : "");
-    if (c->answers_differ && c->first_response)
+    if (c->answers_differ && c->first_response &&
+        strcmp(answer_of(c->first_response), answer_of(c->last_response)) != 0)
         sim_text_format(out, " (%s … %s)", answer_of(c->first_response),
                         answer_of(c->last_response));
 }
@@ -106,13 +146,9 @@ static void put_loop(const trace_cycle *c, sim_text *out)
 /* What timers did during the turns, and the rest of the label does not count. */
 static void put_included(const trace_cycle *c, sim_text *out)
 {
-    const uint64_t elections = c->kind == TRACE_CYCLE_LOOP ? c->timed_elections : 0;
-    if (elections)
-        sim_text_format(out, "; includes %" PRIu64 " election%s", elections,
-                        sim_plural(elections));
-    if (c->heartbeats)
-        sim_text_format(out, "%s %" PRIu64 " heartbeat%s", elections ? " and" : "; includes",
-                        c->heartbeats, sim_plural(c->heartbeats));
+    const trace_campaign_counts none = {0};
+    put_tallies(c->kind == TRACE_CYCLE_LOOP ? &c->timed_campaigns : &none,
+                (tally){c->heartbeats, "heartbeat", ""}, "; includes ", "", out);
 }
 
 void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycle *cycle,
@@ -146,7 +182,8 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
         sim_text_format(out, "–%" PRIu64, cycle->commit_to);
     /* Elections and attempts have different periods, and not every election begins a turn. */
     if (cycle->kind != TRACE_CYCLE_RETRIES ||
-        cycle->elections + cycle->attempts == cycle->rounds.count)
+        cycle->campaigns.elections + cycle->campaigns.pre_votes + cycle->attempts ==
+            cycle->rounds.count)
         trace_rhythm_words(&cycle->rounds, out);
     put_included(cycle, out);
 }
