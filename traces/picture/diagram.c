@@ -19,13 +19,13 @@ const char *silence_words(sim_arena *a, uint64_t us)
                       ms < 10000 ? " ms" : " s", NULL);
 }
 
-const char *script_words(sim_arena *a, const trace_event *e)
-{
-    const char *text = e->as->text.text, *nodes = trace_let_choice(e);
-    return *nodes ? words_join(a, text, " (", nodes, ")", NULL) : text;
-}
-
 /* ---- passed expectations and settings ---- */
+
+typedef struct listed_line { /* an expectation or a setting, with its repeats */
+    struct listed_line *next;
+    const trace_event *e, *last;
+    uint32_t count;
+} listed_line;
 
 /* A command whose effect no moment shows, or shows without its cause. */
 static bool is_setting(const trace_event *e)
@@ -41,18 +41,18 @@ static bool is_setting(const trace_event *e)
 }
 
 /* A folded loop passes the same lines many times. Each is listed once, with its count. */
-static void count_line(excerpt *s, script_line **list, script_line **last, const trace_event *e)
+static void count_line(excerpt *s, listed_line **list, listed_line **last, const trace_event *e)
 {
-    script_line *same = *list;
+    listed_line *same = *list;
     for (int i = 0; same && i < REPEATS_SOUGHT; same = same->next, i++) {
-        if (same->e->kind == e->kind && trace_texts_are_equal(same->e, e) &&
-            strcmp(trace_let_choice(same->e), trace_let_choice(e)) == 0) {
+        if (script_is_same(same->e, e)) {
+            same->last = e;
             same->count++;
             return;
         }
     }
-    script_line *line = sim_arena_take(&s->arena, sizeof *line);
-    *line = (script_line){NULL, e, 1};
+    listed_line *line = sim_arena_take(&s->arena, sizeof *line);
+    *line = (listed_line){.e = e, .last = e, .count = 1};
     *(*list ? &(*last)->next : list) = line;
     *last = line;
 }
@@ -68,7 +68,7 @@ static moment *add_band(excerpt *s, moment_list *out, moment_kind kind, const tr
     return m;
 }
 
-static const char *line_words(sim_arena *a, const script_line *line)
+static const char *line_words(sim_arena *a, const listed_line *line)
 {
     sim_text text = {0}; /* words_join() would shorten a long condition */
     if (line->e->kind == SIM_EVENT_EXPECT) {
@@ -86,11 +86,13 @@ static const char *line_words(sim_arena *a, const script_line *line)
     return words;
 }
 
-/* Adds the bands for the events from `first` to `last`. */
+/* Adds the bands for the events from `first` to `last`. The checks of a folded loop share a
+ * band, which covers a period. Those that are made at the end get their own, with their own
+ * time. */
 static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t last)
 {
     const bool has_margin = !s->as_text && !s->options.medium;
-    script_line *lines = NULL, *end = NULL;
+    listed_line *lines = NULL, *end = NULL;
     for (uint64_t seq = first; seq <= last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
         if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed : !has_margin && is_setting(e))
@@ -101,11 +103,15 @@ static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t las
         const bool passed = lines->e->kind == SIM_EVENT_EXPECT;
         const moment_kind kind = passed ? MOMENT_PASSED : MOMENT_SETTING;
         const char *words = line_words(&s->arena, lines);
-        if (!band || band->kind != kind || bytes + strlen(words) > BAND_BYTES) {
+        const bool begins_end = band && band->at_us / 1000 != end->e->at_us / 1000 &&
+                                lines->e->at_us / 1000 == end->e->at_us / 1000;
+        if (!band || band->kind != kind || begins_end || bytes + strlen(words) > BAND_BYTES) {
             band = add_band(s, out, kind, lines->e);
             bytes = 0;
         }
         bytes += strlen(words);
+        band->until_us =
+            lines->last->at_us > band->until_us ? lines->last->at_us : band->until_us;
         band->led |= passed || !trace_line_is_idle(&s->focus, lines->e->line);
         moment_add_text(s, band, passed ? LOOK_PASSED : LOOK_SCRIPT, NULL, words);
     }
@@ -144,7 +150,9 @@ static void add_cuts_and_silences(excerpt *s)
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
         if (begins_row && m->at_us > until_us && m->at_us - until_us >= SILENCE_US)
             m->silence_us = m->at_us - until_us;
-        const uint64_t end_us = m->fold.all ? m->fold.all_last->at_us : m->at_us;
+        const uint64_t end_us = m->fold.all   ? m->fold.all_last->at_us
+                                : m->until_us ? m->until_us
+                                              : m->at_us;
         until_us = end_us > until_us ? end_us : until_us;
     }
 }

@@ -21,8 +21,6 @@ bool diagram_next(excerpt *s);
 moment_list diagram_round(excerpt *s, moment *fold);
 /* "50 ms", "59 s" */
 const char *silence_words(sim_arena *a, uint64_t us);
-/* A line of the script, with the nodes that a `let` has chosen. */
-const char *script_words(sim_arena *a, const trace_event *e);
 
 static inline bool moment_is_pale(const excerpt *s, const moment *m)
 {

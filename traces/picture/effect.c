@@ -6,12 +6,6 @@
 #include "traces/picture/entries.h"
 #include <string.h>
 
-void pieces_add(pieces *p, look l, const char *text)
-{
-    if (p->n < PIECES_MAX)
-        p->at[p->n++] = (piece){l, 0, text};
-}
-
 /* ---- disks: what is worth a word ------------------------------------------------------- */
 
 static const struct {

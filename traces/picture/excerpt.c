@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "traces/harm.h"
 #include "traces/model/written.h"
+#include "traces/picture/refusals.h"
 #include "traces/typed_fields.h"
 #include <stdlib.h>
 #include <string.h>
@@ -250,15 +251,6 @@ static void find_columns(excerpt *s)
 
 /* ---- messages -------------------------------------------------------------------------- */
 
-/* A message and its copies are found by the position of their send. */
-static message *find_message(const excerpt *s, const trace_event *e)
-{
-    message *m = s->messages[trace_envelope_of(e)->send];
-    while (m && m->id != e->as->message.id)
-        m = m->next_copy;
-    return m;
-}
-
 static message *add_message(excerpt *s, uint64_t id, const trace_event *send, moment *from)
 {
     message *m = sim_arena_take(&s->kept, sizeof *m),
@@ -275,7 +267,7 @@ static message *add_message(excerpt *s, uint64_t id, const trace_event *send, mo
 
 static void copy_message(excerpt *s, const trace_event *e)
 {
-    const message *first = find_message(s, e);
+    const message *first = excerpt_message(s, e);
     if (!first)
         return;
     moment *from = first->view == s->view ? first->from : NULL;
@@ -286,7 +278,7 @@ static void copy_message(excerpt *s, const trace_event *e)
 
 static void hold_message(const excerpt *s, const trace_event *e)
 {
-    message *m = find_message(s, e);
+    message *m = excerpt_message(s, e);
     if (!m || e->as->message.released)
         return;
     m->delayed |= e->as->message.due != 0;
@@ -326,15 +318,16 @@ static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const tr
 
 static moment *read_loss(excerpt *s, const trace_event *e)
 {
-    message *x = find_message(s, e);
+    message *x = excerpt_message(s, e);
     const sim_id from = trace_envelope_of(e)->head.from;
     const sim_id to = trace_envelope_of(e)->head.to;
     if (!x || s->column_of[to] < 0 || s->column_of[from] < 0)
         return NULL;
     /* At a cut link a message dies near its sender, else before its receiver. */
     const sim_drop reason = e->as->message.drop;
-    const bool near = reason == SIM_DROP_CUT && x->view == s->view && x->from && !s->script &&
-                      e->at_us - x->from->at_us <= DISK_US;
+    const bool at_once = e->seq == x->send->seq + 1; /* else a command may have cut its link */
+    const bool near = reason == SIM_DROP_CUT && x->view == s->view && x->from &&
+                      (at_once || !s->script) && e->at_us - x->from->at_us <= DISK_US;
     moment *m = new_moment(s, MOMENT_LOSS, s->column_of[near ? from : to], e);
     m->near = near;
     m->reason = reason == SIM_DROP_SCRIPT    ? "dropped"
@@ -532,7 +525,7 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
         add_effect(m, e, before, &s->now[node], s);
     else if (appends)
         add_append(s, m, e, &s->now[node]);
-    message *x = e->kind == SIM_EVENT_DELIVER ? find_message(s, e) : NULL;
+    message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
     if (x)
         arrive(s, x, m);
     m->after = s->now[node];
@@ -553,13 +546,12 @@ static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
 
 static void read_script(excerpt *s, const trace_event *e)
 {
-    if (s->script_last && trace_texts_are_equal(s->script_last->e, e) &&
-        strcmp(trace_let_choice(s->script_last->e), trace_let_choice(e)) == 0) {
+    if (s->script_last && script_is_same(s->script_last->e, e)) {
         s->script_last->count++;
         return;
     }
     script_line *l = sim_arena_take(&s->arena, sizeof *l);
-    *l = (script_line){NULL, e, 1};
+    *l = (script_line){.e = e, .count = 1};
     if (s->script)
         s->script_last->next = l;
     else
@@ -637,6 +629,9 @@ static void read(excerpt *s, const trace_event *e, bool shown)
 {
     const sim_id node = e->node_id;
     const node_state before = s->now[node];
+    message *delivered = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
+    if (delivered)
+        delivered->objection = refusal_objection(s, e);
     trace_model_step(s->model);
     for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
         take_node(s, id, NULL); /* its state may have become unknown */
@@ -739,10 +734,16 @@ bool excerpt_next(excerpt *s)
 static void count_sections(excerpt *s)
 {
     bool others = false;
+    s->widest_title = "";
     for (uint64_t i = 0; i < s->t->events_n; i++) {
         const trace_event *e = &s->t->events[i];
         s->sections += e->kind == SIM_EVENT_SECTION;
-        others |= e->kind == SIM_EVENT_SECTION && !is_preparation(e);
+        if (e->kind != SIM_EVENT_SECTION || is_preparation(e))
+            continue;
+        others = true;
+        if (words_width(e->as->section.title, 10, true) >
+            words_width(s->widest_title, 10, true))
+            s->widest_title = e->as->section.title;
     }
     s->options.prepare |= !others;
 }

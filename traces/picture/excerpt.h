@@ -9,6 +9,7 @@
 #include "traces/model/moments.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/picture.h"
+#include "traces/picture/script.h"
 #include "traces/picture/variants.h"
 #include "traces/picture/words.h"
 
@@ -62,6 +63,7 @@ typedef struct message {
     struct message *next_sent;     /* of the moment that it comes from */
     struct message *next_received; /* of the moment that it comes to */
     struct message *next_copy;
+    const char *objection; /* of a request that has arrived: see refusal_objection() */
     bool held, delayed, copied, forged;
     bool waits; /* its receiver was paused */
 } message;
@@ -81,12 +83,6 @@ typedef struct effect { /* what a node did, to be said beside its lifeline */
     const struct crash_states *crash; /* of a CRASH */
     const char *again;                /* why a candidate stands once more, or NULL */
 } effect;
-
-typedef struct script_line {
-    struct script_line *next;
-    const trace_event *e;
-    uint32_t count; /* the same so many times */
-} script_line;
 
 typedef struct paragraph { /* of a band */
     struct paragraph *next;
@@ -120,6 +116,7 @@ typedef struct moment {
     moment_kind kind;
     int32_t column;
     uint64_t seq, at_us;
+    uint64_t until_us; /* of a list of expectations: the time of its last one; else 0 */
     uint32_t cycle; /* while folding: 1 + the index of the cycle that it repeats, or 0 */
     script_line *script;
     const char *ignored; /* why nothing came of it, or NULL */
@@ -132,6 +129,7 @@ typedef struct moment {
     const char *names;              /* that `let` has given by now: "old = n2"; or NULL */
     uint64_t silence_us; /* before its row, if it is the first there and that is long */
     bool typical;        /* it is folded, and part of the round that stands for its cycle */
+    bool decisive;       /* part of an exchange that changes a role or a term */
     node_state after;    /* of a NODE */
     uint32_t marks;      /* bits: the first, the second fact of a violation; MARK_LOSS */
     uint32_t count;      /* how often the same happened */
@@ -155,9 +153,18 @@ typedef struct moment {
     sim_set absent_senders;  /* of its messages that were sent on an earlier page */
     struct moment *shown_in; /* it was folded into this one */
     struct moment *next_folded;
+    struct moment *next_joined; /* those that say the same and are shown in it */
     int32_t row;
     struct moment *next_in_row;
     struct label *labels;
+    /* The next loss among its messages, if that stands directly below it on its lifeline. Its
+     * other arrows then leave from below that loss. */
+    struct moment *loss_below;
+    bool broadcasts;      /* it names the message that it sends to all, once */
+    bool far_from_sender; /* its message comes from an earlier page */
+    struct {
+        int32_t left, right, top, bottom; /* top and bottom: within its row */
+    } card;                               /* right is 0 without one */
 } moment;
 
 typedef struct moment_list {
@@ -187,6 +194,7 @@ typedef struct excerpt {
 
     uint32_t view;              /* counts the sections, and the parts of them, that are shown */
     uint32_t sections;          /* of the trace */
+    const char *widest_title;   /* of a section that does not only prepare */
     const trace_event *section; /* that is read: its first event */
     uint64_t first, last;       /* its events that are shown */
     node_state start[SIM_NODES_MAX + 1], end[SIM_NODES_MAX + 1];
@@ -232,6 +240,15 @@ void moment_add_text(excerpt *s, moment *m, look as, const char *number, const c
  * at the start of a section. */
 void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_t *cursor);
 
+/* The message or copy that an event is about; NULL if the trace lacks its send. */
+static inline message *excerpt_message(const excerpt *s, const trace_event *e)
+{
+    message *m = s->messages[trace_envelope_of(e)->send];
+    while (m && m->id != e->as->message.id)
+        m = m->next_copy;
+    return m;
+}
+
 /* Where a message goes on this picture. */
 static inline sim_id message_to(const message *m)
 {
@@ -269,7 +286,12 @@ typedef struct pieces {
     piece at[PIECES_MAX];
     uint32_t n;
 } pieces;
-void pieces_add(pieces *p, look l, const char *text);
+
+static inline void pieces_add(pieces *p, look l, const char *text)
+{
+    if (p->n < PIECES_MAX)
+        p->at[p->n++] = (piece){l, 0, text};
+}
 
 const char *names_words(excerpt *s, sim_set nodes); /* "n1 n2" */
 /* Five and more that follow each other: "n1 n3–n64".  Other words stay. */
@@ -297,6 +319,9 @@ bool effects_join(moment *m, effect *more);
 
 /* The message of a moment: its name, and the one or two fields that matter. */
 void message_words(excerpt *s, const moment *m, pieces *out);
+/* The name and fields of the moment's messages, if it sends the same to several servers on this
+ * picture. Else it adds nothing. */
+void message_broadcast_words(excerpt *s, const moment *shown, pieces *out);
 /* Names the senders that are not on the page. */
 void message_senders(excerpt *s, const moment *m, pieces *out);
 /* Whether the two say the same, but for numbers; also of another term. */

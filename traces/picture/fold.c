@@ -12,6 +12,36 @@ static bool is_root(const moment *m)
     return m->kind == MOMENT_NODE && !m->received && !m->shown_in;
 }
 
+/* ---- exchanges that change a role or a term ---------------------------------------------- */
+
+static bool changes_role_or_term(const moment *m)
+{
+    for (const effect *x = m->effects; x; x = x->next)
+        if (x->e->kind == SIM_EVENT_ROLE || x->e->kind == SIM_EVENT_TERM)
+            return true;
+    return false;
+}
+
+/* A refusal deposes a leader. The append that was refused looks like any other, but without it
+ * the refusal comes from nowhere. So this marks the way back to the sender of the request. */
+static void mark_exchange(const excerpt *s, moment *m)
+{
+    while (m && m->kind == MOMENT_NODE) {
+        m->decisive = true;
+        const message *x = m->received;
+        if (x && !message_is_answer(x->send)) {
+            if (x->from)
+                x->from->decisive = true;
+            return;
+        }
+        const bool waited = !x && m->head.first->kind == SIM_EVENT_SEND; /* for the disk */
+        moment *before = x        ? x->from
+                         : waited ? moments_of(&s->index, m->head.first->cause)
+                                  : NULL;
+        m = before && before->seq < m->seq ? before : NULL;
+    }
+}
+
 /* ---- lines ----------------------------------------------------------------------------- */
 
 static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
@@ -24,6 +54,16 @@ static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
     m->fold.kind = kind;
     m->names = like->names;
     return m;
+}
+
+/* In a loop, one line of the file can give different commands: `as w2`, `as w3`. */
+static void count_again(script_line *line, const script_line *again)
+{
+    line->count += again->count;
+    if (!script_is_same(line->e, again->e))
+        line->variant = again->e;
+    if (again->variant && !script_is_same(line->e, again->variant))
+        line->variant = again->variant;
 }
 
 /* A line that stands there already is counted. Only the first few lines and the last one are
@@ -39,7 +79,7 @@ static void add_script(moment *to, moment *from)
              i++)
             at = &(*at)->next;
         if (*at && l->e->line && (*at)->e->line == l->e->line)
-            (*at)->count += l->count;
+            count_again(*at, l);
         else if (!*at || (*at)->e->line <= l->e->line)
             *at = l;
     }
@@ -125,14 +165,17 @@ static bool must_be_drawn(const void *self, const trace_event *e)
                  ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
 }
 
-/* A moment may end one round and begin the next. It is folded only if both are repeats. */
-static void assign_cycles(const excerpt *s, const trace_cycles *cycles)
+/* A moment may end one round and begin the next. It is folded only if both are repeats, and
+ * then all of it counts for the cycle in which it began. */
+static void assign_cycles(const excerpt *s, trace_cycles *cycles)
 {
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
         moment *m = moments_of(&s->index, seq);
         const trace_cycle *cycle = trace_cycle_at(cycles, seq);
-        if (m && (m->seq == seq || m->cycle))
+        if (m && (m->seq == seq || !cycle))
             m->cycle = cycle ? (uint32_t)(cycle - cycles->at) + 1 : 0;
+        else if (m && m->cycle)
+            cycles->of[seq - s->first] = m->cycle;
         if (m && m->seq == seq)
             m->typical = cycles->typical[seq - s->first];
     }
@@ -278,7 +321,7 @@ static void fold_requests(excerpt *s, size_t i)
 
 static bool is_chunk(const moment *m)
 {
-    return m->kind == MOMENT_NODE && m->received && !m->effects && !m->script &&
+    return m->kind == MOMENT_NODE && m->received && !m->effects && !m->script && !m->decisive &&
            message_look(m->received->send) == LOOK_SNAPSHOT;
 }
 
@@ -321,7 +364,7 @@ enum { BUSY_MIN = 40 /* milliseconds with something in them */, TRAFFIC_MIN = 3 
 /* Entries on their way, and answers that decide nothing yet. */
 static bool is_traffic(const moment *m)
 {
-    bool traffic = m->kind == MOMENT_NODE && !m->script && !m->marks &&
+    bool traffic = m->kind == MOMENT_NODE && !m->script && !m->marks && !m->decisive &&
                    (!m->received || message_is_append(m->received->send));
     for (const effect *x = m->effects; x; x = x->next)
         traffic &=
@@ -402,6 +445,9 @@ static void lift_above_failure(moment_list *out)
 
 void excerpt_fold(excerpt *s)
 {
+    for (size_t i = 0; i < s->moments.n; i++)
+        if (changes_role_or_term(s->moments.at[i]))
+            mark_exchange(s, s->moments.at[i]);
     fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);
     fold_rows(s, is_chunk, fold_chunks);

@@ -5,6 +5,12 @@
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
 
+/* The line for planted bugs moves the rest of the head down. */
+static int32_t planted_height(const layout *l)
+{
+    return sheet_planted(NULL, &l->s->arena, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE);
+}
+
 static const char *place_words(const page *p)
 {
     excerpt *s = p->l->s;
@@ -41,13 +47,15 @@ static void draw_titles(const page *p, sim_text *o)
              words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false), 11,
                        false));
     svg_text(o, "d", right, 42 * PX, SVG_END, place);
+    const int32_t unit_y =
+        835 + sheet_planted(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);
     const uint64_t first = p->from < p->to ? p->l->rows[p->from].first_seq : s->first;
     if (!s->t->imported) {
-        svg_text(o, "d", 42 * PX, 835, SVG_END, "ms");
+        svg_text(o, "d", 42 * PX, unit_y, SVG_END, "ms");
     } else if (first <= s->t->events_n && s->t->events[first - 1].origin->wall_us) {
         sim_text time = {0};
         trace_wall_text(s->t, s->t->events[first - 1].origin->wall_us, &time);
-        svg_text(o, "u d", 8 * PX, 835, SVG_START, time.at);
+        svg_text(o, "u d", 8 * PX, unit_y, SVG_START, time.at);
         sim_text_free(&time);
     }
 }
@@ -81,11 +89,12 @@ static int32_t role_width(const pieces *role)
 
 static bool fits_flat(const layout *l, int32_t column, const node_state *n)
 {
+    enum { APART = 12 * PX }; /* so that a term is not read with the next name */
     int32_t room;
     pieces role = {0};
     effect_role(&l->s->arena, n, &role);
     const char *name = column_name(l, column, &room);
-    return words_width(name, NAME_PX, true) + 4 * PX + role_width(&role) <= room;
+    return words_width(name, NAME_PX, true) + 4 * PX + role_width(&role) <= room - APART;
 }
 
 bool heading_can_be_flat(const layout *l)
@@ -117,7 +126,7 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     const excerpt_column *c = &l->s->columns[column_at];
     sim_arena *a = &l->s->arena;
     int32_t room;
-    const int32_t x = l->x[column_at], y = l->compact ? 42 * PX : 68 * PX;
+    const int32_t x = l->x[column_at], y = (l->compact ? 42 : 68) * PX + planted_height(l);
     const int32_t role_y = y + (l->compact ? 4 : 6) * PX;
     const char *name = column_name(l, column_at, &room);
     pieces role = {0};
@@ -125,8 +134,8 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     if (l->flat_heads) {
         const int32_t width = words_width(name, NAME_PX, true),
                       left = x - (width + 4 * PX + role_width(&role)) / 2;
-        svg_text(o, "n", left + width / 2, 41 * PX, SVG_MIDDLE, name);
-        draw_role(o, &role, left + width + 4 * PX, 31 * PX);
+        svg_text(o, "n", left + width / 2, y - PX, SVG_MIDDLE, name);
+        draw_role(o, &role, left + width + 4 * PX, y - 11 * PX);
         return;
     }
     name = words_cut(a, name, room, size_px, true);
@@ -166,7 +175,7 @@ static bool has_logs(const layout *l, const node_state *states)
 
 static int32_t head_height(const layout *l)
 {
-    return l->flat_heads ? FLAT_HEAD : l->compact ? COMPACT_HEAD : HEAD;
+    return (l->flat_heads ? FLAT_HEAD : l->compact ? COMPACT_HEAD : HEAD) + planted_height(l);
 }
 
 /* A slide has room for the logs only once, at its foot. */

@@ -14,6 +14,7 @@ enum {
     LOGS = 32 * PX,    /* the height of the row of logs */
     PAGE_HEIGHT_MAX = 1250 * PX,
     BAND_PADDING = 12 * PX,
+    LOSS_ASIDE = 16 * PX, /* from a lifeline to the cross of a message that did not reach it */
 };
 
 typedef struct label { /* one line of words beside a lifeline */
@@ -34,9 +35,9 @@ typedef struct arrow {
     struct arrow *next_leaving, *next_coming; /* of the same row */
 } arrow;
 
-typedef struct occupied { /* that is occupied in a row */
+typedef struct occupied { /* by words or a symbol, which arrows avoid */
     struct occupied *next;
-    int32_t line, left, right;
+    int32_t left, right, top, bottom; /* top and bottom: within the row */
 } occupied;
 
 typedef struct crossing { /* an arrow runs through a row */
@@ -47,7 +48,7 @@ typedef struct crossing { /* an arrow runs through a row */
 typedef struct layout_row {
     int32_t top, height;
     int32_t above, lead; /* the space above it, after another row and at the top of a page */
-    int32_t lines;
+    int32_t script_lines;
     uint64_t at_us, before_us;
     const server_cuts *cuts; /* in force after it */
     moment *moments, *moments_last;
@@ -64,6 +65,7 @@ typedef struct layout {
     excerpt *s;
     int32_t width, margin;
     bool compact;               /* for a slide or paper: one size of text, and no margin */
+    bool cards;                 /* labels stand on their lifelines, not beside them */
     bool flat_heads;            /* a role stands beside its node's name, not below it */
     int32_t x[SIM_NODES_MAX];   /* of the lifelines */
     int32_t lane;               /* from one to the next */
@@ -79,11 +81,32 @@ static inline bool layout_is_slide(const layout *l)
 
 void layout_make(layout *l, excerpt *s); /* lives in the excerpt's arena */
 int32_t layout_stub(const layout *l); /* how long an arrow is of which one end is not shown */
-/* Ends a page between the rows to - 1 and `to`. Messages that leave the page get their sender's
- * name where they arrive, which can make those rows higher. Not so on a slide. */
+/* Ends a page between the rows to - 1 and `to`. Messages that leave the page get their whole
+ * label where they arrive, and except on a slide their sender's name. That can make those rows
+ * higher. */
 void layout_break(layout *l, int32_t from, int32_t to);
 /* Sets the top of each row, after the last break. */
 void layout_stack(layout *l);
+
+/* Each gives all moments of the row their labels, and the row its `places` and its height. */
+void beside_place(layout *l, layout_row *r);
+void cards_place(layout *l, layout_row *r);
+
+static inline void layout_occupy(layout *l, layout_row *r, occupied place)
+{
+    occupied *kept = sim_arena_take(&l->s->arena, sizeof *kept);
+    *kept = place;
+    kept->next = r->places;
+    r->places = kept;
+    r->height = length_max(r->height, place.bottom);
+}
+
+/* The lines of its row that a moment takes on its lifeline: the rings of facts, or a cross. */
+static inline int32_t moment_symbols(const moment *m)
+{
+    const uint32_t facts = m->marks & ~(uint32_t)MARK_LOSS;
+    return facts ? (int32_t)sim_count(facts) : m->kind == MOMENT_NODE && m->after.down;
+}
 
 static inline label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line,
                                       const piece *at, uint32_t n)

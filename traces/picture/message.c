@@ -1,6 +1,7 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
 #include "traces/model/rules.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/refusals.h"
 #include <string.h>
 
 bool message_is_answer(const trace_event *send)
@@ -204,7 +205,7 @@ static const char *terms_words(sim_arena *a, const moment *m)
     return numbers_words(a, &terms, "T");
 }
 
-static const char *fields_of(excerpt *s, const moment *m)
+static const char *fields_of(excerpt *s, const moment *m, bool with_prev)
 {
     sim_arena *a = &s->arena;
     const trace_envelope *is = trace_envelope_of(m->received_last->send);
@@ -226,12 +227,9 @@ static const char *fields_of(excerpt *s, const moment *m)
     if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
         return words_join(a, term, own_words(a, m, " last ", "last", ""), NULL);
     if (is->rpc == TRACE_RPC_APPEND && !is->reply)
-        return words_join(
-            a, term, was_refused(m) || m->marks ? own_words(a, m, " prev ", "prev", "") : "",
-            entries_words(s, m), m->marks ? own_words(a, m, " commit ", "commit", "") : "",
-            NULL);
-    if (is->rpc == TRACE_RPC_APPEND && is->answer == TRACE_NO)
-        return words_join(a, term, own_words(a, m, " wants ", "conflict", ""), NULL);
+        return words_join(a, term, with_prev ? own_words(a, m, " prev ", "prev", "") : "",
+                          entries_words(s, m),
+                          m->marks ? own_words(a, m, " commit ", "commit", "") : "", NULL);
     return term;
 }
 
@@ -260,6 +258,13 @@ static handling handled(const moment *m)
     return h;
 }
 
+/* A snapshot's reply says no until the last chunk has arrived. */
+static bool says_no(const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    return m->reply && m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
+}
+
 void message_words(excerpt *s, const moment *m, pieces *out)
 {
     sim_arena *a = &s->arena;
@@ -276,7 +281,7 @@ void message_words(excerpt *s, const moment *m, pieces *out)
     pieces_add(out, l, name);
     const char *reason = h.held && m->in_flight ? "" : m->reason;
     if (!lost)
-        pieces_add(out, LOOK_DIM, fields_of(s, m));
+        pieces_add(out, LOOK_DIM, fields_of(s, m, was_refused(m) || m->marks));
     else if (s->as_text && !m->in_flight) /* there is room for whole words */
         pieces_add(out, LOOK_DIM,
                    words_join(a, m->near ? "lost to " : "lost", m->near ? receivers(s, m) : "",
@@ -286,6 +291,9 @@ void message_words(excerpt *s, const moment *m, pieces *out)
                    words_join(a, "→ ", receivers(s, m), *reason ? " " : NULL, reason, NULL));
     else if (*reason)
         pieces_add(out, LOOK_DIM, reason);
+    /* An ignored refusal changes nothing, so its reason is not worth the room. */
+    if (!lost && !m->ignored && says_no(last))
+        refusal_words(s, m, out);
     if (m->ignored)
         pieces_add(out, LOOK_DIM,
                    s->as_text ? words_join(a, "ignored: ", m->ignored, NULL) : "ignored");
@@ -297,6 +305,55 @@ void message_words(excerpt *s, const moment *m, pieces *out)
         pieces_add(out, LOOK_STRONG, "duplicate");
     if (h.forged)
         pieces_add(out, LOOK_TROUBLE, "forged");
+}
+
+/* The one that sends, of a moment and those that have joined it. NULL if none or several do. */
+static const moment *only_sender(const moment *m)
+{
+    const moment *sender = NULL;
+    if (m->effects && m->effects->e->kind == SIM_EVENT_REQUEST && m->effects->count > 1)
+        return NULL;
+    for (; m; m = m->next_joined) {
+        if (m->sent && sender)
+            return NULL;
+        sender = m->sent ? m : sender;
+    }
+    return sender;
+}
+
+void message_broadcast_words(excerpt *s, const moment *shown, pieces *out)
+{
+    const moment *m = only_sender(shown);
+    if (!m)
+        return;
+    bool with_prev = false;
+    uint32_t labeled = 0;
+    for (const message *x = m->sent; x; x = x->next_sent) {
+        const bool arrives = x->to && x->to->kind == MOMENT_NODE && !x->to->shown_in;
+        with_prev |= arrives && was_refused(x->to);
+        labeled += arrives && x->to->count == 1;
+    }
+    if (labeled < 2)
+        return;
+    const char *name = NULL, *fields = NULL;
+    sim_set addressed = 0;
+    for (const message *x = m->sent; x; x = x->next_sent) {
+        message alone = *x;
+        alone.next_received = NULL;
+        const moment arrival = {.received = &alone, .received_last = &alone};
+        const char *own_name = name_of(&s->arena, x->send),
+                   *own_fields = fields_of(s, &arrival, with_prev);
+        if (sim_has(addressed, message_to(x)) ||
+            (name && (strcmp(name, own_name) != 0 || strcmp(fields, own_fields) != 0)))
+            return;
+        addressed |= sim_one(message_to(x));
+        name = own_name;
+        fields = own_fields;
+    }
+    if (shown->received) /* else no other message could be meant */
+        pieces_add(out, LOOK_DIM, "sends");
+    pieces_add(out, message_look(m->sent->send), name);
+    pieces_add(out, LOOK_DIM, fields);
 }
 
 void message_senders(excerpt *s, const moment *m, pieces *out)

@@ -19,7 +19,8 @@ static int32_t bottom_of(const page *p, int32_t row)
 /* Of the line for the silence before a row. */
 static int32_t silence_y(const page *p, int32_t row)
 {
-    return y_of(p, row) - (layout_is_slide(p->l) ? 9 : 15) * PX;
+    const bool arrows = p->l->compact && p->l->rows[row].coming;
+    return y_of(p, row) - (arrows ? 18 : layout_is_slide(p->l) ? 9 : 15) * PX;
 }
 
 /* ---- lifelines ------------------------------------------------------------------------- */
@@ -85,8 +86,8 @@ static void draw_lifelines(page *p, sim_text *o)
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
         if (r->moments->silence_us)
-            svg_line(o, "ln dot", 58 * PX, silence_y(p, i), p->l->width - EDGE,
-                     silence_y(p, i));
+            svg_line(o, "ln dot", p->l->compact ? EDGE : 58 * PX, silence_y(p, i),
+                     p->l->width - EDGE, silence_y(p, i));
         for (const moment *m = r->moments; m; m = m->next_in_row) {
             if (m->kind == MOMENT_NODE)
                 take_state(p, o, bars, m, i);
@@ -131,7 +132,7 @@ static stroke stroke_of(const page *p, const arrow *a)
     stroke s = {a->x0, 0, a->x1 - (loss ? 0 : 8 * PX * toward), 0};
     if (a->from >= 0)
         s.x0 += 6 * PX * toward;
-    s.y1 = y_of(p, a->to) - (loss ? 4 * PX : PX);
+    s.y1 = y_of(p, a->to) - (p->l->cards ? (loss ? 6 : 4) : loss ? 4 : 2) * PX;
     s.y0 = here ? bottom_of(p, a->from) : s.y1 - 12 * PX;
     if (a->to >= p->to) {
         const int32_t n = stroke_length(s.x1 - s.x0, s.y1 - s.y0);
@@ -139,9 +140,10 @@ static stroke stroke_of(const page *p, const arrow *a)
             s.x1 = s.x0 + stroke_part(s.x1 - s.x0, STUB_LENGTH, n);
             s.y1 = s.y0 + stroke_part(s.y1 - s.y0, STUB_LENGTH, n);
         }
-        if (s.y1 > p->end) {
-            s.x1 = s.x0 + stroke_part(s.x1 - s.x0, p->end - s.y0, s.y1 - s.y0);
-            s.y1 = p->end;
+        const int32_t end = a->from + 1 < p->to ? y_of(p, a->from + 1) : p->end;
+        if (s.y1 > end) {
+            s.x1 = s.x0 + stroke_part(s.x1 - s.x0, end - s.y0, s.y1 - s.y0);
+            s.y1 = end;
         }
     } else if (!here && a->from >= 0 && layout_is_slide(p->l)) {
         s.y0 = y_of(p, p->from) - p->l->rows[p->from].lead + PX;
@@ -162,19 +164,34 @@ static bool is_faint(const page *p, const arrow *a)
     return most >= CROWD && a->to - a->from >= LONG;
 }
 
-/* Of a faint one both ends are in full colour. */
-static void draw_line(const page *p, sim_text *o, const char *css, const stroke *s, bool faint)
+/* The piece of the stroke between two distances from its start. */
+static void draw_piece(sim_text *o, const char *css, const stroke *s, int32_t from, int32_t to)
 {
-    sim_arena *a = &p->l->s->arena;
     const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);
-    if (!faint || n <= 3 * STUB_LENGTH) {
-        svg_line(o, css, s->x0, s->y0, s->x1, s->y1);
-        return;
+    from = length_max(from, 0);
+    to = length_min(to, n);
+    if (from < to)
+        svg_line(o, css, s->x0 + stroke_part(dx, from, n), s->y0 + stroke_part(dy, from, n),
+                 s->x0 + stroke_part(dx, to, n), s->y0 + stroke_part(dy, to, n));
+}
+
+/* Of a faint one both ends are in full colour. */
+static void draw_route(page *p, sim_text *o, const char *css, const route *way, bool faint)
+{
+    int32_t whole = 0, done = 0;
+    for (const stroke *s = way->parts; s < way->parts + way->n; s++)
+        whole += stroke_length(s->x1 - s->x0, s->y1 - s->y0);
+    const bool fades = faint && whole > 3 * STUB_LENGTH;
+    const int32_t from = fades ? STUB_LENGTH : whole, to = fades ? whole - STUB_LENGTH : whole;
+    for (const stroke *s = way->parts; s < way->parts + way->n; s++) {
+        page_add_stroke(p, s->x0, s->y0, s->x1, s->y1);
+        draw_piece(o, css, s, -done, from - done);
+        if (fades)
+            draw_piece(o, words_join(&p->l->s->arena, css, " far", NULL), s, from - done,
+                       to - done);
+        draw_piece(o, css, s, to - done, whole - done);
+        done += stroke_length(s->x1 - s->x0, s->y1 - s->y0);
     }
-    const int32_t x = stroke_part(dx, STUB_LENGTH, n), y = stroke_part(dy, STUB_LENGTH, n);
-    svg_line(o, css, s->x0, s->y0, s->x0 + x, s->y0 + y);
-    svg_line(o, words_join(a, css, " far", NULL), s->x0 + x, s->y0 + y, s->x1 - x, s->y1 - y);
-    svg_line(o, css, s->x1 - x, s->y1 - y, s->x1, s->y1);
 }
 
 enum { CROSS_CLEAR = 7 * PX };
@@ -192,9 +209,9 @@ static int32_t clearance(const page *p, int32_t x, int32_t y)
  * that is enough, else also a little down or up. */
 static void move_cross(const page *p, stroke *s)
 {
-    enum { STEP = 5 * PX, NEAREST = 8 * PX, ENOUGH = 5 * PX };
-    static const int32_t drops[] = {0, 2 * PX, -4 * PX, -8 * PX, -11 * PX};
-    const int32_t toward = s->x1 > s->x0 ? 1 : -1, reach = p->l->lane / 2;
+    enum { STEP = 5 * PX, NEAREST = 8 * PX, ENOUGH = 5 * PX, FARTHEST = 55 * PX };
+    static const int32_t drops[] = {0, PX, -4 * PX, -8 * PX, -11 * PX};
+    const int32_t toward = s->x1 > s->x0 ? 1 : -1, reach = length_min(p->l->lane / 2, FARTHEST);
     const int32_t x = s->x1, y = s->y1, length = (x - s->x0) * toward;
     int32_t best = -1;
     for (size_t k = 0; k < sizeof drops / sizeof *drops && best < ENOUGH; k++) {
@@ -220,7 +237,8 @@ static void draw_arrow(page *p, sim_text *o, const arrow *a)
     if (lost && a->to < p->to)
         move_cross(p, &s);
     const char *css = lost ? "r" : a->m->ignored ? "i" : look_class(message_look(a->x->send));
-    page_add_stroke(p, s.x0, s.y0, s.x1, s.y1);
+    route way = {.parts = {s}, .n = 1};
+    route_find(p, a, &way);
     sim_text_put(o, "<g");
     svg_count(o, "data-seq", a->m->seq);
     svg_count(o, "data-from", a->x->send->seq);
@@ -230,12 +248,12 @@ static void draw_arrow(page *p, sim_text *o, const arrow *a)
     sim_text_char(o, '>');
     draw_hint(p, o, a->x);
     const bool answer = message_is_answer(a->x->send);
-    draw_line(p, o, answer ? words_join(&p->l->s->arena, css, " y", NULL) : css, &s,
-              !excerpt_is_pale(p->l->s, false) && is_faint(p, a));
+    draw_route(p, o, answer ? words_join(&p->l->s->arena, css, " y", NULL) : css, &way,
+               !excerpt_is_pale(p->l->s, false) && is_faint(p, a));
     if (a->to < p->to && lost)
         svg_cross(o, s.x1, s.y1, 8 * PX);
     else if (a->to < p->to)
-        page_draw_tip(o, css, &s);
+        page_draw_tip(o, css, &way.parts[way.n - 1]);
     if (a->x->forged)
         svg_rect(o, "ring", s.x0 - 3 * PX, s.y0 - 3 * PX, 6 * PX, 6 * PX, 0);
     sim_text_put(o, "</g>\n");
@@ -287,10 +305,6 @@ static void draw_ground(const page *p, sim_text *o, int32_t x, int32_t y, int32_
         left = first - AROUND < left ? first - AROUND : left;
         right = last + AROUND > right ? last + AROUND : right;
     }
-    if (p->l->compact && width + 2 * BESIDE > p->l->lane) { /* it crosses a lifeline */
-        left = x;
-        right = x + width;
-    }
     left = left < x ? x : left;
     right = right > x + width ? x + width : right;
     if (left < right)
@@ -298,17 +312,20 @@ static void draw_ground(const page *p, sim_text *o, int32_t x, int32_t y, int32_
                  right - left, 13 * PX, 0);
 }
 
-/* Boxes stand next to the lifeline, then come the words. */
-static void draw_label(const page *p, sim_text *o, const label *line, int32_t x, int32_t y)
+static int32_t width_of(const layout *l, const label *line)
 {
-    const layout *l = p->l;
-    int32_t width = 0, at = x + 9 * PX * line->side;
-    uint32_t boxes = 0;
-    for (uint32_t i = 0; i < line->n; i++) {
+    int32_t width = 0;
+    for (uint32_t i = 0; i < line->n; i++)
         width += piece_width(&line->at[i], l->small);
+    return width;
+}
+
+/* From `at` towards the label's side: boxes, and then the words. */
+static void draw_label(const layout *l, sim_text *o, const label *line, int32_t at, int32_t y)
+{
+    uint32_t boxes = 0;
+    for (uint32_t i = 0; i < line->n; i++)
         boxes += look_is_box(line->at[i].look);
-    }
-    draw_ground(p, o, line->side > 0 ? at - 2 * PX : at - width + 2 * PX, y, width);
     for (uint32_t i = 0; i < boxes; i++) {
         const piece *b = &line->at[line->side > 0 ? i : boxes - 1 - i];
         const int32_t wide = piece_width(b, l->small) - 3 * PX;
@@ -326,6 +343,43 @@ static void draw_label(const page *p, sim_text *o, const label *line, int32_t x,
         words[i] = line->at[boxes && line->side < 0 ? line->n - 1 - i : boxes + i];
     if (n)
         svg_pieces(o, at, y + 11 * PX, line->side > 0 ? SVG_START : SVG_END, words, n);
+}
+
+static void draw_beside(const page *p, sim_text *o, const moment *m, int32_t top)
+{
+    for (const label *line = m->labels; line; line = line->next) {
+        if (!line->side)
+            continue;
+        const int32_t at = p->l->x[m->column] + BESIDE * line->side,
+                      y = top + line->line * LINE, width = width_of(p->l, line);
+        draw_ground(p, o, line->side > 0 ? at - 2 * PX : at - width + 2 * PX, y, width);
+        draw_label(p->l, o, line, at, y);
+    }
+}
+
+static void draw_card_shape(sim_text *o, const char *css, const moment *m, int32_t top)
+{
+    svg_rect(o, css, m->card.left, top + m->card.top, m->card.right - m->card.left,
+             m->card.bottom - m->card.top, 3 * PX);
+}
+
+/* A card hides its lifeline, so its frame has the color of the role. */
+static void draw_card(const page *p, sim_text *o, const moment *m, int32_t top)
+{
+    const look role = m->after.down ? LOOK_FOLLOWER : look_of_role(m->after.role_id);
+    const char *css = m->kind == MOMENT_LOSS ? (is_lost(m) ? "card lost" : "card")
+                      : role == LOOK_LEADER  ? "card leads"
+                      : role == LOOK_CANDIDATE || role == LOOK_PRE_CANDIDATE ? "card stands"
+                                                                             : "card";
+    const int32_t middle = (m->card.left + m->card.right) / 2;
+    draw_card_shape(o, css, m, top);
+    for (const label *line = m->labels; line; line = line->next) {
+        const int32_t y = top + m->card.top + line->line * LINE + PX / 2;
+        if (look_is_box(line->at->look))
+            draw_label(p->l, o, line, middle - (width_of(p->l, line) - 3 * PX) / 2, y);
+        else
+            svg_pieces(o, middle, y + 105, SVG_MIDDLE, line->at, line->n);
+    }
 }
 
 static void draw_script_line(const page *p, sim_text *o, const label *line, int32_t y)
@@ -361,22 +415,46 @@ static void draw_origin(excerpt *s, sim_text *o, const trace_origin *origin, int
              words_join(&s->arena, end == whole ? "" : "…", end, NULL));
 }
 
+/* Without a margin, the length of a silence stands in the first lane that nothing crosses
+ * there, or else the fewest lines. */
+static int32_t silence_x(const page *p, int32_t y, int32_t width)
+{
+    int32_t best = 8 * PX, fewest = INT32_MAX;
+    for (int32_t i = 0; i + 1 < p->l->s->columns_n && fewest; i++) {
+        const int32_t left = p->l->x[i] + (p->l->lane - width) / 2;
+        const occupied box = {NULL, left, left + width, y - 8 * PX, y + 10 * PX};
+        int32_t crossed = 0;
+        for (size_t k = 0; k < p->strokes_n; k++)
+            crossed += stroke_meets(&p->strokes[k], &box) ? (k < p->first_arrow ? 1 : 3) : 0;
+        best = crossed < fewest ? left : best;
+        fewest = length_min(fewest, crossed);
+    }
+    return best;
+}
+
 static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t row_at,
                       int32_t y)
 {
     sim_arena *a = &p->l->s->arena;
-    if (!p->l->compact && p->l->s->t->imported && r->moments)
+    const uint64_t ms = r->at_us / 1000;
+    const bool is_period = r->moments->until_us / 1000 > ms;
+    if (!p->l->compact && p->l->s->t->imported)
         draw_origin(p->l->s, o, p->l->s->t->events[r->moments->seq - 1].origin, y + 11 * PX);
-    else if (!p->l->compact && (r->at_us / 1000 != r->before_us / 1000 || row_at == p->from))
-        svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, r->at_us / 1000));
+    else if (!p->l->compact && (is_period || ms != r->before_us / 1000 || row_at == p->from))
+        svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, ms));
+    if (!p->l->compact && is_period)
+        svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_START,
+                 words_join(a, "–", words_number(a, r->moments->until_us / 1000), NULL));
     if (!r->moments->silence_us)
         return;
     const char *silence = words_join(a, "+", silence_words(a, r->moments->silence_us), NULL);
     const int32_t line = silence_y(p, row_at);
+    const int32_t width = words_width(silence, 10, false);
+    const int32_t x = p->l->compact ? silence_x(p, line, width) : 8 * PX;
     if (p->l->compact)
-        svg_rect(o, "bg q", 6 * PX, line - 6 * PX, words_width(silence, 10, false) + 4 * PX,
-                 LINE, 0);
-    svg_text(o, "d", 8 * PX, line + 4 * PX, SVG_START, silence);
+        svg_rect(o, is_shaded(p, x, line, width) ? "in" : "bg", x - PX, line - 6 * PX,
+                 width + 2 * PX, 12 * PX, 0);
+    svg_text(o, "d", x, line + 4 * PX, SVG_START, silence);
 }
 
 static void draw_marks(const page *p, sim_text *o, const moment *m, int32_t y)
@@ -394,11 +472,13 @@ static void draw_marks(const page *p, sim_text *o, const moment *m, int32_t y)
 static void draw_node(const page *p, sim_text *o, const moment *m, int32_t y, int32_t height)
 {
     const int32_t x = p->l->x[m->column];
+    const bool sends = m->sent || m->next_joined;
     if (m->head.first->kind == SIM_EVENT_CRASH)
         svg_cross(o, x, y + 7 * PX, 12 * PX);
-    else if (!m->after.down &&
-             (!p->l->compact || p->l->lane > 100 * PX)) /* else labels cross */
-        svg_line(o, "act", x, y, x, y + height);
+    else if (!m->after.down && (!m->card.right || m->card.top))
+        svg_line(o, "act", x, y, x, y + (m->card.right ? m->card.top : height));
+    if (m->card.right && sends && m->card.bottom < height)
+        svg_line(o, "act", x, y + m->card.bottom, x, y + height);
     draw_marks(p, o, m, y);
 }
 
@@ -423,11 +503,13 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     const bool pale = moment_is_pale(s, m);
     p->has_pale |= pale;
     p->has_failure |= m->kind >= MOMENT_FAILURE && m->kind != MOMENT_NOTE;
+    if (pale && m->card.right) /* the lifeline must not shine through */
+        draw_card_shape(o, "bg", m, y);
     sim_text_put(o, pale ? "<g class=\"pale\">" : "");
-    for (const label *line = m->labels; line && m->column >= 0; line = line->next) {
-        if (line->side)
-            draw_label(p, o, line, p->l->x[m->column], y + line->line * LINE);
-    }
+    if (m->card.right)
+        draw_card(p, o, m, y);
+    else if (m->column >= 0)
+        draw_beside(p, o, m, y);
     if (m->kind == MOMENT_NODE)
         draw_node(p, o, m, y, height);
     else if (m->column < 0)
@@ -452,6 +534,7 @@ void page_draw(page *p)
     node_state first[SIM_NODES_MAX];
     memcpy(first, p->now, (size_t)l->s->columns_n * sizeof *first);
     p->strokes_n = p->shades_n = 0;
+    p->bends = NULL;
     p->has_pale = p->has_failure = false;
     p->legend = 0;
     p->start = heading_height(l, first) + partition_caption(l, NULL, p->from, 0);

@@ -21,6 +21,7 @@ typedef struct page {
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
     size_t strokes_n, strokes_capacity, shades_n, shades_capacity;
     size_t first_arrow, first_lost; /* among the strokes: those between are not lost */
+    occupied *bends;                /* of the arrows so far, in the page's coordinates */
     size_t silent_changes;          /* the cursor of excerpt_catch_up() */
 } page;
 
@@ -32,8 +33,19 @@ int32_t stroke_length(int32_t dx, int32_t dy);              /* at least 1 */
 int32_t stroke_part(int32_t whole, int32_t of, int32_t by); /* whole * of / by */
 /* From a point to the stroke, or `most` if that is less. */
 int32_t stroke_distance(const stroke *s, int32_t x, int32_t y, int32_t most);
+/* Whether the stroke runs through the box. */
+bool stroke_meets(const stroke *s, const occupied *box);
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
 void page_draw_tip(sim_text *o, const char *css, const stroke *s);
+
+/* routes.c */
+enum { ROUTE_ROWS_MAX = 32 }; /* that an arrow bends around */
+typedef struct route {
+    stroke parts[(2 * ROUTE_ROWS_MAX) + 1];
+    int32_t n;
+} route;
+/* `way` holds the straight arrow. It becomes a way around the labels between its ends. */
+void route_find(page *p, const arrow *a, route *way);
 
 /* heading.c: all above and below the rows. `first` is each column's state at the top. */
 int32_t heading_height(const layout *l, const node_state *first);

@@ -181,6 +181,14 @@ int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y)
     return names + draw_cut_arrows(l, o, cuts_before(l, row), NULL, y + names);
 }
 
+static bool is_crossed(const layout_row *r, int32_t left, int32_t right)
+{
+    for (const crossing *c = r->crossings; c; c = c->next)
+        if (length_max(c->a->x0, c->a->x1) > left && length_min(c->a->x0, c->a->x1) < right)
+            return true;
+    return false;
+}
+
 static void draw_change_words(const layout *l, sim_text *o, const moment *m, int32_t y)
 {
     const char *words =
@@ -190,6 +198,10 @@ static void draw_change_words(const layout *l, sim_text *o, const moment *m, int
     int32_t x = l->width - EDGE - width - 8 * PX;
     if (x < last + 2 * BESIDE && width + 2 * BESIDE < l->lane && last - width > l->margin)
         x = last - width; /* beside a lifeline, not on it */
+    const int32_t left = l->compact && !l->cards ? l->margin + 8 * PX : l->x[0] + 12 * PX;
+    if (left < x && is_crossed(&l->rows[m->row], x, x + width) &&
+        !is_crossed(&l->rows[m->row], left, left + width))
+        x = left;
     svg_rect(o, has_frames(l, m->cuts) ? "in q" : "bg q", x - 3 * PX, y, width + 6 * PX, LINE,
              0);
     svg_text(o, look_class(m->text->look), x, y + 10 * PX, SVG_START, words);

@@ -11,7 +11,7 @@ enum {
     COST_HANDOVER = 30, /* of a break where a reply ends one exchange and begins the next */
     COST_REQUEST = 70,  /* of another break that a request crosses */
     COST_REPLY = 170,   /* a slide more is better than a reply on two of them */
-    COST_ORPHAN = 70,   /* expectations apart from what they are about */
+    COST_ORPHAN = 70,   /* expectations or a loss apart from what they are about */
     COST_RUNNING = 8,   /* no silence and no line of the script comes after the break */
     COST_EMPTY = 24,    /* of an empty page; it makes pages equally full */
 };
@@ -33,6 +33,8 @@ static int32_t break_cost(const layout *l, int32_t row)
                    : !r->through          ? 0
                    : ends_exchange(r - 1) ? COST_HANDOVER
                                           : COST_REQUEST;
+    for (const arrow *a = r->coming; a; a = a->next_coming)
+        cost += a->m->near && moment_shown_in(a->x->from)->broadcasts ? COST_ORPHAN : 0;
     cost += r->moments->kind == MOMENT_PASSED ? COST_ORPHAN : 0;
     cost += r->moments->silence_us || r->moments->script ? 0 : COST_RUNNING;
     /* A tall page holds many exchanges, so there a good break is never worth another page. */
@@ -86,6 +88,23 @@ static void stretch_pages(layout *l)
         l->rows[i].room = (int32_t)room;
 }
 
+/* A slide's rows are packed to find its end. The room that is left then goes to the arrows,
+ * which are easier to tell apart the steeper they are. */
+static void spread_slide(layout *l, int32_t from, int32_t to)
+{
+    enum { MORE_MAX = 16 * PX };
+    int32_t spare = room_from(l, from) - l->rows[from].lead + l->rows[from].above, gaps = 0;
+    for (const layout_row *r = l->rows + from; r < l->rows + to; r++) {
+        spare -= r->above + r->height;
+        gaps += r->coming != NULL;
+    }
+    const int32_t more = gaps && spare > 0 ? length_min(spare / gaps, MORE_MAX) / PX * PX : 0;
+    for (layout_row *r = l->rows + from; r < l->rows + to; r++) {
+        r->above += r->coming ? more : 0;
+        r->lead += r->coming ? more : 0;
+    }
+}
+
 /* Stores the row after each page, and returns the number of pages. */
 static uint32_t find_pages(layout *l, int32_t *ends)
 {
@@ -94,6 +113,8 @@ static uint32_t find_pages(layout *l, int32_t *ends)
     for (int32_t from = 0; from < l->rows_n; from = ends[n++]) {
         ends[n] = next_page(l, from);
         layout_break(l, from, ends[n]);
+        if (layout_is_slide(l))
+            spread_slide(l, from, ends[n]);
     }
     layout_stack(l);
     return n;
@@ -119,6 +140,8 @@ static bool draw_section(excerpt *s, trace_files files)
     int32_t *ends = sim_arena_take(a, ((size_t)l.rows_n + 1) * sizeof *ends);
     page p = {.l = &l, .now = now, .count = find_pages(&l, ends)};
     p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
+    p.sheet.longest_title =
+        words_join(a, s->sections > 1 ? s->widest_title : "", " (1/2)", NULL);
     bool good = true;
     while (good && p.number < p.count) {
         p.from = p.to;

@@ -5,7 +5,7 @@
  * Words live in rows, arrows live between them.  What one node does at once is a moment: a
  * message comes in, the term changes, a vote is given, answers leave.  A moment has one row of
  * its lifeline; arrows end at the top of the row and leave at its bottom, so that a label is
- * never crossed by its own arrows.
+ * never crossed by its own arrows.  Other arrows bend around it.
  *
  * The model (diagram.h), which PlantUML and Mermaid share:
  *
@@ -13,12 +13,15 @@
  *     fold.c     what repeats itself, once   effect.c     what a node did, in words
  *     rows.c     each moment gets a row      band_text.c  failures, folds and links in words
  *     diagram.c  joins these steps           entries.c    entries and logs; variants.c
+ *     script.c   the scenario's lines        refusals.c   the reasons of refusals
  *
  * Its SVG:
  *
- *     labels.c   each label gets its place   words.c      looks and widths of texts
- *     page.c     rows become pixels          svg.c        elements; style.c  their one style
- *     picture.c  sections, and long ones in pages
+ *     labels.c   columns, arrows and rows    words.c      looks and widths of texts
+ *     phrases.c  a moment's words, in lines  beside.c     their place; cards.c  in narrow
+ * columns routes.c   arrows avoid the words      strokes.c    lines and arrowheads page.c rows
+ * become pixels          svg.c        elements; style.c  their one style picture.c  sections,
+ * and long ones in pages
  *
  * Parts of a page have their own files: heading.c, log.c, bands.c, partition.c, operations.c.
  * strip.c and timeline.c draw a whole run.

@@ -1,6 +1,6 @@
 /* rows.c - each moment gets a row: below what led to it and below the last one of its node, and
  * not above what was earlier in time or was told before by the script.  Moments that owe each
- * other nothing share a row. */
+ * other nothing share a row.  In a picture, a row has at most one moment of each column. */
 #include "traces/picture/excerpt.h"
 #include <string.h>
 
@@ -57,6 +57,8 @@ static void take_over(moment *to, moment *m)
     to->led |= m->led;
     to->count++;
     m->shown_in = to;
+    m->next_joined = to->next_joined;
+    to->next_joined = m;
 }
 
 enum { STEPS_SHOWN = 4 }; /* of many that say the same: then the rest is told at once */
@@ -104,15 +106,24 @@ enum {
     LANES = 4
 }; /* of a column: the node, what is lost there, and beside it left and right */
 
-static int lane_of(const moment *m)
+/* In a picture, the losses to both sides share a label, and keep their own arrows. */
+static int lane_of(const excerpt *s, const moment *m)
 {
-    return m->kind == MOMENT_NODE ? 0 : !m->near ? 1 : m->toward < 0 ? 2 : 3;
+    return m->kind == MOMENT_NODE ? 0 : !m->near ? 1 : m->toward < 0 || !s->as_text ? 2 : 3;
+}
+
+static const moment *lowest_of(const moment *sender)
+{
+    while (sender->loss_below)
+        sender = sender->loss_below;
+    return sender;
 }
 
 static int32_t below_causes(const moment *m, int32_t row)
 {
     for (const message *x = m->received; x; x = x->next_received) {
-        const int32_t below = x->from ? moment_shown_in(x->from)->row + 1 : 0;
+        const moment *sender = x->from ? moment_shown_in(x->from) : NULL;
+        const int32_t below = sender ? (m->near ? sender : lowest_of(sender))->row + 1 : 0;
         row = below > row ? below : row;
     }
     return row;
@@ -124,6 +135,19 @@ static bool is_retry(const excerpt *s, const moment *m)
     const trace_event *e = m->head.first;
     return e && e->kind == SIM_EVENT_REQUEST && e->cause &&
            s->t->events[e->cause - 1].kind == SIM_EVENT_RESPONSE;
+}
+
+/* A loss at the sender stands where the sender's other arrows would fan out. So those leave
+ * from below it, unless a band lies between: that may be the cut that came after they were
+ * sent. */
+static void stack_in_column(moment *m, moment *above, int32_t band_row)
+{
+    if (!above)
+        return;
+    m->row = length_max(m->row, above->row + 1);
+    if (m->near && above->row > band_row &&
+        lowest_of(moment_shown_in(m->received->from)) == above)
+        above->loss_below = m;
 }
 
 static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
@@ -142,8 +166,8 @@ static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
 
 int32_t excerpt_rows(excerpt *s, moment_list *list)
 {
-    moment *last[SIM_NODES_MAX][LANES] = {{0}};
-    int32_t top = 0, bottom = -1;
+    moment *last[SIM_NODES_MAX][LANES] = {{0}}, *lowest[SIM_NODES_MAX] = {0};
+    int32_t top = 0, bottom = -1, band_row = -1;
     uint64_t ms = UINT64_MAX;
     size_t kept = 0;
     for (size_t i = 0; i < list->n; i++) {
@@ -153,7 +177,7 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
             top = bottom + 1;
         ms = m->at_us / 1000;
         int32_t row = below_causes(m, top);
-        moment **lane = m->column < 0 ? NULL : &last[m->column][lane_of(m)];
+        moment **lane = m->column < 0 ? NULL : &last[m->column][lane_of(s, m)];
         moment *before = lane ? *lane : NULL;
         if (before && before->row >= row && !m->script && is_same(s, before, m)) {
             if (join(s, before, m))
@@ -161,8 +185,12 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
             m->steps = before->steps + 1;
         }
         m->row = before && before->row >= row ? before->row + 1 : row;
+        if (lane && !s->as_text)
+            stack_in_column(m, lowest[m->column], band_row);
         if (lane)
-            *lane = m;
+            *lane = lowest[m->column] = m;
+        else
+            band_row = m->row;
         list->at[kept++] = m;
         bottom = m->row > bottom ? m->row : bottom;
         top = m->column < 0 ? m->row + 1 : top;

@@ -54,6 +54,21 @@ int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int3
     return lines * SHEET_LINE;
 }
 
+const char *sheet_planted_words(sim_arena *a, const trace *t)
+{
+    const char *words = "";
+    for (uint32_t i = 0; i < t->header.bugs_n; i++)
+        words = words_join(a, words, i ? " " : "planted: ", t->header.bugs[i], NULL);
+    return words;
+}
+
+int32_t sheet_planted(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+                      int32_t room)
+{
+    return sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sheet_planted_words(a, t)}, x, y, room,
+                           3);
+}
+
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
 {
     int32_t room = s->width - 2 * SHEET_EDGE;
@@ -62,11 +77,16 @@ int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
         svg_text(&s->body, "d", s->width - SHEET_EDGE, 15 * PX, SVG_END, library);
         room -= words_width(library, 10, false) + SHEET_EDGE;
     }
-    if (words_width(title, 16, true) > room)
-        return 8 * PX + sheet_paragraph(&s->body, a, (piece){LOOK_STRONG, 0, title}, SHEET_EDGE,
-                                        5 * PX, room, 2);
-    svg_text(&s->body, "h", SHEET_EDGE, 19 * PX, SVG_START, title);
-    return 26 * PX;
+    int32_t bottom = 26 * PX;
+    const int32_t width = length_max(words_width(title, 16, true),
+                                     words_width(trace_or_empty(s->longest_title), 16, true));
+    if (width / 16 * 13 > room)
+        bottom = 8 * PX + sheet_paragraph(&s->body, a, (piece){LOOK_STRONG, 0, title},
+                                          SHEET_EDGE, 5 * PX, room, 2);
+    else
+        svg_text(&s->body, width > room ? "m" : "h", SHEET_EDGE, 19 * PX, SVG_START, title);
+    return bottom + sheet_planted(&s->body, a, s->t, SHEET_EDGE, bottom - 3 * PX,
+                                  s->width - 2 * SHEET_EDGE);
 }
 
 static void put_size(const sheet *s, sim_text *o)

@@ -21,8 +21,9 @@ typedef struct sheet {
     const trace_picture_options *options;
     const char *subject; /* follows the trace's title in the document's title */
     int32_t width, height;
-    bool small;    /* ordinary text has 10 pixels instead of 11 */
-    bool enlarged; /* a screen shows it at 150 % */
+    const char *longest_title; /* NULL, or that of another page, whose size this one shares */
+    bool small;                /* ordinary text has 10 pixels instead of 11 */
+    bool enlarged;             /* a screen shows it at 150 % */
     sim_text body;
 } sheet;
 
@@ -30,8 +31,13 @@ typedef struct sheet {
 int32_t sheet_width(const sheet *s, int32_t usual);
 /* The height at which a page ends; INT32_MAX on a screen. */
 int32_t sheet_height_max(const sheet *s);
-/* Draws a title of one or two lines at the top, and a hosted library's name beside it.
- * Returns its lower edge. */
+/* "planted: vote_twice", or "" for a run without planted bugs. */
+const char *sheet_planted_words(sim_arena *a, const trace *t);
+/* Names the planted bugs below y, and returns the height of that; `out` may be NULL. */
+int32_t sheet_planted(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+                      int32_t room);
+/* Draws a title of one or two lines at the top, a hosted library's name beside it, and the
+ * planted bugs below it. Returns the lower edge. */
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title);
 /* Draws at most lines_max lines of 10 pixels below y; `out` may be NULL. Returns their height.
  */

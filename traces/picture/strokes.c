@@ -39,6 +39,18 @@ int32_t stroke_distance(const stroke *s, int32_t x, int32_t y, int32_t most)
                                           s->y0 + (int32_t)(dy * along / whole) - y));
 }
 
+bool stroke_meets(const stroke *s, const occupied *box)
+{
+    const int32_t top = length_max(length_min(s->y0, s->y1), box->top),
+                  bottom = length_min(length_max(s->y0, s->y1), box->bottom);
+    if (top > bottom || (top == bottom && s->y0 != s->y1))
+        return false;
+    const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0;
+    const int32_t one = dy ? s->x0 + stroke_part(dx, top - s->y0, dy) : s->x0,
+                  other = dy ? s->x0 + stroke_part(dx, bottom - s->y0, dy) : s->x1;
+    return length_max(one, other) > box->left && length_min(one, other) < box->right;
+}
+
 void page_draw_tip(sim_text *o, const char *css, const stroke *s)
 {
     const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);

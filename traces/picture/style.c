@@ -9,6 +9,7 @@ static const char shapes[] =
     "sans-serif;white-space:pre}"
     ".sm text{font-size:10px}"
     ".h.h{font-size:16px;font-weight:650}" /* title */
+    ".m.m{font-size:13px;font-weight:650}" /* a longer one */
     ".n.n{font-size:14px;font-weight:700}" /* name of a node */
     ".v,.a,.s,.c,.r,.g,.b,.w{font-weight:600}"
     ".d,.k,.i,.w{font-size:10px}"
@@ -29,7 +30,9 @@ static const char shapes[] =
     ".halt{stroke-width:.8;stroke-dasharray:2 2}"                  /* a stopped server */
     ".rim,.area{stroke-width:.6}"          /* in a timeline: a role; the commit index */
     ".half{opacity:.55}.pale{opacity:.33}" /* pale: it did not lead to the failure */
-    ".gone{stroke-width:1.6}";             /* removed from a log */
+    ".card{stroke-width:.8}"               /* the words of a moment, on its lifeline */
+    ".leads,.stands{stroke-width:1.2}"
+    ".gone{stroke-width:1.6}"; /* removed from a log */
 
 static const char light[] =
     ".bg{fill:#fff}text{fill:#1f2328}.act{stroke:#1f2328}.e{fill:#fff;stroke:#59636e}"
@@ -43,6 +46,8 @@ static const char light[] =
     ".tick{fill:#116329}.pass{fill:#e6f6ea}.note{fill:#fff8d6;stroke:#c9a400}"
     ".new{stroke:#1f2328}.head{fill:#e5f6e9;stroke:#1a7f37}.proof{stroke:#c1121f}"
     ".halt{fill:#fff;stroke:#c1121f}.rim{stroke:#59636e}.area{stroke:#0b5cad}"
+    ".card{fill:#fff;stroke:#8c959f}.leads{stroke:#2da44e}.stands{stroke:#e8a400}"
+    ".lost{stroke:#c1121f}"
     ".t0{fill:#e6e9ed}.t1{fill:#cfe5ff}.t2{fill:#ffdcc2}.t3{fill:#d3f2c4}"
     ".t4{fill:#ecd6ff}.t5{fill:#fff0a8}.t6{fill:#c6f1ee}.t7{fill:#ffd0dd}";
 
@@ -58,6 +63,8 @@ static const char dark[] =
     ".tick{fill:#56d364}.pass{fill:#12261a}.pale{opacity:.42}.note{fill:#2b2611;stroke:#8a7420}"
     ".new{stroke:#e6edf3}.head{fill:#12261a;stroke:#56d364}.proof{stroke:#ff7b72}"
     ".halt{fill:#0d1117;stroke:#ff7b72}.rim{stroke:#9198a1}.area{stroke:#6cb6ff}"
+    ".card{fill:#0d1117;stroke:#768390}.leads{stroke:#2f9e4f}.stands{stroke:#b98200}"
+    ".lost{stroke:#ff7b72}"
     ".t0{fill:#30363d}.t1{fill:#16406e}.t2{fill:#71380f}.t3{fill:#24541f}"
     ".t4{fill:#4f2d78}.t5{fill:#5e5010}.t6{fill:#134e4c}.t7{fill:#6f2440}";
 

@@ -1,0 +1,127 @@
+/* refusals.c - see refusals.h. */
+#include "traces/picture/refusals.h"
+
+#include "traces/model/rules.h"
+
+#include <assert.h>
+
+static const char *point_words(sim_arena *a, uint64_t index, uint64_t term)
+{
+    return words_join(a, words_number(a, index), "@", words_number(a, term), NULL);
+}
+
+static bool find_prev(const trace_envelope *request, sim_entry_id *prev)
+{
+    const trace_value *field = trace_own(request, "prev", TRACE_TEXT);
+    return field && trace_parse_point(field->text, prev);
+}
+
+const char *refusal_objection(excerpt *s, const trace_event *delivery)
+{
+    assert(delivery->kind == SIM_EVENT_DELIVER &&
+           trace_model_seq(s->model) + 1 == delivery->seq);
+    const trace_envelope *request = trace_envelope_of(delivery);
+    if (request->reply || !request->head.to || s->t->imported)
+        return NULL;
+    uint32_t n;
+    const uint32_t position = request->head.to - 1U;
+    const trace_node *server = &trace_model_nodes(s->model, &n)[position];
+    if (request->term_unknown || server->unknown & SIM_STATE_TERM)
+        return NULL;
+    if (request->head.term < server->term)
+        return "stale term";
+
+    sim_arena *a = &s->kept;
+    sim_entry_id prev;
+    uint64_t term;
+    if (request->rpc != TRACE_RPC_APPEND || !find_prev(request, &prev) ||
+        server->unknown & SIM_STATE_LAST)
+        return NULL;
+    if (prev.index > server->last.index && !server->last.index)
+        return "log is empty";
+    if (prev.index > server->last.index)
+        return words_join(a, "log ends at ",
+                          point_words(a, server->last.index, server->last.term), NULL);
+    if (trace_model_entry(s->model, position, prev.index, &term, NULL) && term != prev.term)
+        return words_join(a, "has ", point_words(a, prev.index, term), ", not ",
+                          point_words(a, prev.index, prev.term), NULL);
+    return NULL;
+}
+
+/* One write can release the replies to several requests, so the cause of a reply that waited
+ * for the disk need not be its request. The answered index then has to confirm it. */
+static const message *request_of(const excerpt *s, const trace_event *send)
+{
+    const trace_event *e = send;
+    do
+        e = e->cause && e->cause < e->seq ? &s->t->events[e->cause - 1] : NULL;
+    while (e && e->kind == SIM_EVENT_DISK);
+    if (!e || e->kind != SIM_EVENT_DELIVER)
+        return NULL;
+    const trace_envelope *reply = trace_envelope_of(send), *request = trace_envelope_of(e);
+    if (request->reply || request->rpc != reply->rpc || request->head.from != reply->head.to)
+        return NULL;
+    sim_entry_id prev;
+    const trace_value *answered = trace_own(reply, "prev", TRACE_NUMBER);
+    if (send->cause != e->seq && reply->rpc == TRACE_RPC_APPEND &&
+        !(answered && find_prev(request, &prev) && prev.index == answered->number))
+        return NULL;
+    return excerpt_message(s, e);
+}
+
+/* "" if the trace gives none. */
+static const char *reason_of(excerpt *s, const message *reply)
+{
+    const trace_envelope *is = trace_envelope_of(reply->send);
+    const message *request = request_of(s, reply->send);
+    const char *objection = request ? request->objection : NULL,
+               *given = trace_or_empty(reply->send->as->message.why);
+    if (objection && (is->rpc == TRACE_RPC_APPEND || !*given))
+        return objection;
+    const trace_value *hint = trace_own(is, "conflict", TRACE_TEXT);
+    sim_entry_id id;
+    if (!*given && hint && trace_parse_point(hint->text, &id) && id.index)
+        return words_join(&s->arena, "hint ", hint->text, NULL);
+    return given;
+}
+
+/* The label stands at the receiver, where "its log is more up to date" would seem to mean the
+ * receiver's log. So the engine's words follow the names of the servers that gave them. */
+void refusal_words(excerpt *s, const moment *m, pieces *out)
+{
+    enum { REASONS_MAX = 4 };
+    struct {
+        const char *words;
+        sim_set servers;
+    } reasons[REASONS_MAX];
+    uint32_t n = 0;
+    bool has_more = false, needs_names = false;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const char *words = reason_of(s, x);
+        uint32_t i = 0;
+        while (i < n && strcmp(reasons[i].words, words) != 0)
+            i++;
+        has_more |= i == REASONS_MAX;
+        if (i == REASONS_MAX)
+            continue;
+        if (i == n) {
+            reasons[n].words = words;
+            reasons[n++].servers = 0;
+        }
+        reasons[i].servers |= message_from(x) ? sim_one(message_from(x)) : 0;
+        needs_names |= words == x->send->as->message.why ||
+                       (n > 1 && message_from(x) != message_from(m->received));
+    }
+    for (uint32_t i = 0; i < n; i++) {
+        const bool named = needs_names && reasons[i].servers && !s->as_text;
+        const char *names =
+            named ? trace_servers_words(&s->arena, s->t, reasons[i].servers) : "";
+        const char *words = *reasons[i].words ? reasons[i].words : "reason unknown";
+        const char *end = s->as_text || (i + 1 == n && !has_more) ? "" : ";";
+        if (*reasons[i].words || n > 1)
+            pieces_add(out, LOOK_DIM,
+                       words_join(&s->arena, names, named ? ": " : "", words, end, NULL));
+    }
+    if (has_more)
+        pieces_add(out, LOOK_DIM, "…");
+}
