@@ -175,7 +175,13 @@ static void add_evidence(report *r)
     add_block(r, "text");
 }
 
-/* Whether the section has a fact of the violation, or a loss that led to it. */
+static bool is_fault(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE ||
+           e->kind == SIM_EVENT_PARTITION;
+}
+
+/* Whether the section has a fact of the violation, or a loss or a fault that led to it. */
 static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t section)
 {
     for (size_t i = 0; i < 2; i++)
@@ -184,16 +190,19 @@ static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t sect
     for (uint32_t i = 0; i < d->losses_n; i++)
         if (t->events[d->losses[i].seq - 1].section == section)
             return true;
+    for (const trace_event *e = t->events; d->distance && e < t->events + t->events_n; e++)
+        if (e->section == section && is_fault(e) && trace_depends_on(d, e->seq))
+            return true;
     return false;
 }
 
-/* Whether "Why it waits" names a message that was lost in the section. */
-static bool has_named_drop(const trace *t, const trace_waiting *why, uint32_t section)
+/* Whether "Why it waits" names a fault or a lost message of the section. */
+static bool has_named_fault(const trace *t, const trace_waiting *why, uint32_t section)
 {
     for (uint32_t i = 0; i < why->lines_n; i++)
         for (uint32_t k = 0; k < why->lines[i].events_n; k++) {
             const trace_event *e = &t->events[why->lines[i].events[k] - 1];
-            if (e->kind == SIM_EVENT_DROP && e->section == section)
+            if ((e->kind == SIM_EVENT_DROP || is_fault(e)) && e->section == section)
                 return true;
         }
     return false;
@@ -211,9 +220,17 @@ static bool draw_section(report *r, uint32_t section)
     return trace_mermaid_section(r->ran->trace, section, &filter, &r->piece);
 }
 
+static void draw_outline(report *r, uint32_t section)
+{
+    const trace_text_filter filter = {remove_paths, &r->data};
+    sim_text_clear(&r->piece);
+    trace_mermaid_outline(r->ran->trace, section, &filter, &r->piece);
+}
+
 static void add_earlier_diagrams(report *r)
 {
-    enum { EARLIER_BYTES_MAX = 10000 }; /* trackers limit the length of an issue */
+    /* Trackers limit the length of an issue. */
+    enum { EARLIER_BYTES_MAX = 10000, OUTLINES_BYTES_MAX = 6000 };
     const trace *t = r->ran->trace;
     const size_t start = r->out.len;
     trace_dependencies causes;
@@ -222,12 +239,14 @@ static void add_earlier_diagrams(report *r)
     if (r->failure->kind == SIM_EVENT_EXPECT)
         trace_why_waiting(t, r->failure->seq, &why);
     for (uint32_t section = 1; section < r->failure->section; section++) {
-        if (!(has_cause(t, &causes, section) || has_named_drop(t, &why, section)) ||
+        if (!(has_cause(t, &causes, section) || has_named_fault(t, &why, section)) ||
             !draw_section(r, section))
             continue;
         const bool fits = r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX;
         sim_text_format(&r->out, "## Messages of section %" PRIu32 "\n\n", section);
-        if (fits)
+        if (!fits)
+            draw_outline(r, section);
+        if (r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX + OUTLINES_BYTES_MAX)
             add_block(r, "mermaid");
         else
             sim_text_put(&r->out,

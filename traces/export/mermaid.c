@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* A longer diagram keeps its two ends. */
+/* A longer diagram keeps its two ends, and between them the faults that led to a failure. */
 typedef struct size_limit {
     size_t head_bytes, tail_bytes;
     const char *reason;
@@ -19,9 +19,14 @@ static const size_limit of_file = {26000, 18000, "because Mermaid draws no more"
 static const size_limit of_report = {4000, 8000,
                                      "to keep this report short.<br/>"
                                      "The option --mermaid draws more."};
+static const size_limit of_outline = {0, 0,
+                                      "to keep this report short.<br/>"
+                                      "The option --mermaid draws more."};
 
 enum {
-    LANE_COLUMNS = 24, /* a note across lifelines does not grow with its text */
+    CAUSES_BYTES = 2500, /* for the faults between the two ends */
+    CAUSE_BYTES = 130,   /* the markup around one of them, and the note after it */
+    LANE_COLUMNS = 24,   /* a note across lifelines does not grow with its text */
     BAND_COLUMNS_MIN = 30,
     BAND_COLUMNS_MAX = 96,
 };
@@ -201,6 +206,49 @@ static size_t find_tail(const writer *w, size_t first)
     return tail;
 }
 
+/* Marks the statements from `first` to `end` that stay. If not all have room, those on a
+ * lifeline come before cuts, and later ones before earlier ones. */
+static void find_causes(const writer *w, size_t first, size_t end, bool *stays)
+{
+    size_t bytes = 0;
+    for (int pass = 0; pass < 2 && w->s->focus.end; pass++) {
+        for (size_t i = end; i-- > first;) {
+            const statement *x = &w->all.at[i];
+            if (!x->fault || x->pale || (x->kind == STATEMENT_LINKS) != (pass == 1))
+                continue;
+            bytes += strlen(x->text) + CAUSE_BYTES;
+            stays[i - first] = bytes <= CAUSES_BYTES;
+        }
+    }
+}
+
+static void put_middle(writer *w, size_t first, size_t end)
+{
+    bool *stays = sim_arena_take(&w->s->arena, (end - first) * sizeof *stays),
+         explained = false;
+    find_causes(w, first, end, stays);
+    set_frame(w, NULL, false);
+    size_t left_out = 0;
+    for (size_t i = first; i <= end; i++) {
+        if (i < end && !stays[i - first]) {
+            left_out++;
+            continue;
+        }
+        if (left_out) {
+            begin_note(w, "", EVERYWHERE);
+            if (explained)
+                sim_text_format(w->out, "… %zu more left out …\n", left_out);
+            else
+                sim_text_format(w->out, "%zu arrows and notes are left out,<br/>%s\n", left_out,
+                                w->limit->reason);
+            explained = true;
+        }
+        if (i < end)
+            put_note(w, &w->all.at[i]);
+        left_out = 0;
+    }
+}
+
 static void put_statements(writer *w, size_t start)
 {
     size_t i = 0;
@@ -219,12 +267,8 @@ static void put_statements(writer *w, size_t start)
     w->out->len = fitting_len;
     w->out->at[fitting_len] = '\0';
     const size_t tail = find_tail(w, i);
-    if (tail > i) {
-        set_frame(w, NULL, false);
-        begin_note(w, "", EVERYWHERE);
-        sim_text_format(w->out, "%zu arrows and notes are left out,<br/>%s\n", tail - i,
-                        w->limit->reason);
-    }
+    if (tail > i)
+        put_middle(w, i, tail);
     for (i = tail; i < w->all.n; i++)
         put_statement(w, &w->all.at[i]);
     set_frame(w, NULL, false);
@@ -233,20 +277,23 @@ static void put_statements(writer *w, size_t start)
 static void put_legend(writer *w)
 {
     const char *const parts[] = {
-        w->legend & MARKUP_ENTRIES ? "2@1 committed, (2@1) not" : NULL,
-        w->legend & MARKUP_UNWRITTEN ? "(2@1)* not on disk" : NULL,
-        w->legend & MARKUP_SNAPSHOT ? "≤2@1 snapshot" : NULL,
+        w->legend & MARKUP_ENTRIES ? "index@term = committed" : NULL,
+        w->legend & MARKUP_ENTRIES ? "(index@term) = not committed" : NULL,
+        w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
+        w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
-        w->all.has_pale ? "● led to the failure" : NULL,
+        w->all.has_pale ? "● = led to the failure" : NULL,
     };
     size_t n = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (!parts[i])
             continue;
-        if (!n++)
+        if (!n) {
             begin_note(w, "", EVERYWHERE);
-        else
-            sim_text_put(w->out, w->s->columns_n < 4 ? "<br/>" : " · ");
+            sim_text_put(w->out, "Legend:");
+        }
+        sim_text_put(w->out, w->s->columns_n < 4 || n % 2 == 0 ? "<br/>" : " · ");
+        n++;
         sim_text_put(w->out, parts[i]);
     }
     sim_text_put(w->out, n ? "\n" : "");
@@ -288,6 +335,11 @@ static void write_for_report(excerpt *s, sim_text *out)
     write_section(s, &of_report, out);
 }
 
+static void write_outline(excerpt *s, sim_text *out)
+{
+    write_section(s, &of_outline, out);
+}
+
 bool trace_export_mermaid(const trace *t, trace_files files)
 {
     return markup_export(t, write_for_file, files);
@@ -297,4 +349,10 @@ bool trace_mermaid_section(const trace *t, uint32_t section, const trace_text_fi
                            sim_text *out)
 {
     return markup_section(t, write_for_report, section, filter, out);
+}
+
+bool trace_mermaid_outline(const trace *t, uint32_t section, const trace_text_filter *filter,
+                           sim_text *out)
+{
+    return markup_section(t, write_outline, section, filter, out);
 }

@@ -210,18 +210,19 @@ static void put_statements(writer *w)
 static void put_legend(writer *w)
 {
     const char *const parts[] = {
-        w->legend & MARKUP_ENTRIES ? "__**2@1**__ committed · (2@1) not committed" : NULL,
-        w->legend & MARKUP_UNWRITTEN ? "(2@1)* not on disk" : NULL,
-        w->legend & MARKUP_SNAPSHOT ? "≤2@1 snapshot" : NULL,
-        w->legend & MARKUP_EVIDENCE ? "red entry: evidence" : NULL,
+        w->legend & MARKUP_ENTRIES ? "__**index@term**__ = committed" : NULL,
+        w->legend & MARKUP_ENTRIES ? "(index@term) = not committed" : NULL,
+        w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
+        w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
+        w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
-        w->all.has_pale ? "gray: did not lead to the failure" : NULL,
+        w->all.has_pale ? "gray = did not lead to the failure" : NULL,
     };
     size_t n = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (!parts[i])
             continue;
-        sim_text_put(w->out, !n ? "caption \\n" : n % 2 ? " · " : "\\n");
+        sim_text_put(w->out, !n ? "caption \\nLegend: " : n % 2 ? " · " : "\\n");
         sim_text_put(w->out, parts[i]);
         n++;
     }

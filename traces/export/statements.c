@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "traces/mermaid.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/sheet.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -118,8 +119,8 @@ const char *statements_title(excerpt *s, size_t columns)
         sim_text_put(&text, words_join(a, "\n", section, NULL));
     if (*library)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
-    for (uint32_t i = 0; i < h->bugs_n; i++)
-        sim_text_put(&text, words_join(a, i ? " " : "\nplanted: ", h->bugs[i], NULL));
+    if (h->bugs_n)
+        sim_text_put(&text, words_join(a, "\n", sheet_planted_words(a, s->t), NULL));
     const char *title = wrapped(a, filtered(s, text.at), columns);
     sim_text_free(&text);
     return title;
@@ -257,6 +258,8 @@ static void put_effects(builder *b, const moment *m, statement *note)
             begin_line(b);
         put_pieces(b, &p, look_is_box(p.at[0].look), NOTE_COLUMNS);
         add_look(note, p.at[0].look);
+        note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
+                       x->e->kind == SIM_EVENT_DISK;
     }
     put_appends(b, appends, UINT64_MAX);
     for (uint32_t i = 0; i < s->focus.losses_n; i++) {
@@ -286,6 +289,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
         sim_text_put(&b->text, fact_signs[m->marks & 3]);
         sim_text_put(&b->text, words);
         add_look(&note, LOOK_TROUBLE);
+        note.fault = true;
     }
     if (!b->text.len)
         return;
@@ -317,6 +321,7 @@ static void add_band(builder *b, const moment *m)
         (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
                     .look = m->text->look,
                     .pale = moment_is_pale(b->s, m),
+                    .fault = m->kind == MOMENT_LINKS,
                     .band = m->kind},
         b->limits.band_columns);
 }

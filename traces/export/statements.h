@@ -26,12 +26,13 @@ typedef struct statement {
     const char *frame; /* the cut links, if it stands in their frame; else NULL */
     look look;
     bool pale;
-    int32_t from, to;              /* columns; a note has only `to` */
-    bool reply, lost;              /* of an arrow */
-    bool role;                     /* a note that tells of a new role */
-    bool beside;                   /* a note that can stand beside the one before it */
-    moment_kind band;              /* of a band */
-    const node_state *logs;        /* by column */
+    int32_t from, to;       /* columns; a note has only `to` */
+    bool reply, lost;       /* of an arrow */
+    bool role;              /* a note that tells of a new role */
+    bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */
+    bool beside;            /* a note that can stand beside the one before it */
+    moment_kind band;       /* of a band */
+    const node_state *logs; /* by column */
     const node_state *logs_before; /* NULL: no page can begin with it */
 } statement;
 
