@@ -1,13 +1,15 @@
-"""Every label that stands for several events agrees with them, in the catalogue and in random runs.
+"""Every label and time agrees with the events that it stands for, in the catalogue and random runs.
 
 A page's data says which moment of a picture shows each event. The counts, entries and answers are
-then derived again from the trace file, without the program's cycles."""
+then derived again from the trace file, without the program's cycles. The claims of folds are
+here, and all others in label_claims.py."""
 
 import base64
 import json
 import os
 import random
 import re
+from bisect import bisect_right
 from collections import Counter, defaultdict
 from itertools import pairwise
 from pathlib import Path
@@ -15,20 +17,43 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import ROOT, check
+from label_claims import in_flight_claims, node_claims, of_kind, page_claims, words_in
 from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
+EXAMPLES = Path(__file__).parent / "pictures"
 FIRING = ("heartbeat", "timeout", "elect", "campaign")  # commands that fire a timer
-RANGES = r"\d+(?:–\d+)?(?:, \d+(?:–\d+)?)*"
-TERMS = RANGES.replace(r"\d", r"T\d")
+LIFECYCLE = {
+    "crash": {"down": True, "paused": False},
+    "restart": {"down": False},
+    "pause": {"paused": True},
+    "resume": {"paused": False},
+}
+FAULTS = (*LIFECYCLE, "partition", "heal")
 
 
 class Run:
-    def __init__(self, trace, page):
-        self.events = [json.loads(line) for line in trace.read_text("utf-8").splitlines()[1:-1]]
+    COLUMNS = 9  # more servers share columns
+
+    def __init__(self, trace, page, is_plain):
+        header, *self.events, _ = map(json.loads, trace.read_text("utf-8").splitlines())
+        self.is_plain, self.nodes = is_plain, header["nodes"]
+        self.name = "|".join(map(re.escape, sorted(self.nodes, key=len, reverse=True)))
+        self.names = rf"(?:{self.name})(?:[ –](?:{self.name}))*"
+        self.ends, self.handled = defaultdict(list), defaultdict(set)
+        start = {"role": "follower", "term": 0, "last": "0@0", "down": False, "paused": False}
+        self.states = {node: [(0, start)] for node in self.nodes}
         self.sends, self.deliveries, self.effects = {}, defaultdict(list), defaultdict(list)
         for e in self.events:
             self.effects[e["cause"]].append(e)
+            if "state" in e or e["kind"] in LIFECYCLE:
+                life = LIFECYCLE.get(e["kind"], {})
+                states = self.states[e["node"]]
+                states.append((e["seq"], states[-1][1] | e.get("state", {}) | life))
+            if e["kind"] in ("deliver", "drop"):
+                self.ends[e["id"]].append(e)
+            if e["kind"] in ("hold", "duplicate"):
+                self.handled[e["kind"]].add(e.get("copy", e["id"]))
             if e["kind"] == "send":
                 self.sends[e["id"]] = e
             elif e["kind"] == "duplicate":
@@ -40,8 +65,8 @@ class Run:
         self.moment = self.data["events"]["moment"]
 
     def labels(self):
-        """The words of each moment, whether it is a fold, and the events that it shows."""
-        shown = defaultdict(list)
+        """The words of each moment, the function for its claims, and the events that it shows."""
+        shown, seen = defaultdict(list), set()
         for e, moment in zip(self.events, self.moment, strict=True):
             shown[moment].append(e)
         for picture in self.data["pictures"]:
@@ -49,9 +74,54 @@ class Run:
                 if g.get("data-from") or int(g.get("data-seq", -1)) not in shown:
                     continue
                 script = {x for line in g.findall(SVG + "g[@data-line]") for x in line}
-                texts = ["".join(x.itertext()) for x in g.iter(SVG + "text") if x not in script]
-                words = " ".join(" ".join(texts).split())
-                yield words, not g.get("data-node"), shown.pop(int(g.get("data-seq")))
+                texts = [
+                    x for x in g.iter(SVG + "text") if x not in script and x.get("class") != "z"
+                ]
+                seq = int(g.get("data-seq"))
+                if not g.get("data-node"):
+                    yield words_in(texts), fold_claims if seq not in seen else no_claims, shown[seq]
+                elif seq not in seen:
+                    yield words_in(texts), node_claims, shown[seq]
+                elif self.is_plain:
+                    yield words_in(texts), in_flight_claims, shown[seq]
+                seen.add(seq)
+
+    def servers(self, words):
+        """Of "n1 n3–n7"."""
+        ends = [[self.nodes.index(name) for name in part.split("–")] for part in words.split()]
+        return {name for pair in ends for name in self.nodes[pair[0] : pair[-1] + 1]}
+
+    def state(self, node, seq):
+        """After that event."""
+        states = self.states[node]
+        return states[bisect_right(states, seq, key=lambda state: state[0]) - 1][1]
+
+    def delivery_of(self, reply):
+        """The last request with the index that a refusal names."""
+        return next(
+            e
+            for e in reversed(self.events[: reply["seq"]])
+            if e["kind"] == "deliver"
+            and (e["type"], e["from"], e["to"]) == ("AppendEntries", reply["to"], reply["from"])
+            and self.sends[e["id"]]["prev"].startswith(f"{reply['prev']}@")
+        )
+
+    def answers(self, event, kind):
+        """That its node has received up to the event, in its term."""
+        term = self.state(event["node"], event["seq"])["term"]
+        arrived = [e for e in of_kind(self.events[: event["seq"]], "deliver") if e["type"] == kind]
+        sends = [self.sends[e["id"]] for e in arrived if e["to"] == event["node"]]
+        return [e for e in sends if e["term"] == term]
+
+    def voters(self, won):
+        grants = self.answers(won, "RequestVoteReply")
+        return {won["node"]} | {e["from"] for e in grants if e["granted"] == "yes"}
+
+    def acknowledgers(self, commit):
+        answers = self.answers(commit, "AppendEntriesReply")
+        installs = {e["from"] for e in self.answers(commit, "InstallSnapshotReply")}
+        matching = {e["from"] for e in answers if e["match"] >= commit["to"]}
+        return {commit["node"]} | matching | installs
 
     def descendants(self, event):
         """What follows from it at its node, also after a write."""
@@ -70,17 +140,35 @@ class Run:
             for answer in self.deliveries[reply["id"]]
         )
 
+    def state_at_fault(self, send):
+        """Whether the request or its answer is in flight at the next fault or repair."""
+        fault = next((e["seq"] for e in self.events[send["seq"] :] if e["kind"] in FAULTS), None)
+        replies = [
+            reply
+            for delivery in self.deliveries[send["id"]]
+            for reply in of_kind(self.descendants(delivery), "send")
+        ]
+        for message in [send, *replies] if fault else []:
+            if message["id"] in self.handled["hold"]:
+                break
+            if self.state(message["to"], message["seq"])["paused"]:
+                break
+            if message["seq"] < fault < min([e["seq"] for e in self.ends[message["id"]]] or [0]):
+                return "in flight to" if message is send else "in flight from"
+        return "no answer from"
+
+    def is_pre_vote_without_election(self, timer):
+        sends = of_kind(self.descendants(timer), "send")
+        if sends[0]["type"] != "PreVote":
+            return False
+        for e in self.events[sends[-1]["seq"] :]:
+            ends_it = e["kind"] in ("role", "crash") or e.get("timer") == "election"
+            if ends_it and e["node"] == timer["node"] and e["section"] == timer["section"]:
+                return e.get("to") != "candidate"
+        return True
+
     def is_commanded(self, e):
         return e["cause"] and self.events[e["cause"] - 1].get("verb") in FIRING
-
-
-def of_kind(events, kind):
-    return [e for e in events if e["kind"] == kind]
-
-
-def numbers(ranges):
-    ends = [[int(n) for n in part.split("–")] for part in ranges.split(", ")]
-    return {n for pair in ends for n in range(pair[0], pair[-1] + 1)}
 
 
 def rounds_claims(run, words, events):
@@ -94,16 +182,19 @@ def rounds_claims(run, words, events):
     for timer in timers:
         sends = of_kind(run.descendants(timer), "send")
         answered = {e["to"] for e in sends if run.is_answered(e)}
-        unanswered.update({e["to"] for e in sends} - answered)
+        unanswered.update(
+            {(run.state_at_fault(e), e["to"]) for e in sends if e["to"] not in answered}
+        )
         if not found[4]:
             yield "heartbeats are empty", False, any(e["entries"] for e in sends)
     said = {}
-    for count, names in re.findall(
-        r"(?:(\d+) of them with)? no (?:immediate )?answer from ([^,:;]+)", words
+    for count, state, names in re.findall(
+        r", (?:(\d+) of them )?[a-z ]*?(no answer from|in flight to|in flight from) ([^,:;]+)",
+        words.replace("immediate ", ""),
     ):
-        said |= dict.fromkeys(names.split(), int(count or found[2]))
-    if "servers" not in said:
-        yield "no answer", said, dict(unanswered)
+        said |= {(state, name): int(count or found[2]) for name in names.split()}
+    if " servers" not in words:
+        yield "in flight" if "in flight" in words else "no answer", said, dict(unanswered)
     if "all acknowledged" in words:
         yield "all acknowledged", {}, dict(unanswered)
     if period := re.search(r", every ([\d.]+)(us|ms|s)\b", words):
@@ -123,19 +214,41 @@ def count_turns(run, events):
     return len(turns)
 
 
+def decisive_among(run, events):
+    """The deliveries whose answer changes a role or a term."""
+    return [
+        delivery["seq"]
+        for delivery in of_kind(events, "deliver")
+        for reply in of_kind(run.descendants(delivery), "send")
+        for answer in run.deliveries[reply["id"]]
+        if reply["type"].endswith("Reply") and answer["section"] == delivery["section"]
+        if any(e["kind"] in ("role", "term") for e in run.descendants(answer))
+    ]
+
+
+def no_claims(*_):
+    return []
+
+
 def fold_claims(run, words, events):
     """Each claim has a name, what the label says, and what the events say."""
+    if events[0]["kind"] in ("note", "expect", "violation"):
+        return
+    if found := re.fullmatch(r"(cut|healed) (.*?)(; still cut .*)?", words):
+        links = events[0]["links"].replace("<->", "↔").replace("->", "→")
+        yield "kind of links", found[1] == "cut", events[0]["kind"] == "partition"
+        if len(run.nodes) < 6 and not found[2].endswith("…"):  # more are told as a range
+            yield "links", found[2], links
     yield from rounds_claims(run, words, events)
     sent = {e["seq"]: of_kind(run.descendants(e), "send") for e in of_kind(events, "timer")}
     timers = [e for e in of_kind(events, "timer") if sent[e["seq"]]]
     delivered = [run.sends[e["id"]] for e in of_kind(events, "deliver")]
     commits = of_kind(events, "commit")
+    campaigns = [e for e in timers if "Vote" in sent[e["seq"]][0]["type"]]
+    pre_votes = [e for e in campaigns if run.is_pre_vote_without_election(e)]
     for name, pattern, value in (
-        (
-            "elections",
-            r"(\d+) more election",
-            lambda: sum("Vote" in sent[e["seq"]][0]["type"] for e in timers),
-        ),
+        ("elections", r"(\d+) more election", lambda: len(campaigns) - len(pre_votes)),
+        ("pre-votes", r"(\d+) more (?:failed )?pre-vote", lambda: len(pre_votes)),
         ("attempts", r"(\d+) more attempt", lambda: len(of_kind(events, "request"))),
         ("turns", r"(\d+) times more", lambda: count_turns(run, events)),
         ("term", r"up to T(\d+)", lambda: max(e["to"] for e in of_kind(events, "term"))),
@@ -154,60 +267,41 @@ def fold_claims(run, words, events):
     ):
         if found := re.search(pattern, words):
             yield name, int(found[1]), value()
-    if re.search(r"\d+ (times more|more election|more attempt)", words):
+    if re.search(r"\d+ (times more|more election|more attempt|more failed|more pre-vote)", words):
         timed = Counter(e["timer"] for e in timers if not run.is_commanded(e))
         included = {
             kind: int(n)
-            for n, kind in re.findall(r"(?:includes|and) (\d+) (heartbeat|election)", words)
+            for n, kind in re.findall(r"(\d+) (?:failed )?(heartbeat|election|pre-vote)", words)
         }
         yield "included heartbeats", included.get("heartbeat", 0), timed["heartbeat"]
         if "times more" in words:
-            yield "included elections", included.get("election", 0), timed["election"]
+            failed = sum(not run.is_commanded(e) for e in pre_votes)
+            yield "included elections", included.get("election", 0), timed["election"] - failed
+            yield "included pre-votes", included.get("pre-vote", 0), failed
+    if found := re.search(r"different answers \((.*) … (.*?)\)", words):
+        answers = [e["answer"] or e["status"] for e in of_kind(events, "response")]
+        yield "first and last answer", found.groups(), (answers[0], answers[-1])
+        yield "answers differ", found[1] != found[2], True
+    if "more appends and answers" in words:
+        yield "folded exchanges change no role or term", decisive_among(run, events), []
 
 
-def entries_of(words):
-    ranges = re.findall(r"\+(\d+)@\d+[a-z]?(?:…(\d+)@)?", words)
-    return {n for first, last in ranges for n in range(int(first), int(last or first) + 1)}
-
-
-def node_claims(run, words, events):
-    delivered = [run.sends[e["id"]] for e in of_kind(events, "deliver")]
-    if delivered:
-        count = re.match(r"[\w -]+? ×(\d+)", re.sub("client .*", "", words))
-        yield "messages", int(count[1]) if count else 1, len(delivered)
-        entries = {int(x.split("@")[0]) for e in delivered for x in e.get("entries", [])}
-        yield "entries", entries_of(words), entries
-        if found := re.search(rf"match ({RANGES})", words):
-            yield "match", numbers(found[1]), {e["match"] for e in delivered}
-        if found := re.match(rf"(?:\w+|pre-vote \w+)(?: ×\d+)? ({TERMS})", words):
-            yield "terms", numbers(found[1].replace("T", "")), {e["term"] for e in delivered}
-    if len({e["node"] for e in events if e["kind"] not in ("drop", "hold")}) > 1:
-        return  # a shared column tells what each of its nodes did
-    for verb, kind in ("asks", "request"), ("told", "response"):
-        counts = re.findall(rf"client {verb}(?: ×(\d+))?:", words)
-        if any(counts):
-            yield f"client {verb}", sum(int(n or 1) for n in counts), len(of_kind(events, kind))
-    if found := re.findall(r"commits (\d+(?:–\d+)?)", words):
-        committed = {n for e in of_kind(events, "commit") for n in range(e["from"], e["to"] + 1)}
-        yield "commits", numbers(", ".join(found)), committed
-
-
-def check_all(t, folder, wanted):
+def check_all(t, folder, wanted, is_plain):
     # Without gzip on the path, a page's data is not compressed.
     t.wavetank("run", "--quiet", "--html", folder, env={"PATH": t.folder})
     checked, wrong = Counter(), []
     for trace in sorted(Path(t.path("out/json")).rglob("*.trace.jsonl")):
         name = str(trace.relative_to(t.path("out/json"))).removesuffix(".trace.jsonl")
-        run = Run(trace, Path(t.path(f"out/html/{name}.html")))
-        for words, is_fold, events in run.labels():
-            if is_fold and events[0]["kind"] in ("note", "expect", "violation"):
-                continue
-            for claim, said, true in (fold_claims if is_fold else node_claims)(run, words, events):
-                checked[claim] += 1
-                if said != true:
-                    wrong.append(
-                        f"{name} #{events[0]['seq']} {claim}: {said} in {words!r}, but {true}"
-                    )
+        run = Run(trace, Path(t.path(f"out/html/{name}.html")), is_plain)
+        claims = [
+            (claim, f"event {events[0]['seq']}: {words}")
+            for words, claims_of, events in run.labels()
+            for claim in claims_of(run, words, events)
+        ]
+        for (claim, said, true), place in [*claims, *page_claims(run)]:
+            checked[claim] += 1
+            if said != true:
+                wrong.append(f"{name}, {claim}: {said!r}, but {true!r} in {place}")
     print(f"# {checked.total()} claims: {dict(checked)}")
     check(not wrong, f"{len(wrong)} false labels\n" + "\n".join(wrong[:30]))
     check(set(wanted.split(", ")) <= set(checked), checked)
@@ -215,10 +309,8 @@ def check_all(t, folder, wanted):
 
 @pytest.mark.slow
 def test_in_the_catalogue(t):
-    wanted = (
-        "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, client told"
-    )
-    check_all(t, os.path.join(ROOT, "scenarios"), wanted)
+    wanted = "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, time"
+    check_all(t, os.path.join(ROOT, "scenarios"), wanted, is_plain=False)
 
 
 def random_lines(draw, nodes, count):
@@ -239,6 +331,8 @@ def random_lines(draw, nodes, count):
                 f"heartbeat {one}",
                 f"snapshot {one}",
                 "settle",
+                f"timeout {one}",
+                f"expect not {one} term 999",
             ]
         )
 
@@ -252,8 +346,9 @@ def random_scenario(seed):
     for _ in range(4):
         lines += random_lines(draw, nodes, 4)
         lines += [
-            f"repeat {draw.randint(2, 7)}",
+            f"for i in 1..{draw.randint(2, 7)}",
             *random_lines(draw, nodes, draw.randint(1, 3)),
+            *draw.choice([[], ['propose n1 "add $i"'], ["expect not n1 term 9$i"]]),
             "end",
         ]
     return "\n".join(lines) + "\n"
@@ -263,5 +358,16 @@ def random_scenario(seed):
 def test_in_random_runs(t):
     for seed in range(FIRST_SEED, LAST_SEED + 1):
         t.write(f"runs/{seed}.scenario", random_scenario(seed))
-    wanted = "rounds, no answer, elections, attempts, turns, included heartbeats, entries, terms"
-    check_all(t, "runs", wanted)
+    wanted = (
+        "rounds, no answer, in flight, elections, attempts, turns, included heartbeats, entries, "
+        "terms, reason of a refusal, who refused, reason of a loss, voters, quorum, removed, "
+        "roles, time, period of checks, silence, varying script, role at the top, no other words"
+    )
+    check_all(t, "runs", wanted, is_plain=True)
+
+
+def test_in_the_examples_of_false_labels(t):
+    for name in "prevotes_as_elections", "wants", "loop_time", "denied":
+        t.write(f"runs/{name}.scenario", (EXAMPLES / f"{name}.scenario").read_text("utf-8"))
+    wanted = "included pre-votes, in flight, reason of a refusal, period of checks, varying script"
+    check_all(t, "runs", wanted, is_plain=True)
