@@ -40,7 +40,8 @@ def test_an_event_can_be_typed_as_it_is_printed(t):
     outputs = set()
     for sign in ("", "E", "e"):
         moment = t.wavetank("replay", "--at", f"{sign}12", TRACE).expect(0, out="\n  E12 ")
-        step = t.wavetank("replay", "--step", TRACE, stdin=f"g {sign}12\n").expect(0, out="event 12 ")
+        step = t.wavetank("replay", "--step", TRACE, stdin=f"g {sign}12\n")
+        step.expect(0, out="event 12 ")
         t.wavetank("render", "--events", f"{sign}3..{sign}12", "--out", f"p{sign}", TRACE).expect(0)
         pictures = [path.read_text("utf-8") for path in Path(t.path(f"p{sign}")).rglob("*.svg")]
         assert pictures

@@ -91,7 +91,8 @@ def test_the_alternatives_of_an_or_share_their_sentences(t):
      "The commit index of n3 went from 0 to 3 (entries 1 to 3 at once, event N); "
      "try `commit at least 2`."),
     (BEHIND + "await n3 last 2 within 1s",
-     "The last index of n3 went from 1 to 3 (entries 2 to 3 at once, event N); try `last at least 2`."),
+     "The last index of n3 went from 1 to 3 (entries 2 to 3 at once, event N); "
+     "try `last at least 2`."),
     (BEHIND + "await n3 applied 1 within 1s",
      "The applied index of n3 went from 0 to 3 (entries 1 to 3 at once, event N); "
      "try `applied at least 1`."),
@@ -121,7 +122,8 @@ def campaigns(term):
 @pytest.mark.parametrize(("steps", "last_line"), [
     ([campaigns(1), campaigns(2), "expect n1 follows leader"],
      "n1 is a quorum by itself, but has not become leader."),
-    ([leads(scripted.append(1, scripted.noop(1))), "expect n1 commit 1"], "n1 is a quorum by itself."),
+    ([leads(scripted.append(1, scripted.noop(1))), "expect n1 commit 1"],
+     "n1 is a quorum by itself."),
     ([leads(), scripted.step("n1", command='propose n1 "add 1" as w'), "expect w ok"],
      "n1 has appended no entry for it."),
 ])
@@ -172,7 +174,8 @@ def test_an_engine_that_uses_a_membership_when_it_is_applied_says_so(t):
 ])
 def test_a_change_in_a_librarys_own_form_is_shown_as_its_members(t, command, later, members):
     change(t, command, *later, "expect n1 term 9")
-    screen = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin="/append 2@1\n:log n1\n")
+    keys = "/append 2@1\n:log n1\n"
+    screen = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=keys)
     lines = screen.expect(0, not_out='"change"').out.splitlines()
     assert any(line.endswith(f"append 2@1 config {members}") for line in lines), screen.out
     assert any(re.match(r" +2@1 ", line) and line.endswith(members) for line in lines), screen.out
