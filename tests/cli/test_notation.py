@@ -35,6 +35,11 @@ def test_only_messages_have_a_number_sign(t):
     assert re.search(r"^  because of E\d+ ", debugger, re.M)
 
 
+def test_a_report_for_a_tracker_says_where_the_signs_are_explained(t):
+    run(t, "--report")
+    assert "`wavetank help notation`" in t.read("out/report/a.md").partition("## Evidence")[2]
+
+
 def test_an_event_can_be_typed_as_it_is_printed(t):
     run(t)
     outputs = set()

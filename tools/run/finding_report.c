@@ -173,6 +173,10 @@ static void add_evidence(report *r)
         return;
     sim_text_put(&r->out, r->failure ? "## Evidence\n\n" : "## The end of the run\n\n");
     add_block(r, "text");
+    if (r->failure)
+        sim_text_put(&r->out,
+                     "`E66` is an event, `#7` a message, and `3@2` the entry with index 3 "
+                     "and term 2. `wavetank help notation` explains the other signs.\n\n");
 }
 
 static bool is_fault(const trace_event *e)
