@@ -101,7 +101,10 @@ static void generate(uint64_t seed, random_scenario *g)
 
 /* ---- the simulator's side --------------------------------------------------------------- */
 
+enum { TERMS_KEPT = 64 };
+
 typedef struct moment {
+    uint64_t terms[NODES + 1][TERMS_KEPT]; /* of the first entries; 0: the log has none there */
     sim_view views[NODES + 1];
     sim_lifecycle lifecycles[NODES + 1];
     sim_set cut_to[NODES + 1], held_to[NODES + 1], degraded_to[NODES + 1];
@@ -161,6 +164,9 @@ static moment look(const sim *t)
     for (sim_id id = 1; id <= (sim_id)NODES; id++) {
         m.views[id] = *sim_view_of(t, id);
         m.lifecycles[id] = sim_lifecycle_of(t, id);
+        sim_entry entry;
+        for (uint64_t index = 1; index < TERMS_KEPT && index <= m.views[id].last.index; index++)
+            m.terms[id][index] = sim_entry_of(t, id, index, &entry) ? entry.term : 0;
         for (sim_id to = 1; to <= (sim_id)NODES; to++) {
             m.cut_to[id] |= to != id && !sim_reachable(t, id, to) ? sim_one(to) : 0;
             m.degraded_to[id] |= to != id && sim_link_is_degraded(t, id, to) ? sim_one(to) : 0;
@@ -258,12 +264,28 @@ static bool check_setting(oracle *o, sim_id id, words word)
     return true;
 }
 
+/* "2@2 3@2", or "2@2 to 9@2": the server had each of them, and has it no more. */
+static void check_losses(oracle *o, sim_id id, words word)
+{
+    for (; *word; word++) {
+        const uint64_t index = number_of(*word);
+        if (is(*word, "to") || index >= TERMS_KEPT)
+            continue;
+        const sim_entry_id old = {index, o->before.terms[id][index]};
+        REQUIRE(o, is_entry(*word, old) && o->after.terms[id][index] != old.term);
+    }
+}
+
 static void check_node(oracle *o, sim_id id, words word)
 {
     const sim_view *view = &o->after.views[id];
     const sim_lifecycle lifecycle = o->after.lifecycles[id];
     if (check_setting(o, id, word))
         return;
+    if (is(*word, "loses")) {
+        check_losses(o, id, word + 1);
+        return;
+    }
     o->mentioned |= sim_one(id);
     for (; *word && !is(*word, "config"); word++) {
         if (word[1] && check_value(o, id, word[0], word[1]))
