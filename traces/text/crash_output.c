@@ -44,8 +44,9 @@ bool crash_output_has_protocol(const char *output)
 
 static bool names_failure(const char *line)
 {
-    static const char *const signs[] = {"ssert",     "panic",       "fatal error", "Error",
-                                        "Exception", "the call \"", "SUMMARY: "};
+    static const char *const signs[] = {
+        "ssert",     "panic",       "fatal error", "Error",
+        "Exception", "the call \"", "SUMMARY: ",   ": runtime error: "};
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
         if (strstr(line, signs[i]))
             return true;
