@@ -94,13 +94,15 @@ def test_assertions_join_the_answer_of_their_call(simulate):
 PROGRAM = """
 import logging, sys, threading, wavetank
 wavetank.use_virtual_clock()
-from time import monotonic, time_ns
+from time import CLOCK_MONOTONIC, CLOCK_REALTIME, clock_gettime, clock_gettime_ns, monotonic, time_ns
 class Lazy:
     def __str__(self):
         print("formatted", file=sys.stderr)
         return "text"
 class Server(wavetank.Server):
     def __init__(self, node):
+        assert clock_gettime(CLOCK_MONOTONIC) == monotonic()
+        assert clock_gettime_ns(CLOCK_REALTIME) == time_ns()
         print(node.name, monotonic(), time_ns(), end=" | ")
         logging.getLogger("raft").debug("%s", Lazy())
     def timer(self, name):
