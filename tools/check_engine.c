@@ -4,8 +4,11 @@
  * Each trial has a cluster of its own: n1, n2 and n3 are members, and n4 may become one where
  * the engine can change that.  It ends with the first thing that is wrong, in words for whoever
  * writes the engine.  The first trials are what all others need: when one of them fails,
- * nothing else is tried. */
+ * nothing else is tried.  The same holds after a contradiction in the engine's reports, because
+ * the later trials would only accuse the library of it. */
 #include "tools/check_engine.h"
+#include "sim/engines/outside/audit.h"
+#include "sim/engines/outside/outside.h"
 #include "sim/sim.h"
 #include "tools/check_repeatable.h"
 #include "tools/cmd.h"
@@ -14,13 +17,29 @@
 #include <stdarg.h>
 #include <string.h>
 
+/* What the trials of one engine share. */
+typedef struct session {
+    const sim_engine *engine;
+    bool is_short; /* it only looks for a contradiction, and prints nothing */
+    bool quiet;    /* it prints only what is wrong */
+    bool reuses;   /* a program serves one trial after another, if it offers `reset` */
+    random_runs random;
+    size_t right, wrong, left_out;
+    sim_text contradiction;
+} session;
+
 typedef struct trial {
+    session *session;
     const sim_engine *engine;
     sim *t;
     sim_error error; /* of the last thing that was tried */
     sim_text wrong;
+    sim_text contradiction; /* as from outside_audit_end() */
+    sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
+    bool breaks_rule;       /* `wrong` is a violation */
+    bool is_unsupported, has_hung;
     const char *mode; /* that is on, or NULL */
-    sim_view booted; /* of n1: its log may begin with the first configuration */
+    sim_view booted;  /* of n1: its log may begin with the first configuration */
 } trial;
 
 /* ---- what is wrong ----------------------------------------------------------------------- */
@@ -39,6 +58,7 @@ static bool expect(trial *a, bool good, const char *format, ...)
     if (v && sim_failure(a->t)) {
         sim_text_put(&a->wrong, sim_failure(a->t));
     } else if (v) {
+        a->breaks_rule = true;
         sim_text_format(&a->wrong, "%s is violated (%s): %s; %s", v->invariant, v->cite, v->one,
                         v->other);
         if (v->detail && *v->detail)
@@ -65,7 +85,22 @@ static bool is_armed(const trial *a, sim_id id, sim_timer timer)
 /* ---- what all trials begin with ------------------------------------------------------------
  */
 
-static bool boot(trial *a, const char *option)
+static void end_run(trial *a, bool has_failed)
+{
+    if (a->t && sim_unsupported(a->t)) {
+        a->is_unsupported = true;
+        sim_text_put(&a->remark, sim_unsupported(a->t));
+    }
+    a->has_hung |= a->t && sim_engine_hung(a->t);
+    sim_free(a->t);
+    a->t = NULL;
+    sim_text later = {0};
+    outside_audit_end(has_failed, a->contradiction.len ? &later : &a->contradiction);
+    sim_text_free(&later);
+}
+
+/* Begins a run, after the trial's earlier one if there is any. */
+static bool boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *option)
 {
     sim_options options;
     sim_options_default(&options);
@@ -73,17 +108,24 @@ static bool boot(trial *a, const char *option)
         sim_options_set(&options, option, "on", NULL);
     if (a->mode)
         sim_options_set(&options, "modes", a->mode, NULL);
-    const bool changes = a->engine->change;
-    a->t = sim_new(&(sim_config){.nodes = changes ? 4 : 3,
+    end_run(a, false);
+    outside_audit_begin(a->engine);
+    a->t = sim_new(&(sim_config){.nodes = nodes,
                                  .seed = 1,
                                  .engine = a->engine,
-                                 .spares = changes ? sim_one(4) : 0,
+                                 .spares = spares,
                                  .options = options,
                                  .options_set = true},
                    &a->error);
     if (a->t)
         a->booted = *view(a, 1);
     return expect(a, a->t != NULL, "%s", a->error.text);
+}
+
+static bool boot(trial *a, const char *option)
+{
+    return a->engine->change ? boot_cluster(a, 4, sim_one(4), option)
+                             : boot_cluster(a, 3, 0, option);
 }
 
 static bool settle(trial *a)
@@ -262,6 +304,19 @@ static bool try_second_vote(trial *a)
 static bool try_vote_kept(trial *a)
 {
     return two_candidates(a, true);
+}
+
+/* Only here does a commit rest on one disk alone, which shows a synchronous storage.  A new
+ * adapter need not support a cluster of one yet, so the trial demands no progress. */
+static bool try_sole_voter(trial *a)
+{
+    if (!boot_cluster(a, 1, 0, NULL))
+        return false;
+    if (view(a, 1)->role != SIM_LEADER)
+        sim_timeout(a->t, 1, NULL);
+    sim_settle(a->t, 0, NULL, NULL, NULL);
+    sim_propose(a->t, 1, "add 5", 5, NULL, NULL);
+    return settle(a);
 }
 
 /* The same of entries would be seen by the checkers. */
@@ -490,6 +545,37 @@ static bool try_snapshot(trial *a)
            elect(a, 2, 3) && heartbeat(a, 2) && shows(a, 1, "5");
 }
 
+/* A snapshot comes back from the disk of the server that took it, and of one that installed it.
+ */
+static bool try_snapshot_kept(trial *a)
+{
+    if (!try_snapshot(a) || !propose(a, 2, "add 2") || !heartbeat(a, 2))
+        return false;
+    for (sim_id id = 1; id <= 3; id++)
+        sim_crash(a->t, id, false, NULL);
+    for (sim_id id = 1; id <= 3; id++)
+        sim_restart(a->t, id, false, NULL);
+    return elect(a, 3, 2) && propose(a, 3, "add 1") && heartbeat(a, 3) && shows(a, 1, "8") &&
+           shows(a, 3, "8");
+}
+
+/* The application of n2 lags, so its snapshot is of an earlier state than its library has.  The
+ * engine may decline that. */
+static bool try_late_snapshot(trial *a)
+{
+    if (!lead(a) || !propose(a, 1, "add 5") || !heartbeat(a, 1))
+        return false;
+    sim_app_fail(a->t, 2, true, NULL);
+    if (!propose(a, 1, "add 2") || !heartbeat(a, 1))
+        return false;
+    sim_snapshot_now(a->t, 2, NULL, NULL);
+    if (!settle(a))
+        return false;
+    sim_crash(a->t, 2, false, NULL);
+    sim_restart(a->t, 2, false, NULL);
+    return heartbeat(a, 1) && heartbeat(a, 1) && shows(a, 2, "7");
+}
+
 static bool has_got_all(void *self)
 {
     const trial *a = self;
@@ -521,8 +607,6 @@ static bool try_applied(trial *a)
         return false;
     if (!a->engine->snapshot)
         return true;
-    sim_free(a->t);
-    a->t = NULL;
     return try_snapshot(a) && applies_all(a, "after a snapshot") && propose(a, 2, "add 2") &&
            heartbeat(a, 2) && applies_all(a, "after a snapshot");
 }
@@ -595,8 +679,8 @@ static bool try_shutdown(trial *a)
 /* ---- in time -------------------------------------------------------------------------------
  */
 
-/* Time flows, nodes crash and are cut off; its digest. */
-static bool by_chance(trial *a, uint64_t *digest)
+/* Time flows, nodes crash and are cut off. */
+static bool try_time(trial *a)
 {
     if (!boot(a, NULL))
         return false;
@@ -617,7 +701,6 @@ static bool by_chance(trial *a, uint64_t *digest)
             sim_restart(a->t, who, false, &a->error);
     }
     const bool good = sim_advance(a->t, 2000000, &a->error);
-    *digest = sim_digest(a->t);
     return expect(a, good, "%s", a->error.text) &&
            expect(
                a,
@@ -627,47 +710,102 @@ static bool by_chance(trial *a, uint64_t *digest)
                "was committed at all");
 }
 
-static bool try_time(trial *a)
+static bool try_modes(trial *a);
+
+static bool try_random_runs(trial *a)
 {
-    uint64_t digest;
-    return by_chance(a, &digest);
+    random_runs *runs = &a->session->random;
+    check_random_runs(runs);
+    if (runs->contradiction.len)
+        sim_text_put(&a->contradiction, runs->contradiction.at);
+    if (runs->crash.len)
+        sim_text_put(&a->wrong, runs->crash.at);
+    if (runs->violation.len)
+        sim_text_format(&a->remark, "; %s, so run `wavetank fuzz`", runs->violation.at);
+    return !runs->crash.len;
 }
 
-/* A mode changes how the library is driven, so the trials that drive it most are repeated. */
-static bool try_modes(trial *a)
+/* ---- declarations --------------------------------------------------------------------------
+ */
+
+/* The trial has shown that a declaration of the engine is not true.  Returns false. */
+static bool refute(trial *a, outside_contradiction declaration, const char *facts)
 {
-    static bool (*const repeated[])(trial * a) = {try_heartbeat, try_crash, try_time};
-    for (const char *const *mode = a->engine->modes; *mode; mode++)
-        for (size_t i = 0; i < sizeof repeated / sizeof *repeated; i++) {
-            sim_free(a->t);
-            a->mode = *mode;
-            if (!repeated[i](a)) {
-                sim_text_format(&a->wrong, " (in the mode %s)", *mode);
-                return false;
-            }
-        }
-    return true;
+    if (!a->contradiction.len)
+        outside_contradiction_put(declaration, facts, &a->contradiction);
+    return false;
 }
 
-static bool try_again(trial *a)
+static bool differs(trial *a, const char *how)
 {
-    static const char causes[] =
-        "it looks at a clock, rolls dice of its own, or walks a table in no order (or greet "
-        "with \"deterministic\": false)";
-    uint64_t first, second;
-    if (!by_chance(a, &first))
-        return false;
-    sim_free(a->t);
-    a->t = NULL;
+    sim_text_format(
+        &a->wrong,
+        "%s the second time: it looks at a clock, rolls dice of its own, or walks a "
+        "table in no order (or greet with \"deterministic\": false)",
+        how);
+    return refute(a, CONTRADICTS_REPEATABLE,
+                  "the engine declares that it is deterministic, but answers the same calls "
+                  "differently");
+}
+
+/* Three leaders take turns, so that every node has inputs of every kind.  It demands nothing,
+ * because only its course matters.  Returns its digest. */
+static uint64_t take_turns(trial *a)
+{
+    if (!boot(a, NULL))
+        return 0;
+    for (sim_id id = 1; id <= 3; id++) {
+        sim_elect(a->t, id, NULL);
+        sim_propose(a->t, id, "add 1", 5, NULL, NULL);
+        sim_advance(a->t, 200000, NULL);
+    }
+    return sim_digest(a->t);
+}
+
+/* The first two runs have processes of their own, and the third follows the second. */
+static bool try_turns_again(trial *a)
+{
+    outside_reuse(false);
+    const uint64_t first = take_turns(a);
+    const bool has_failed = !a->t || sim_failure(a->t); /* a crash may say anything */
+    end_run(a, false);
+    if (has_failed)
+        return true;
+    outside_reuse(true);
+    if (take_turns(a) != first)
+        return differs(a, "the same run took another course");
+    return !outside_resets(a->engine) || take_turns(a) == first ||
+           refute(a, CONTRADICTS_RESET,
+                  "the engine declares `reset`, but a run takes another course after a reset "
+                  "than in a new process");
+}
+
+static bool try_random_runs_again(trial *a)
+{
     sim_text difference = {0};
-    const bool good = by_chance(a, &second) &&
-                      expect(a, first == second,
-                             "the same run took another course the second time: %s", causes);
-    const bool same = good && check_repeatable(&difference);
-    if (good)
-        expect(a, same, "%s the second time: %s", same ? "" : difference.at, causes);
+    const bool same =
+        check_repeatable(&a->session->random, &difference) || differs(a, difference.at);
     sim_text_free(&difference);
     return same;
+}
+
+/* The second run is answered from the table of remembered.c.  Then each node gets a new input,
+ * and with it all its earlier calls at once, while the others have had none or all of theirs.
+ */
+static bool try_independent(trial *a)
+{
+    outside_remember(true);
+    take_turns(a);
+    take_turns(a);
+    for (sim_id id = 3; a->t && id >= 1; id--)
+        sim_propose(a->t, id, "add 2", 5, NULL, NULL);
+    const bool is_dependent = outside_remembered_wrongly();
+    end_run(a, false);
+    outside_remember(false);
+    return !is_dependent ||
+           refute(a, CONTRADICTS_INDEPENDENT,
+                  "the engine declares `independent_nodes`, but a node answers the same calls "
+                  "differently when the other nodes have had other calls");
 }
 
 /* ---- all of them ---------------------------------------------------------------------------
@@ -690,6 +828,8 @@ static const struct {
     {"propose", "a command is committed and applied by all", try_propose, true, 0, 0},
     {"stop, start", "n1 crashes and comes back, and then all do", try_crash, false, 0, 0},
     {"vote kept", "n2 votes, crashes, and votes for nobody else", try_vote_kept, false, 0, 0},
+    {"sole voter", "a cluster of one commits only what is durable", try_sole_voter, false, 0,
+     0},
     {"slow disk", "n2 says nothing that its disk does not have yet", try_slow_disk, false, 0,
      0},
     {"missed entry", "n3 lacks what is committed, and is not elected", try_missed_entry, false,
@@ -708,6 +848,10 @@ static const struct {
      SIM_LACKS_JOINT},
     {"snapshot", "n3 gets what is no longer in the log of n1", try_snapshot, false,
      OFFERED(snapshot), 0},
+    {"snapshot kept", "all restart from their snapshots and logs", try_snapshot_kept, false,
+     OFFERED(snapshot), 0},
+    {"late snapshot", "n2 takes one while its application lags", try_late_snapshot, false,
+     OFFERED(snapshot), 0},
     {"pre_vote", "n1 asks before it stands", try_pre_vote, false, 0, SIM_LACKS_PRE_VOTE},
     {"check_quorum", "n1 leads no more when it is cut off", try_check_quorum, false, 0,
      SIM_LACKS_CHECK_QUORUM},
@@ -717,9 +861,14 @@ static const struct {
      OFFERED(shutdown), 0},
     {"applied", "each state machine gets every command once", try_applied, false, 0, 0},
     {"match", "n1 shows how far its followers are", try_match, false, OFFERED(match), 0},
+    {"deterministic", "a short run takes the same course again", try_turns_again, false, 0, 0},
+    {"independent_nodes", "a node's answers depend only on its own calls", try_independent,
+     false, 0, 0},
     {"time", "14 seconds with crashes and partitions", try_time, false, 0, 0},
-    {"modes", "heartbeats, restarts and time in each mode", try_modes, false, 0, 0},
-    {"deterministic", "the same runs again take the same course", try_again, false, 0, 0},
+    {"modes", "restarts, snapshots, applies and time in each mode", try_modes, false, 0, 0},
+    {"random runs", "they do not crash it", try_random_runs, false, 0, 0},
+    {"deterministic", "the random runs take the same course again", try_random_runs_again,
+     false, 0, 0},
 };
 enum { TRIALS = sizeof trials / sizeof *trials, NAME_COLUMN = 8, SAYS_COLUMN = 26 };
 
@@ -733,7 +882,28 @@ static bool is_offered(const sim_engine *e, size_t i)
            (trials[i].try != try_slow_disk || !e->synchronous_writes) &&
            (trials[i].try != try_applied || e->can & SIM_CAN_APPLIED) &&
            (trials[i].try != try_modes || (e->modes && *e->modes)) &&
-           (trials[i].try != try_again || !e->unrepeatable);
+           (trials[i].try != try_turns_again || !e->unrepeatable) &&
+           (trials[i].try != try_random_runs_again || !e->unrepeatable) &&
+           (trials[i].try != try_independent || outside_has_independent_nodes(e));
+}
+
+/* A mode changes how the library is driven, so the trials that drive it most are repeated. */
+static bool try_modes(trial *a)
+{
+    static bool (*const repeated[])(trial * a) = {try_heartbeat, try_crash, try_snapshot,
+                                                  try_applied, try_time};
+    for (const char *const *mode = a->engine->modes; *mode; mode++)
+        for (size_t i = 0; i < TRIALS; i++) {
+            bool is_repeated = false;
+            for (size_t k = 0; k < sizeof repeated / sizeof *repeated; k++)
+                is_repeated |= trials[i].try == repeated[k];
+            a->mode = *mode;
+            if (is_repeated && is_offered(a->engine, i) && !trials[i].try(a)) {
+                sim_text_format(&a->wrong, " (in the mode %s)", *mode);
+                return false;
+            }
+        }
+    return true;
 }
 
 static void tell(const char *result, size_t i, const char *says)
@@ -749,42 +919,132 @@ static void tell(const char *result, size_t i, const char *says)
     sim_text_free(&line);
 }
 
-typedef enum trial_result { RIGHT, WRONG, NOT_OFFERED } trial_result;
-
-static trial_result play(const sim_engine *e, size_t i, bool quiet)
+static void print_below(const char *lines)
 {
-    trial a = {.engine = e};
-    const bool offered = is_offered(e, i);
-    trial_result result = offered && trials[i].try(&a) ? RIGHT : WRONG;
-    if (!offered || (a.t && sim_unsupported(a.t))) {
-        result = NOT_OFFERED;
-        if (!quiet)
-            tell("-", i, offered ? sim_unsupported(a.t) : "not offered");
-    } else if (result == WRONG) {
-        tell("wrong", i, a.wrong.at);
-        if (!strchr(a.wrong.at, '\n')) /* else the engine itself has failed */
-            printf("%*sexpected: %s\n", SAYS_COLUMN, "", trials[i].says);
-    } else if (!quiet)
-        tell("ok", i, trials[i].says);
-    sim_free(a.t);
-    sim_text_free(&a.wrong);
-    return result;
+    for (size_t len; *lines; lines += len + (lines[len] == '\n')) {
+        len = strcspn(lines, "\n");
+        printf("%*s%.*s\n", SAYS_COLUMN, "", (int)len, lines);
+    }
+}
+
+/* A violation that follows from a contradiction is no news about the library, so it comes last.
+ */
+static void tell_wrong(trial *a, size_t i)
+{
+    char *first = a->contradiction.at;
+    if (a->contradiction.len && (a->breaks_rule || !a->wrong.len)) {
+        char *second = strchr(first, '\n');
+        *second = '\0';
+        tell("wrong", i, first);
+        *second = '\n';
+        print_below(second + 1);
+        if (a->wrong.len)
+            printf("%*sit leads to: %s\n", SAYS_COLUMN, "", a->wrong.at);
+        return;
+    }
+    tell("wrong", i, a->wrong.at);
+    if (a->contradiction.len)
+        print_below(first);
+    else if (!strchr(a->wrong.at, '\n')) /* else the engine itself has failed */
+        printf("%*sexpected: %s\n", SAYS_COLUMN, "", trials[i].says);
+}
+
+static void trial_free(trial *a)
+{
+    sim_text_free(&a->wrong);
+    sim_text_free(&a->contradiction);
+    sim_text_free(&a->remark);
+}
+
+static bool attempt(session *s, size_t i, trial *a)
+{
+    *a = (trial){.session = s, .engine = s->engine};
+    outside_reuse(s->reuses);
+    const bool passes = trials[i].try(a);
+    end_run(a, !passes);
+    return passes && !a->contradiction.len;
+}
+
+/* An earlier trial may have left something in the process, so a failure counts only in a new
+ * one. The trial "deterministic" tells of a wrong `reset`. */
+static bool attempt_twice(session *s, size_t i, trial *a)
+{
+    const bool passes = attempt(s, i, a);
+    const bool has_own_processes = trials[i].try == try_turns_again ||
+                                   trials[i].try == try_random_runs ||
+                                   trials[i].try == try_random_runs_again;
+    if (passes || a->is_unsupported || a->has_hung || !s->reuses || has_own_processes)
+        return passes;
+    trial_free(a);
+    s->reuses = false;
+    const bool passes_alone = attempt(s, i, a);
+    s->reuses = !passes_alone;
+    return passes_alone;
+}
+
+/* Returns whether the later trials can be made. */
+static bool play(session *s, size_t i)
+{
+    trial a = {0};
+    const bool offered = is_offered(s->engine, i);
+    const bool passes = offered && attempt_twice(s, i, &a);
+    const bool is_wrong = offered && !passes && !a.is_unsupported;
+    ++*(passes ? &s->right : is_wrong ? &s->wrong : &s->left_out);
+    if (is_wrong && a.contradiction.len)
+        sim_text_put(&s->contradiction, a.contradiction.at);
+    sim_text says = {0};
+    sim_text_format(&says, "%s%s",
+                    passes    ? trials[i].says
+                    : offered ? ""
+                              : "not offered",
+                    a.remark.len ? a.remark.at : "");
+    if (is_wrong && !s->is_short)
+        tell_wrong(&a, i);
+    else if (!s->quiet)
+        tell(passes ? "ok" : "-", i, says.at);
+    sim_text_free(&says);
+    const bool ends = trials[i].is_basic || a.contradiction.len || (a.has_hung && s->is_short);
+    trial_free(&a);
+    return !is_wrong || !ends;
+}
+
+static bool is_long(size_t i)
+{
+    return trials[i].try == try_time || trials[i].try == try_modes ||
+           trials[i].try == try_random_runs || trials[i].try == try_random_runs_again;
+}
+
+/* Returns false if a trial has ended them early. */
+static bool play_all(session *s)
+{
+    bool goes_on = true;
+    s->reuses = outside_resets(s->engine);
+    for (size_t i = 0; i < TRIALS && goes_on && !cmd_interrupted; i++)
+        goes_on = (s->is_short && is_long(i)) || play(s, i);
+    outside_reuse(false);
+    random_runs_free(&s->random);
+    return goes_on;
 }
 
 int check_engine(const sim_engine *e, bool quiet)
 {
-    size_t right = 0, wrong = 0, left_out = 0;
-    bool goes_on = true;
-    for (size_t i = 0; i < TRIALS && goes_on && !cmd_interrupted; i++) {
-        const trial_result result = play(e, i, quiet);
-        right += result == RIGHT;
-        wrong += result == WRONG;
-        left_out += result == NOT_OFFERED;
-        goes_on = result != WRONG || !trials[i].is_basic;
-    }
+    session s = {.engine = e, .quiet = quiet};
+    const bool is_complete = play_all(&s);
     if (!quiet)
         printf("%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", e->name,
-               e->version ? " " : "", e->version ? e->version : "", right, wrong, left_out,
-               goes_on ? "" : "; the others need this first");
-    return wrong ? CMD_FAILED : CMD_OK;
+               e->version ? " " : "", e->version ? e->version : "", s.right, s.wrong,
+               s.left_out, is_complete ? "" : "; the others need this first");
+    sim_text_free(&s.contradiction);
+    return s.wrong ? CMD_FAILED : CMD_OK;
+}
+
+bool check_engine_contradiction(const sim_engine *e, sim_text *out)
+{
+    session s = {.engine = e, .is_short = true, .quiet = true};
+    play_all(&s);
+    const bool has_one = s.contradiction.len > 0;
+    if (has_one)
+        sim_text_put(out, s.contradiction.at);
+    sim_text_free(&s.contradiction);
+    return has_one;
 }

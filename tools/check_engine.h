@@ -2,9 +2,13 @@
  * tried once, and told in a line. */
 #ifndef TOOLS_CHECK_ENGINE_H
 #define TOOLS_CHECK_ENGINE_H
+#include "sim/base/text.h"
 #include "sim/engine.h"
 
 /* Returns the exit code.  quiet: only what is wrong. */
 int check_engine(const sim_engine *e, bool quiet);
+/* Makes the short trials, and prints nothing.  Appends the first contradiction in the engine's
+ * reports, as outside_audit_end() does.  False: there is none. */
+bool check_engine_contradiction(const sim_engine *e, sim_text *out);
 
 #endif

@@ -1,8 +1,9 @@
-/* check_repeatable.c - compares random runs with their repetitions (see check_repeatable.h). */
+/* check_repeatable.c - makes random runs, and repeats them (see check_repeatable.h). */
 #include "tools/check_repeatable.h"
 #include "scenarios/search/random_run.h"
 #include "sim/base/fold.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/audit.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
 
@@ -14,6 +15,10 @@ enum { RUNS_MAX = 24, EVENTS_MAX = 20000 };
 
 /* The hashes of all events of the first pass, and the second pass's position in them. */
 typedef struct history {
+    search_start starts[2];
+    search_space space;
+    search_run run;
+    uint32_t runs; /* that are to be repeated */
     uint64_t *hashes;
     size_t n, capacity;
     size_t ends[RUNS_MAX]; /* of each run */
@@ -79,27 +84,60 @@ static void compare_event(void *self, const sim_event *event)
     h->differing_kind = event->kind;
 }
 
-/* Returns the number of runs to repeat.  A crash or hang ends the pass: it takes long, and a
- * crash need not happen at the same place again. */
-static uint32_t record_runs(const search_space *space, history *h, search_run *run)
+static search_verdict judge_last_run(const history *h)
 {
-    const sim_observer observer = {.event = record_event, .self = h};
-    uint32_t runs = 0;
-    for (; runs < RUNS_MAX && h->n < EVENTS_MAX && !cmd_interrupted; runs++) {
-        if (search_run_seed(space, runs + 1, &observer, run) == VERDICT_CRASH)
-            break;
-        h->ends[runs] = h->n;
-    }
-    return runs;
+    sim_text script = {0};
+    search_verdict verdict;
+    search_run_write(&h->space, &h->run, &script);
+    search_judge(&(search_trial){.text = script.at}, &verdict);
+    sim_text_free(&script);
+    return verdict;
 }
 
-static bool repeat_runs(const search_space *space, history *h, uint32_t runs, search_run *run,
-                        sim_text *difference)
+static void describe_crash(const history *h, sim_text *out)
+{
+    const search_verdict verdict = judge_last_run(h);
+    sim_text_format(out, "random run %" PRIu64 ": %s", h->run.seed,
+                    verdict.result == VERDICT_CRASH
+                        ? verdict.message
+                        : "the engine failed, but not when the run was repeated");
+}
+
+static void describe_violation(const history *h, sim_text *out)
+{
+    const search_verdict verdict = judge_last_run(h);
+    if (verdict.result == VERDICT_VIOLATION && !verdict.excuse)
+        sim_text_format(out, "run %" PRIu64 " breaks a rule of Raft (%s)", h->run.seed,
+                        verdict.title);
+}
+
+/* A crash or hang ends the pass: it takes long, and a crash need not happen at the same place
+ * again. */
+static void record_runs(random_runs *all)
+{
+    history *h = all->history;
+    const sim_observer observer = {.event = record_event, .self = h};
+    for (; h->runs < RUNS_MAX && h->n < EVENTS_MAX && !cmd_interrupted; h->runs++) {
+        outside_audit_begin(sim_engine_used());
+        const search_result result =
+            search_run_seed(&h->space, h->runs + 1, &observer, &h->run);
+        outside_audit_end(search_is_finding(result), &all->contradiction);
+        if (result == VERDICT_CRASH)
+            describe_crash(h, &all->crash);
+        if (all->crash.len || all->contradiction.len)
+            break;
+        if (result == VERDICT_VIOLATION && !all->violation.len)
+            describe_violation(h, &all->violation);
+        h->ends[h->runs] = h->n;
+    }
+}
+
+static bool repeat_runs(history *h, sim_text *difference)
 {
     const sim_observer observer = {.event = compare_event, .self = h};
-    for (uint32_t i = 0; i < runs && !cmd_interrupted; i++) {
+    for (uint32_t i = 0; i < h->runs && !cmd_interrupted; i++) {
         h->end = h->ends[i];
-        search_run_seed(space, i + 1, &observer, run);
+        search_run_seed(&h->space, i + 1, &observer, &h->run);
         if (cmd_interrupted || (!h->differs_at && h->at == h->end))
             continue;
         sim_text_format(difference, "random run %" PRIu32, i + 1);
@@ -113,22 +151,41 @@ static bool repeat_runs(const search_space *space, history *h, uint32_t runs, se
     return true;
 }
 
-bool check_repeatable(sim_text *difference)
+/* Each pass has its own process, because some hash tables are seeded once per process. */
+static void use_new_process(void)
 {
-    search_start starts[] = {start_with(false), start_with(true)};
-    const search_space space = {.starts = starts, .starts_n = sizeof starts / sizeof *starts};
-    history h = {0};
-    search_run *run = sim_alloc(sizeof *run);
-    /* Each pass has its own process, because some hash tables are seeded once per process. */
-    outside_reuse(true);
-    const uint32_t runs = record_runs(&space, &h, run);
     outside_reuse(false);
     outside_reuse(true);
-    const bool same = repeat_runs(&space, &h, runs, run, difference);
+}
+
+void check_random_runs(random_runs *runs)
+{
+    history *h = runs->history = sim_alloc(sizeof *h);
+    h->starts[0] = start_with(false);
+    h->starts[1] = start_with(true);
+    h->space =
+        (search_space){.starts = h->starts, .starts_n = sizeof h->starts / sizeof *h->starts};
+    use_new_process();
+    record_runs(runs);
     outside_reuse(false);
-    for (uint32_t i = 0; i < space.starts_n; i++)
-        sim_text_free(&starts[i].text);
-    free(run);
-    free(h.hashes);
+}
+
+bool check_repeatable(random_runs *runs, sim_text *difference)
+{
+    use_new_process();
+    const bool same = repeat_runs(runs->history, difference);
+    outside_reuse(false);
     return same;
+}
+
+void random_runs_free(random_runs *runs)
+{
+    history *h = runs->history;
+    for (uint32_t i = 0; h && i < h->space.starts_n; i++)
+        sim_text_free(&h->starts[i].text);
+    free(h ? h->hashes : NULL);
+    free(h);
+    sim_text_free(&runs->crash);
+    sim_text_free(&runs->violation);
+    sim_text_free(&runs->contradiction);
 }

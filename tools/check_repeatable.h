@@ -1,13 +1,27 @@
-/* check_repeatable.h - compares random runs of an engine with their repetitions.
+/* check_repeatable.h - makes random runs of an engine, and compares them with their
+ * repetitions.
  *
- * An engine may be nondeterministic only in a rare situation, such as two reads that become
- * ready together.  The runs of `wavetank fuzz` reach far more of these than a fixed script. */
+ * An engine may crash or be nondeterministic only in a rare situation, such as two reads that
+ * become ready together.  The runs of `wavetank fuzz` reach far more of these than a fixed
+ * script. They use the engine of sim_engine_used(). */
 #ifndef TOOLS_CHECK_REPEATABLE_H
 #define TOOLS_CHECK_REPEATABLE_H
 #include "sim/base/text.h"
 
-/* Tests the engine of sim_engine_used().  False: a run differs, and `difference` says where.
- * What else goes wrong in these runs is left to `wavetank fuzz`. */
-bool check_repeatable(sim_text *difference);
+typedef struct random_runs {
+    struct history *history;
+    /* The runs end at the first of these two. */
+    sim_text crash;         /* or a hang */
+    sim_text contradiction; /* as from outside_audit_end() */
+    /* The first one.  It fails no check, because the rare bugs of a library are left to `fuzz`.
+     */
+    sim_text violation;
+} random_runs;
+
+/* `runs` is zeroed. */
+void check_random_runs(random_runs *runs);
+/* Repeats these runs.  False: one differs, and `difference` says where. */
+bool check_repeatable(random_runs *runs, sim_text *difference);
+void random_runs_free(random_runs *runs);
 
 #endif

@@ -53,8 +53,8 @@ MISTAKES = [
     ("no time", "propose", "a command to the leader is refused: no_time"),
     ("no answer", "propose",
      "n1 leads, and neither refuses a command nor appends it to its log"),
-    ("no term and vote", "stop, start",
-     "n1 was in term 1 with a vote, and its disk has term 0: it has to `save` both"),
+    ("no term and vote", "timer election",
+     "monotonic term is violated (Raft thesis 3.3, 3.8): n1 entered term 1 and has not saved it"),
     ("commits too much", "start",
      "monotonic commit is violated (Raft thesis 3.5): the log of n1 ends at index 0; n1 committed "
      "up to index 9"),
@@ -77,8 +77,7 @@ MISTAKES_OF_BEGINNERS = [
     ("disk.term, disk.vote, log", 'disk.term, "", log', "vote kept", "Election Safety is violated"),
     ("for entry in disk.entries]", "for entry in []]", "stop, start",
      "Leader Append-Only is violated"),
-    ("        if ready.save_state:\n            answer.save(library.term, library.vote)\n",
-     "        self.late = ready.save_state\n", "slow disk",
+    ("pickle.dumps(message),", 'pickle.dumps(message), after="nothing",', "slow disk",
      "n2 tells n1 of its vote before its disk has it"),
 ]
 
@@ -99,7 +98,7 @@ def test_a_good_one_passes(t):
 
 
 def test_our_own_can_all(t):
-    t.wavetank("check", "--engine", "native").expect(0, out="25 right, 0 wrong")
+    t.wavetank("check", "--engine", "native").expect(0, out="30 right, 0 wrong")
 
 
 def test_one_that_only_boots_has_no_messages_yet(t):
@@ -145,7 +144,7 @@ def test_what_a_node_has_told_binds_it(t):
                                      "answer['do'] = [a for a in todo if a['do'] != 'save']"))
     t.scenario("a.scenario", "cluster 3\nelect n1\ncrash n2\nrestart n2\n")
     r = t.wavetank("run", "--engine", f"{PYTHON} between.py", "a.scenario")
-    r.expect(1, out=["monotonic term is violated", "n2 told others of term 1"])
+    r.expect(1, out=["monotonic term is violated", "n2 entered term 1 and has not saved it"])
 
 
 @pytest.mark.slow

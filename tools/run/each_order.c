@@ -8,8 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-static void describe_success(const orders_options *options, const orders_result *result,
-                             sim_text *out)
+static void describe_success(const sim_engine *engine, const orders_options *options,
+                             const orders_result *result, sim_text *out)
 {
     sim_text_format(out, "holds in every order: %" PRIu64 " states", result->states);
     if (options->drops || options->crashes)
@@ -19,6 +19,8 @@ static void describe_success(const orders_options *options, const orders_result 
             options->crashes == 1 ? "" : "es");
     if (result->timed_steps)
         sim_text_put(out, "; while time flows, only in the seed's order");
+    if (outside_has_independent_nodes(engine))
+        sim_text_put(out, "; assuming that the nodes share no state (independent_nodes)");
 }
 
 static void report_limit(const orders_result *result, const char *limit, const char *advice,
@@ -112,7 +114,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     switch (is_dependent ? ORDERS_UNREPEATABLE : result.verdict) {
     case ORDERS_HOLDS:
         run_result_set(out, RUN_PASSED, CMD_OK);
-        describe_success(&options, &result, &out->why);
+        describe_success(scenario_config(l->scenario)->engine, &options, &result, &out->why);
         break;
     case ORDERS_FAILS:
         make_story(&result.script);

@@ -163,8 +163,10 @@ static void append(outside_node *n, const sim_json *a)
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;
-        outside_child_blame(
-            n->child, "appends at index %" PRIu64 ", and the log of %s %s at %" PRIu64, index,
+        /* A library can misplace entries too, but hardly the first one of an empty log. */
+        outside_child_contradict(
+            n->child, last ? CONTRADICTS_NOTHING : CONTRADICTS_APPEND,
+            "appends at index %" PRIu64 ", and the log of %s %s at %" PRIu64, index,
             n->cluster->names[n->config.id], is_behind ? "goes on" : "begins",
             is_behind ? last + 1 : n->out.view.first);
         return;
@@ -278,10 +280,10 @@ static void compact(outside_node *n, const sim_json *a)
 {
     const sim_entry_id last = outside_entry_id(n->child, a, "last");
     if (!last.index || last.index != n->snapshot.index || last.term != n->snapshot.term) {
-        outside_child_blame(n->child,
-                            "compacts the log up to %" PRIu64 "@%" PRIu64
-                            ", and no snapshot of that was just given to it",
-                            last.index, last.term);
+        outside_child_contradict(n->child, CONTRADICTS_COMPACT,
+                                 "compacts the log up to %" PRIu64 "@%" PRIu64
+                                 ", and no snapshot of that was just given to it",
+                                 last.index, last.term);
         return;
     }
     const sim_membership members = n->snapshot_members;
@@ -330,8 +332,8 @@ static void send(outside_node *n, const sim_json *a)
     const char *after = outside_text(n->child, a, "after", NULL);
     const size_t wait = *after ? outside_word(after, waits) : 0;
     if (!waits[wait])
-        outside_child_blame(n->child, "sends after '%s': known are writes, save, nothing",
-                            after);
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "sends after '%s': known are writes, save, nothing", after);
     sim_message *m = outside_message(n, a);
     if (!m)
         return;
@@ -346,8 +348,9 @@ static void timer(outside_node *n, const sim_json *a)
     const char *name = outside_text(n->child, a, "timer", NULL);
     const size_t which = outside_word(name, timers);
     if (!timers[which]) {
-        outside_child_blame(n->child, "asks for the timer '%s': known are election, heartbeat",
-                            name);
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "asks for the timer '%s': known are election, heartbeat",
+                                 name);
         return;
     }
     const bool stop = outside_yes(n->child, a, "stop");
@@ -372,7 +375,8 @@ static void wake(outside_node *n, const sim_json *a)
 {
     const bool stop = outside_yes(n->child, a, "stop");
     if (!stop && !sim_json_get(a, "at")->kind)
-        outside_child_blame(n->child, "asks to 'wake' without 'at' or 'stop'");
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "asks to 'wake' without 'at' or 'stop'");
     sim_outbox_wake(&n->out, stop ? SIM_US_MAX : outside_number(n->child, a, "at"));
 }
 
@@ -426,10 +430,11 @@ static sim_role role_of(outside_node *n, const char *name)
     for (sim_role r = 0; r < SIM_ROLE_COUNT; r++)
         if (sim_json_same(sim_role_name(r), name))
             return r;
-    outside_child_blame(n->child,
-                        "says that %s is a '%s': known are follower, pre_candidate, candidate, "
-                        "leader and learner",
-                        n->cluster->names[n->config.id], name);
+    outside_child_contradict(
+        n->child, CONTRADICTS_ANSWER,
+        "says that %s is a '%s': known are follower, pre_candidate, candidate, "
+        "leader and learner",
+        n->cluster->names[n->config.id], name);
     return SIM_FOLLOWER;
 }
 
@@ -508,8 +513,9 @@ static void blame_unknown(outside_child *c, const char *name)
     sim_text known = {0};
     for (size_t i = 0; i < ACTS; i++)
         sim_text_format(&known, " %s", acts[i].name);
-    outside_child_blame(c, "asks to do '%s', which is nothing that can be done: known are%s",
-                        name, known.at);
+    outside_child_contradict(c, CONTRADICTS_ANSWER,
+                             "asks to do '%s', which is nothing that can be done: known are%s",
+                             name, known.at);
     sim_text_free(&known);
 }
 
@@ -519,8 +525,8 @@ static void blame_missing(outside_child *c, const sim_json *a, const char *missi
     sim_text there = {0};
     for (const sim_json *i = a->first; i; i = i->next)
         sim_text_format(&there, " '%s'", i->name);
-    outside_child_blame(c, "asks to '%s' without '%s': it says only%s",
-                        sim_json_get(a, "do")->text, missing, there.at);
+    outside_child_contradict(c, CONTRADICTS_ANSWER, "asks to '%s' without '%s': it says only%s",
+                             sim_json_get(a, "do")->text, missing, there.at);
     sim_text_free(&there);
 }
 
@@ -529,8 +535,9 @@ static bool carry_out(outside_node *n, const sim_json *list)
 {
     bool writes = false;
     if (list->kind != SIM_JSON_LIST && list->kind != SIM_JSON_NULL)
-        outside_child_blame(n->child, "answered with a 'do' that is no list: it is %s",
-                            sim_json_kind_name(list));
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "answered with a 'do' that is no list: it is %s",
+                                 sim_json_kind_name(list));
     for (const sim_json *next = list->first; next && outside_child_is_well(n->child);
          next = next->next) {
         const char *name = outside_text(n->child, next, "do", NULL);
@@ -604,6 +611,7 @@ static void give_up(outside_node *n, const sim_view *before)
     sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
     failed->text = sim_arena_text(&n->step, text.at, text.len);
     failed->n = outside_child_hung(n->child) ? SIM_FAILED_HUNG : 0;
+    failed->index = outside_child_contradiction(n->child);
     sim_text_free(&text);
 }
 
@@ -643,8 +651,9 @@ static void check_answer(outside_node *n, const sim_json *a)
     if (sim_json_get(a, "protocol")->kind)
         outside_child_blame(n->child, "greets, and was asked for '%s'", n->call);
     if ((*call && strcmp(call, n->call) != 0) || (node && node != n->config.id))
-        outside_child_blame(n->child, "answers another question: '%s' of %s", call,
-                            names[node ? node : n->config.id]);
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "answers another question: '%s' of %s", call,
+                                 names[node ? node : n->config.id]);
 }
 
 static void add_unsupported(outside_node *n, const char *what)

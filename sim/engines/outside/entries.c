@@ -104,8 +104,9 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     const size_t digits = strspn(data, "0123456789");
     uint64_t number;
     if (!sim_parse_u64(data, digits, &number) || !number || number > c->proposed) {
-        outside_child_blame(n->child, "gives %s the entry '%s', which nobody has proposed",
-                            name, data);
+        outside_child_contradict(n->child, CONTRADICTS_COMMAND,
+                                 "gives %s the entry '%s', which nobody has proposed", name,
+                                 data);
         return NULL;
     }
     outside_entry *e = command_of(c, number);
@@ -117,8 +118,9 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
         return NULL;
     }
     if (len != e->data_n || memcmp(data, e->data, len) != 0) {
-        outside_child_blame(n->child, "gives %s the entry '%s', where '%.*s' was proposed",
-                            name, data, (int)e->data_n, e->data);
+        outside_child_contradict(n->child, CONTRADICTS_COMMAND,
+                                 "gives %s the entry '%s', where '%.*s' was proposed", name,
+                                 data, (int)e->data_n, e->data);
         return NULL;
     }
     if (!e->at.index)
@@ -205,10 +207,10 @@ static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_e
         *out = (sim_entry){.kind = SIM_ENTRY_NOOP,
                            .checksum = sim_entry_checksum(SIM_ENTRY_NOOP, NULL, 0)};
     else
-        outside_child_blame(n->child,
-                            "gives an entry of the kind '%s': known are command, noop "
-                            "and config",
-                            kind);
+        outside_child_contradict(n->child, CONTRADICTS_FORMAT,
+                                 "gives an entry of the kind '%s': known are command, noop "
+                                 "and config",
+                                 kind);
     if (found)
         *out = found->entry;
     out->term = at.term;
@@ -295,8 +297,8 @@ outside_snapshot *outside_find_snapshot(outside_node *n, const sim_json *action)
     outside_snapshot *s =
         *place_of(n->cluster, len > skip ? strtoull(data + skip, NULL, 16) : 0);
     if (!s)
-        outside_child_blame(n->child, "installs the snapshot '%s', which nobody has taken",
-                            data);
+        outside_child_contradict(n->child, CONTRADICTS_SNAPSHOT,
+                                 "installs the snapshot '%s', which nobody has taken", data);
     return s;
 }
 

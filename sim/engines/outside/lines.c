@@ -90,8 +90,10 @@ bool outside_yes(outside_child *c, const sim_json *object, const char *key)
 {
     const sim_json *v = sim_json_get(object, key);
     if (v->kind > SIM_JSON_YES)
-        outside_child_blame(c, "answered with a '%s' that is neither true nor false: it is %s",
-                            key, sim_json_kind_name(v));
+        outside_child_contradict(
+            c, CONTRADICTS_FORMAT,
+            "answered with a '%s' that is neither true nor false: it is %s", key,
+            sim_json_kind_name(v));
     return v->kind == SIM_JSON_YES;
 }
 
@@ -99,8 +101,9 @@ const char *outside_text(outside_child *c, const sim_json *object, const char *k
 {
     const sim_json *v = sim_json_get(object, key);
     if (v->kind != SIM_JSON_TEXT && v->kind != SIM_JSON_NULL)
-        outside_child_blame(c, "answered with a '%s' that is no string: it is %s", key,
-                            sim_json_kind_name(v));
+        outside_child_contradict(c, CONTRADICTS_FORMAT,
+                                 "answered with a '%s' that is no string: it is %s", key,
+                                 sim_json_kind_name(v));
     if (len)
         *len = v->kind == SIM_JSON_TEXT ? v->n : 0;
     return v->text;
@@ -126,9 +129,10 @@ sim_id outside_name(outside_child *c, const sim_json *name, const char *const *n
             return id;
     const bool is_text = name->kind == SIM_JSON_TEXT;
     const char *quote = is_text ? "'" : "";
-    outside_child_blame(c, "answered with %s%s%s where the name of a node belongs%s%s", quote,
-                        is_text ? name->text : sim_json_kind_name(name), quote,
-                        name->name ? ": in " : "", name->name ? name->name : "");
+    outside_child_contradict(c, CONTRADICTS_FORMAT,
+                             "answered with %s%s%s where the name of a node belongs%s%s", quote,
+                             is_text ? name->text : sim_json_kind_name(name), quote,
+                             name->name ? ": in " : "", name->name ? name->name : "");
     return 0;
 }
 
@@ -137,7 +141,8 @@ static sim_set set_of(outside_child *c, const sim_json *members, const char *key
 {
     const sim_json *list = sim_json_get(members, key);
     if (list->kind != SIM_JSON_LIST && list->kind != SIM_JSON_NULL)
-        outside_child_blame(c, "answered with '%s' that are no list of names", key);
+        outside_child_contradict(c, CONTRADICTS_FORMAT,
+                                 "answered with '%s' that are no list of names", key);
     sim_set set = 0;
     for (const sim_json *name = list->first; name; name = name->next)
         set |= sim_one(outside_name(c, name, names));
@@ -148,7 +153,8 @@ sim_membership outside_members(outside_child *c, const sim_json *members,
                                const char *const *names)
 {
     if (members->kind != SIM_JSON_OBJECT)
-        outside_child_blame(c, "answered with members that are no object with 'voters'");
+        outside_child_contradict(c, CONTRADICTS_FORMAT,
+                                 "answered with members that are no object with 'voters'");
     return (sim_membership){.voters = set_of(c, members, "voters", names),
                             .outgoing = set_of(c, members, "outgoing", names),
                             .learners = set_of(c, members, "learners", names),

@@ -261,7 +261,8 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
     const char *name = outside_text(n->child, a, "type", NULL);
     const uint32_t type = type_called(e, name);
     if (type == e->type_count) {
-        outside_child_blame(n->child, "sends a '%s', which its greeting does not name", name);
+        outside_child_contradict(n->child, CONTRADICTS_GREETING,
+                                 "sends a '%s', which its greeting does not name", name);
         return NULL;
     }
     const sim_message_type *t = &e->types[type];

@@ -41,6 +41,11 @@ const char *outside_take_unanswered_call(void);
 void outside_limit_exit(int code);
 /* Whether the engine is a program, whose calls are far slower than a plug-in's. */
 bool outside_is_process(const sim_engine *engine);
+/* Whether it is a program that declares `reset`, or `independent_nodes`, and Wavetank uses
+ * that.
+ */
+bool outside_resets(const sim_engine *engine);
+bool outside_has_independent_nodes(const sim_engine *engine);
 /* Whether it is a plug-in that has set_logging(). */
 bool outside_logs_on_request(const sim_engine *engine);
 

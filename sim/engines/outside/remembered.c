@@ -46,7 +46,7 @@ void outside_remember(bool on)
 
 bool outside_remembers(const outside_program *p)
 {
-    return table.slots && p->independent_nodes && !p->for_each && !p->engine.unrepeatable;
+    return table.slots && outside_has_independent_nodes(&p->engine);
 }
 
 static bool is_full(void)

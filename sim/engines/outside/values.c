@@ -69,6 +69,7 @@ static bool check_entries(outside_call *c, const char *does, const sim_entry *at
 {
     for (uint32_t i = 0; i < n; i++) {
         const sim_entry *e = &at[i];
+        c->may_be_true = true; /* the library may read beyond its log */
         if (e->kind >= SIM_ENTRY_KIND_COUNT)
             return refuse(c, ": sim_entry_kind has no such value", "%s an entry of kind %u",
                           does, e->kind);
@@ -76,6 +77,7 @@ static bool check_entries(outside_call *c, const char *does, const sim_entry *at
             return refuse(c, e->data ? negative : ", and its data is NULL",
                           "%s an entry of %u bytes", does, e->bytes);
     }
+    c->may_be_true = false;
     return true;
 }
 
@@ -112,6 +114,7 @@ static bool check_message(outside_call *c, const sim_message *m)
     const sim_message_type *type = &c->engine->types[m->type];
     const bool has_receiver = m->to && m->to <= c->nodes;
     if (!has_receiver || m->from > c->nodes) {
+        c->may_be_true = true;
         sim_text_format(&c->mistake, "sends a %.40s ", type->name);
         return has_receiver ? refuse_node(c, "from", m->from) : refuse_node(c, "to", m->to);
     }
@@ -140,7 +143,8 @@ static bool check_timer(outside_call *c, const sim_action *a)
 
 static bool check_append(outside_call *c, const sim_action *a)
 {
-    if (a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries)
+    c->may_be_true = a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries;
+    if (c->may_be_true)
         return refuse(c, negative, "appends %u entries", a->n);
     if (!a->entries)
         return refuse(c, ", and their address is NULL", "appends %u entries", a->n);

@@ -19,6 +19,7 @@ typedef struct outside_call {
     sim_id nodes;                /* how many there are */
     const char *function, *node; /* "timer" and "n1" */
     sim_text mistake;            /* "votes for node 200 in timer() of n1: there are 1 to 3" */
+    bool may_be_true;            /* the library itself can have asked for that */
 } outside_call;
 
 /* Each returns false after it has described the first wrong value in call->mistake. */

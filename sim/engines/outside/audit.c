@@ -1,0 +1,275 @@
+/* audit.c - follows an engine's calls and writes, and keeps what was found (see audit.h). */
+#include "sim/base/memory.h"
+#include "sim/engines/outside/audit_state.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+static audit running;
+
+/* ---- contradictions ---------------------------------------------------------------------- */
+
+enum { CLUE, FAULT };
+
+#define ROW(name, weight, report, place)                                                       \
+    [CONTRADICTS_##name] = {(weight) == FAULT, report, place},
+static const struct {
+    bool is_fault;
+    const char *report, *place;
+} rows[CONTRADICTS_COUNT] = {OUTSIDE_CONTRADICTIONS(ROW)};
+#undef ROW
+
+void outside_contradiction_put(outside_contradiction kind, const char *facts, sim_text *out)
+{
+    assert(kind > CONTRADICTS_NOTHING && kind < CONTRADICTS_COUNT);
+    sim_text_put(out, "contradiction: ");
+    sim_text_plain(out, facts, strcspn(facts, "\n"));
+    sim_text_format(out, "\nthe wrong report is %s; see %s\n", rows[kind].report,
+                    rows[kind].place);
+}
+
+/* ---- the log ----------------------------------------------------------------------------- */
+
+/* New places are unknown entries. */
+static bool resize_log(audit_node *n, uint64_t last)
+{
+    n->is_given_up |= last > AUDIT_INDEX_MAX;
+    if (n->is_given_up)
+        return false;
+    n->log = sim_grow(n->log, &n->log_capacity, (size_t)last + 1, sizeof *n->log);
+    n->has_lost_entries |= last < n->last;
+    while (n->last < last)
+        n->log[++n->last] = (audit_entry){0};
+    n->last = last;
+    return true;
+}
+
+static void append(audit_node *n, uint64_t index, const sim_entry *entries, uint64_t count)
+{
+    n->is_given_up |= !index || index > n->last + 1;
+    if (!resize_log(n, index - 1) || !resize_log(n, index - 1 + count))
+        return;
+    for (const sim_entry *e = entries; count--; e++)
+        n->log[index++] = (audit_entry){.term = e->term,
+                                        .checksum = e->checksum,
+                                        .is_known = true,
+                                        .is_command = e->kind != SIM_ENTRY_NOOP &&
+                                                      e->kind != SIM_ENTRY_CONFIG};
+}
+
+static void install(audit_node *n, uint64_t index, bool keeps_log)
+{
+    if (!resize_log(n, keeps_log && n->last > index ? n->last : index))
+        return;
+    memset(n->log, 0, (size_t)(index + 1) * sizeof *n->log);
+    n->snapshot_index = index;
+}
+
+static void follow_action(const audit_call *call, const sim_action *action)
+{
+    audit_node *n = call->node;
+    if (action->kind == SIM_DO_TRUNCATE && action->index <= n->last) {
+        resize_log(n, action->index - 1);
+    } else if (action->kind == SIM_DO_APPEND) {
+        audit_check_append(&running, call, action);
+        append(n, action->index, action->entries, action->n);
+    } else if (action->kind == SIM_DO_COMPACT) {
+        n->snapshot_index = action->point.index;
+    } else if (action->kind == SIM_DO_SNAPSHOT_CHUNK) {
+        if (!action->offset)
+            sim_text_clear(&n->arriving);
+        if (action->n_bytes && action->offset == n->arriving.len)
+            sim_text_add(&n->arriving, (const char *)action->bytes, action->n_bytes);
+    } else if (action->kind == SIM_DO_SNAPSHOT_INSTALL) {
+        audit_check_install(&running, n, action);
+        install(n, action->point.index, action->keeps_log);
+        n->has_lost_entries = true;
+    }
+}
+
+/* ---- calls ------------------------------------------------------------------------------- */
+
+static audit_node *node_of(const void *self)
+{
+    audit_node *n = &running.nodes[1];
+    while (n->self != self) {
+        n++;
+        assert(n <= &running.nodes[SIM_NODES_MAX]);
+    }
+    return n;
+}
+
+/* The hosts have validated the actions, and replace those of a broken call by a failure. */
+static void follow_call(void *self, audit_call call)
+{
+    audit_node *n = call.node = node_of(self);
+    const sim_actions *todo = running.real.outbox(self);
+    call.before = n->view;
+    call.last_before = n->last;
+    call.actions = todo->at;
+    call.actions_end = todo->n ? todo->at + todo->n : todo->at;
+    for (const sim_action *action = call.actions; action != call.actions_end; action++) {
+        if (action->kind != SIM_DO_FAILED)
+            continue;
+        if (action->index > CONTRADICTS_NOTHING && action->index < CONTRADICTS_COUNT)
+            audit_note(&running, n, (outside_contradiction)action->index, "%s", action->text);
+        return;
+    }
+    running.real.inspect(self, &n->view);
+    if (call.message)
+        audit_check_forgery(&running, call.message);
+    for (const sim_action *action = call.actions; action != call.actions_end; action++)
+        follow_action(&call, action);
+    if (!n->is_given_up)
+        audit_check_call(&running, &call);
+}
+
+static void forget_node(audit_node *n)
+{
+    free(n->log);
+    sim_text_free(&n->arriving);
+    *n = (audit_node){0};
+}
+
+static void *audited_create(const sim_engine_config *config)
+{
+    audit_node *n = &running.nodes[config->id];
+    assert(!n->self);
+    *n = (audit_node){.id = config->id, .name = config->names[config->id]};
+    return n->self = running.real.create(config);
+}
+
+static void audited_free(void *self)
+{
+    forget_node(node_of(self));
+    running.real.free(self);
+}
+
+static void audited_start(void *self, sim_us now, const sim_durable *disk)
+{
+    audit_node *n = node_of(self);
+    n->saved_term = disk->term;
+    n->saved_vote = disk->vote;
+    install(n, disk->snapshot.last.index, false);
+    append(n, n->last + 1, disk->entries, disk->n);
+    running.real.start(self, now, disk);
+    follow_call(self, (audit_call){0});
+}
+
+/* The digest of an entry without a command may be left out, and is then that of the one before.
+ */
+static audit_snapshot describe_snapshot(const audit_node *n, uint64_t index, uint64_t checksum)
+{
+    const audit_entry *e = audit_entry_at(n, index);
+    audit_snapshot given = {.last = {index, e ? e->term : 0}, .checksum = checksum};
+    while (e && !e->has_digest && !e->is_command)
+        e = audit_entry_at(n, --index);
+    given.has_digest = e && e->has_digest;
+    given.digest = given.has_digest ? e->digest : 0;
+    return given;
+}
+
+static void audited_snapshot(void *self, sim_us now, uint64_t index, const uint8_t *bytes,
+                             uint64_t n)
+{
+    audit *a = &running;
+    a->snapshots = sim_grow(a->snapshots, &a->snapshots_capacity, a->snapshots_n + 1,
+                            sizeof *a->snapshots);
+    audit_snapshot *given = &a->snapshots[a->snapshots_n++];
+    *given = describe_snapshot(node_of(self), index, sim_entry_checksum(0, bytes, (uint32_t)n));
+    a->real.snapshot(self, now, index, bytes, n);
+    follow_call(self, (audit_call){.snapshot = given});
+}
+
+static void audited_propose(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
+{
+    running.real.propose(self, now, ticket, entry);
+    follow_call(self, (audit_call){.proposal = entry, .ticket = ticket});
+}
+
+/* Defines the function that passes a call on.  `input` is the message that it brings, or NULL.
+ */
+#define AUDITED(name, parameters, input, ...)                                                  \
+    static void audited_##name parameters                                                      \
+    {                                                                                          \
+        running.real.name(self, __VA_ARGS__);                                                  \
+        follow_call(self, (audit_call){.message = (input)});                                   \
+    }
+
+AUDITED(receive, (void *self, sim_us now, const sim_message *m), m, now, m)
+AUDITED(receive_more, (void *self, sim_us now, const sim_message *m), m, now, m)
+AUDITED(timer, (void *self, sim_us now, sim_timer timer), NULL, now, timer)
+AUDITED(persisted, (void *self, sim_us now, sim_entry_id up_to), NULL, now, up_to)
+AUDITED(campaign, (void *self, sim_us now, bool anyway), NULL, now, anyway)
+AUDITED(step_down, (void *self, sim_us now), NULL, now)
+AUDITED(transfer, (void *self, sim_us now, sim_id to), NULL, now, to)
+AUDITED(read, (void *self, sim_us now, uint64_t ticket, bool lease), NULL, now, ticket, lease)
+AUDITED(change,
+        (void *self, sim_us now, uint64_t ticket, sim_change what, sim_id who,
+         const sim_membership *wanted),
+        NULL, now, ticket, what, who, wanted)
+AUDITED(installed,
+        (void *self, sim_us now, sim_entry_id last, const uint8_t *bytes, uint64_t n), NULL,
+        now, last, bytes, n)
+AUDITED(app_failed, (void *self, sim_us now), NULL, now)
+AUDITED(app_mended, (void *self, sim_us now), NULL, now)
+AUDITED(shutdown, (void *self, sim_us now), NULL, now)
+AUDITED(wake, (void *self, sim_us now), NULL, now)
+
+/* ---- the whole --------------------------------------------------------------------------- */
+
+void outside_audit_begin(const sim_engine *engine)
+{
+    assert(!running.table);
+    if (engine == &sim_engine_native)
+        return;
+    sim_engine *e = running.table = (sim_engine *)engine; /* its host has allocated it */
+    running.real = *e;
+    assert(e->free); /* both hosts have one */
+#define REPLACE(name) e->name = e->name ? audited_##name : NULL
+    REPLACE(create);
+    REPLACE(free);
+    REPLACE(start);
+    REPLACE(receive);
+    REPLACE(receive_more);
+    REPLACE(timer);
+    REPLACE(persisted);
+    REPLACE(propose);
+    REPLACE(campaign);
+    REPLACE(step_down);
+    REPLACE(transfer);
+    REPLACE(read);
+    REPLACE(change);
+    REPLACE(snapshot);
+    REPLACE(installed);
+    REPLACE(app_failed);
+    REPLACE(app_mended);
+    REPLACE(shutdown);
+    REPLACE(wake);
+#undef REPLACE
+}
+
+bool outside_audit_end(bool has_failed, sim_text *out)
+{
+    audit *a = &running;
+    if (!a->table)
+        return false;
+    outside_contradiction first = CONTRADICTS_NOTHING;
+    for (outside_contradiction kind = first + 1; kind < CONTRADICTS_COUNT; kind++)
+        if (a->found[kind].order && (has_failed || rows[kind].is_fault) &&
+            (!first || a->found[kind].order < a->found[first].order))
+            first = kind;
+    if (first)
+        outside_contradiction_put(first, a->found[first].facts.at, out);
+    for (size_t i = 0; i < CONTRADICTS_COUNT; i++)
+        sim_text_free(&a->found[i].facts);
+    for (size_t i = 1; i <= SIM_NODES_MAX; i++)
+        forget_node(&a->nodes[i]);
+    free(a->snapshots);
+    free(a->snapshot_messages);
+    free(a->suspects);
+    *a->table = a->real;
+    memset(a, 0, sizeof *a);
+    return first != CONTRADICTS_NOTHING;
+}

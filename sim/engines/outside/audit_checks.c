@@ -1,0 +1,536 @@
+/* audit_checks.c - finds the contradictions in the reports of one call (see contradictions.h).
+ *
+ * Most wrong reports could also be true reports of a wrong library.  So each check asks for a
+ * second witness, and its comment says which library it thereby leaves to the checkers. */
+#include "sim/base/memory.h"
+#include "sim/engines/outside/audit_state.h"
+#include "sim/engines/outside/outside.h"
+#include "sim/message.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+#define ENTRY_ID "%" PRIu64 "@%" PRIu64
+
+void audit_note(audit *a, const audit_node *n, outside_contradiction kind, const char *format,
+                ...)
+{
+    if (a->found[kind].order)
+        return;
+    a->found[kind].order = ++a->found_n;
+    a->found[kind].node = n->id;
+    sim_text_clear(&a->found[kind].facts);
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&a->found[kind].facts, format, args);
+    va_end(args);
+}
+
+void audit_withdraw(audit *a, const audit_node *n, outside_contradiction kind)
+{
+    if (!n || a->found[kind].node == n->id)
+        a->found[kind].order = 0;
+}
+
+audit_entry *audit_entry_at(const audit_node *n, uint64_t index)
+{
+    return index && index <= n->last && n->log[index].is_known ? &n->log[index] : NULL;
+}
+
+/* The call's next action of that kind after `previous`, or its first if that is NULL. */
+static const sim_action *next_action(const audit_call *call, const sim_action *previous,
+                                     sim_action_kind kind)
+{
+    const sim_action *action = previous ? previous + 1 : call->actions;
+    while (action != call->actions_end && action->kind != kind)
+        action++;
+    return action != call->actions_end ? action : NULL;
+}
+
+/* The highest index at which the node has this entry, or 0.  Term 0 stands for any. */
+static uint64_t index_in_log(const audit_node *n, uint64_t checksum, uint64_t term)
+{
+    uint64_t index = n->last;
+    for (const audit_entry *e; (e = audit_entry_at(n, index)); index--)
+        if (e->checksum == checksum && (!term || e->term == term))
+            return index;
+    return 0;
+}
+
+/* ---- what a message says ----------------------------------------------------------------- */
+
+typedef struct description {
+    const char *type;
+    sim_message_kind kind;
+    const sim_entry *entries;
+    uint32_t entries_n;
+    uint64_t first; /* the index of these */
+    bool has_last, has_match, refuses;
+    sim_entry_id last;
+    uint64_t match;
+} description;
+
+static void read_field(void *self, const sim_field *f)
+{
+    description *d = self;
+    if (f->kind == SIM_FIELD_ENTRIES) {
+        d->entries = f->entries;
+        d->entries_n = f->n;
+        d->first = f->number;
+    } else if (f->kind == SIM_FIELD_POINT && strcmp(f->name, "last") == 0) {
+        d->has_last = true;
+        d->last = f->point;
+    } else if (f->kind == SIM_FIELD_NUMBER && strcmp(f->name, "match") == 0) {
+        d->has_match = true;
+        d->match = f->number;
+    } else if (f->kind == SIM_FIELD_YESNO && !f->number) {
+        d->refuses |= strcmp(f->name, "ok") == 0 || strcmp(f->name, "granted") == 0;
+    }
+}
+
+static description describe(const audit *a, const sim_message *m)
+{
+    description d = {.type = a->real.types[m->type].name,
+                     .kind = sim_message_kind_of(&a->real, m->type)};
+    sim_message_describe(&a->real, m, read_field, &d);
+    return d;
+}
+
+/* ---- term, vote and timers --------------------------------------------------------------- */
+
+/* A library may fail to save.  But where it saves, the write and the state of one call tell the
+ * same term and vote, unless one of them catches up in a later call. */
+static void check_save(audit *a, const audit_call *call)
+{
+    audit_node *n = call->node;
+    const uint64_t term_before = n->saved_term;
+    const sim_id vote_before = n->saved_vote;
+    for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_HARD_STATE));) {
+        n->saved_term = s->term;
+        n->saved_vote = s->vote;
+    }
+    if (n->saved_term == n->view.term && n->saved_vote == n->view.vote) {
+        a->has_saved_vote |= n->saved_vote != 0;
+        audit_withdraw(a, a->has_saved_vote ? NULL : n, CONTRADICTS_SAVE);
+    } else if (a->has_saved_vote ||
+               (n->saved_term == term_before && n->saved_vote == vote_before)) {
+        return;
+    } else if (n->saved_term != n->view.term) {
+        /* The library of a plug-in usually calls its storage itself, perhaps with a wrong term.
+         * Its messages then have the term of its state. */
+        const sim_action *send = next_action(call, NULL, SIM_DO_SEND);
+        if (!outside_is_process(&a->real) && (!send || send->message->term != n->saved_term))
+            return;
+        audit_note(a, n, CONTRADICTS_SAVE,
+                   "%s saves term %" PRIu64
+                   ", but its state in the same call has term %" PRIu64,
+                   n->name, n->saved_term, n->view.term);
+    } else if (!a->real.stores_leader_as_vote && !a->real.leaders_ordered_by_node) {
+        audit_note(a, n, CONTRADICTS_SAVE,
+                   "%s saves %s in term %" PRIu64 ", but its state in the same call has %s",
+                   n->name, n->saved_vote ? "a vote" : "no vote", n->saved_term,
+                   !n->view.vote   ? "none"
+                   : n->saved_vote ? "another"
+                                   : "one");
+    }
+}
+
+/* A library may fail to ask for a timer, and then the call has no timer action.  An adapter
+ * that sets the timers, but never the one of the role that it reports, has confused them. */
+static void check_timers(audit *a, const audit_call *call)
+{
+    audit_node *n = call->node;
+    const sim_action *last = NULL;
+    for (const sim_action *t = call->actions; t != call->actions_end; t++) {
+        if (t->kind != SIM_DO_ARM && t->kind != SIM_DO_DISARM)
+            continue;
+        n->runs[t->timer] = t->kind == SIM_DO_ARM;
+        last = t;
+    }
+    const sim_timer needed =
+        n->view.role == SIM_LEADER ? SIM_TIMER_HEARTBEAT : SIM_TIMER_ELECTION;
+    a->has_started[needed] |= n->runs[needed];
+    if (a->has_started[a->missing_timer])
+        audit_withdraw(a, NULL, CONTRADICTS_TIMER);
+    if (!last || a->has_started[needed] || !sim_has(n->view.voters, n->id) ||
+        a->found[CONTRADICTS_TIMER].order)
+        return;
+    a->missing_timer = needed;
+    audit_note(a, n, CONTRADICTS_TIMER,
+               "%s reports the role %s and %s its %s timer, but the %s timer of that role does "
+               "not run",
+               n->name, sim_role_name(n->view.role),
+               last->kind == SIM_DO_ARM ? "starts" : "stops",
+               sim_timer_name((sim_timer)last->timer), sim_timer_name(needed));
+}
+
+/* ---- appends and proposals --------------------------------------------------------------- */
+
+/* A library may leave a hole in its log.  Its messages then have the entries where it put them.
+ */
+void audit_check_append(audit *a, const audit_call *call, const sim_action *append)
+{
+    const audit_node *n = call->node;
+    audit_withdraw(a, n, CONTRADICTS_NO_APPEND);
+    for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_SEND));) {
+        const description d = describe(a, s->message);
+        if (d.entries_n == append->n && append->n && d.first == call->last_before + 1 &&
+            (!append->index || append->index > n->last + 1) &&
+            d.entries->term == append->entries->term &&
+            d.entries->checksum == append->entries->checksum)
+            audit_note(a, n, CONTRADICTS_APPEND,
+                       "%s appends at index %" PRIu64 ", but its log goes on at %" PRIu64
+                       ", where its %s of the same call has that entry",
+                       n->name, append->index, d.first, d.type);
+    }
+}
+
+static bool is_settled_leader(const sim_view *v, sim_id id)
+{
+    return v->role == SIM_LEADER && v->leader == id && sim_has(v->voters, id) &&
+           !v->transferring_to && !v->outgoing && v->commit == v->last.index;
+}
+
+static void check_refusal(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    const sim_action *refusal = next_action(call, NULL, SIM_DO_REFUSE);
+    if (refusal && refusal->ticket == call->ticket && !a->has_accepted &&
+        is_settled_leader(&call->before, n->id) && is_settled_leader(&n->view, n->id) &&
+        strcmp(refusal->text, "not_leader") == 0)
+        audit_note(a, n, CONTRADICTS_REFUSAL,
+                   "%s refuses a command with not_leader, but reports that it is the leader",
+                   n->name);
+}
+
+static void check_proposal(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    const uint64_t index = index_in_log(n, call->proposal->checksum, n->view.term);
+    if (index <= call->last_before) {
+        check_refusal(a, call);
+        return;
+    }
+    a->has_accepted |= call->ticket != 0;
+    if (a->has_accepted)
+        audit_withdraw(a, NULL, CONTRADICTS_REFUSAL);
+    for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_ACCEPT));)
+        if (s->ticket == call->ticket && n->last == call->last_before + 1 &&
+            (s->point.index != index || s->point.term != n->view.term))
+            audit_note(a, n, CONTRADICTS_ACCEPT,
+                       "%s accepts a command as " ENTRY_ID ", but appends it as " ENTRY_ID,
+                       n->name, s->point.index, s->point.term, index, n->view.term);
+    /* A library that counts its own entry too early still commits it only on a later input. */
+    if (n->view.commit == index && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
+        !a->real.synchronous_writes)
+        audit_note(a, n, CONTRADICTS_SYNCHRONOUS,
+                   "the sole voter %s commits entry %" PRIu64
+                   " in the call that appends it, but the engine does not declare that such a "
+                   "write is durable already",
+                   n->name, index);
+}
+
+/* ---- snapshots --------------------------------------------------------------------------- */
+
+/* The snapshot that was given at this index, with this data if `checksum` is not NULL. */
+static const audit_snapshot *snapshot_at(const audit *a, uint64_t index,
+                                         const uint64_t *checksum)
+{
+    for (size_t i = 0; i < a->snapshots_n; i++)
+        if (a->snapshots[i].last.index == index &&
+            (!checksum || a->snapshots[i].checksum == *checksum))
+            return &a->snapshots[i];
+    return NULL;
+}
+
+/* Every snapshot of a run comes from a call of snapshot().  Returns what that call gave, or
+ * NULL. does: "installs". */
+static const audit_snapshot *check_snapshot(audit *a, const audit_node *n, const char *does,
+                                            uint64_t index, const uint64_t *checksum)
+{
+    const audit_snapshot *given = snapshot_at(a, index, checksum);
+    if (given || a->has_forged_snapshot || !a->snapshots_n)
+        return given;
+    if (snapshot_at(a, index, NULL))
+        audit_note(a, n, CONTRADICTS_SNAPSHOT,
+                   "%s %s the snapshot at index %" PRIu64
+                   " with other data than the call `snapshot` gave for it",
+                   n->name, does, index);
+    else
+        audit_note(a, n, CONTRADICTS_SNAPSHOT,
+                   "%s %s a snapshot at index %" PRIu64
+                   ", but none was asked for there; the newest was at %" PRIu64,
+                   n->name, does, index, a->snapshots[a->snapshots_n - 1].last.index);
+    return NULL;
+}
+
+/* A library may confuse the term of the snapshot's entry with its current one. */
+static void check_snapshot_term(audit *a, const audit_node *n, const char *does,
+                                const audit_snapshot *given, uint64_t term)
+{
+    if (given && given->last.term && term != given->last.term && term != n->view.term &&
+        !a->has_forged_snapshot)
+        audit_note(a, n, CONTRADICTS_SNAPSHOT,
+                   "%s %s a snapshot at " ENTRY_ID ", but it was asked for at " ENTRY_ID,
+                   n->name, does, given->last.index, term, given->last.index, given->last.term);
+}
+
+void audit_check_install(audit *a, const audit_node *n, const sim_action *install)
+{
+    const uint64_t checksum = sim_entry_checksum(0, n->arriving.at, (uint32_t)n->arriving.len);
+    audit_withdraw(a, n, CONTRADICTS_NO_INSTALL);
+    check_snapshot_term(a, n, "installs",
+                        check_snapshot(a, n, "installs", install->point.index, &checksum),
+                        install->point.term);
+}
+
+static void check_compact(audit *a, const audit_call *call)
+{
+    const sim_action *compact = next_action(call, NULL, SIM_DO_COMPACT);
+    const sim_entry_id asked = call->snapshot->last;
+    if (compact && asked.term &&
+        (compact->point.index != asked.index || compact->point.term != asked.term))
+        audit_note(a, call->node, CONTRADICTS_COMPACT,
+                   "%s was asked for a snapshot at " ENTRY_ID ", but compacts up to " ENTRY_ID,
+                   call->node->name, asked.index, asked.term, compact->point.index,
+                   compact->point.term);
+}
+
+/* ---- messages ---------------------------------------------------------------------------- */
+
+static void check_claim(audit *a, const audit_node *n, const sim_message *m,
+                        const description *d)
+{
+    const sim_claim claim = a->real.message_claim(m);
+    const bool is_vote_reply = d->kind.reply && sim_is_about_votes(d->kind);
+    if (d->kind.rpc == SIM_RPC_OTHER)
+        return;
+    if (claim.kind == SIM_CLAIM_VOTE && claim.who != n->id && (!is_vote_reply || d->refuses))
+        audit_note(a, n, CONTRADICTS_CLAIM,
+                   "the claim of the %s of %s is a vote, but the message grants none", d->type,
+                   n->name);
+    if (claim.kind == SIM_CLAIM_HOLDS && !d->refuses && d->has_match && claim.last > d->match)
+        audit_note(a, n, CONTRADICTS_CLAIM,
+                   "the claim of the %s of %s is index %" PRIu64
+                   ", but its `match` is %" PRIu64,
+                   d->type, n->name, claim.last, d->match);
+    if (claim.kind == SIM_CLAIM_HOLDS &&
+        (sim_is_about_votes(d->kind) || sim_is_request(d->kind, SIM_RPC_APPEND) || d->refuses))
+        audit_note(a, n, CONTRADICTS_CLAIM,
+                   "the claim of the %s of %s is an acknowledgment, but the message is none",
+                   d->type, n->name);
+}
+
+/* A library may send its entries with a wrong `prev`, or stamp them with its current term.  But
+ * it takes them from its log. */
+static void check_sent_entries(audit *a, const audit_node *n, const description *d)
+{
+    const sim_entry *newest = &d->entries[d->entries_n - 1];
+    const audit_entry *own = audit_entry_at(n, n->last);
+    if (newest->term == n->view.term && d->first + d->entries_n - 1 > n->last &&
+        (own ? own->term < n->view.term : !n->last) && !index_in_log(n, newest->checksum, 0))
+        audit_note(a, n, CONTRADICTS_NO_APPEND,
+                   "%s sends the entry " ENTRY_ID
+                   ", but by its appends its log ends at %" PRIu64,
+                   n->name, d->first + d->entries_n - 1, newest->term, n->last);
+    if (n->has_lost_entries || d->first + d->entries_n - 1 != n->last)
+        return;
+    for (uint32_t i = 0; i < d->entries_n; i++) {
+        const sim_entry *e = &d->entries[i];
+        const audit_entry *logged = audit_entry_at(n, d->first + i);
+        if (logged && logged->term == e->term && logged->checksum == e->checksum)
+            continue;
+        const bool is_stamped = e->term == n->view.term && logged && e->term > logged->term;
+        if (logged && !is_stamped && (logged->is_command || e->term != logged->term) &&
+            !(e->term && index_in_log(n, e->checksum, e->term)))
+            audit_note(a, n, CONTRADICTS_MESSAGE,
+                       "the %s of %s has an entry " ENTRY_ID
+                       " that %s has not appended; its log has %s " ENTRY_ID,
+                       d->type, n->name, d->first + i, e->term, n->name,
+                       e->term == logged->term ? "another entry" : "the entry", d->first + i,
+                       logged->term);
+    }
+}
+
+static void keep_if_suspect(audit *a, const audit_call *call, const sim_message *m,
+                            const description *d)
+{
+    const audit_node *n = call->node;
+    audit_suspect s = {.from = n->id, .to = m->to};
+    if (m->term != n->view.term &&
+        (n->view.role == SIM_LEADER
+             ? sim_is_request(d->kind, SIM_RPC_APPEND)
+             : n->view.role == SIM_CANDIDATE && sim_is_request(d->kind, SIM_RPC_VOTE)))
+        s.term = n->view.term;
+    if (d->entries_n && n->view.role == SIM_LEADER) {
+        const sim_entry *newest = &d->entries[d->entries_n - 1];
+        const audit_entry *said = audit_entry_at(n, s.said_index = d->first + d->entries_n - 1);
+        if (!said || said->checksum != newest->checksum || said->term != newest->term)
+            s.last =
+                (sim_entry_id){index_in_log(n, newest->checksum, newest->term), newest->term};
+    }
+    if (sim_is_reply(d->kind, SIM_RPC_APPEND) && d->has_match && !d->refuses &&
+        n->last > call->last_before && d->match < n->last) {
+        s.match = n->last;
+        s.said_index = d->match;
+    }
+    if (!s.term && !s.last.index && !s.match)
+        return;
+    s.hash = sim_message_hash(&a->real, m);
+    a->suspects =
+        sim_grow(a->suspects, &a->suspects_capacity, a->suspects_n + 1, sizeof *a->suspects);
+    a->suspects[a->suspects_n++] = s;
+}
+
+static void check_sent(audit *a, const audit_call *call, const sim_message *m)
+{
+    const audit_node *n = call->node;
+    const description d = describe(a, m);
+    if (a->real.message_claim)
+        check_claim(a, n, m, &d);
+    if (d.kind.topic == SIM_RPC_SNAPSHOT) {
+        a->snapshot_messages =
+            sim_grow(a->snapshot_messages, &a->snapshot_messages_capacity,
+                     a->snapshot_messages_n + 1, sizeof *a->snapshot_messages);
+        a->snapshot_messages[a->snapshot_messages_n++] = sim_message_hash(&a->real, m);
+    }
+    if (sim_is_request(d.kind, SIM_RPC_SNAPSHOT) && d.has_last && n->snapshot_index)
+        check_snapshot_term(a, n, "sends", check_snapshot(a, n, "sends", d.last.index, NULL),
+                            d.last.term);
+    if (d.entries_n && sim_is_request(d.kind, SIM_RPC_APPEND) && n->view.role == SIM_LEADER &&
+        m->term == n->view.term)
+        check_sent_entries(a, n, &d);
+    if (call->before.term == n->view.term ||
+        !call->message) /* else it may be of the old term */
+        keep_if_suspect(a, call, m, &d);
+}
+
+/* Whether any description has told the leader of that entry, which explains a late commit. */
+static bool is_acknowledged(const audit_node *leader, uint64_t index)
+{
+    return leader->acknowledged >= index;
+}
+
+static void check_suspect(audit *a, const audit_call *call, const audit_suspect *s)
+{
+    const audit_node *n = call->node;
+    const char *type = a->real.types[call->message->type].name;
+    const audit_entry *newest = audit_entry_at(n, n->last);
+    if (s->term && call->before.term < s->term && n->view.term == s->term)
+        audit_note(a, n, CONTRADICTS_MESSAGE,
+                   "the %s is described with term %" PRIu64 ", but its sender has term %" PRIu64
+                   ", and %s enters that term when it gets the message",
+                   type, call->message->term, s->term, n->name);
+    if (s->match > call->before.commit && n->view.commit == s->match &&
+        n->view.role == SIM_LEADER && !is_acknowledged(n, s->match))
+        audit_note(a, n, CONTRADICTS_MESSAGE,
+                   "the %s is described with `match` %" PRIu64
+                   ", but its sender has appended up to %" PRIu64
+                   ", and %s commits that entry when it gets the message",
+                   type, s->said_index, s->match, n->name);
+    if (s->last.index > call->last_before && n->last == s->last.index && newest &&
+        newest->term == s->last.term)
+        audit_note(a, n, CONTRADICTS_MESSAGE,
+                   "by its `prev`, the entries of the %s end at index %" PRIu64
+                   ", but its sender has the last one at %" PRIu64 ", and %s appends it there",
+                   type, s->said_index, s->last.index, n->name);
+}
+
+void audit_check_forgery(audit *a, const sim_message *m)
+{
+    if (sim_message_kind_of(&a->real, m->type).topic != SIM_RPC_SNAPSHOT)
+        return;
+    const uint64_t hash = sim_message_hash(&a->real, m);
+    size_t i = 0;
+    while (i < a->snapshot_messages_n && a->snapshot_messages[i] != hash)
+        i++;
+    a->has_forged_snapshot |= i == a->snapshot_messages_n;
+}
+
+static void check_received(audit *a, const audit_call *call)
+{
+    const sim_message *m = call->message;
+    const description d = describe(a, m);
+    if (d.has_match && !d.refuses && d.match > call->node->acknowledged)
+        call->node->acknowledged = d.match;
+    const uint64_t hash = a->suspects_n ? sim_message_hash(&a->real, m) : 0;
+    for (size_t i = 0; i < a->suspects_n; i++)
+        if (a->suspects[i].hash == hash && a->suspects[i].from == m->from &&
+            a->suspects[i].to == m->to)
+            check_suspect(a, call, &a->suspects[i]);
+}
+
+/* ---- the apply path ---------------------------------------------------------------------- */
+
+/* A library may hand an earlier command to its state machine again, at an index that it has
+ * committed, or apply an entry that it has replaced since. */
+static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
+{
+    audit_entry *logged = audit_entry_at(n, r->index);
+    if (logged) {
+        logged->has_digest = r->has_digest;
+        logged->digest = r->digest;
+    }
+    const bool is_command = r->data == SIM_DATA_CLIENTS;
+    if (n->has_lost_entries || (logged && logged->checksum == r->checksum) ||
+        !(is_command || (r->data == SIM_DATA_OTHER && logged && logged->is_command)))
+        return;
+    const uint64_t index = index_in_log(n, r->checksum, 0);
+    if (index && (index > r->index || r->index > n->view.commit))
+        audit_note(a, n, CONTRADICTS_APPLIED,
+                   "%s reports a command as applied at index %" PRIu64
+                   ", but has appended it at %" PRIu64,
+                   n->name, r->index, index);
+    else if (!index && r->index > n->snapshot_index)
+        audit_note(a, n, CONTRADICTS_APPLIED,
+                   "%s reports a command as applied at index %" PRIu64
+                   ", but has not appended that command",
+                   n->name, r->index);
+}
+
+/* A state machine that is durable reports its own index, without data. */
+static void check_restored(audit *a, const audit_node *n, const sim_library_report *r)
+{
+    if (r->data == SIM_DATA_NONE)
+        return;
+    const audit_snapshot *given = check_snapshot(a, n, "restores", r->index, &r->checksum);
+    if (given && r->index > n->last)
+        audit_note(a, n, CONTRADICTS_NO_INSTALL,
+                   "%s restores a snapshot at index %" PRIu64
+                   ", but by its writes its log ends at %" PRIu64,
+                   n->name, r->index, n->last);
+    if (given && given->has_digest && r->has_digest && given->digest != r->digest)
+        audit_note(a, n, CONTRADICTS_DIGEST,
+                   "%s restores the right snapshot at index %" PRIu64
+                   ", but reports another digest than the server that took it there",
+                   n->name, r->index);
+}
+
+static void check_reports(audit *a, audit_node *n)
+{
+    uint32_t count = 0;
+    const sim_library_report *reports = a->real.reports(n->self, &count);
+    for (uint32_t i = 0; i < count; i++)
+        if (reports[i].kind == SIM_LIBRARY_APPLIED)
+            check_applied(a, n, &reports[i]);
+        else if (reports[i].kind == SIM_LIBRARY_RESTORED)
+            check_restored(a, n, &reports[i]);
+}
+
+void audit_check_call(audit *a, const audit_call *call)
+{
+    audit_withdraw(a, NULL, CONTRADICTS_DIGEST); /* the checkers have accepted it */
+    check_save(a, call);
+    check_timers(a, call);
+    if (call->proposal)
+        check_proposal(a, call);
+    if (call->snapshot)
+        check_compact(a, call);
+    if (call->message)
+        check_received(a, call);
+    for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_SEND));)
+        check_sent(a, call, s->message);
+    if (a->real.reports)
+        check_reports(a, call->node);
+}

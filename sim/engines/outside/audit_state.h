@@ -1,0 +1,108 @@
+/* audit_state.h - what the audit remembers of a run.  audit.c follows the calls and the writes,
+ * and audit_checks.c compares. */
+#ifndef SIM_ENGINES_OUTSIDE_AUDIT_STATE_H
+#define SIM_ENGINES_OUTSIDE_AUDIT_STATE_H
+#include "sim/engines/outside/audit.h"
+
+enum { AUDIT_INDEX_MAX = 1 << 20 }; /* a node with a longer log is no longer audited */
+
+typedef struct audit_entry {
+    uint64_t term, checksum;
+    uint64_t digest; /* of the node's state machine after this entry */
+    bool is_known;   /* false: it has come inside a snapshot */
+    bool is_command; /* of a client */
+    bool has_digest;
+} audit_entry;
+
+/* One node, from its start to its stop. */
+typedef struct audit_node {
+    void *self; /* the engine's; NULL: it does not run */
+    sim_id id;
+    const char *name;
+    sim_view view; /* after its last call */
+    /* The log by its disk and its writes.  Compacted entries stay. */
+    audit_entry *log; /* by index */
+    size_t log_capacity;
+    uint64_t last, snapshot_index;
+    bool has_lost_entries; /* by a truncation or a snapshot, so a late report may be of those */
+    bool is_given_up;      /* a write was impossible, so its log is unknown */
+    uint64_t saved_term;
+    sim_id saved_vote;
+    uint64_t acknowledged; /* the highest `match` in the descriptions that it has got */
+    bool runs[SIM_TIMER_COUNT];
+    sim_text arriving; /* the chunks of a snapshot */
+} audit_node;
+
+/* What Wavetank gave in a call of snapshot(). */
+typedef struct audit_snapshot {
+    sim_entry_id last; /* the term is 0 if it is unknown */
+    uint64_t checksum, digest;
+    bool has_digest;
+} audit_snapshot;
+
+/* A message whose description disagrees with its sender's state.  The library may really have
+ * sent it so.  The description is wrong only if the receiver acts as that state says. */
+typedef struct audit_suspect {
+    uint64_t hash;
+    sim_id from, to;
+    uint64_t term;     /* the sender's, if the message has another; else 0 */
+    sim_entry_id last; /* where the sender has the message's last entry, if elsewhere; or 0@0 */
+    uint64_t match;    /* the end of its log, if it acknowledges less than it appends; else 0 */
+    uint64_t said_index; /* what the description has in place of these two indexes */
+} audit_suspect;
+
+/* The input of one call, as far as it is compared, and what the call has left. */
+typedef struct audit_call {
+    audit_node *node;
+    const sim_message *message; /* of receive() */
+    const sim_entry *proposal;  /* of propose(), with the ticket */
+    uint64_t ticket;
+    const audit_snapshot *snapshot; /* of snapshot() */
+    sim_view before;
+    uint64_t last_before;
+    const sim_action *actions, *actions_end;
+} audit_call;
+
+typedef struct audit {
+    sim_engine *table; /* whose functions are replaced; NULL: no audit runs */
+    sim_engine real;
+    audit_node nodes[SIM_NODES_MAX + 1];
+    audit_snapshot *snapshots;
+    size_t snapshots_n, snapshots_capacity;
+    uint64_t *snapshot_messages; /* the hashes of those that were sent */
+    size_t snapshot_messages_n, snapshot_messages_capacity;
+    bool has_forged_snapshot;
+    audit_suspect *suspects;
+    size_t suspects_n, suspects_capacity;
+    /* An adapter makes its mistake every time.  So what has been right once in a run is a
+     * matter of the library if it goes wrong later. */
+    bool has_saved_vote, has_accepted, has_started[SIM_TIMER_COUNT];
+    sim_timer missing_timer; /* of CONTRADICTS_TIMER */
+    struct {
+        uint64_t order; /* 0: there is none of this kind */
+        sim_id node;
+        sim_text facts;
+    } found[CONTRADICTS_COUNT];
+    uint64_t found_n;
+} audit;
+
+/* Records a contradiction, unless there is one of its kind. */
+void audit_note(audit *a, const audit_node *n, outside_contradiction kind, const char *format,
+                ...) __attribute__((format(printf, 4, 5)));
+/* A report has come late, and explains what was noted.  n: the node it was noted for, or NULL.
+ */
+void audit_withdraw(audit *a, const audit_node *n, outside_contradiction kind);
+/* The node's entry, or NULL if it has none or that is unknown. */
+audit_entry *audit_entry_at(const audit_node *n, uint64_t index);
+
+/* Compares the reports of a call.  The node's log and view are those after it, because the
+ * reports of one call may come in any order. */
+void audit_check_call(audit *a, const audit_call *call);
+/* Call this first for a message that arrives: a script may have made it. */
+void audit_check_forgery(audit *a, const sim_message *m);
+/* Call this before an append at that index is followed. */
+void audit_check_append(audit *a, const audit_call *call, const sim_action *append);
+/* Call this when the node's chunks are complete. */
+void audit_check_install(audit *a, const audit_node *n, const sim_action *install);
+
+#endif

@@ -1,0 +1,51 @@
+/* contradictions.h - the ways in which an engine's reports can contradict each other or the
+ * request, and where the manual explains each.
+ *
+ * The checkers believe an engine.  If an adapter reports each applied command one index too
+ * low, they accuse the library of applying another entry than the committed one.  But the same
+ * engine has reported where it appended that command, and both reports cannot be true, whatever
+ * the library does.  That is a contradiction.
+ *
+ * A report that is merely bad is none.  A server that reports term 2 and never saves it, or
+ * that sends a wrong `prev`, may be described exactly as it is.  That is left to the checkers.
+ *
+ * A row is either a FAULT, which is wrong in itself, or a CLUE.  A clue is told only if its run
+ * fails, because a legal style that nobody has thought of must not fail a correct engine. */
+#ifndef SIM_ENGINES_OUTSIDE_CONTRADICTIONS_H
+#define SIM_ENGINES_OUTSIDE_CONTRADICTIONS_H
+
+/* clang-format off */
+#define OUTSIDE_CONTRADICTIONS(X) \
+    X(ANSWER,      FAULT, "the answer",                        "docs/engine_protocol.md#answers") \
+    X(FORMAT,      FAULT, "a value of the answer",             "docs/engine_protocol.md#values") \
+    X(VALUE,       FAULT, "a value that the plug-in gives",    "docs/engines.md#write-the-adapter") \
+    X(GREETING,    FAULT, "the message, or the greeting",      "docs/engine_protocol.md#the-greeting") \
+    X(COMMAND,     FAULT, "the entry's kind or data",          "docs/engines.md#write-the-adapter") \
+    X(COMPACT,     FAULT, "`compact`",                         "docs/engines.md#snapshots") \
+    X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/engines.md#make-the-library-deterministic") \
+    X(RESET,       FAULT, "the declaration `reset`",           "docs/engine_protocol.md#the-greeting") \
+    X(INDEPENDENT, FAULT, "the declaration `independent_nodes`", "docs/every_order.md#states-and-limits") \
+    X(SAVE,        CLUE,  "`save`, or the state",              "docs/engines.md#write-the-adapter") \
+    X(APPEND,      CLUE,  "`append`",                          "docs/engines.md#write-the-adapter") \
+    X(NO_APPEND,   CLUE,  "the log, for lack of an `append`",  "docs/engines.md#write-the-adapter") \
+    X(ACCEPT,      CLUE,  "`accept`",                          "docs/engines.md#write-the-adapter") \
+    X(REFUSAL,     CLUE,  "the refusal",                       "docs/engines.md#write-the-adapter") \
+    X(TIMER,       CLUE,  "the timer, or the role",            "docs/engines.md#write-the-adapter") \
+    X(MESSAGE,     CLUE,  "the description of the message",    "docs/engine_protocol.md#answers") \
+    X(CLAIM,       CLUE,  "`message_claim`",                   "docs/engines.md#contradictions") \
+    X(SNAPSHOT,    CLUE,  "the snapshot's entry or data",      "docs/engines.md#snapshots") \
+    X(NO_INSTALL,  CLUE,  "the log, for lack of an `install`", "docs/engines.md#snapshots") \
+    X(APPLIED,     CLUE,  "`applied`, or the `append`",        "docs/engines.md#the-apply-path") \
+    X(DIGEST,      CLUE,  "`digest`, or the state machine's snapshot", "docs/engines.md#the-apply-path") \
+    X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/engines.md#synchronous-storage")
+/* clang-format on */
+
+/* A host of engines puts one into the `index` of a SIM_DO_FAILED that it has made. */
+#define OUTSIDE_NAME(name, weight, report, place) CONTRADICTS_##name,
+typedef enum outside_contradiction {
+    CONTRADICTS_NOTHING,
+    OUTSIDE_CONTRADICTIONS(OUTSIDE_NAME) CONTRADICTS_COUNT
+} outside_contradiction;
+#undef OUTSIDE_NAME
+
+#endif
