@@ -2,6 +2,7 @@
  */
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
+#include "tools/adapter_mistake.h"
 #include "tools/bugs.h"
 #include "tools/conformance/conformance.h"
 
@@ -129,6 +130,18 @@ static int check_outputs(const conformance *c, const cmd_args *args)
     return code;
 }
 
+static void find_adapter_mistake(conformance_engine *e)
+{
+    adapter_findings all = {.command = e->command};
+    for (size_t i = 0; e->runs && !conformance_is_native(e) && i < e->causes_n; i++) {
+        const conformance_cause *cause = &e->causes[i];
+        const finding_example *script = conformance_script(e, cause);
+        if (search_is_finding(cause->result.result) && !e->lab.is_lab)
+            adapter_findings_add(&all, script ? script->text.at : NULL, cause->result.hung);
+    }
+    adapter_mistake_find(&all, &e->contradiction);
+}
+
 static int report(conformance *c, const cmd_args *args)
 {
     bool failed = false;
@@ -136,6 +149,7 @@ static int report(conformance *c, const cmd_args *args)
     for (size_t i = 0; i < c->engines_n; i++) {
         conformance_engine *e = &c->engines[i];
         choose_label(c, e);
+        find_adapter_mistake(e);
         failed |= conformance_fails(e);
         if (args->value[JSON] && e->runs && e->counted < c->runs_n)
             cmd_message("%s was given up after %zu of %zu runs", e->label, e->counted,

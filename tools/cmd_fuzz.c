@@ -1,5 +1,6 @@
 /* cmd_fuzz.c - `wavetank fuzz`: searches for failures with random runs. */
 #include "sim/os/os.h"
+#include "tools/adapter_mistake.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
 
@@ -69,6 +70,23 @@ static int search(campaign *c, const cmd_args *args)
     return code == CMD_OK ? campaign_write_record(c) : code;
 }
 
+/* JSON Lines on standard output stay as they are. */
+static void tell_adapter_mistake(const campaign *c)
+{
+    adapter_findings all = {0};
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        if (f->runs)
+            adapter_findings_add(&all, finding_best_example(f)->text.at,
+                                 strcmp(f->title.at, "engine hang") == 0);
+    }
+    sim_text paragraph = {0};
+    adapter_mistake_find(&all, &paragraph);
+    if (paragraph.len)
+        fputs(paragraph.at, c->json ? stderr : stdout);
+    sim_text_free(&paragraph);
+}
+
 static int action(const cmd_args *args)
 {
     campaign c = {
@@ -88,6 +106,8 @@ static int action(const cmd_args *args)
     if (code == CMD_OK)
         code = args->value[MERGE] ? campaign_merge(&c, args->rest, args->rest_n)
                                   : search(&c, args);
+    if (code == CMD_OK && !args->value[MERGE])
+        tell_adapter_mistake(&c);
     if (code == CMD_OK)
         code = campaign_report(&c, args->value[JUNIT]);
     campaign_free(&c);

@@ -66,6 +66,16 @@ def check_found(t, engine, adapter, crashes):
         result = t.wavetank("run", "--no-trace", "--engine", engine, str(path))
         result.expect(int(path.stem in crashes))
         check(re.search(crashes.get(path.stem, "1 passed"), result.out), result.story())
+    check_no_contradiction(t, engine, found)
+
+
+def check_no_contradiction(t, engine, found):
+    """Only a run that fails is audited, so each copy ends at its violation or at a false expectation."""
+    for path in found:
+        text = re.sub(r"(?m)^ *expect violation.*\n", "", path.read_text(encoding="utf-8"))
+        t.write(f"failing/{path.name}", f"{text}\nexpect n1 term 99999\n")
+    t.wavetank("run", "--no-trace", "--engine", engine, "failing").expect(
+        1, out=f"0 passed, {len(found)} failed", not_out="contradiction:")
 
 
 def check_version(t, engine, version):

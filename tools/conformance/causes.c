@@ -197,6 +197,7 @@ void conformance_engine_free(const conformance *c, conformance_engine *e)
         sim_text_free(&e->causes[i].pictures);
     }
     findings_free(&e->findings);
+    sim_text_free(&e->contradiction);
     sim_text_free(&e->name);
     sim_text_free(&e->version);
     sim_text_free(&e->library);

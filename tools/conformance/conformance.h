@@ -52,6 +52,7 @@ typedef struct conformance_engine {
     finding_list findings;     /* the runs by cause; the examples are generated scenarios */
     conformance_cause *causes; /* the most urgent first */
     size_t causes_n, causes_capacity;
+    sim_text contradiction; /* a paragraph of adapter_mistake.h, or empty */
     bool finished;
     lab_result lab;
     bool judges_apply_path; /* the engine reports it, or it is Wavetank's own */

@@ -67,6 +67,8 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
                                "as_expected", (int)n.of[VERDICT_PASSED], "not_applicable",
                                (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
     json_object_set_new(object, "apply_path_judged", json_boolean(e->judges_apply_path));
+    if (e->contradiction.len)
+        json_object_set_new(object, "contradiction", json_text(e->contradiction.at));
     if (e->lab.is_lab)
         json_object_set_new(object, "parts", json_parts(&e->lab));
     return object;

@@ -224,6 +224,8 @@ static void put_engine(const conformance *c, const conformance_engine *e, sim_te
     put(out, "<h2>", e->label, " ");
     put(out, "<small>", e->version.at, "</small></h2>\n");
     put(out, "<p>", extent.at, "</p>\n");
+    if (e->contradiction.len)
+        put(out, "<pre>", e->contradiction.at, "</pre>\n");
     if (e->lab.is_lab && !e->lab.not_judged)
         put_parts(e, out);
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)

@@ -152,6 +152,8 @@ static void print_causes(const conformance *c, const conformance_engine *e)
                     e->version.len ? " " : "", e->version.at, style("\033[0m"));
     conformance_extent(c, e, &text);
     print_paragraph(&text);
+    if (e->contradiction.len) /* without its empty line, because each cause begins with one */
+        printf("\n%.*s", (int)e->contradiction.len - 1, e->contradiction.at);
     if (e->lab.is_lab && !e->lab.not_judged)
         print_parts(e);
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {

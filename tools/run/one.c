@@ -1,4 +1,5 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
+#include "tools/adapter_mistake.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
 #include "tools/run/annotations.h"
@@ -233,7 +234,10 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     options.write = options.write_for_comparison = (trace_sink){0};
     options.record = whole ? TRACE_TYPED : options.record;
     pool_take_output(&out->printed);
+    if (out->code != CMD_OK && !s->annotate)
+        adapter_mistake_watch(scenario_config(l->scenario)->engine);
     const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
+    adapter_mistake_tell(true, &out->report);
     pool_take_output(NULL); /* the same once more */
     assert(ran_again);      /* it contradicts itself no more than before */
     if (again.trace->footer.digest != digest) {

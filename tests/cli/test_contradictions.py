@@ -1,0 +1,260 @@
+"""An adapter's mistake is called a contradiction, and a library's bug is not."""
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from harness import ROOT
+
+TEMPLATES = Path(ROOT, "sim/engines/new")
+RESTART = "cluster 3\nelect n1\ncrash n2\nrestart n2\n"
+ONE_WRITE = 'cluster 3\nelect n1\npropose n1 "add 5"\nsettle\n'
+APPLIED_TOO_LOW = ("sim_outbox_applied(&s->out, index,", "sim_outbox_applied(&s->out, index - !!command,")
+VOTES_TWICE = (" && (!r->vote || r->vote == m->from)", "")
+
+
+def edited(t, files, edits):
+    """Writes the files into the test's folder.  Each edit applies at exactly one place."""
+    texts = {name: path.read_text() for name, path in files.items()}
+    for old, new in edits:
+        assert sum(text.count(old) for text in texts.values()) == 1, old
+        texts = {name: text.replace(old, new) for name, text in texts.items()}
+    for name, text in texts.items():
+        t.write(name, text)
+
+
+def c_engine(t, *edits, flags=()):
+    edited(t, {name: TEMPLATES / "c" / name for name in ("my_raft.c", "raft.c", "raft.h")}, edits)
+    compiler = ["cc", "-g", "-w", "-shared", "-fPIC", f"-I{ROOT}", *flags]
+    subprocess.run([*compiler, "-o", "mine.so", "my_raft.c", "raft.c"], cwd=t.folder, check=True)
+    return "./mine.so"
+
+
+def python_engine(t, *edits):
+    files = {name: TEMPLATES / "python" / name for name in ("main.py", "raft.py", "machine.py")}
+    edited(t, files, edits)
+    shutil.copy(TEMPLATES / "../sdk/python/wavetank/__init__.py", t.path("wavetank.py"))
+    return shlex.join([sys.executable, "-S", "main.py"])
+
+
+def rows(table, fast=()):
+    return [
+        pytest.param(*row, id=name, marks=[] if name in fast else [pytest.mark.slow])
+        for name, row in table.items()
+    ]
+
+
+def test_each_place_in_the_manual_exists():
+    table = Path(ROOT, "sim/engines/outside/contradictions.h").read_text()
+    places = re.findall(r'"(docs/[\w/]+\.md)#([\w-]+)"\)', table)
+    assert len(places) == table.count("    X(") > 10
+    for page, anchor in places:
+        headings = re.findall(r"^#+ (.*)", Path(ROOT, page).read_text(), re.MULTILINE)
+        assert anchor in [re.sub(r"[^\w -]", "", h.lower()).replace(" ", "-") for h in headings]
+
+
+# What is replaced, by what, what `check` says, and the place in the manual.
+IN_C = {
+    "compact": ("last = {index, s->raft", "last = {index - 1, s->raft",
+                "n1 was asked for a snapshot at 2@1, but compacts up to 1@1", "snapshots"),
+    "install at another term": ("{snapshot->index, snapshot->term},", "{snapshot->index, 7},",
+                                "n3 installs a snapshot at 2@7, but it was asked for at 2@1", "snapshots"),
+    "other data": ("memcpy(data->bytes, bytes, n);", "memset(data->bytes, 0, n);",
+                   "n3 installs the snapshot at index 2 with other data", "snapshots"),
+    "lost state": ("    store_state(s, s->state);\n", "",
+                   "n1 restores the right snapshot at index 2, but reports another digest", "the-apply-path"),
+    "append too high": ("sim_outbox_append(&s->out, index,", "sim_outbox_append(&s->out, index + 1,",
+                        "n1 appends at index 2, but its log goes on at 1", "write-the-adapter"),
+    "no append": ("sim_outbox_append(&s->out, index, to_cluster(s, entries, n), n);", "",
+                  "n1 sends the entry 1@1, but by its appends its log ends at 0", "write-the-adapter"),
+    "entries not copied": ("    if (m->n)\n", "    if (false)\n",
+                           "the AppendEntries of n1 has an entry 1@0 that n1 has not appended", "answers"),
+    "accept": ("ticket, index, s->raft->term", "ticket, index - 1, s->raft->term",
+               "n1 accepts a command as 1@1, but appends it as 2@1", "write-the-adapter"),
+    "refusal": ("raft_propose(s->raft, entry, sizeof *entry)", "0",
+                "n1 refuses a command with not_leader, but reports that it is the leader", "write-the-adapter"),
+    "timer": ("SIM_TIMER_ELECTION, s->config.election_min", "SIM_TIMER_HEARTBEAT, s->config.election_min",
+              "n1 reports the role follower and starts its heartbeat timer", "write-the-adapter"),
+    "term": ("sim_outbox_term(&s->out, s->raft->term)", "sim_outbox_term(&s->out, 0)",
+             "n1 saves term 1, but its state in the same call has term 0", "write-the-adapter"),
+    "claim": ("head->type == RAFT_APPENDED && m->yes", "true",
+              "is an acknowledgment, but the message is none", "contradictions"),
+    "minus one": ("role, (sim_id)s->raft->leader,", "role, (sim_id)(s->raft->leader - 1),",
+                  "the engine 'my_raft' reports as its leader node 255", "write-the-adapter"),
+    "synchronous": ("    if (index)\n", "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
+                    "the sole voter n1 commits entry 2 in the call that appends it", "synchronous-storage"),
+}  # fmt: skip
+IN_PYTHON = {
+    "snapshot one entry late": ("raft.Snapshot(last.index, last.term, (data", "raft.Snapshot(last.index + 1, last.term, (data",
+                                "n1 sends a snapshot at index 3, but none was asked for there", "snapshots"),
+    "no install": ("if ready.save_snapshot:", "if False:",
+                   "n3 restores a snapshot at index 2, but by its writes its log ends at 1", "snapshots"),
+    "append too high": ("answer.append(ready.save_from,", "answer.append(ready.save_from + 1,",
+                        "appends at index 2, and the log of n1 goes on at 1", "write-the-adapter"),
+    "other data applied": ("answer.applied(index, entry.data,", "answer.applied(index, entry.data[1:],",
+                           "as applied at index 2, but has not appended that command", "the-apply-path"),
+    "vote not in the save": ("answer.save(library.term, library.vote)", 'answer.save(library.term, "")',
+                             "saves no vote in term 1, but its state in the same call has one", "write-the-adapter"),
+    "described term": ("message.type, message.term,", "message.type, message.term + 1,",
+                       "the RequestVote is described with term 2, but its sender has term 1", "answers"),
+    "described prev": ('"prev": wavetank.EntryID(message.index,', '"prev": wavetank.EntryID(message.index + 1,',
+                       "the entries of the AppendEntries end at index 2, but its sender has the last one at 1", "answers"),
+    "described match": ('"match": message.index', '"match": message.term',
+                        "but its sender has appended up to", "answers"),
+    "real clock": ("pickle.dumps(message),", "pickle.dumps(message) + b'%d' % __import__('time').time_ns(),",
+                   "declares that it is deterministic", "make-the-library-deterministic"),
+    "global that outlives a run": ("pickle.dumps(message),", "pickle.dumps(message) + b'%d' % next(vars(raft).setdefault('n', iter(range(9**9)))),",
+                                   "the engine declares `reset`", "the-greeting"),
+}  # fmt: skip
+
+
+def expect_contradiction(t, engine, says, place):
+    done = t.wavetank("check", "--quiet", "--engine", engine).expect(1)
+    pattern = rf"contradiction: .*{re.escape(says)}.*\n +the wrong report is .*\.md#{place}\n"
+    assert re.search(pattern, done.out), done.story()
+
+
+@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=IN_C))
+def test_a_mistake_of_a_plugin(t, old, new, says, place):
+    expect_contradiction(t, c_engine(t, (old, new)), says, place)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "says", "place"), rows(IN_PYTHON, fast=["append too high", "described prev"])
+)
+def test_a_mistake_of_a_program(t, old, new, says, place):
+    expect_contradiction(t, python_engine(t, (old, new)), says, place)
+
+
+# Each resembles one of the mistakes, but the adapter reports just what the library does.
+LIBRARY_BUGS = {
+    "wrong prev": (".index = next - 1,", ".index = next,"),
+    "hole in the log": ("append(r, r->last + 1, &(raft_entry){.term", "append(r, r->last + 2, &(raft_entry){.term"),
+    "wrong term in messages": ("m.term = r->term;", "m.term = r->term + 1;"),
+    "acknowledges too much": (".yes = yes, .index = agreed", ".yes = yes, .index = agreed + 1"),
+    "never saves": ("    r->io->save(r->program, term, vote);\n", ""),
+    "saves another term": ("r->io->save(r->program, term,", "r->io->save(r->program, term + 1,"),
+    "applies the entry before": ("r->applied, &r->log[r->applied])", "r->applied, &r->log[r->applied - (r->applied > 1)])"),
+    "asks for no timer": ("    r->durable = r->last;\n    r->io->wait(r->program);\n", ""),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize(("old", "new"), rows(LIBRARY_BUGS, fast=["wrong prev"]))
+def test_a_bug_of_the_library_is_no_contradiction(t, old, new):
+    engine = c_engine(t, (old, new))
+    t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
+
+
+def test_a_contradiction_is_told_before_the_findings(t):
+    engine = c_engine(t, APPLIED_TOO_LOW)
+    told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
+    manual = Path(ROOT, "docs/engines.md").read_text()
+    for line in t.wavetank("check", "--quiet", "--engine", engine).expect(1).out.splitlines():
+        assert line.split(" (Raft")[0] in manual
+    t.scenario("a.scenario", ONE_WRITE)
+    search = ["fuzz", "--engine", engine, "--seeds", "1..2", "-j1"]
+    conformance = ["conformance", engine, "--scenarios", "a.scenario", "--seeds", "none", "-j1"]
+    for words, finding in (
+        (search, "\nfound "),
+        (conformance, "\nsafety "),
+        (["run", "--engine", engine, "a.scenario"], "error: State Machine Safety"),
+    ):
+        out = t.wavetank(*words).expect(1, out=told).out
+        assert out.index(told) < out.index(finding)
+    assert told in t.read("out/conformance.html")
+    assert told[:-1] in json.loads(t.wavetank(*conformance, "--json").out)["engines"][0]["contradiction"]
+    t.wavetank(*search, "--json").expect(1, err=told, not_out="contradiction")
+
+
+def test_nothing_else_of_the_check_is_mentioned(t):
+    engine = c_engine(t, VOTES_TWICE)
+    t.wavetank("check", "--engine", engine).expect(1, out="wrong   second vote")
+    done = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..30", "-j1").expect(1)
+    assert done.out.startswith("found ") and not done.err
+
+
+def test_a_crash_in_start_is_an_engine_failure(t):
+    start = "    sim_outbox_start(&s->out, &s->config, disk);\n"
+    engine = c_engine(t, (start, f"    if (disk->n)\n        abort();\n{start}"))
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", RESTART)).expect(
+        1, out=["died in start(): Aborted", "my_raft.c:"], not_out="is violated"
+    )
+
+
+def test_a_crash_in_a_random_run_fails_the_check(t):
+    propose = "    const uint64_t index = raft_propose("
+    engine = c_engine(t, (propose, f"    if (entry->bytes > 100)\n        abort();\n{propose}"))
+    t.wavetank("check", "--engine", engine).expect(
+        1, out=["wrong   random runs", "died in propose(): Aborted"], not_out="contradiction"
+    )
+
+
+@pytest.mark.slow
+def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
+    asked = subprocess.run(["cc", "-print-file-name=libasan.so"], capture_output=True, text=True, check=True)
+    runtime = asked.stdout.strip()
+    if not os.path.isabs(runtime):
+        pytest.skip("the compiler has no libasan.so")
+    start = "    sim_outbox_start(&s->out, &s->config, disk);\n"
+    overflow = f"{start}    volatile int big = 2147483647;\n    big += (int)disk->n;\n"
+    flags = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
+    engine = c_engine(t, (start, overflow), flags=flags)
+    t.scenario("a.scenario", RESTART)
+    done = t.wavetank("shrink", "--engine", engine, "--json", "a.scenario", env={"LD_PRELOAD": runtime})
+    assert "runtime error signed integer overflow" in json.loads(done.out)["cause"], done.story()
+
+
+def test_the_first_message_with_other_bytes_is_named(t):
+    random_raw = "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"
+    engine = python_engine(t, ("pickle.dumps(message),", random_raw))
+    done = t.wavetank("run", "--engine", engine, t.scenario("a.scenario", "cluster 2\nelect n1\n"))
+    done.expect(1, not_out="footer")
+    assert re.search(r"but other raw bytes\n.*n1.*AppendEntries", done.out), done.story()
+
+
+@pytest.mark.slow
+def test_followers_that_never_apply_in_one_mode_fail_the_check(t):
+    engine = python_engine(
+        t,
+        ("self.members = node.members", "self.members, self.modes = node.members, node.modes"),
+        ("if entry.data:", 'if entry.data and (self.raft.role == "leader" or not self.modes):'),
+        ('can=("applied",)', 'can=("applied",), modes=("lazy",), deterministic=False'),
+    )
+    t.wavetank("check", "--engine", engine).expect(1, out=["wrong   modes", "(in the mode lazy)"])
+
+
+SHARED = ("class Server(wavetank.Server):", "STARTED = []\n\n\nclass Server(wavetank.Server):")
+COUNT = ("        disk = node.disk\n", "        disk = node.disk\n        STARTED.append(node.name)\n")
+
+
+@pytest.mark.slow
+def test_nodes_that_share_a_variable_are_not_independent(t):
+    engine = python_engine(
+        t,
+        SHARED,
+        COUNT,
+        ("pickle.dumps(message),", "pickle.dumps(message) + b'%d' % len(STARTED),"),
+        ("reset=True", "reset=False"),
+    )
+    expect_contradiction(t, engine, "the engine declares `independent_nodes`", "states-and-limits")
+
+
+def test_a_search_of_every_order_names_what_it_assumes(t):
+    t.scenario("a.scenario", "cluster 2\ntimeout n1\nsettle\n")
+    t.wavetank("run", "--every-order", "--engine", python_engine(t), "a.scenario").expect(
+        0, out="assuming that the nodes share no state (independent_nodes)"
+    )
+
+
+def test_start_names_a_learner_but_not_what_a_spare_will_be(t):
+    engine = python_engine(t, ('can=("applied",)', 'can=("applied", "change", "learners")'))
+    t.scenario("a.scenario", "cluster 3\nlearner n2\nspare n3\nexpect n1 follower\n")
+    t.wavetank("run", "--engine", engine, "--engine-log", "log", "a.scenario").expect(0)
+    assert '"members":{"voters":["n1"],"learners":["n2"]}' in t.read("log")
+    assert "### Learners" in Path(ROOT, "docs/engines.md").read_text()
