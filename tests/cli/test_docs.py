@@ -182,3 +182,12 @@ def test_what_is_asked_for_must_make_sense(t):
     t.wavetank("docs", "nowhere").expect(4, not_out="written")
     t.write("bad.trace.jsonl", "")  # and no other: there is no page of a run to be sorted
     t.wavetank("docs", "--from", "bad.trace.jsonl").expect(2, err="the file is empty")
+
+
+def test_tables_are_closed_and_narrow_but_a_failure_is_not_hidden(t):
+    t.scenario("a.scenario", 'cluster 5\nsection "One"\nelect n1\nexpect n2 leader\n')
+    t.wavetank("docs", "--out", "o", "a.scenario")
+    page = t.read("o/rst/a.rst")
+    folded = "".join(part.split("</details>")[0] for part in page.split("<details>")[1:])
+    assert page.count("csv-table") == folded.count("csv-table") == 1 and '"nodes","role"' in folded
+    assert ".. error::" in page and ".. error::" not in folded

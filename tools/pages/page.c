@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { COLUMNS_MAX = 5 }; /* nodes beside each other; more stand below each other */
+enum { COLUMNS_MAX = 3 }; /* nodes beside each other; more would be wider than the page */
 
 static const pages *use;
 
@@ -237,6 +237,7 @@ static void put_long(page *p, const trace_condensed *c, uint64_t at_us)
     }
 }
 
+/* Ends the fold that the caller has begun.  A failure stands below it, where it can be seen. */
 static void put_table(page *p, uint64_t first, uint64_t last)
 {
     trace_condensed c;
@@ -247,7 +248,6 @@ static void put_table(page *p, uint64_t first, uint64_t last)
     else if (c.nodes)
         put_long(p, &c, at_us);
     sim_text_char(&p->out, '\n');
-    put_failures(p, &c);
     if (c.idle)
         sim_text_format(&p->out,
                         "Left out: %" PRIu32 " steps in which a message changed nothing.\n\n",
@@ -255,6 +255,8 @@ static void put_table(page *p, uint64_t first, uint64_t last)
     if (c.left_out)
         sim_text_format(&p->out, "The table ends here; %" PRIu32 " steps follow.\n\n",
                         c.left_out);
+    rst_fold_end(&p->out);
+    put_failures(p, &c);
     trace_condensed_free(&c);
 }
 
@@ -357,12 +359,12 @@ static void put_sections(page *p)
         rst_heading(&p->out, title, '-');
         const bool drawn =
             put_pictures(p, e->section || end < t->events_n ? e->section : 1, title);
+        if (drawn)
+            put_section_features(p, e);
+        rst_fold_begin(&p->out, "Steps");
         if (!drawn) /* a preparation must not push the first picture down */
-            rst_fold_begin(&p->out, "Steps");
-        put_section_features(p, e);
+            put_section_features(p, e);
         put_table(p, i + 1, end);
-        if (!drawn)
-            rst_fold_end(&p->out);
     }
 }
 
