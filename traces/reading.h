@@ -19,4 +19,8 @@ bool trace_reader_feed(trace_reader *p, const char *bytes, size_t len);
 /* Frees the reader and returns a TRACE_TYPED trace, or NULL if it was refused. */
 trace *trace_reader_finish(trace_reader *p);
 
+/* The reverse: writes a run that is in memory as the file that gives it back.  It must not be a
+ * recording, because reading has filled in what that leaves open. */
+bool trace_write_run(const trace *t, trace_sink sink);
+
 #endif

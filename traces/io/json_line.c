@@ -1,12 +1,16 @@
 /* json_line.c - one line of a trace becomes a JSON tree, or a diagnostic that names the cause.
  *
- * The scanner of sim/base takes ordinary lines. jansson decides about all others. */
+ * The scanner of sim/base takes ordinary lines. jansson decides about all others. The web page
+ * has no jansson. It gets only traces that the program has accepted, and refuses unusual lines.
+ */
 #include "sim/base/input.h"
 #include "traces/io/record.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <stdio.h>
+#ifndef __wasm__
+#include <jansson.h>
+#endif
 
 enum { QUOTE_BYTES = 60, ORDINARY_BYTES = 1 << 20, ORDINARY_KEYS = 64 };
 
@@ -59,6 +63,14 @@ static bool is_ordinary(const sim_json *parent, int depth)
     return true;
 }
 
+#ifdef __wasm__
+static bool parse_unusual(trace_reader *p, const char *s, size_t len, sim_json **object)
+{
+    (void)object;
+    p->incomplete = len && s[len - 1] != '}';
+    return strspn(s, " \r") >= len || trace_refuse(p, "", "the line has unusual JSON");
+}
+#else
 static sim_json *convert(json_t *from, sim_arena *arena)
 {
     static const sim_json_kind kinds[] = {
@@ -130,17 +142,8 @@ static bool refuse_json(trace_reader *p, const char *start, const json_error_t *
                         trace_quote(p, why->text), why->column);
 }
 
-bool trace_parse_line(trace_reader *p, const char *s, size_t len, sim_json **object)
+static bool parse_unusual(trace_reader *p, const char *s, size_t len, sim_json **object)
 {
-    sim_arena_clear(&p->scratch);
-    p->incomplete = false;
-    if (len <= ORDINARY_BYTES && !p->jansson_only) {
-        *object =
-            (sim_json *)sim_json_read(sim_arena_text(&p->scratch, s, len), len, &p->scratch);
-        if (*object && (*object)->kind == SIM_JSON_OBJECT && is_ordinary(*object, 0))
-            return true;
-    }
-    *object = NULL;
     if (len && *s == '[' && (len == 1 || s[1] == '{' || s[1] == ' '))
         return trace_refuse(p, "jq -c '.[]' FILE converts it",
                             "a trace has one object a line, not a JSON array");
@@ -165,6 +168,21 @@ bool trace_parse_line(trace_reader *p, const char *s, size_t len, sim_json **obj
     json_decref(tree);
     return *object ||
            trace_refuse(p, "one object a line, not a JSON array", "the line is no JSON object");
+}
+#endif
+
+bool trace_parse_line(trace_reader *p, const char *s, size_t len, sim_json **object)
+{
+    sim_arena_clear(&p->scratch);
+    p->incomplete = false;
+    if (len <= ORDINARY_BYTES && !p->jansson_only) {
+        *object =
+            (sim_json *)sim_json_read(sim_arena_text(&p->scratch, s, len), len, &p->scratch);
+        if (*object && (*object)->kind == SIM_JSON_OBJECT && is_ordinary(*object, 0))
+            return true;
+    }
+    *object = NULL;
+    return parse_unusual(p, s, len, object);
 }
 
 sim_json *trace_take(sim_json *object, const char *name)

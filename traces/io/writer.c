@@ -7,6 +7,7 @@
 #include "traces/model/data.h"
 #include "traces/model/rules.h"
 #include "traces/out.h"
+#include "traces/reading.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -187,13 +188,9 @@ static void put_place(trace_writer *w, const sim_event *n)
     memcpy(p->bytes, o->bytes + from, p->len);
 }
 
-static void write_event(void *self, const sim_event *n)
+static inline void put_head(trace_writer *w, const sim_event *n)
 {
-    trace_writer *w = self;
     trace_out *o = w->out;
-    trace_footer_count(&w->counts, n);
-    if (o->failed)
-        return;
     put_part(o, "{\"seq\":", n->seq);
     put_place(w, n);
     put_part(o, ",\"cause\":", n->cause);
@@ -201,6 +198,16 @@ static void write_event(void *self, const sim_event *n)
     trace_out_put(o, sim_event_kind_name(n->kind));
     trace_out_put(o, "\",\"node\":");
     put_node(w, n->node);
+}
+
+static void write_event(void *self, const sim_event *n)
+{
+    trace_writer *w = self;
+    trace_out *o = w->out;
+    trace_footer_count(&w->counts, n);
+    if (o->failed)
+        return;
+    put_head(w, n);
     sim_event_describe(w->engine, n, field, w);
     if (n->state.changed)
         put_state(w, &n->state);
@@ -313,4 +320,47 @@ void trace_writer_free(trace_writer *w)
         free(w->nodes[i].at);
     trace_out_free(w->out);
     free(w);
+}
+
+/* ---- a trace in memory --------------------------------------------------------- */
+
+static void put_own_fields(trace_out *o, const trace_envelope *message)
+{
+    for (const trace_value *v = message->own; v < message->own + message->own_n; v++) {
+        put_key(o, false, v->name);
+        if (v->kind == TRACE_NUMBER)
+            trace_out_json_u64(o, v->number);
+        else if (v->kind == TRACE_TEXT)
+            trace_out_json_text(o, v->text);
+        else
+            trace_out_json_texts(o, v->texts, v->n);
+    }
+}
+
+static void write_stored_event(trace_writer *w, const trace_event *e)
+{
+    const sim_event event = trace_sim_event(e);
+    put_head(w, &event);
+    for (const sim_event_value *row = sim_event_values(e->kind); row->name; row++) {
+        trace_describe(&event, row, field, w);
+        if (e->kind == SIM_EVENT_SEND && row->in_message && !row[1].in_message)
+            put_own_fields(w->out, trace_envelope_of(e));
+    }
+    if (event.state.changed)
+        put_state(w, &event.state);
+    trace_out_bytes(w->out, "}\n", 2);
+}
+
+bool trace_write_run(const trace *t, trace_sink sink)
+{
+    assert(!trace_is_recording(t));
+    trace_writer *w = trace_writer_new(sink, NULL, &t->header);
+    for (uint64_t i = 0; i < t->events_n; i++)
+        write_stored_event(w, &t->events[i]);
+    w->counts = t->footer;
+    const bool good =
+        t->complete ? trace_writer_finish(w, t->footer.result, t->footer.why, t->footer.digest)
+                    : trace_writer_flush(w);
+    trace_writer_free(w);
+    return good;
 }

@@ -1,5 +1,6 @@
 /* test_recorder.c - events recorded in memory are what the reader gives back from the file. */
 #include "tests/suite.h"
+#include "traces/reading.h"
 #include "traces/test/story.h"
 
 START_TEST(every_kind_is_recorded_as_the_reader_reads_it)
@@ -11,6 +12,18 @@ START_TEST(every_kind_is_recorded_as_the_reader_reads_it)
     trace_free(read);
     trace_free(recorded);
     sim_text_free(&text);
+}
+END_TEST
+
+START_TEST(a_trace_in_memory_is_written_as_its_file)
+{
+    sim_text text = story_text(), again = {0};
+    trace *recorded = story_recorded(TRACE_TYPED);
+    ck_assert(trace_write_run(recorded, trace_text_sink(&again)));
+    ck_assert_str_eq(again.at, text.at);
+    trace_free(recorded);
+    sim_text_free(&text);
+    sim_text_free(&again);
 }
 END_TEST
 
@@ -78,6 +91,7 @@ int main(void)
     Suite *s = suite_create("recorder");
     TCase *c = tcase_create("recorder");
     tcase_add_test(c, every_kind_is_recorded_as_the_reader_reads_it);
+    tcase_add_test(c, a_trace_in_memory_is_written_as_its_file);
     tcase_add_test(c, odd_texts_are_recorded_as_the_reader_reads_them);
     tcase_add_test(c, sections_alone_are_enough_for_metadata);
     suite_add_tcase(s, c);
