@@ -15,27 +15,13 @@ static const cmd_option options[] = {
     {0},
 };
 
-enum { WASM_BYTES_MAX = 16 << 20 };
-
 typedef struct page_job {
-    page page;
-    sim_text wasm; /* empty: it was never built, so scenarios are run here */
+    page page; /* if its WebAssembly was never built, scenarios are run here */
     const char
         *group; /* what the page calls the folder of these scenarios; NULL: its own name */
     bool ran;   /* a scenario, here and now */
     int code;
 } page_job;
-
-static void find_wasm(page_job *m)
-{
-    files_error error;
-    sim_text path = {0};
-    if (load_beside_program("tools/web/wavetank.wasm", "share/wavetank/wavetank.wasm", NULL,
-                            &path) &&
-        !files_read(path.at, WASM_BYTES_MAX, &m->wasm, &error))
-        cmd_worsen(&m->code, cmd_system_failed(error.text));
-    sim_text_free(&path);
-}
 
 /* ---- scenarios ------------------------------------------------------------------------ */
 
@@ -46,7 +32,7 @@ static void add_run(page_job *m, load *l, const load_name *name)
     run_options wanted = {.record = TRACE_TYPED, .stop = &cmd_interrupted};
     load_run_names(l, name, &arena, &wanted);
     if (run_scenario(l->scenario, &wanted, &l->diags, &ran)) {
-        page_add_run(&m->page, ran.trace);
+        page_add_run(&m->page, ran.trace, NULL);
         m->ran = true;
         run_free(&ran);
     } else {
@@ -81,7 +67,7 @@ static void add_scenario(page_job *m, const load_name *name)
     load l;
     if (!load_scenario(&l, name->path.at, NULL))
         cmd_worsen(&m->code, load_print_mistakes(&l));
-    else if (m->wasm.len && scenario_config(l.scenario)->engine == &sim_engine_native)
+    else if (m->page.wasm.len && scenario_config(l.scenario)->engine == &sim_engine_native)
         add_text(m, &l, name);
     else
         add_run(m, &l, name);
@@ -102,12 +88,16 @@ static void add_scenarios(page_job *m, char *path)
 static void add_trace(page_job *m, const char *path)
 {
     int code = CMD_OK;
-    trace *t = load_typed_trace(path, &code);
+    sim_text file = {0};
+    trace *t = !m->page.wasm.len                      ? load_typed_trace(path, &code)
+               : load_trace_bytes(path, &file, &code) ? load_parse_trace(path, &file, &code)
+                                                      : NULL;
     cmd_worsen(&m->code, code);
     ticker_start("drawing", path, NULL);
     if (t)
-        page_add_run(&m->page, t);
+        page_add_run(&m->page, t, t->foreign ? &file : NULL);
     ticker_stop();
+    sim_text_free(&file);
     trace_free(t);
 }
 
@@ -134,8 +124,8 @@ static void add(page_job *m, char *path)
 static void add_catalogue(page_job *m)
 {
     sim_text folder = {0};
-    if (m->wasm.len && load_beside_program("docs/exercises", "share/wavetank/exercises",
-                                           ".scenario", &folder)) {
+    if (m->page.wasm.len && load_beside_program("docs/exercises", "share/wavetank/exercises",
+                                                ".scenario", &folder)) {
         m->group = "exercises";
         add_scenarios(m, folder.at);
         m->group = NULL;
@@ -155,7 +145,7 @@ static void write_page(page_job *m, const char *path, bool quiet)
 {
     sim_text text = {0};
     files_error error;
-    page_write(&m->page, m->wasm.len ? &m->wasm : NULL, trace_text_sink(&text));
+    page_write(&m->page, trace_text_sink(&text));
     const bool good = files_write(path, FILE_PAGE, text.at, text.len, &error);
     sim_text_free(&text);
     if (!good) {
@@ -164,7 +154,7 @@ static void write_page(page_job *m, const char *path, bool quiet)
     }
     if (!quiet)
         puts(path);
-    if (!m->wasm.len && m->ran)
+    if (!m->page.wasm.len && m->ran)
         cmd_mistake(
             "in the source tree, ./tools/page installs and builds what is missing; then "
             "install again",
@@ -185,7 +175,9 @@ static int action(const cmd_args *args)
         return given;
     page_job m = {0};
     cmd_catch_interrupt();
-    find_wasm(&m);
+    files_error error;
+    if (!page_load_wasm(&m.page, &error))
+        m.code = cmd_system_failed(error.text);
     for (int i = 0; i < args->rest_n && !cmd_interrupted; i++)
         add(&m, args->rest[i]);
     if (!args->rest_n)
@@ -195,7 +187,6 @@ static int action(const cmd_args *args)
     if (m.code == CMD_OK)
         write_page(&m, out, args->value[QUIET] != NULL);
     page_free(&m.page);
-    sim_text_free(&m.wasm);
     return m.code;
 }
 

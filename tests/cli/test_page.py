@@ -46,10 +46,14 @@ def window():
     return shared
 
 
-def playground(t, text=None):
-    """A page in which scenarios run: with this one, or with the catalogue."""
+def needs_wasm():
     if not os.path.exists(WASM):
         pytest.skip("Wavetank was not built as WebAssembly")
+
+
+def playground(t, text=None):
+    """A page in which scenarios run: with this one, or with the catalogue."""
+    needs_wasm()
     b = window()
     names = [t.scenario("a.scenario", text)] if text else []
     t.wavetank("page", "--quiet", "--out", "page.html", *names).expect(0)
@@ -144,8 +148,7 @@ def test_a_page_is_written_without_gzip(t):
 
 
 def test_the_catalogue_fits_into_a_small_page(t):
-    if not os.path.exists(WASM):
-        pytest.skip("Wavetank was not built as WebAssembly")
+    needs_wasm()
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
     check(size < 750_000, f"{size} bytes")
@@ -401,8 +404,7 @@ def test_a_run_that_takes_long_waits_for_a_pause(t):
 
 @pytest.mark.slow
 def test_a_stored_run_that_is_long_can_be_changed(t):
-    if not os.path.exists(WASM):
-        pytest.skip("Wavetank was not built as WebAssembly")
+    needs_wasm()
     t.scenario("a.scenario", 'cluster 5\nelect n1\nrepeat 1200\npropose n1 "add 1"\nsettle\nend\n')
     t.wavetank("run", "a.scenario").expect(0)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)
@@ -475,6 +477,7 @@ def test_keys_step_through_the_run(t):
 @pytest.mark.slow
 def test_debugger_commands_print_stop_and_list(t):
     b = playground(t, TRAP)
+    b.click("[data-key=End]")
     check(ask(b, ":print n1 commit") == "n1 commit 2", "at the end")
     ask(b, "break 5")
     check(ask(b, "rc") == "breakpoint 1: line 5", "it does not stop")
@@ -632,6 +635,103 @@ def test_of_a_long_run_only_what_is_seen_is_there(t):
     b.press("Home", "End")
     check(b.value("shown.events.words.length") > 8000, "the run is short")
     check(b.value("document.querySelectorAll('#list .event').length") < 100, "it has all rows")
+
+
+def test_only_the_page_of_a_failed_run_carries_its_trace(t):
+    needs_wasm()
+    t.scenario("a.scenario", NEW_WORDS + "expect n2 up\n")
+    t.scenario("b.scenario", ELECTS)
+    t.wavetank("run", "--html", "a.scenario", "b.scenario").expect(1)
+    failed, passed = (data_of(t.read(f"out/html/{name}.html"))["documents"][0] for name in "ab")
+    assert failed["trace"] == t.read("out/json/a.trace.jsonl") and "trace" not in passed
+
+
+@pytest.mark.slow
+def test_a_stored_run_gets_the_debugger_of_the_terminal(t):
+    """Also for another engine, a recording and an earlier release, which cannot be rerun."""
+    needs_wasm()
+    t.write("parts.inc", "define go\n  elect n1\nend\n")
+    t.scenario("a.scenario", 'with cluster 3\ninclude "parts.inc"\ngo\nexpect n3 leader\n')
+    t.wavetank("run", "a.scenario").expect(1)
+    own, = (f"out/json/{name}" for name in os.listdir(t.path("out/json")) if "trace" in name)
+    t.write("mine.jsonl", t.read(own).replace('"engine":"native"', '"engine":"mine"'))
+    old = os.path.join(ROOT, "tests/compat/frozen/c5ea910/traces/violation.trace.jsonl")
+    b = window()
+    for trace in own, "mine.jsonl", RECORDING, old:
+        t.wavetank("page", "--quiet", "--out", "page.html", trace).expect(0)
+        b.open(t.path("page.html"))
+        b.wait("shown && !busy")
+        for command in "print all", "list", "why":
+            wanted = t.wavetank("replay", "--step", trace, stdin=f">\n:{command}\n").out
+            ask(b, "step 9999")
+            answer = ask(b, command)
+            assert len(answer) > 30 and answer in wanted, (trace, command)
+    assert not b.problems
+
+
+def names_in_view(b):
+    return b.value("[...$('names').children].filter(x => x.offsetParent && "
+                   "x.getBoundingClientRect().right < innerWidth).map(x => x.textContent)")
+
+
+@pytest.mark.slow
+def test_a_phone_draws_a_stored_failure_for_its_width(t):
+    needs_wasm()
+    t.scenario("a.scenario", TRAP + "expect n3 leader\n")
+    t.wavetank("run", "--html", "a.scenario").expect(1)
+    b = window()
+    b.size(390, 844, narrow=True)
+    b.open(t.path("out/html/a.html"))
+    b.wait("document.querySelector('.picture svg')?.getScreenCTM().a > 0.95")
+    assert names_in_view(b) == ["n1", "n2", "n3"] and "FAILED" in b.value("$('now').textContent")
+    assert ask(b, "print n1 match") == "n1 match: n2 2, n3 1" and not b.problems
+
+
+@pytest.mark.slow
+def test_the_first_screen_shows_one_moment_and_whole_effects(t):
+    b = playground(t)
+    now_is_in_view = """(() => {
+        const [x, y] = [[...document.querySelectorAll('#pictures g[data-seq]:not(.later, [data-id])')]
+            .sort((p, q) => q.dataset.seq - p.dataset.seq)[0], $('main')].map(e => e.getBoundingClientRect());
+        return x.top >= y.top && x.bottom <= y.bottom; })()"""
+    for width, height in (390, 844), (1440, 900):
+        b.size(width, height, narrow=width < 500)
+        b.open(t.path("page.html"))
+        b.wait("shown")
+        assert b.value(now_is_in_view) and b.value("at < shown.events.words.length"), width
+        assert b.value("lineAtHand == shown.events.line[at - 1]") and row(b, 1)[:2] == ["leader", "1"]
+    assert b.value("$('edit').scrollWidth <= $('edit').clientWidth")
+    assert b.value("[...document.querySelectorAll('.mark')].every(x => x.scrollWidth <= x.clientWidth)")
+    assert not names_in_view(b)
+    b.value("$('main').scrollTop = 300")
+    b.wait("!$('names').hidden")
+    assert names_in_view(b) == ["n1", "n2", "n3"] and b.value(now_is_in_view)
+    b.value("$('main').scrollTop = 1e6")
+    b.wait("at == shown.events.words.length")
+    b.click("[data-key=Home]")
+    b.value("$('main').scrollTop = 300; followView()")
+    assert b.value("at") == 1, "a chosen event must stay"
+
+
+@pytest.mark.slow
+def test_effects_stay_in_view_beside_comments_and_before_a_mistake(t):
+    b = playground(t, f'scenario "t"\ncluster 3\nelect n1 # {"long " * 40}\nexpect n1 leader\n')
+    assert b.value("document.querySelector('.effect').getBoundingClientRect().right"
+                   "<= $('edit').getBoundingClientRect().right")
+    b.value("$('text').value += 'repeat 2\\nsetle\\nend'; edited(run)")
+    assert effects(b) == {3: "n1 leader T1 last 1@1 commit 1"}
+    b.wait(RESULT + " == 'mistakes'")
+    assert effects(b) == {3: "n1 leader T1 last 1@1 commit 1"} and mark(b, 4) == "✓"
+
+
+@pytest.mark.slow
+def test_only_the_diagram_has_dashed_entries(t):
+    """There, a dashed entry is not on disk."""
+    b = playground(t, 'cluster 3\nelect n1\npropose n1 "add 1"\n')
+    b.click("#tab_logs")
+    styles = b.value("[...document.querySelectorAll('.entry, .slot rect')].map(getComputedStyle)"
+                     ".map(s => s.borderTopStyle + s.strokeDasharray)")
+    assert len(styles) == 8 and set(styles) == {"solidnone", "nonenone"}
 
 
 # ---- the ring and the menus ---------------------------------------------------------------------
@@ -856,8 +956,7 @@ expect n1 state "<img src=x onerror=window.broken=1>"
 
 @pytest.mark.slow
 def test_a_stored_run_can_be_changed(t):
-    if not os.path.exists(WASM):
-        pytest.skip("Wavetank was not built as WebAssembly")
+    needs_wasm()
     t.scenario("a.scenario", "cluster 3\nadvance 1s\n")
     t.wavetank("run", "--seed", "7", "a.scenario").expect(0)
     t.wavetank("page", "--quiet", "--out", "page.html", "out/json/a.trace.jsonl").expect(0)

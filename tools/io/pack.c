@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { NO_PROGRAM = 127, PIECE = 3 << 12 };
+enum { NO_PROGRAM = 127, PIECE = 3 << 12 /* whole groups of either base */ };
 
 /* From one file in memory to another, so that neither side waits for the other. */
 static bool run_gzip(int from, int to)
@@ -43,20 +43,39 @@ void pack_letters(const char *bytes, size_t len, bool address, sim_text *out)
     }
 }
 
-static bool write_base64(const char *bytes, size_t len, trace_sink sink)
+/* Four bytes become five digits from '#' on.  '~' stands for '<', which could end a script.  As
+ * in Ascii85, a last group of n bytes has n + 1 digits. */
+static void add_base85(const char *bytes, size_t len, sim_text *out)
+{
+    for (size_t i = 0; i < len; i += 4) {
+        uint32_t bits = 0;
+        char group[5];
+        for (size_t k = i; k < i + 4; k++)
+            bits = bits << 8 | (k < len ? (unsigned char)bytes[k] : 0);
+        for (size_t k = 5; k--; bits /= 85)
+            group[k] = (char)('#' + bits % 85 == '<' ? '~' : '#' + bits % 85);
+        sim_text_add(out, group, len - i < 4 ? len - i + 1 : 5);
+    }
+}
+
+static bool write_digits(const char *bytes, size_t len, pack_base base, trace_sink sink)
 {
     sim_text out = {0};
     bool good = true;
     for (size_t i = 0; good && i < len; i += PIECE) {
+        const size_t n = len - i < PIECE ? len - i : PIECE;
         sim_text_clear(&out);
-        pack_letters(bytes + i, len - i < PIECE ? len - i : PIECE, false, &out);
+        if (base == PACK_BASE85)
+            add_base85(bytes + i, n, &out);
+        else
+            pack_letters(bytes + i, n, false, &out);
         good = sink.write(sink.self, out.at, out.len);
     }
     sim_text_free(&out);
     return good;
 }
 
-bool pack_base64(const char *bytes, size_t len, trace_sink sink)
+bool pack_as_text(const char *bytes, size_t len, pack_base base, trace_sink sink)
 {
     const int from = os_scratch_file(), to = os_scratch_file();
     const void *packed = MAP_FAILED;
@@ -66,8 +85,8 @@ bool pack_base64(const char *bytes, size_t len, trace_sink sink)
         packed_len = (size_t)lseek(to, 0, SEEK_END);
         packed = mmap(NULL, packed_len, PROT_READ, MAP_PRIVATE, to, 0);
     }
-    const bool good = packed == MAP_FAILED ? write_base64(bytes, len, sink)
-                                           : write_base64(packed, packed_len, sink);
+    const bool good = packed == MAP_FAILED ? write_digits(bytes, len, base, sink)
+                                           : write_digits(packed, packed_len, base, sink);
     if (packed != MAP_FAILED)
         munmap((void *)(uintptr_t)packed, packed_len);
     if (from >= 0)

@@ -3,11 +3,14 @@
 #define TOOLS_IO_PACK_H
 #include "traces/trace.h"
 
+/* Any tool reads base64.  Base85 is 6% shorter, and tools/web/page.js reads it. */
+typedef enum pack_base { PACK_BASE64, PACK_BASE85 } pack_base;
+
 /* Base64; for an address with the letters that may stand there, and nothing at the end. */
 void pack_letters(const char *bytes, size_t len, bool address, sim_text *out);
 
-/* Packed by gzip, then in base64.  Where gzip does not start they are only in base64; a reader
+/* Packed by gzip, then in that base.  Where gzip does not start they are not packed; a reader
  * tells them apart by gzip's first byte, 0x1f. */
-bool pack_base64(const char *bytes, size_t len, trace_sink sink);
+bool pack_as_text(const char *bytes, size_t len, pack_base base, trace_sink sink);
 
 #endif

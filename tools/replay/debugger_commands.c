@@ -434,7 +434,7 @@ static const struct command *command_of(const char *line)
 {
     const size_t len = debugger_word_len(line);
     const struct command *found = command_named(line);
-    if (found || len < 2)
+    if (found || len < 2 || has_word("do", line, len)) /* the web page has no :do */
         return found;
     for (const struct command *c = commands; c < commands + COMMANDS; c++) {
         if (strncmp(c->name, line, len) != 0)
@@ -510,8 +510,8 @@ static void explain_unknown(debugger *d, const char *line)
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
             sim_text_format(&d->answer,
-                            command_of("do") ? "did you mean ':do %s'?\n"
-                                             : "write '%s' into the scenario\n",
+                            command_named("do") ? "did you mean ':do %s'?\n"
+                                                : "write '%s' into the scenario\n",
                             line);
             return;
         }

@@ -4,11 +4,12 @@
 // ---- the editor: a text area over the same text in colours --------------------------------------
 
 const TOKEN = /"""|"(?:[^"\\]|\\.)*"?|(?<=^\s*(?:deliver|drop|duplicate|delay|corrupt|hold|release)\s.*)#(?=\d+(?:\s|$))|#.*|[A-Za-z_][\w.]*|\d[\w.%@]*|\s+|./gu;
+let coloured = []; // the lines that are shown
 let typed = 0; // when the key was pressed that waits for its picture
 
 function colour() {
     const rows = document.createDocumentFragment();
-    const lines = $('text').value.split('\n');
+    const lines = (coloured = $('text').value.split('\n'));
     let long = false; // inside of """
     const given = gap ? gap.before.split('\n').length - 1 : 0;
     const givenBehind = gap ? gap.behind.split('\n').length : 0;
@@ -17,6 +18,7 @@ function colour() {
         const wrong = (marks.get(i + 1) ?? []).filter(m => m.width);
         let first = true;
         let column = 1;
+        let code = 0; // the columns before a comment
         for (const [token] of text.matchAll(TOKEN)) {
             const width = [...token].length;
             if (!token.trim()) {
@@ -26,10 +28,12 @@ function colour() {
                 const hit = wrong.some(m => column < m.column + m.width && column + width > m.column);
                 row.append(make('span', css + (hit ? ' wrong' : ''), token));
                 first = false;
+                if (css !== 'comment') code = column + width - 1;
             }
             if (token === '"""') long = !long;
             column += width;
         }
+        row.style.setProperty('--code', code);
         if (!text) row.append('\u200b');
         if (i < given || i >= lines.length - givenBehind) row.classList.add('fixed');
         for (const m of marks.get(i + 1) ?? []) row.append(make('span', 'mark ' + m.css, m.text));
@@ -134,8 +138,8 @@ const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m =
 // ---- help ---------------------------------------------------------------------------------------
 
 const ONLY_SHOWS =
-    'This page shows stored runs. Where ./tools/page was run, `wavetank page` writes one in which a ' +
-    'scenario can be changed and runs again.';
+    'This page only shows the run. To edit and debug it, use `wavetank page` after ./tools/page ' +
+    'has built the WebAssembly.';
 let helped = null;
 function help() {
     if (!module) {
@@ -218,7 +222,10 @@ function edited(rerun = runSoon) {
     withheld = null;
     typed ||= performance.now();
     keepGiven();
-    if ($('text').value.split('\n').length !== $('colours').children.length) marks = new Map();
+    const lines = $('text').value.split('\n');
+    const same = lines.findIndex((line, i) => line !== coloured[i]); // later marks would be misplaced
+    if (lines.length !== coloured.length)
+        marks = new Map([...marks].filter(([line]) => line <= (same < 0 ? lines.length : same)));
     light(caret().line);
     colour();
     rerun();

@@ -2,6 +2,7 @@
 
 // ---- pictures: only those near what is in view are there ----------------------------------------
 
+const NAMES_HEIGHT = 24; // pixels, of the heading with the servers' names
 let boxes = [];
 // One that is as it was stays where it is.
 function layPictures(svgs) {
@@ -30,7 +31,7 @@ function mount(box) {
         const from = +(g.dataset.from ?? seq);
         const isArrow = 'id' in g.dataset;
         const who = isArrow ? [from, seq].map(nodeOf) : g.dataset.node?.split(' ');
-        return { g, seq, from, isArrow, isMoment: g.tagName === 'g' && !isArrow, who, css: '' };
+        return { box, g, seq, from, isArrow, isMoment: g.tagName === 'g' && !isArrow, who, css: '' };
     });
     paint(box);
 }
@@ -45,6 +46,43 @@ function mountVisible() {
             box.parts = null;
         }
     });
+}
+// The servers' names stay at the top when those of the picture have scrolled away.
+function showNames() {
+    const { top, left } = $('main').getBoundingClientRect();
+    const box = boxes.find(b => b.parts && b.at.getBoundingClientRect().bottom > top + NAMES_HEIGHT);
+    const isName = text => shown.nodes.some(name => name.startsWith(text.textContent.split('…')[0]));
+    const texts = view === 'diagram' && box ? [...box.at.querySelectorAll('text.n, text.b')].filter(isName) : [];
+    const names = texts.filter(text => text.getAttribute('y') === texts[0].getAttribute('y'));
+    const places = names.map(text => text.getBoundingClientRect());
+    $('names').hidden = !(places[0]?.top < top);
+    $('names').replaceChildren(
+        ...names.map((text, i) => {
+            const name = make('b', '', text.textContent);
+            name.style.left = places[i].left + places[i].width / 2 - left + 'px';
+            return name;
+        }),
+    );
+}
+// The last event of the last moment that is in view; the run's last event if its end is in view.
+function lastInView() {
+    const { moment } = shown.events;
+    const edge = $('main').getBoundingClientRect().bottom;
+    if (!(boxes.at(-1)?.at.getBoundingClientRect().bottom > edge + 12)) return moment.length;
+    const inView = part => part.isMoment && placeOnScreen(part).bottom < edge;
+    const last = boxes.flatMap(box => box.parts ?? []).sort((a, b) => b.seq - a.seq).find(inView)?.seq;
+    if (!last) return at;
+    return last >= moment.findLast(seq => seq) ? moment.length : Math.max(last, moment.lastIndexOf(last) + 1);
+}
+// Until the reader chooses an event, the slider, the table and the editor follow the diagram.
+let following = false;
+function followView() {
+    mountVisible();
+    if (shown && following && view === 'diagram' && shown.events.words.length) {
+        const seq = lastInView();
+        if (seq !== at) moveTo(seq, document.activeElement !== $('text'));
+    }
+    if (shown) showNames();
 }
 // Touches only what is different now.
 function paint(box) {
@@ -69,7 +107,8 @@ function paint(box) {
 }
 let ofLine = new Set(); // the moments that the line at hand led to
 function paintAll() {
-    ofLine = momentsOf.get(lineAtHand) ?? new Set();
+    const isChosen = !following || document.activeElement === $('text');
+    ofLine = (isChosen && momentsOf.get(lineAtHand)) || new Set();
     for (const box of boxes) if (box.parts) paint(box);
 }
 function reveal(moment) {
@@ -81,15 +120,16 @@ function reveal(moment) {
     const box = [0, -1, 1, -2].map(d => boxes[place + d]).find(has);
     if (!box) return;
     if (!box.parts) mount(box);
-    // Asked once: a browser measures texts for it.
-    const part = box.parts.find(p => p.isMoment && p.seq === moment);
-    const { y, height } = (part.place ??= part.g.getBBox());
-    const picture = box.at.getBoundingClientRect();
-    const scale = picture.height / box.height;
-    const top = picture.top + y * scale;
-    const bottom = top + height * scale;
+    const { top, bottom } = placeOnScreen(box.parts.find(p => p.isMoment && p.seq === moment));
     const { top: from, bottom: to } = $('main').getBoundingClientRect();
-    if (top < from + 20 || bottom > to - 20) $('main').scrollTop += top - from - (to - from) * 0.35;
+    const above = Math.max(NAMES_HEIGHT + 8, Math.min((to - from) * 0.35, to - from - (bottom - top) - 20));
+    if (top < from + NAMES_HEIGHT || bottom > to - 20) $('main').scrollTop += top - from - above;
+}
+function placeOnScreen(part) {
+    const { y, height } = (part.place ??= part.g.getBBox()); // once: a browser measures texts for it
+    const picture = part.box.at.getBoundingClientRect();
+    const scale = picture.height / part.box.height;
+    return { top: picture.top + y * scale, bottom: picture.top + (y + height) * scale };
 }
 
 // ---- any moment of the run ----------------------------------------------------------------------
@@ -115,6 +155,7 @@ function clearRun() {
     stopPlaying();
     shown = null;
     layPictures([]);
+    $('names').hidden = true;
     for (const name of ['ring', 'logs', 'nodes', 'now', 'position', 'list', 'library']) $(name).replaceChildren();
 }
 function showRun(run, fromStart) {
@@ -150,9 +191,12 @@ function showRun(run, fromStart) {
     $('tab_timeline').hidden = !run.timeline;
     if (run.timeline ? fromStart : view === 'timeline') chooseTab(run.timeline ? 'timeline' : 'diagram');
     $('main').scrollTop = fromStart ? 0 : hadMore;
-    if (fromStart && failure) return go(failure);
     showMoment();
-    if (document.activeElement === $('text')) followCaret();
+    following = true;
+    if (fromStart && failure) go(failure);
+    if (fromStart && failure && !gap && line[failure - 1]) putCaret(line[failure - 1]);
+    else if (following && document.activeElement === $('text')) followCaret();
+    followView();
 }
 // The place of the last that is not past a number, or 0: all lists here are in the order of events.
 function placeOf(list, numberOf, number) {
@@ -166,18 +210,21 @@ function placeOf(list, numberOf, number) {
     return low;
 }
 const stateOf = (node, seq) => states[node][placeOf(states[node], state => state.seq, seq)];
-function go(seq, remember) {
-    if (!shown?.events.words.length) return;
-    stopPlaying();
-    if (remember) back.push(at);
+function moveTo(seq, withLine) {
     at = Math.max(1, Math.min(shown.events.words.length, seq));
-    const line = shown.events.line[at - 1];
-    const moment = shown.events.moment[at - 1];
+    const line = withLine && shown.events.line[at - 1];
     if (line) light(line);
     paintAll();
     showMoment();
-    if (moment) reveal(moment);
     revealLine(line);
+}
+function go(seq, remember) {
+    if (!shown?.events.words.length) return;
+    stopPlaying();
+    following = false;
+    if (remember) back.push(at);
+    moveTo(seq, true);
+    if (shown.events.moment[at - 1]) reveal(shown.events.moment[at - 1]);
 }
 const ms = us => (us / 1000).toFixed(us % 1000 ? 1 : 0) + ' ms';
 function showMoment() {
@@ -230,7 +277,7 @@ function logOf({ log, commit }, isNew) {
     const cell = make('td', isNew ? 'new' : '');
     if (log[0]?.[0] > 1) cell.append('… ');
     for (const [index, term, what] of log) {
-        const entry = make('span', `entry t${term % 8} ${index <= commit ? 'committed' : 'open'}`, term);
+        const entry = make('span', `entry t${term % 8} ${index <= commit ? 'committed' : ''}`, term);
         entry.title = `entry ${index} of term ${term}: ${what}${index <= commit ? ', committed' : ''}`;
         cell.append(entry);
     }
@@ -317,7 +364,8 @@ function chooseTab(name) {
     if (!shown) return;
     drawView();
     mountVisible();
-    reveal(shown.events.moment[at - 1]);
+    if (!following) reveal(shown.events.moment[at - 1]);
+    followView();
 }
 function drawView() {
     if (view === 'ring') drawRing($('ring'), serversAt(at), traffic, at);

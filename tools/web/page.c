@@ -6,8 +6,23 @@
 #include "tools/load.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
+#include "traces/reading.h"
 #include <assert.h>
 #include <string.h>
+
+enum { WASM_BYTES_MAX = 16 << 20, DEBUGGED_EVENTS_MAX = 500000 };
+
+bool page_load_wasm(page *p, files_error *error)
+{
+    sim_text path = {0};
+    const bool good = !load_beside_program("tools/web/wavetank.wasm",
+                                           "share/wavetank/wavetank.wasm", NULL, &path) ||
+                      files_read(path.at, WASM_BYTES_MAX, &p->wasm, error);
+    if (!good)
+        sim_text_free(&p->wasm);
+    sim_text_free(&path);
+    return good;
+}
 
 static void put_text(trace_out *o, const char *key, const char *text, size_t len)
 {
@@ -38,7 +53,21 @@ void page_add_scenario(page *p, const char *path, const char *title, const char 
     trace_out_free(o);
 }
 
-void page_add_run(page *p, const trace *t)
+/* The page's debugger reads the trace itself.  A rerun of its scenario would not do for another
+ * engine, a recording, or a trace of an earlier release. */
+static void put_trace(trace_out *o, const trace *t, const sim_text *file)
+{
+    sim_text written = {0};
+    if (!file && !trace_is_recording(t) && trace_write_run(t, trace_text_sink(&written)))
+        file = &written;
+    if (file) {
+        trace_out_char(o, ',');
+        put_text(o, "trace", file->at, file->len);
+    }
+    sim_text_free(&written);
+}
+
+void page_add_run(page *p, const trace *t, const sim_text *file)
 {
     load parsed;
     line_effects effects;
@@ -51,6 +80,10 @@ void page_add_run(page *p, const trace *t)
     trace_out *o = trace_out_new(trace_text_sink(&p->documents));
     trace_out_put(o, ",\"effects\":");
     line_effects_write_json(&effects, o);
+    trace_out_put(o, ",\"engine\":");
+    trace_out_json_text(o, t->header.engine);
+    if (p->wasm.len && t->events_n <= DEBUGGED_EVENTS_MAX)
+        put_trace(o, t, file);
     trace_out_char(o, '}');
     trace_out_flush(o);
     trace_out_free(o);
@@ -81,15 +114,16 @@ static void put_data(const page *p, trace_sink sink)
     trace_out_free(o);
 }
 
-bool page_write(const page *p, const sim_text *wasm, trace_sink sink)
+bool page_write(const page *p, trace_sink sink)
 {
     sim_text data = {0};
     put_data(p, trace_text_sink(&data));
-    const bool good = sink.write(sink.self, page_before, strlen(page_before)) &&
-                      pack_base64(data.at, data.len, sink) &&
-                      sink.write(sink.self, page_between, strlen(page_between)) &&
-                      (!wasm || pack_base64(wasm->at, wasm->len, sink)) &&
-                      sink.write(sink.self, page_behind, strlen(page_behind));
+    const bool good =
+        sink.write(sink.self, page_before, strlen(page_before)) &&
+        pack_as_text(data.at, data.len, PACK_BASE64, sink) &&
+        sink.write(sink.self, page_between, strlen(page_between)) &&
+        (!p->wasm.len || pack_as_text(p->wasm.at, p->wasm.len, PACK_BASE85, sink)) &&
+        sink.write(sink.self, page_behind, strlen(page_behind));
     sim_text_free(&data);
     return good;
 }
@@ -97,13 +131,16 @@ bool page_write(const page *p, const sim_text *wasm, trace_sink sink)
 void page_free(page *p)
 {
     sim_text_free(&p->documents);
+    sim_text_free(&p->wasm);
 }
 
 bool page_of_trace(const trace *t, trace_sink sink)
 {
     page p = {0};
-    page_add_run(&p, t);
-    const bool good = page_write(&p, NULL, sink);
+    if (!trace_is_recording(t) && t->complete && strcmp(t->footer.result, "passed") != 0)
+        page_load_wasm(&p, &(files_error){0}); /* without it, the page still shows the run */
+    page_add_run(&p, t, NULL);
+    const bool good = page_write(&p, sink);
     page_free(&p);
     return good;
 }

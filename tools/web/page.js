@@ -29,9 +29,20 @@ function bytesOf(text) {
     for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i);
     return bytes;
 }
+// As tools/io/pack.c writes it.
+function bytesOfBase85(text) {
+    const view = new DataView(new ArrayBuffer(Math.ceil(text.length / 5) * 4));
+    for (let i = 0; i < text.length; i += 5) {
+        let bits = 0;
+        for (let k = i; k < i + 5; k++)
+            bits = bits * 85 + (k >= text.length ? 84 : text[k] === '~' ? 25 : text.charCodeAt(k) - 35);
+        view.setUint32((i / 5) * 4, bits);
+    }
+    return new Uint8Array(view.buffer, 0, Math.floor((text.length * 4) / 5));
+}
 const pipe = (bytes, through) => new Response(new Blob([bytes]).stream().pipeThrough(through));
-function unpack(id) {
-    const bytes = bytesOf($(id).textContent);
+function unpack(id, decode) {
+    const bytes = decode($(id).textContent);
     return bytes[0] === 0x1f ? pipe(bytes, new DecompressionStream('gzip')) : new Response(bytes);
 }
 async function linkOf(text) {
@@ -55,6 +66,7 @@ let timer;
 let pausing;
 let started = 0; // when the run at hand began; 0: there is none
 let lasted = 0; // the last one, in ms
+let inWorker = null; // the stored run that the worker has read, if it has run nothing since
 let words = new Map();
 let commands = []; // of the language
 
@@ -64,16 +76,18 @@ function startWorker() {
         if (data.help !== undefined) return showHelp(data.help);
         clearTimeout(timer);
         busy = false;
-        if (started && !data.reply) lasted = performance.now() - started;
+        if (started && data.answer) lasted = performance.now() - started;
         started = 0;
         if (data.words) learn(data.words);
         else if (data.trap) restart('crashed', data.trap);
         else if (data.id === id && data.reply) showReply(data.reply);
+        else if (data.id === id && data.drawn) showRedrawn(data.drawn);
         else if (data.id === id) show(data.answer);
         runNext();
     };
     busy = true;
     started = 0;
+    inWorker = null;
     worker.postMessage({ module });
 }
 function restartWorker() {
@@ -109,12 +123,28 @@ function run() {
 // On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
 const widthOfPictures = () =>
     matchMedia('(max-width: 860px)').matches ? Math.max(400, Math.min(900, innerWidth - 8)) : 900;
+// The pictures of a stored run are drawn for a desk.
+function redrawStored() {
+    const width = widthOfPictures();
+    if (!module || !subject.trace || width === (subject.width ?? 900)) return;
+    subject.width = width;
+    waiting = { id, stored: subject.trace, combination, width };
+    runNext();
+}
+function showRedrawn({ pictures, moment }) {
+    if (!pictures || shown !== subject) return;
+    const [before, wasFollowing] = [at, following];
+    Object.assign(subject, { pictures, events: { ...subject.events, moment } });
+    showRun(subject, true);
+    if (!wasFollowing) go(before);
+}
 function runNext() {
     if (busy) return;
     waiting ??= nextCommand();
     if (!waiting) return;
     busy = true;
     started = performance.now();
+    if (!waiting.command) inWorker = null;
     worker.postMessage(waiting);
     waiting = null;
     timer = setTimeout(
@@ -133,7 +163,7 @@ function learn({ names, bugs, commands: rows }) {
     helped = null;
     colour();
     help();
-    if (waiting) run(); // now that it is known which bug is hidden
+    if (waiting && !waiting.stored) run(); // now that it is known which bug is hidden
 }
 
 // ---- what is shown ------------------------------------------------------------------------------
@@ -157,6 +187,7 @@ function open(chosen) {
     earlierTexts = [];
     typedCommands = [];
     session++;
+    waiting = null;
     say('', 'running…', '');
     clearRun();
     findGap();
@@ -172,8 +203,9 @@ function open(chosen) {
     chooseTab(subject.text ? 'scenario' : 'events');
     $('tab_scenario').hidden = !subject.text;
     $('main').scrollTop = $('edit').scrollTop = 0;
-    if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value }, true);
+    if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
     else run();
+    if (subject.events) redrawStored();
     help();
 }
 function say(result, why, css) {
@@ -184,13 +216,17 @@ function say(result, why, css) {
 }
 // What the command line says by `wavetank help` stands below the scenario here.
 const hintHere = hint => hint.replace(/'wavetank help \w+' lists/, 'the help below lists');
-function show(answer, fromStart) {
-    const { mistakes, run, unmet } = answer;
+function markEffects(run, effects) {
+    for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
+    for (const [line, kind, text] of effects ?? []) mark(line, { css: 'effect ' + kind, text });
+}
+function show(answer) {
+    const { mistakes, run, unmet, beginning } = answer;
     const errors = mistakes.filter(m => !m.warning);
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
     if (run) shownText = answer.text;
-    if (run) $('command').hidden = run === subject; // only the worker's own runs can be debugged
+    if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
     $('harm').hidden = !run?.harm;
     $('harm_text').textContent = run?.harm ?? '';
@@ -203,12 +239,11 @@ function show(answer, fromStart) {
         });
     $('pictures').classList.toggle('old', !run);
     if (run) {
-        for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
         const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
         if (line) marks.set(+line, [{ css: 'bad', text: why }]);
         if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
-        for (const [line, kind, text] of answer.effects ?? []) mark(line, { css: 'effect ' + kind, text });
     }
+    if (run ?? beginning) markEffects(run ?? beginning, (beginning ?? answer).effects);
     if (errors.length)
         say(
             'mistakes',
@@ -219,11 +254,13 @@ function show(answer, fromStart) {
     else sayResult(run);
     showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
+    if (run && run !== subject && !/^(native|$)/.test(subject.engine ?? ''))
+        $('why').prepend(`on the built-in core, not ${subject.engine}: `);
     $('report').textContent = answer.report ?? '';
     $('reported').hidden = !answer.report;
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
     colour();
-    if (run) showRun(run, fromStart);
+    if (run) showRun(run, !shown);
     if (run && playFrom !== null) playAction();
     playFrom = null;
     const start = typed;
@@ -273,23 +310,30 @@ let typedCommands = []; // each waits for the one before it, which may move to a
 let session = 0; // counts the scenarios that were opened: each begins without breakpoints
 
 function focusCommand() {
-    if ($('command').offsetParent) $('command').focus();
-    else if ($('moves').hidden) notify('This is a stored run. Use wavetank replay --step for commands.');
-    else if (shown === subject) notify('This is a stored run. Edit the scenario to run it here.');
+    if (!$('command').hidden) $('command').focus();
+    else if (shown) notify('This page has no debugger for this run. Use wavetank replay --step.');
 }
 function runCommand(command) {
-    if (!canAct()) return;
+    if (shown !== subject && !canAct()) return;
+    following = false;
     typedCommands.push(command);
     runNext();
 }
 function nextCommand() {
     if (shownText !== $('text').value) typedCommands = [];
-    return typedCommands.length ? { id, command: typedCommands.shift(), seq: at, session } : null;
+    if (!typedCommands.length) return null;
+    const stored = shown === subject && inWorker !== subject ? subject.trace : undefined;
+    if (stored) inWorker = subject;
+    return { id, command: typedCommands.shift(), seq: at, session, stored, combination };
 }
-function showReply({ text, seq }) {
-    $('reply').textContent = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1');
-    $('reply').hidden = !text;
-    $('reply').scrollTop = 0;
+function showReply({ text, seq, focus, isUnread }) {
+    const lines = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1').split(/(?<=\n)/);
+    const reply = $('reply');
+    reply.replaceChildren(...lines.map(line => make('span', '', line)));
+    reply.hidden = !text;
+    const wanted = reply.children[focus - 1];
+    reply.scrollTop = wanted ? wanted.offsetTop + wanted.offsetHeight - reply.clientHeight + 6 : 0;
+    if (isUnread) inWorker = null;
     if (seq !== at) go(seq, true);
 }
 
@@ -486,12 +530,12 @@ function listen() {
     for (const tab of document.querySelectorAll('[role=tab]')) tab.onclick = () => chooseTab(tab.id.slice(4));
     $('slider').oninput = () => go(+$('slider').value);
     $('list').addEventListener('scroll', () => showList());
-    $('main').addEventListener('scroll', mountVisible);
+    $('main').addEventListener('scroll', followView);
     addEventListener('scroll', mountVisible);
     let width = widthOfPictures();
     addEventListener('resize', () => {
-        if (width !== (width = widthOfPictures()) && !subject.events) run();
-        mountVisible();
+        if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : run)();
+        followView();
         showList();
     });
     $('pictures').onclick = e => {
@@ -547,7 +591,7 @@ async function openAddress() {
     const stored = isNew ? { text: '' } : (documents[history.state] ?? documents[0]);
     if (!location.hash.startsWith('#s=') || !module) return open(stored);
     const text = await textOfLink(location.hash).catch(() => BROKEN_LINK);
-    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going });
+    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going, engine: stored.engine });
 }
 const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
 
@@ -588,8 +632,8 @@ function fillDocuments() {
 }
 
 (async () => {
-    const compiled = $('wasm').textContent && unpack('wasm').arrayBuffer().then(WebAssembly.compile);
-    const data = await unpack('data').json();
+    const compiled = $('wasm').textContent && unpack('wasm', bytesOfBase85).arrayBuffer().then(WebAssembly.compile);
+    const data = await unpack('data', bytesOf).json();
     document.adoptedStyleSheets = [sheet];
     theme(data.styles, darkWanted.matches ? 'dark' : 'light');
     darkWanted.onchange = () => theme(data.styles, darkWanted.matches ? 'dark' : 'light');

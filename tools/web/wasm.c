@@ -11,6 +11,7 @@
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "tools/web/wasm_debugger.h"
+#include "traces/judge.h"
 #include "traces/out.h"
 
 #include <stdlib.h>
@@ -203,14 +204,42 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     scenario_diagnostics_free(&mistakes);
 }
 
+/* Makes a stored trace the last run: {"problem": why that is impossible}, or else {}.  With a
+ * width, the answer has the "run" with pictures of that width. */
+EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, uint32_t width)
+{
+    trace_error error;
+    trace *t = trace_read(bytes, len, &error);
+    const trace_sink sink = start_answer();
+    trace_out *o = trace_out_new(sink);
+    trace_out_char(o, '{');
+    if (t && trace_is_recording(t))
+        trace_mark_violation(t);
+    if (!t) {
+        trace_out_put(o, "\"problem\":");
+        trace_out_json_text(o, error.text);
+    } else if (width) {
+        trace_out_put(o, "\"run\":");
+        trace_out_flush(o);
+        trace_export_page(t, width, sink);
+    }
+    if (t)
+        wasm_debugger_take(&(run){.trace = t}, combination);
+    trace_out_char(o, '}');
+    trace_out_flush(o);
+    trace_out_free(o);
+}
+
 /* A command of the debugger, at event seq of the last run: {"text": its answer, "seq": the
- * event afterwards}. */
+ * event afterwards, "focus": the line of the answer to show}. */
 EXPORT(void, page_command, char *line, uint32_t seq)
 {
     uint64_t place = seq;
+    uint32_t focus = 0;
     trace_out *o = trace_out_new(start_answer());
     trace_out_put(o, "{\"text\":");
-    trace_out_json_text(o, wasm_debugger_command(line, &place));
+    trace_out_json_text(o, wasm_debugger_command(line, &place, &focus));
+    put_number(o, "focus", focus);
     put_number(o, "seq", place);
     trace_out_char(o, '}');
     trace_out_flush(o);

@@ -45,6 +45,10 @@ async function openWavetank(module) {
             );
             return JSON.parse(answer());
         },
+        open(trace, combination, width) {
+            withTexts([trace, combination], (at, len, chosen) => c.page_open(at, len, chosen, width));
+            return JSON.parse(answer());
+        },
         trace: (name, text, combination = '') =>
             withTexts([text, name, combination], (at, len, path, _, chosen) => c.page_trace(path, chosen, at, len))
                 ? answer()

@@ -22,13 +22,43 @@ const char *cmd_hint_near(const char *near, const char *otherwise)
     return near ? hint.at : otherwise;
 }
 
-/* A scenario of the page includes no file. */
+/* The header names an included file by its tidied path, which ends with what the scenario wrote
+ * after any "../".  Of several such files, one in the including file's folder wins. */
+static bool read_include(void *self, const char *from, const char *path, const char **resolved,
+                         const char **text, size_t *len, const char **error)
+{
+    const trace_header *header = self;
+    const size_t folder = strrchr(from, '/') ? (size_t)(strrchr(from, '/') - from) + 1 : 0;
+    const trace_source *found = NULL;
+    while (strstr(path, "./"))
+        path = strstr(path, "./") + strlen("./");
+    for (const trace_source *s = header->source + 1; s < header->source + header->source_n;
+         s++) {
+        const size_t before = strlen(s->path) - strlen(path);
+        if (strlen(s->path) < strlen(path) || strcmp(s->path + before, path) != 0 ||
+            (before && *path != '/' && s->path[before - 1] != '/'))
+            continue;
+        if (!found || (before == folder && strncmp(s->path, from, folder) == 0))
+            found = s;
+    }
+    *error = "the trace does not hold it";
+    if (!found)
+        return false;
+    *resolved = found->path;
+    *text = found->text;
+    *len = found->len;
+    return true;
+}
+
 bool load_from_header(load *l, const trace_header *header)
 {
-    const trace_source *source = &header->source[0];
     *l = (load){0};
+    if (!header->source_n)
+        return false;
+    const trace_source *source = &header->source[0];
+    const scenario_loader loader = {read_include, (void *)(uintptr_t)header};
     l->scenario = scenario_parse_combination(source->path, last_combination.at, source->text,
-                                             source->len, NULL, NULL, &l->diags);
+                                             source->len, &loader, NULL, &l->diags);
     return l->diags.errors == 0;
 }
 
@@ -61,7 +91,7 @@ void wasm_debugger_take(run *r, const char *combination)
     sim_text_put(&last_combination, trace_or_empty(combination));
 }
 
-const char *wasm_debugger_command(char *line, uint64_t *seq)
+const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)
 {
     if (!last_run.trace || !*seq || *seq > last_run.trace->events_n)
         return "there is no run to look at; change the scenario to run it again";
@@ -72,5 +102,6 @@ const char *wasm_debugger_command(char *line, uint64_t *seq)
     session.seq = *seq;
     debugger_command(&session, line);
     *seq = session.seq;
+    *focus = (uint32_t)session.focus;
     return trace_or_empty(session.answer.at);
 }

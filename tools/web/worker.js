@@ -13,8 +13,31 @@ function runToGoal(wavetank, job) {
     const { run, report, effects } = shorter;
     return { ...answer, ...(run && { run, report, effects }), unmet: { line: +line, why } };
 }
+// The lines before the first mistake keep their effects. A mistake inside a block leaves that
+// block open, which is the next mistake to cut at.
+function runBeginning(wavetank, job, answer) {
+    while (!answer.run) {
+        const line = answer.mistakes.find(m => !m.warning)?.line ?? 0;
+        const text = job.text.split('\n', Math.max(0, line - 1)).join('\n');
+        if (!text || text === job.text) return undefined;
+        answer = wavetank.run((job = { ...job, text }));
+    }
+    const { line, weight } = answer.run.events;
+    return { effects: answer.effects, events: { line, weight } };
+}
+function runScenario(wavetank, job) {
+    const answer = runToGoal(wavetank, job);
+    return { ...answer, text: job.text, beginning: answer.run ? undefined : runBeginning(wavetank, job, answer) };
+}
+function redraw(wavetank, { stored, combination, width }) {
+    const { run } = wavetank.open(stored, combination, width);
+    return run ? { pictures: run.pictures, moment: run.events.moment } : {};
+}
 function runCommand(wavetank, job) {
-    if (session !== job.session) wavetank.command('delete', job.seq);
+    const { problem } = job.stored ? wavetank.open(job.stored, job.combination, 0) : {};
+    const text = `the page cannot read this trace: ${problem}\n  = use wavetank replay --step`;
+    if (problem) return { text, seq: job.seq, isUnread: true };
+    if (session !== job.session) for (const reset of ['delete', 'undisplay']) wavetank.command(reset, job.seq);
     session = job.session;
     return wavetank.command(job.command, job.seq);
 }
@@ -31,7 +54,8 @@ onmessage = async ({ data }) => {
     } else {
         try {
             if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
-            else postMessage({ id: data.id, answer: { ...runToGoal(wavetank, data), text: data.text } });
+            else if (data.stored) postMessage({ id: data.id, drawn: redraw(wavetank, data) });
+            else postMessage({ id: data.id, answer: runScenario(wavetank, data) });
         } catch (problem) {
             // a trap: the page starts another
             postMessage({ id: data.id, trap: String(problem) });
