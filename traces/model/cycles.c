@@ -177,69 +177,15 @@ typedef struct turn_reader {
     uint64_t last_request;    /* the highest id */
 } turn_reader;
 
-static bool is_vote_request(const trace_event *e)
-{
-    const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-    return m && !m->reply && (m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_VOTE);
-}
-
-/* Whether the event is a timer at which a server campaigns. A candidate that tries again
- * changes no role. */
-static bool is_election(const finder *f, const trace_event *e, bool with_new_role)
-{
-    if (e->kind != SIM_EVENT_TIMER)
-        return false;
-    for (const trace_event *x = e; (x = event_at(f, x->seq + 1)) && x->node_id == e->node_id &&
-                                   x->at_us == e->at_us && (x->cause == e->seq || !x->cause);)
-        if ((x->kind == SIM_EVENT_ROLE && x->as->role.to != SIM_FOLLOWER) ||
-            (!with_new_role && (x->kind == SIM_EVENT_TERM || is_vote_request(x))))
-            return true;
-    return false;
-}
-
-static bool is_pre_vote(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_ROLE
-               ? e->as->role.to == SIM_PRE_CANDIDATE
-               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_PRE_VOTE;
-}
-
-static bool shows_candidate(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_ROLE
-               ? e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_LEADER
-               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_VOTE;
-}
-
-/* A pre-vote raises no term, so it counts as an election only if its server goes on to one. */
-static void count_campaign(const finder *f, trace_campaign_counts *c, const trace_event *timer)
-{
-    bool asks_first = false;
-    const trace_event *e = timer;
-    while ((e = event_at(f, e->seq + 1))) {
-        if (e->node_id != timer->node_id)
-            continue;
-        asks_first |= is_pre_vote(e);
-        if (shows_candidate(e) ||
-            (asks_first && e->kind == SIM_EVENT_ROLE && !is_pre_vote(e)) ||
-            e->kind == SIM_EVENT_CRASH || is_election(f, e, false))
-            break;
-    }
-    const bool elects = !asks_first || (e && shows_candidate(e));
-    c->elections += elects;
-    c->pre_votes += !elects;
-    c->some_undecided |= !elects && !e;
-}
-
 static void count_in_turn(const finder *f, trace_cycle *c, const trace_event *e)
 {
-    const bool elects = is_election(f, e, false);
+    const bool elects = trace_timer_campaigns(f->t, f->range->last, e, false);
     const trace_event *cause = elects && e->cause ? &f->t->events[e->cause - 1] : NULL;
     if (elects)
-        count_campaign(f, &c->campaigns, e);
+        trace_campaign_count(f->t, f->range->last, &c->campaigns, e);
     if (elects && trace_verb(cause) != SIM_VERB_TIMEOUT &&
         trace_verb(cause) != SIM_VERB_ELECT && trace_verb(cause) != SIM_VERB_CAMPAIGN)
-        count_campaign(f, &c->timed_campaigns, e);
+        trace_campaign_count(f->t, f->range->last, &c->timed_campaigns, e);
     c->attempts += e->kind == SIM_EVENT_REQUEST;
     if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
         c->term = e->as->term.to;
@@ -312,7 +258,8 @@ static void find_turn_border(finder *f, turn_reader *r, const trace_event *e)
     const bool asks_again = asks && e->as->request.id <= r->last_request;
     if (e->kind == SIM_EVENT_COMMAND || (asks && !e->line)) /* a recording has no script */
         read_line(f, r, e);
-    else if ((!r->in_loop || !e->line) && (asks_again || is_election(f, e, true)) &&
+    else if ((!r->in_loop || !e->line) &&
+             (asks_again || trace_timer_campaigns(f->t, f->range->last, e, true)) &&
              r->retries++)
         begin_turn(f, r, e, TRACE_CYCLE_RETRIES, false);
     if (asks && !asks_again)

@@ -19,7 +19,7 @@
  *   without any numbers. An exchange inside a repeated turn belongs to the turn's cycle. */
 #ifndef TRACES_MODEL_CYCLES_H
 #define TRACES_MODEL_CYCLES_H
-#include "traces/trace.h"
+#include "traces/model/campaign_counts.h"
 
 enum { TRACE_CYCLE_TYPES_MAX = 64 };
 
@@ -42,12 +42,6 @@ typedef enum trace_cycle_kind {
     TRACE_CYCLE_RETRIES, /* turns that begin with an election or a client's retry */
     TRACE_CYCLE_LOOP,    /* turns of the script */
 } trace_cycle_kind;
-
-typedef struct trace_campaign_counts {
-    uint64_t elections;  /* a server became a candidate, with or without a pre-vote */
-    uint64_t pre_votes;  /* that led to no election */
-    bool some_undecided; /* one of these had not ended at the end of the range */
-} trace_campaign_counts;
 
 typedef struct trace_cycle {
     trace_cycle_kind kind;
