@@ -20,7 +20,7 @@ def test_effects_and_failures_have_utf16_positions(t):
     )
     check(problems(found) == [(3, 0, "expected n1 term 2, found n1 term 1")], found)
     wanted = [(1, 14, "# n1 leader T1 last 1@1 commit 1"), (2, 16, "# old = n1")]
-    check(hints(shown) == wanted, "the failure has only its diagnostic")
+    check(hints(shown) == [*wanted, (3, 17, "# the run ends here")], "the failure is repeated")
     check([p[:2] for p in problems(mistake)] == [(1, 16)], mistake)
     check(not os.listdir(t.folder), "a file was written")
 
@@ -153,8 +153,9 @@ def test_links_restarts_and_damaged_disks_have_hints(t):
         "crash c": "c crashed",
         "corrupt disk c vote": "c disk damaged (vote)",
         "restart c": "c refuses to start (corrupt vote)",
+        "expect c up": "the run ends here",
     }
-    found, shown = session(t, opened(t, NAMED + "\n".join([*lines, "expect c up"])), ask(t, "inlayHint"))
+    found, shown = session(t, opened(t, NAMED + "\n".join(lines)), ask(t, "inlayHint"))
     for hint, wanted in zip(hints(shown)[-len(lines) :], lines.values(), strict=True):
         check(hint[2].startswith(f"# {wanted}"), (hint, wanted))
     check(problems(found) == [(13, 0, "expected c up, found c crashed")], found)
@@ -180,7 +181,7 @@ def test_an_endless_scenario_stops_at_the_budget(t):
     text = "cluster 3\nelect n1\nadvance 1000h\n"
     found, shown = session(t, opened(t, text), ask(t, "inlayHint"))
     check("budget of 100000 events" in problems(found)[0][2], found)
-    check(hints(shown)[0][2].startswith("# n1 leader") and "STOPPED" not in str(shown), shown)
+    check(hints(shown)[1][2].endswith("the run ends here"), shown)
 
 
 def test_the_budget_is_for_all_combinations_together(t):

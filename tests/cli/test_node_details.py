@@ -77,13 +77,15 @@ def test_leases_match_indexes_and_deadlines_agree_with_the_core(t):
         events = [json.loads(line) for line in t.lines(trace)[1:-1]]
         reads = [e for e in events if e["kind"] == "response" and e["name"].startswith("r")]
         reads = [e for e in reads if e["status"] == "ok" or "no_lease" in e.get("answer", "")]
-        shown = answers(t, trace, *(f"g {e['seq']}\n:print n1 lease\n:print n1 match" for e in reads))
+        asked = (f"g {e['seq']}\n:print n1 lease\n:print n1 match" for e in reads)
+        shown = answers(t, trace, *asked)
         for read, lease, match in zip(reads, shown[::2], shown[1::2], strict=True):
             assert (read["status"] == "ok") == lease.startswith("n1 lease: until"), (seed, read)
             assert re.fullmatch(r"n1 match: (n\d \d+(, |$)){4}", match), (seed, read)
             verdicts.add(read["status"] == "ok")
         firings = [e for e in events if e["kind"] == "timer" and e["line"] > 7][:12]
-        for e, script in ((e, f"g {e['seq'] - 1}\n:print {e['node']} timers") for e in firings[::4]):
+        for e in firings[::4]:
+            script = f"g {e['seq'] - 1}\n:print {e['node']} timers"
             (line,) = (x for x in answers(t, trace, script) if f"{e['timer']} timer" in x)
             due_ms = float(re.search(r", at ([\d.]+)ms", line)[1])
             assert round(due_ms * 1000) == e["at_us"], (seed, e, line)

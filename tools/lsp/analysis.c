@@ -180,9 +180,10 @@ static void count_event(void *self, const sim_event *event)
     a->exhausted = ++a->events >= LSP_EVENTS_MAX;
 }
 
-/* A hint is a comment, as in `run --annotate`, so that it reads as one without color.  It omits
- * a failure, which has its diagnostic. */
-static void set_hints(analysis *a, const run *r)
+/* A hint is a comment, as in `run --annotate`, so that it reads as one without color.  It does
+ * not repeat a failure, which has its diagnostic.  is_whole false: the text is only the
+ * beginning of the scenario, so its verdict means nothing. */
+static void set_hints(analysis *a, const run *r, bool is_whole)
 {
     line_effects effects;
     sim_text label = {0};
@@ -191,10 +192,12 @@ static void set_hints(analysis *a, const run *r)
     for (const line_effect *e = effects.at; e < effects.at + effects.n; e++) {
         const scenario_line *line = scenario_line_at(&a->document->outline, e->span.line);
         const char *text = e->failed ? e->changes : e->text;
-        if (!line || !*text)
+        const bool ends = e->failed && is_whole;
+        if (!line || (!*text && !ends))
             continue;
         sim_text_clear(&label);
-        sim_text_format(&label, "# %s", text);
+        sim_text_format(&label, "# %s%s%s", text, ends && *text ? "; " : "",
+                        ends ? "the run ends here" : "");
         json_array_append_new(
             a->hints, json_pack("{sososb}", "position",
                                 lsp_position(a->document, line->last_number, LSP_LINE_END),
@@ -236,7 +239,7 @@ static bool run_combination(analysis *a, const scenario *s, const char *name, bo
         recorded = run_within_budget(a, s, TRACE_TYPED, &r);
     }
     if (recorded)
-        set_hints(a, &r);
+        set_hints(a, &r, true);
     run_free(&r);
     return result == SCENARIO_PASSED;
 }
@@ -278,7 +281,7 @@ static void run_beginning(analysis *a, const scenario_diagnostic *first_mistake)
     scenario *s = parse_combination(a, "", d->line_starts[line->top - 1], &mistakes);
     run r;
     if (!mistakes.errors && run_within_budget(a, s, TRACE_TYPED, &r)) {
-        set_hints(a, &r);
+        set_hints(a, &r, false);
         run_free(&r);
     }
     scenario_free(s);

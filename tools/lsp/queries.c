@@ -196,9 +196,9 @@ json_t *lsp_hover(const lsp_document *d, const json_t *params)
 typedef struct completion {
     query query;
     json_t *givers; /* for each of the scenario's names, the place of the line that gives it */
-    json_t *items;    /* by label, so that each is offered once */
-    json_t *listed;   /* the kinds that have been offered, as keys */
-    json_t *range;    /* the beginning of the word, which an item replaces */
+    json_t *items;  /* by label, so that each is offered once */
+    json_t *listed; /* the kinds that have been offered, as keys */
+    json_t *range;  /* the beginning of the word, which an item replaces */
     const char *kind; /* that is being listed */
 } completion;
 

@@ -56,7 +56,8 @@ bool load_from_header(load *l, const trace_header *header)
     if (!header->source_n)
         return false;
     const trace_source *source = &header->source[0];
-    const scenario_loader loader = {read_include, (void *)(uintptr_t)header};
+    trace_header copy = *header;
+    const scenario_loader loader = {read_include, &copy};
     l->scenario = scenario_parse_combination(source->path, last_combination.at, source->text,
                                              source->len, &loader, NULL, &l->diags);
     return l->diags.errors == 0;
