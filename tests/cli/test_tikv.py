@@ -26,7 +26,7 @@ def test_it_passes_what_it_has_passed_before(t):
 
 def test_what_was_found_in_it_is_found_again(t):
     check_found(t, engine(), "tikv", {
-        "batch_follows_the_wrong_entry": "at 3@1, and it stands at 2@1 already",
+        "batch_follows_the_wrong_entry": "AppendEntries .* prev 2@1, which puts the entry .* at 3@1",
         "sole_voter_with_pending_write": "assertion `left == right` failed",
         "timeout_during_snapshot_write": "unexpected error getting unapplied entries"})
 

@@ -159,7 +159,7 @@ static void append(outside_node *n, const sim_json *a)
 {
     uint64_t index = outside_number(n->child, a, "index");
     uint32_t count;
-    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, &count);
+    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, NULL, &count);
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;

@@ -97,7 +97,7 @@ const outside_entry *outside_proposal_of(const outside_cluster *c, const char *d
 }
 
 static outside_entry *find_command(outside_node *n, const char *data, size_t len,
-                                   sim_entry_id at)
+                                   sim_entry_id at, const outside_carrier *carrier)
 {
     const outside_cluster *c = n->cluster;
     const char *name = c->names[n->config.id];
@@ -127,6 +127,15 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
         e->at = at;
     if (e->at.index == at.index && e->at.term == at.term)
         return e;
+    if (carrier) {
+        outside_child_blame(n->child,
+                            "sends %s from %s with prev %" PRIu64 "@%" PRIu64
+                            ", which puts the entry '%s' at %" PRIu64 "@%" PRIu64
+                            ", but that entry is %" PRIu64 "@%" PRIu64,
+                            carrier->type, name, carrier->prev.index, carrier->prev.term, data,
+                            at.index, at.term, e->at.index, e->at.term);
+        return NULL;
+    }
     outside_child_blame(n->child,
                         "gives %s the entry '%s' at %" PRIu64 "@%" PRIu64
                         ", and it stands at %" PRIu64 "@%" PRIu64 " already",
@@ -191,7 +200,8 @@ static outside_entry *find_change(outside_node *n, const char *data, size_t len,
 
 static const char *const kinds[] = {"command", "noop", "config", NULL};
 
-static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_entry *out)
+static bool find_entry(outside_node *n, const sim_json *e, uint64_t index,
+                       const outside_carrier *carrier, sim_entry *out)
 {
     size_t len;
     const char *kind = outside_text(n->child, e, "kind", NULL);
@@ -200,7 +210,7 @@ static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_e
     const size_t k = *kind ? outside_word(kind, kinds) : 0;
     const outside_entry *found = NULL;
     if (k == 0)
-        found = find_command(n, data, len, at);
+        found = find_command(n, data, len, at, carrier);
     else if (k == 2)
         found = find_change(n, data, len, sim_json_get(e, "members"), at);
     else if (k == 1)
@@ -218,14 +228,14 @@ static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_e
 }
 
 const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
-                                      uint32_t *count)
+                                      const outside_carrier *carrier, uint32_t *count)
 {
     *count = 0;
     if (!list->first)
         return NULL;
     sim_entry *out = sim_arena_take(&n->step, list->n * sizeof *out);
     const sim_json *e = list->first;
-    for (; e && find_entry(n, e, index + *count, &out[*count]); e = e->next)
+    for (; e && find_entry(n, e, index + *count, carrier, &out[*count]); e = e->next)
         ++*count;
     return out;
 }

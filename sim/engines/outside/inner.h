@@ -164,9 +164,15 @@ size_t outside_word(const char *word, const char *const *words);
 /* A command gets a number by which it is found again. */
 const outside_entry *outside_propose(outside_cluster *c, const sim_entry *e, uint64_t ticket,
                                      sim_id asked);
-/* Entries that the library gives, the first at index.  Valid until the next call. */
+/* The message in which a library gives entries. */
+typedef struct outside_carrier {
+    const char *type;
+    sim_entry_id prev;
+} outside_carrier;
+/* Entries that the library gives, the first at index.  `carrier` is NULL if they are in no
+ * message.  Valid until the next call. */
 const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
-                                      uint32_t *count);
+                                      const outside_carrier *carrier, uint32_t *count);
 /* The other way round. */
 void outside_put_entries(outside_cluster *c, const sim_entry *entries, const sim_extra *extras,
                          uint64_t count);

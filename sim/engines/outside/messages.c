@@ -206,8 +206,9 @@ static const sim_entry *set_value(outside_node *n, const sim_json *a,
     } else if (v->kind == SIM_VALUE_MEMBERS) {
         set_members(n, sim_json_get(a, v->name), at, out->bytes + v->beside);
     } else {
-        const uint64_t before = ((sim_entry_id *)(void *)(out->bytes + v->beside))->index;
-        return outside_find_entries(n, sim_json_get(a, v->name), before + 1,
+        const sim_entry_id prev = *(sim_entry_id *)(void *)(out->bytes + v->beside);
+        const outside_carrier carrier = {outside_text(n->child, a, "type", NULL), prev};
+        return outside_find_entries(n, sim_json_get(a, v->name), prev.index + 1, &carrier,
                                     (uint32_t *)(void *)at);
     }
     return NULL;
