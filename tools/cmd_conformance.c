@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, BUG, TIMEOUT, DIFFERS };
+enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, KNOWN, BUG, TIMEOUT, DIFFERS };
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
 
 static const cmd_option options[] = {
@@ -21,6 +21,7 @@ static const cmd_option options[] = {
     [PATHS] = {"scenarios", 0, "PATH",
                "run these instead of the catalogue; may be given several times"},
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
+    [KNOWN] = {"known", 0, "DIR", "do not fail for the causes that the scenarios here record"},
     [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
                  "seconds to wait for each answer from an engine (default: 10)"},
@@ -180,6 +181,7 @@ static void free_all(conformance *c)
     }
     files_list_free(&c->features);
     files_list_free(&c->traps);
+    files_list_free(&c->known_files);
     free(c->scenarios);
     free(c->engines);
 }
@@ -199,6 +201,8 @@ static int action(const cmd_args *args)
         code = read_options(&c, args);
     if (code == CMD_OK)
         code = conformance_read_scenarios(&c, paths, (int)cmd_values(args, PATHS, paths));
+    if (code == CMD_OK)
+        code = conformance_read_known(&c, paths, cmd_values(args, KNOWN, paths));
     if (code == CMD_OK) {
         code = conformance_dispatch(&c, !args->value[JSON]);
         drop_unfinished(&c);
@@ -225,11 +229,13 @@ const cmd cmd_conformance = {
         "model, such as a wiped disk, only differs.\n\n"
         "An engine from `new --engine lab` gets one verdict for each part of the lab instead "
         "of the counts, and a class gets one row for each student (docs/lab.md).\n\n"
-        "The exit code is 1 if there is a cause of any class but differs. An engine that "
-        "does not start, hangs or dies costs only its own results. See docs/conformance.md.",
+        "The exit code is 1 if there is a cause of any class but differs, unless a file of "
+        "--known records it. An engine that does not start, hangs or dies costs only its own "
+        "results. See docs/conformance.md.",
     .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
                 "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two engines\n"
-                "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n",
+                "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n"
+                "wavetank conformance --known accepted ./mine.so\tfail only for new causes\n",
     .options = options,
     .action = action,
 };

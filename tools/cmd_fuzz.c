@@ -14,7 +14,7 @@ static const cmd_option options[] = {
     [SHARD] = {"shard", 0, "I/N", "run only the I-th of N parts of the seeds, counted from 1"},
     [JOBS] = {"jobs", 'j', "N", "processes at a time (default: one for each core)"},
     [FOUND] = {"found", 0, "DIR", "write the findings here (default: found)"},
-    [KNOWN] = {"known", 0, "DIR", "do not fail for the findings whose scenarios are here"},
+    [KNOWN] = {"known", 0, "DIR", "do not fail for the causes that the scenarios here record"},
     [MERGE] = {"merge", 0, NULL, "combine the --found folders of shards instead of searching"},
     [JSON] = {"json", 0, NULL, "print a line of JSON for each finding, then a summary line"},
     [JUNIT] = {"junit", 0, "FILE", "write the findings as JUnit XML"},
@@ -51,16 +51,16 @@ static int read_options(campaign *c, const cmd_args *args)
                            CAMPAIGN_SHARDS_MAX, shard);
     if (args->value[JOBS] && !cmd_number("jobs", args->value[JOBS], 1, 1024, &c->jobs))
         return CMD_USAGE;
-    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
+    const int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
     const char *known[CMD_GIVEN_MAX];
-    for (uint32_t i = 0, n = cmd_values(args, KNOWN, known); i < n && code == CMD_OK; i++)
-        code = campaign_read_known(c, known[i]);
-    return code;
+    return code == CMD_OK ? campaign_read_known(c, known, cmd_values(args, KNOWN, known))
+                          : code;
 }
 
 static int search(campaign *c, const cmd_args *args)
 {
     int code = args->rest_n ? campaign_read_starts(c, args->rest, args->rest_n) : CMD_OK;
+    campaign_add_surprises(c);
     if (code == CMD_OK && c->sharded)
         code = campaign_begin_record(c);
     if (code == CMD_OK)

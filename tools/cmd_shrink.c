@@ -39,7 +39,8 @@ static int shrink(campaign *c, const char *path)
         finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
         f->runs = 1;
         name_result(c->folder, path, &f->path);
-        finding_add_example(f, 0, text.at, verdict.message, verdict.library);
+        finding_add_example(f, 0, text.at, &verdict);
+        finding_note_modes(f, verdict.modes);
         if (verdict.hung)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",
                         verdict.message);
@@ -71,12 +72,14 @@ const cmd cmd_shrink = {
     .name = "shrink",
     .summary = "shorten a failing scenario",
     .usage = "[OPTIONS] SCENARIO",
-    .text = "Removes and simplifies commands, options and nodes as long as the scenario fails "
-            "with the same cause. A failed expectation keeps its expected and its actual "
-            "value. The result is NAME-shrunk.scenario below --found. The original is not "
-            "changed. If shrinking reaches its limit of effort, it says so.\n\n"
-            "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
-            "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
+    .text =
+        "Removes and simplifies commands, options and nodes as long as the scenario fails "
+        "with the same cause. A failed expectation keeps its expected and its actual "
+        "value. The result is NAME-shrunk.scenario below --found, and records its cause for "
+        "--known. The original is not changed. If shrinking reaches its limit of effort, it "
+        "says so.\n\n"
+        "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
+        "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
     .examples = "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"
                 "wavetank shrink --engine ./mine.so long.scenario\tthe same on your own Raft\n",
     .options = options,

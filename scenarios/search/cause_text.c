@@ -19,6 +19,8 @@ void search_name_library(search_verdict *v, const sim_engine *engine,
 {
     if (engine == &sim_engine_native)
         return;
+    if (options)
+        memcpy(v->modes, options->modes, sizeof v->modes);
     sim_text text = {0};
     sim_engine_describe(engine, options, &text);
     *v->library = '\0';

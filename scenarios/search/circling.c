@@ -5,11 +5,17 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { DELIVERIES = 15000, DELIVERIES_BRIEFLY = 500, TYPES_MAX = 256 };
+enum {
+    DELIVERIES = 15000,
+    DELIVERIES_BRIEFLY = 500,
+    DELIVERIES_AT_A_GLANCE = 60,
+    TYPES_MAX = 256
+};
 
 /* Counts of the messages that were sent. */
 typedef struct exchange {
     const sim *cluster;
+    uint64_t last_step;
     uint64_t all, with_fault, refusals, of_type[TYPES_MAX];
 } exchange;
 
@@ -54,26 +60,42 @@ static uint64_t deliveries_for(const sim *t)
     return enough < DELIVERIES ? enough : DELIVERIES;
 }
 
-void search_judge_circling(sim *cluster, bool briefly, search_verdict *verdict)
+static bool is_at_last_step(void *self)
 {
-    exchange x = {.cluster = cluster};
-    const uint64_t until =
-        sim_steps(cluster) + (briefly ? DELIVERIES_BRIEFLY : deliveries_for(cluster));
+    const exchange *x = self;
+    return sim_steps(x->cluster) >= x->last_step;
+}
+
+/* Delivers messages, and returns whether they keep coming. */
+static bool goes_on(sim *cluster, search_circling_test test, exchange *x)
+{
+    x->last_step = sim_steps(cluster) + (test == CIRCLING_GLANCE  ? DELIVERIES_AT_A_GLANCE
+                                         : test == CIRCLING_BRIEF ? DELIVERIES_BRIEFLY
+                                                                  : deliveries_for(cluster));
+    if (test == CIRCLING_GLANCE)
+        return sim_settle(cluster, 0, is_at_last_step, x, NULL);
     sim_error error = {.no_progress = true};
-    sim_stop_on(cluster, NULL);
-    sim_observe(cluster, (sim_observer){observe, &x});
-    while (error.no_progress && sim_steps(cluster) < until) {
+    while (error.no_progress && !is_at_last_step(x)) {
         const uint64_t before = sim_steps(cluster);
         error.no_progress = false;
         sim_settle(cluster, 0, NULL, NULL, &error);
         error.no_progress &= sim_steps(cluster) > before;
     }
+    return error.no_progress;
+}
+
+void search_judge_circling(sim *cluster, search_circling_test test, search_verdict *verdict)
+{
+    exchange x = {.cluster = cluster};
+    sim_stop_on(cluster, NULL);
+    sim_observe(cluster, (sim_observer){observe, &x});
+    const bool is_endless = goes_on(cluster, test, &x);
     uint32_t first = 0; /* a request comes before its reply in an engine's table */
     while (first < TYPES_MAX && !is_part_of_circle(&x, x.of_type[first]))
         first++;
     /* A server with a full disk may refuse every retry, which is wasteful but legal.  A fault
      * of a server that takes no part explains nothing. */
-    if (!error.no_progress || is_part_of_circle(&x, x.with_fault))
+    if (!is_endless || is_part_of_circle(&x, x.with_fault))
         return;
     const char *type =
         first < TYPES_MAX ? sim_engine_of(cluster)->types[first].name : "several types";

@@ -4,10 +4,15 @@
 #define SCENARIOS_SEARCH_CIRCLING_H
 #include "scenarios/search/verdict.h"
 
+typedef enum search_circling_test {
+    CIRCLING_FULL,
+    CIRCLING_BRIEF,  /* for the shrinker, whose first scenario has had the full test */
+    CIRCLING_GLANCE, /* only names the messages, to recognize a circle that is known */
+} search_circling_test;
+
 /* The limit may only have been too low, so this goes on delivering, with no timer firing.  If
- * healthy servers keep answering each other, it makes the verdict VERDICT_STUCK.  `briefly`:
- * for the trials of the shrinker, whose first scenario has had the long test.  Afterwards the
- * cluster may only be freed. */
-void search_judge_circling(sim *cluster, bool briefly, search_verdict *verdict);
+ * healthy servers keep answering each other, it makes the verdict VERDICT_STUCK.  Afterwards
+ * the cluster may only be freed. */
+void search_judge_circling(sim *cluster, search_circling_test test, search_verdict *verdict);
 
 #endif

@@ -68,20 +68,30 @@ static bool only_reports(const char *frame)
     return false;
 }
 
-/* Sets "FILE:LINE" from "PATH:LINE" and anything after that. */
-static void set_place(char place[PLACE_BYTES], const char *path)
+typedef struct crash_place {
+    char line[PLACE_BYTES]; /* "FILE:LINE" */
+    char function[PLACE_BYTES];
+} crash_place;
+
+/* `path` is "PATH:LINE" and anything after that.  `frame` is as for only_reports(). */
+static void set_place(crash_place *place, const char *path, const char *frame)
 {
+    frame += starts_with(frame, "at ") ? strlen("at ") : 0;
+    size_t name = strrchr(frame, '(') ? (size_t)(strrchr(frame, '(') - frame) : strlen(frame);
+    while (name && frame[name - 1] == ' ')
+        name--;
+    snprintf(place->function, PLACE_BYTES, "%.*s", *frame == '?' ? 0 : (int)name, frame);
     size_t len = strcspn(path, ":)");
     if (path[len] == ':')
         len += 1 + strspn(path + len + 1, "0123456789");
     size_t from = len;
     while (from && path[from - 1] != '/')
         from--;
-    snprintf(place, PLACE_BYTES, "%.*s", (int)(len - from), path + from);
+    snprintf(place->line, PLACE_BYTES, "%.*s", (int)(len - from), path + from);
 }
 
 /* File "PATH", line N, in FUNCTION.  The innermost frame comes last. */
-static void read_python_frame(const char *line, char place[PLACE_BYTES])
+static void read_python_frame(const char *line, crash_place *place)
 {
     static const char middle[] = "\", line ";
     const char *path = line + strlen("File \""), *end = strstr(path, middle);
@@ -90,11 +100,12 @@ static void read_python_frame(const char *line, char place[PLACE_BYTES])
     if (!end || is_standard || only_reports(end))
         return;
     snprintf(both, sizeof both, "%.*s:%s", (int)(end - path), path, end + strlen(middle));
-    set_place(place, both);
+    const char *function = strstr(end, ", in ");
+    set_place(place, both, function ? function + strlen(", in ") : "");
 }
 
 /* Leaves `place` empty if the text has no stack trace. */
-static void find_place(const char *text, char place[PLACE_BYTES])
+static void find_place(const char *text, crash_place *place)
 {
     char line[LINE_BYTES], previous[LINE_BYTES] = "";
     bool in_goroutine = false;
@@ -104,40 +115,88 @@ static void find_place(const char *text, char place[PLACE_BYTES])
         if (starts_with(line, "File \"")) {
             read_python_frame(line, place);
         } else if (starts_with(line, "Caused by: ")) { /* Java's innermost exception is last */
-            *place = '\0';
+            *place = (crash_place){0};
         } else if (starts_with(line, "goroutine ")) {
             in_goroutine = strstr(line, "[running") != NULL;
-        } else if (*place) {
+        } else if (*place->line) {
             continue;
         } else if (rust) {
-            set_place(place, rust + strlen("panicked at "));
+            set_place(place, rust + strlen("panicked at "), "");
         } else if (crash_output_is_frame(frame)) {
             if (!only_reports(frame))
-                set_place(place, strrchr(frame, '(') + 1);
+                set_place(place, strrchr(frame, '(') + 1, frame);
         } else if (in_goroutine && *line == '\t' && !only_reports(previous)) {
-            set_place(place, frame);
+            set_place(place, frame, previous);
         }
     }
 }
 
-void search_describe_crash(const sim *cluster, search_verdict *verdict)
+/* Appends the words of a failure that has no stack trace.  If the protocol's reader has refused
+ * an answer, its sentence says what is wrong.  The values that it quotes, such as a command,
+ * vary from run to run, and so does the call.  If the engine has ended, the call may be all
+ * that tells two bugs apart. */
+static void append_failure(char *cause, const char *text, const sim *cluster)
+{
+    static const char opening[] = "the engine '";
+    char line[SEARCH_CAUSE_BYTES] = "";
+    search_append_line(line, text);
+    char *verb = starts_with(line, opening) ? strstr(line + strlen(opening), "' ") : NULL;
+    char *call = verb ? strstr(verb, " (call '") : NULL;
+    const bool is_refused = verb && strstr(text, " (call '") && !sim_engine_hung(cluster) &&
+                            !starts_with(verb, "' died ") && !starts_with(verb, "' ended ");
+    if (is_refused && call)
+        *call = '\0';
+    if (is_refused)
+        blank_quoted_values(verb + 1);
+    search_append_wording(cause, is_refused ? line : text, "{\n", cluster);
+}
+
+void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *verdict)
 {
     const char *text = sim_failure(cluster), *rest = text + strcspn(text, "\n");
-    char place[PLACE_BYTES] = "";
+    crash_place place = {0};
     verdict->hung = sim_engine_hung(cluster);
     search_begin_verdict(verdict, VERDICT_CRASH,
                          verdict->hung ? "engine hang" : "engine failure", "");
     if (!verdict->hung)
-        find_place(rest, place);
-    if (*place) {
-        search_append_line(verdict->message, place);
+        find_place(rest, &place);
+    if (*place.line) {
+        verdict->site = (search_crash_site){.has_place = true, .inputs = inputs};
+        char function[SEARCH_CAUSE_BYTES] = "";
+        search_append_line(function, place.function);
+        memcpy(verdict->site.function, function, sizeof verdict->site.function - 1);
+        search_append_line(verdict->message, place.line);
         search_append_line(verdict->message, ": ");
         search_append_line(verdict->cause, " at ");
-        search_append_line(verdict->cause, place);
+        search_append_line(verdict->cause, place.line);
     } else {
-        search_append_wording(verdict->cause, text, "{\n", cluster);
+        append_failure(verdict->cause, text, cluster);
     }
     search_append_line(verdict->message, text);
     if (!verdict->hung)
-        search_add_crash_output(verdict, rest, *place);
+        search_add_crash_output(verdict, rest, *place.line);
+}
+
+/* ---- comparing --------------------------------------------------------------------------- */
+
+/* Returns where the ":LINE" or "+0xOFFSET" of a cause's place begins, or NULL. */
+static const char *find_line_number(const char *cause)
+{
+    static const char opening[] = "engine failure: at ";
+    const char *number =
+        starts_with(cause, opening) ? strchr(cause + strlen(opening), ':') : NULL;
+    return number || !starts_with(cause, opening) ? number : strstr(cause, "+0x");
+}
+
+bool search_differ_only_in_line(const char *cause, const char *other)
+{
+    const char *a = find_line_number(cause);
+    const char *b = find_line_number(other);
+    return a && b && a - cause == b - other && memcmp(cause, other, (size_t)(a - cause)) == 0 &&
+           strcmp(a + strcspn(a, " "), b + strcspn(b, " ")) == 0;
+}
+
+bool search_functions_agree(const search_crash_site *a, const search_crash_site *b)
+{
+    return !*a->function || !*b->function || strcmp(a->function, b->function) == 0;
 }

@@ -10,7 +10,6 @@ enum {
     LEADER_TIMEOUTS = 10,
     ELECTION_TIMEOUTS = 50,
     TIMEOUT_MIN_US = 300000, /* libraries have pauses of their own, whatever the option says */
-    LONGER_STEPS = 1000,
 };
 
 static sim_us longer(sim_us a, sim_us b)
@@ -178,8 +177,7 @@ static bool has_caught_up(const sim *t)
     return true;
 }
 
-/* Those of the nodes that neither are this leader nor follow it. */
-static sim_set not_following(const sim *t, sim_set nodes, sim_id leader)
+sim_set search_not_following(const sim *t, sim_set nodes, sim_id leader)
 {
     for (sim_id id = 0; leader && (id = sim_next(nodes, id));)
         if (id == leader || (!leads(t, id) && sim_view_of(t, id)->leader == leader &&
@@ -202,7 +200,7 @@ bool search_wait_is_over(const sim *t, const search_wait *wait)
     if (m->verb == MOVE_PROBE_CATCH_UP)
         return has_caught_up(t);
     if (m->verb == MOVE_PROBE_FOLLOW)
-        return !not_following(t, m->nodes, search_newest_leader(t));
+        return !search_not_following(t, m->nodes, search_newest_leader(t));
     if (m->verb == MOVE_PROBE_LEAVE_JOINT)
         return !is_joint(t, search_newest_leader(t), m);
     if (m->verb == MOVE_PROBE_HANDOVER || m->verb == MOVE_PROBE_BUSY_HANDOVER)
@@ -242,7 +240,7 @@ static bool longer_wait_ends(void *self)
 bool search_wait_longer(sim *t, const search_wait *wait)
 {
     assert(wait->within < SEARCH_MINUTE);
-    longer_wait w = {t, wait, sim_steps(t) + LONGER_STEPS};
+    longer_wait w = {t, wait, sim_steps(t) + SEARCH_LONGER_STEPS};
     sim_stop_on(t, NULL);
     return sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
            search_wait_is_over(t, wait) && !search_wait_is_refused(t, wait);
@@ -368,7 +366,7 @@ static const search_symptom *cluster_symptom(const sim *t, const search_move *m,
     if (m->verb == MOVE_PROBE_LEAVE_JOINT)
         return is_joint(t, leader, m) ? &stays_joint : NULL;
     assert(m->verb == MOVE_PROBE_FOLLOW);
-    const sim_id first = sim_next(not_following(t, m->nodes, leader), 0);
+    const sim_id first = sim_next(search_not_following(t, m->nodes, leader), 0);
     return first && sim_has(search_members(l) & present, first) ? &unknown_leader : NULL;
 }
 

@@ -25,6 +25,8 @@ search_move search_finish_probe(const sim *t, uint64_t request);
 search_move search_effect_probe(const sim *t, sim_id leader);
 /* Call this before the probe's request is made. */
 search_wait search_wait_begin(const sim *t, const search_move *probe);
+/* Those of the nodes that neither are this leader nor follow it. */
+sim_set search_not_following(const sim *t, sim_set nodes, sim_id leader);
 /* Whether what the probe awaits has come. */
 bool search_wait_is_over(const sim *t, const search_wait *wait);
 /* Whether the probe's request has an answer that it does not accept. */
@@ -59,7 +61,8 @@ typedef struct search_stall {
 search_stall search_stall_of(const sim *t, const search_wait *wait);
 /* Whether the leader has been in office for all the time that it gets. */
 bool search_leader_is_overdue(const sim *t, const search_wait *wait);
-/* Goes on with a wait that has timed out, for a limited number of steps.  Returns whether it
+enum { SEARCH_LONGER_STEPS = 1000 };
+/* Goes on with a wait that has timed out, for at most that many steps.  Returns whether it
  * came to its end. */
 bool search_wait_longer(sim *t, const search_wait *wait);
 

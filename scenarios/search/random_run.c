@@ -183,6 +183,11 @@ static search_result play(const search_space *space, uint64_t seed,
     assert(t);
     g.nodes = (sim_id)config.nodes;
     g.player.cluster = t;
+    search_wait missed;
+    g.player.missed = &missed;
+    search_witness *witness = start ? NULL : space->witness;
+    if (witness)
+        search_witness_begin(witness, t);
     g.player.workload = search_workload_of(config.app);
     if (start) {
         scenario_outcome outcome;
@@ -200,6 +205,8 @@ static search_result play(const search_space *space, uint64_t seed,
     run->events = sim_seq(t);
     run->digest = sim_digest(t);
     run->library_reached = sim_library_reached(t);
+    if (witness && search_is_finding(result))
+        search_witness_end(witness, g.player.stuck ? &missed : NULL);
     sim_free(t);
     scenario_free(opening);
     return result;

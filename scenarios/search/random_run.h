@@ -22,6 +22,8 @@ typedef struct search_space {
     const char *const *bugs; /* to plant, NULL-terminated; or NULL */
     search_start *starts;
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
+    /* Gets the verdict of each failing run that has no starting scenario; or NULL. */
+    search_witness *witness;
 } search_space;
 
 enum { SEARCH_MOVES_MAX = 1000, SEARCH_OPTIONS_MAX = 24 };

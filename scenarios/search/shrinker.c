@@ -332,12 +332,42 @@ static bool try_fewer_modes(shrinker *s, const char *line)
     }
 }
 
+static const char modes_opening[] = "option modes ";
+
+static bool has_list_of_modes(const char *line)
+{
+    return strncmp(line, modes_opening, strlen(modes_opening)) == 0 &&
+           line[strlen(modes_opening)] == '"';
+}
+
+/* A result with fewer modes is taken even if it skips more lines. */
+static bool try_without_a_mode(shrinker *s, size_t at)
+{
+    const uint64_t cost = s->cost;
+    s->cost += COST_SKIPPED + COST_SKIPPED_WHEN_FIXED;
+    if (try_replace(s, at, 1, "") ||
+        (has_list_of_modes(s->lines.at[at]) && try_fewer_modes(s, s->lines.at[at])))
+        return true;
+    s->cost = cost;
+    return false;
+}
+
+/* A report names the modes that are left as needed, so they are tried beyond the budget. */
+static void remove_needless_modes(shrinker *s)
+{
+    const uint64_t effort = s->effort;
+    s->effort = UINT64_MAX;
+    for (size_t i = s->setup_n; i--;)
+        while (strncmp(s->lines.at[i], modes_opening, strlen(modes_opening)) == 0 &&
+               try_without_a_mode(s, i))
+            continue;
+    s->effort = effort;
+}
+
 static void simplify_lines(shrinker *s)
 {
-    static const char modes[] = "option modes \"";
     for (size_t i = 0; i < s->setup_n; i++)
-        while (strncmp(s->lines.at[i], modes, strlen(modes)) == 0 &&
-               try_fewer_modes(s, s->lines.at[i]))
+        while (has_list_of_modes(s->lines.at[i]) && try_fewer_modes(s, s->lines.at[i]))
             continue;
     for (size_t i = s->setup_n; i < s->lines.n; i++) {
         if (search_line_is(s->lines.at[i], "repeat"))
@@ -705,6 +735,7 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         add_missed_write(&s);
         s.shows_harm = false;
         spell_out_failing_preset(&s);
+        remove_needless_modes(&s);
         const char *line = strstr(s.best.at, tolerant);
         if (line &&
             (s.planted || s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {

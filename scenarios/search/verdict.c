@@ -7,6 +7,8 @@
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/outline.h"
 #include "scenarios/search/probe_matcher.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 
 #include <assert.h>
@@ -28,6 +30,7 @@ typedef struct run_state {
     search_traffic traffic;
     search_activity activity;
     sim_us now;
+    uint64_t inputs;       /* see search_crash_site */
     sim_set timer_skipped; /* leaders, since they were elected */
     sim_id culprit;        /* the node of the violation */
     uint64_t answered;     /* the latest request that was answered before the violation */
@@ -163,6 +166,20 @@ static void follow_writes(run_state *w, const sim_event *e)
         w->written = e->as.request.point.index;
 }
 
+/* All that the cause of a failure depends on, apart from the probe that has failed. */
+static void follow_causes(void *self, const sim_event *e)
+{
+    run_state *w = self;
+    w->inputs += e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_TIMER ||
+                 e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESTART;
+    follow_node(w, e);
+    search_traffic_observe(&w->traffic, w->cluster, e);
+    if (e->kind == SIM_EVENT_VIOLATION)
+        w->culprit = e->node;
+    else if (e->kind == SIM_EVENT_RESPONSE && !w->culprit)
+        w->answered = e->as.request.id;
+}
+
 static void observe(void *self, const sim_event *e)
 {
     run_state *w = self;
@@ -170,11 +187,10 @@ static void observe(void *self, const sim_event *e)
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
     if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_COMMAND)
         w->unequal_timing |= !search_timing_is_equal(w->cluster);
-    follow_node(w, e);
+    follow_causes(w, e);
     follow_writes(w, e);
     note_excuse(w, e);
     note_skipped_timers(w, e);
-    search_traffic_observe(&w->traffic, w->cluster, e);
     search_probe_observe(&w->probes, w->cluster, e);
     search_activity_follow(&w->activity, w->cluster, e);
     if (e->kind == SIM_EVENT_COMMAND) {
@@ -183,10 +199,6 @@ static void observe(void *self, const sim_event *e)
         assert(e->as.expect.subjects_n);
         note_subject(w, e->as.expect.subjects[0], e->as.expect.found[0]);
         note_deviation(w);
-    } else if (e->kind == SIM_EVENT_VIOLATION) {
-        w->culprit = e->node;
-    } else if (e->kind == SIM_EVENT_RESPONSE && !w->culprit) {
-        w->answered = e->as.request.id;
     } else if (e->kind == SIM_EVENT_NOTE && e->as.text.skipped &&
                v->skipped_n < SEARCH_SKIPPED_MAX &&
                (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line)) {
@@ -321,7 +333,8 @@ static bool recovers_later(run_state *w)
     return recovers;
 }
 
-static void describe_stuck(run_state *w, const search_symptom *symptom, search_verdict *v)
+static void describe_stuck(run_state *w, const search_symptom *symptom, bool waits_on,
+                           search_verdict *v)
 {
     const sim *t = w->cluster;
     const search_wait *wait = &w->probes.wait;
@@ -331,7 +344,7 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, search_v
     const bool is_brief = symptom->late && wait->within < SEARCH_MINUTE;
     const bool has_cuts =
         wait->probe.verb == MOVE_PROBE_WRITE && search_majority_of(t).has_cuts;
-    const bool is_slow = is_brief && recovers_later(w);
+    const bool is_slow = is_brief && waits_on && recovers_later(w);
     search_begin_verdict(v, VERDICT_STUCK, is_slow ? "slow recovery" : symptom->title,
                          has_cuts ? ", while some links are cut" : "");
     search_append_wording(v->cause, blocker ? blocker : symptom->text, "", NULL);
@@ -359,6 +372,27 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, search_v
     sim_text_free(&text);
 }
 
+static void describe_violation(run_state *w, const sim_violation_info *violation)
+{
+    const sim *t = w->cluster;
+    search_verdict *v = w->verdict;
+    if (!v->excuse && is_about_leases(w, violation))
+        v->excuse = lease_excuse(w);
+    search_begin_verdict(v, VERDICT_VIOLATION, violation->invariant,
+                         circumstance(w, violation));
+    append_rule(v->cause, violation, t);
+    v->misses_no_write =
+        check_rule_named(violation->rule) == RULE_stale_read && w->culprit &&
+        w->written_before[w->answered % READS_KEPT] <= sim_applied(t, w->culprit);
+    search_append_line(v->message, violation->one);
+    search_append_line(v->message, "; ");
+    search_append_line(v->message, violation->other);
+    if (violation->detail && *violation->detail) {
+        search_append_line(v->message, ": ");
+        search_append_line(v->message, violation->detail);
+    }
+}
+
 static void describe(run_state *w, const scenario_outcome *outcome)
 {
     const sim *t = w->cluster;
@@ -379,33 +413,99 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         v->result = VERDICT_NOT_APPLICABLE;
         search_append_line(v->message, outcome->where.text);
     } else if (sim_failure(t)) {
-        search_describe_crash(t, v);
+        search_describe_crash(t, w->inputs, v);
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
-        if (!v->excuse && is_about_leases(w, violation))
-            v->excuse = lease_excuse(w);
-        search_begin_verdict(v, VERDICT_VIOLATION, violation->invariant,
-                             circumstance(w, violation));
-        append_rule(v->cause, violation, t);
-        v->misses_no_write =
-            check_rule_named(violation->rule) == RULE_stale_read && w->culprit &&
-            w->written_before[w->answered % READS_KEPT] <= sim_applied(t, w->culprit);
-        search_append_line(v->message, violation->one);
-        search_append_line(v->message, "; ");
-        search_append_line(v->message, violation->other);
-        if (violation->detail && *violation->detail) {
-            search_append_line(v->message, ": ");
-            search_append_line(v->message, violation->detail);
-        }
+        describe_violation(w, violation);
     } else if (stuck) {
-        describe_stuck(w, stuck, v);
+        describe_stuck(w, stuck, true, v);
     } else if (outcome->result != SCENARIO_STOPPED) {
         note_deviation(w);
         describe_unmet(t, outcome, v);
         if (v->endless)
-            search_judge_circling(w->cluster, w->trial->events_max != 0, v);
+            search_judge_circling(w->cluster,
+                                  w->trial->events_max ? CIRCLING_BRIEF : CIRCLING_FULL, v);
     }
     if (v->result >= VERDICT_UNMET)
         search_name_library(v, sim_engine_of(t), sim_options_of(t));
+}
+
+/* ---- witnesses --------------------------------------------------------------------------- */
+
+struct search_witness {
+    run_state state;
+    search_verdict verdict;
+    search_is_known_fn *is_known;
+    const void *self;
+};
+
+search_witness *search_witness_new(search_is_known_fn *is_known, const void *self)
+{
+    search_witness *witness = sim_alloc(sizeof *witness);
+    witness->is_known = is_known;
+    witness->self = self;
+    return witness;
+}
+
+/* Waiting on tells a slow recovery from no progress, but can take longer than the run itself.
+ * If "no progress" with this blocker is known, only a sample of the runs waits on, so that
+ * these waits add a sixth to the steps.  The sample depends on the seed alone. */
+static void witness_stuck(search_witness *witness, const search_wait *missed)
+{
+    enum { SHARE = 6 };
+    run_state *w = &witness->state;
+    const sim *t = w->cluster;
+    const search_symptom *symptom = search_stall_of(t, missed).symptom;
+    w->probes.wait = *missed;
+    /* A scenario's `await` names the first member that does not follow. */
+    if (missed->probe.verb == MOVE_PROBE_FOLLOW)
+        w->probes.wait.probe.nodes =
+            search_not_following(t, missed->probe.nodes, search_newest_leader(t));
+    describe_stuck(w, symptom, false, w->verdict);
+    const uint64_t dice =
+        sim_hash_final(~sim_seed(t)) % ((uint64_t)SHARE * SEARCH_LONGER_STEPS);
+    if (dice < sim_steps(t) || !witness->is_known(witness->self, w->verdict)) {
+        *w->verdict = (search_verdict){0};
+        describe_stuck(w, symptom, true, w->verdict);
+    }
+}
+
+static void follow_causes_and_timers(void *self, const sim_event *e)
+{
+    follow_causes(self, e);
+    note_skipped_timers(self, e);
+}
+
+void search_witness_begin(search_witness *witness, sim *cluster)
+{
+    witness->state = (run_state){.verdict = &witness->verdict, .cluster = cluster};
+    witness->verdict.result = VERDICT_INVALID;
+    sim_observe(cluster, (sim_observer){search_uses_leases(cluster) ? follow_causes_and_timers
+                                                                    : follow_causes,
+                                        &witness->state});
+}
+
+void search_witness_end(search_witness *witness, const search_wait *missed)
+{
+    run_state *w = &witness->state;
+    search_verdict *v = &witness->verdict;
+    const sim *t = w->cluster;
+    *v = (search_verdict){0};
+    if (sim_failure(t)) {
+        search_describe_crash(t, w->inputs, v);
+    } else if (sim_violation(t)) {
+        describe_violation(w, sim_violation(t));
+    } else if (missed) {
+        witness_stuck(witness, missed);
+    } else {
+        search_judge_circling(w->cluster, CIRCLING_GLANCE, v);
+    }
+    v->events = sim_seq(t);
+    search_name_library(v, sim_engine_of(t), sim_options_of(t));
+}
+
+const search_verdict *search_witness_verdict(const search_witness *witness)
+{
+    return &witness->verdict;
 }
 
 /* ---- running ----------------------------------------------------------------------------- */

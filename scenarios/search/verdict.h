@@ -48,6 +48,13 @@ typedef enum search_excuse {
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
 
+/* What tells a crash from others when the lines of the library have moved. */
+typedef struct search_crash_site {
+    bool has_place;    /* its cause names a place; otherwise the rest is empty */
+    char function[96]; /* of that place, or empty if the stack trace does not name it */
+    uint64_t inputs;   /* the messages, timers, requests and restarts of the run */
+} search_crash_site;
+
 /* Plain data, so that processes can exchange it.  Lines count from 1. */
 typedef struct search_verdict {
     search_result result;
@@ -71,6 +78,8 @@ typedef struct search_verdict {
     uint32_t skipped[SEARCH_SKIPPED_MAX]; /* the first impossible lines, ascending */
     /* Of a failure: the library's name, version and settings.  Empty for the built-in core. */
     char library[SEARCH_CAUSE_BYTES];
+    char modes[SIM_MODES_BYTES]; /* of a failure: the engine's modes that were on */
+    search_crash_site site;
     bool judges_apply_path; /* for `conformance`, when an engine has started */
     bool may_wait_longer;   /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
@@ -80,12 +89,33 @@ typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
 /* Runs the trial in this process, on the engine of sim_engine_used(). */
 search_judge_fn search_judge;
 
+/* A witness names the cause of a random run while that is played.
+ *
+ * search_judge() needs the run's text, and runs it a second time.  With a known bug that ends
+ * nine runs in ten, half of a search would go into that.  A witness watches the first run, and
+ * follows only what a cause depends on.  Its verdict serves to recognize a known cause; any
+ * other run still gets search_judge(). */
+typedef struct search_witness search_witness;
+struct search_wait;
+typedef bool search_is_known_fn(const void *self, const search_verdict *failure);
+/* The caller frees the result with free(). */
+search_witness *search_witness_new(search_is_known_fn *is_known, const void *self);
+/* Watches a new cluster, in which no fault outside Raft's model will happen. */
+void search_witness_begin(search_witness *witness, sim *cluster);
+/* Call this when the run has failed.  `missed` is the wait of a probe that has timed out, or
+ * NULL. Afterwards the cluster may only be freed. */
+void search_witness_end(search_witness *witness, const struct search_wait *missed);
+/* Of the latest run.  Its `events` include those that the witness has added to name the cause.
+ */
+const search_verdict *search_witness_verdict(const search_witness *witness);
+
 /* ---- cause_text.c ------------------------------------------------------------------------ */
 
 /* Sets the result and the title, and begins the cause with that title. */
 void search_begin_verdict(search_verdict *v, search_result result, const char *name,
                           const char *detail);
-/* Sets v->library.  `options` are those of the run, or NULL if they are unknown. */
+/* Sets v->library and v->modes.  `options` are those of the run, or NULL if they are unknown.
+ */
 void search_name_library(search_verdict *v, const sim_engine *engine,
                          const sim_options *options);
 /* Appends the first line of `text` to a cause or message, as far as SEARCH_CAUSE_BYTES allow.

@@ -27,6 +27,7 @@ READERS = {
     "scenarios/search/flat_text.c": "edits lines for the shrinker",
     "scenarios/search/story.c": "divides lines into sections",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
+    "tools/search/findings.c": "removes the numbers of events from a finding's message",
 }
 
 

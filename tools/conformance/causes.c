@@ -19,6 +19,23 @@ enum {
 };
 enum { FOLDER_NAME_MAX = 40 };
 
+void conformance_learn_known(const conformance *c, conformance_engine *e)
+{
+    for (size_t i = 0; i < c->known_files.n; i++) {
+        const conformance_run *run = &e->known_runs[i];
+        known_learn(&e->known, c->known_files.at[i], run->script.len ? run->script.at : "",
+                    &run->result, e->name.at);
+    }
+}
+
+/* Returns the file of --known that hides this result, or NULL. */
+static const char *known_file_of(const conformance_engine *e, const search_verdict *result)
+{
+    const known_cause *known =
+        search_is_finding(result->result) ? known_find(&e->known, result) : NULL;
+    return known ? known->path.at : NULL;
+}
+
 bool conformance_count_runs(const conformance *c, conformance_engine *e)
 {
     while (e->counted < c->runs_n && e->hangs < HANGS_MAX &&
@@ -31,9 +48,11 @@ bool conformance_count_runs(const conformance *c, conformance_engine *e)
         const bool slow = conformance_is_slow(result);
         e->hangs += slow && result->result > VERDICT_UNMET;
         e->completed += !slow && result->result != VERDICT_NOT_APPLICABLE;
-        e->slow_seeds += e->counted >= c->seeds_from &&
-                         (result->result == VERDICT_STUCK || result->result == VERDICT_CRASH);
-        e->stuck += result->result == VERDICT_STUCK;
+        /* Nor may a known cause end it.  Only hangs do, because each takes a whole timeout. */
+        const search_result grade = known_file_of(e, result) ? VERDICT_UNMET : result->result;
+        e->slow_seeds +=
+            e->counted >= c->seeds_from && (grade == VERDICT_STUCK || grade == VERDICT_CRASH);
+        e->stuck += grade == VERDICT_STUCK;
         e->as_expected += result->result == VERDICT_PASSED;
         e->counted++;
     }
@@ -43,12 +62,15 @@ bool conformance_count_runs(const conformance *c, conformance_engine *e)
 conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
                                         size_t run)
 {
-    const finding *f = findings_add(&e->findings, result->cause, result->title);
+    finding *f = findings_add(&e->findings, result->cause, result->title);
     const size_t i = (size_t)(f - e->findings.at);
     if (i == e->causes_n) {
         e->causes = sim_grow(e->causes, &e->causes_capacity, ++e->causes_n, sizeof *e->causes);
         e->causes[i] = (conformance_cause){.result = *result, .finding = i, .first = run};
+        e->causes[i].known = known_file_of(e, result);
+        f->known = e->causes[i].known != NULL;
     }
+    finding_note_modes(f, result->modes);
     assert(e->causes[i].finding == i); /* they are not sorted yet */
     return &e->causes[i];
 }
@@ -75,11 +97,19 @@ static void offer_scenario(const conformance_engine *e, conformance_cause *cause
     }
 }
 
+/* New findings, known ones, differences. */
+static int group_of(const conformance_cause *cause)
+{
+    return !search_is_finding(cause->result.result) ? 2 : cause->known != NULL;
+}
+
 static int compare_urgency(const void *one, const void *other)
 {
     const conformance_cause *a = one, *b = other;
     const size_t a_runs = a->scenarios_n + a->seeds_n + a->traps_n;
     const size_t b_runs = b->scenarios_n + b->seeds_n + b->traps_n;
+    if (group_of(a) != group_of(b))
+        return group_of(a) - group_of(b);
     if (a->result.result != b->result.result)
         return a->result.result > b->result.result ? -1 : 1;
     if (!a->result.excuse != !b->result.excuse)
@@ -87,6 +117,41 @@ static int compare_urgency(const void *one, const void *other)
     if (a_runs != b_runs)
         return a_runs > b_runs ? -1 : 1;
     return (a->first > b->first) - (a->first < b->first);
+}
+
+/* A file of --known that fails with another cause than it records counts as a scenario. */
+static void add_surprises(const conformance *c, conformance_engine *e)
+{
+    for (size_t i = 0; i < e->known.surprises_n; i++) {
+        const known_surprise *s = &e->known.surprises[i];
+        if (known_file_of(e, &s->verdict))
+            continue;
+        conformance_cause *cause = conformance_cause_of(e, &s->verdict, c->runs_n + i);
+        finding *f = &e->findings.at[cause->finding];
+        if (!f->surprise.len)
+            sim_text_put(&f->surprise, s->path.at);
+        if (s->text.len) /* not if it has killed its worker */
+            finding_add_example(f, s->text.len, s->text.at, &s->verdict);
+        if (!cause->shortest) {
+            cause->shortest = cause->path = s->path.at;
+            cause->commands = UINT32_MAX; /* the saved file is better, since it has a record */
+        }
+    }
+}
+
+/* Every new finding gets a file with the record of its cause, so that it can become known. */
+static void copy_scenarios(conformance_engine *e)
+{
+    for (size_t i = 0; i < e->counted; i++) {
+        const conformance_run *run = &e->runs[i];
+        conformance_cause *cause =
+            run->source.len ? conformance_cause_of(e, &run->result, i) : NULL;
+        if (!cause || (conformance_script(e, cause) && !cause->is_copied))
+            continue;
+        cause->is_copied = true;
+        finding_add_example(&e->findings.at[cause->finding], run->source.len, run->source.at,
+                            &run->result);
+    }
 }
 
 void conformance_group(const conformance *c, conformance_engine *e)
@@ -108,8 +173,13 @@ void conformance_group(const conformance *c, conformance_engine *e)
             offer_scenario(e, cause, &c->scenarios[i], &run->result);
         if (run->script.len)
             finding_add_example(&e->findings.at[cause->finding], run->script.len,
-                                run->script.at, run->result.message, run->result.library);
+                                run->script.at, &run->result);
     }
+    add_surprises(c, e);
+    copy_scenarios(e);
+    for (size_t i = 0; i < e->causes_n; i++)
+        if (e->causes[i].known && !e->causes[i].shortest)
+            e->causes[i].shortest = e->causes[i].path = e->causes[i].known;
     if (e->causes_n)
         qsort(e->causes, e->causes_n, sizeof *e->causes, compare_urgency);
 }
@@ -132,11 +202,13 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
     finding *f = &e->findings.at[cause->finding];
     sim_text folder = {0};
     put_folder(c, e, &folder);
-    const int code = finding_write(f, folder.at, "", NULL);
+    const int code = finding_write(f, folder.at, "", &c->known_files);
     sim_text_free(&folder);
     if (code != CMD_OK)
         return code;
-    finding_explain_path(f, NULL);
+    finding_explain_path(f, &c->known_files);
+    if (cause->is_copied)
+        return CMD_OK;
     cause->saved = f->path.at;
     const conformance_scenario saved = {.path = f->path,
                                         .name = f->path,
@@ -180,7 +252,7 @@ size_t conformance_causes_in(const conformance_engine *e, search_result grade)
 
 bool conformance_fails(const conformance_engine *e)
 {
-    return e->causes_n && e->causes->result.result > VERDICT_UNMET;
+    return e->causes_n && e->causes->result.result > VERDICT_UNMET && !e->causes->known;
 }
 
 bool conformance_is_native(const conformance_engine *e)
@@ -190,8 +262,14 @@ bool conformance_is_native(const conformance_engine *e)
 
 void conformance_engine_free(const conformance *c, conformance_engine *e)
 {
-    for (size_t i = 0; e->runs && i < c->runs_n; i++)
+    for (size_t i = 0; e->runs && i < c->runs_n; i++) {
         sim_text_free(&e->runs[i].script);
+        sim_text_free(&e->runs[i].source);
+    }
+    for (size_t i = 0; e->known_runs && i < c->known_files.n; i++)
+        sim_text_free(&e->known_runs[i].script);
+    known_free(&e->known);
+    free(e->known_runs);
     for (size_t i = 0; i < e->causes_n; i++) {
         sim_text_free(&e->causes[i].report);
         sim_text_free(&e->causes[i].pictures);

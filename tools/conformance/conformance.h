@@ -17,6 +17,7 @@
 #include "tools/conformance/lab_parts.h"
 #include "tools/io/files.h"
 #include "tools/search/findings.h"
+#include "tools/search/known.h"
 
 /* The classes of the report.  VERDICT_INVALID stands for a run that has not been made, and
  * VERDICT_UNMET for a difference. */
@@ -25,6 +26,7 @@ extern const char *const conformance_class_names[VERDICT_COUNT];
 typedef struct conformance_run {
     search_verdict result;
     sim_text script; /* a generated scenario that shows the failure, or empty */
+    sim_text source; /* without a script: the flat text of a scenario with a finding */
 } conformance_run;
 
 typedef struct conformance_cause {
@@ -37,20 +39,24 @@ typedef struct conformance_cause {
     uint32_t commands;    /* its length */
     const char *saved;    /* the file of the shortest generated scenario, or NULL */
     sim_text report, pictures;
-    bool unconfirmed; /* its replay ended differently */
-    lab_part part;    /* of a lab engine */
+    const char *known; /* the file of --known that hides it, or NULL */
+    bool is_copied;    /* its example is the copy of a scenario, which is not shrunk */
+    bool unconfirmed;  /* its replay ended differently */
+    lab_part part;     /* of a lab engine */
 } conformance_cause;
 
 typedef struct conformance_engine {
     const char *command; /* as it was given */
     sim_text name, version;
-    sim_text library;      /* as in search_verdict, for a run whose options are unknown */
-    const char *label;     /* the name; the command if several engines have that name */
-    conformance_run *runs; /* NULL: it did not start */
-    size_t counted;        /* runs before this one count; the rest were given up */
+    sim_text library;            /* as in search_verdict, for a run whose options are unknown */
+    const char *label;           /* the name; the command if several engines have that name */
+    conformance_run *runs;       /* NULL: it did not start */
+    conformance_run *known_runs; /* of the files of --known; a script is the flat text */
+    known_list known;
+    size_t counted; /* runs before this one count; the rest were given up */
     size_t hangs, completed, slow_seeds, stuck, as_expected; /* among the counted runs */
     finding_list findings;     /* the runs by cause; the examples are generated scenarios */
-    conformance_cause *causes; /* the most urgent first */
+    conformance_cause *causes; /* new findings, known ones, differences; each by urgency */
     size_t causes_n, causes_capacity;
     sim_text contradiction; /* a paragraph of adapter_mistake.h, or empty */
     bool finished;
@@ -72,6 +78,7 @@ typedef struct conformance {
     size_t seeds_from, runs_n; /* the number of the first random run, and of all runs */
     files_list traps;    /* flat texts of scenarios/bugs, without their bugs and expectations */
     files_list features; /* of all scenarios, sorted */
+    files_list known_files;
     uint64_t first_seed, jobs, timeout_s;
     const char *bugs[CMD_GIVEN_MAX + 1]; /* for `native`, NULL-terminated */
     const char *out;
@@ -83,6 +90,8 @@ typedef struct conformance {
 /* Reads the scenarios below `paths`, or the catalogue and its traps if there is no path. Prints
  * mistakes, and returns an exit code. */
 int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
+/* Finds the files below the folders of --known.  Prints mistakes, and returns an exit code. */
+int conformance_read_known(conformance *c, const char *const *folders, uint32_t folders_n);
 
 /* ---- dispatcher.c ------------------------------------------------------------------------ */
 
@@ -94,7 +103,8 @@ int conformance_dispatch(conformance *c, bool shows_progress);
 /* A task comes with one text.  Its answer is a result and two texts. */
 typedef enum conformance_task_kind {
     TASK_START,  /* answers with the name and the version */
-    TASK_RUN,    /* answers with a script, or none */
+    TASK_KNOWN,  /* takes the path of a file of --known, and answers with its flat text */
+    TASK_RUN,    /* answers with the script and the source of a conformance_run */
     TASK_SHRINK, /* takes a script, and answers with a shorter one */
     TASK_REPLAY, /* takes a path, and answers with the report and the pictures */
     TASK_KINDS
@@ -103,7 +113,7 @@ typedef enum conformance_task_kind {
 typedef struct conformance_task {
     conformance_task_kind kind;
     size_t engine;
-    size_t index;         /* of the run or the cause */
+    size_t index;         /* of the file, the run or the cause */
     search_verdict cause; /* for the last two kinds */
 } conformance_task;
 
@@ -137,6 +147,8 @@ typedef struct conformance_counts {
     search_result worst;
 } conformance_counts;
 
+/* Learns the known causes from e->known_runs. */
+void conformance_learn_known(const conformance *c, conformance_engine *e);
 /* Counts the runs that have arrived without a gap.  Returns whether more runs are wanted. */
 bool conformance_count_runs(const conformance *c, conformance_engine *e);
 /* Returns the engine's cause for a result, and adds it if it is new. */
@@ -155,7 +167,7 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
                                      const char *feature);
 /* Counts the engine's causes of a class. */
 size_t conformance_causes_in(const conformance_engine *e, search_result grade);
-/* Whether the engine has a cause that is more than a difference. */
+/* Whether the engine has a cause that is more than a difference, and is not known. */
 bool conformance_fails(const conformance_engine *e);
 /* Whether it is Wavetank's own core. */
 bool conformance_is_native(const conformance_engine *e);
@@ -180,6 +192,10 @@ const char *conformance_lab_remark(const conformance_engine *e);
 
 /* Appends "3 scenarios, 12 random runs". */
 void conformance_frequency(const conformance_cause *cause, sim_text *out);
+/* Appends a line for each of: the modes that it needs, and the file of --known that shows or
+ * hides it. */
+void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
+                               sim_text *out);
 /* Appends the shell command that reproduces the cause. */
 void conformance_replay_command(const conformance *c, const conformance_engine *e,
                                 const conformance_cause *cause, sim_text *out);

@@ -33,35 +33,65 @@ typedef struct dispatcher {
 
 /* ---- tasks ------------------------------------------------------------------------------- */
 
-/* NULL: the next task is not needed. */
-static const char *next_text(const task_queue *q)
+/* Hangs shrink slowly. */
+static bool needs_shrinking(const conformance_cause *cause)
 {
+    return !cause->is_copied && !(conformance_is_slow(&cause->result) && cause->path);
+}
+
+/* NULL: the next task is not needed. */
+static const char *next_text(const conformance *c, const task_queue *q)
+{
+    if (q->phase == TASK_KNOWN)
+        return c->known_files.at[q->next];
     if (q->phase <= TASK_RUN)
         return "";
     const conformance_cause *cause = &q->engine->causes[q->next];
     const finding_example *script = conformance_script(q->engine, cause);
+    if (cause->known)
+        return NULL;
     if (q->phase == TASK_REPLAY) /* one replay cannot show that runs differ */
         return strcmp(cause->result.title, CONFORMANCE_NOT_DETERMINISTIC) ? cause->path : NULL;
-    /* Hangs shrink slowly. */
-    return !script || (conformance_is_slow(&cause->result) && cause->path) ? NULL
-                                                                           : script->text.at;
+    return needs_shrinking(cause) && script ? script->text.at : NULL;
+}
+
+/* Saves the examples that no task will shrink and save. */
+static void save_unshrunk(dispatcher *d, conformance_engine *e)
+{
+    for (size_t i = 0; i < e->causes_n; i++) {
+        conformance_cause *cause = &e->causes[i];
+        if (cause->known || needs_shrinking(cause) || !conformance_script(e, cause) ||
+            !search_is_finding(cause->result.result))
+            continue;
+        const search_verdict result = cause->result;
+        cause->is_copied = true;
+        cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
+    }
 }
 
 /* Moves on to the next task that can begin.  Returns its text, or NULL if there is none now. */
-static const char *find_task(const conformance *c, task_queue *q)
+static const char *find_task(dispatcher *d, task_queue *q)
 {
+    const conformance *c = d->c;
     conformance_engine *e = q->engine;
     while (!e->finished) {
         for (; q->next < q->tasks_n; q->next++)
-            if (next_text(q))
-                return next_text(q);
+            if (next_text(c, q))
+                return next_text(c, q);
         if (q->pending)
             break;
-        if (q->phase == TASK_RUN)
+        pool_clear_progress();
+        if (q->phase == TASK_KNOWN)
+            conformance_learn_known(c, e);
+        if (q->phase == TASK_RUN) {
             conformance_group(c, e);
+            save_unshrunk(d, e);
+        }
         e->finished = ++q->phase == TASK_KINDS || !e->runs;
         q->next = 0;
-        q->tasks_n = q->phase == TASK_RUN ? c->runs_n : e->causes_n;
+        q->tasks_n = q->phase == TASK_KNOWN ? c->known_files.n
+                     : q->phase == TASK_RUN ? c->runs_n
+                                            : e->causes_n;
     }
     return NULL;
 }
@@ -76,10 +106,10 @@ static void schedule(void *self, pool_worker *w)
     if (w->busy || d->stopped)
         return;
     task_queue *q = w->running ? j->queue : NULL;
-    const char *text = q ? find_task(d->c, q) : NULL;
+    const char *text = q ? find_task(d, q) : NULL;
     for (size_t i = 0; !text && i < d->c->engines_n; i++) {
         q = &d->queues[i];
-        text = find_task(d->c, q);
+        text = find_task(d, q);
     }
     if (!text)
         return;
@@ -131,6 +161,7 @@ static void record_start(const conformance *c, conformance_engine *e, answer *go
         take_text(&e->version, got->extra);
         sim_text_put(&e->library, got->result.library);
         e->runs = sim_alloc(c->runs_n * sizeof *e->runs);
+        e->known_runs = sim_alloc((c->known_files.n + 1) * sizeof *e->known_runs);
     } else {
         const search_verdict result =
             conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, got->result.message);
@@ -155,18 +186,24 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
     if (q->phase == TASK_START) {
         record_start(d->c, e, got);
         e->judges_apply_path = got->result.judges_apply_path;
+    } else if (q->phase == TASK_KNOWN) {
+        e->known_runs[index].result = got->result;
+        take_text(&e->known_runs[index].script, got->text);
     } else if (q->phase == TASK_RUN) {
         e->runs[index].result = got->result;
         take_text(&e->runs[index].script, got->text);
+        take_text(&e->runs[index].source, got->extra);
         if (!conformance_count_runs(d->c, e))
             give_up_runs(d, q);
     } else if (q->phase == TASK_SHRINK) {
         conformance_cause *cause = &e->causes[index];
         const search_verdict result = got->text->len ? got->result : cause->result;
         if (got->text->len) {
-            finding_improve(conformance_script(e, cause), got->text->at, result.message,
-                            result.library);
-            finding_set_story(conformance_script(e, cause), got->extra->at);
+            finding_example *script = conformance_script(e, cause);
+            finding_improve(script, got->text->at, &result);
+            finding_set_story(script, got->extra->at);
+            script->shrunk = true;
+            script->cost = got->text->len;
         }
         pool_clear_progress();
         cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
@@ -210,8 +247,8 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
 
 static void describe(void *self, sim_text *line)
 {
-    static const char *const doing[TASK_KINDS] = {"starting", "running", "shrinking",
-                                                  "drawing"};
+    static const char *const doing[TASK_KINDS] = {"starting", "running --known", "running",
+                                                  "shrinking", "drawing"};
     const dispatcher *d = self;
     for (size_t i = 0; i < d->c->engines_n && !line->len; i++) {
         const task_queue *q = &d->queues[i];

@@ -99,6 +99,21 @@ static int compare_names(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
+int conformance_read_known(conformance *c, const char *const *folders, uint32_t folders_n)
+{
+    int code = known_find_files(folders, folders_n, &c->known_files);
+    for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++) {
+        files_list combinations = {0};
+        load file;
+        load_combinations(c->known_files.at[i], NULL, &combinations);
+        if (!load_scenario(&file, combinations.at[0], NULL) && !names_engine(&file))
+            code = load_print_mistakes(&file);
+        load_free(&file);
+        files_list_free(&combinations);
+    }
+    return code;
+}
+
 int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
 {
     sim_text catalogue = {0};

@@ -41,6 +41,14 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
         json_object_set_new(object, "part", json_string(conformance_part_of(e, cause)));
     if (*cause->result.library)
         json_object_set_new(object, "library", json_text(cause->result.library));
+    const finding *f = &e->findings.at[cause->finding];
+    json_t *modes = finding_modes_as_json(f);
+    if (modes)
+        json_object_set_new(object, "modes", modes);
+    if (c->known_files.n)
+        json_object_set_new(object, "known", json_boolean(cause->known));
+    if (f->surprise.len)
+        json_object_set_new(object, "shown_by", json_text(f->surprise.at));
     sim_text_free(&summary);
     return object;
 }
@@ -87,8 +95,9 @@ void conformance_print_json(const conformance *c)
 
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
+/* With --known, the failed cases go first.  Each case is offered twice, and added once. */
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
-                     const search_verdict *result, junit_suite *suite)
+                     const search_verdict *result, bool goes_first, junit_suite *suite)
 {
     junit_case test = {.group = e->label,
                        .name = name,
@@ -100,19 +109,35 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
         if (!conformance_same_cause(result, &e->causes[i].result))
             continue;
-        sim_text_format(&message, "%s: %s", result->title, result->message);
+        const bool is_known = e->causes[i].known != NULL;
+        sim_text_format(&message, "%s%s: %s", is_known ? "known finding: " : "", result->title,
+                        result->message);
         if (result->result > VERDICT_UNMET)
-            test.outcome = JUNIT_FAILURE;
+            test.outcome = is_known ? JUNIT_SKIPPED : JUNIT_FAILURE;
         else
             sim_text_format(&details, "%s: %s\n", test.type, message.at);
+        conformance_circumstances(e, &e->causes[i], &details);
         sim_text_put(&details, "To replay this cause: ");
         conformance_replay_command(c, e, &e->causes[i], &details);
         test.message = message.at;
         test.details = details.at;
     }
-    junit_add(suite, &test);
+    if ((c->known_files.n && test.outcome == JUNIT_FAILURE) == goes_first)
+        junit_add(suite, &test);
     sim_text_free(&message);
     sim_text_free(&details);
+}
+
+static void add_cases(const conformance *c, const conformance_engine *e, bool goes_first,
+                      junit_suite *suite)
+{
+    static const search_verdict not_run = {.message = "not run"};
+    for (size_t i = 0; i < c->scenarios_n; i++)
+        add_case(c, e, c->scenarios[i].name.at, i < e->counted ? &e->runs[i].result : &not_run,
+                 goes_first, suite);
+    for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
+        if (!e->causes[i].scenarios_n)
+            add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, goes_first, suite);
 }
 
 static void add_part(const conformance *c, const conformance_engine *e, lab_part part,
@@ -122,9 +147,11 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
     sim_text name = {0}, message = {0}, details = {0};
     sim_text_format(&name, "%s %s", lab_part_names[part], lab_part_topics[part]);
     sim_text_format(&message, "%s: %s", lab_verdict_names[result->verdict], result->reason);
+    bool has_new = false;
     for (const conformance_cause *cause = e->causes; cause < e->causes + e->causes_n; cause++) {
         if (cause->part != part || !search_is_finding(cause->result.result))
             continue;
+        has_new |= !cause->known;
         sim_text_format(&details, "%s: %s\n", cause->result.title, cause->result.message);
         conformance_replay_command(c, e, cause, &details);
         sim_text_char(&details, '\n');
@@ -134,7 +161,8 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
                                    .outcome = result->verdict == LAB_NOT_JUDGED ? JUNIT_ERROR
                                               : result->verdict < LAB_PASSED    ? JUNIT_SKIPPED
                                               : result->verdict == LAB_PASSED   ? JUNIT_PASSED
-                                                                                : JUNIT_FAILURE,
+                                              : has_new                         ? JUNIT_FAILURE
+                                                                                : JUNIT_SKIPPED,
                                    .type = lab_verdict_names[result->verdict],
                                    .message = message.at,
                                    .details = details.at});
@@ -147,19 +175,14 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
  * scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
 {
-    static const search_verdict not_run = {.message = "not run"};
     junit_suite *suites = sim_alloc(c->engines_n * sizeof *suites), *suite = suites;
     for (const conformance_engine *e = c->engines; e < c->engines + c->engines_n;
          e++, suite++) {
         suite->name = e->label;
         for (lab_part part = 0; e->lab.is_lab && part < LAB_PARTS; part++)
             add_part(c, e, part, suite);
-        for (size_t i = 0; i < c->scenarios_n; i++)
-            add_case(c, e, c->scenarios[i].name.at,
-                     i < e->counted ? &e->runs[i].result : &not_run, suite);
-        for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
-            if (!e->causes[i].scenarios_n)
-                add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, suite);
+        add_cases(c, e, true, suite);
+        add_cases(c, e, false, suite);
     }
     junit_document(suites, c->engines_n, true, out);
     free(suites);

@@ -188,6 +188,7 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     conformance_replay_command(c, e, cause, &command);
     sim_text_format(out, "<details%s><summary><b data-class=\"%s\">%s</b> ",
                     cause == e->causes && conformance_fails(e) ? " open" : "", grade, grade);
+    sim_text_put(out, cause->known ? "known: " : "");
     if (conformance_part_of(e, cause))
         put(out, "", conformance_part_of(e, cause), ": ");
     put(out, "", cause->result.title, " ");
@@ -195,6 +196,11 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     put(out, "<span>", cause->result.message, "</span></summary>\n");
     if (*cause->result.library)
         put(out, "<p>", cause->result.library, "</p>\n");
+    sim_text circumstances = {0};
+    conformance_circumstances(e, cause, &circumstances);
+    if (circumstances.len)
+        put(out, "<p style=\"white-space:pre-line\">", circumstances.at, "</p>\n");
+    sim_text_free(&circumstances);
     put(out, "<pre>", command.at, "</pre>\n");
     if (cause->path)
         load_source_path(cause->path, &path);

@@ -23,7 +23,24 @@ void conformance_frequency(const conformance_cause *cause, sim_text *out)
         if (counts[i])
             sim_text_format(out, "%s%zu %s%s", out->len > start ? ", " : "", counts[i],
                             nouns[i], sim_plural(counts[i]));
+    sim_text_put(out, out->len == start ? "a file of --known" : "");
     sim_text_put(out, cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
+}
+
+void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
+                               sim_text *out)
+{
+    const finding *f = &e->findings.at[cause->finding];
+    const size_t start = out->len;
+    sim_text_put(out, "");
+    finding_describe_modes(f, out);
+    sim_text_put(out, out->len > start ? "\n" : "");
+    if (cause->known)
+        sim_text_format(out, "known from %s\n", cause->known);
+    if (f->surprise.len) {
+        known_describe_surprise(f->surprise.at, out);
+        sim_text_char(out, '\n');
+    }
 }
 
 void conformance_replay_command(const conformance *c, const conformance_engine *e,
@@ -94,6 +111,11 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         out, "%zu scenario%s, %zu random run%s and %zu trap%s for known bugs gave %zu cause%s.",
         n.ran, sim_plural(n.ran), seeds, sim_plural(seeds), traps, sim_plural(traps), shown,
         sim_plural(shown));
+    size_t known = 0;
+    for (size_t i = 0; i < e->causes_n; i++)
+        known += e->causes[i].known != NULL;
+    if (known)
+        sim_text_format(out, " Of these, %zu %s known.", known, known == 1 ? "is" : "are");
     if (n.excused)
         sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
                         sim_plural(n.excused));
@@ -160,9 +182,10 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         const conformance_cause *cause = &e->causes[i];
         const char *part = conformance_part_of(e, cause);
         const search_verdict *result = &cause->result;
-        sim_text_format(&text, "\n%s%-7s%s  %s%s%s", color_of(result->result),
-                        conformance_class_names[result->result], style("\033[0m"),
-                        part ? part : "", part ? ": " : "", result->title);
+        sim_text_format(
+            &text, "\n%s%-7s%s  %s%s%s%s", cause->known ? "" : color_of(result->result),
+            conformance_class_names[result->result], style("\033[0m"),
+            cause->known ? "known: " : "", part ? part : "", part ? ": " : "", result->title);
         if (e->runs) {
             sim_text_put(&text, " (");
             conformance_frequency(cause, &text);
@@ -172,8 +195,12 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         if (*result->library)
             sim_text_format(&text, "\n  %s", result->library);
         print_paragraph(&text);
-        conformance_replay_command(c, e, cause, &text);
-        printf("  %s\n", text.at); /* unwrapped, so that it can be copied */
+        sim_text lines = {0};
+        conformance_circumstances(e, cause, &lines);
+        conformance_replay_command(c, e, cause, &lines);
+        sim_text_lines(&text, lines.at, "  ");
+        (void)fputs(text.at, stdout); /* unwrapped, so that paths can be copied */
+        sim_text_free(&lines);
         sim_text_clear(&text);
     }
     putchar('\n');

@@ -141,6 +141,8 @@ static void examine_scenario(task_state *x, const char *path)
             x->result.is_extra = true;
         } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
+        } else if (search_is_finding(x->result.result)) {
+            sim_text_put(&x->extra, flat.at);
         }
         sim_text_free(&flat);
     }
@@ -225,7 +227,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     if (strcmp(result.cause, x->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
-        x->result = result;
+        x->result = conformance_classify(verdict);
     sim_text_clear(&x->text);
     sim_text_put(&x->text, text);
     sim_text_clear(&x->extra);
@@ -354,6 +356,8 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         sim_text_put(&x->extra, version ? version : "");
         x->result.judges_apply_path =
             engine == &sim_engine_native || (engine->can & SIM_CAN_APPLIED) != 0;
+    } else if (task->kind == TASK_KNOWN) {
+        known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {
         shrink_script(x, text);
     } else if (task->kind == TASK_REPLAY) {
@@ -368,7 +372,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
     if (task->kind == TASK_RUN && pool_failure_vanished())
         report_vanished_failure(x, task->index);
     const char *unanswered = outside_take_unanswered_call();
-    if (unanswered && task->kind != TASK_SHRINK)
+    if (unanswered && task->kind != TASK_SHRINK && task->kind != TASK_KNOWN)
         report_late_hang(x, unanswered);
 }
 

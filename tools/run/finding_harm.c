@@ -89,7 +89,7 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
 static bool put_circling(sim *cluster, sim_text *out)
 {
     search_verdict verdict = {0};
-    search_judge_circling(cluster, false, &verdict);
+    search_judge_circling(cluster, CIRCLING_FULL, &verdict);
     sim_text_put(out, verdict.message);
     return verdict.result == VERDICT_STUCK;
 }

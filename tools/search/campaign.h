@@ -12,6 +12,7 @@
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
 #include "tools/search/findings.h"
+#include "tools/search/known.h"
 
 enum { CAMPAIGN_SHARDS_MAX = 100000 };
 
@@ -20,6 +21,7 @@ typedef struct campaign_totals {
     uint64_t cut_short, excused; /* runs that ended early, and are no findings */
     uint32_t reached;            /* situations */
     uint64_t documented;         /* runs that ended in what the library documents */
+    uint64_t recognition_events; /* spent on known causes, besides the runs themselves */
     uint64_t library_reached;    /* a bit for each of campaign.sometimes */
 } campaign_totals;
 
@@ -31,8 +33,7 @@ typedef struct campaign {
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
-    bool has_known; /* a file of --known has shown a finding */
-    bool sharded;   /* it keeps a record for --merge */
+    bool sharded; /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
     uint32_t situations; /* that the engine supports */
@@ -41,6 +42,7 @@ typedef struct campaign {
     /* All files of --known.  One that passes now is the regression test of a fixed bug, so a
      * second bug with the same cause, and thus the same file name, must not replace it. */
     files_list known_files;
+    known_list known;
 
     /* What came of it. */
     finding_list findings;
@@ -61,11 +63,15 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict);
 /* Reads the starting scenarios in these files and folders. */
 int campaign_read_starts(campaign *c, char **paths, int n);
-/* Runs the scenarios of a folder, and marks the causes of their failures as known. */
-int campaign_read_known(campaign *c, const char *folder);
+/* Runs the scenarios below these folders, and learns the causes that they hide. */
+int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n);
 
 /* ---- campaign.c -------------------------------------------------------------------------- */
 
+/* Returns the finding of this failure's cause.  It is added if necessary, perhaps as known. */
+finding *campaign_add_finding(campaign *c, const search_verdict *failure);
+/* Adds the failures of the files of --known that record other causes. */
+void campaign_add_surprises(campaign *c);
 /* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
 int campaign_run(campaign *c);
 void campaign_free(campaign *c);

@@ -3,6 +3,7 @@
 #include "scenarios/search/situations.h"
 #include "scenarios/search/story.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/bugs.h"
 #include "tools/io/file_kind.h"
 #include "tools/load.h"
@@ -82,6 +83,12 @@ static int read_flat(const char *path, bool optional, bool with_titles, sim_text
     return code;
 }
 
+static int report_interrupt(const char *path)
+{
+    cmd_message("interrupted in the first run of %s; nothing was written", path);
+    return CMD_INTERRUPTED;
+}
+
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
     cmd_catch_interrupt();
@@ -89,8 +96,7 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
     if (cmd_interrupted) {
         *verdict = (search_verdict){0};
-        cmd_message("interrupted in the first run of %s; nothing was written", path);
-        return CMD_INTERRUPTED;
+        return report_interrupt(path);
     }
     return verdict->result == VERDICT_INVALID ||
                    (verdict->result == VERDICT_NOT_APPLICABLE && !c->searches)
@@ -102,7 +108,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
                              search_verdict *verdict)
 {
     sim_text flat = {0};
-    const int code = read_flat(path, c->searches, !c->searches, &flat);
+    const int code = read_flat(path, false, true, &flat);
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
@@ -126,32 +132,89 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
     return code;
 }
 
-int campaign_read_known(campaign *c, const char *folder)
+/* Reports the mistakes of a file of --known, unless it only needs what the engine lacks. */
+static int check_known_file(const char *path)
 {
-    files_list files = {0};
-    files_error error;
-    int code = files_walk(folder, ".scenario", &files, &error) ? CMD_OK
-                                                               : cmd_system_failed(error.text);
-    for (size_t i = 0; i < files.n && code == CMD_OK; i++) {
-        sim_text text = {0};
-        search_verdict verdict;
-        files_list_add(&c->known_files, files.at[i]);
-        code = campaign_judge_file(c, files.at[i], &text, &verdict);
-        /* A scenario passes if it expects its violation, but it shows the same cause. */
-        while (code == CMD_OK && verdict.result == VERDICT_PASSED && text.len &&
-               scenario_remove_line(&text, SCENARIO_EXPECTS_VIOLATION, NULL))
-            code = judge(c, files.at[i], text.at, &verdict);
-        if (search_is_finding(verdict.result)) {
-            finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
-            f->known = c->has_known = true;
-            sim_text_clear(&f->path);
-            sim_text_put(&f->path, files.at[i]);
-        } else if (code == CMD_OK) {
-            cmd_message("--known: %s shows no finding with this engine", files.at[i]);
-        }
-        sim_text_free(&text);
-    }
-    files_list_free(&files);
+    files_list paths = {0};
+    sim_text flat = {0};
+    int code = CMD_OK;
+    load_combinations(path, NULL, &paths);
+    for (size_t i = 0; i < paths.n && code == CMD_OK; i++)
+        code = read_flat(paths.at[i], true, false, &flat);
+    sim_text_free(&flat);
+    files_list_free(&paths);
+    return code;
+}
+
+typedef struct known_batch {
+    const campaign *c;
+    search_verdict verdicts[]; /* of c->known_files; VERDICT_INVALID: not run */
+} known_batch;
+
+static void run_batch(void *data)
+{
+    known_batch *batch = data;
+    const files_list *files = &batch->c->known_files;
+    sim_text text = {0};
+    outside_reuse(true);
+    for (size_t i = 0; i < files->n; i++)
+        known_run_file(files->at[i], batch->c->bugs, worker_judge_here, &text,
+                       &batch->verdicts[i]);
+    sim_text_free(&text);
+}
+
+/* A program such as a JVM takes far longer to start than to run a file, so one instance runs
+ * them all.  A plug-in could damage its process, and starts quickly.  The caller frees the
+ * result. */
+static known_batch *run_known_files_together(const campaign *c)
+{
+    const size_t bytes = sizeof(known_batch) + c->known_files.n * sizeof(search_verdict);
+    known_batch *batch = sim_alloc(bytes);
+    pool_loss loss = {0};
+    batch->c = c;
+    if (c->known_files.n > 1 && !cmd_interrupted && outside_is_process(sim_engine_used()) &&
+        !pool_call(run_batch, batch, bytes, &loss))
+        memset(batch->verdicts, 0, bytes - sizeof *batch);
+    sim_text_free(&loss.output);
+    return batch;
+}
+
+/* A surprise must also show in a process of its own. */
+static int read_known_file(campaign *c, const char *path, search_verdict verdict)
+{
+    sim_text text = {0};
+    int code = CMD_OK;
+    if (verdict.result == VERDICT_INVALID || known_is_surprise(path, &verdict))
+        known_run_file(path, c->bugs, worker_judge_isolated, &text, &verdict);
+    if (cmd_interrupted)
+        code = report_interrupt(path);
+    else if (verdict.result == VERDICT_INVALID && *verdict.message)
+        code = cmd_mistake(NULL, "%s: %s", path, verdict.message);
+    else
+        known_learn(&c->known, path, text.at, &verdict, "this engine");
+    sim_text_free(&text);
+    return code;
+}
+
+static bool is_known(const void *list, const search_verdict *failure)
+{
+    return known_find(list, failure) != NULL;
+}
+
+int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n)
+{
+    int code = known_find_files(folders, folders_n, &c->known_files);
+    for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++)
+        code = check_known_file(c->known_files.at[i]);
+    if (code != CMD_OK || !c->known_files.n)
+        return code;
+    cmd_catch_interrupt();
+    known_batch *batch = run_known_files_together(c);
+    for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++)
+        code = read_known_file(c, c->known_files.at[i], batch->verdicts[i]);
+    free(batch);
+    if (c->known.causes_n)
+        c->space.witness = search_witness_new(is_known, &c->known);
     return code;
 }
 

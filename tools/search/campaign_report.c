@@ -14,7 +14,7 @@ static size_t count_findings(const campaign *c, bool known)
 {
     size_t n = 0;
     for (size_t i = 0; i < c->findings.n; i++)
-        n += c->findings.at[i].runs && c->findings.at[i].known == known;
+        n += c->findings.at[i].known == known;
     return n;
 }
 
@@ -37,7 +37,9 @@ int campaign_write_finding(const campaign *c, finding *f)
     const finding_example *e = finding_best_example(f);
     sim_text remarks = {0};
     sim_text_put(&remarks, "");
-    if (c->searches)
+    if (e->is_from_file)
+        sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
+    else if (c->searches)
         sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
     if (e->at_limit)
         sim_text_format(&remarks, "\nShrinking reached its limit%s.",
@@ -46,7 +48,7 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
     const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
     sim_text_free(&remarks);
-    if (code != CMD_OK && c->searches)
+    if (code != CMD_OK && c->searches && !e->is_from_file)
         cmd_message("seed %" PRIu64 " fails: %s: %s", e->rank, f->title.at, e->message.at);
     return code;
 }
@@ -71,8 +73,31 @@ void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *lin
     else
         sim_text_format(line, "%" PRIu32 " commands left",
                         search_count_commands(c->findings.at->examples->text.at));
-    if (count_findings(c, false))
-        sim_text_format(line, " (%s)", c->findings.at[c->findings.n - 1].title.at);
+    size_t after_newest = c->findings.n;
+    while (after_newest && c->findings.at[after_newest - 1].known)
+        after_newest--;
+    if (after_newest)
+        sim_text_format(line, " (%s)", c->findings.at[after_newest - 1].title.at);
+}
+
+/* Appends a line for each thing that is known of a finding besides its message and its file. */
+static void put_circumstances(const finding *f, const char *before, sim_text *out)
+{
+    const finding_example *e = finding_best_example(f);
+    sim_text lines = {0};
+    sim_text_put(&lines, "");
+    finding_describe_modes(f, &lines);
+    sim_text_put(&lines, lines.len ? "\n" : "");
+    if (f->surprise.len) {
+        known_describe_surprise(f->surprise.at, &lines);
+        sim_text_char(&lines, '\n');
+    }
+    if (e->library.len)
+        sim_text_format(&lines, "%s\n", e->library.at);
+    sim_text_put(out, "");
+    if (lines.len)
+        sim_text_lines(out, lines.at, before);
+    sim_text_free(&lines);
 }
 
 static void print_finding(const campaign *c, const finding *f)
@@ -85,11 +110,12 @@ static void print_finding(const campaign *c, const finding *f)
     if (!f->known)
         printf(", %" PRIu32 " command%s%s", commands, sim_plural(commands),
                e->shrunk ? "" : " (not fully shrunk)");
-    if (c->searches)
+    if (c->searches && f->runs)
         printf(", seen %" PRIu64 " time%s", f->runs, sim_plural(f->runs));
-    putchar('\n');
-    if (e->library.len)
-        printf("       %s\n", e->library.at);
+    sim_text lines = {0};
+    put_circumstances(f, "       ", &lines);
+    printf("\n%s", lines.at);
+    sim_text_free(&lines);
 }
 
 static void print_summary(const campaign *c)
@@ -158,13 +184,19 @@ static void print_json_finding(const campaign *c, const finding *f)
     const finding_example *e = finding_best_example(f);
     sim_text command = {0};
     campaign_reproducer(c, f, &command);
-    print_line(json_pack(
+    json_t *line = json_pack(
         "{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?, s:s*}", "kind", "finding",
         "title", f->title.at, "message", e->message.at, "cause", f->cause.at, "known", f->known,
         "file", json_string(f->path.at), "commands", (int)search_count_commands(e->text.at),
         "shrunk", e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
-        c->searches ? json_sprintf("%" PRIu64, f->examples->rank) : NULL, "reproduce",
-        json_string(command.at), "library", e->library.len ? e->library.at : NULL));
+        c->searches && f->runs ? json_sprintf("%" PRIu64, f->examples->rank) : NULL,
+        "reproduce", json_string(command.at), "library", e->library.len ? e->library.at : NULL);
+    json_t *modes = finding_modes_as_json(f);
+    if (modes)
+        json_object_set_new(line, "modes", modes);
+    if (f->surprise.len)
+        json_object_set_new(line, "shown_by", json_string(f->surprise.at));
+    print_line(line);
     sim_text_free(&command);
 }
 
@@ -185,14 +217,14 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
-    print_line(json_pack("{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o, s:I}",
-                         "kind", "summary", "runs", (json_int_t)t->runs, "commands",
-                         (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
-                         (json_int_t)t->cut_short, "excused", (json_int_t)t->excused, "seconds",
-                         (double)c->elapsed / 1e6, "new", (int)count_findings(c, false),
-                         "known", (int)count_findings(c, true), "complete", c->complete,
-                         "never_reached", unreached, "missing_shards", missing, "documented",
-                         (json_int_t)t->documented));
+    print_line(json_pack(
+        "{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o, s:I, s:I}", "kind",
+        "summary", "runs", (json_int_t)t->runs, "commands", (json_int_t)t->commands, "events",
+        (json_int_t)t->events, "cut_short", (json_int_t)t->cut_short, "excused",
+        (json_int_t)t->excused, "seconds", (double)c->elapsed / 1e6, "new",
+        (int)count_findings(c, false), "known", (int)count_findings(c, true), "complete",
+        c->complete, "never_reached", unreached, "missing_shards", missing, "documented",
+        (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events));
 }
 
 static void add_finding_case(const campaign *c, const finding *f, junit_suite *suite)
@@ -202,8 +234,7 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     sim_text message = {0}, details = {0};
     sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
                     f->title.at, e->message.at);
-    if (e->library.len)
-        sim_text_format(&details, "# %s\n", e->library.at);
+    put_circumstances(f, "# ", &details);
     sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);
     junit_add(suite, &(junit_case){.group = "fuzz",
@@ -245,18 +276,20 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
     return written ? CMD_OK : cmd_write_failed(&error);
 }
 
-/* New findings first, then known ones, then those that did not occur; each by first seed. */
+/* New findings first, then known ones; each by first seed. */
 static int compare_findings(const void *left, const void *right)
 {
     const finding *a = left, *b = right;
-    const int rank = (a->runs ? a->known : 2) - (b->runs ? b->known : 2);
+    const int rank = a->known - b->known;
     const uint64_t first = a->examples->rank, second = b->examples->rank;
+    if (!rank && first == second) /* both are from files of --known */
+        return strcmp(a->cause.at, b->cause.at);
     return rank ? rank : (first > second) - (first < second);
 }
 
 int campaign_report(campaign *c, const char *junit)
 {
-    const size_t fresh = count_findings(c, false), seen = fresh + count_findings(c, true);
+    const size_t fresh = count_findings(c, false), seen = c->findings.n;
     int code = fresh ? CMD_FAILED : CMD_OK;
     if (seen)
         qsort(c->findings.at, c->findings.n, sizeof *c->findings.at, compare_findings);

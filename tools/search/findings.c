@@ -5,11 +5,15 @@
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
+#include "tools/search/cause_record.h"
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { COST_NOT_SHRUNK = INT32_MAX };
 
 static void choose_path(finding *f, const char *folder)
 {
@@ -74,20 +78,21 @@ static void put_without_event_numbers(const char *message, sim_text *out)
     sim_text_put(out, message);
 }
 
-void finding_improve(finding_example *e, const char *text, const char *message,
-                     const char *library)
+void finding_improve(finding_example *e, const char *text, const search_verdict *verdict)
 {
     finding_set_story(e, NULL);
     sim_text_clear(&e->text);
     sim_text_put(&e->text, text);
     sim_text_clear(&e->message);
-    put_without_event_numbers(message, &e->message);
+    put_without_event_numbers(verdict->message, &e->message);
     sim_text_clear(&e->library);
-    sim_text_put(&e->library, library);
+    sim_text_put(&e->library, verdict->library);
+    memcpy(e->modes, verdict->modes, sizeof e->modes);
+    e->site = verdict->site;
 }
 
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
-                                     const char *message, const char *library)
+                                     const search_verdict *verdict)
 {
     uint32_t at = 0;
     while (at < f->examples_n && f->examples[at].rank < rank)
@@ -98,8 +103,8 @@ finding_example *finding_add_example(finding *f, uint64_t rank, const char *text
         drop_last_example(f);
     finding_example *e = &f->examples[at];
     memmove(e + 1, e, (f->examples_n++ - at) * sizeof *e);
-    *e = (finding_example){.rank = rank, .cost = INT32_MAX};
-    finding_improve(e, text, message, library);
+    *e = (finding_example){.rank = rank, .cost = COST_NOT_SHRUNK};
+    finding_improve(e, text, verdict);
     return e;
 }
 
@@ -110,6 +115,64 @@ const finding_example *finding_best_example(const finding *f)
         if (f->examples[i].cost < best->cost)
             best = &f->examples[i];
     return best;
+}
+
+/* Appends the words that both lists have. */
+static void put_common_words(const char *words, const char *others, sim_text *out)
+{
+    const size_t start = out->len;
+    sim_text_put(out, "");
+    for (size_t len; (len = strcspn(words, " ")); words += len + (words[len] == ' ')) {
+        bool is_common = false;
+        const char *at = others;
+        for (size_t other; (other = strcspn(at, " ")); at += other + (at[other] == ' '))
+            is_common |= other == len && memcmp(at, words, len) == 0;
+        if (is_common)
+            sim_text_format(out, "%s%.*s", out->len > start ? " " : "", (int)len, words);
+    }
+}
+
+void finding_note_modes(finding *f, const char *modes)
+{
+    sim_text common = {0};
+    put_common_words(f->modes.at ? f->modes.at : modes, modes, &common);
+    sim_text_free(&f->modes);
+    f->modes = common;
+}
+
+static void put_needed_modes(const finding *f, sim_text *out)
+{
+    const finding_example *e = finding_best_example(f);
+    const bool is_tested =
+        f->modes.len && !f->known && (e->shrunk || e->at_limit) && e->cost < COST_NOT_SHRUNK;
+    put_common_words(is_tested ? e->modes : "", f->modes.at, out);
+}
+
+void finding_describe_modes(const finding *f, sim_text *out)
+{
+    sim_text modes = {0};
+    put_needed_modes(f, &modes);
+    if (modes.len)
+        sim_text_put(out, strchr(modes.at, ' ') ? "only in the modes " : "only in the mode ");
+    for (const char *at = modes.at; *at; at++) {
+        if (*at == ' ')
+            sim_text_put(out, " and ");
+        else
+            sim_text_char(out, *at);
+    }
+    sim_text_free(&modes);
+}
+
+json_t *finding_modes_as_json(const finding *f)
+{
+    sim_text modes = {0};
+    put_needed_modes(f, &modes);
+    json_t *array = modes.len ? json_array() : NULL;
+    const char *at = modes.at;
+    for (size_t len; (len = strcspn(at, " ")); at += len + (at[len] == ' '))
+        json_array_append_new(array, json_stringn(at, len));
+    sim_text_free(&modes);
+    return array;
 }
 
 /* A run that killed its process or did not repeat has no events to tell its story. */
@@ -137,9 +200,16 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
         sim_text_char(&comment, '\n');
         cmd_clean(e->library.at, e->library.len, false, &comment);
     }
+    sim_text modes = {0};
+    finding_describe_modes(f, &modes);
+    if (modes.len)
+        sim_text_format(&comment, "\nIt has failed %s.", modes.at);
+    sim_text_free(&modes);
     sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
     write_story(e, &file);
+    sim_text_char(&file, '\n');
+    cause_record_write(f->cause.at, &e->site, &file);
     files_error error;
     const bool written = files_write_finding(f->usual_path.at, file.at, kept, &f->path, &error);
     sim_text_free(&comment);
@@ -166,6 +236,8 @@ void findings_free(finding_list *list)
         sim_text_free(&f->title);
         sim_text_free(&f->path);
         sim_text_free(&f->usual_path);
+        sim_text_free(&f->surprise);
+        sim_text_free(&f->modes);
     }
     free(list->at);
     *list = (finding_list){0};

@@ -4,6 +4,7 @@
  * The list owns all texts until findings_free(). */
 #ifndef TOOLS_SEARCH_FINDINGS_H
 #define TOOLS_SEARCH_FINDINGS_H
+#include "scenarios/search/verdict.h"
 #include "tools/io/files.h"
 
 enum { FINDING_EXAMPLES_MAX = 8 };
@@ -14,10 +15,13 @@ typedef struct finding_example {
     sim_text text, message;
     sim_text story;   /* the text with its title and sections, or empty */
     sim_text library; /* as in search_verdict */
-    bool taken;       /* a worker has begun to shrink it */
-    bool shrunk;      /* and has finished */
-    bool at_limit;    /* or has given up, because its effort is spent */
-    bool isolate;     /* it can kill its process, so each trial needs a new one */
+    char modes[SIM_MODES_BYTES];
+    search_crash_site site;
+    bool is_from_file; /* it is a file of --known, and no run of a seed */
+    bool taken;        /* a worker has begun to shrink it */
+    bool shrunk;       /* and has finished */
+    bool at_limit;     /* or has given up, because its effort is spent */
+    bool isolate;      /* it can kill its process, so each trial needs a new one */
 } finding_example;
 
 typedef struct finding {
@@ -25,7 +29,9 @@ typedef struct finding {
     sim_text path;       /* its scenario file; empty until that is chosen or written */
     sim_text usual_path; /* `path` before the first write, which may have gone beside it */
     bool known;          /* the file is one of --known */
+    sim_text surprise;   /* a file of --known that records another cause and has this one */
     uint64_t runs;       /* that failed with this cause */
+    sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
     uint32_t examples_n, examples_max;
     finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
 } finding;
@@ -39,20 +45,27 @@ typedef struct finding_list {
 finding *findings_add(finding_list *list, const char *cause, const char *title);
 void findings_free(finding_list *list);
 
+/* Call this for each failure, with the modes that were on in it. */
+void finding_note_modes(finding *f, const char *modes);
+/* Appends "only in the mode ticks", or nothing.  A finding needs a mode if that was on in every
+ * failure, and the shrinker has seen that the best example does not fail so without it. */
+void finding_describe_modes(const finding *f, sim_text *out);
+/* Returns a new array of these modes, or NULL if there is none. */
+struct json_t *finding_modes_as_json(const finding *f);
+
 /* Returns NULL if the finding has this rank already, or enough lower ones. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
-                                     const char *message, const char *library);
+                                     const search_verdict *verdict);
 /* Gives an example a shorter text, without a story. */
-void finding_improve(finding_example *e, const char *text, const char *message,
-                     const char *library);
+void finding_improve(finding_example *e, const char *text, const search_verdict *verdict);
 /* `story` may be NULL. */
 void finding_set_story(finding_example *e, const char *story);
 /* Returns the cheapest example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
-/* Writes the best example, with its message, its library and `remarks` as a comment.  Unless
- * f->path is set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a cause always has the
- * same name.  It may change f->path.  It replaces no file of `kept`, which may be NULL. Returns
- * an exit code, and has reported any problem. */
+/* Writes the best example, with its message, its library, `remarks` and the record of its cause
+ * as comments.  Unless f->path is set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a
+ * cause always has the same name.  It may change f->path.  It replaces no file of `kept`, which
+ * may be NULL. Returns an exit code, and has reported any problem. */
 int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept);
 /* After the last write: says so if the file went beside an edited or a kept one. */
 void finding_explain_path(const finding *f, const files_list *kept);

@@ -28,12 +28,21 @@ typedef struct worker_message {
     search_verdict verdict;
 } worker_message;
 
+enum { WORKER_KNOWN_MAX = 128 };
+
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
     campaign_totals totals;
     search_run run;         /* the current one */
     uint64_t seed;          /* the same, set before the run begins */
     campaign_totals before; /* the totals without it */
+    /* The known causes that the slot has reported.  Its seeds ascend, so a further run is no
+     * better example, and is only counted. */
+    _Atomic uint32_t known_n;
+    struct {
+        uint64_t cause_hash;
+        _Atomic uint64_t repeats; /* that the main process has not collected yet */
+    } known[WORKER_KNOWN_MAX];
 } worker_slot;
 typedef struct worker_board {
     _Atomic uint64_t taken; /* seeds of this shard that workers have claimed */
@@ -42,8 +51,11 @@ typedef struct worker_board {
 
 /* Computes the shard's seed at a position from 0.  Returns false past its end. */
 bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
+uint64_t worker_hash_cause(const char *cause);
 /* Carries out one task in a worker. */
 void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
+/* Like search_judge(), in a process of the pool.  A crash gets what the engine has printed. */
+search_judge_fn worker_judge_here;
 /* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
  * crash or a hang.  Any other loss of it ends the caller, too. */
 search_judge_fn worker_judge_isolated;

@@ -14,6 +14,7 @@ enum { RECORD_BYTES_MAX = 256 << 20 };
 
 /* The shapes for both json_pack() and json_unpack().  Seeds are strings: they have 64 bits. */
 #define EXAMPLE "{s:s, s:I, s:b, s:s, s:s}"
+#define SITE    "{s:s, s:I}"
 #define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
 #define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
 
@@ -25,6 +26,7 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
     sum->cut_short += part->cut_short;
     sum->excused += part->excused;
     sum->documented += part->documented;
+    sum->recognition_events += part->recognition_events;
     sum->reached |= part->reached;
     sum->library_reached |= part->library_reached;
 }
@@ -62,11 +64,24 @@ static json_t *pack_finding(const finding *f)
             json_object_set_new(example, "story", json_string(e->story.at));
         if (e->library.len)
             json_object_set_new(example, "library", json_string(e->library.at));
+        if (*e->modes)
+            json_object_set_new(example, "modes", json_string(e->modes));
+        if (e->site.has_place)
+            json_object_set_new(example, "site",
+                                json_pack(SITE, "function", e->site.function, "inputs",
+                                          (json_int_t)e->site.inputs));
+        if (e->is_from_file)
+            json_object_set_new(example, "from_file", json_true());
         json_array_append_new(examples, example);
     }
-    return json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
-                     f->known ? f->path.at : "", "runs", (json_int_t)f->runs, "examples_max",
-                     (int)f->examples_max, "examples", examples);
+    json_t *stored = json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
+                               f->known ? f->path.at : "", "runs", (json_int_t)f->runs,
+                               "examples_max", (int)f->examples_max, "examples", examples);
+    if (f->modes.len)
+        json_object_set_new(stored, "modes", json_string(f->modes.at));
+    if (f->surprise.len)
+        json_object_set_new(stored, "shown_by", json_string(f->surprise.at));
+    return stored;
 }
 
 /* Whether each of the library's situations was reached, by name. */
@@ -88,7 +103,7 @@ static void record_path(const campaign *c, sim_text *out)
 static bool was_found(const campaign *c, const char *cause)
 {
     for (size_t i = 0; i < c->findings.n; i++)
-        if (c->findings.at[i].runs && strcmp(c->findings.at[i].cause.at, cause) == 0)
+        if (strcmp(c->findings.at[i].cause.at, cause) == 0)
             return true;
     return false;
 }
@@ -99,7 +114,7 @@ int campaign_write_record(const campaign *c)
         return CMD_OK;
     json_t *findings = json_array();
     for (size_t i = 0; i < c->findings.n; i++)
-        if (c->findings.at[i].runs)
+        if (!c->findings.at[i].known)
             json_array_append_new(findings, pack_finding(&c->findings.at[i]));
     for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
         json_t *stored = json_array_get(c->earlier, i);
@@ -107,6 +122,9 @@ int campaign_write_record(const campaign *c)
         if (cause && !was_found(c, cause))
             json_array_append(findings, stored);
     }
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (c->findings.at[i].known)
+            json_array_append_new(findings, pack_finding(&c->findings.at[i]));
     sim_text search = {0}, path = {0};
     describe_search(c, &search);
     const campaign_totals *t = &c->totals;
@@ -120,6 +138,9 @@ int campaign_write_record(const campaign *c)
         json_object_set_new(record, "excused", json_integer((json_int_t)t->excused));
     if (t->documented)
         json_object_set_new(record, "documented", json_integer((json_int_t)t->documented));
+    if (t->recognition_events)
+        json_object_set_new(record, "recognition_events",
+                            json_integer((json_int_t)t->recognition_events));
     if (c->sometimes_n)
         json_object_set_new(record, "sometimes", pack_sometimes(c));
     char *text = json_dumps(record, JSON_INDENT(1));
@@ -163,6 +184,28 @@ int campaign_begin_record(campaign *c)
 
 /* ---- merging ----------------------------------------------------------------------------- */
 
+/* Empty if the object has no such text. */
+static const char *text_of(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text ? text : "";
+}
+
+/* Sets the parts of a verdict that an example stores. */
+static void unpack_verdict(const json_t *example, search_verdict *out)
+{
+    const char *function;
+    json_int_t inputs;
+    snprintf(out->message, sizeof out->message, "%s", text_of(example, "message"));
+    snprintf(out->library, sizeof out->library, "%s", text_of(example, "library"));
+    snprintf(out->modes, sizeof out->modes, "%s", text_of(example, "modes"));
+    if (json_unpack(json_object_get(example, "site"), SITE, "function", &function, "inputs",
+                    &inputs) == 0) {
+        out->site = (search_crash_site){.has_place = true, .inputs = (uint64_t)inputs};
+        snprintf(out->site.function, sizeof out->site.function, "%s", function);
+    }
+}
+
 static bool merge_example(finding *f, json_t *example)
 {
     const char *digits, *message, *text;
@@ -173,33 +216,37 @@ static bool merge_example(finding *f, json_t *example)
                     "message", &message, "text", &text) != 0 ||
         !sim_parse_u64(digits, strlen(digits), &seed))
         return false;
-    const char *library = json_string_value(json_object_get(example, "library"));
-    finding_example *e = finding_add_example(f, seed, text, message, library ? library : "");
+    search_verdict verdict = {0};
+    unpack_verdict(example, &verdict);
+    finding_example *e = finding_add_example(f, seed, text, &verdict);
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
         e->at_limit = json_is_true(json_object_get(example, "at_limit"));
+        e->is_from_file = json_is_true(json_object_get(example, "from_file"));
     }
     return true;
 }
 
-/* Records of 0.2.0 have coarser causes, which would match no file of --known.  The engine is at
- * hand when there are such files, so the first example shows what the cause is today. */
+/* Records of earlier releases have other causes, which would match no file of --known.  The
+ * engine is at hand when there are such files, so the first example shows what the cause is
+ * today. */
 static finding *add_with_current_cause(campaign *c, json_t *examples, const char *cause,
                                        const char *title)
 {
-    const char *text = json_string_value(json_object_get(json_array_get(examples, 0), "text"));
-    bool is_listed = false;
-    for (size_t i = 0; i < c->findings.n; i++)
-        is_listed |= strcmp(c->findings.at[i].cause.at, cause) == 0;
+    const json_t *first = json_array_get(examples, 0);
+    const char *text = text_of(first, "text");
+    search_verdict stored = {0};
     search_verdict now = {0};
-    if (text && c->has_known && !is_listed && !cmd_interrupted)
+    snprintf(stored.cause, sizeof stored.cause, "%s", cause);
+    snprintf(stored.title, sizeof stored.title, "%s", title);
+    unpack_verdict(first, &stored);
+    if (*text && c->known.causes_n && !known_find(&c->known, &stored) && !was_found(c, cause) &&
+        !cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
-    for (size_t i = 0; search_is_finding(now.result) && i < c->findings.n; i++)
-        if (c->findings.at[i].known && strcmp(c->findings.at[i].cause.at, now.cause) == 0)
-            return &c->findings.at[i];
-    return findings_add(&c->findings, cause, title);
+    const bool is_known_now = search_is_finding(now.result) && known_find(&c->known, &now);
+    return campaign_add_finding(c, is_known_now ? &now : &stored);
 }
 
 static bool merge_finding(campaign *c, json_t *stored)
@@ -214,7 +261,11 @@ static bool merge_finding(campaign *c, json_t *stored)
         return false;
     finding *f = add_with_current_cause(c, examples, cause, title);
     f->runs += (uint64_t)runs;
-    f->examples_max = (uint32_t)most;
+    if (f->examples_max < (uint32_t)most)
+        f->examples_max = (uint32_t)most;
+    finding_note_modes(f, text_of(stored, "modes"));
+    if (!f->surprise.len)
+        sim_text_put(&f->surprise, text_of(stored, "shown_by"));
     if (*known && !f->known) {
         f->known = true;
         sim_text_clear(&f->path);
@@ -284,7 +335,8 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         &(campaign_totals){
             (uint64_t)runs, (uint64_t)commands, (uint64_t)events, (uint64_t)cut_short,
             (uint64_t)json_integer_value(json_object_get(record, "excused")), (uint32_t)reached,
-            (uint64_t)json_integer_value(json_object_get(record, "documented")), 0});
+            (uint64_t)json_integer_value(json_object_get(record, "documented")),
+            (uint64_t)json_integer_value(json_object_get(record, "recognition_events")), 0});
     if (!merge_sometimes(c, json_object_get(record, "sometimes")))
         return damaged(path);
     for (size_t i = 0; i < json_array_size(findings); i++)
@@ -331,6 +383,7 @@ int campaign_merge(campaign *c, char **folders, int n)
     if (code == CMD_OK && !c->merged)
         code = cmd_mistake("name the --found folders of 'wavetank fuzz --shard I/N'",
                            "fuzz: --merge found no shard-I-of-N.json");
+    campaign_add_surprises(c);
     c->complete = code == CMD_OK && c->merged && !memchr(c->merged, false, (size_t)c->shards);
     sim_text_free(&first);
     files_list_free(&files);

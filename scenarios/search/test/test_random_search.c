@@ -7,6 +7,7 @@
 #include "sim/base/hash.h"
 #include "tests/suite.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define COUNT(array) (int)(sizeof(array) / sizeof *(array))
@@ -170,6 +171,59 @@ START_TEST(a_correct_core_is_not_blamed)
 }
 END_TEST
 
+START_TEST(no_election_timeout_is_below_three_heartbeats)
+{
+    static search_run run;
+    int seen = 0;
+    for (uint64_t seed = 1; seen < 20; seed++) {
+        search_run_seed(&(search_space){0}, seed, NULL, &run);
+        for (uint32_t i = 0; i < run.moves_n; i++) {
+            if (run.moves[i].verb != MOVE_SET_TIMEOUT)
+                continue;
+            ck_assert_uint_ge(run.moves[i].timeout.low, 150000);
+            seen++;
+        }
+    }
+}
+END_TEST
+
+/* Violations, stale reads, and several kinds of no progress. */
+static const char *const witnessed_bugs[] = {
+    "commit_regresses",  "term_not_durable", "read_unconfirmed",        "lease_ignores_drift",
+    "quorum_heard_once", "no_noop",          "newcomer_counts_at_once", "transfer_to_lagging",
+};
+
+static bool knows_nothing(const void *self, const search_verdict *failure)
+{
+    (void)self;
+    (void)failure;
+    return false;
+}
+
+START_TEST(a_witness_names_the_same_cause_as_the_judge)
+{
+    static search_run run;
+    const char *const bugs[] = {sim_engine_bug(&sim_engine_native, witnessed_bugs[_i]), NULL};
+    const search_space space = {.bugs = bugs,
+                                .witness = search_witness_new(knows_nothing, NULL)};
+    int compared = 0;
+    for (uint64_t seed = 1; *bugs && compared < 3; seed++) {
+        if (!search_is_finding(search_run_seed(&space, seed, NULL, &run)))
+            continue;
+        sim_text text = {0};
+        search_verdict judged;
+        search_run_write(&space, &run, &text);
+        search_judge(&(search_trial){.text = text.at, .bugs = bugs}, &judged);
+        const search_verdict *seen = search_witness_verdict(space.witness);
+        ck_assert_str_eq(seen->cause, judged.cause);
+        ck_assert_int_eq(seen->excuse == EXCUSE_TIMER, judged.excuse == EXCUSE_TIMER);
+        sim_text_free(&text);
+        compared++;
+    }
+    free(space.witness);
+}
+END_TEST
+
 static const char *const crashes[][2] = {
     {"wavetank: raft.c:12: step: Assertion `a < 7' failed.\n", " Assertion a failed"},
     {"  Traceback\n      raise KeyError(x)\n  KeyError: 17\n", " KeyError"},
@@ -210,6 +264,9 @@ int main(void)
     tcase_add_test(all, degraded_links_and_timeouts_are_repaired_before_a_probe);
     tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));
     tcase_add_loop_test(all, the_cause_of_a_crash_is_its_assertion, 0, COUNT(crashes));
+    tcase_add_test(all, no_election_timeout_is_below_three_heartbeats);
+    tcase_add_loop_test(all, a_witness_names_the_same_cause_as_the_judge, 0,
+                        COUNT(witnessed_bugs));
     tcase_add_test(all, only_long_repetitions_are_folded);
     suite_add_tcase(suite, all);
     return suite_main(suite);

@@ -1,0 +1,100 @@
+/* cause_record.c - see cause_record.h. */
+#include "tools/search/cause_record.h"
+#include "scenarios/search/crash_cause.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const char opening[] = "Cause for --known";
+static const char while_passing[] = " while this passes";
+static const char site_opening[] = " [in ";
+static const char site_middle[] = ", input ";
+
+void cause_record_write(const char *cause, const search_crash_site *site, sim_text *out)
+{
+    sim_text_format(out, "# %s: %s", opening, cause);
+    if (site->has_place)
+        sim_text_format(out, "%s%s%s%" PRIu64 "]", site_opening,
+                        *site->function ? site->function : "?", site_middle, site->inputs);
+}
+
+/* Moves *at behind `word` if it begins with that. */
+static bool skip(const char **at, const char *word)
+{
+    const bool is_there = strncmp(*at, word, strlen(word)) == 0;
+    *at += is_there ? strlen(word) : 0;
+    return is_there;
+}
+
+/* Cuts " [in FUNCTION, input N]" off the end of the line, if it has that. */
+static void take_site(char *line, search_crash_site *site)
+{
+    char *start = strstr(line, site_opening);
+    const char *function = start ? start + strlen(site_opening) : NULL;
+    const char *middle = function ? strstr(function, site_middle) : NULL;
+    if (!middle)
+        return;
+    char *end;
+    const uint64_t inputs = strtoull(middle + strlen(site_middle), &end, 10);
+    if (strcmp(end, "]") != 0)
+        return;
+    *site = (search_crash_site){.has_place = true, .inputs = inputs};
+    if (*function != '?')
+        (void)snprintf(site->function, sizeof site->function, "%.*s", (int)(middle - function),
+                       function);
+    *start = '\0';
+}
+
+/* `at` is the beginning of a line. */
+static bool read_line(const char *at, cause_record *out)
+{
+    at += strspn(at, " \t");
+    if (!skip(&at, "#"))
+        return false;
+    at += strspn(at, " \t");
+    if (!skip(&at, opening))
+        return false;
+    *out = (cause_record){.while_passing = skip(&at, while_passing)};
+    if (!skip(&at, ":"))
+        return false;
+    at += strspn(at, " \t");
+    size_t len = strcspn(at, "\n");
+    while (len && strchr(" \t", at[len - 1]))
+        len--;
+    char line[2 * SEARCH_CAUSE_BYTES];
+    (void)snprintf(line, sizeof line, "%.*s", (int)len, at);
+    take_site(line, &out->site);
+    (void)snprintf(out->cause, sizeof out->cause, "%.*s", SEARCH_CAUSE_BYTES - 1, line);
+    return len > 0;
+}
+
+bool cause_record_next(const char **text, cause_record *out)
+{
+    while (**text) {
+        const char *line = *text;
+        *text += strcspn(*text, "\n");
+        *text += **text == '\n';
+        if (read_line(line, out))
+            return true;
+    }
+    return false;
+}
+
+bool cause_record_has(const cause_record *record, const char *cause)
+{
+    return skip(&cause, record->cause) && !cause[strspn(cause, " ")];
+}
+
+/* An edit of the library moves a crash to another line, but a second crash in the same function
+ * can have the same message, such as "index out of range".  The file tells them apart: as long
+ * as the recorded bug exists, another one can only show by ending the run earlier. */
+bool cause_record_matches(const cause_record *record, const search_verdict *failure)
+{
+    if (!search_functions_agree(&record->site, &failure->site))
+        return false;
+    return cause_record_has(record, failure->cause) ||
+           (search_differ_only_in_line(record->cause, failure->cause) &&
+            failure->site.inputs >= record->site.inputs);
+}

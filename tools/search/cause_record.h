@@ -1,0 +1,31 @@
+/* cause_record.h - the comment in which a scenario file records its cause, for --known.
+ *
+ *     # Cause for --known: Election Safety, after a restart: voted for in term; voted for in
+ * term # Cause for --known: engine failure: at log.go:324 out of range [in commitTo, input 57]
+ *     # Cause for --known while this passes: no progress: elections fail again and again
+ *
+ * Searches and `shrink` write the first two forms.  The third is for a scenario that a person
+ * has written to expect the faulty behavior.  A file may have several records, on any lines.
+ * They are comments, so every release can run the file. */
+#ifndef TOOLS_SEARCH_CAUSE_RECORD_H
+#define TOOLS_SEARCH_CAUSE_RECORD_H
+#include "scenarios/search/verdict.h"
+
+typedef struct cause_record {
+    char cause[SEARCH_CAUSE_BYTES];
+    search_crash_site site;
+    bool while_passing;
+} cause_record;
+
+/* Appends the comment for a failure, without a newline. */
+void cause_record_write(const char *cause, const search_crash_site *site, sim_text *out);
+/* Reads the next record of a file's decoded text, and moves *text behind it.  Returns false if
+ * there is no further one. */
+bool cause_record_next(const char **text, cause_record *out);
+/* Whether the record has exactly this cause.  Editors remove blanks at the end of a line. */
+bool cause_record_has(const cause_record *record, const char *cause);
+/* Whether a failure has the recorded cause.  This is for a run of the record's own file, and
+ * allows for a crash whose line in the library has moved. */
+bool cause_record_matches(const cause_record *record, const search_verdict *failure);
+
+#endif

@@ -1,0 +1,238 @@
+/* known.c - see known.h. */
+#include "tools/search/known.h"
+#include "scenarios/search/crash_cause.h"
+#include "scenarios/search/flat_text.h"
+#include "sim/base/input.h"
+#include "sim/base/memory.h"
+#include "tools/cmd.h"
+#include "tools/load.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
+{
+    for (uint32_t i = 0; i < folders_n; i++) {
+        files_list files = {0};
+        files_error error;
+        const bool is_read = files_walk(folders[i], ".scenario", &files, &error);
+        for (size_t k = 0; k < files.n; k++)
+            files_list_add(out, files.at[k]);
+        files_list_free(&files);
+        if (!is_read)
+            return cmd_system_failed(error.text);
+    }
+    return CMD_OK;
+}
+
+/* A file that cannot be read has no records.  Loading it as a scenario reports that. */
+static void read_source(const char *path, sim_text *out)
+{
+    if (!files_read(path, SCENARIO_TEXT_MAX, out, &(files_error){0}) ||
+        !sim_text_decode(out, &(sim_decode_error){0}))
+        sim_text_clear(out);
+    sim_text_put(out, "");
+}
+
+static bool records_failure(const char *source, const search_verdict *failure)
+{
+    for (cause_record record; cause_record_next(&source, &record);)
+        if (search_is_finding(failure->result) && cause_record_matches(&record, failure))
+            return true;
+    return false;
+}
+
+/* ---- running ----------------------------------------------------------------------------- */
+
+/* Leaves `out` empty if the scenario does not parse. */
+static void read_flat(const char *path, sim_text *out)
+{
+    load file;
+    sim_text flat = {0};
+    sim_text_clear(out);
+    sim_text_put(out, "");
+    if (load_scenario(&file, path, NULL)) {
+        scenario_flatten(file.scenario, &flat);
+        while (scenario_remove_line(&flat, SCENARIO_EXPECTS_VIOLATION, NULL))
+            continue;
+        search_fold_repeats(flat.at, out);
+    }
+    sim_text_free(&flat);
+    load_free(&file);
+}
+
+/* `conformance` finds causes behind failed expectations, and a user may add an expectation that
+ * holds only after the fix.  A failure that the file does not record must also show without the
+ * expectations, because it is then shrunk and saved. */
+static void look_behind_expectations(const char *path, const char *const *bugs,
+                                     search_judge_fn *judge, sim_text *text,
+                                     search_verdict *verdict)
+{
+    sim_text source = {0};
+    read_source(path, &source);
+    const char *rest = source.at;
+    search_verdict later = {0};
+    if (cause_record_next(&rest, &(cause_record){0}) && !cmd_interrupted)
+        judge(&(search_trial){.text = text->at, .bugs = bugs, .keep_going = true}, &later);
+    if (search_is_finding(later.result) && !records_failure(source.at, &later) &&
+        !cmd_interrupted) {
+        while (scenario_remove_line(text, SCENARIO_OBSERVES, NULL))
+            continue;
+        judge(&(search_trial){.text = text->at, .bugs = bugs}, &later);
+    }
+    if (search_is_finding(later.result))
+        *verdict = later;
+    sim_text_free(&source);
+}
+
+void known_run_file(const char *path, const char *const *bugs, search_judge_fn *judge,
+                    sim_text *text, search_verdict *verdict)
+{
+    files_list combinations = {0};
+    load_combinations(path, NULL, &combinations);
+    *verdict = (search_verdict){.result = VERDICT_NOT_APPLICABLE};
+    for (size_t i = 0; i < combinations.n && !cmd_interrupted; i++) {
+        search_verdict result = {.result = VERDICT_INVALID};
+        read_flat(combinations.at[i], text);
+        if (text->len && !cmd_interrupted)
+            judge(&(search_trial){.text = text->at, .bugs = bugs}, &result);
+        if (result.result == VERDICT_UNMET)
+            look_behind_expectations(path, bugs, judge, text, &result);
+        if (!i || result.result > verdict->result)
+            *verdict = result;
+        if (result.result > VERDICT_PASSED)
+            break;
+    }
+    files_list_free(&combinations);
+}
+
+/* ---- learning ---------------------------------------------------------------------------- */
+
+static void add_cause(known_list *list, const char *path, const cause_record *record,
+                      bool is_shown)
+{
+    list->causes = sim_grow(list->causes, &list->causes_capacity, list->causes_n + 1,
+                            sizeof *list->causes);
+    known_cause *added = &list->causes[list->causes_n++];
+    *added = (known_cause){.record = *record, .is_shown = is_shown};
+    sim_text_put(&added->path, path);
+}
+
+static void add_shown_cause(known_list *list, const char *path, const search_verdict *failure)
+{
+    cause_record record = {.site = failure->site};
+    memcpy(record.cause, failure->cause, sizeof record.cause);
+    add_cause(list, path, &record, true);
+}
+
+static void add_surprise(known_list *list, const char *path, const char *text,
+                         const search_verdict *failure)
+{
+    list->surprises = sim_grow(list->surprises, &list->surprises_capacity,
+                               list->surprises_n + 1, sizeof *list->surprises);
+    known_surprise *added = &list->surprises[list->surprises_n++];
+    *added = (known_surprise){.verdict = *failure};
+    sim_text_put(&added->path, path);
+    sim_text_put(&added->text, text);
+}
+
+static void warn_of_missing_record(const char *path, const search_verdict *failure)
+{
+    sim_text record = {0};
+    cause_record_write(failure->cause, &failure->site, &record);
+    cmd_message("--known: %s records no cause, so it hides whatever it fails with, which is "
+                "now: %s: %s\n  To hide only that, use the file that `wavetank shrink` writes, "
+                "or add this line:\n  %s",
+                path, failure->title, failure->message, record.at);
+    sim_text_free(&record);
+}
+
+bool known_is_surprise(const char *path, const search_verdict *verdict)
+{
+    sim_text source = {0};
+    read_source(path, &source);
+    const char *rest = source.at;
+    const bool surprises = search_is_finding(verdict->result) && !verdict->excuse &&
+                           cause_record_next(&rest, &(cause_record){0}) &&
+                           !records_failure(source.at, verdict);
+    sim_text_free(&source);
+    return surprises;
+}
+
+void known_learn(known_list *list, const char *path, const char *text,
+                 const search_verdict *verdict, const char *engine)
+{
+    sim_text source = {0};
+    read_source(path, &source);
+    const bool fails = search_is_finding(verdict->result);
+    const size_t before = list->causes_n;
+    size_t records_n = 0;
+    const char *rest = source.at;
+    for (cause_record record; cause_record_next(&rest, &record); records_n++) {
+        if (fails && cause_record_matches(&record, verdict))
+            add_shown_cause(list, path, verdict);
+        else if (fails || (record.while_passing && verdict->result == VERDICT_PASSED))
+            add_cause(list, path, &record, false);
+    }
+    if (fails && !records_n) {
+        add_shown_cause(list, path, verdict);
+        warn_of_missing_record(path, verdict);
+    } else if (known_is_surprise(path, verdict)) {
+        add_surprise(list, path, text, verdict);
+    } else if (list->causes_n == before) {
+        cmd_message("--known: %s shows no finding with %s", path, engine);
+    }
+    sim_text_free(&source);
+}
+
+/* ---- asking ------------------------------------------------------------------------------ */
+
+static bool is_among_surprises(const known_list *list, const search_verdict *failure)
+{
+    for (size_t i = 0; i < list->surprises_n; i++)
+        if (strcmp(list->surprises[i].verdict.cause, failure->cause) == 0)
+            return true;
+    return false;
+}
+
+/* If the file ends before it reaches its recorded crash, the current line of that is unknown.
+ * The function and the message must then suffice. */
+static bool may_have_moved_to(const known_list *list, const known_cause *known,
+                              const search_verdict *failure)
+{
+    return !known->is_shown && *known->record.site.function && *failure->site.function &&
+           search_differ_only_in_line(known->record.cause, failure->cause) &&
+           !is_among_surprises(list, failure);
+}
+
+const known_cause *known_find(const known_list *list, const search_verdict *failure)
+{
+    const known_cause *found = NULL;
+    for (size_t i = 0; i < list->causes_n; i++) {
+        const known_cause *known = &list->causes[i];
+        const bool is_better = !found || known->is_shown >= found->is_shown;
+        if (is_better && search_functions_agree(&known->record.site, &failure->site) &&
+            (cause_record_has(&known->record, failure->cause) ||
+             may_have_moved_to(list, known, failure)))
+            found = known;
+    }
+    return found;
+}
+
+void known_describe_surprise(const char *path, sim_text *out)
+{
+    sim_text_format(out, "%s records another cause, but now fails with this one", path);
+}
+
+void known_free(known_list *list)
+{
+    for (size_t i = 0; i < list->causes_n; i++)
+        sim_text_free(&list->causes[i].path);
+    for (size_t i = 0; i < list->surprises_n; i++) {
+        sim_text_free(&list->surprises[i].path);
+        sim_text_free(&list->surprises[i].text);
+    }
+    free(list->causes);
+    free(list->surprises);
+    *list = (known_list){0};
+}

@@ -1,0 +1,62 @@
+/* known.h - the causes that the files of --known hide, for `fuzz` and `conformance`.
+ *
+ * A user accepts a finding by keeping its file, and from then on wants to hear only of other
+ * bugs.  The obvious way is to run the file and to hide whatever it fails with.  But a new bug
+ * that breaks most runs also breaks that file, and would hide itself.  So each file records its
+ * cause (cause_record.h), and its run decides what becomes of that:
+ *
+ *     the run                      what is hidden          what is new
+ *     fails as recorded            the recorded causes
+ *     fails in another way         the recorded causes     this failure
+ *     passes                       those "while this passes"; else nothing, for the bug is
+ * fixed fails, and has no record     this failure, with a warning
+ *
+ * Running and learning are separate steps, because `conformance` runs an engine only in its
+ * workers.  The list owns all its texts until known_free(). */
+#ifndef TOOLS_SEARCH_KNOWN_H
+#define TOOLS_SEARCH_KNOWN_H
+#include "tools/io/files.h"
+#include "tools/search/cause_record.h"
+
+typedef struct known_cause {
+    cause_record record;
+    sim_text path;
+    bool is_shown; /* its file has just failed with it, so a crash has its current line */
+} known_cause;
+
+/* A file that fails with another cause than it records. */
+typedef struct known_surprise {
+    sim_text path;
+    sim_text text; /* flat */
+    search_verdict verdict;
+} known_surprise;
+
+typedef struct known_list {
+    known_cause *causes;
+    known_surprise *surprises;
+    size_t causes_n, causes_capacity, surprises_n, surprises_capacity;
+} known_list;
+
+/* Appends the scenario files below the folders.  Returns an exit code, and has reported any
+ * problem. */
+int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out);
+/* Runs a file on the engine of sim_engine_used(), without its `expect violation`.  Of several
+ * combinations, the first that does not pass gives the verdict, and `text` is its flat text.
+ * If one does not parse, the verdict is VERDICT_INVALID and `text` is empty. */
+void known_run_file(const char *path, const char *const *bugs, search_judge_fn *judge,
+                    sim_text *text, search_verdict *verdict);
+/* Whether this is a failure of the file that none of its records names, although it has some.
+ */
+bool known_is_surprise(const char *path, const search_verdict *verdict);
+/* Learns from the result of known_run_file(); it uses `text` only for a surprise.  It warns if
+ * the file hides nothing, or has no record.  `engine` is for these warnings: "this engine", or
+ * a name. */
+void known_learn(known_list *list, const char *path, const char *text,
+                 const search_verdict *verdict, const char *engine);
+/* Returns the entry that hides this failure, or NULL. */
+const known_cause *known_find(const known_list *list, const search_verdict *failure);
+/* Appends the sentence that says which file has shown a new finding. */
+void known_describe_surprise(const char *path, sim_text *out);
+void known_free(known_list *list);
+
+#endif
