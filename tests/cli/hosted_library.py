@@ -67,6 +67,7 @@ def check_found(t, engine, adapter, crashes):
         result.expect(int(path.stem in crashes))
         check(re.search(crashes.get(path.stem, "1 passed"), result.out), result.story())
     check_no_contradiction(t, engine, found)
+    check_records(t, engine, adapter)
 
 
 def check_no_contradiction(t, engine, found):
@@ -76,6 +77,13 @@ def check_no_contradiction(t, engine, found):
         t.write(f"failing/{path.name}", f"{text}\nexpect n1 term 99999\n")
     t.wavetank("run", "--no-trace", "--engine", engine, "failing").expect(
         1, out=f"0 passed, {len(found)} failed", not_out="contradiction:")
+
+
+def check_records(t, engine, adapter):
+    """Each documented finding still has the cause that it records."""
+    known = ("--known", str(Path(ROOT, "sim/engines", adapter, "found")))
+    result = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", *known)
+    result.expect(0, not_err="--known")
 
 
 def check_version(t, engine, version):

@@ -3,7 +3,7 @@ import json
 import os
 
 from harness import ROOT, check
-from hosted_library import built_engine
+from hosted_library import built_engine, check_records
 
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 
@@ -174,6 +174,7 @@ def test_it_passes_what_it_has_passed_before(t):
 def test_what_was_found_in_microraft_is_found_again(t):
     t.wavetank("run", "--no-trace", "--engine", engine(), os.path.join(SOURCE, "found")).expect(
         1, out=["4 passed, 1 failed", "NullPointerException", "TransferLeadershipTask.java"])
+    check_records(t, engine(), "microraft")
 
 
 def test_its_engine_file_works_anywhere_and_reports_the_apply_path_and_the_log(t):
