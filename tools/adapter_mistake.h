@@ -1,7 +1,7 @@
 /* adapter_mistake.h - tells of a contradiction in an engine's reports before the findings that
  * it may have caused.
  *
- * A search with a wrong adapter accuses the library.  So when there are findings, a worker
+ * A search with a wrong adapter accuses the library.  So when there are new findings, a worker
  * makes the short trials of `check --engine`, and repeats the findings' scenarios under the
  * audit (sim/engines/outside/audit.h).  Whatever else these trials find is not mentioned,
  * because the findings say it better.  A search without findings pays nothing. */

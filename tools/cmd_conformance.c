@@ -137,7 +137,7 @@ static void find_adapter_mistake(conformance_engine *e)
     for (size_t i = 0; e->runs && !conformance_is_native(e) && i < e->causes_n; i++) {
         const conformance_cause *cause = &e->causes[i];
         const finding_example *script = conformance_script(e, cause);
-        if (search_is_finding(cause->result.result) && !e->lab.is_lab)
+        if (search_is_finding(cause->result.result) && !cause->known && !e->lab.is_lab)
             adapter_findings_add(&all, script ? script->text.at : NULL, cause->result.hung);
     }
     adapter_mistake_find(&all, &e->contradiction);

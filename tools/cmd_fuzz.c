@@ -76,7 +76,7 @@ static void tell_adapter_mistake(const campaign *c)
     adapter_findings all = {0};
     for (size_t i = 0; i < c->findings.n; i++) {
         const finding *f = &c->findings.at[i];
-        if (f->runs)
+        if (!f->known)
             adapter_findings_add(&all, finding_best_example(f)->text.at,
                                  strcmp(f->title.at, "engine hang") == 0);
     }
