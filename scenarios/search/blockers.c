@@ -3,8 +3,78 @@
 
 #include <string.h>
 
-const char search_leaders_keep_changing[] = "leaders keep changing";
-static const char higher_term[] = "a member stays in a higher term than the leader";
+/* The cause, and the text for people. */
+/* clang-format off */
+const search_blocker_info search_leaders_keep_changing = {
+    "leaders keep changing",
+    "leaders keep changing"};
+static const search_blocker_info higher_term = {
+    "a member stays in a higher term than the leader",
+    "a member stays in a higher term than the leader"};
+static const search_blocker_info no_campaign = {
+    "no server asks for votes",
+    "no server asks for votes"};
+static const search_blocker_info no_votes = {
+    "candidates get no answers",
+    "candidates get no answers"};
+static const search_blocker_info elections_fail = {
+    "elections fail again and again",
+    "elections fail again and again"};
+static const search_blocker_info snapshots_repeat = {
+    "the leader sends snapshots again and again",
+    "the leader sends snapshots again and again"};
+static const search_blocker_info snapshots_unanswered = {
+    "a member does not answer snapshots",
+    "a member does not answer snapshots"};
+static const search_blocker_info entries_repeat = {
+    "the leader sends entries again and again",
+    "the leader sends entries again and again"};
+static const search_blocker_info entries_unanswered = {
+    "a member does not answer entries",
+    "a member does not answer entries"};
+static const search_blocker_info only_heartbeats = {
+    "the leader sends only heartbeats to a member that lacks entries",
+    "the leader sends only heartbeats to a member that lacks entries"};
+static const search_blocker_info heartbeats_unanswered = {
+    "a member does not answer heartbeats",
+    "a member does not answer heartbeats"};
+static const search_blocker_info no_entries_sent = {
+    "the leader sends nothing to a member that lacks entries",
+    "the leader sends nothing to a member that lacks entries"};
+static const search_blocker_info no_own_entry = {
+    "the leader has no entry of its own term",
+    "the leader has no entry of its own term"};
+static const search_blocker_info holder_silent = {
+    "a member has the entries but does not answer",
+    "a member has the entries, but does not answer"};
+static const search_blocker_info holder_withholds = {
+    "a member has the entries but does not acknowledge them",
+    "a member has the entries, but does not acknowledge them"};
+static const search_blocker_info no_commit = {
+    "the leader does not commit an entry that a quorum has",
+    "the leader does not commit an entry that a quorum has"};
+static const search_blocker_info commit_unknown = {
+    "a member does not learn that its entries are committed",
+    "a member does not learn that its entries are committed"};
+static const search_blocker_info not_applied = {
+    "committed entries are not applied",
+    "committed entries are not applied"};
+static const search_blocker_info open_transfer = {
+    "a leadership transfer never ends",
+    "a leadership transfer never ends"};
+static const search_blocker_info nothing_sent = {
+    "the leader sends nothing to a member",
+    "the leader sends nothing to a member"};
+static const search_blocker_info no_electable_log = {
+    "no voter has a log that a quorum of its membership accepts",
+    "no voter has a log that a quorum of its membership accepts"};
+static const search_blocker_info deaf_leader = {
+    "a leader that hears no quorum stays in office",
+    "a leader that hears no quorum stays in office"};
+const search_blocker_info search_state_machine_lags = {
+    "the library s state machine never gets a committed command",
+    "the library's state machine never gets a committed command"};
+/* clang-format on */
 
 static void count_entries(void *entries, const sim_field *field)
 {
@@ -73,28 +143,25 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     }
 }
 
-static const char *election_blocker(const search_traffic *traffic, sim_us since)
+static const search_blocker_info *election_blocker(const search_traffic *traffic, sim_us since)
 {
     if (traffic->asked_for_votes <= since)
-        return "no server asks for votes";
-    return traffic->answered_candidate <= since ? "candidates get no answers"
-                                                : "elections fail again and again";
+        return &no_campaign;
+    return traffic->answered_candidate <= since ? &no_votes : &elections_fail;
 }
 
 /* Of a member that lacks entries. */
-static const char *replication_blocker(const struct search_node_traffic *node, sim_us since)
+static const search_blocker_info *replication_blocker(const struct search_node_traffic *node,
+                                                      sim_us since)
 {
     const bool answers = node->answered > since;
     if (node->snapshot > since)
-        return answers ? "the leader sends snapshots again and again"
-                       : "a member does not answer snapshots";
+        return answers ? &snapshots_repeat : &snapshots_unanswered;
     if (node->entries > since)
-        return answers ? "the leader sends entries again and again"
-                       : "a member does not answer entries";
+        return answers ? &entries_repeat : &entries_unanswered;
     if (node->heartbeat > since)
-        return answers ? "the leader sends only heartbeats to a member that lacks entries"
-                       : "a member does not answer heartbeats";
-    return "the leader sends nothing to a member that lacks entries";
+        return answers ? &only_heartbeats : &heartbeats_unanswered;
+    return &no_entries_sent;
 }
 
 /* The members with which the leader can exchange messages, or only its voters. */
@@ -122,8 +189,8 @@ static uint64_t first_committable(const sim *t, sim_id leader)
 }
 
 /* A quorum, the holders, has the first entry that the leader could commit. */
-static const char *commit_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
-                                  sim_set holders, sim_us since)
+static const search_blocker_info *commit_blocker(const search_traffic *traffic, const sim *t,
+                                                 sim_id leader, sim_set holders, sim_us since)
 {
     const sim_view *l = sim_view_of(t, leader);
     sim_set silent = 0, withholding = 0, confirmed = holders & sim_one(leader);
@@ -137,19 +204,20 @@ static const char *commit_blocker(const search_traffic *traffic, const sim *t, s
             withholding |= sim_one(id);
     }
     if (l->last.term < l->term) /* thesis 3.6.2 forbids it to commit the older ones alone */
-        return "the leader has no entry of its own term";
+        return &no_own_entry;
     if (!sim_is_quorum(confirmed, l->voters, l->outgoing,
                        sim_engine_of(t)->commits_with_half)) {
         if (silent)
-            return "a member has the entries, but does not answer";
+            return &holder_silent;
         if (withholding)
-            return "a member has the entries, but does not acknowledge them";
+            return &holder_withholds;
     }
-    return "the leader does not commit an entry that a quorum has";
+    return &no_commit;
 }
 
-static const char *leader_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
-                                  bool all_must_apply, sim_us since)
+static const search_blocker_info *leader_blocker(const search_traffic *traffic, const sim *t,
+                                                 sim_id leader, bool all_must_apply,
+                                                 sim_us since)
 {
     const sim_view *l = sim_view_of(t, leader);
     const bool uncommitted = l->commit < l->last.index;
@@ -159,7 +227,7 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
     for (sim_id id = 0; (id = sim_next(members, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (v->term > l->term)
-            return higher_term;
+            return &higher_term;
         /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
         sim_entry own, leaders;
         const bool differs = sim_entry_of(t, id, wanted, &own) &&
@@ -182,26 +250,26 @@ static const char *leader_blocker(const search_traffic *traffic, const sim *t, s
     if ((uncommitted || all_must_apply) && holders != members)
         return replication_blocker(&traffic->nodes[sim_next(members & ~holders, 0)], since);
     if (all_must_apply && informed != members)
-        return "a member does not learn that its entries are committed";
+        return &commit_unknown;
     if ((all_must_apply ? members : members & sim_one(leader)) & ~applied)
-        return "committed entries are not applied";
-    return l->transferring_to ? "a leadership transfer never ends" : NULL;
+        return &not_applied;
+    return l->transferring_to ? &open_transfer : NULL;
 }
 
 /* Without a write, a leader needs only heartbeats to make itself known. */
-static const char *following_blocker(const search_traffic *traffic, const sim *t, sim_id leader,
-                                     sim_id member, sim_us since)
+static const search_blocker_info *following_blocker(const search_traffic *traffic, const sim *t,
+                                                    sim_id leader, sim_id member, sim_us since)
 {
     const struct search_node_traffic *node = &traffic->nodes[member];
     if (sim_view_of(t, member)->term > sim_view_of(t, leader)->term)
-        return higher_term;
+        return &higher_term;
     return node->heartbeat <= since && node->entries <= since && node->snapshot <= since
-               ? "the leader sends nothing to a member"
+               ? &nothing_sent
                : NULL;
 }
 
-const char *search_blocker(const search_traffic *traffic, const sim *cluster,
-                           const search_wait *wait)
+const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
+                                          const search_wait *wait)
 {
     const search_verb probe = wait->probe.verb;
     if (probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER ||
@@ -214,13 +282,13 @@ const char *search_blocker(const search_traffic *traffic, const sim *cluster,
                           search_leader_is_overdue(cluster, wait);
     const sim_us since = sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
     if (traffic->elected > since)
-        return search_leaders_keep_changing;
+        return &search_leaders_keep_changing;
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
-        return "no voter has a log that a quorum of its membership accepts";
+        return &no_electable_log;
     if (!leader)
         return election_blocker(traffic, since);
     if (majority.has_cuts && !search_hears_quorum(cluster, leader))
-        return "a leader that hears no quorum stays in office";
+        return &deaf_leader;
     if (probe == MOVE_PROBE_FOLLOW)
         return following_blocker(traffic, cluster, leader, sim_next(wait->probe.nodes, 0),
                                  since);

@@ -20,12 +20,19 @@ typedef struct search_traffic {
     } nodes[SIM_NODES_MAX + 1];
 } search_traffic;
 
+typedef struct search_blocker_info {
+    const char *cause; /* findings record it, so it must never change */
+    const char *text;  /* for people; it may be reworded */
+} search_blocker_info;
+
 /* The blocker with which a missing leader at the end is no symptom. */
-extern const char search_leaders_keep_changing[];
+extern const search_blocker_info search_leaders_keep_changing;
+/* All members have caught up, except for a library's own state machine. */
+extern const search_blocker_info search_state_machine_lags;
 
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
 /* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
-const char *search_blocker(const search_traffic *traffic, const sim *cluster,
-                           const search_wait *wait);
+const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
+                                          const search_wait *wait);
 
 #endif

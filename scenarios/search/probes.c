@@ -278,53 +278,80 @@ static bool has_delayed_timer(const sim *t)
 
 /* ---- symptoms ---------------------------------------------------------------------------- */
 
-/* A finding's file name is a hash of its cause, which has these texts. */
-#define STUCK(text, late)                                                                      \
-    {                                                                                          \
-        "no progress", text, late                                                              \
-    }
-static const search_symptom no_leader = STUCK("no leader is elected", "no leader is elected");
-static const search_symptom no_write =
-    STUCK("a write is never answered", "a write is not answered");
-static const search_symptom no_finish = STUCK("a write in the leader's log is never answered",
-                                              "a write in the leader's log is not answered");
-static const search_symptom no_follower_write =
-    STUCK("a write at a follower is never answered", "a write at a follower is not answered");
-static const search_symptom no_catch_up =
-    STUCK("a member never catches up", "a member does not catch up");
-static const search_symptom unknown_leader =
-    STUCK("a member never learns its leader", "a member does not learn its leader");
-static const search_symptom stays_joint =
-    STUCK("a joint configuration never ends", "a joint configuration does not end");
-static const search_symptom no_change =
-    STUCK("a membership change is never answered", "a membership change is not answered");
-static const search_symptom no_read = STUCK("a read is never answered", NULL);
-static const search_symptom no_follower_read =
-    STUCK("a read at a follower is never answered", NULL);
-static const search_symptom no_transfer =
-    STUCK("a leadership transfer under a load of writes fails", NULL);
-static const search_symptom open_transfer =
-    STUCK("a leadership transfer under a load of writes neither succeeds nor fails", NULL);
-static const search_symptom no_handover =
-    STUCK("a leadership transfer to an up-to-date voter fails", NULL);
-static const search_symptom no_busy_handover =
-    STUCK("a leadership transfer right after a write fails, although no message is lost", NULL);
-static const search_symptom isolated_leader =
-    STUCK("an isolated leader does not step down", NULL);
-static const search_symptom unheard_leader =
-    STUCK("a leader that hears no quorum does not step down", NULL);
-static const search_symptom refused_read = {"request refused", "an idle leader refuses a read",
-                                            NULL};
-static const search_symptom refused_follower_read = {
-    "request refused", "a follower of an idle leader refuses a read", NULL};
-static const search_symptom refused_change = {
-    "request refused", "an idle leader refuses a valid membership change", NULL};
-static const search_symptom no_effect = {
-    "change without effect", "a membership change succeeds, but the members stay the same",
-    NULL};
-static const search_symptom deposed = {
-    "leader deposed", "a leader loses its office, although its links to a quorum are intact",
-    NULL};
+/* The title, the cause, and the texts for people. */
+/* clang-format off */
+static const search_symptom no_leader = {"no progress",
+    "no leader is elected",
+    "no leader is elected",
+    "no leader is elected"};
+static const search_symptom no_write = {"no progress",
+    "a write is never answered",
+    "a write is never answered",
+    "a write is not answered"};
+static const search_symptom no_finish = {"no progress",
+    "a write in the leader s log is never answered",
+    "a write in the leader's log is never answered",
+    "a write in the leader's log is not answered"};
+static const search_symptom no_follower_write = {"no progress",
+    "a write at a follower is never answered",
+    "a write at a follower is never answered",
+    "a write at a follower is not answered"};
+static const search_symptom no_catch_up = {"no progress",
+    "a member never catches up",
+    "a member never catches up",
+    "a member does not catch up"};
+static const search_symptom unknown_leader = {"no progress",
+    "a member never learns its leader",
+    "a member never learns its leader",
+    "a member does not learn its leader"};
+static const search_symptom stays_joint = {"no progress",
+    "a joint configuration never ends",
+    "a joint configuration never ends",
+    "a joint configuration does not end"};
+static const search_symptom no_change = {"no progress",
+    "a membership change is never answered",
+    "a membership change is never answered",
+    "a membership change is not answered"};
+static const search_symptom no_read = {"no progress",
+    "a read is never answered",
+    "a read is never answered", NULL};
+static const search_symptom no_follower_read = {"no progress",
+    "a read at a follower is never answered",
+    "a read at a follower is never answered", NULL};
+static const search_symptom no_transfer = {"no progress",
+    "a leadership transfer under a load of writes fails",
+    "a leadership transfer under a load of writes fails", NULL};
+static const search_symptom open_transfer = {"no progress",
+    "a leadership transfer under a load of writes neither succeeds nor fails",
+    "a leadership transfer under a load of writes neither succeeds nor fails", NULL};
+static const search_symptom no_handover = {"no progress",
+    "a leadership transfer to an up to date voter fails",
+    "a leadership transfer to an up-to-date voter fails", NULL};
+static const search_symptom no_busy_handover = {"no progress",
+    "a leadership transfer right after a write fails although no message is lost",
+    "a leadership transfer right after a write fails, although no message is lost", NULL};
+static const search_symptom isolated_leader = {"no progress",
+    "an isolated leader does not step down",
+    "an isolated leader does not step down", NULL};
+static const search_symptom unheard_leader = {"no progress",
+    "a leader that hears no quorum does not step down",
+    "a leader that hears no quorum does not step down", NULL};
+static const search_symptom refused_read = {"request refused",
+    "an idle leader refuses a read",
+    "an idle leader refuses a read", NULL};
+static const search_symptom refused_follower_read = {"request refused",
+    "a follower of an idle leader refuses a read",
+    "a follower of an idle leader refuses a read", NULL};
+static const search_symptom refused_change = {"request refused",
+    "an idle leader refuses a valid membership change",
+    "an idle leader refuses a valid membership change", NULL};
+static const search_symptom no_effect = {"change without effect",
+    "a membership change succeeds but the members stay the same",
+    "a membership change succeeds, but the members stay the same", NULL};
+static const search_symptom deposed = {"leader deposed",
+    "a leader loses its office although its links to a quorum are intact",
+    "a leader loses its office, although its links to a quorum are intact", NULL};
+/* clang-format on */
 
 static bool is_isolated(const sim *t, sim_id id)
 {

@@ -46,9 +46,9 @@ typedef enum search_patience {
 sim_us search_choose_wait(const sim *t, const search_move *probe, search_patience patience);
 
 typedef struct search_symptom {
-    const char *title;
-    const char *text; /* after the whole wait */
-    const char *late; /* after a shorter one, which follows as "within 5s"; or NULL */
+    const char *title, *cause; /* findings record these, so they must never change */
+    const char *text;          /* after the whole wait */
+    const char *late;          /* after a shorter one, which follows as "within 5s"; or NULL */
 } search_symptom;
 
 /* All zero: the cluster has a right to wait or to refuse. */

@@ -338,24 +338,25 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
 {
     const sim *t = w->cluster;
     const search_wait *wait = &w->probes.wait;
-    const char *blocker = only_a_state_machine_lags(w)
-                              ? "the library's state machine never gets a committed command"
-                              : search_blocker(&w->traffic, t, wait);
+    const search_blocker_info *blocker = only_a_state_machine_lags(w)
+                                             ? &search_state_machine_lags
+                                             : search_blocker(&w->traffic, t, wait);
     const bool is_brief = symptom->late && wait->within < SEARCH_MINUTE;
     const bool has_cuts =
         wait->probe.verb == MOVE_PROBE_WRITE && search_majority_of(t).has_cuts;
     const bool is_slow = is_brief && waits_on && recovers_later(w);
     search_begin_verdict(v, VERDICT_STUCK, is_slow ? "slow recovery" : symptom->title,
                          has_cuts ? ", while some links are cut" : "");
-    search_append_wording(v->cause, blocker ? blocker : symptom->text, "", NULL);
+    search_append_line(v->cause, " ");
+    search_append_line(v->cause, blocker ? blocker->cause : symptom->cause);
     v->may_wait_longer = is_brief && !is_slow;
     sim_text text = {0};
-    sim_text_put(&text, blocker == search_leaders_keep_changing ? "no leader lasts"
-                        : is_brief                              ? symptom->late
-                                                                : symptom->text);
+    sim_text_put(&text, blocker == &search_leaders_keep_changing ? "no leader lasts"
+                        : is_brief                               ? symptom->late
+                                                                 : symptom->text);
     if (is_brief) {
         sim_text_put(&text,
-                     blocker == search_leaders_keep_changing ? " for the first " : " within ");
+                     blocker == &search_leaders_keep_changing ? " for the first " : " within ");
         sim_text_us(&text, wait->within);
     }
     if (is_slow) {
@@ -367,7 +368,7 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
         sim_request_of(t, wait->request, &request))
         sim_text_format(&text, " with %s", request.answer);
     if (blocker)
-        sim_text_format(&text, ": %s", blocker);
+        sim_text_format(&text, ": %s", blocker->text);
     search_append_line(v->message, text.at);
     sim_text_free(&text);
 }

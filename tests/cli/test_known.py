@@ -9,7 +9,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import ROOT, check_none, needs_bugs
+from harness import ROOT, check_none, golden, needs_bugs
 from test_causes import ON_ANSWER, ON_APPEND, ON_REPLY, fuzz, plugin
 
 RECORD = "# Cause for --known"
@@ -241,6 +241,21 @@ def test_a_wrong_prev_is_one_cause_for_all_commands(t):
     (cause,) = conformance(t, engine, "--scenarios", "own", "--seeds", "none")
     assert "sends AppendEntries from n1 with prev 2@1" in cause["summary"]
     assert len(cause["scenarios"]) == len(scripts)
+
+
+def test_no_recorded_cause_is_reworded():
+    """A user's file would no longer match. Only add lines to the golden file, with BLESS."""
+    string = r'((?:"[^"]*"[\s\\]*)+),'
+    causes = set()
+    for file, before in (
+        ("sim/checker/rules.h", r"\bX\(\w+, [A-Z_]+,[\s\\]*"),
+        ("scenarios/search/blockers.c", r"search_blocker_info \w+ = \{\s*"),
+        ("scenarios/search/probes.c", r'search_symptom \w+ = \{"[^"]*",\s*'),
+    ):
+        found = re.findall(before + string, Path(ROOT, file).read_text("utf-8"))
+        assert len(found) > 20, file
+        causes |= {"".join(re.findall('"([^"]*)"', literals)) for literals in found}
+    golden("recorded_causes.txt", "".join(f"{cause}\n" for cause in sorted(causes)))
 
 
 def test_every_documented_finding_records_its_cause():

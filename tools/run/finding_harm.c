@@ -67,7 +67,7 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
     if (!symptom)
         return false;
     const search_wait *wait = &again->probes.wait;
-    const char *blocker = search_blocker(&again->traffic, again->cluster, wait);
+    const search_blocker_info *blocker = search_blocker(&again->traffic, again->cluster, wait);
     sim_request request;
     if (search_wait_is_refused(again->cluster, wait) &&
         sim_request_of(again->cluster, wait->request, &request)) {
@@ -75,14 +75,14 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
         put_circumstances(f, again, out);
     } else if (trace_unmet_request(t, f->failure, out)) {
         put_circumstances(f, again, out);
-    } else if (blocker == search_leaders_keep_changing) {
+    } else if (blocker == &search_leaders_keep_changing) {
         put_symptom(f, again, "the cluster does not recover", true, out);
     } else {
         put_symptom(f, again, symptom->late ? symptom->late : symptom->text, symptom->late,
                     out);
     }
     if (blocker)
-        sim_text_format(out, "\n%s", blocker);
+        sim_text_format(out, "\n%s", blocker->text);
     return true;
 }
 

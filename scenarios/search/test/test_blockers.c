@@ -86,7 +86,8 @@ static void play(fixture *f, const char *text)
 static void assert_blocker(fixture *f, search_verb probe, const char *wanted)
 {
     const search_wait wait = search_wait_begin(f->cluster, &(search_move){.verb = probe});
-    const char *blocker = search_blocker(&f->traffic, f->cluster, &wait);
+    const search_blocker_info *found = search_blocker(&f->traffic, f->cluster, &wait);
+    const char *blocker = found ? found->text : NULL;
     ck_assert_str_eq(blocker ? blocker : "", wanted);
     sim_free(f->cluster);
     scenario_free(f->script);
