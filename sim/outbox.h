@@ -26,7 +26,7 @@ typedef struct sim_outbox {
     const sim_engine_config *config; /* a copy that lives as long as the engine */
     sim_view view;                   /* the server as the last call left it */
     uint64_t term, last;             /* before this call: its term, and the end of its log */
-    uint32_t placed;                 /* the actions before the last sim_outbox_end() of a call */
+    uint32_t placed;                 /* so many actions precede the last sim_outbox_end() */
     /* Who counts from now on, by the entry at that index, for sim_outbox_end() to report; NULL:
      * nothing has changed. */
     const sim_membership *members;
@@ -487,8 +487,8 @@ static inline void sim_outbox_members(sim_outbox *o, const sim_membership *m, ui
 }
 
 /* The `n` of a ROLE, COMMIT or MEMBERSHIP whose place the engine does not know.  It happened
- * somewhere between the action at `offset` and its own position, and the simulator finds a place
- * at which it can be true. */
+ * somewhere between the action at `offset` and its own position, and the simulator finds a
+ * place at which it can be true. */
 #define SIM_OUTBOX_UNPLACED UINT32_MAX
 
 /* Reports what has changed since the call began, or since the last sim_outbox_end() in it. */

@@ -56,9 +56,12 @@ static bool is_undisputed(const sim *t, sim_id leader, sim_set present)
                             v->voters != l->voters
                       : sim_has(v->voters | v->outgoing, id))
             return false;
+        if (sim_members_are_late(t, id))
+            return false;
     }
     return l->role == SIM_LEADER && sim_has(present & l->voters, leader) && !l->outgoing &&
-           l->config_index <= l->commit && !l->transferring_to;
+           l->config_index <= l->commit && !l->transferring_to &&
+           !sim_transfer_is_open(t, leader);
 }
 
 /* A transfer has one election timeout.  It must succeed only if the target lacks few entries,

@@ -222,8 +222,8 @@ uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)
     c->members = n->active_members;
     uint64_t index = to < n->last ? to : n->last;
     /* Below `to`, only an entry of the node's own term is committed by counting (3.6.2). */
-    while (index > n->commit && !((index == to || check_term_at(n, index) == n->term) &&
-                                  entry_is_on_quorum(c, n, index)))
+    while (index > c->committed && !((index == to || check_term_at(n, index) == n->term) &&
+                                     entry_is_on_quorum(c, n, index)))
         index--;
     c->members = in_force;
     return index;

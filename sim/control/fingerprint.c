@@ -7,6 +7,7 @@
 #include "sim/base/ring.h"
 #include "sim/control/control.h"
 #include "sim/node/node.h"
+#include "sim/outstanding.h"
 
 #include <stdlib.h>
 
@@ -211,7 +212,7 @@ static void fold_node(hasher *h, const sim_node *n)
              n->noop_withheld,
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
     if (h->t->hosted) /* the built-in core does not use its seed, and queues no input */
-        SIM_FOLD(&h->hash, n->boots, n->heard_request);
+        SIM_FOLD(&h->hash, n->boots, n->heard_request, sim_members_are_late(h->t, n->id));
     if (n->options != &h->t->options)
         SIM_FOLD(&h->hash, sim_hash_bytes(1, n->options, sizeof *n->options));
     if (n->engine)

@@ -4,25 +4,26 @@
  * membership it usually knows only at the end of the call, although they changed somewhere
  * within it.  The checkers judge one event at a time, so each report needs a place.
  *
- * For example, a busy leader commits entry 2, answers `done`, appends entry 3, and then hears of
- * a higher term.  It reports "done, append 3, save term 2" and "follower, commit 2".  With the
- * reports at the end, the reply would precede its commit.  With the reports at the beginning,
- * another call would commit entries that only its later writes bring.
+ * For example, a busy leader commits entry 2, answers `done`, appends entry 3, and then hears
+ * of a higher term.  It reports "done, append 3, save term 2" and "follower, commit 2".  With
+ * the reports at the end, the reply would precede its commit.  With the reports at the
+ * beginning, another call would commit entries that only its later writes bring.
  *
  * So each report has a first position at which it can be true, and waits for it:
  *
  *   a new leader   after the writes of the terms before its own
+ *   an old leader  steps down after the appends of its own term
  *   a commit       after the last write that changes the entries up to its index.  If no server
  *                  has shown this commit before, also after the save of the term that has it
  *   a reply        after the commit, and a read after the entries are applied
  *
  * Waiting longer never helps, with one exception: a commit may need the call's new membership,
- * and then the part that needs it follows the membership.  So if this order breaks a rule, every
- * order does.
+ * and then the part that needs it follows the membership.  So if this order breaks a rule,
+ * every order does.
  *
- * A report that sim_outbox_end() has made comes as early as it can, so that a trace shows a role
- * before the messages that are sent in it.  Any other report has a place that the engine chose,
- * perhaps by the sim_outbox_end() of an earlier release, and is only moved back. */
+ * A report that sim_outbox_end() has made comes as early as it can, so that a trace shows a
+ * role before the messages that are sent in it.  Any other report has a place that the engine
+ * chose, perhaps by the sim_outbox_end() of an earlier release, and is only moved back. */
 #include "sim/checker/checker.h"
 #include "sim/membership.h"
 #include "sim/node/node.h"
@@ -63,8 +64,26 @@ static bool precedes_election(const sim_call_order *o, const sim_action *a)
            (a->kind == SIM_DO_HARD_STATE && a->term < term);
 }
 
+/* A leader that is deposed during the call has appended the entries of its own term before. */
+static uint32_t leadership_ends(const sim_call_order *o)
+{
+    uint32_t end = 0;
+    for (uint32_t at = 0; at < o->todo->n; at++) {
+        const sim_action *a = &o->todo->at[at];
+        const bool is_own =
+            a->kind == SIM_DO_APPEND && a->n && a->entries[a->n - 1].term == o->term_before;
+        if (is_own)
+            end = at + 1;
+        else if (a->kind == SIM_DO_TRUNCATE || a->kind == SIM_DO_SNAPSHOT_INSTALL)
+            break;
+    }
+    return end;
+}
+
 static uint32_t role_begins(const sim_call_order *o, const sim_action *role)
 {
+    if (role->from == SIM_LEADER && role->to != SIM_LEADER && o->term_rose)
+        return leadership_ends(o);
     /* A candidate that wins has followed nobody during the call. */
     if (role->to != SIM_LEADER || !o->term_rose)
         return 0;
@@ -115,6 +134,7 @@ void sim_call_order_begin(sim_call_order *o, const sim *t, const sim_node *n,
     *o = (sim_call_order){.cluster = t,
                           .node = n,
                           .todo = todo,
+                          .term_before = term_before,
                           .term_rose = n->view.term > term_before,
                           .leads_term = role_before == SIM_LEADER &&
                                         n->view.term == term_before && !is_displaced,

@@ -169,8 +169,11 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
         pass_on(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
         sim_text_free(&text);
     }
-    for (uint32_t i = 0; i < count && !t->violation.invariant; i++)
+    for (uint32_t i = 0; i < count && !t->violation.invariant; i++) {
         judge(t, n, seq, &reports[i]);
+        if (reports[i].kind == SIM_LIBRARY_APPLIED && reports[i].index >= n->late_change.index)
+            sim_node_at(t, n->id)->late_change.index = 0;
+    }
 }
 
 uint64_t sim_library_unapplied(const sim *t, sim_id node)

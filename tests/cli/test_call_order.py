@@ -221,3 +221,31 @@ def test_a_core_that_saves_no_term_has_no_leaders_of_term_0(t):
     needs_bugs(t)
     found = t.wavetank("fuzz", "--bug", "term_not_durable", "--seeds", "1..40", "--jobs", "1")
     found.expect(1, out="has not saved", not_out=["Election Safety", "term 0"])
+
+
+def test_entries_that_are_appended_again_after_a_snapshot_never_leave_the_disk(t):
+    log = [noop(1), noop(1), noop(1)]
+    steps = [
+        "cluster 3",
+        step("n1", save(1, "n1"), append(1, *log), role="leader"),
+        step("n2", save(1), append(1, *log)),
+        step("n1", commit=1),
+        "snapshot n1",
+        step("n1", commit=3),
+    ]
+    install = {"do": "install", "last": "1@1", "members": members("n1 n2 n3")}
+    for kept in ([append(2, *log[1:])], [append(2, noop(1)), append(3, noop(1), noop(1))]):
+        restart = ["crash n2", "restart n2", "expect n2 snapshot 1@1 and n2 durable at least 3"]
+        play(t, [*steps, step("n2", install, *kept, commit=1), *restart]).expect(0)
+    play(t, [*steps, step("n2", install, append(2, noop(1)), commit=1)]).expect(
+        1, out="after n2 discarded it, entry 3@1 is durable only on n1"
+    )
+
+
+def test_a_deposed_leader_has_led_while_it_appended_in_its_term(t):
+    """It commits 1 by the old members, and begins a change before it hears of term 2."""
+    steps = ["cluster 3", LEADS_ALONE, step("n2", save(1), append(1, noop(1)))]
+    writes = append(2, config(1, "n1 n3")), save(2)
+    deposed = step("n1", *writes, role="follower", voters="n1 n3", commit=1)
+    play(t, [*steps, deposed], **SYNCHRONOUS).expect(0)
+    play(t, [*steps[:2], deposed], **SYNCHRONOUS).expect(1, out="is durable only on n1")

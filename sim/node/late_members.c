@@ -1,0 +1,69 @@
+/* late_members.c - whether a node's members may still change by an entry that it has committed.
+ *
+ * A library whose changes count when they are applied may report the commit of "remove n3" in
+ * one call, and its new members in a later one.  In between, its reported members are not those
+ * of its committed log.  A snapshot must not be labelled with them, and the search must not
+ * base a goal on them.
+ *
+ * Waiting for a new membership is not enough, because the library may reject the change, and
+ * then none comes.  So the doubt also ends when the library reports the entry as applied, and
+ * at the latest after an election timeout (docs/engines.md). */
+#include "sim/node/node.h"
+#include "sim/outstanding.h"
+
+static bool is_reported(const sim_node *n, const sim_membership *m)
+{
+    const sim_view *v = &n->view;
+    return m->voters == v->voters && m->outgoing == v->outgoing && m->learners == v->learners;
+}
+
+/* The newest configuration entry among those after `from` that the node has committed, or 0. */
+static uint64_t newest_change(const sim_node *n, uint64_t from)
+{
+    for (uint64_t index = n->view.commit; index > from && index >= n->view.first; index--) {
+        const sim_entry *e = sim_disk_written(&n->disk, index);
+        if (e && e->kind == SIM_ENTRY_CONFIG)
+            return index;
+    }
+    return 0;
+}
+
+void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
+{
+    if (t->engine->members_count != SIM_MEMBERS_FROM_APPLY)
+        return;
+    const sim_view *v = &n->view;
+    const uint64_t committed = newest_change(n, before->commit);
+    if (committed) {
+        n->late_change.index = committed;
+        n->late_change.until =
+            sim_clock_local(t, &n->clock) + (int64_t)n->options->election_timeout.high;
+    }
+    sim_membership members = {before->voters, before->outgoing, before->learners, false};
+    const bool have_changed = !is_reported(n, &members);
+    const uint64_t index = n->late_change.index;
+    const sim_entry *e = index >= v->first ? sim_disk_written(&n->disk, index) : NULL;
+    if (!e || (sim_engine_membership(t->engine, e, &members) ? is_reported(n, &members)
+                                                             : have_changed))
+        n->late_change.index = 0;
+    if (have_changed && !n->late_change.index && v->commit >= t->applied_members.commit) {
+        t->applied_members.members = n->reported_config;
+        t->applied_members.commit = v->commit;
+    }
+}
+
+bool sim_members_are_late(const sim *t, sim_id node)
+{
+    const sim_node *n = sim_node_at(t, node);
+    if (!n->late_change.index)
+        return false;
+    /* A command such as `timeout` moves the clock past a wake-up without making it happen. */
+    const sim_node_timer *wake = &n->timers[SIM_TIMER_WAKE];
+    return sim_clock_local(t, &n->clock) < n->late_change.until ||
+           (wake->armed && wake->local <= n->late_change.until);
+}
+
+const sim_membership *sim_newest_applied_members(const sim *t)
+{
+    return t->applied_members.commit ? &t->applied_members.members : NULL;
+}
