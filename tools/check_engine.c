@@ -128,9 +128,29 @@ static bool boot(trial *a, const char *option)
                              : boot_cluster(a, 3, 0, option);
 }
 
+/* Lets the time pass until the wake-ups that are due in a moment.  False: nothing came of it. */
+static bool await_wake_ups(trial *a)
+{
+    enum { MOMENT_US = 5000 };
+    const sim_us now = sim_now(a->t);
+    const uint64_t steps = sim_steps(a->t);
+    sim_us wait = 0;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(a->t); id++) {
+        const sim_us at = sim_deadline(a->t, id, SIM_TIMER_WAKE);
+        const sim_us left = at > now ? at - now : 1;
+        if (left <= MOMENT_US && left > wait)
+            wait = left;
+    }
+    return wait && sim_advance(a->t, wait, NULL) && sim_steps(a->t) > steps;
+}
+
+/* An engine may leave a request, a commit or a change for a wake-up. */
 static bool settle(trial *a)
 {
-    const bool good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+    enum { WAKE_UP_ROUNDS = 4 };
+    bool good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+    for (int i = 0; good && i < WAKE_UP_ROUNDS && await_wake_ups(a); i++)
+        good = sim_settle(a->t, 0, NULL, NULL, &a->error);
     return expect(a, good, "messages go to and fro without an end: %s", a->error.text);
 }
 
