@@ -156,15 +156,7 @@ SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, ui
 /* Whether a quorum of c->members has the node's entry on disk.  It need not be committed. */
 static bool entry_is_on_quorum(const sim_check *c, const check_node *n, uint64_t index)
 {
-    const uint64_t term = check_term_at(n, index);
-    sim_set holders = 0;
-    for (sim_id id = 1; id <= c->nodes; id++) {
-        const check_node *other = &c->at[id];
-        if ((other->synced >= index && check_term_at(other, index) == term) ||
-            (other->lost.index >= index && other->lost.term == term))
-            holders |= sim_one(id);
-    }
-    return check_is_quorum(c, holders);
+    return check_is_quorum(c, check_entry_holders(c, n, index));
 }
 
 static bool own_term_is_on_quorum(const sim_check *c, const check_node *leader)
@@ -195,22 +187,6 @@ static bool was_safe_by_past_members(sim_check *c, const check_node *leader, uin
 uint64_t sim_check_committed(const sim_check *c)
 {
     return c->committed;
-}
-
-bool check_could_be_committed(sim_check *c, const check_node *leader, uint64_t index,
-                              const sim_membership *members)
-{
-    const check_run *own = &leader->runs[leader->runs_n - 1];
-    const uint64_t counted = index > own->first ? index : own->first; /* thesis 3.6.2 */
-    const sim_membership in_force = c->members;
-    bool is_held = false;
-    for (size_t cursor = 0; members && !is_held && own->term == leader->term;
-         members = check_past_membership_next(c, leader, counted, &cursor)) {
-        c->members = *members;
-        is_held = entry_is_on_quorum(c, leader, counted);
-    }
-    c->members = in_force;
-    return is_held;
 }
 
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)

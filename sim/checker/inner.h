@@ -236,11 +236,10 @@ void check_leadership_ends(sim_check *c, const check_node *n);
  * cursor starts at 0. */
 const sim_membership *check_past_membership_next(const sim_check *c, const check_node *n,
                                                  uint64_t index, size_t *cursor);
-
-/* ---- commit.c ---------------------------------------------------------------------------- */
-
+/* The nodes that have n's entry on disk.  It need not be committed. */
+sim_set check_entry_holders(const sim_check *c, const check_node *n, uint64_t index);
 /* Whether the leader may commit its entry now, by these members or by its earlier ones. */
-bool check_could_be_committed(sim_check *c, const check_node *leader, uint64_t index,
+bool check_could_be_committed(const sim_check *c, const check_node *leader, uint64_t index,
                               const sim_membership *members);
 
 /* ---- history.c --------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
  * the first to show the commit.  So any membership counts that the leader used in its term
  * while it held the entry. */
 #include "sim/checker/inner.h"
+#include "sim/quorum.h"
 
 /* They accumulate only while nothing is committed.  Beyond this, the oldest is forgotten. */
 enum { PAST_MEMBERSHIPS_MAX = 256 };
@@ -47,4 +48,32 @@ const sim_membership *check_past_membership_next(const sim_check *c, const check
             return &past->members;
     }
     return NULL;
+}
+
+sim_set check_entry_holders(const sim_check *c, const check_node *n, uint64_t index)
+{
+    const uint64_t term = check_term_at(n, index);
+    sim_set holders = 0;
+    for (sim_id id = 1; id <= c->nodes; id++) {
+        const check_node *other = &c->at[id];
+        if ((other->synced >= index && check_term_at(other, index) == term) ||
+            (other->lost.index >= index && other->lost.term == term))
+            holders |= sim_one(id);
+    }
+    return holders;
+}
+
+bool check_could_be_committed(const sim_check *c, const check_node *leader, uint64_t index,
+                              const sim_membership *members)
+{
+    const check_run *own = &leader->runs[leader->runs_n - 1];
+    if (own->term != leader->term)
+        return false; /* only an entry of its own term is committed by counting (3.6.2) */
+    const uint64_t counted = index > own->first ? index : own->first;
+    const sim_set holders = check_entry_holders(c, leader, counted);
+    size_t cursor = 0;
+    while (members &&
+           !sim_is_quorum(holders, members->voters, members->outgoing, c->commits_with_half))
+        members = check_past_membership_next(c, leader, counted, &cursor);
+    return members != NULL;
 }

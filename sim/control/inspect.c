@@ -285,6 +285,16 @@ bool sim_change_is_open(const sim *t, sim_id node)
     return false;
 }
 
+bool sim_members_are_late(const sim *t, sim_id node)
+{
+    return sim_has_late_members(t, node_of(t, node));
+}
+
+const sim_membership *sim_newest_applied_members(const sim *t)
+{
+    return t->applied_members.commit ? &t->applied_members.members : NULL;
+}
+
 bool sim_transfer_is_open(const sim *t, sim_id node)
 {
     return node_of(t, node)->transfer != 0;

@@ -9,7 +9,6 @@
  * then none comes.  So the doubt also ends when the library reports the entry as applied, and
  * at the latest after an election timeout (docs/engines.md). */
 #include "sim/node/node.h"
-#include "sim/outstanding.h"
 
 static bool is_reported(const sim_node *n, const sim_membership *m)
 {
@@ -52,18 +51,12 @@ void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
     }
 }
 
-bool sim_members_are_late(const sim *t, sim_id node)
+bool sim_has_late_members(const sim *t, const sim_node *n)
 {
-    const sim_node *n = sim_node_at(t, node);
     if (!n->late_change.index)
         return false;
     /* A command such as `timeout` moves the clock past a wake-up without making it happen. */
     const sim_node_timer *wake = &n->timers[SIM_TIMER_WAKE];
     return sim_clock_local(t, &n->clock) < n->late_change.until ||
            (wake->armed && wake->local <= n->late_change.until);
-}
-
-const sim_membership *sim_newest_applied_members(const sim *t)
-{
-    return t->applied_members.commit ? &t->applied_members.members : NULL;
 }
