@@ -49,7 +49,8 @@ static sim_annotations *annotations_of(sim *t, sim_node *node)
 /* A duplicate or a late message does not replace the one that brought the news. */
 static void remember(support *known, support news)
 {
-    if (news.term > known->term || (news.term == known->term && news.index > known->index))
+    if (!known->seq || news.term > known->term ||
+        (news.term == known->term && news.index > known->index))
         *known = news;
 }
 
