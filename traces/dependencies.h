@@ -13,6 +13,7 @@
  * A step is what one server did for one input. It is named by the seq of its first event. */
 #ifndef TRACES_DEPENDENCIES_H
 #define TRACES_DEPENDENCIES_H
+#include "traces/breaches.h"
 #include "traces/waiting.h"
 
 typedef enum trace_loss_cause {
@@ -39,6 +40,16 @@ typedef struct trace_loss {
     bool was_durable; /* a fault of the disk destroyed it, which Raft need not survive */
 } trace_loss;
 
+enum { TRACE_MARKS_MAX = 3, TRACE_DEED_BYTES = 320 };
+
+/* A step that reports mark with `>`: it breaks a rule, or it shows the failure. */
+typedef struct trace_mark {
+    uint64_t step;
+    sim_id node;
+    const trace_rule *rule;      /* NULL: it is not known to break one */
+    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule, as one sentence */
+} trace_mark;
+
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
 enum { TRACE_VIOLATION_STEPS = 14, TRACE_EXPECTATION_STEPS = 6 }; /* that a report shows */
 enum {
@@ -64,6 +75,8 @@ typedef struct trace_dependencies {
     /* If a request is awaited: its own step, then others that handled it, in any order. */
     uint64_t handling[TRACE_HANDLING_STEPS];
     uint32_t handling_n;
+    trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
+    uint32_t marks_n;
 } trace_dependencies;
 
 /* For all failures of the run. One with a planted bug that ends in `never` counts as stuck. */
@@ -84,6 +97,22 @@ static inline bool trace_depends_on(const trace_dependencies *d, uint64_t seq)
 static inline bool trace_line_is_idle(const trace_dependencies *d, uint32_t line)
 {
     return line < d->lines_n && d->idle[line];
+}
+/* NULL if the step is not marked. */
+static inline const trace_mark *trace_mark_of(const trace_dependencies *d, uint64_t step)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].step == step)
+            return &d->marks[i];
+    return NULL;
+}
+/* The first marked step that breaks a rule, or NULL. */
+static inline const trace_mark *trace_guilty_step(const trace_dependencies *d)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].rule)
+            return &d->marks[i];
+    return NULL;
 }
 static inline bool trace_handles_request(const trace_dependencies *d, uint64_t step)
 {
@@ -122,8 +151,8 @@ void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour
 /* The same without the events. */
 void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
                               sim_text *out);
-/* Whether a report puts `>` before this step. */
-bool trace_step_is_marked(const trace_dependencies *d, uint64_t step);
+/* "Raft's rule (Figure 2, Candidates): A candidate with …" */
+void trace_rule_sentence(const trace_rule *rule, sim_text *out);
 /* Appends the given steps, which must ascend.  It moves the model. */
 void trace_these_steps_print(trace_model *model, const trace_dependencies *d,
                              const uint64_t *steps, uint32_t n, bool colour, sim_text *out);

@@ -12,5 +12,8 @@
 /* Like trace_failure_report(), but short. */
 void trace_short_failure_report(const trace *t, const trace_event *e, bool colour,
                                 sim_text *out);
+/* The steps of a run that has ended without a failed expectation or a violation: its engine has
+ * failed, or a command has.  Nothing if no step is marked. */
+void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *out);
 
 #endif

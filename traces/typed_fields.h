@@ -72,5 +72,14 @@ const char *trace_failure_at_line(const trace *t, uint32_t line);
 const trace_event *trace_engine_failure(const trace *t);
 /* The line of the scenario that sets the option, or 0. */
 uint32_t trace_option_line(const trace *t, const char *name);
+/* The value with which the whole cluster starts, or "". */
+const char *trace_option_value(const trace *t, const char *name);
+/* Whether an entry's `kind_and_text` is that of a client's command. */
+bool trace_entry_is_command(const char *kind_and_text);
+/* Whether the event shows that the engine reports what its library's state machine gets. */
+bool trace_shows_state_machine(const trace_event *e);
+/* Sets *index if the event reports that this node's library has applied or restored up to it.
+ */
+void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);
 
 #endif

@@ -55,6 +55,13 @@ struct trace_leader_history;
  * history of all its events, or NULL. */
 trace_log_end trace_why_logs_end(const trace *t, const struct trace_leader_history *known,
                                  trace_waiting *out);
+/* Removes the line that says that the cause is unknown, for a caller that knows it. */
+static inline void trace_waiting_drop_doubt(trace_waiting *why)
+{
+    if (why->unknown && why->lines_n && !why->lines[why->lines_n - 1].events_n)
+        why->lines_n--;
+    why->unknown = false;
+}
 /* Appends an empty line, the heading "Why it waits" and the indented lines. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
 

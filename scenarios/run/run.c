@@ -194,6 +194,8 @@ static void add_explanation(const run *r, uint64_t seq, bool is_short, bool colo
                                                                        out);
     else if (!q->details)
         explain_elect(r, colour, out);
+    if (e && !trace_is_failure(e) && !q->not_applicable && !r->trace->first_failure)
+        trace_ending_report(r->trace, is_short, colour, out);
     if (e)
         (is_short ? trace_guilty_output_short : trace_guilty_output)(
             r->trace, e, is_asked ? NULL : q->details, colour, out);

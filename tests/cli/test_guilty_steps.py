@@ -43,12 +43,17 @@ def planted(name):
     return re.sub(r"^ *expect violation .*\n", "", text, flags=re.MULTILINE)
 
 
-def page_events(path):
-    """The words of the events that the page marks as causes."""
+def page_run(path):
+    """The data of the page's only run."""
     packed = re.findall(r"[A-Za-z0-9+/=]{100,}", path.read_text())
     parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
-    runs = [run for part in parts for run in [part, *part.get("documents", [])] if "events" in run]
-    return " ".join(runs[0]["events"]["words"][seq - 1] for seq in runs[0]["dependencies"])
+    return next(run for part in parts for run in [part, *part.get("documents", [])] if "events" in run)
+
+
+def page_events(path):
+    """The words of the events that the page marks as causes."""
+    run = page_run(path)
+    return " ".join(run["events"]["words"][seq - 1] for seq in run["dependencies"])
 
 
 def outputs(t, text, *options):

@@ -61,7 +61,7 @@ def test_unknown_supporters_are_left_out(t):
 def test_a_commit_without_a_majority_is_shown(t):
     for name, edits in (("standard", []), ("own", OWN_NAMES)):
         text = report(t, build(t, NO_CLAIMS, COMMITS_ALONE, *edits, name=name), WRITE, 1)
-        check(re.search(r"commits 1, quorum n1$", text, re.M), text)
+        check(re.search(r"commits 1, quorum n1<br/>n1 breaks a rule here$", text, re.M), text)
 
 
 def test_a_negative_count_is_the_engines_mistake(t):

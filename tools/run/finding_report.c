@@ -185,7 +185,8 @@ static bool is_fault(const trace_event *e)
            e->kind == SIM_EVENT_PARTITION;
 }
 
-/* Whether the section has a fact of the violation, or a loss or a fault that led to it. */
+/* Whether the section has a fact of the violation, or a loss, fault or breach that led to it.
+ */
 static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t section)
 {
     for (size_t i = 0; i < 2; i++)
@@ -196,6 +197,9 @@ static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t sect
             return true;
     for (const trace_event *e = t->events; d->distance && e < t->events + t->events_n; e++)
         if (e->section == section && is_fault(e) && trace_depends_on(d, e->seq))
+            return true;
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].rule && t->events[d->marks[i].step - 1].section == section)
             return true;
     return false;
 }

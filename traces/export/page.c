@@ -156,6 +156,30 @@ static void put_dependencies(trace_out *o, const trace *t, const trace_dependenc
     trace_out_put(o, "],");
 }
 
+/* The marked steps, oldest first.  One that breaks a rule has it, and says how. */
+static void put_marks(trace_out *o, const trace_dependencies *d)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++) {
+        const trace_mark *mark = &d->marks[i];
+        trace_out_put(o, i ? ",{\"seq\":" : "\"marks\":[{\"seq\":");
+        trace_out_json_u64(o, mark->step);
+        if (mark->rule) {
+            trace_out_put(o, ",\"rule\":");
+            trace_out_json_text(o, mark->rule->name);
+        }
+        trace_out_put(o, i + 1 < d->marks_n ? "}" : "}],");
+    }
+}
+
+static void add_breach(const trace_dependencies *d, uint64_t seq, sim_text *words)
+{
+    const trace_mark *mark = trace_mark_of(d, seq);
+    if (!mark || !mark->rule)
+        return;
+    sim_text_format(words, "; %s ", mark->deed);
+    trace_rule_sentence(mark->rule, words);
+}
+
 static void add_losses(const trace *t, const trace_dependencies *d, uint64_t seq, sim_text *words)
 {
     for (uint32_t i = 0; i < d->losses_n; i++) {
@@ -174,6 +198,7 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     trace_dependencies d;
     trace_dependencies_find(t, &d);
     put_dependencies(o, t, &d);
+    put_marks(o, &d);
     trace_out_put(o, "\"events\":{");
     for (size_t column = 0; column < sizeof columns / sizeof *columns; column++) {
         trace_out_json_text(o, columns[column]);
@@ -193,6 +218,7 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
         sim_text_clear(&words);
         trace_event_words(t, &t->events[i], &words);
         add_losses(t, &d, i + 1, &words);
+        add_breach(&d, i + 1, &words);
         trace_out_put(o, i ? "," : "");
         trace_out_json_text(o, words.at);
     }

@@ -268,6 +268,10 @@ static void put_effects(builder *b, const moment *m, statement *note)
         begin_line(b);
         sim_text_put(&b->text, loss_words(&s->arena, s->t, &s->focus.losses[i], false));
     }
+    if (m->marks & MARK_BREACH) {
+        begin_line(b);
+        sim_text_put(&b->text, breach_label(s, m));
+    }
 }
 
 static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};

@@ -8,6 +8,7 @@
 #include "traces/model/blamed_faults.h"
 #include "traces/model/idle_lines.h"
 #include "traces/model/losses.h"
+#include "traces/model/marks.h"
 #include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/reason.h"
@@ -22,6 +23,7 @@ enum {
     CHUNKS_MAX = 64,         /* of one snapshot */
     MEMBERSHIPS_MAX = 8,     /* of each server, that are searched for the origin of one */
     RELAY_PENALTY = 3,
+    RANK_NEAREST = 1, /* only marked steps come before it */
 };
 
 /* ---- the state that an event uses ---- */
@@ -268,10 +270,10 @@ static void start_at_repeats(const trace *t, trace_dependencies *d, uint64_t seq
         const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
         if (!m || m->head.from != last->head.from || m->head.to != last->head.to)
             continue;
-        if (!trace_same_type(m, last) || m->answer != last->answer ||
-            m->rpc == TRACE_RPC_APPEND)
+        if (m->rpc == TRACE_RPC_APPEND)
             return; /* appends also repeat in a healthy run */
-        distance_lower(d, seq, DISTANCE_FAR);
+        if (trace_same_type(m, last) && m->answer == last->answer)
+            distance_lower(d, seq, DISTANCE_FAR);
     }
 }
 
@@ -327,8 +329,9 @@ static void begin(const trace *t, trace_dependencies *d)
     d->distance = memset(sim_alloc(n), TRACE_UNRELATED, n);
 }
 
-static void finish(const trace *t, const trace_event *failure, const trace_waiting *why,
-                   trace_dependencies *d)
+/* has_cause: some event explains the failure.  Returns whether one does now. */
+static bool finish(const trace *t, const trace_event *failure, const trace_waiting *why,
+                   bool has_cause, trace_dependencies *d)
 {
     d->failure = failure ? failure->seq : d->end;
     d->step = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->step);
@@ -342,7 +345,15 @@ static void finish(const trace *t, const trace_event *failure, const trace_waiti
     for (int i = 0; i < 2; i++)
         if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
             w.fact_nodes |= sim_one(t->events[d->facts[i] - 1].node_id);
+    const trace_event *crash = failure ? NULL : trace_engine_failure(t);
+    if (crash)
+        distance_lower(d, crash->seq, 0);
     walk_backward(&w);
+    /* An expectation that has passed needs no culprit. */
+    if (!failure || trace_is_failure(failure))
+        marks_add_breaches(t, crash || (failure && failure->kind == SIM_EVENT_VIOLATION), d);
+    if (d->marks_n)
+        walk_backward(&w);
     /* Which losses matter depends on who plays a part, and a loss has causes of its own. */
     losses_find(t, failure, d);
     for (uint32_t i = 0; i < d->losses_n; i++) {
@@ -353,6 +364,11 @@ static void finish(const trace *t, const trace_event *failure, const trace_waiti
         walk_backward(&w);
     state_changes_free(w.changes);
     blamed_faults_add(t, d);
+    marks_add_symptoms(t, d);
+    /* A crash may come from any earlier state, and a breach does not say what else mattered. */
+    for (uint64_t seq = 1; !has_cause && seq <= t->events_n; seq++)
+        distance_lower(d, seq, DISTANCE_FAR);
+    return has_cause || d->marks_n;
 }
 
 /* A picture shows a command's direct effect beside its line, so both should look the same. The
@@ -388,12 +404,14 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         if (e->kind == SIM_EVENT_VIOLATION || expectations++ < EXPECTATIONS_MAX)
             any |= start_at_failure(t, e, &out->waiting, out);
     }
-    if (!start_at_waiting(t, out) && !any) {
+    any |= start_at_waiting(t, out);
+    const trace_event *first = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
+    if (!finish(t, violation ? violation : first, &out->waiting, any, out)) {
         trace_dependencies_free(out);
         return;
     }
-    const trace_event *first = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
-    finish(t, violation ? violation : first, &out->waiting, out);
+    if (trace_guilty_step(out))
+        trace_waiting_drop_doubt(&out->waiting);
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
 }
@@ -408,9 +426,8 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
         read_facts(failure, out);
     else if (trace_is_failure(failure))
         trace_why_waiting(t, failure->seq, &why);
-    if (start_at_failure(t, failure, &why, out) || why.request)
-        finish(t, failure, &why, out);
-    else
+    const bool has_cause = start_at_failure(t, failure, &why, out) || why.request;
+    if (!finish(t, failure, &why, has_cause, out))
         trace_dependencies_free(out);
 }
 
@@ -451,7 +468,7 @@ void trace_dependencies_free(trace_dependencies *d)
     d->distance = NULL;
     d->step = d->next = NULL;
     d->idle = NULL;
-    d->lines_n = 0;
+    d->lines_n = d->losses_n = d->handling_n = d->marks_n = 0;
 }
 
 /* ---- the nearest steps ---- */
@@ -460,13 +477,15 @@ void trace_dependencies_free(trace_dependencies *d)
 static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t seq)
 {
     const trace_event *e = &t->events[seq - 1];
+    if (trace_mark_of(d, seq))
+        return 0;
     if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e) ||
         (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq))
         return DISTANCE_FAR;
     if (trace_handles_request(d, seq))
-        return 0;
-    const uint32_t rank =
-        d->distance[seq] + (d->distance[seq] && only_relays(t, d, seq) ? RELAY_PENALTY : 0U);
+        return RANK_NEAREST;
+    const uint32_t rank = RANK_NEAREST + d->distance[seq] +
+                          (d->distance[seq] && only_relays(t, d, seq) ? RELAY_PENALTY : 0U);
     return rank < DISTANCE_FAR ? rank : DISTANCE_FAR - 1;
 }
 
@@ -482,7 +501,7 @@ uint32_t trace_report_steps(const trace *t, const trace_dependencies *d)
         if (t->events[seq - 1].kind == SIM_EVENT_RESPONSE && d->distance[seq] == 0 &&
             d->step[seq] != d->handling[0])
             return d->handling_n + TRACE_EXPECTATION_STEPS;
-        n += rank_of(t, d, seq) == 0;
+        n += rank_of(t, d, seq) <= RANK_NEAREST;
     }
     return n < TRACE_REPORT_STEPS_MAX ? n : TRACE_REPORT_STEPS_MAX;
 }

@@ -393,6 +393,9 @@ const trace_event *trace_engine_failure(const trace *t)
             break;
         /* The footer has the same text after its line number, but may be shorter. */
         const char *why = trace_failure_at_line(t, e->line);
+        const char *colon = strstr(t->footer.why, ": ");
+        if (!e->line && colon && starts_with(t->footer.why, "line ")) /* it is of a preset */
+            why = colon + strlen(": ");
         if (e->kind == SIM_EVENT_NOTE && e->node_id &&
             starts_with(e->as->text.text, why ? why : t->footer.why))
             return e;
@@ -484,4 +487,49 @@ const char *trace_failure_at_line(const trace *t, uint32_t line)
     (void)snprintf(start, sizeof start, "line %u: ", line);
     return t->complete && starts_with(t->footer.why, start) ? t->footer.why + strlen(start)
                                                             : NULL;
+}
+
+const char *trace_option_value(const trace *t, const char *name)
+{
+    for (uint32_t i = 0; i < t->header.options_n; i++)
+        if (is(t->header.options[i].name, name))
+            return t->header.options[i].value;
+    return "";
+}
+
+bool trace_entry_is_command(const char *kind_and_text)
+{
+    return !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_NOOP)) &&
+           !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_CONFIG));
+}
+
+bool trace_shows_state_machine(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_EXPECT)
+        return strstr(trace_or_empty(e->as->expect.actual), "library's state machine") != NULL;
+    return e->library && starts_with(trace_or_empty(e->library->reports), "applied ");
+}
+
+/* The lines of a command's event begin with the name of their node. */
+static const char *report_of(const trace *t, const trace_event *e, sim_id node,
+                             const char *line)
+{
+    const char *name = t->names[node];
+    if (e->node_id)
+        return e->node_id == node ? line : "";
+    const char *colon = strchr(line, ':');
+    return colon && starts_with(line, name) && strchr(": ", line[strlen(name)])
+               ? colon + 1 + (colon[1] == ' ')
+               : "";
+}
+
+void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index)
+{
+    for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
+        const char *report = report_of(t, e, node, line);
+        if (starts_with(report, "applied ") || starts_with(report, "restored "))
+            trace_parse_u64(strchr(report, ' ') + 1, index);
+        line += strcspn(line, "\n");
+        line += *line != '\0';
+    }
 }

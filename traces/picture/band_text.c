@@ -84,6 +84,26 @@ static const char *loss_sentence(excerpt *s, const trace_loss *loss)
     return with_section(s, loss_words(&s->arena, s->t, loss, true), loss->seq);
 }
 
+static void add_breaches(excerpt *s, moment *m)
+{
+    const trace_rule *stated = NULL;
+    for (const trace_mark *mark = s->focus.marks; mark < s->focus.marks + s->focus.marks_n;
+         mark++) {
+        if (!mark->rule)
+            continue;
+        sim_text text = {0};
+        sim_text_format(&text, "%s ", mark->deed);
+        if (mark->rule == stated)
+            sim_text_put(&text, "That breaks the same rule.");
+        else
+            trace_rule_sentence(stated = mark->rule, &text);
+        moment_add_text(
+            s, m, LOOK_PLAIN, "!",
+            with_section(s, sim_arena_text(&s->arena, text.at, text.len), mark->step));
+        sim_text_free(&text);
+    }
+}
+
 static void add_failure(excerpt *s, moment *m)
 {
     sim_arena *a = &s->arena;
@@ -113,6 +133,8 @@ static void add_failure(excerpt *s, moment *m)
     }
     for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
         moment_add_text(s, m, LOOK_PLAIN, "!", loss_sentence(s, &s->focus.losses[i]));
+    if (m->seq == s->focus.failure || (e->kind == SIM_EVENT_NOTE && !s->t->first_failure))
+        add_breaches(s, m);
 }
 
 /* ---- links ---- */

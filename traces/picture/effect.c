@@ -427,6 +427,11 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         pieces_add(out, LOOK_DIM, words_join(a, "says ", s->t->names[trace_witness(e)], NULL));
 }
 
+const char *breach_label(excerpt *s, const moment *m)
+{
+    return words_join(&s->arena, s->t->names[m->head.node], " breaks a rule here", NULL);
+}
+
 bool moment_labels_loss(excerpt *s, const moment *m, uint32_t i)
 {
     const crash_states *crash = m->effects ? m->effects->crash : NULL;

@@ -464,6 +464,12 @@ static uint32_t fact_marks(const excerpt *s, const trace_event *e)
     return (e->seq == s->focus.facts[0] ? 1U : 0) | (e->seq == s->focus.facts[1] ? 2U : 0);
 }
 
+static uint32_t breach_mark(const excerpt *s, const trace_event *e)
+{
+    const trace_mark *mark = trace_mark_of(&s->focus, e->seq);
+    return mark && mark->rule && mark->node == e->node_id ? MARK_BREACH : 0;
+}
+
 static uint32_t losses_at(const excerpt *s, const trace_event *e)
 {
     uint32_t losses = 0;
@@ -653,7 +659,7 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     moments_put(&s->index, e, m);
     if (m) {
         m->losses |= losses_at(s, e);
-        m->marks |= fact_marks(s, e) | (m->losses ? MARK_LOSS : 0);
+        m->marks |= fact_marks(s, e) | (m->losses ? MARK_LOSS : 0) | breach_mark(s, e);
         m->led |= trace_depends_on(&s->focus, e->seq);
     }
 }
@@ -679,6 +685,10 @@ static bool is_shown(const excerpt *s, const trace_event *section)
     }
     for (uint32_t i = 0; i < s->focus.losses_n && !o->section; i++) {
         if (s->t->events[s->focus.losses[i].seq - 1].section == section->section)
+            return true;
+    }
+    for (const trace_mark *m = s->focus.marks; m < s->focus.marks + s->focus.marks_n; m++) {
+        if (m->rule && !o->section && s->t->events[m->step - 1].section == section->section)
             return true;
     }
     if (section->kind != SIM_EVENT_SECTION && s->sections)

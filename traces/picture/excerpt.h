@@ -19,6 +19,7 @@ enum {
     CONFIGS_KEPT = 8,
     NAMES_KEPT = 64, /* that `let` has given */
     MARK_LOSS = 4,   /* the moment destroys something that the failure is about */
+    MARK_BREACH = 8, /* it is a marked step that breaks a rule of Figure 2 */
 };
 
 /* ---- nodes ----------------------------------------------------------------------------- */
@@ -131,7 +132,7 @@ typedef struct moment {
     bool typical;        /* it is folded, and part of the round that stands for its cycle */
     bool decisive;       /* part of an exchange that changes a role or a term */
     node_state after;    /* of a NODE */
-    uint32_t marks;      /* bits: the first, the second fact of a violation; MARK_LOSS */
+    uint32_t marks;      /* bits: the first, the second fact of a violation; MARK_… */
     uint32_t count;      /* how often the same happened */
     uint32_t steps;      /* how many that say the same stand directly above it */
     uint32_t losses;     /* a bit for each of focus.losses that happens here */
@@ -307,6 +308,8 @@ const char *answer_words(const trace_event *e); /* of a response */
 void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out);
 /* "appends 2@1…5@1" for a list of appends, up to `end`, which may be NULL. */
 const char *appends_words(excerpt *s, const effect *first, const effect *end);
+/* "n1 breaks a rule here", for a moment with MARK_BREACH. */
+const char *breach_label(excerpt *s, const moment *m);
 /* Whether focus.losses[i] happens in the moment, and no crash there says it already. */
 bool moment_labels_loss(excerpt *s, const moment *m, uint32_t i);
 /* Its label, or its whole sentence. */

@@ -68,6 +68,8 @@ static void add_effects(layout *l, const moment *m, phrase_list *list)
                             loss_words(&l->s->arena, l->s->t, &l->s->focus.losses[i], false)};
         add_phrase(l, list, &loss, 1);
     }
+    if (m->marks & MARK_BREACH)
+        add_phrase(l, list, &(piece){LOOK_TROUBLE, 0, breach_label(l->s, m)}, 1);
 }
 
 const phrase *phrases_of(layout *l, moment *m)

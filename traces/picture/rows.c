@@ -31,7 +31,8 @@ static bool is_shared(const excerpt *s, const moment *m)
 
 static bool is_same(const excerpt *s, const moment *a, const moment *b)
 {
-    if (a->column < 0 || a->losses || b->losses || !a->received != !b->received || !text_same(a->ignored, b->ignored) ||
+    if (a->column < 0 || a->losses || b->losses || (a->marks | b->marks) & MARK_BREACH ||
+        !a->received != !b->received || !text_same(a->ignored, b->ignored) ||
         !text_same(a->reason, b->reason))
         return false;
     if (a->received && !message_same(a->received->send, b->received->send))

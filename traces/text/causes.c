@@ -152,14 +152,6 @@ static bool is_named(const trace_dependencies *d, uint64_t seq)
     return named;
 }
 
-bool trace_step_is_marked(const trace_dependencies *d, uint64_t step)
-{
-    bool named = d->distance[step] == 0;
-    for (uint64_t seq = step; seq; seq = d->next[seq])
-        named |= is_named(d, seq);
-    return named;
-}
-
 /* Whether the delivery of this message is printed, with all its fields. */
 static bool is_delivery_printed(const step_printer *p, const trace_event *send)
 {
@@ -325,6 +317,26 @@ static bool is_input(const trace_event *e)
             (e->kind != SIM_EVENT_SEND || e->as->message.forged));
 }
 
+void trace_rule_sentence(const trace_rule *rule, sim_text *out)
+{
+    sim_text_format(out, "Raft's rule (Figure 2, %s): %s", rule->part, rule->statement);
+}
+
+/* The mark before it may have stated the same rule. */
+static void put_breach(const step_printer *p, const trace_mark *mark)
+{
+    const char *begin = p->colour ? "\033[31m" : "", *end = p->colour ? "\033[0m" : "";
+    const trace_mark *first = trace_guilty_step(p->d);
+    const bool repeats = first != mark && first->rule == mark->rule;
+    sim_text_format(p->out, "%*s%s! %s%s%s\n", EFFECTS_INDENT - 2, "", begin, mark->deed,
+                    repeats ? " That breaks the same rule." : "", end);
+    if (repeats)
+        return;
+    sim_text_format(p->out, "%*s%s! ", EFFECTS_INDENT - 2, "", begin);
+    trace_rule_sentence(mark->rule, p->out);
+    sim_text_format(p->out, "%s\n", end);
+}
+
 static void put_step(const step_printer *p, uint64_t step)
 {
     const trace_event *first = &p->t->events[step - 1];
@@ -332,7 +344,7 @@ static void put_step(const step_printer *p, uint64_t step)
     const bool commanded = cause && cause->kind == SIM_EVENT_COMMAND;
     trace_event head = commanded && !is_input(first) ? *cause : *first;
     head.node = first->node;
-    sim_text_put(p->out, trace_step_is_marked(p->d, step) ? "  > " : "    ");
+    sim_text_put(p->out, trace_mark_of(p->d, step) ? "  > " : "    ");
     trace_event_line(p->t, &head, p->colour, p->out);
     if (commanded || head.kind == SIM_EVENT_COMMAND)
         put_line_number(&head, p->out);
@@ -341,6 +353,9 @@ static void put_step(const step_printer *p, uint64_t step)
     if (first->node_id && acts)
         put_effects(p, first, head.seq == step ? p->d->next[step] : step);
     sim_text_char(p->out, '\n');
+    const trace_mark *mark = trace_mark_of(p->d, step);
+    if (mark && mark->rule)
+        put_breach(p, mark);
 }
 
 void trace_these_steps_print(trace_model *model, const trace_dependencies *d,

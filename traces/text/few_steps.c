@@ -114,7 +114,7 @@ void trace_few_steps_print(const trace *t, const trace_dependencies *d, bool col
     selection s = {
         .d = d, .model = trace_model_new(t), .is_shown = sim_alloc((size_t)d->failure + 1)};
     for (uint64_t seq = 1; seq <= d->failure; seq++)
-        s.is_shown[seq] = d->step[seq] == seq && trace_step_is_marked(d, seq);
+        s.is_shown[seq] = d->step[seq] == seq && trace_mark_of(d, seq);
     add_context(t, &s);
     const uint64_t left_out = count_left_out(t, &s);
     if (left_out)

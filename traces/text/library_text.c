@@ -61,7 +61,7 @@ static bool choose_guilty(const trace *t, const trace_event *failure, bool only_
     uint64_t further;
     const uint32_t n = trace_nearest_steps(t, &d, steps, trace_report_steps(t, &d), &further);
     for (uint32_t i = 0; i < n; i++) {
-        if (only_marked && !trace_step_is_marked(&d, steps[i]))
+        if (only_marked && !trace_mark_of(&d, steps[i]))
             continue;
         const uint64_t cause = t->events[steps[i] - 1].cause;
         chosen[cause] |= cause && t->events[cause - 1].kind == SIM_EVENT_COMMAND;

@@ -31,6 +31,7 @@ static const struct {
     {"{leader n1}", "what else this event changed on its server"},
     {"(line 17)", "the line of the scenario that caused it"},
     {">", "a step or an event that the failure is blamed on"},
+    {"!", "how a marked step breaks a rule of Raft, and that rule"},
 };
 
 void trace_notation_legend(sim_text *out)

@@ -110,14 +110,16 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
 {
     if (e->kind == SIM_EVENT_VIOLATION)
         add_violation(t, e, is_short, colour, out);
-    trace_waiting why;
-    if (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
-        trace_why_waiting(t, e->seq, &why))
-        trace_waiting_print(&why, colour, out);
     if (e->kind != SIM_EVENT_EXPECT)
         return;
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
+    trace_waiting why;
+    const bool waits = !e->as->expect.passed && trace_why_waiting(t, e->seq, &why);
+    if (waits && trace_guilty_step(&d))
+        trace_waiting_drop_doubt(&why);
+    if (waits && why.lines_n)
+        trace_waiting_print(&why, colour, out);
     if (!d.distance)
         return;
     add_losses(t, &d, is_short, colour, out);
@@ -128,7 +130,8 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     const uint64_t seq = trace_reason(t, e);
     const bool is_late_answer = seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE &&
                                 d.step[seq] != d.handling[0] && d.distance[seq] == 0;
-    if (!d.handling_n || is_late_answer) /* else it is no conclusion of these steps */
+    /* Otherwise it is no conclusion of these steps. */
+    if (seq && trace_mark_of(&d, d.step[seq]) && (!d.handling_n || is_late_answer))
         add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);
 }
@@ -148,4 +151,15 @@ void trace_short_failure_report(const trace *t, const trace_event *e, bool colou
                                 sim_text *out)
 {
     add_failure(t, e, true, colour, out);
+}
+
+void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *out)
+{
+    trace_dependencies d;
+    trace_dependencies_find(t, &d);
+    if (d.marks_n) {
+        add_heading("How it came to this", colour, out);
+        add_steps(t, &d, is_short, colour, out);
+    }
+    trace_dependencies_free(&d);
 }

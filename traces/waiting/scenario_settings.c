@@ -24,10 +24,7 @@ const char *wait_slow_link(inquiry *q, const trace_event *send)
 
 const char *wait_option_value(const inquiry *q, const char *name)
 {
-    for (uint32_t i = 0; i < q->t->header.options_n; i++)
-        if (strcmp(q->t->header.options[i].name, name) == 0)
-            return q->t->header.options[i].value;
-    return "";
+    return trace_option_value(q->t, name);
 }
 
 const char *wait_option(inquiry *q, const char *name)

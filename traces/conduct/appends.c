@@ -1,0 +1,220 @@
+/* appends.c - the rules for a server that receives AppendEntries. */
+#include "traces/conduct/review.h"
+
+/* Compares the request with the log, before the server changes it. */
+static void compare_logs(const review *r, server *s)
+{
+    reaction *re = &s->reaction;
+    const rpc_fields f = rpc_fields_of(re->message);
+    uint64_t term;
+    if (!f.has_prev || f.is_bare)
+        return;
+    if (f.prev.index > re->before.last.index) {
+        re->fit = FIT_DIFFERS;
+    } else if (review_term_at(r, s->id, f.prev.index, &term)) {
+        re->fit = term == f.prev.term ? FIT_MATCHES : FIT_DIFFERS;
+        re->at_prev = (sim_entry_id){f.prev.index, term};
+    }
+    for (uint64_t index = f.end; index > f.prev.index; index--)
+        if (review_term_at(r, s->id, index, &term) && term != rpc_entry_term(&f, index))
+            re->conflict = (sim_entry_id){index, term};
+}
+
+/* A reply that waited for a write may speak of entries that a later leader has replaced. */
+static void judge_durability(review *r, server *s, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const trace_node *n = review_node(r, s->id);
+    const rpc_fields f = rpc_fields_of(m);
+    const uint64_t durable = s->saved_last < n->durable ? s->saved_last : n->durable;
+    if (m->head.term == n->term && f.match <= n->last.index && f.match > durable &&
+        f.match > n->snapshot.index && s->reaction.before.commit < f.match &&
+        !review_write_completes(r, s, send))
+        review_accuse(r, s, FIGURE_2_entries_are_saved, send,
+                      "acknowledges entry %" PRIu64
+                      " while its disk has its log only up to %" PRIu64,
+                      f.match, durable);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false))
+        compare_logs(r, s);
+    if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND && is_yes(e))
+        judge_durability(r, s, e);
+}
+
+static bool changes_log(const reaction *re)
+{
+    return reaction_effect(re, SIM_EVENT_APPEND) || reaction_effect(re, SIM_EVENT_TRUNCATE);
+}
+
+static void judge_stale(review *r, server *s, const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    const bool acknowledges = is_yes(reply) && rpc_fields_of(trace_envelope_of(reply)).match;
+    const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
+                         re->input->delta->leader == re->message->head.from;
+    if (acknowledges || follows || changes_log(re))
+        review_accuse(
+            r, s, FIGURE_2_stale_leader_is_refused, re->input,
+            "is in term %" PRIu64 ", and accepts AppendEntries of term %" PRIu64 " from %s",
+            re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
+}
+
+static void accuse_of_mismatch(review *r, server *s, const rpc_fields *f)
+{
+    const reaction *re = &s->reaction;
+    const bool has_other = re->at_prev.index;
+    review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
+                  "accepts a request that follows " ENTRY_FORMAT
+                  ", although its log %s " ENTRY_FORMAT,
+                  ENTRY_ARGS(f->prev), has_other ? "has" : "ends at",
+                  ENTRY_ARGS(has_other ? re->at_prev : re->before.last));
+}
+
+/* A library may delete the entry at a `prev` that differs, and may write equal entries again.
+ */
+static void judge_deletion(review *r, server *s, const rpc_fields *f, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
+    const uint64_t needed =
+        differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
+    if (after->last.index < needed && f->has_entries && re->fit != FIT_UNKNOWN)
+        review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
+                      "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
+                      after->last.index + 1);
+}
+
+/* acknowledged: the index up to which the reply says that the logs agree. */
+static void judge_entries(review *r, server *s, const rpc_fields *f, uint64_t acknowledged)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    for (uint64_t index = f->prev.index + 1; index <= f->end && index <= acknowledged;
+         index++) {
+        const sim_entry_id sent = {index, rpc_entry_term(f, index)};
+        uint64_t term;
+        if (index <= after->snapshot.index ||
+            (review_term_at(r, s->id, index, &term) && term == sent.term))
+            continue;
+        if (index == re->conflict.index && index <= after->last.index)
+            review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
+                          "keeps " ENTRY_FORMAT ", although the leader sends " ENTRY_FORMAT,
+                          ENTRY_ARGS(re->conflict), ENTRY_ARGS(sent));
+        else
+            review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
+                          "accepts " ENTRY_FORMAT ", but does not write it to its log",
+                          ENTRY_ARGS(sent));
+        return;
+    }
+}
+
+static void judge_log_end(review *r, server *s, const rpc_fields *f, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    if (after->last.index <= f->end || !changes_log(re))
+        return;
+    if (re->conflict.index)
+        review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
+                      "has a conflict at " ENTRY_FORMAT
+                      ", and its log then ends at " ENTRY_FORMAT
+                      ", after the request's last entry",
+                      ENTRY_ARGS(re->conflict), ENTRY_ARGS(after->last));
+    else if (after->last.index > re->before.last.index)
+        review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
+                      "gets entries up to %" PRIu64 ", and its log then ends at " ENTRY_FORMAT,
+                      f->end, ENTRY_ARGS(after->last));
+}
+
+/* A server may acknowledge more than the request has if it knows that the leader has it: what
+ * is committed, and entries of the leader's own term.  It may take only a part of the entries.
+ */
+static void judge_match(review *r, server *s, const rpc_fields *f, uint64_t match)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    uint64_t term;
+    const bool is_verified =
+        match <= after->commit || match <= after->snapshot.index ||
+        (review_term_at(r, s->id, match, &term) && term == re->message->head.term);
+    const bool has_all =
+        f->prev.index >= re->before.commit && f->prev.index >= re->before.snapshot.index &&
+        review_term_at(r, s->id, f->end, &term) &&
+        term == (f->end > f->prev.index ? rpc_entry_term(f, f->end) : f->prev.term);
+    if (match > f->end ? !is_verified : match < f->end && has_all)
+        review_accuse(r, s, FIGURE_2_reply_names_the_match, re->input,
+                      "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match,
+                      f->end);
+}
+
+static void judge_acceptance(review *r, server *s, const rpc_fields *f,
+                             const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    const rpc_fields answer =
+        is_yes(reply) ? rpc_fields_of(trace_envelope_of(reply)) : (rpc_fields){0};
+    const uint64_t acknowledged = answer.has_match ? answer.match : is_yes(reply) ? f->end : 0;
+    if (re->fit == FIT_DIFFERS) {
+        if (f->prev.index > re->before.commit &&
+            (acknowledged >= f->prev.index || reaction_effect(re, SIM_EVENT_APPEND)))
+            accuse_of_mismatch(r, s, f);
+        return;
+    }
+    if (!f->has_entries || f->is_bare)
+        return;
+    const uint64_t commit =
+        review_node(r, s->id)->commit; /* a violation may precede the reply */
+    judge_entries(r, s, f, !reply && commit > re->before.commit ? commit : acknowledged);
+    judge_log_end(r, s, f, review_node(r, s->id));
+    if (answer.has_match)
+        judge_match(r, s, f, answer.match);
+}
+
+/* Some libraries cannot look up the entry with which their snapshot ends. */
+static void judge_refusal(review *r, server *s, const rpc_fields *f, const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    const char *leader = r->t->names[re->message->head.from];
+    if (re->input->as->message.ignored || r->has_other_votes ||
+        !sim_has(voters_of(&re->before), re->message->head.from))
+        return;
+    if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev)
+        review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
+                      "does not answer the AppendEntries of %s, the leader of term %" PRIu64,
+                      leader, re->message->head.term);
+    else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why &&
+             re->fit == FIT_MATCHES &&
+             (f->prev.index > re->before.snapshot.index || !re->before.snapshot.index))
+        review_accuse(r, s, FIGURE_2_match_is_accepted, re->input,
+                      "refuses the request of %s, although its log matches at " ENTRY_FORMAT,
+                      leader, ENTRY_ARGS(f->prev));
+}
+
+/* A leader may take the commands that have waited for it with any input. */
+static bool appends_own_entries(const reaction *re)
+{
+    const trace_event *append = reaction_effect(re, SIM_EVENT_APPEND);
+    return append && re->before.role_id == SIM_LEADER &&
+           append->as->append.index > re->before.last.index &&
+           append->as->append.entries[0].term == re->before.term;
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    if (!reaction_takes(re, TRACE_RPC_APPEND, false) || appends_own_entries(re))
+        return;
+    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_event *reply = reaction_reply(re);
+    if (re->message->head.term < re->before.term) {
+        judge_stale(r, s, reply);
+        return;
+    }
+    judge_deletion(r, s, &f, review_node(r, s->id));
+    judge_acceptance(r, s, &f, reply);
+    judge_refusal(r, s, &f, reply);
+}
+
+const subject review_appends = {.event = on_event, .reaction = on_reaction};

@@ -1,0 +1,305 @@
+/* breaches.c - walks through a trace, finds each server's reactions, and passes them to the
+ * rules (see review.h). */
+#include "sim/base/memory.h"
+#include "traces/conduct/review.h"
+#include "traces/typed_fields.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+static const subject *const subjects[] = {
+    &review_terms,   &review_votes,       &review_campaigns, &review_timers,
+    &review_appends, &review_replication, &review_commits,   NULL};
+
+/* ---- the engine's habits ---- */
+
+static const trace_event *cause_of(const trace *t, const trace_event *e)
+{
+    return e->cause ? &t->events[e->cause - 1] : NULL;
+}
+
+/* Whether the event can only be the answer to a message, although a timer caused it. */
+static bool answers_in_a_timer(const trace *t, const trace_event *e)
+{
+    const trace_event *cause = cause_of(t, e);
+    if (cause && trace_disk_op(cause) == SIM_DISK_OP_DURABLE)
+        cause = cause_of(t, cause_of(t, cause));
+    if (!cause || cause->kind != SIM_EVENT_TIMER || is_timer(cause, SIM_TIMER_ELECTION))
+        return false;
+    if (e->kind == SIM_EVENT_SEND)
+        return trace_envelope_of(e)->reply;
+    if (e->kind == SIM_EVENT_ROLE)
+        return e->as->role.to == SIM_LEADER;
+    return e->kind == SIM_EVENT_TRUNCATE ||
+           (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate != e->node_id);
+}
+
+static sim_range range_option(const trace *t, const char *name)
+{
+    const char *text = trace_option_value(t, name);
+    sim_range range = {0};
+    return sim_parse_range(text, strlen(text), &range) ? range : (sim_range){0};
+}
+
+static void read_habits(review *r)
+{
+    const trace *t = r->t;
+    r->timeout = range_option(t, "election_timeout");
+    r->heartbeat_us = range_option(t, "heartbeat").high;
+    r->has_other_votes = t->header.leaders_ordered_by_node || t->header.stores_leader_as_vote;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        r->has_own_clock |= is_timer(e, SIM_TIMER_WAKE);
+        r->defers_inputs |= answers_in_a_timer(t, e);
+        r->reports_applies |= trace_shows_state_machine(e);
+    }
+    r->patience_us = r->timeout.high * (r->has_own_clock ? 10 : 2);
+}
+
+/* ---- disks and time ---- */
+
+static bool has_fault(const review *r, const server *s, trace_fault_kind kind)
+{
+    return trace_model_fault(r->model, kind, s->id, 0) != NULL;
+}
+
+static bool is_free(const review *r, const server *s)
+{
+    const trace_node *n = review_node(r, s->id);
+    return !n->crashed && !n->paused && !s->unconfirmed_write &&
+           !has_fault(r, s, TRACE_FAULT_APP_FAILS);
+}
+
+static void follow_disk(const review *r, server *s, const trace_event *e)
+{
+    const sim_disk_op op = trace_disk_op(e);
+    if (op == SIM_DISK_OP_SUBMITTED)
+        s->unconfirmed_write = e->as->disk.write;
+    if (op == SIM_DISK_OP_DURABLE && e->as->disk.hard_state) {
+        s->saved_term = e->as->disk.term;
+        s->saved_vote = e->as->disk.vote;
+    }
+    if (e->kind == SIM_EVENT_RESTART || (!e->cause && e->delta->changed & SIM_STATE_TERM)) {
+        s->saved_term = e->delta->term;
+        s->saved_vote = e->delta->vote;
+    }
+    if (e->delta->changed & SIM_STATE_DURABLE)
+        s->saved_last = e->delta->durable;
+    const bool is_late = s->learns_late || has_fault(r, s, TRACE_FAULT_REPORTS_HELD);
+    const bool confirms = op == SIM_DISK_OP_NOTIFIED || (op == SIM_DISK_OP_DURABLE && !is_late);
+    if (e->kind == SIM_EVENT_RESTART || (confirms && e->as->disk.write >= s->unconfirmed_write))
+        s->unconfirmed_write = 0;
+}
+
+/* Other commands move the clock, too, but no timer expires by itself meanwhile. */
+static bool lets_timers_run(const trace_event *command)
+{
+    const sim_verb verb = trace_verb(command);
+    return verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
+}
+
+static void follow_command(review *r, const trace_event *e)
+{
+    const sim_verb verb = trace_verb(e);
+    const bool sets_options = trace_command_op(e) == SIM_COMMAND_OP_OPTION;
+    if (!sets_options && verb != SIM_VERB_SKEW && verb != SIM_VERB_DRIFT)
+        return;
+    const sim_set named = trace_command_nodes(r->t, e);
+    for (sim_id id = 0;
+         (id = sim_next(named ? named : sim_first_nodes(r->t->header.nodes_n), id));)
+        r->servers[id].has_own_timing = true;
+}
+
+/* ---- reactions ---- */
+
+/* An engine that changes its log or its vote while a write is pending does not hold such
+ * changes back.  So the direct effects belong to the input, although the later ones may not. */
+static bool keep_direct_effects(reaction *re)
+{
+    size_t n = 0;
+    bool writes = false;
+    for (size_t i = 0; i < re->effects.n; i++) {
+        const trace_event *e = re->effects.at[i];
+        if (e->cause != re->input->seq)
+            continue;
+        re->effects.at[n++] = e;
+        writes |= e->kind >= SIM_EVENT_TERM && e->kind <= SIM_EVENT_TRUNCATE;
+    }
+    re->effects.n = n;
+    return writes && re->message && !re->message->reply;
+}
+
+static void end_reaction(review *r, server *s, bool is_cut)
+{
+    reaction *re = &s->reaction;
+    if (!re->input)
+        return;
+    re->is_complete = re->is_alone && !is_cut && is_free(r, s);
+    const bool is_clear = re->is_alone || (re->is_prompt && keep_direct_effects(re));
+    for (const subject *const *each = subjects; is_clear && *each; each++)
+        if ((*each)->reaction)
+            (*each)->reaction(r, s);
+    re->input = NULL;
+}
+
+static void begin_reaction(review *r, server *s, const trace_event *e, bool is_batched)
+{
+    reaction *re = &s->reaction;
+    *re = (reaction){.input = e,
+                     .before = *review_node(r, s->id),
+                     .effects = {re->effects.at, 0, re->effects.capacity},
+                     .is_prompt = !r->defers_inputs && !is_batched};
+    re->is_alone = re->is_prompt && is_free(r, s);
+    const trace_event *send = e->kind == SIM_EVENT_DELIVER ? trace_send_of(r->t, e) : NULL;
+    if (!send || send->as->message.forged)
+        return;
+    re->message = trace_envelope_of(e);
+    re->request = r->messages[send->seq].request;
+    re->is_awaited = calls_await(r, s, re->request);
+}
+
+static bool is_servers_event(const trace_event *e)
+{
+    if (sim_event_is_message(e->kind))
+        return e->kind == SIM_EVENT_DELIVER ||
+               (e->kind == SIM_EVENT_SEND && !e->as->message.forged);
+    return e->node_id && e->kind != SIM_EVENT_EXPECT && e->kind != SIM_EVENT_VIOLATION;
+}
+
+static bool is_call(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_TIMER ||
+           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_REQUEST);
+}
+
+/* A command such as `campaign` has no event on its server, so its first effect stands for it.
+ */
+static bool is_input(const review *r, const server *s, const trace_event *e)
+{
+    if (is_call(e))
+        return true;
+    const trace_event *cause = cause_of(r->t, e);
+    return (!cause || cause->kind == SIM_EVENT_COMMAND) &&
+           (!s->reaction.input || s->reaction.input->cause != e->cause);
+}
+
+static void take_event(review *r, const trace_event *e)
+{
+    server *s = &r->servers[e->node_id];
+    reaction *re = &s->reaction;
+    if (is_input(r, s, e)) {
+        end_reaction(r, s, false);
+        begin_reaction(r, s, e, trace_verb(r->command) == SIM_VERB_BUSY);
+    }
+    if (!is_call(e))
+        event_list_add(&re->effects, e);
+    if (e->kind == SIM_EVENT_SEND && re->is_alone && e == reaction_reply(re)) {
+        r->messages[e->seq].request = trace_send_of(r->t, re->input);
+        r->messages[e->seq].is_due_refusal = re->fit == FIT_DIFFERS;
+    }
+    for (const subject *const *each = subjects; *each; each++)
+        if ((*each)->event)
+            (*each)->event(r, s, e);
+    follow_disk(r, s, e);
+    s->boot = e->kind == SIM_EVENT_RESTART ? e : s->boot;
+    s->timer = e->kind == SIM_EVENT_TIMER ? e : s->timer;
+    s->membership = e->kind == SIM_EVENT_CONFIG ? e : s->membership;
+    r->changes_members |= e->kind == SIM_EVENT_CONFIG;
+    for (uint32_t i = 0; e->kind == SIM_EVENT_APPEND && i < e->as->append.n; i++)
+        r->changes_members |= e->as->append.entries[i].kind == SIM_ENTRY_CONFIG;
+}
+
+static void pass_time(review *r, sim_us us)
+{
+    for (server *s = r->servers + 1; s <= r->servers + r->t->header.nodes_n; s++) {
+        if (!is_free(r, s))
+            continue;
+        end_reaction(r, s, false);
+        s->free_us += us;
+        for (const subject *const *each = subjects; r->timeout.low && *each; each++)
+            if ((*each)->time && !s->has_own_timing)
+                (*each)->time(r, s);
+    }
+}
+
+/* A violation or a failure of the engine ends the run in the middle of a server's step. */
+static sim_id interrupted_server(const trace *t, uint64_t last)
+{
+    const trace_event *e = &t->events[last - 1];
+    if (e->kind == SIM_EVENT_EXPECT ||
+        (last == t->events_n && t->complete && !t->violated && !trace_engine_failure(t)))
+        return 0;
+    while (e > t->events && !is_servers_event(e))
+        e--;
+    return e->node_id;
+}
+
+static void walk(review *r, uint64_t last)
+{
+    const trace *t = r->t;
+    for (const trace_event *e = t->events; e < t->events + last; e++) {
+        if (e > t->events && e->at_us > e[-1].at_us && lets_timers_run(r->command))
+            pass_time(r, e->at_us - e[-1].at_us);
+        if (e->kind == SIM_EVENT_COMMAND)
+            follow_command(r, r->command = e);
+        if (is_servers_event(e))
+            take_event(r, e);
+        calls_follow(r, e);
+        for (sim_id id = 1; e->library && id <= t->header.nodes_n; id++)
+            trace_read_applied(t, e, id, &r->servers[id].applied);
+        trace_model_step(r->model);
+    }
+    const sim_id interrupted = interrupted_server(t, last);
+    for (sim_id id = 1; id <= t->header.nodes_n; id++)
+        end_reaction(r, &r->servers[id], id == interrupted);
+}
+
+/* ---- the whole ---- */
+
+static int compare_breaches(const void *left, const void *right)
+{
+    const trace_breach *a = left, *b = right;
+    if (a->seq != b->seq)
+        return a->seq < b->seq ? -1 : 1;
+    if (a->rule != b->rule)
+        return a->rule < b->rule ? -1 : 1;
+    return a->node != b->node ? a->node - b->node : strcmp(a->deed, b->deed);
+}
+
+void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
+{
+    assert(last <= t->events_n);
+    *out = (trace_breaches){0};
+    if (!last || trace_is_recording(t))
+        return;
+    const size_t ids = t->header.nodes_n + 1;
+    review r = {.t = t,
+                .model = trace_model_new(t),
+                .end = t->events + last,
+                .out = out,
+                .servers = sim_alloc(ids * sizeof *r.servers),
+                .messages = sim_alloc(((size_t)last + 1) * sizeof *r.messages)};
+    read_habits(&r);
+    for (sim_id id = 1; id < ids; id++)
+        r.servers[id] = (server){.id = id,
+                                 .name = t->names[id],
+                                 .learns_late = range_option(t, "persisted_latency").high > 0,
+                                 .peers = sim_alloc(ids * sizeof(progress))};
+    walk(&r, last);
+    if (out->n)
+        qsort(out->at, out->n, sizeof *out->at, compare_breaches);
+    for (server *s = r.servers + 1; s < r.servers + ids; s++) {
+        free((void *)s->reaction.effects.at);
+        free((void *)s->timer_restarts.at);
+        free(s->peers);
+    }
+    free(r.servers);
+    free(r.messages);
+    trace_model_free(r.model);
+}
+
+void trace_breaches_free(trace_breaches *b)
+{
+    free(b->at);
+    sim_arena_free(&b->arena);
+    *b = (trace_breaches){0};
+}

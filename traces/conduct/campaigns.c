@@ -1,0 +1,155 @@
+/* campaigns.c - the rules for candidates: how a campaign begins, and how it is won. */
+#include "sim/quorum.h"
+#include "traces/conduct/review.h"
+
+static bool is_quorum(const trace_node *n, sim_set set)
+{
+    return sim_is_quorum(set, n->members.voters, n->members.outgoing, false);
+}
+
+static void count_vote(server *s, const trace_event *e)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = trace_envelope_of(e);
+    /* A library may tell a reply's term by the call that it answers. */
+    const uint64_t asked_in = re->request ? trace_envelope_of(re->request)->head.term : 0;
+    const uint64_t term = asked_in > m->head.term ? asked_in : m->head.term;
+    if (term > s->votes_term) {
+        s->votes_term = term;
+        s->votes_min = s->votes_max = 0;
+    }
+    if (term != s->votes_term || m->answer == TRACE_NO)
+        return;
+    s->votes_max |= sim_one(m->head.from);
+    if (m->answer == TRACE_YES && re->is_awaited && m->head.term == asked_in &&
+        !e->as->message.ignored)
+        s->votes_min |= sim_one(m->head.from);
+}
+
+static void judge_election(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const uint64_t term = s->sent_term > n->term ? s->sent_term : n->term;
+    const sim_set votes = sim_one(s->id) | (s->votes_term >= term ? s->votes_max : 0);
+    if (!e->cause || e->as->role.resumed || e->as->role.from == SIM_LEADER ||
+        r->changes_members || r->t->header.leader_resumes ||
+        is_quorum(n, votes | s->unreadable))
+        return;
+    review_accuse(r, s, FIGURE_2_leader_needs_quorum, e,
+                  "becomes leader of term %" PRIu64 " with the vote%s of %s, out of %" PRIu32
+                  " voters",
+                  term, sim_plural(sim_count(votes)), review_names(r, votes),
+                  sim_count(n->members.voters));
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
+    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && m->reply)
+        count_vote(s, e);
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply)
+        s->sent_term = m->head.term;
+    if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == s->id)
+        s->campaign = s->reaction.is_alone ? s->reaction.input : NULL;
+    if (e->kind == SIM_EVENT_RESTART)
+        s->sent_term = s->votes_term = s->votes_min = s->votes_max = 0;
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        judge_election(r, s, e);
+}
+
+static void judge_requests(review *r, server *s, const trace_node *after,
+                           const trace_event *first)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = first ? trace_envelope_of(first) : NULL;
+    const rpc_fields f = m ? rpc_fields_of(m) : (rpc_fields){0};
+    if (f.has_last && (f.last.index != after->last.index || f.last.term != after->last.term))
+        review_accuse(r, s, FIGURE_2_candidate_names_its_log, re->input,
+                      "names " ENTRY_FORMAT ", but its log ends at " ENTRY_FORMAT,
+                      ENTRY_ARGS(f.last), ENTRY_ARGS(after->last));
+    if (!re->is_complete || !sim_has(voters_of(after), s->id) || after->term == re->before.term)
+        return;
+    if (trace_node_of(r->t, after->vote) + 1 != s->id)
+        review_accuse(r, s, FIGURE_2_candidate_votes_for_itself, re->input,
+                      "campaigns in term %" PRIu64 " without saving a vote for itself",
+                      after->term);
+    sim_set left_out = voters_of(after) & ~sim_one(s->id);
+    for (size_t i = 0; i < re->effects.n; i++)
+        if (re->effects.at[i]->kind == SIM_EVENT_SEND)
+            left_out &= ~sim_one(trace_envelope_of(re->effects.at[i])->head.to);
+    if (left_out && !r->has_own_clock && !r->changes_members)
+        review_accuse(r, s, FIGURE_2_candidate_asks_all, re->input,
+                      "campaigns in term %" PRIu64 ", and does not ask %s", after->term,
+                      review_names(r, left_out));
+}
+
+/* A candidate may repeat its requests, but not because its election timer has expired. */
+static void judge_campaign(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, false, 0);
+    const bool times_out = is_timer(re->input, SIM_TIMER_ELECTION);
+    const bool stands = re->before.role_id != SIM_CANDIDATE || times_out;
+    if (request && stands && trace_envelope_of(request)->head.term <= re->before.term)
+        review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,
+                      "is in term %" PRIu64 ", and campaigns in term %" PRIu64, re->before.term,
+                      trace_envelope_of(request)->head.term);
+    if (stands && after->role_id == SIM_CANDIDATE &&
+        (request || !reaction_effect(re, SIM_EVENT_SEND)))
+        judge_requests(r, s, after, request);
+}
+
+static void judge_count(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const sim_set others = s->votes_term == after->term ? s->votes_min : 0;
+    const sim_set votes = others | sim_one(s->id);
+    const bool counts = reaction_takes(re, TRACE_RPC_VOTE, true)
+                            ? sim_has(others, re->message->head.from)
+                            : s->campaign == re->input;
+    if (!counts || !s->campaign || s->membership > s->campaign || !is_quorum(after, votes))
+        return;
+    if (others)
+        review_accuse(r, s, FIGURE_2_quorum_elects, re->input,
+                      "has the votes of %s in term %" PRIu64 ", and stays candidate",
+                      review_names(r, votes), after->term);
+    else
+        review_accuse(r, s, FIGURE_2_quorum_elects, re->input,
+                      "is a majority by itself in term %" PRIu64 ", and stays candidate",
+                      after->term);
+}
+
+/* A campaign that a transfer has ordered may go on although the old leader is still heard. */
+static void judge_leader_heard(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = re->message;
+    if (m->head.term != after->term || m->head.term != re->before.term || !s->campaign ||
+        r->has_other_votes || !sim_has(voters_of(after), m->head.from))
+        return;
+    const bool is_own_idea = is_timer(s->campaign, SIM_TIMER_ELECTION) ||
+                             (s->campaign->kind == SIM_EVENT_DELIVER &&
+                              trace_envelope_of(s->campaign)->rpc == TRACE_RPC_PRE_VOTE);
+    if (is_own_idea)
+        review_accuse(r, s, FIGURE_2_candidate_follows_leader, re->input,
+                      "gets %s from %s, the leader of its term %" PRIu64
+                      ", and stays candidate",
+                      m->type, r->t->names[m->head.from], after->term);
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    if (!re->input->cause && re->input->kind != SIM_EVENT_TIMER) /* a preset */
+        return;
+    judge_campaign(r, s, after);
+    if (!re->is_complete || after->role_id != SIM_CANDIDATE)
+        return;
+    judge_count(r, s, after);
+    if (reaction_takes(re, TRACE_RPC_APPEND, false) ||
+        reaction_takes(re, TRACE_RPC_SNAPSHOT, false))
+        judge_leader_heard(r, s, after);
+}
+
+const subject review_campaigns = {.event = on_event, .reaction = on_reaction};

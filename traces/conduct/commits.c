@@ -1,0 +1,188 @@
+/* commits.c - the rules for committing and applying.
+ *
+ * A library may report both late.  So a commit may rest on anything that the server has learned
+ * earlier, also in another role, and a missing one is a duty. */
+#include "sim/quorum.h"
+#include "traces/conduct/review.h"
+#include "traces/typed_fields.h"
+
+static bool is_quorum(const review *r, const trace_node *n, sim_set set, bool may_be_half)
+{
+    return sim_is_quorum(set, n->members.voters, n->members.outgoing,
+                         may_be_half && r->t->header.commits_with_half);
+}
+
+/* The other servers whose acknowledgment of the entry the leader has, or may have. */
+static sim_set holders(const review *r, const server *s, uint64_t index, bool is_certain)
+{
+    sim_set set = is_certain ? 0 : s->unreadable;
+    for (sim_id id = 1; id <= r->t->header.nodes_n; id++)
+        if ((is_certain ? s->peers[id].acknowledged_min : s->peers[id].acknowledged_max) >=
+            index)
+            set |= sim_one(id);
+    return set & ~sim_one(s->id);
+}
+
+/* An entry that every voter has can never be replaced, whatever its term. */
+static void judge_leaders_commit(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    sim_entry_id entry = {.index = e->as->range.to};
+    if (entry.index <= s->heard_commit || r->changes_members ||
+        !review_term_at(r, s->id, entry.index, &entry.term))
+        return;
+    const sim_set others = holders(r, s, entry.index, false), all = others | sim_one(s->id);
+    if (!is_quorum(r, n, all, true))
+        review_accuse(r, s, FIGURE_2_commit_needs_quorum, e,
+                      "commits " ENTRY_FORMAT
+                      ", which it knows to be only on %s, out of %" PRIu32 " voters",
+                      ENTRY_ARGS(entry), review_names(r, all), sim_count(n->members.voters));
+    else if (!is_quorum(r, n, others, true) && n->durable < entry.index)
+        review_accuse(r, s, FIGURE_2_entries_are_saved, e,
+                      "counts itself to commit " ENTRY_FORMAT ", which is not on its disk yet",
+                      ENTRY_ARGS(entry));
+    else if (entry.term < n->term && voters_of(n) & ~all &&
+             !(n->last.term == n->term &&
+               is_quorum(r, n, holders(r, s, entry.index + 1, false) | sim_one(s->id), true)))
+        review_accuse(r, s, FIGURE_2_commit_needs_current_term, e,
+                      "leads term %" PRIu64 ", and commits " ENTRY_FORMAT
+                      " by counting its copies",
+                      n->term, ENTRY_ARGS(entry));
+}
+
+/* A leader may wait for its own disk, even if the others are a majority. */
+static void look_for_quorum(const review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const uint64_t durable =
+        e->delta->changed & SIM_STATE_DURABLE ? e->delta->durable : n->durable;
+    for (sim_id id = 1; id <= r->t->header.nodes_n && !s->commit.step; id++) {
+        const uint64_t index = id == s->id ? durable : s->peers[id].acknowledged_min;
+        uint64_t term;
+        if (index > n->commit && index <= durable && review_term_at(r, s->id, index, &term) &&
+            term == n->term &&
+            is_quorum(r, n, holders(r, s, index, true) | sim_one(s->id), false))
+            duty_open(&s->commit, s, e, index);
+    }
+}
+
+/* A library need not report that it applies a no-op or a membership. */
+static void expect_applies(const review *r, server *s, const trace_event *e)
+{
+    for (uint64_t index = e->as->range.from; index <= e->as->range.to; index++) {
+        const char *text;
+        if (index <= s->applied ||
+            !trace_model_entry(r->model, s->id - 1U, index, NULL, &text) ||
+            !trace_entry_is_command(text))
+            continue;
+        s->latest_command = (duty){.step = e, .since_us = s->free_us, .index = index};
+        if (!s->apply.step || s->apply.index <= s->applied)
+            s->apply = s->latest_command;
+    }
+}
+
+static void on_commit(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    if (e->as->range.to < n->commit)
+        review_accuse(r, s, FIGURE_2_commit_never_falls, e,
+                      "lowers its commit index from %" PRIu64 " to %" PRIu64, n->commit,
+                      e->as->range.to);
+    else if (n->role_id == SIM_LEADER && s->elected)
+        judge_leaders_commit(r, s, e);
+    if (r->reports_applies && e->as->range.to <= n->last.index)
+        expect_applies(r, s, e);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    if (e->kind == SIM_EVENT_DELIVER) {
+        const uint64_t commit = rpc_fields_of(trace_envelope_of(e)).commit;
+        s->heard_commit = commit > s->heard_commit ? commit : s->heard_commit;
+    }
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER &&
+        n->last.index > s->led_up_to)
+        s->led_up_to = n->last.index;
+    if (e->kind == SIM_EVENT_COMMIT)
+        on_commit(r, s, e);
+    if (e->kind == SIM_EVENT_CRASH) {
+        s->applied = 0;
+        s->apply = s->latest_command = (duty){0};
+    }
+    if (e->delta->changed & (SIM_STATE_ROLE | SIM_STATE_CONFIG) ||
+        (e->delta->changed & SIM_STATE_COMMIT && e->delta->commit >= s->commit.index))
+        s->commit = (duty){0};
+    else if (n->role_id == SIM_LEADER && s->elected > s->membership &&
+             (e->kind == SIM_EVENT_DELIVER || e->delta->changed & SIM_STATE_DURABLE))
+        look_for_quorum(r, s, e);
+}
+
+/* Libraries commit beyond the request's last entry.  That is harmless where the leader has the
+ * same entry, which the trace shows. */
+static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    const sim_id leader = re->message->head.from;
+    sim_entry_id own = {.index = after->commit};
+    uint64_t term;
+    if (own.index <= re->before.commit || own.index <= s->led_up_to)
+        return;
+    if (own.index > s->heard_commit && !s->unreadable)
+        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                      "commits up to %" PRIu64 ", but the leader's commit index is %" PRIu64,
+                      own.index, f->commit);
+    else if (own.index > after->last.index && re->is_complete)
+        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                      "commits up to %" PRIu64 ", but its log ends at " ENTRY_FORMAT, own.index,
+                      ENTRY_ARGS(after->last));
+    else if (f->has_entries && (own.index > f->end || re->fit == FIT_DIFFERS) &&
+             review_node(r, leader)->term == re->message->head.term &&
+             review_term_at(r, s->id, own.index, &own.term) &&
+             review_term_at(r, leader, own.index, &term) && term != own.term)
+        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                      "commits its own " ENTRY_FORMAT ", which the request has not confirmed",
+                      ENTRY_ARGS(own));
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    if (!reaction_takes(re, TRACE_RPC_APPEND, false))
+        return;
+    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_node *after = review_node(r, s->id);
+    if (!f.has_commit || after->role_id == SIM_LEADER)
+        return;
+    judge_followers_commit(r, s, &f);
+    const uint64_t due = f.commit < f.end ? f.commit : f.end;
+    if (due > after->commit && due <= after->last.index && re->fit == FIT_MATCHES &&
+        f.prev.index >= re->before.commit && is_yes(reaction_reply(re)))
+        duty_open(&s->commit, s, re->input, due);
+}
+
+static void on_time(review *r, server *s)
+{
+    const trace_node *n = review_node(r, s->id);
+    const uint64_t index = s->commit.index;
+    const bool is_overdue = duty_expires(&s->commit, s, r->patience_us);
+    if (is_overdue && n->role_id == SIM_LEADER)
+        review_accuse(r, s, FIGURE_2_quorum_commits, s->commit.step,
+                      "knows that a majority has " ENTRY_FORMAT
+                      ", and does not commit it in %s",
+                      index, n->term, review_duration(r, r->patience_us));
+    else if (is_overdue)
+        review_accuse(r, s, FIGURE_2_follower_commits, s->commit.step,
+                      "learns that its entry %" PRIu64
+                      " is committed, and does not commit it in %s",
+                      index, review_duration(r, r->patience_us));
+    if (s->apply.index <= s->applied)
+        s->apply = s->latest_command.index > s->applied ? s->latest_command : (duty){0};
+    if (duty_expires(&s->apply, s, r->patience_us))
+        review_accuse(r, s, FIGURE_2_committed_is_applied, s->apply.step,
+                      "commits entry %" PRIu64 ", and its library does not apply it in %s",
+                      s->apply.index, review_duration(r, r->patience_us));
+}
+
+const subject review_commits = {.event = on_event, .reaction = on_reaction, .time = on_time};

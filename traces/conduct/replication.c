@@ -1,0 +1,315 @@
+/* replication.c - the rules for a leader's log, and for what it sends to the others. */
+#include "traces/conduct/review.h"
+#include "traces/typed_fields.h"
+
+/* Answered requests after which a leader cannot be waiting for an earlier one any more. */
+enum { REPLIES_WITHOUT_PROGRESS = 8 };
+
+static bool leads(const review *r, const server *s)
+{
+    return s->elected && review_node(r, s->id)->role_id == SIM_LEADER;
+}
+
+static sim_set others_of(const review *r, const server *s)
+{
+    const trace_node *n = review_node(r, s->id);
+    return (voters_of(n) | n->members.learners) & ~sim_one(s->id);
+}
+
+static void take_office(const review *r, server *s, const trace_event *e)
+{
+    s->elected = e->cause ? e : NULL; /* a preset has no acknowledgments */
+    s->heartbeat = NULL;
+    s->command = (duty){0};
+    for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
+        s->peers[id] = (progress){.is_answered = true};
+        duty_open(&s->peers[id].heartbeat, s, e, 0);
+    }
+}
+
+static void note_request(server *s, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const rpc_fields f = rpc_fields_of(m);
+    progress *p = &s->peers[m->head.to];
+    if (m->reply)
+        return;
+    p->last_sent = send;
+    p->is_answered = false;
+    p->idle_timer = NULL;
+    p->heartbeat = (duty){0};
+    duty_open(&p->heartbeat, s, s->heartbeat ? s->heartbeat : s->elected, 0);
+    const bool is_readable = m->rpc == TRACE_RPC_APPEND && f.has_entries;
+    p->is_installing |= m->rpc == TRACE_RPC_SNAPSHOT;
+    p->sent = f.end > p->sent ? f.end : p->sent;
+    if (!is_readable && m->rpc == TRACE_RPC_APPEND && !f.has_prev && f.has_commit)
+        return;
+    if (!is_readable || f.end > f.prev.index)
+        p->entries = (duty){0};
+    if (!is_readable || (!f.is_bare && f.prev.index < p->retry.index))
+        p->retry = (duty){0};
+}
+
+static void note_acceptance(server *s, progress *p, const trace_envelope *m, uint64_t last)
+{
+    const reaction *re = &s->reaction;
+    const rpc_fields f = rpc_fields_of(m);
+    const rpc_fields asked =
+        re->request ? rpc_fields_of(trace_envelope_of(re->request)) : (rpc_fields){0};
+    uint64_t most = f.has_match ? f.match : last;
+    if (!f.has_match && m->rpc == TRACE_RPC_APPEND && (asked.has_entries || asked.has_commit))
+        most = asked.has_prev && !asked.has_entries ? last : asked.end;
+    p->acknowledged_max = most > p->acknowledged_max ? most : p->acknowledged_max;
+    if (m->answer != TRACE_YES || !f.match)
+        return;
+    p->retry = (duty){0};
+    p->is_installing = false;
+    if (re->is_awaited && !re->input->as->message.ignored && f.match <= last &&
+        f.match > p->acknowledged_min)
+        p->acknowledged_min = f.match;
+}
+
+/* The leader may follow the refusal's hint, and never goes back behind an acknowledgment. */
+static void note_refusal(const review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    progress *p = &s->peers[re->message->head.from];
+    const trace_event *retry =
+        reaction_sent(re, TRACE_RPC_APPEND, false, re->message->head.from);
+    if (!r->messages[trace_send_of(r->t, re->input)->seq].is_due_refusal || p->retry.step ||
+        re->message->head.term != review_node(r, s->id)->term || (!re->is_awaited && !retry) ||
+        p->is_installing)
+        return;
+    const uint64_t prev = rpc_fields_of(trace_envelope_of(re->request)).prev.index;
+    const bool steps_back = retry && rpc_fields_of(trace_envelope_of(retry)).prev.index < prev;
+    if (rpc_fields_of(re->message).match < prev && prev > p->acknowledged_max && !steps_back) {
+        duty_open(&p->retry, s, re->input, prev);
+        p->retry_replies = 0;
+    }
+}
+
+static void note_reply(review *r, server *s, const trace_event *e)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = trace_envelope_of(e);
+    const trace_node *n = review_node(r, s->id);
+    progress *p = &s->peers[m->head.from];
+    if (m->head.term != n->term &&
+        !(re->request && trace_envelope_of(re->request)->head.term == n->term))
+        return;
+    p->is_answered |= re->request && re->request == p->last_sent;
+    if (m->answer == TRACE_NO)
+        p->entries = (duty){0};
+    else
+        note_acceptance(s, p, m, n->last.index);
+    if (!re->is_awaited || p->is_installing)
+        return;
+    p->entries_replies += p->entries.step && re->request > p->entries.step;
+    if (p->retry.step && re->request > p->retry.step && m->answer == TRACE_NO &&
+        ++p->retry_replies == REPLIES_WITHOUT_PROGRESS)
+        review_accuse(r, s, FIGURE_2_refusal_steps_back, p->retry.step,
+                      "learns that the log of %s differs at index %" PRIu64
+                      ", and tries no earlier index in its next %d requests",
+                      r->t->names[m->head.from], p->retry.index, REPLIES_WITHOUT_PROGRESS);
+}
+
+static void note_new_entries(const review *r, server *s, const trace_event *e)
+{
+    s->command = (duty){0};
+    for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
+        progress *p = &s->peers[id];
+        p->entries_replies = p->entries.step ? p->entries_replies : 0;
+        if (p->sent < e->as->append.index)
+            duty_open(&p->entries, s, e, e->as->append.index);
+    }
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        take_office(r, s, e);
+    if (e->kind == SIM_EVENT_REQUEST && r->command && e->cause == r->command->seq &&
+        (trace_verb(r->command) == SIM_VERB_PROPOSE ||
+         trace_verb(r->command) == SIM_VERB_REQUEST))
+        r->write = e;
+    if (!leads(r, s))
+        return;
+    if (e->kind == SIM_EVENT_SEND)
+        note_request(s, e);
+    if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->reply &&
+        trace_envelope_of(e)->rpc >= TRACE_RPC_APPEND)
+        note_reply(r, s, e);
+    if (e->kind == SIM_EVENT_APPEND)
+        note_new_entries(r, s, e);
+    if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status != SIM_STATUS_TIMEOUT)
+        s->command = (duty){0};
+    if (!is_timer(e, SIM_TIMER_HEARTBEAT))
+        return;
+    s->heartbeat = e;
+    for (progress *p = s->peers + 1; p <= s->peers + r->t->header.nodes_n; p++)
+        p->idle_timer = p->idle_timer ? p->idle_timer : e;
+}
+
+/* ---- one reaction ---- */
+
+static void judge_own_entries(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const trace_event *append = reaction_effect(re, SIM_EVENT_APPEND);
+    const bool stays = re->before.role_id == after->role_id && re->before.term == after->term;
+    if (!stays)
+        return;
+    if (after->role_id != SIM_LEADER) {
+        if (append && re->input->kind == SIM_EVENT_REQUEST)
+            review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                          "is %s, and appends " ENTRY_FORMAT " for a client", after->role,
+                          ENTRY_ARGS(after->last));
+    } else if (after->last.index < re->before.last.index && re->is_complete) {
+        review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                      "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
+                      after->last.index + 1);
+    } else if (append && after->last.index > re->before.last.index &&
+               after->last.term != after->term && s->sent_term <= after->term) {
+        review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                      "leads term %" PRIu64 ", and appends " ENTRY_FORMAT, after->term,
+                      ENTRY_ARGS(after->last));
+    }
+}
+
+static void judge_content(review *r, server *s, const trace_envelope *m, const rpc_fields *f)
+{
+    const reaction *re = &s->reaction;
+    for (uint64_t index = f->prev.index; index <= f->end; index++) {
+        const bool is_prev = index == f->prev.index;
+        const sim_entry_id sent = {index, is_prev ? f->prev.term : rpc_entry_term(f, index)};
+        sim_entry_id own = {.index = index};
+        const bool has_it = review_term_at(r, s->id, index, &own.term);
+        if (!has_it && (index <= review_node(r, s->id)->last.index || !re->is_complete))
+            continue;
+        if (has_it && own.term == sent.term)
+            continue;
+        review_accuse(r, s, FIGURE_2_request_shows_the_log, re->input,
+                      "sends %s " ENTRY_FORMAT " as %s, but its log %s " ENTRY_FORMAT,
+                      r->t->names[m->head.to], ENTRY_ARGS(sent),
+                      is_prev ? "the previous entry" : "an entry", has_it ? "has" : "ends at",
+                      ENTRY_ARGS(has_it ? own : review_node(r, s->id)->last));
+        return;
+    }
+}
+
+/* A leader may tell a follower no more than it knows that follower to have.  It may also have
+ * committed more than it has reported yet, but not more than its log has. */
+static void judge_commit_field(review *r, server *s, const trace_envelope *m,
+                               const rpc_fields *f)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    uint64_t term; /* an older commit index may be that of a snapshot, which it need not tell */
+    const bool is_low =
+        f->commit < re->before.commit && f->commit < f->end &&
+        f->commit < s->peers[m->head.to].acknowledged_min && !r->has_own_clock &&
+        review_term_at(r, s->id, re->before.commit, &term) && term == after->term;
+    if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index)))
+        review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
+                      "has committed up to %" PRIu64 ", and tells %s %" PRIu64, after->commit,
+                      r->t->names[m->head.to], f->commit);
+}
+
+/* A leader may repeat entries once, for example after a refusal that came late. */
+static void judge_repetition(review *r, server *s, const trace_envelope *m, const rpc_fields *f)
+{
+    const reaction *re = &s->reaction;
+    if (!reaction_takes(re, TRACE_RPC_APPEND, true) || !re->is_awaited ||
+        re->message->answer != TRACE_YES || re->message->head.from != m->head.to)
+        return;
+    const uint64_t match = rpc_fields_of(re->message).match;
+    progress *p = &s->peers[m->head.to];
+    if (f->end == f->prev.index || f->prev.index >= match || match > p->acknowledged_min) {
+        p->repetitions = 0;
+        return;
+    }
+    if (!p->repetitions++)
+        p->repetition = (duty){.step = re->input, .index = match};
+    if (p->repetitions == REPLIES_WITHOUT_PROGRESS)
+        review_accuse(r, s, FIGURE_2_success_advances, p->repetition.step,
+                      "learns that %s has entry %" PRIu64
+                      ", and sends it that entry again and again",
+                      r->t->names[m->head.to], p->repetition.index);
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    judge_own_entries(r, s, after);
+    if (!leads(r, s))
+        return;
+    if (reaction_takes(re, TRACE_RPC_APPEND, true) && re->message->answer == TRACE_NO)
+        note_refusal(r, s);
+    if (re->input->kind == SIM_EVENT_REQUEST && !re->effects.n && r->write &&
+        re->input->as->request.id == r->write->as->request.id)
+        duty_open(&s->command, s, re->input, 0);
+    for (size_t i = 0; i < re->effects.n; i++) {
+        const trace_event *e = re->effects.at[i];
+        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+        if (!m || m->rpc != TRACE_RPC_APPEND || m->reply || m->head.term != after->term)
+            continue;
+        const rpc_fields f = rpc_fields_of(m);
+        if (!f.has_prev || f.is_bare)
+            continue;
+        judge_content(r, s, m, &f);
+        judge_commit_field(r, s, m, &f);
+        judge_repetition(r, s, m, &f);
+    }
+}
+
+/* ---- time ---- */
+
+/* A leader may wait for the answer to its last request, if its timer runs meanwhile. */
+static void judge_silence(review *r, server *s, sim_id id)
+{
+    progress *p = &s->peers[id];
+    const sim_us limit_us = r->has_own_clock ? r->patience_us : r->timeout.low;
+    if (2 * r->heartbeat_us > limit_us ||
+        (!p->is_answered && (p->idle_timer || r->has_own_clock)) ||
+        !duty_expires(&p->heartbeat, s, limit_us))
+        return;
+    const char *waited = review_duration(r, limit_us);
+    if (p->idle_timer && p->last_sent)
+        review_accuse(
+            r, s, FIGURE_2_leader_sends_heartbeats, p->idle_timer,
+            "sends %s nothing when its heartbeat timer expires, and stays silent for %s",
+            r->t->names[id], waited);
+    else if (p->last_sent)
+        review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, p->heartbeat.step,
+                      "has no heartbeat timer after this step, and sends %s nothing for %s",
+                      r->t->names[id], waited);
+    else
+        review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, s->elected,
+                      "becomes leader, and sends %s nothing for %s", r->t->names[id], waited);
+}
+
+static void on_time(review *r, server *s)
+{
+    if (!leads(r, s) || s->membership > s->elected)
+        return;
+    for (sim_id id = 0; (id = sim_next(others_of(r, s), id));) {
+        progress *p = &s->peers[id];
+        judge_silence(r, s, id);
+        if (p->entries_replies >= REPLIES_WITHOUT_PROGRESS && p->acknowledged_min >= p->sent &&
+            duty_expires(&p->entries, s, r->patience_us))
+            review_accuse(r, s, FIGURE_2_leader_sends_entries, p->entries.step,
+                          "appends entry %" PRIu64
+                          ", and does not send it to %s in %s, although "
+                          "%s answers",
+                          p->entries.index, r->t->names[id], review_duration(r, r->patience_us),
+                          r->t->names[id]);
+    }
+    if (duty_expires(&s->command, s, r->patience_us))
+        review_accuse(r, s, FIGURE_2_command_is_appended, s->command.step,
+                      "leads, and neither appends nor refuses the command in %s",
+                      review_duration(r, r->patience_us));
+}
+
+const subject review_replication = {
+    .event = on_event, .reaction = on_reaction, .time = on_time};

@@ -1,0 +1,152 @@
+/* review.c - what the rules ask about servers, messages and reactions (see review.h). */
+#include "traces/conduct/review.h"
+#include "sim/base/memory.h"
+#include "traces/model/rules.h"
+
+#include <assert.h>
+#include <stdarg.h>
+
+enum { ACT, OMISSION };
+#define FIGURE_2_ROW(name, part, broken_by, statement) {#name, part, statement, broken_by},
+const trace_rule trace_rules[] = {FIGURE_2_RULES(FIGURE_2_ROW){0}};
+
+static const char *keep_text(review *r, sim_text *text)
+{
+    const char *kept = sim_arena_text(&r->out->arena, text->at, text->len);
+    sim_text_free(text);
+    return kept;
+}
+
+void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_event *step,
+                   const char *format, ...)
+{
+    assert(step && rule < FIGURE_2_COUNT);
+    sim_text deed = {0};
+    va_list args;
+    va_start(args, format);
+    sim_text_format(&deed, "%s ", s->name);
+    sim_text_vformat(&deed, format, args);
+    sim_text_char(&deed, '.');
+    va_end(args);
+    trace_breaches *out = r->out;
+    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
+    out->at[out->n++] =
+        (trace_breach){&trace_rules[rule], step->seq, s->id, keep_text(r, &deed)};
+}
+
+const trace_node *review_node(const review *r, sim_id id)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(r->model, &n);
+    assert(id >= 1 && id <= n);
+    return &nodes[id - 1];
+}
+
+bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term)
+{
+    const trace_node *n = review_node(r, id);
+    *term = n->snapshot.term;
+    return index == n->snapshot.index ||
+           (index <= n->last.index && trace_model_entry(r->model, id - 1U, index, term, NULL));
+}
+
+bool review_write_completes(const review *r, server *s, const trace_event *now)
+{
+    uint64_t write = s->unconfirmed_write;
+    const trace_event *e = now;
+    for (; e < r->end && e->cause == now->cause; e++) /* a step submits its write last */
+        write = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? e->as->disk.write : write;
+    if (!write || now->seq < s->writes_fail_until)
+        return false;
+    for (; e < r->end && !(e->node_id == s->id && e->kind == SIM_EVENT_CRASH); e++)
+        if (e->node_id == s->id && trace_disk_op(e) == SIM_DISK_OP_DURABLE &&
+            e->as->disk.write >= write)
+            return true;
+    s->writes_fail_until = e[-1].seq;
+    return false;
+}
+
+const char *review_names(review *r, sim_set set)
+{
+    assert(set);
+    sim_text names = {0};
+    for (sim_id id = 0; (id = sim_next(set, id));) {
+        sim_text_put(&names, !names.len ? "" : sim_next(set, id) ? ", " : " and ");
+        sim_text_put(&names, r->t->names[id]);
+    }
+    return keep_text(r, &names);
+}
+
+const char *review_duration(review *r, sim_us us)
+{
+    sim_text text = {0};
+    sim_text_us(&text, us - (us < 1000 ? 0 : us % 1000));
+    return keep_text(r, &text);
+}
+
+static bool read_entry(const trace_envelope *m, const char *name, sim_entry_id *out)
+{
+    const trace_value *value = trace_own(m, name, TRACE_TEXT);
+    return value && trace_parse_point(value->text, out);
+}
+
+static bool read_number(const trace_envelope *m, const char *name, uint64_t *out)
+{
+    const trace_value *value = trace_own(m, name, TRACE_NUMBER);
+    *out = value ? value->number : 0;
+    return value != NULL;
+}
+
+rpc_fields rpc_fields_of(const trace_envelope *m)
+{
+    rpc_fields f = {0};
+    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
+    f.has_prev = !m->reply && read_entry(m, "prev", &f.prev);
+    f.has_last = read_entry(m, "last", &f.last);
+    f.has_commit = read_number(m, "commit", &f.commit);
+    f.has_match = read_number(m, "match", &f.match);
+    f.has_entries = f.has_prev && entries;
+    f.entries = f.has_entries ? entries->texts : NULL;
+    f.end = f.prev.index + (f.has_entries ? entries->n : 0);
+    f.is_bare = m->rpc == TRACE_RPC_APPEND && !f.end && (!f.has_prev || !f.commit);
+    return f;
+}
+
+uint64_t rpc_entry_term(const rpc_fields *f, uint64_t index)
+{
+    assert(index > f->prev.index && index <= f->end);
+    sim_entry_id id = {0};
+    trace_parse_point(f->entries[index - f->prev.index - 1], &id);
+    return id.term;
+}
+
+void event_list_add(event_list *list, const trace_event *e)
+{
+    list->at = sim_grow((void *)list->at, &list->capacity, list->n + 1, sizeof(trace_event *));
+    list->at[list->n++] = e;
+}
+
+const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)
+{
+    for (size_t i = 0; i < re->effects.n; i++) {
+        const trace_event *e = re->effects.at[i];
+        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+        if (m && m->rpc == rpc && m->reply == reply && (!to || m->head.to == to))
+            return e;
+    }
+    return NULL;
+}
+
+const trace_event *reaction_effect(const reaction *re, sim_event_kind kind)
+{
+    for (size_t i = 0; i < re->effects.n; i++)
+        if (re->effects.at[i]->kind == kind)
+            return re->effects.at[i];
+    return NULL;
+}
+
+const trace_event *reaction_reply(const reaction *re)
+{
+    const trace_envelope *m = re->message;
+    return m && m->rpc && !m->reply ? reaction_sent(re, m->rpc, true, m->head.from) : NULL;
+}

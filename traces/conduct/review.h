@@ -1,0 +1,237 @@
+/* review.h - what the files that judge a run by Figure 2 share (see traces/breaches.h).
+ *
+ * The obvious way is to compare each step with what the figure prescribes for its input.  That
+ * accuses correct libraries, because they may act later than in that step: when a write is
+ * durable, at the end of a batch, or in a wake-up.  So a rule is judged in one of three ways.
+ *
+ * By history.  What a server does must follow from all that it has ever received: no leader
+ * without the votes of a majority.  This holds in every design.
+ *
+ * By a reaction.  That is an input with all that the server does until its next input.  If it
+ * had no write pending at the start, and the engine is never seen to put inputs aside, then
+ * those effects belong to that input alone.  If it also has none pending at the end, the
+ * reaction is complete, and what is missing from it was omitted: the deciding vote made no
+ * leader.
+ *
+ * By a duty.  A commit or an apply may be reported late, and a heartbeat is due only in time. A
+ * duty remembers the step in which it arose.  That step is accused once the server has had
+ * ample time: while timers run, and while it is up and has no write pending. */
+#ifndef TRACES_CONDUCT_REVIEW_H
+#define TRACES_CONDUCT_REVIEW_H
+#include "sim/options.h"
+#include "traces/breaches.h"
+#include "traces/conduct/figure_2.h"
+#include "traces/faults.h"
+
+#include <inttypes.h>
+
+#define ENTRY_FORMAT  "%" PRIu64 "@%" PRIu64
+#define ENTRY_ARGS(e) (e).index, (e).term
+
+/* The fields of the figure's messages.  An engine may leave out any of them. */
+typedef struct rpc_fields {
+    sim_entry_id prev, last;
+    uint64_t commit, match;
+    uint64_t end; /* the index of the last entry, or of `prev` without entries */
+    const char *const *entries;
+    bool has_prev, has_last, has_commit, has_match, has_entries;
+    bool is_bare; /* a heartbeat that says nothing about the log */
+} rpc_fields;
+
+typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
+
+typedef struct event_list {
+    const trace_event **at;
+    size_t n, capacity;
+} event_list;
+
+typedef struct reaction {
+    const trace_event *input; /* NULL: none is open */
+    const trace_envelope
+        *message;               /* that is delivered; NULL for a forged one and other inputs */
+    const trace_event *request; /* the send that this reply answers, or NULL if unknown */
+    trace_node before;
+    event_list effects;
+    bool is_prompt;        /* the engine takes the input in this call */
+    bool is_alone;         /* the effects belong to this input only */
+    bool is_complete;      /* at its end: it is alone, and nothing more can follow from it */
+    bool is_awaited;       /* a reply whose request the server cannot have given up yet */
+    bool may_guard;        /* the server may still believe in a leader (thesis 4.2.3) */
+    log_fit fit;           /* of the `prev` of an AppendEntries */
+    sim_entry_id at_prev;  /* the server's own entry there; 0@0: none */
+    sim_entry_id conflict; /* its first entry that differs from one of the request; 0@0: none */
+} reaction;
+
+typedef struct duty {
+    const trace_event *step; /* NULL: there is none */
+    uint64_t since_us;       /* by the server's free_us */
+    uint64_t index;
+    bool is_reported;
+} duty;
+
+/* What a leader can know of another server in its term. */
+typedef struct progress {
+    uint64_t acknowledged_min, acknowledged_max; /* certainly, and possibly */
+    uint64_t sent;                               /* the highest index of any request */
+    const trace_event *last_sent;
+    bool is_answered, is_installing;
+    const trace_event *idle_timer; /* the first heartbeat timer since last_sent */
+    duty heartbeat, entries, retry, repetition;
+    uint32_t repetitions;                    /* of acknowledged entries, in a row */
+    uint32_t entries_replies, retry_replies; /* to requests that were sent since that duty */
+} progress;
+
+/* A server's requests to one peer. */
+typedef struct calls {
+    uint64_t given_up_at;               /* it may not await those before this seq */
+    const trace_event *oldest, *newest; /* of the AppendEntries that may be open, or NULL */
+} calls;
+
+typedef struct server {
+    sim_id id;
+    const char *name;
+    reaction reaction;
+    uint64_t free_us;    /* the time in which nothing has kept it from its duties */
+    bool has_own_timing; /* its options or its clock are not the cluster's */
+    const trace_event *boot, *timer, *membership; /* the latest of each, or NULL */
+
+    /* Its disk. */
+    uint64_t unconfirmed_write; /* the latest one, if it may not know that this is durable */
+    uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
+    bool learns_late;
+    uint64_t saved_term, saved_last;
+    sim_id saved_vote;
+
+    /* What it has received. */
+    uint64_t heard_term, heard_commit;
+    sim_set unreadable;                   /* senders of messages that may mean anything */
+    uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
+    calls calls[SIM_NODES_MAX + 1];       /* by peer */
+    const trace_event *contact;           /* the latest message that may be a leader's */
+    event_list timer_restarts;            /* inputs that had to restart its election timer */
+
+    /* Its elections. */
+    const trace_event *campaign;
+    uint64_t sent_term, votes_term;
+    sim_set votes_min, votes_max; /* that it has certainly and possibly counted */
+    duty election;
+    const trace_event *ignored_timer; /* the first since that duty */
+
+    /* Its leadership. */
+    const trace_event *elected, *heartbeat;
+    uint64_t led_term; /* the latest one that it has stopped leading */
+    progress *peers;   /* by id */
+    duty command;
+
+    uint64_t led_up_to; /* the highest index that it can have committed as an earlier leader */
+
+    duty commit, apply;
+    uint64_t applied; /* by the library's own state machine */
+    duty latest_command;
+} server;
+
+/* What is known of a message, by the seq of its send. */
+typedef struct message_facts {
+    const trace_event *request; /* that it answers, or NULL if unknown */
+    const trace_event *next;    /* an AppendEntries: the next one on its link, or NULL */
+    bool is_answered;
+    bool is_due_refusal; /* a reply to a request whose `prev` did not match */
+} message_facts;
+
+typedef struct review {
+    const trace *t;
+    trace_model *model;     /* just before the event that is being judged */
+    const trace_event *end; /* follows the last event that is judged */
+    trace_breaches *out;
+    const trace_event *command; /* of the scenario: the latest one, or NULL */
+    const trace_event *write;   /* the latest request of a `propose` or a `request` */
+    server *servers;            /* by id */
+    message_facts *messages;
+    sim_range timeout;
+    sim_us heartbeat_us;
+    sim_us patience_us; /* for what a library may do late */
+    bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
+    bool defers_inputs; /* it has been seen to handle an input in a later call */
+    bool reports_applies;
+    bool has_other_votes; /* it declares another design of elections */
+    bool changes_members; /* some server has had a membership entry */
+} review;
+
+/* ---- review.c ---- */
+
+void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_event *step,
+                   const char *format, ...) __attribute__((format(printf, 5, 6)));
+const trace_node *review_node(const review *r, sim_id id);
+/* The term of an entry of the server's log or snapshot.  False: the trace shows none. */
+bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term);
+/* Whether the server is writing, and all of that becomes durable before it crashes or the run
+ * fails.  A message that has not waited for such a write has done no harm. */
+bool review_write_completes(const review *r, server *s, const trace_event *now);
+/* "n1", "n1 and n2", "n1, n2 and n3".  Valid as long as the breaches. */
+const char *review_names(review *r, sim_set set);
+const char *review_duration(review *r, sim_us us);
+rpc_fields rpc_fields_of(const trace_envelope *m);
+/* The term of the request's entry at this index, which is after `prev` and at most `end`. */
+uint64_t rpc_entry_term(const rpc_fields *f, uint64_t index);
+void event_list_add(event_list *list, const trace_event *e);
+
+/* The first message that the reaction sends to that server (0: any), or NULL. */
+const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to);
+/* Its first effect of that kind, or NULL. */
+const trace_event *reaction_effect(const reaction *re, sim_event_kind kind);
+/* The reply to its input, or NULL. */
+const trace_event *reaction_reply(const reaction *re);
+static inline bool reaction_takes(const reaction *re, trace_rpc rpc, bool reply)
+{
+    return re->message && re->message->rpc == rpc && re->message->reply == reply;
+}
+static inline bool is_timer(const trace_event *e, sim_timer timer)
+{
+    return e->kind == SIM_EVENT_TIMER && e->as->timer.timer == timer;
+}
+static inline bool is_yes(const trace_event *reply)
+{
+    return reply && trace_envelope_of(reply)->answer == TRACE_YES;
+}
+static inline sim_set voters_of(const trace_node *n)
+{
+    return n->members.voters | n->members.outgoing;
+}
+
+/* Does nothing if the duty is open already. */
+static inline void duty_open(duty *d, const server *s, const trace_event *step, uint64_t index)
+{
+    if (!d->step)
+        *d = (duty){.step = step, .since_us = s->free_us, .index = index};
+}
+/* True once for each duty. */
+static inline bool duty_expires(duty *d, const server *s, sim_us patience_us)
+{
+    if (!d->step || d->is_reported || s->free_us - d->since_us < patience_us)
+        return false;
+    d->is_reported = true;
+    return true;
+}
+
+/* ---- calls.c ---- */
+
+/* Whether the server must still be waiting for the reply to this send, which may be NULL. */
+bool calls_await(const review *r, const server *s, const trace_event *request);
+/* Takes each event, after the rules have. */
+void calls_follow(review *r, const trace_event *e);
+
+/* ---- the rules ---- */
+
+/* Each file judges one subject.  Any of its functions may be NULL. */
+typedef struct subject {
+    /* Each event of the server, after the reaction to it has begun if it is an input. */
+    void (*event)(review *r, server *s, const trace_event *e);
+    /* The end of a reaction whose effects are its own.  The model shows the server after it. */
+    void (*reaction)(review *r, server *s);
+    /* The server has had more free time. */
+    void (*time)(review *r, server *s);
+} subject;
+extern const subject review_terms, review_votes, review_campaigns, review_timers,
+    review_appends, review_replication, review_commits;
+
+#endif

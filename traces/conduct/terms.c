@@ -1,0 +1,128 @@
+/* terms.c - the rules about terms, which hold for every role and every message. */
+#include "sim/checker/rules.h"
+#include "traces/conduct/review.h"
+
+/* A pre-vote carries a term that nobody is in yet, and other types need not carry any. */
+static bool has_real_term(const trace_envelope *m)
+{
+    return m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_APPEND ||
+           m->rpc == TRACE_RPC_SNAPSHOT;
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_DELIVER) {
+        const trace_envelope *m = trace_envelope_of(e);
+        s->heard_term = m->head.term > s->heard_term ? m->head.term : s->heard_term;
+        s->unreadable |= m->kind.rpc == SIM_RPC_OTHER ? sim_one(m->head.from) : 0;
+    }
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)
+        s->led_term = s->reaction.before.term;
+    if (e->kind == SIM_EVENT_TERM && e->as->term.to < e->as->term.from)
+        review_accuse(r, s, FIGURE_2_term_never_falls, e,
+                      "goes from term %" PRIu64 " back to term %" PRIu64, e->as->term.from,
+                      e->as->term.to);
+}
+
+/* A server may ignore a stranger, a candidate while it believes in a leader, and a reply that
+ * it no longer waits for.  Some libraries look at a heartbeat's reply only to renew their
+ * lease. */
+static bool must_heed_term(const reaction *re)
+{
+    const trace_envelope *m = re->message;
+    if (re->input->as->message.ignored || !sim_has(voters_of(&re->before), m->head.from))
+        return false;
+    if (!m->reply)
+        return m->rpc != TRACE_RPC_VOTE || !re->may_guard;
+    return re->is_awaited && !rpc_fields_of(trace_envelope_of(re->request)).is_bare &&
+           re->before.role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
+}
+
+/* A term shows only when it is saved or sent, and saving may wait until the server acts. */
+static void judge_higher_term(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = re->message;
+    const trace_event *reply = reaction_reply(re);
+    const bool has_role = after->role_id == SIM_LEADER || after->role_id == SIM_CANDIDATE;
+    if (re->is_complete && has_role && after->term <= m->head.term &&
+        (after->term == m->head.term || must_heed_term(re)))
+        review_accuse(r, s, FIGURE_2_higher_term_is_adopted, re->input,
+                      "gets %s of term %" PRIu64 " in term %" PRIu64 ", and stays %s", m->type,
+                      m->head.term, re->before.term, after->role);
+    else if (reply && trace_envelope_of(reply)->head.term < m->head.term &&
+             after->term < m->head.term && must_heed_term(re))
+        review_accuse(r, s, FIGURE_2_higher_term_is_adopted, re->input,
+                      "gets %s of term %" PRIu64 ", and stays in term %" PRIu64, m->type,
+                      m->head.term, after->term);
+}
+
+/* A candidate may give up when voters refuse, and a leader when a reply completes its removal
+ * or a transfer, or when it finds that its lease has run out. */
+static void judge_lost_role(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = re->message;
+    const sim_role role = re->before.role_id;
+    if (after->role_id != SIM_FOLLOWER || (role != SIM_LEADER && role != SIM_CANDIDATE) ||
+        r->has_other_votes || r->changes_members || r->has_own_clock ||
+        after->term != re->before.term || s->heard_term > after->term)
+        return;
+    const bool is_harmless = m->head.term < after->term ||
+                             (m->reply ? m->answer == TRACE_YES : m->rpc == TRACE_RPC_VOTE);
+    if (is_harmless && !reaction_effect(re, SIM_EVENT_SEND) == m->reply)
+        review_accuse(r, s, FIGURE_2_role_is_kept, re->input,
+                      "is %s in term %" PRIu64
+                      ", and becomes a follower on %s of term %" PRIu64,
+                      re->before.role, after->term, m->type, m->head.term);
+}
+
+/* That verdict ends the run before the reaction is complete. */
+static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
+{
+    const trace_event *last = r->end - 1;
+    return last->kind == SIM_EVENT_VIOLATION && last->as->violation.other_seq == send->seq &&
+           check_rule_named(last->as->violation.rule) == RULE_tells_unsaved_term;
+}
+
+static void judge_sent_term(review *r, server *s, const trace_node *after,
+                            const trace_event *send)
+{
+    const reaction *re = &s->reaction;
+    const trace_envelope *m = trace_envelope_of(send);
+    const bool is_current =
+        m->reply ? send == reaction_reply(re)
+                 : after->role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
+    if (m->head.term > s->saved_term && (re->is_complete || is_unsaved_by_verdict(r, send)))
+        review_accuse(r, s, FIGURE_2_term_is_saved, re->input,
+                      "sends %s in term %" PRIu64 ", but has saved only term %" PRIu64, m->type,
+                      m->head.term, s->saved_term);
+    /* The threads of an earlier leadership may still be sending. */
+    else if (m->head.term < after->term && is_current &&
+             (m->reply || !s->led_term || m->head.term > s->led_term))
+        review_accuse(r, s, FIGURE_2_message_has_current_term, re->input,
+                      "is in term %" PRIu64 ", but its %s says term %" PRIu64, after->term,
+                      m->type, m->head.term);
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    const trace_node *after = review_node(r, s->id);
+    if (re->message && has_real_term(re->message)) {
+        if (re->message->head.term > re->before.term)
+            judge_higher_term(r, s, after);
+        judge_lost_role(r, s, after);
+        if (after->term > re->before.term && after->term > s->heard_term &&
+            after->role_id == SIM_FOLLOWER && after->term > s->sent_term)
+            review_accuse(r, s, FIGURE_2_term_has_a_source, re->input,
+                          "gets %s of term %" PRIu64 ", and enters term %" PRIu64,
+                          re->message->type, re->message->head.term, after->term);
+    }
+    for (size_t i = 0; i < re->effects.n; i++)
+        if (re->effects.at[i]->kind == SIM_EVENT_SEND &&
+            has_real_term(trace_envelope_of(re->effects.at[i])))
+            judge_sent_term(r, s, after, re->effects.at[i]);
+}
+
+const subject review_terms = {.event = on_event, .reaction = on_reaction};

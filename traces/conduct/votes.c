@@ -1,0 +1,152 @@
+/* votes.c - the rules for a server that is asked for its vote. */
+#include "traces/conduct/review.h"
+
+static sim_id vote_of(const review *r, const trace_node *n)
+{
+    return (sim_id)(trace_node_of(r->t, n->vote) + 1);
+}
+
+/* Leader stickiness lasts an election timeout from the last contact or from a boot.  Libraries
+ * that count ticks or use a flag keep it for as long as they know a leader. */
+static bool may_guard(const review *r, const server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
+    if (*n->leader || n->role_id == SIM_LEADER || s->has_own_timing || r->has_own_clock)
+        return true;
+    return since ? e->at_us - since->at_us <= r->timeout.high : e->at_us < r->timeout.low;
+}
+
+static void judge_new_vote(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const sim_id candidate = e->as->vote.candidate;
+    const uint64_t term = e->as->vote.term;
+    if (*n->vote && term == n->term && candidate)
+        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
+                      "has voted for %s in term %" PRIu64 ", and now votes for %s", n->vote,
+                      term, r->t->names[candidate]);
+    else if (*n->vote && term == n->term)
+        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
+                      "forgets its vote for %s in term %" PRIu64, n->vote, term);
+    else if (candidate && candidate != s->id && s->asked_in[candidate] < term &&
+             !sim_has(s->unreadable, candidate))
+        review_accuse(r, s, FIGURE_2_new_term_has_no_vote, e,
+                      "has a vote for %s in term %" PRIu64 ", in which %s has not asked for it",
+                      r->t->names[candidate], term, r->t->names[candidate]);
+}
+
+static void judge_sent_vote(review *r, server *s, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const bool is_saved =
+        s->saved_term > m->head.term || (s->saved_term == m->head.term && s->saved_vote);
+    if (!is_saved && !review_write_completes(r, s, send))
+        review_accuse(r, s, FIGURE_2_vote_is_saved, send,
+                      "grants its vote to %s in term %" PRIu64
+                      ", and its disk does not have it",
+                      r->t->names[m->head.to], m->head.term);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
+    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && !m->reply) {
+        s->reaction.may_guard = may_guard(r, s, e);
+        if (m->head.term > s->asked_in[m->head.from])
+            s->asked_in[m->head.from] = m->head.term;
+    }
+    if (r->has_other_votes)
+        return;
+    if (e->kind == SIM_EVENT_VOTE && e->cause)
+        judge_new_vote(r, s, e);
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && m->reply && is_yes(e))
+        judge_sent_vote(r, s, e);
+}
+
+static bool is_behind(sim_entry_id log, sim_entry_id other)
+{
+    return log.term < other.term || (log.term == other.term && log.index < other.index);
+}
+
+static void judge_grant(review *r, server *s, sim_id earlier_vote)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    const char *candidate = r->t->names[m->from];
+    const rpc_fields f = rpc_fields_of(re->message);
+    if (m->term < re->before.term)
+        review_accuse(r, s, FIGURE_2_stale_candidate_is_refused, re->input,
+                      "is in term %" PRIu64
+                      ", and grants %s a vote that it asked for in term %" PRIu64,
+                      re->before.term, candidate, m->term);
+    else if (earlier_vote && earlier_vote != m->from)
+        review_accuse(r, s, FIGURE_2_second_candidate_is_refused, re->input,
+                      "has voted for %s in term %" PRIu64 ", and grants its vote to %s, too",
+                      re->before.vote, m->term, candidate);
+    else if (!earlier_vote && f.has_last && is_behind(f.last, re->before.last))
+        review_accuse(r, s, FIGURE_2_outdated_log_is_refused, re->input,
+                      "votes for %s, whose log ends at " ENTRY_FORMAT
+                      ", although its own ends at " ENTRY_FORMAT,
+                      candidate, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last));
+}
+
+static void judge_refusal(review *r, server *s, const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    const rpc_fields f = rpc_fields_of(re->message);
+    if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
+        review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
+                      "does not answer the RequestVote of %s in term %" PRIu64,
+                      r->t->names[m->from], m->term);
+    else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why)
+        review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
+                      "refuses %s in term %" PRIu64 ", although it has voted for no other, and "
+                      "the candidate's " ENTRY_FORMAT " is not behind its own " ENTRY_FORMAT,
+                      r->t->names[m->from], m->term, ENTRY_ARGS(f.last),
+                      ENTRY_ARGS(re->before.last));
+}
+
+/* A server that enters the candidate's term does not guard a leader. */
+static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    const rpc_fields f = rpc_fields_of(re->message);
+    const sim_set both = sim_one(s->id) | sim_one(m->from);
+    const bool enters_term =
+        m->term > re->before.term && review_node(r, s->id)->term == m->term;
+    const bool has_leader = *re->before.leader || re->before.role_id == SIM_LEADER;
+    return m->term >= re->before.term && !earlier_vote && f.has_last &&
+           !is_behind(f.last, re->before.last) &&
+           (!re->may_guard || (enters_term && !has_leader)) &&
+           (voters_of(&re->before) & both) == both && !re->input->as->message.ignored;
+}
+
+static void on_reaction(review *r, server *s)
+{
+    const reaction *re = &s->reaction;
+    if (r->has_other_votes || !re->message)
+        return;
+    const trace_node *after = review_node(r, s->id);
+    if (re->message->rpc != TRACE_RPC_OTHER && re->message->rpc != TRACE_RPC_PRE_VOTE &&
+        after->term > re->before.term && after->term == re->message->head.term &&
+        vote_of(r, after) == s->id && re->is_complete)
+        review_accuse(r, s, FIGURE_2_new_term_has_no_vote, re->input,
+                      "enters term %" PRIu64 " with a vote for itself, without a campaign",
+                      after->term);
+    if (!reaction_takes(re, TRACE_RPC_VOTE, false))
+        return;
+    const trace_event *reply = reaction_reply(re);
+    const sim_id earlier_vote =
+        re->message->head.term == re->before.term ? vote_of(r, &re->before) : 0;
+    const trace_event *vote = reaction_effect(re, SIM_EVENT_VOTE);
+    if (is_yes(reply) || (vote && vote->as->vote.candidate == re->message->head.from &&
+                          vote->as->vote.term == re->message->head.term))
+        judge_grant(r, s, earlier_vote);
+    else if (owes_vote(r, s, earlier_vote))
+        judge_refusal(r, s, reply);
+}
+
+const subject review_votes = {.event = on_event, .reaction = on_reaction};
