@@ -164,3 +164,25 @@ class Library:
         ]
         tool(adapter, *command, error=DoesNotCompile)
         return Path(shutil.copy(target / f"release/lib{self.name}.so", self.work / "product"))
+
+
+class GoTemplate:
+    """The small Raft of `wavetank new --engine go`, with the interface of a Library."""
+
+    name = "template"
+
+    def __init__(self, work: Path) -> None:
+        self.work, self.original = work / self.name, ENGINES / "new/go"
+        self.files = read_files(self.original)
+        self.binding = read_files(ENGINES / "sdk/go")
+
+    def build(self, edits: Sequence[Edit] = ()) -> Path:
+        """The engine, for `--engine`.  An earlier build of the same sources is used again."""
+        engine = self.work / "built" / digest(self.files, self.binding, list(edits)) / self.name
+        if not engine.exists():
+            folder = self.work / "engines/new/go"
+            write_files(folder, edited(self.files, edits))
+            write_files(self.work / "engines/sdk/go", self.binding)
+            command = ["go", "build", "-buildvcs=false", "-ldflags=-w", "-o", str(engine)]
+            tool(folder, *command, error=DoesNotCompile)
+        return engine

@@ -1,0 +1,84 @@
+/* false_breaches.c - looks for broken rules of Figure 2 in the random runs that an engine
+ * passes.
+ *
+ *     false_breaches FIRST_SEED LAST_SEED [ENGINE]
+ *
+ * A correct engine should have none, so each one is printed, with the scenario of the first,
+ * and makes the exit code 1.  ENGINE is a program, or a plug-in whose name ends in ".so". */
+#include "scenarios/run/run.h"
+#include "scenarios/search/random_run.h"
+#include "sim/engines/outside/outside.h"
+#include "traces/breaches.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+typedef struct totals {
+    uint64_t runs, events, accused_runs;
+} totals;
+
+static void judge_text(uint64_t seed, const sim_text *text, totals *sum)
+{
+    scenario_diagnostics mistakes = {0};
+    run ran;
+    if (!run_text("random.scenario", text->at, text->len, &(run_options){.record = TRACE_WHOLE},
+                  &mistakes, &ran)) {
+        fprintf(stderr, "seed %" PRIu64 " has no valid scenario\n", seed);
+        exit(2);
+    }
+    trace_breaches found;
+    trace_breaches_find(ran.trace, ran.trace->events_n, &found);
+    sum->runs++;
+    sum->events += ran.trace->events_n;
+    if (found.n)
+        printf("seed %" PRIu64 ", E%" PRIu64 ", %s: %s\n", seed, found.at->seq,
+               found.at->rule->name, found.at->deed);
+    if (found.n && !sum->accused_runs++)
+        fputs(text->at, stderr);
+    trace_breaches_free(&found);
+    run_free(&ran);
+    scenario_diagnostics_free(&mistakes);
+}
+
+static bool use_engine(const char *name)
+{
+    sim_error error = {0};
+    const char *ending = strrchr(name, '.');
+    const sim_engine *engine = ending && strcmp(ending, ".so") == 0
+                                   ? outside_plugin(name, &error)
+                                   : outside_process(name, &error);
+    if (!engine) {
+        fprintf(stderr, "%s\n", error.text);
+        return false;
+    }
+    sim_engine_use(engine);
+    outside_reuse(true);
+    return true;
+}
+
+int main(int argc, char **argv)
+{
+    if (argc < 3 || argc > 4) {
+        fputs("usage: false_breaches FIRST_SEED LAST_SEED [ENGINE]\n", stderr);
+        return 2;
+    }
+    if (argc == 4 && !use_engine(argv[3]))
+        return 2;
+    static search_run moves;
+    const search_space space = {0};
+    totals sum = {0};
+    for (uint64_t seed = strtoull(argv[1], NULL, 10); seed <= strtoull(argv[2], NULL, 10);
+         seed++) {
+        if (search_is_finding(search_run_seed(&space, seed, NULL, &moves)))
+            continue;
+        sim_text text = {0};
+        search_run_write(&space, &moves, &text);
+        judge_text(seed, &text, &sum);
+        sim_text_free(&text);
+    }
+    outside_reuse(false);
+    printf("%" PRIu64 " of %" PRIu64 " passing runs break a rule (%" PRIu64 " events)\n",
+           sum.accused_runs, sum.runs, sum.events);
+    return sum.accused_runs || !sum.runs;
+}

@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""Measures the steps that a report marks, on one-line mutants of two Go libraries.
+
+The truth is the first call in which the mutant answers otherwise than the unchanged library, in
+the mutant's shrunk finding.  It should be marked and not pale, and no rule may be called broken in
+a step in which the unchanged library, given the same calls, does the same.
+
+A second call uses the mutants and findings of the first, and takes a few seconds.
+The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
+"""
+
+import base64
+import json
+import re
+import subprocess
+import zlib
+from dataclasses import dataclass
+from pathlib import Path
+
+import go_mutants
+import mutant_findings
+from detection import argument_parser, exit_with
+from edited_library import BenchmarkError
+from first_difference import Call, compare
+
+MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
+# The rules were developed on these.  A sample of another seed leaves them out.
+DEVELOPMENT_SEED = 1
+DEVELOPMENT_DRAWS = {"template": 43, "hashicorp": 30}
+MARKED_STEP = re.compile(r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*)?", re.MULTILINE)
+
+
+@dataclass
+class Outcome:
+    """What one report and its page say about the truth."""
+
+    truth: str
+    is_marked: bool
+    states_rule: bool
+    is_pale: bool
+    has_pale_steps: bool
+    false_rules: list[str]
+
+    def __str__(self) -> str:
+        words = [f"{self.truth:8}", "marked" if self.is_marked else "MISSED"]
+        words += ["with a rule"] if self.states_rule else []
+        words += ["PALE"] if self.is_pale else []
+        return " ".join(words + [f"FALSE: {rule}" for rule in self.false_rules])
+
+
+def wavetank(program: Path, folder: Path, *arguments: str) -> str:
+    done = subprocess.run(
+        [program, *arguments], cwd=folder, capture_output=True, text=True, check=False
+    )
+    if done.returncode not in {0, 1, 2, 3}:
+        raise BenchmarkError(f"wavetank {' '.join(arguments)} in {folder}:\n{done.stderr}")
+    return done.stdout + done.stderr
+
+
+def strong_events(page: Path) -> set[int]:
+    """The events that the page and the pictures do not draw pale; none if nothing is pale."""
+    packed = re.findall(r"[A-Za-z0-9+/=]{100,}", page.read_text("utf-8"))
+    parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
+    runs = [run for part in parts for run in [part, *part.get("documents", [])] if "events" in run]
+    return set(runs[0].get("dependencies", []))
+
+
+def false_rules(marks: dict[int, str], calls: list[Call]) -> list[str]:
+    """A mark without a call is about a first start, which has no event."""
+    found = []
+    for seq, deed in marks.items():
+        own = [c for c in calls if seq in c.events] or [c for c in calls if not c.events]
+        if deed and not any(call.differs for call in own):
+            found.append(f"E{seq} {deed.strip(' !')}")
+    return found
+
+
+def measure(program: Path, folder: Path, unchanged: Path) -> Outcome:
+    engine = ["--engine=./engine", "--engine-log=calls", "--engine-timeout=3"]
+    report = wavetank(program, folder, "run", *engine, "finding.scenario")
+    (folder / "report.txt").write_text(report, "utf-8")
+    path = folder / "out/json/finding.trace.jsonl"
+    trace = [json.loads(line) for line in path.read_text("utf-8").splitlines()]
+    wavetank(program, folder, "render", "--html", "--out=page", str(path))
+    strong = strong_events(next(folder.glob("page/**/*.html")))
+    calls = compare(folder / "calls", trace, unchanged)
+    truth = next((call.events for call in calls if call.differs), set())
+    marks = {int(seq): deed for seq, deed in MARKED_STEP.findall(report)}
+    own = {seq for seq in truth if trace[seq]["kind"] != "command"}
+    inputs = {e["seq"] for e in trace if e.get("kind") in {"deliver", "timer"}}
+    return Outcome(
+        truth=f"E{min(own)}" if own else "no step",
+        is_marked=bool(truth & marks.keys()) and len(marks) <= MARKS_MAX,
+        states_rule=any(marks.get(seq) for seq in truth),
+        is_pale=bool(strong and own and not own & strong),
+        has_pale_steps=bool(strong and inputs - strong),
+        false_rules=false_rules(marks, calls),
+    )
+
+
+def print_figures(outcomes: list[Outcome]) -> bool:
+    """Returns whether all targets are met."""
+    total = len(outcomes)
+    marked, pale = sum(o.is_marked for o in outcomes), sum(o.is_pale for o in outcomes)
+    wrong = sum(len(o.false_rules) for o in outcomes)
+    print(f"{total} mutants have a finding")
+    print(f"  the true step is marked              {marked} (at least {MARKED_PERCENT}%)")
+    print(f"    with a rule                        {sum(o.states_rule for o in outcomes)}")
+    print(f"  the true step is pale                {pale} (at most {PALE_PERCENT}%)")
+    print(f"    other steps are pale               {sum(o.has_pale_steps for o in outcomes)}")
+    print(f"  rules that the original breaks, too  {wrong} (none)")
+    return 100 * marked >= MARKED_PERCENT * total > 0 == wrong and 100 * pale <= PALE_PERCENT * total
+
+
+def main() -> bool:
+    parser = argument_parser(__doc__, seconds=2)
+    parser.add_argument("--seed", type=int, default=2, help="chooses the sample (default: 2)")
+    parser.add_argument("--template", type=int, default=30, help="mutants of the Go template")
+    parser.add_argument("--hashicorp", type=int, default=20, help="mutants of hashicorp/raft")
+    options = parser.parse_args()
+    outcomes = []
+    for name, count in ("template", options.template), ("hashicorp", options.hashicorp):
+        if not count:
+            continue
+        library = mutant_findings.open_library(name, options.work)
+        findings = mutant_findings.Findings(library, options.program, options.seconds)
+        drawn = mutant_findings.draw(library, options.seed)
+        if options.seed != DEVELOPMENT_SEED:
+            used = mutant_findings.draw(library, DEVELOPMENT_SEED)[: DEVELOPMENT_DRAWS[name]]
+            drawn = [mutant for mutant in drawn if mutant not in used]
+        if options.names:
+            drawn = [mutant for mutant in drawn if go_mutants.name_of(mutant) in options.names]
+        for _, folder in findings.sample(drawn, count):
+            outcomes.append(measure(options.program, folder, findings.unchanged))
+            print(f"{name:10}{folder.name:28}{outcomes[-1]}", flush=True)
+    return print_figures(outcomes)
+
+
+if __name__ == "__main__":
+    exit_with(main)
