@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from go_projects import go
 from harness import check, needs_bugs
 
 ELECTED = "cluster 3\nelect n1\n"
@@ -326,13 +327,10 @@ def test_synchronous_writes_leave_no_write_to_tear(t):
 @pytest.mark.slow
 def test_a_stale_durable_index_shows_when_the_repaired_server_leads(t):
     """The cause is made known beforehand, because shrinking would take most of the time."""
-    if not shutil.which("go"):
-        pytest.skip("go is not installed")
     t.wavetank("new", "--engine", "go", "mine").expect(0)
     lowering = "\tr.durable = min(r.durable, last-1)\n"
     t.write("mine/raft/raft.go", t.read("mine/raft/raft.go").replace(lowering, ""))
-    build = ["go", "build", "-buildvcs=false", "-o", "engine"]
-    subprocess.run(build, cwd=t.path("mine"), check=True, capture_output=True)
+    go(t, "mine", "build", "-o", "engine")
     cause = "Committed stays: committed; too few disks hold it"
     t.write("known/a.scenario", f"# Cause for --known while this passes: {cause}\ncluster 1\n")
     options = ("--engine", "mine/engine", "--seeds", "81..140", "--known", "known", "-j1")
