@@ -646,7 +646,10 @@ static void check_answer(outside_node *n, const sim_json *a)
     const char *failed = outside_text(n->child, a, "failed", NULL);
     const char *call = outside_text(n->child, a, "call", NULL);
     const sim_id node = outside_name(n->child, sim_json_get(a, "node"), names);
-    if (*failed)
+    if (*failed && outside_yes(n->child, a, "mistake"))
+        outside_child_contradict(n->child, CONTRADICTS_BINDING,
+                                 "has a mistake in its adapter: %s", failed);
+    else if (*failed)
         outside_child_blame(n->child, "says: %s", failed);
     if (sim_json_get(a, "protocol")->kind)
         outside_child_blame(n->child, "greets, and was asked for '%s'", n->call);

@@ -21,6 +21,7 @@
     X(VALUE,       FAULT, "a value that the plug-in gives",    "docs/engines.md#write-the-adapter") \
     X(GREETING,    FAULT, "the message, or the greeting",      "docs/engine_protocol.md#the-greeting") \
     X(COMMAND,     FAULT, "the entry's kind or data",          "docs/engines.md#write-the-adapter") \
+    X(BINDING,     FAULT, "what the adapter gives its binding", "docs/engines.md#contradictions") \
     X(COMPACT,     FAULT, "`compact`",                         "docs/engines.md#snapshots") \
     X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/engines.md#make-the-library-deterministic") \
     X(RESET,       FAULT, "the declaration `reset`",           "docs/engine_protocol.md#the-greeting") \
