@@ -94,15 +94,13 @@ def test_assertions_join_the_answer_of_their_call(simulate):
 PROGRAM = """
 import logging, sys, threading, wavetank
 wavetank.use_virtual_clock()
-from time import CLOCK_MONOTONIC, CLOCK_REALTIME, clock_gettime, clock_gettime_ns, monotonic, time_ns
+from time import monotonic, time_ns
 class Lazy:
     def __str__(self):
         print("formatted", file=sys.stderr)
         return "text"
 class Server(wavetank.Server):
     def __init__(self, node):
-        assert clock_gettime(CLOCK_MONOTONIC) == monotonic()
-        assert clock_gettime_ns(CLOCK_REALTIME) == time_ns()
         print(node.name, monotonic(), time_ns(), end=" | ")
         logging.getLogger("raft").debug("%s", Lazy())
     def timer(self, name):
@@ -112,6 +110,34 @@ class Server(wavetank.Server):
 wavetank.connect_logging()
 wavetank.run(wavetank.About("test", "1", {}), Server)
 """
+
+
+CLOCKS = """
+import time, wavetank
+wavetank.use_virtual_clock()
+wavetank.use_virtual_clock()
+wavetank._now = 1500000
+for name in ("monotonic", "perf_counter", "process_time", "thread_time"):
+    assert (getattr(time, name)(), getattr(time, name + "_ns")()) == (1.5, 1500000000), name
+for name in [name for name in dir(time) if name.startswith("CLOCK_")]:
+    start = 10**9 * (name in ("CLOCK_REALTIME", "CLOCK_TAI"))
+    assert time.clock_gettime(getattr(time, name)) == start + 1.5, name
+    assert time.clock_gettime_ns(getattr(time, name)) == start * 10**9 + 1500000000, name
+assert time.gmtime()[:6] == time.localtime()[:6] == (2001, 9, 9, 1, 46, 41)
+assert time.ctime() == time.asctime() == "Sun Sep  9 01:46:41 2001"
+assert (time.strftime("%Y"), time.strftime("%Y", time.gmtime(0))) == ("2001", "1970")
+class Library:
+    clock = time.monotonic
+assert Library().clock() == 1.5
+import logging
+assert logging.Formatter().formatTime(logging.makeLogRecord({})).startswith("2001-09-09 01:46:41")
+"""
+
+
+def test_every_clock_of_the_module_time_is_virtual():
+    path = str(Path(wavetank.__file__).parents[1])
+    subprocess.run([sys.executable, "-S", "-c", CLOCKS], check=True,
+                   env={**os.environ, "PYTHONPATH": path, "TZ": "UTC"})
 
 
 def test_a_program_has_a_virtual_clock_logs_on_request_and_ends_with_a_failed_thread():
