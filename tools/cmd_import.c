@@ -3,9 +3,9 @@
 
 static const cmd_option options[] = {
     [IMPORT_OUT] = {"out", 'o', "FILE", "the recording (default: " IMPORT_DEFAULT_OUT ")"},
-    [IMPORT_FORMAT] =
-        {"format", 0, "FILE",
-         "your own format file, or etcd, hashicorp, kraft or raft-rs (default: detected)"},
+    [IMPORT_FORMAT] = {"format", 0, "FILE",
+                       "your own format file, or etcd, hashicorp, kraft, nuraft or raft-rs "
+                       "(default: detected)"},
     [IMPORT_SINCE] = {"since", 0, "TIME",
                       "begin at this time, such as '2025-03-01 02:30' or 02:30:15"},
     [IMPORT_UNTIL] = {"until", 0, "TIME", "end after this time"},
@@ -17,7 +17,7 @@ static const cmd_option options[] = {
     [IMPORT_ZONE] = {"zone", 0, "OFFSET",
                      "the zone of the report and of times without one, such as +02:00"},
     [IMPORT_YEAR] = {"year", 0, "YEAR", "the year in which logs without one begin"},
-    [IMPORT_ALL] = {"all", 0, NULL, "list every leadership, however many there are"},
+    [IMPORT_ALL] = {"all", 0, NULL, "list every leadership and diagnosis"},
     [IMPORT_JSON] = {"json", 0, NULL, "print the report as one JSON object"},
     [IMPORT_QUIET] = {"quiet", 'q', NULL, "print only warnings"},
     {0},
@@ -28,13 +28,14 @@ const cmd cmd_import = {
     .summary = "turn the logs of real servers into a recording",
     .usage = "[OPTIONS] LOG…",
     .text =
-        "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers or raft-rs, and "
-        "writes "
-        "one recording for check, render, replay --step and page. Prints who led when, what "
+        "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers, ClickHouse Keeper "
+        "or "
+        "raft-rs, and writes one recording for check, render, replay --step and page. Says why "
+        "the leader changed and which server to look at, and whether the logs prove that or "
+        "only "
+        "suggest it. Then it lists who led when, when there provably was no leader, and when "
         "the "
-        "servers logged before each leadership ended, when there provably was no leader, and "
-        "when the logs do not show it. Several Raft groups in one log are judged "
-        "separately.\n\n"
+        "logs do not show it. Several Raft groups in one log are judged separately.\n\n"
         "A LOG is a file, a gzipped file, a folder of logs, or - for standard input. It may "
         "hold "
         "one server or several, and unrelated lines.\n\n"

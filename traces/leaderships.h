@@ -44,6 +44,10 @@ static inline bool trace_was_elected(const trace_leadership *leadership)
            !(began->origin && began->origin->witness) && !*trace_or_empty(began->as->role.why);
 }
 
+/* The event before which a leadership belongs. A server names the leader that it has lost just
+ * after it begins to campaign, and that leadership precedes the campaign. */
+const trace_event *trace_leadership_place(const trace *t, const trace_leadership *leadership);
+
 /* The leaderships up to event seq, in the order of their discovery. The caller frees them. */
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n);
 static inline trace_leadership *trace_leaderships(const trace *t, size_t *n)

@@ -25,6 +25,9 @@ trace_obstacles trace_present_obstacles(const trace *t, uint64_t after, uint64_t
  * previous: the leadership before it, or NULL. */
 trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadership *leadership,
                                            const trace_leadership *previous);
+/* What the servers logged after `from` and up to `until`, whether or not it applies later: the
+ * latest note of each kind and peer. */
+trace_obstacles trace_obstacles_during(const trace_event *from, const trace_event *until);
 /* The name under which an obstacle is counted: "a slow sync". */
 const char *trace_obstacle_topic(const trace_event *note);
 /* Whether one of the first n obstacles has the topic of this note. */

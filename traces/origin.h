@@ -11,6 +11,13 @@ static inline sim_id trace_witness(const trace_event *e)
     return e->origin && e->origin->witness != e->node_id ? e->origin->witness : 0;
 }
 
+/* Whether the event is from its server's own log. */
+static inline bool trace_is_own(const trace_event *e)
+{
+    return e->node_id && !trace_witness(e) && e->kind != SIM_EVENT_DROP &&
+           e->kind != SIM_EVENT_VIOLATION;
+}
+
 static inline bool trace_observes(const trace_event *e, sim_observation what)
 {
     return e->kind == SIM_EVENT_NOTE && e->as->text.observed == what;
@@ -48,6 +55,8 @@ void trace_local_text(uint64_t local_us, trace_clock_part part, sim_text *out);
 void trace_time_text(const trace *t, uint64_t wall_us, sim_text *out);
 /* Appends "2025-12-24 09:53:20.125 UTC", without the parts that the logs did not give. */
 void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out);
+/* Appends the name of a log file, without t->source_folder. t may be NULL. */
+void trace_put_source(const trace *t, const char *source, sim_text *out);
 /* Appends "n1.log:17, 2025-12-24 09:53:20.125 UTC", as far as it is known. NULL is fine. */
 void trace_origin_text(const trace *t, const trace_origin *origin, sim_text *out);
 /* The same, followed by the text of the log line. */

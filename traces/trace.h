@@ -207,6 +207,7 @@ typedef struct trace {
     uint64_t unanswered;    /* replies that do not give their answer */
     bool imported;          /* from logs, which omit most messages and all entries */
     sim_set logged;         /* header.logs */
+    const char *source_folder; /* citations omit it, because a report has named it; or NULL */
 } trace;
 
 enum { /* of one line of the file; the header holds the scenario's whole text */

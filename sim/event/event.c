@@ -31,6 +31,7 @@ const char *sim_status_name(sim_status status)
 #define SIM_NAME(name, text) text,
 static const char *const roles[] = {SIM_ROLES(SIM_NAME) NULL};
 static const char *const observations[] = {SIM_OBSERVATIONS(SIM_NAME) NULL};
+static const char *const signs[] = {SIM_SIGNS(SIM_NAME) NULL};
 static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
 static const char *const disk_ops[] = {SIM_DISK_OPS(SIM_NAME) NULL};
 static const char *const disk_subjects[] = {SIM_DISK_SUBJECTS(SIM_NAME) NULL};
@@ -88,7 +89,8 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("skipped", YESNO, text.skipped, "the command was impossible and is skipped", EXTRA),
         MAY("lasts", YESNO, text.lasts, "the node has no leader until its log names one", LOGGED),
         MAY("votes", NUMBER, text.votes, "how many votes win an election", LOGGED),
-        MAY("topic", TEXT, text.topic, "the name under which an obstacle is counted", LOGGED)),
+        MAY("topic", TEXT, text.topic, "the name under which an obstacle is counted", LOGGED),
+        MAY("suggests", WORD, text.suggests, "the fault that an obstacle points to", .words = signs, LOGGED)),
     KIND(COMMAND, command, "The scenario runs a command, which is the cause of its effects.",
         VALUE("text", TEXT, text.text, "the command as a scenario would write it"),
         MAY("op", TEXT, text.op, "an effect that has no event", .usual = command_ops, EXTRA),

@@ -91,9 +91,22 @@ typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
     X(TRANSFER, "transfer")                                                                    \
     X(HAD_LEADER, "had_leader")                                                                \
     X(LOG_GREW, "log_grew")                                                                    \
-    X(QUORUM, "quorum")
+    X(QUORUM, "quorum")                                                                        \
+    X(OWN_VOTE_ONLY, "own_vote_only")
 #define SIM_NAME(name, text) SIM_OBSERVED_##name,
 typedef enum sim_observation { SIM_OBSERVATIONS(SIM_NAME) SIM_OBSERVED_COUNT } sim_observation;
+#undef SIM_NAME
+
+/* The fault that the text of a logged obstacle points to. A format file says which one. */
+#define SIM_SIGNS(X)                                                                           \
+    X(NOTHING, "nothing")                                                                      \
+    X(DOWN, "down")                                                                            \
+    X(STALL, "stall")                                                                          \
+    X(DISK, "disk")                                                                            \
+    X(ADDRESS, "address")                                                                      \
+    X(CLUSTER_ID, "cluster_id")
+#define SIM_NAME(name, text) SIM_SIGN_##name,
+typedef enum sim_sign { SIM_SIGNS(SIM_NAME) SIM_SIGN_COUNT } sim_sign;
 #undef SIM_NAME
 
 /* Which of a node's visible values an event changed. */
@@ -140,6 +153,7 @@ typedef struct sim_event_text {
     bool skipped; /* a NOTE that a `tolerant` scenario has skipped its line's command */
     /* More of a NOTE of an imported recording. */
     bool lasts;        /* NO_LEADER: it has none until its log names one */
+    uint8_t suggests;  /* of an obstacle: a sim_sign */
     uint32_t votes;    /* QUORUM */
     const char *topic; /* of an obstacle: "a full disk"; or NULL */
 } sim_event_text;

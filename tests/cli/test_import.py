@@ -206,12 +206,23 @@ def test_the_manual_shows_the_example_and_its_report(t):
         .out
     )
     check("elm became leader of term 9" in out, out)
-    out = t.wavetank("import", "one_server.txt", "-o", t.path(OUT), cwd=example).expect(0).out
+    one, three = (
+        t.wavetank("import", name, "-o", t.path(OUT), cwd=example).expect(0).out
+        for name in ("one_server.txt", "three_servers.txt")
+    )
     for text in (
         (example / "mine.format").read_text("utf-8"),
-        out[out.index("Who led") : out.index("\nWhat next")],
+        one[one.index("Why it waits") : one.index("\nWhat next")],
+        three[: three.index("\nRead ")],
+        three[three.index("Who led") : three.index("\nTime with")],
     ):
         check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
+
+
+def test_the_readme_shows_the_answer_for_its_logs(t):
+    out = t.wavetank("import", *map(str, Path(ROOT).glob("tests/logs/captured/etcd-3.6-*"))).out
+    answer = textwrap.indent(out[: out.index("\nRead ")], "    ")
+    check(answer in Path(ROOT, "README.md").read_text("utf-8"), answer)
 
 
 def test_the_reference_has_every_fact():

@@ -3,6 +3,10 @@
 written/ has every known wording. captured/ has the Raft lines of three real servers, without
 repeated errors. There the first leader was paused, the second killed and restarted, and the third
 shut down. Then the last follower was killed.
+
+The servers of nuraft-3.0 were NuRaft with its example's state machine, and a logger that writes
+Keeper's prefix. Its leaders were paused, asked to yield, killed, left without followers, and shut
+down.
 """
 
 import json
@@ -29,6 +33,7 @@ WRITTEN = {
     "kraft-4": "3@6 1@7 2@8 3@9",
     "kraft-releases": "1@2 2@3 3@4 1@5 2@6",
     "raft-rs-tikv": "11@5 12@6",
+    "nuraft-keeper": "2@3",
     "etcd-trouble": "a@4 b@5",
     "hashicorp-trouble": "a@2",
 }
@@ -38,6 +43,7 @@ CAPTURED = {
     "hashicorp-nomad-1.11": "nom2.global@2 nom3.global@3 nom2.global@4 nom3.global@5",
     "hashicorp-vault-2.0": "s1@2 s1@3 s3@4 s1@5 s2@6",
     "kraft-4.4": "s1@1 s3@2 s1@4 s2@5",
+    "nuraft-3.0": "s2@1 s3@2 s2@3 s1@4 s1@5 s2@6",
 }
 SHOWN = ("type", "to", "candidate", "term", "granted", "members", "how", "text", "why", "ignored")
 

@@ -129,8 +129,8 @@ def is_true_ending(led: Json, term: int, truth: Truth) -> bool:
     if found := re.fullmatch(r"was in the higher term (\d+)", what):
         return any(state.get("term") == int(found[1]) for state in states)
     if higher := re.fullmatch(r"saw the higher term (\d+)(?: in a message from (\w+))?", what):
-        sender = {"from": node_of(higher[2])} if higher[2] else {}
-        return happened(kind="term", to=int(higher[1])) and happened(kind="deliver", **sender)
+        source = {"from": node_of(higher[2])} if higher[2] else {}
+        return happened(kind="term", to=int(higher[1])) and happened(kind="deliver", **source)
     campaigns = any("candidate" in state.get("role", "") for state in states)
     # A former leader's replication routines log for a moment longer.
     resigned = {"node": node, "kind": "role", "from": "leader"}
@@ -141,6 +141,11 @@ def is_true_ending(led: Json, term: int, truth: Truth) -> bool:
     newer_term = any(  # hashicorp/raft steps down without entering it
         truth.states_during(other, at, at)[-1].get("term", 0) > term for other in truth.states
     )
+    if answer := re.fullmatch(r"saw a newer term in a message from (\w+)", what):
+        sender = node_of(answer[1])
+        is_ahead = any(s.get("term", 0) > term for s in truth.states_during(sender, 0, at))
+        arrival = {"kind": "deliver", "from": sender, "to": node}
+        return has_resigned and is_ahead and truth.has(since - PROMPT_US, at, arrival)
     return {
         "timed out and began an election": campaigns and timed_out,
         "began an election": campaigns,
@@ -177,6 +182,8 @@ def is_true_observation(seen: Json, ended_us: int, truth: Truth) -> bool:
         return truth.has(0, at, {"kind": "request"}) and any(
             state.get("role") == "leader" for state in truth.states_during(node, at, at)
         )
+    if seen["text"].startswith("finishes a write"):
+        return truth.has(at, at, {"kind": "disk", "node": node})
     if unreachable := re.match(r"cannot reach (\w+)", seen["text"]):
         peer = node_of(unreachable[1])
         signs = [{"kind": "drop", "from": a, "to": b} for a, b in ((node, peer), (peer, node))]

@@ -34,6 +34,8 @@ class Cluster:
 
             self.peer_urls = {name: free_url() for name in NAMES}
             self.client_urls = {name: free_url() for name in NAMES}
+        self.advertised_urls = self.peer_urls  # a test may put proxies in between
+        self.ids: dict[str, int] = {}
 
     def start(self, name: str) -> None:
         """Starts or restarts a server."""
@@ -41,10 +43,10 @@ class Cluster:
             "etcd",
             f"--name={name}",
             f"--listen-peer-urls={self.peer_urls[name]}",
-            f"--initial-advertise-peer-urls={self.peer_urls[name]}",
+            f"--initial-advertise-peer-urls={self.advertised_urls[name]}",
             f"--listen-client-urls={self.client_urls[name]}",
             f"--advertise-client-urls={self.client_urls[name]}",
-            "--initial-cluster=" + ",".join(map("=".join, self.peer_urls.items())),
+            "--initial-cluster=" + ",".join(map("=".join, self.advertised_urls.items())),
             # An early campaign could end a leadership before etcdctl has seen it.
             "--initial-election-tick-advance=false",
             "--election-timeout=2000",
@@ -62,6 +64,7 @@ class Cluster:
             answer = subprocess.run(command, capture_output=True, check=False)
             rows = json.loads(answer.stdout) if answer.returncode == 0 else []
             ids = {row["Status"]["header"]["member_id"]: names[row["Endpoint"]] for row in rows}
+            self.ids |= {name: number for number, name in ids.items()}
             views = {(row["Status"].get("raftTerm"), row["Status"].get("leader")) for row in rows}
             if len(views) == 1:
                 term, leader = views.pop()

@@ -4,18 +4,6 @@
 #include "sim/base/memory.h"
 #include "traces/origin.h"
 
-/* A server names the leader that it has lost just after it begins to campaign. That leadership
- * is listed before the campaign. */
-const trace_event *import_place_in_list(const trace *t, const trace_leadership *leadership)
-{
-    const trace_event *began = leadership->began, *e = began;
-    if (trace_observes(e, SIM_OBSERVED_HAD_LEADER))
-        while (e > t->events && began->at_us - e[-1].at_us <= TRACE_PROMPT_US &&
-               e[-1].node_id == began->node_id && e->kind != SIM_EVENT_TIMER)
-            e--;
-    return e;
-}
-
 bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
 {
     const trace_origin *origin = gap->first->from->origin;
@@ -27,7 +15,7 @@ bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
 static bool led_within(const trace *t, const trace_leadership *l, const import_gap *gap)
 {
     const trace_event *loss = l->began, *from = gap->first->from;
-    const trace_event *place = import_place_in_list(t, l);
+    const trace_event *place = trace_leadership_place(t, l);
     if (gap->first->proven || !trace_observes(loss, SIM_OBSERVED_HAD_LEADER) ||
         loss->section != from->section || gap->last->until < place)
         return false;
@@ -53,7 +41,7 @@ static bool gap_continues(const import_summary *s, const trace_period *p, size_t
     if (shown && shown > p->from && shown <= p->until)
         return false;
     return next == h->leaderships_n ||
-           import_place_in_list(s->t, &h->leaderships[next]) > p->until;
+           trace_leadership_place(s->t, &h->leaderships[next]) > p->until;
 }
 
 import_gaps import_find_gaps(const import_summary *summary)
@@ -64,7 +52,7 @@ import_gaps import_find_gaps(const import_summary *summary)
     for (size_t i = 0; i < h->periods_n; i++) {
         import_gap gap = {.first = &h->periods[i]};
         while (next < h->leaderships_n &&
-               import_place_in_list(summary->t, &h->leaderships[next]) <= gap.first->from)
+               trace_leadership_place(summary->t, &h->leaderships[next]) <= gap.first->from)
             next++;
         while (gap_continues(summary, &h->periods[i], next))
             i++;

@@ -20,8 +20,6 @@ typedef struct import_gaps {
 import_gaps import_find_gaps(const import_summary *summary);
 /* False if the stamps show that it took no time. Those of whole seconds cannot show that. */
 bool import_gap_took_time(const import_summary *summary, const import_gap *gap);
-/* The event before which a leadership is listed. */
-const trace_event *import_place_in_list(const trace *t, const trace_leadership *leadership);
 
 static inline uint64_t import_gap_us(const import_gap *gap)
 {

@@ -1,6 +1,6 @@
 /* import_json.c - the report of `wavetank import --json`. */
 #include "sim/base/memory.h"
-#include "tools/import/import_summary.h"
+#include "tools/import/import_answer.h"
 #include "traces/origin.h"
 
 #include <jansson.h>
@@ -61,9 +61,16 @@ static json_t *servers_of(const log_result *result)
     return list;
 }
 
-static json_t *observations_of(const import_summary *s, const trace_leadership *l)
+static json_t *names_of(const trace *t, sim_set servers)
 {
-    const trace_obstacles seen = import_observations(s, l);
+    json_t *list = json_array();
+    for (sim_id id = 0; (id = sim_next(servers, id));)
+        json_array_append_new(list, json_string(t->names[id]));
+    return list;
+}
+
+static json_t *observations_of(const import_summary *s, trace_obstacles seen)
+{
     json_t *list = json_array();
     for (uint32_t i = 0; i < seen.n; i++) {
         const trace_event *e = seen.at[i];
@@ -121,11 +128,11 @@ static void put_leaderships(const import_summary *s, const char *const *groups, 
         sim_text ending = {0};
         if (l->ended)
             import_put_ending(s->t, l, &ending);
-        json_t *item =
-            json_pack("{ss so sb so so so sb so}", "server", s->t->names[l->leader], "term",
-                      known(l->term), "indirect", l->indirect, "from", moment(s->t, l->began),
-                      "until", moment(s->t, l->ended), "ended", take(&ending), "may_continue",
-                      l->may_continue, "observations", observations_of(s, l));
+        json_t *item = json_pack("{ss so sb so so so sb so}", "server", s->t->names[l->leader],
+                                 "term", known(l->term), "indirect", l->indirect, "from",
+                                 moment(s->t, l->began), "until", moment(s->t, l->ended),
+                                 "ended", take(&ending), "may_continue", l->may_continue,
+                                 "observations", observations_of(s, import_observations(s, l)));
         put_value(with_group(groups, l->began, item), 0, out);
     }
     sim_text_put(out, "]");
@@ -146,15 +153,64 @@ static void put_periods(const import_summary *s, bool proven, const char *const 
             json_pack("{so sb so so}", "from", moment(s->t, p->from), "at_least",
                       import_is_lower_bound(s, p), "until",
                       moment(s->t, p->open ? NULL : p->until), "duration_us", duration);
-        if (!proven) {
-            json_t *servers = json_array();
-            for (sim_id id = 0; (id = sim_next(p->without, id));)
-                json_array_append_new(servers, json_string(s->t->names[id]));
-            json_object_set_new(item, "servers_without_leader", servers);
-        }
+        const trace_obstacles seen = import_obstacles_of(s, p, p);
+        if (!proven)
+            json_object_set_new(item, "servers_without_leader", names_of(s->t, p->without));
+        if (seen.n)
+            json_object_set_new(item, "observations", observations_of(s, seen));
         put_value(with_group(groups, p->from, item), 0, out);
     }
     sim_text_put(out, "]");
+}
+
+static json_t *evidence_of(const trace *t, const trace_diagnosis *d)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < TRACE_EVIDENCE_MAX && d->evidence[i]; i++) {
+        sim_text text = {0};
+        trace_put_evidence(t, d->evidence[i], &text);
+        json_array_append_new(
+            list, json_pack("{so so}", "text", take(&text), "at", moment(t, d->evidence[i])));
+    }
+    return list;
+}
+
+static void put_diagnoses(const import_summary *s, const char *const *groups, sim_text *out)
+{
+    const trace *t = s->t;
+    sim_text_put(out, ",\"diagnoses\":[");
+    for (size_t i = 0; i < s->diagnoses.n; i++) {
+        const trace_diagnosis *d = &s->diagnoses.at[i];
+        sim_text text = {0}, reasoning = {0};
+        if (!d->cause)
+            continue;
+        trace_put_diagnosis(t, d, &text);
+        trace_put_reasoning(t, d, &reasoning);
+        json_t *item = json_pack(
+            "{ss sb ss so so so so so so}", "cause", trace_cause_name(d->cause), "proven",
+            d->proven, "server", t->names[d->server], "peer",
+            plain(d->peer ? t->names[d->peer] : NULL), "servers", names_of(t, d->servers),
+            "leadership",
+            d->ended ? json_integer(d->ended - s->history.leaderships) : json_null(), "text",
+            take(&text), "reasoning", take(&reasoning), "evidence", evidence_of(t, d));
+        put_value(with_group(groups, d->evidence[0], item), 0, out);
+    }
+    sim_text_put(out, "]");
+}
+
+static json_t *answer_of(const import_summary *s)
+{
+    const import_gaps gaps = import_find_gaps(s);
+    json_t *list = json_array();
+    sim_text text = {0};
+    import_put_answer(s, gaps, &text);
+    for (char *line = text.at, *end; (end = strchr(line, '\n')); line = end + 1) {
+        *end = '\0';
+        json_array_append_new(list, plain(line));
+    }
+    sim_text_free(&text);
+    free(gaps.at);
+    return list;
 }
 
 static json_t *topics_of(const import_summary *s)
@@ -216,8 +272,10 @@ void import_put_json(const import_summary *summary, sim_text *out)
     put_leaderships(summary, groups, out);
     put_periods(summary, true, groups, out);
     put_periods(summary, false, groups, out);
-    put_value(json_pack("{so sb sb so so so so}", "observations", topics_of(summary),
-                        "voters_assumed", summary->history.voters_assumed, "ends_stuck",
+    put_diagnoses(summary, groups, out);
+    put_value(json_pack("{so so sb sb so so so so}", "answer", answer_of(summary),
+                        "observations", topics_of(summary), "voters_assumed",
+                        summary->history.voters_assumed, "ends_stuck",
                         summary->end == TRACE_LOGS_STUCK, "why_it_waits", why, "samples",
                         samples_of(&r->tally), "warnings", list_of(r->warnings, r->warnings_n),
                         "next", take(&next)),

@@ -1,5 +1,6 @@
 /* import_report.c - the report of `wavetank import` for people. */
-#include "tools/import/import_gaps.h"
+#include "tools/import/import_answer.h"
+#include "tools/import/import_text.h"
 #include "traces/import/key_table.h"
 #include "traces/origin.h"
 
@@ -18,62 +19,21 @@ enum {
     SHIFT_SHOWN_US = 10000,
 };
 
-static void put_heading(const char *heading, bool colour, sim_text *out)
-{
-    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
-                    colour ? "\033[0m" : "");
-}
-
-static void put_duration(uint64_t us, sim_text *out)
-{
-    const uint64_t seconds = us / 1000000;
-    if (seconds >= 3600)
-        sim_text_format(out, "%" PRIu64 "h %" PRIu64 "min", seconds / 3600, seconds / 60 % 60);
-    else if (seconds >= 60)
-        sim_text_format(out, "%" PRIu64 "min %" PRIu64 "s", seconds / 60, seconds % 60);
-    else
-        sim_text_us(out, us < 1000 ? us : us - us % 1000);
-}
-
-static uint64_t wall_of(const trace_event *e)
-{
-    return e->origin ? e->origin->wall_us : 0;
-}
-
-/* Appends the words and a duration, no more exactly than the stamps give it. */
-static void put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
-                     sim_text *out)
-{
-    const bool coarse = s->result->whole_seconds;
-    us = coarse ? (us + 500000) / 1000000 * 1000000 : us;
-    sim_text_put(out, words);
-    if (!us) {
-        sim_text_put(out, coarse ? "less than 1s" : "less than 1ms");
-        sim_text_put(out, at_least ? " that the logs prove" : "");
-        return;
-    }
-    if (at_least || coarse)
-        sim_text_put(out, at_least ? "at least " : "about ");
-    put_duration(us, out);
-}
-
-static void put_citation(const trace *t, const trace_event *e, sim_text *out)
-{
-    sim_text_put(out, " (");
-    trace_origin_text(t, e->origin, out);
-    sim_text_put(out, ")\n");
-}
-
 static void put_overview(const import_summary *s, sim_text *out)
 {
     const log_result *r = s->result;
     const trace_event *first = s->t->events, *last = first;
     for (const trace_event *e = first; e < s->t->events + s->t->events_n; e++) {
-        first = wall_of(first) ? first : e;
-        last = wall_of(e) > wall_of(last) ? e : last;
+        first = import_wall_us(first) ? first : e;
+        last = import_wall_us(e) > import_wall_us(last) ? e : last;
     }
-    sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s as ", r->lines,
+    sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s", r->lines,
                     sim_plural(r->lines), r->files_n, sim_plural(r->files_n));
+    if (s->t->source_folder) {
+        sim_text_put(out, " of ");
+        trace_put_printable(s->t->source_folder, out);
+    }
+    sim_text_put(out, " as ");
     trace_put_printable(r->format->name, out);
     sim_text_format(out, ": %" PRIu64 " used, %" PRIu64 " not understood", r->tally.used,
                     r->tally.not_understood);
@@ -82,18 +42,18 @@ static void put_overview(const import_summary *s, sim_text *out)
     sim_text_put(out, ".\nWrote ");
     trace_put_printable(s->path, out);
     sim_text_format(out, ": %" PRIu64 " event%s", s->t->events_n, sim_plural(s->t->events_n));
-    if (wall_of(first) && wall_of(last)) {
+    if (import_wall_us(first) && import_wall_us(last)) {
         sim_text_put(out, " from ");
-        trace_wall_text(s->t, wall_of(first), out);
+        trace_wall_text(s->t, import_wall_us(first), out);
         sim_text_put(out, " to ");
-        trace_wall_text(s->t, wall_of(last), out);
+        trace_wall_text(s->t, import_wall_us(last), out);
     }
     sim_text_put(out, ".\n");
     if (r->recalled_n)
         sim_text_put(out, "Lines from before --since are cited with the time of --since.\n");
 }
 
-static void put_server(const log_server *server, sim_text *out)
+static void put_server(const trace *t, const log_server *server, sim_text *out)
 {
     sim_text_format(out, "  %s", server->name);
     for (uint32_t i = 0; i < server->aliases_n; i++) {
@@ -103,12 +63,12 @@ static void put_server(const log_server *server, sim_text *out)
         trace_put_printable(server->aliases[i], out);
     }
     sim_text_put(out, server->file ? ", in " : ", known only from the logs of others");
-    trace_put_printable(trace_or_empty(server->file), out);
+    trace_put_source(t, trace_or_empty(server->file), out);
     if (server->several_hosts)
         sim_text_put(out, "; in other groups, other servers have this ID");
     if (llabs(server->clock_shift_us) >= SHIFT_SHOWN_US) {
         sim_text_put(out, "; its clock seems to be ");
-        put_duration((uint64_t)llabs(server->clock_shift_us), out);
+        import_put_duration((uint64_t)llabs(server->clock_shift_us), out);
         sim_text_put(out, server->clock_shift_us > 0 ? " behind" : " ahead");
     }
     sim_text_char(out, '\n');
@@ -139,7 +99,7 @@ static void put_groups(const import_summary *s, bool all, bool colour, sim_text 
 {
     const log_result *r = s->result;
     uint32_t shown = 0, left_out = 0, room = LISTED_MAX, unknown = 0;
-    put_heading("Raft groups", colour, out);
+    import_put_heading("Raft groups", colour, out);
     for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
         const char *end = import_group_end(s, g);
         const bool is_unknown = end && strcmp(end, "leader_unknown") == 0;
@@ -166,19 +126,10 @@ static void put_groups(const import_summary *s, bool all, bool colour, sim_text 
         sim_text_put(out, "  Each group is judged separately. Select one with --group.\n");
 }
 
-static void put_names(const trace *t, sim_set servers, sim_text *out)
-{
-    for (sim_id id = 0; (id = sim_next(servers, id));) {
-        const sim_id next = sim_next(servers, id);
-        const char *separator = next && sim_next(servers, next) ? ", " : " and ";
-        sim_text_format(out, "%s%s", t->names[id], next ? separator : "");
-    }
-}
-
 static void put_note(const trace *t, const char *words, const trace_event *e, sim_text *out)
 {
     sim_text_format(out, "%s%s: %s", words, e->node, e->as->text.text);
-    put_citation(t, e, out);
+    import_put_citation(t, e, out);
 }
 
 /* Appends who followed no leader in a period, and for how long if `timed` is set. */
@@ -187,13 +138,13 @@ static void put_servers_without(const import_summary *s, const trace_period *p, 
 {
     const sim_set always = p->without | p->always_without;
     const sim_set others = p->sometimes_without & ~always;
-    put_names(s->t, always, out);
+    trace_put_server_list(s->t, always, out);
     sim_text_put(out, " followed none");
-    if (timed && wall_of(p->from))
-        put_span(s, " for ", trace_period_us(p), false, out);
+    if (timed && import_wall_us(p->from))
+        import_put_span(s, " for ", trace_period_us(p), false, out);
     if (others) {
         sim_text_put(out, ", as did ");
-        put_names(s->t, others, out);
+        trace_put_server_list(s->t, others, out);
         sim_text_put(out, " for part of that time");
     }
 }
@@ -209,21 +160,21 @@ static void put_parts(const import_summary *s, const import_gap *gap, const char
             continue;
         sim_text_format(out, "%s  ", indent);
         put_servers_without(s, p, true, out);
-        put_citation(s->t, p->from, out);
+        import_put_citation(s->t, p->from, out);
     }
     if (n > PARTS_MAX)
         sim_text_format(out, "%s  … %zu more; list them with --all\n", indent, n - PARTS_MAX);
 }
 
 static void put_gap(const import_summary *s, const import_gap *gap, const char *indent,
-                    bool all, sim_text *out)
+                    bool all, bool has_details, sim_text *out)
 {
     const trace_period *first = gap->first, *last = gap->last;
     const uint64_t us = import_gap_us(gap);
     const bool is_uniform = first == last || (us && trace_period_us(first) == us);
     sim_text_format(out, "%s%s", indent, first->proven ? "no leader" : "leader unknown");
-    if (wall_of(first->from) && (!last->open || us))
-        put_span(s, " for ", us, import_is_lower_bound(s, first), out);
+    if (import_wall_us(first->from) && (!last->open || us))
+        import_put_span(s, " for ", us, import_is_lower_bound(s, first), out);
     if (last->open)
         sim_text_put(out, s->result->logs_continue ? " up to the last Raft line before --until"
                                                    : " until the logs end");
@@ -231,9 +182,14 @@ static void put_gap(const import_summary *s, const import_gap *gap, const char *
         sim_text_put(out, "; ");
         put_servers_without(s, first, false, out);
     }
-    put_citation(s->t, first->from, out);
+    import_put_citation(s->t, first->from, out);
     if (!is_uniform)
         put_parts(s, gap, indent, all, out);
+    const trace_obstacles seen = import_obstacles_of(s, first, last);
+    for (uint32_t i = 0; has_details && i < seen.n; i++) {
+        sim_text_put(out, indent);
+        put_note(s->t, "  observed on ", seen.at[i], out);
+    }
     if (last->growth) {
         sim_text_put(out, indent);
         put_note(s->t, "  afterwards, ", last->growth, out);
@@ -242,7 +198,7 @@ static void put_gap(const import_summary *s, const import_gap *gap, const char *
         sim_text_format(out,
                         "%s  %s led within this time: %s names it as the leader that it lost",
                         indent, s->t->names[gap->led->leader], gap->led->began->node);
-        put_citation(s->t, gap->led->began, out);
+        import_put_citation(s->t, gap->led->began, out);
     }
 }
 
@@ -251,7 +207,7 @@ static void put_gaps(const import_summary *s, import_gaps gaps, const char *inde
 {
     for (size_t i = 0; i < gaps.n; i++) {
         if (all || gaps.n <= PERIODS_MAX || i < LISTED_FIRST || i >= gaps.n - LISTED_LAST)
-            put_gap(s, &gaps.at[i], indent, all, out);
+            put_gap(s, &gaps.at[i], indent, all, true, out);
         else if (i == LISTED_FIRST)
             sim_text_format(out, "%s… %zu more periods; list them with --all\n", indent,
                             gaps.n - LISTED_FIRST - LISTED_LAST);
@@ -272,7 +228,7 @@ static void put_beginning(const trace *t, const trace_leadership *l, sim_text *o
     if (l->indirect)
         sim_text_format(out, ", indirect: reported by %s",
                         trace_witness(began) ? t->names[trace_witness(began)] : began->node);
-    put_citation(t, began, out);
+    import_put_citation(t, began, out);
 }
 
 /* last: the last event of its cluster. */
@@ -284,11 +240,11 @@ static void put_open_end(const import_summary *s, const trace_leadership *l,
     } else if (trace_final_period(&s->history, last->section)) {
         sim_text_put(out,
                      "    no line shows its end; the last that shows it as leader is this one");
-        put_citation(s->t, l->shown, out);
+        import_put_citation(s->t, l->shown, out);
     } else {
         sim_text_put(out, "    still leads at the last Raft line");
         sim_text_put(out, s->result->logs_continue ? " before --until" : "");
-        put_citation(s->t, last, out);
+        import_put_citation(s->t, last, out);
     }
 }
 
@@ -298,15 +254,19 @@ static bool is_same_line(const trace_event *a, const trace_event *b)
 }
 
 /* What the leader logged after the line that is cited for its end. */
-static const char *resignation_words(const trace_leadership *l)
+static void put_resignation(const trace *t, const trace_leadership *l, sim_text *out)
 {
-    if (l->resigned->kind == SIM_EVENT_RESTART)
-        return "restarted later";
-    if (l->resigned->kind == SIM_EVENT_CRASH)
-        return "stopped later";
-    return l->stopping && l->resigned->at_us - l->stopping->at_us <= TRACE_LEAD_UP_US
-               ? "stepped down during its shutdown"
-               : "stepped down later";
+    const trace_event *e = l->resigned;
+    const bool shuts_down = l->stopping && e->at_us - l->stopping->at_us <= TRACE_LEAD_UP_US;
+    const char *why = e->kind == SIM_EVENT_ROLE ? trace_or_empty(e->as->role.why) : "";
+    sim_text_format(out, "    %s ", t->names[l->leader]);
+    if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_CRASH)
+        sim_text_put(out, e->kind == SIM_EVENT_CRASH ? "stopped later" : "restarted later");
+    else if (shuts_down)
+        sim_text_format(out, "%s during its shutdown", *why ? why : "stepped down");
+    else
+        sim_text_put(out, "stepped down later");
+    import_put_citation(t, e, out);
 }
 
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
@@ -319,12 +279,13 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     }
     const trace_event *cited = import_ending_event(l);
     sim_text_put(out, l->may_continue ? "    may have ended" : "    ended");
-    if (trace_was_elected(l) && wall_of(l->began))
-        put_span(s, l->reason == TRACE_RESTARTED ? " within " : " after ",
-                 l->ended->at_us - l->began->at_us, false, out);
+    if (trace_was_elected(l) && import_wall_us(l->began))
+        import_put_span(s, l->reason == TRACE_RESTARTED ? " within " : " after ",
+                        l->ended->at_us - l->began->at_us, false, out);
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
-    put_citation(t, cited, out);
+    import_put_citation(t, cited, out);
+    import_put_cause(s, l, out);
     const trace_obstacles seen = import_observations(s, l);
     for (uint32_t i = 0; i < seen.n; i++)
         if (!is_same_line(seen.at[i], cited))
@@ -334,17 +295,15 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
                            l->resigned->at_us - l->ended->at_us < TRACE_PROMPT_US;
     if (import_ended_unseen(l) && l->last_seen && !was_alive) {
         sim_text_format(out, "    %s had logged nothing about Raft", name);
-        if (wall_of(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
-            put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
+        if (import_wall_us(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
+            import_put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
         else
             sim_text_put(out, " since this line");
-        put_citation(t, l->last_seen, out);
+        import_put_citation(t, l->last_seen, out);
     }
     if (l->resigned && l->resigned > cited && !trace_witness(l->resigned) &&
-        !is_same_line(l->resigned, cited)) {
-        sim_text_format(out, "    %s %s", name, resignation_words(l));
-        put_citation(t, l->resigned, out);
-    }
+        !is_same_line(l->resigned, cited))
+        put_resignation(t, l, out);
 }
 
 typedef struct listing { /* how far the list has come */
@@ -404,7 +363,7 @@ static void put_leaderships(const import_summary *s, import_gaps gaps, bool all,
     for (size_t i = 0; i < n; i++) {
         const trace_leadership *l = &s->history.leaderships[i];
         const bool listed = all || n <= LISTED_MAX || i < LISTED_FIRST || i >= n - LISTED_LAST;
-        pass_gaps(&c, import_place_in_list(s->t, l), "  ", listed ? out : NULL);
+        pass_gaps(&c, trace_leadership_place(s->t, l), "  ", listed ? out : NULL);
         if (!listed && i == LISTED_FIRST)
             sim_text_format(
                 out, "  … %zu more; list them with --all, or select with --since and --until\n",
@@ -463,7 +422,7 @@ static void put_topics(const import_summary *s, bool colour, sim_text *out)
     }
     if (!s->topics_n || ended < COUNTED_FROM)
         return;
-    put_heading("Observed before a leadership ended", colour, out);
+    import_put_heading("Observed before a leadership ended", colour, out);
     for (size_t i = 0; i < s->topics_n; i++)
         sim_text_format(out, "  %zu of %zu times: %s\n", s->topics[i].count, ended,
                         s->topics[i].name);
@@ -476,7 +435,7 @@ static bool is_longer(const import_gap *a, const import_gap *b)
 
 static bool is_counted(const import_summary *s, const import_gap *gap, bool proven)
 {
-    return gap->first->proven == proven && wall_of(gap->first->from) &&
+    return gap->first->proven == proven && import_wall_us(gap->first->from) &&
            import_gap_took_time(s, gap);
 }
 
@@ -490,7 +449,7 @@ static void put_longest(const import_summary *s, import_gaps gaps, bool proven, 
                 (!longest || is_longer(gap, longest)))
                 longest = gap;
         if (longest)
-            put_gap(s, previous = longest, "  ", false, out);
+            put_gap(s, previous = longest, "  ", false, false, out);
     }
 }
 
@@ -510,8 +469,9 @@ static void put_total_time(const import_summary *s, import_gaps gaps, bool prove
     }
     if (n < 2 || !total_us)
         return;
-    put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour, out);
-    put_span(s, "  ", total_us, at_least, out);
+    import_put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour,
+                       out);
+    import_put_span(s, "  ", total_us, at_least, out);
     sim_text_format(out, " in %zu periods%s. The longest:\n", n,
                     s->result->group_sections ? ", summed over the groups" : "");
     put_longest(s, gaps, proven, h->leaderships_n > LISTED_MAX ? LONGEST_PERIODS : 1, out);
@@ -532,7 +492,7 @@ static void put_limits(const import_summary *s, sim_text *out)
     if (h->lacking_logs) {
         sim_text_format(out, "  Where the leader is unknown, the log%s of ",
                         sim_plural(sim_count(h->lacking_logs)));
-        put_names(s->t, h->lacking_logs, out);
+        trace_put_server_list(s->t, h->lacking_logs, out);
         sim_text_put(out, h->voters ? "" : ", and of any other voter,");
         sim_text_put(out, " would show more.\n");
     } else if (sim_count(s->t->logged) == 1 && !h->voters) {
@@ -549,20 +509,20 @@ static void put_complaints(const import_summary *s, bool colour, sim_text *out)
         h->leaderships_n ? h->leaderships[h->leaderships_n - 1].began->seq : 0;
     const trace_obstacles open = trace_present_obstacles(s->t, since, 0, s->t->events_n);
     if (open.n)
-        put_heading("Latest complaints", colour, out);
+        import_put_heading("Latest complaints", colour, out);
     for (uint32_t i = open.n; i && open.n - i < COMPLAINTS_MAX; i--)
         put_note(s->t, "  ", open.at[i - 1], out);
 }
 
-void import_put_samples(const log_result *result, bool colour, sim_text *out)
+void import_put_samples(const log_result *result, const trace *t, bool colour, sim_text *out)
 {
     const log_tally *tally = &result->tally;
     if (tally->samples_n)
-        put_heading("Samples of Raft lines that were not understood", colour, out);
+        import_put_heading("Samples of Raft lines that were not understood", colour, out);
     for (const log_sample *sample = tally->samples; sample < tally->samples + tally->samples_n;
          sample++) {
         sim_text_put(out, "  ");
-        trace_put_printable(sample->file, out);
+        trace_put_source(t, sample->file, out);
         sim_text_format(out, ":%" PRIu64 ": ", sample->line);
         trace_put_printable(sample->text, out);
         sim_text_char(out, '\n');
@@ -572,7 +532,7 @@ void import_put_samples(const log_result *result, bool colour, sim_text *out)
 void import_put_warnings(const log_result *result, bool colour, sim_text *out)
 {
     if (result->warnings_n)
-        put_heading("Warnings", colour, out);
+        import_put_heading("Warnings", colour, out);
     for (uint32_t i = 0; i < result->warnings_n; i++) {
         sim_text_put(out, "  ");
         trace_put_printable(result->warnings[i], out);
@@ -582,22 +542,25 @@ void import_put_warnings(const log_result *result, bool colour, sim_text *out)
 
 void import_put_report(const import_summary *summary, bool all, bool colour, sim_text *out)
 {
+    const import_gaps gaps = import_find_gaps(summary);
+    import_put_answer(summary, gaps, out);
+    sim_text_char(out, '\n');
     put_overview(summary, out);
     if (summary->result->groups_n > 1)
         put_groups(summary, all, colour, out);
-    put_heading("Servers", colour, out);
+    import_put_heading("Servers", colour, out);
     for (uint32_t id = 1; id <= summary->result->servers_n; id++)
-        put_server(&summary->result->servers[id], out);
-    put_heading("Who led when", colour, out);
-    const import_gaps gaps = import_find_gaps(summary);
+        put_server(summary->t, &summary->result->servers[id], out);
+    import_put_heading("Who led when", colour, out);
     put_leaderships(summary, gaps, all, out);
     put_limits(summary, out);
     if (summary->history.leaderships_n > LISTED_MAX) {
-        put_heading("In total", colour, out);
+        import_put_heading("In total", colour, out);
         sim_text_format(out, "  %zu leaderships\n", summary->history.leaderships_n);
         for (sim_id id = 1; id <= summary->result->servers_n; id++)
             put_counts(summary, id, out);
     }
+    import_put_diagnoses(summary, all, colour, out);
     put_topics(summary, colour, out);
     put_total_time(summary, gaps, true, colour, out);
     put_total_time(summary, gaps, false, colour, out);
@@ -608,9 +571,9 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
         put_complaints(summary, colour, out);
     if (summary->other_groups.len)
         sim_text_format(out, "  %s\n", summary->other_groups.at);
-    import_put_samples(summary->result, colour, out);
+    import_put_samples(summary->result, summary->t, colour, out);
     import_put_warnings(summary->result, colour, out);
-    put_heading("What next", false, out);
+    import_put_heading("What next", false, out);
     sim_text_put(out, "  ");
     import_put_command(summary, "render --timeline", out);
     sim_text_put(out, "\n  ");

@@ -9,6 +9,7 @@
 #include "traces/judge.h"
 #include "traces/origin.h"
 
+#include <stdio.h>
 #include <time.h>
 
 static int64_t cpu_us(void)
@@ -99,7 +100,7 @@ static int print_refusal(const log_result *result)
     sim_text text = {0};
     cmd_print_plain();
     cmd_mistake(result->hint, "import: %s", result->error);
-    import_put_samples(result, false, &text);
+    import_put_samples(result, NULL, false, &text);
     import_put_warnings(result, false, &text);
     fit_print(trace_or_empty(text.at), stderr);
     if (result->no_raft_line)
@@ -108,10 +109,45 @@ static int print_refusal(const log_result *result)
     return CMD_USAGE;
 }
 
-static void print_report(const cmd_args *args, const log_result *result, const trace *t,
-                         const char *path)
+/* The folder that holds all cited files, with its final slash, or NULL. */
+static const char *common_folder(trace *t)
 {
+    const char *first = t->events[0].origin->source;
+    size_t len = strlen(first);
+    for (const trace_event *e = t->events; len && e < t->events + t->events_n; e++)
+        while (len && (first[len - 1] != '/' || strncmp(first, e->origin->source, len) != 0))
+            len--;
+    if (!len)
+        return NULL;
+    char *folder = sim_arena_take(&t->arena, len + 1);
+    (void)snprintf(folder, len + 1, "%.*s", (int)len, first);
+    return folder;
+}
+
+/* This breaks no invariant that `check` can judge, but it can split the cluster. */
+static void warn_of_nonvoters(log_import *import, const import_summary *s)
+{
+    for (size_t i = 0; i < s->diagnoses.n; i++) {
+        const trace_diagnosis *d = &s->diagnoses.at[i];
+        if (d->cause != TRACE_CAUSE_NONVOTER || !d->evidence[1])
+            continue;
+        sim_text list = {0}, election = {0};
+        trace_origin_text(s->t, d->evidence[0]->origin, &list);
+        trace_origin_text(s->t, d->evidence[1]->origin, &election);
+        log_warn(import, "%s is no voter by its own list (%s), but became leader (%s).",
+                 s->t->names[d->server], list.at, election.at);
+        sim_text_free(&list);
+        sim_text_free(&election);
+    }
+}
+
+static void print_report(const cmd_args *args, log_import *import, trace *t, const char *path)
+{
+    const log_result *result = log_import_result(import);
+    if (!args->value[IMPORT_JSON] && !args->value[IMPORT_QUIET])
+        t->source_folder = common_folder(t);
     import_summary summary = import_summarize(result, t, path);
+    warn_of_nonvoters(import, &summary);
     sim_text text = {0};
     if (args->value[IMPORT_JSON]) {
         import_put_json(&summary, &text);
@@ -166,7 +202,7 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
     else if (!t)
         code = load_print_trace_error(path, &error);
     else
-        print_report(args, result, t, path);
+        print_report(args, import, t, path);
     trace_free(t);
     return code;
 }

@@ -19,6 +19,24 @@ trace_obstacles import_observations(const import_summary *summary,
                                                                                 : NULL);
 }
 
+trace_obstacles import_obstacles_of(const import_summary *summary, const trace_period *first,
+                                    const trace_period *last)
+{
+    const bool is_explained = last->open && summary->why.lines_n; /* by "Why it waits" */
+    if (is_explained || last->until->at_us - first->from->at_us < TRACE_STUCK_US)
+        return (trace_obstacles){0};
+    return trace_obstacles_during(first->from, last->until);
+}
+
+static void diagnose(import_summary *s)
+{
+    s->diagnoses = trace_diagnose(s->t, s->t->events_n, &s->history);
+    s->changes = sim_alloc((s->history.leaderships_n + 1) * sizeof *s->changes);
+    for (uint32_t i = 0; i < s->diagnoses.n; i++)
+        if (s->diagnoses.at[i].ended)
+            s->changes[s->diagnoses.at[i].ended - s->history.leaderships] = i + 1;
+}
+
 static int by_frequency(const void *a, const void *b)
 {
     const import_topic *x = a, *y = b;
@@ -80,6 +98,7 @@ import_summary import_summarize(const log_result *result, const trace *t, const 
 {
     assert(t->events_n);
     import_summary s = {result, t, path, .history = trace_leader_history_of(t, t->events_n)};
+    diagnose(&s);
     count_topics(&s);
     s.end = trace_why_logs_end(t, &s.history, &s.why);
     if (result->group_sections && s.why.lines_n)
@@ -90,6 +109,8 @@ import_summary import_summarize(const log_result *result, const trace *t, const 
 void import_summary_free(import_summary *summary)
 {
     trace_leader_history_free(&summary->history);
+    trace_diagnoses_free(&summary->diagnoses);
+    free(summary->changes);
     free(summary->topics);
     sim_text_free(&summary->other_groups);
 }
@@ -197,6 +218,10 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
                                                               : "was no longer the leader";
         if (*why) {
             sim_text_format(out, "%s %s", leader, why);
+            if (cause->kind == SIM_EVENT_DELIVER && trace_envelope_of(cause)->reply &&
+                strcmp(cause->origin->source, e->origin->source) == 0)
+                sim_text_format(out, " in a message from %s",
+                                t->names[trace_envelope_of(cause)->head.from]);
             break;
         }
         if (begins_campaign(t, e) ||

@@ -1,8 +1,8 @@
 /* import_summary.h - what an import has found, and its forms for people and for programs. */
 #ifndef TOOLS_IMPORT_IMPORT_SUMMARY_H
 #define TOOLS_IMPORT_IMPORT_SUMMARY_H
+#include "traces/diagnoses.h"
 #include "traces/import/log_import.h"
-#include "traces/leader_history.h"
 #include "traces/logged_obstacles.h"
 #include "traces/waiting.h"
 
@@ -16,6 +16,8 @@ typedef struct import_summary {
     const trace *t;
     const char *path;
     trace_leader_history history;
+    trace_diagnoses diagnoses;
+    uint32_t *changes; /* by leadership: 1 + the position of the diagnosis of its end, or 0 */
     import_topic *topics; /* the most frequent first */
     size_t topics_n;
     trace_log_end end;
@@ -29,6 +31,9 @@ void import_summary_free(import_summary *summary);
 /* What the servers logged just before this leadership of the summary ended. */
 trace_obstacles import_observations(const import_summary *summary,
                                     const trace_leadership *leadership);
+/* What the servers logged during these periods, if they are long and have ended. */
+trace_obstacles import_obstacles_of(const import_summary *summary, const trace_period *first,
+                                    const trace_period *last);
 /* Whether a time without a leader may have begun earlier or lasted longer than is proven. */
 bool import_is_lower_bound(const import_summary *summary, const trace_period *period);
 /* How a group's logs end: "leader", "without_leader" or "leader_unknown". NULL if the recording
@@ -53,8 +58,8 @@ void import_put_command(const import_summary *summary, const char *subcommand, s
 
 /* all: the list of leaderships is not shortened. */
 void import_put_report(const import_summary *summary, bool all, bool colour, sim_text *out);
-/* Two paragraphs of the report. Each appends nothing if it would be empty. */
-void import_put_samples(const log_result *result, bool colour, sim_text *out);
+/* Two paragraphs of the report. Each appends nothing if it would be empty. t may be NULL. */
+void import_put_samples(const log_result *result, const trace *t, bool colour, sim_text *out);
 void import_put_warnings(const log_result *result, bool colour, sim_text *out);
 void import_put_json(const import_summary *summary, sim_text *out);
 

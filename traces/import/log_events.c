@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 enum { SENTENCE_BYTES = 400, UNTIMED_LINE_US = 1000, REACTION_US = 5000 };
+enum { OWN_WRITE_US = 100000 }; /* a healthy disk needs less */
 typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
 static const char *const role_names[] = {"", "follower", "pre_candidate", "candidate",
                                          "leader"};
@@ -16,9 +17,10 @@ static const char already_leader[] = "was already leader";
 
 typedef struct server {
     role role;
-    uint64_t term;     /* its latest known term, which is current if has_term */
-    uint64_t campaign; /* the term that it last campaigned for, or 0 */
-    uint64_t log_end;  /* in its latest request for a vote, or 0 */
+    uint64_t term;      /* its latest known term, which is current if has_term */
+    uint64_t campaign;  /* the term that it last campaigned for, or 0 */
+    uint64_t log_end;   /* in its latest request for a vote, or 0 */
+    int64_t retired_us; /* when it last stopped leading, or 0 */
     uint32_t vote, seen_leader;
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
     const log_fact *role_source, *term_source, *stop;
@@ -102,6 +104,7 @@ static void take_role(narrator *n, uint32_t id, role to, const char *why)
     event_text(n->w, "term_known", s->has_term ? "" : "no");
     if (to != LEADER && (to != FOLLOWER || s->role == LEADER))
         event_state_leader(n->w, 0);
+    s->retired_us = s->role == LEADER && to != LEADER ? n->w->fact->at_us : s->retired_us;
     s->role = to;
     s->role_source = n->w->fact;
     s->follows &= to == FOLLOWER;
@@ -264,7 +267,13 @@ static void answer(narrator *n, const log_fact *fact, message request)
 {
     const message reply = reply_to(request, fact);
     const bool once = !fact->pre && fact->has_term;
-    if (!once || *latest(n, request) % 2 == 0) {
+    /* The voter may have logged the arrival in a line of its own, without the term. */
+    uint32_t *bare = latest(n, (message){request.from, request.to, request.type, .term = 0});
+    const bool has_arrived = fact->has_term && fact->kind != FACT_IGNORES && *bare % 2;
+    if (has_arrived) {
+        *bare = 0;
+        *latest(n, request) |= 1;
+    } else if (!once || *latest(n, request) % 2 == 0) {
         arrive(n, request);
         if (fact->kind == FACT_IGNORES)
             event_text(n->w, "ignored", *fact->text ? fact->text : "no reason is logged");
@@ -323,24 +332,49 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
     event_node(n->w, "peer", fact->peer);
 }
 
-/* The name of the first topic whose pattern matches the fact's text or its line, or "". */
-static const char *topic_of(const log_format *format, const log_fact *fact)
+/* The first topic whose pattern matches the fact's text or its line, or NULL. */
+static const log_rule *topic_of(const log_format *format, const log_fact *fact)
 {
     const log_span text = {fact->text, strlen(fact->text)};
     const log_span line = {fact->quote, strlen(fact->quote)};
     for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
         if (rule->topic && (log_pattern_match(rule->pattern, text, 0) == LOG_MATCH ||
                             log_pattern_match(rule->pattern, line, 0) == LOG_MATCH))
-            return rule->topic;
-    return "";
+            return rule;
+    return NULL;
 }
 
 static void note_obstacle(narrator *n, const log_fact *fact, const char *observed,
                           const char *sentence)
 {
     note(n, fact, observed, sentence);
-    if (!n->w->muted)
-        event_text(n->w, "topic", topic_of(n->w->import->result.format, fact));
+    const log_rule *topic = n->w->muted ? NULL : topic_of(n->w->import->result.format, fact);
+    if (topic)
+        event_text(n->w, "topic", topic->topic);
+    if (topic && topic->suggests)
+        event_text(n->w, "suggests", log_sign_name(topic->suggests));
+}
+
+/* Tells a message whose sender is the server itself. Many libraries log their own vote like any
+ * other, but a request for a vote goes only to the addresses of the other servers. A leader
+ * acknowledges its own entries when they are durable. */
+static void tell_own_message(narrator *n, const log_fact *fact)
+{
+    const server *s = &n->servers[fact->server];
+    const log_fact plain = {.server = fact->server, .text = ""};
+    if (fact->is_only_vote) {
+        note(n, &plain, "own_vote_only", "gets only its own vote");
+    } else if (fact->kind == FACT_REFUSES ||
+               (fact->kind == FACT_RECEIVES &&
+                sim_is_request(sim_message_classify(fact->text), SIM_RPC_VOTE))) {
+        note(n, &plain, "problem", "receives its own request for a vote");
+        event_text(n->w, "topic", "a wrong address");
+        event_text(n->w, "suggests", log_sign_name(SIM_SIGN_ADDRESS));
+    } else if (fact->kind == FACT_RECEIVES && s->retired_us &&
+               fact->at_us - s->retired_us > OWN_WRITE_US &&
+               sim_is_reply(sim_message_classify(fact->text), SIM_RPC_APPEND)) {
+        note(n, &plain, "slow_disk", "finishes a write long after it has stepped down");
+    }
 }
 
 static void tell_quorum(narrator *n, const log_fact *fact, uint64_t votes)
@@ -415,7 +449,11 @@ static bool is_credible(const narrator *n, const log_fact *fact)
                                : named->next || logs_before)
         return false; /* its own log would show the election */
     const server *s = &n->servers[fact->server];
-    if (fact->peer == n->former_leader && s->seen_leader != n->leader)
+    /* It may not have heard of the latest leader yet, unless that one has retired by now. */
+    const server *latest = &n->servers[n->leader];
+    const bool has_retired = latest->role != LEADER && latest->role != UNKNOWN &&
+                             latest->role_source->server == n->leader;
+    if (fact->peer == n->former_leader && s->seen_leader != n->leader && !has_retired)
         return false;
     /* After it has lost a leader without a log, any leader is news, under whatever name. */
     return differs_from_leader(n, fact) ||
@@ -509,10 +547,13 @@ static void tell(narrator *n, const log_fact *fact)
     server *s = &n->servers[id];
     if (s->stop && fact->kind < FACT_START)
         start(n, fact, false);
-    if ((s->stop && fact->kind != FACT_START && fact->kind != FACT_PROBLEM &&
-         fact->kind != FACT_TROUBLE) ||
-        (fact->peer == id && fact->kind >= FACT_ASKS && fact->kind <= FACT_RECEIVES))
+    if (s->stop && fact->kind != FACT_START && fact->kind != FACT_PROBLEM &&
+        fact->kind != FACT_TROUBLE)
         return;
+    if (fact->peer == id && fact->kind >= FACT_ASKS && fact->kind <= FACT_RECEIVES) {
+        tell_own_message(n, fact);
+        return;
+    }
     if (fact->was_leading)
         find_leading(n, fact, fact->kind == FACT_TERM);
     switch (fact->kind) {
@@ -545,6 +586,11 @@ static void tell(narrator *n, const log_fact *fact)
         break;
     case FACT_STEPS_DOWN:
         if (s->role == LEADER)
+            take_role(n, id, FOLLOWER, fact->text);
+        break;
+    case FACT_HAS_LED: /* the line may come late, so it does not end a logged election */
+        find_leading(n, fact, false);
+        if (s->role == LEADER && s->role_source->kind != FACT_LEADER)
             take_role(n, id, FOLLOWER, fact->text);
         break;
     case FACT_TRANSFERS:

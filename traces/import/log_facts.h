@@ -22,7 +22,7 @@ typedef struct log_fact {
     uint64_t nearby_term; /* the server's latest stated term, or else its next one */
     uint64_t next_term;   /* its next stated term, from this fact on; UINT64_MAX: none */
     sim_set voters;       /* of FACT_MEMBERS */
-    uint64_t number;      /* log_end or votes; 0: none */
+    uint64_t number;      /* log_end, votes or tally; 0: none */
     const char *quote;
     const char *text;      /* why, text, type or id; equal texts have the same address */
     uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
@@ -33,7 +33,8 @@ typedef struct log_fact {
     bool has_term, pre, lasts, already, asks_all;
     bool guessed_server; /* its line does not name it, and its stream may hold several */
     bool has_caused;
-    bool is_alone; /* in its line; set just before its events are written */
+    bool is_only_vote; /* of a campaign that times out; from log_identify() */
+    bool is_alone;     /* in its line; set just before its events are written */
     bool server_begins_line, term_ends_line, label_ends_line; /* so a cut may have damaged it */
     /* From log_draw_inferences(): */
     bool was_leading;   /* its server led until this fact */

@@ -20,6 +20,7 @@ enum {
     NONE,
     DEFINE,
     EACH,
+    SUGGESTS,
     MATCH, /* from here on in the order of log_purpose */
     ALSO,
     RAFT_LINE,
@@ -37,12 +38,14 @@ static const char *const first_words[WORD_COUNT] = {LOG_FACTS(FACT_WORD) "format
                                                     "none",
                                                     "define",
                                                     "each",
+                                                    "suggests",
                                                     "match",
                                                     "also",
                                                     "raft-line",
                                                     "group",
                                                     "topic"};
 static const char *const field_words[] = {LOG_FIELDS(FIELD_WORD)};
+static const char *const sign_words[] = {SIM_SIGNS(FIELD_WORD)};
 static const struct {
     const char *required, *optional;
 } fact_fields[] = {LOG_FACTS(FACT_FIELDS)};
@@ -313,6 +316,28 @@ static void read_step(parser *p, uint32_t kind, const char *start)
     p->each = step->each = read_pattern(p);
 }
 
+const char *log_sign_name(sim_sign sign)
+{
+    assert(sign < SIM_SIGN_COUNT);
+    return sign_words[sign];
+}
+
+static void read_sign(parser *p, const char *start)
+{
+    log_format *format = p->format;
+    log_rule *rule = format->rules_n ? &format->rules[format->rules_n - 1] : NULL;
+    const char *at = p->at, *word = read_word(p);
+    const uint32_t sign = position(word, strlen(word), sign_words, SIM_SIGN_COUNT);
+    if (!rule || rule->purpose != PURPOSE_TOPIC)
+        mistake(p, start, "put `topic NAME PATTERN` above it",
+                "'suggests' belongs to no topic");
+    else if (sign == SIM_SIGN_COUNT || *p->at)
+        mistake(p, *p->at ? p->at : at, "write one of: down stall disk address cluster_id",
+                "expected the one fault that this topic suggests");
+    else
+        rule->suggests = (sim_sign)sign;
+}
+
 static void read_line(parser *p)
 {
     const char *start = p->at, *word = read_word(p);
@@ -327,6 +352,8 @@ static void read_line(parser *p)
         read_words(p, &p->format->none, 0);
     } else if (kind == DEFINE) {
         read_definition(p);
+    } else if (kind == SUGGESTS) {
+        read_sign(p, start);
     } else if (kind >= MATCH && kind < WORD_COUNT) {
         read_rule(p, (log_purpose)(kind - MATCH));
     } else if (kind < WORD_COUNT) {

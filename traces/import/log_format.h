@@ -3,6 +3,7 @@
 #ifndef TRACES_IMPORT_LOG_FORMAT_H
 #define TRACES_IMPORT_LOG_FORMAT_H
 #include "sim/base/arena.h"
+#include "sim/event/event.h"
 #include "traces/import/log_pattern.h"
 
 enum {
@@ -21,6 +22,7 @@ enum {
     X(CAMPAIGN, "campaign", "", "term")                                                        \
     X(LEADING, "leading", "", "term")                                                          \
     X(STEPS_DOWN, "steps-down", "why", "")                                                     \
+    X(HAS_LED, "has-led", "why", "")                                                           \
     X(LOST_QUORUM, "lost-quorum", "", "")                                                      \
     X(TRANSFERS, "transfers", "", "peer")                                                      \
     X(SEES_LEADER, "sees-leader", "peer", "term already")                                      \
@@ -30,7 +32,7 @@ enum {
     X(GRANTS, "grants", "peer", "term pre")                                                    \
     X(REFUSES, "refuses", "peer", "term pre why")                                              \
     X(IGNORES, "ignores", "peer", "term pre why")                                              \
-    X(GRANTED_BY, "granted-by", "peer", "term pre")                                            \
+    X(GRANTED_BY, "granted-by", "peer", "term pre tally")                                      \
     X(REFUSED_BY, "refused-by", "peer", "term pre")                                            \
     X(SENDS, "sends", "peer type", "term")                                                     \
     X(RECEIVES, "receives", "peer type", "term")                                               \
@@ -68,7 +70,8 @@ enum {
     X(LOG_END, "log_end")                                                                      \
     X(ALL, "all")                                                                              \
     X(ALREADY, "already")                                                                      \
-    X(LASTS, "lasts")
+    X(LASTS, "lasts")                                                                          \
+    X(TALLY, "tally")
 #define LOG_FACT(name, ...)  FACT_##name,
 #define LOG_FIELD(name, ...) FIELD_##name,
 enum { LOG_FACTS(LOG_FACT) FACT_COUNT };
@@ -101,6 +104,7 @@ typedef struct log_rule {
     uint32_t line;
     log_purpose purpose;
     const char *topic; /* its name */
+    sim_sign suggests; /* of a topic */
     log_step *steps;
 } log_rule;
 
@@ -127,5 +131,7 @@ log_format *log_format_built_in(uint32_t index);
 void log_format_free(log_format *format);
 /* Copies the group name at the start of the text, and returns its length. */
 size_t log_group_name(const char *text, char name[LOG_GROUP_NAME_BYTES]);
+/* The word for a sign, in format files and in recordings. */
+const char *log_sign_name(sim_sign sign);
 
 #endif

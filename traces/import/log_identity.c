@@ -147,6 +147,31 @@ static bool identify_by_announcement(census *c)
     return false;
 }
 
+/* A candidate counts its own vote. If its campaign times out with a tally of 1, the word for
+ * that one voter is therefore its own ID. The first vote of a longer count may be a peer's. */
+static bool identify_by_only_vote(census *c)
+{
+    const log_facts all = c->labels.import->facts;
+    log_fact *only[LOG_SERVER_SLOTS] = {0};
+    for (log_fact *fact = all.at; fact < all.at + all.n; fact++) {
+        const sim_id own = node_of(c, fact->server);
+        log_fact *vote = only[own];
+        if (fact->kind == FACT_GRANTED_BY)
+            only[own] = fact->number == 1 ? fact : NULL;
+        else if (fact->kind <= FACT_CAMPAIGN || fact->kind == FACT_START)
+            only[own] = NULL;
+        if (fact->kind != FACT_TIMEOUT || !own || !vote || vote->part != fact->part)
+            continue;
+        const sim_id voter = node_of(c, vote->peer);
+        vote->is_only_vote = true;
+        if (voter && sim_has(possible_twins(c, own, false), voter)) {
+            log_labels_join(&c->labels, c->nodes[own].root, c->nodes[voter].root);
+            return node_of(c, vote->server) == node_of(c, vote->peer);
+        }
+    }
+    return false;
+}
+
 static void name_nodes(census *c)
 {
     static const int choice_of_sort[] = {NAME_ID, NAME_DECLARED, NAME_ADDRESS, NAME_ADDRESS};
@@ -246,11 +271,23 @@ static void report_twins(const census *c)
     sim_text_free(&names);
 }
 
+/* A list may continue on the next lines, which can also name servers that are no voters. */
+static bool continues_list(const log_fact *member, const log_fact *list,
+                           const log_fact *previous)
+{
+    if (!list || list->part != member->part)
+        return false;
+    return list->line == member->line ||
+           (previous == list && member->at_us - list->at_us < LOG_SECOND &&
+            member->line - list->line <= SIM_NODES_MAX);
+}
+
 /* Also folds the members of a list into its first fact. */
 static void rewrite_facts(const census *c)
 {
     log_import *import = c->labels.import;
     log_fact *lists[LOG_SERVER_SLOTS] = {0};
+    const log_fact *kept[LOG_SERVER_SLOTS] = {0}; /* each server's latest remaining fact */
     const log_fact *foreign = NULL; /* the latest line of a program that is no node */
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
         const sim_id server = node_of(c, fact->server), peer = node_of(c, fact->peer);
@@ -264,8 +301,7 @@ static void rewrite_facts(const census *c)
         fact->peer = peer;
         if (fact->kind == FACT_SELF || (!server && fact->kind != FACT_NEW_CLUSTER)) {
             fact->kind = FACT_REMOVED;
-        } else if (fact->kind == FACT_MEMBER && list && list->line == fact->line &&
-                   list->part == fact->part) {
+        } else if (fact->kind == FACT_MEMBER && continues_list(fact, list, kept[server])) {
             list->voters |= peer ? sim_one(peer) : 0;
             fact->kind = FACT_REMOVED;
         } else if (fact->kind == FACT_MEMBER) {
@@ -273,6 +309,7 @@ static void rewrite_facts(const census *c)
                            (peer ? sim_one(peer) : 0);
             fact->kind = FACT_MEMBERS;
         }
+        kept[server] = fact->kind == FACT_REMOVED ? kept[server] : fact;
         lists[server] = fact->kind == FACT_MEMBERS ? fact : list;
         import->logged |= server ? sim_one(server) : 0;
     }
@@ -285,7 +322,8 @@ bool log_identify(log_import *import)
     for (bool joined = known; joined;) {
         known = add_nodes(&c);
         describe_nodes(&c);
-        joined = known && (identify_by_elimination(&c) || identify_by_announcement(&c));
+        joined = known && (identify_by_elimination(&c) || identify_by_announcement(&c) ||
+                           identify_by_only_vote(&c));
     }
     if (known) {
         name_nodes(&c);

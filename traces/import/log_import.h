@@ -13,7 +13,7 @@
 #include "traces/trace.h"
 
 enum {
-    LOG_FORMATS_MAX = 4,
+    LOG_FORMATS_MAX = 5,
     LOG_LINE_BYTES_MAX = 32 << 10,    /* a longer line is skipped */
     LOG_ENDLESS_LINE_BYTES = 1 << 30, /* a longer line ends the import */
     LOG_FACTS_MAX = 2000000,

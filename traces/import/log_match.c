@@ -289,10 +289,12 @@ static bool is_set(log_matcher *m, const log_step *step, int field)
     return step->fields[field] && value_of(m, step, field).len;
 }
 
-/* 0 if the step has neither field, or its value is no number. */
+/* 0 if the step has no such field, or its value is no number. */
 static uint64_t number_of(log_matcher *m, const log_step *step)
 {
-    const int field = step->kind == FACT_QUORUM ? FIELD_VOTES : FIELD_LOG_END;
+    const int field = step->kind == FACT_QUORUM       ? FIELD_VOTES
+                      : step->kind == FACT_GRANTED_BY ? FIELD_TALLY
+                                                      : FIELD_LOG_END;
     uint64_t number = 0;
     if (!is_set(m, step, field) || !sim_parse_u64(m->value.at, m->value.len, &number))
         return 0;

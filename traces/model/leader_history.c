@@ -65,15 +65,9 @@ static void put_in(sim_set *set, sim_set servers, bool inside)
 
 /* ---- reading events ---- */
 
-static bool is_own(const trace_event *e)
-{
-    return e->node_id && !trace_witness(e) && e->kind != SIM_EVENT_DROP &&
-           e->kind != SIM_EVENT_VIOLATION;
-}
-
 static const trace_event *next_own(const sweep *s, const trace_event *e, sim_id id)
 {
-    while (e < s->end && (e->node_id != id || !is_own(e)))
+    while (e < s->end && (e->node_id != id || !trace_is_own(e)))
         e++;
     return e < s->end ? e : NULL;
 }
@@ -206,7 +200,7 @@ static void read_event(sweep *s, const trace_event *e)
     voters_read(&s->voters, e);
     expire_stops(s, e);
     read_term(s, e);
-    if (is_own(e))
+    if (trace_is_own(e))
         advance_log(s, e);
     else
         read_contact(s, e, e->node_id);
@@ -305,13 +299,26 @@ static bool assumed_voters_follow_none(const sweep *s, sim_set none)
     return is_winning ? sim_has_quorum_of(none, named, false) : !(named & ~none);
 }
 
+/* An excerpt may show a leader only by its resignation. Its log has every change of its role,
+ * so it already led at the lines just before. */
+static bool is_leader_of_later_line(const sweep *s, const trace_event *now)
+{
+    if (s->current || s->begun == s->history->leaderships_n)
+        return false;
+    const trace_leadership *l = &s->history->leaderships[s->begun];
+    const sim_set with_role = s->leading | s->following | s->campaigning | s->down;
+    return l->began < s->end && l->began->kind == SIM_EVENT_ROLE && !l->indirect &&
+           !trace_was_elected(l) && s->servers[l->leader].last &&
+           !sim_has(with_role, l->leader) && l->began->at_us - now->at_us <= SILENCE_US_MAX;
+}
+
 /* Some server must still be there that would have logged the leader's loss. */
 static bool leader_is_known(const sweep *s, const trace_event *now, sim_set covered,
                             sim_set none)
 {
     const trace_leadership *l = s->current;
     if (!has_leadership(s, now))
-        return false;
+        return !none && is_leader_of_later_line(s, now);
     const trace_leadership *next = next_election(s);
     if (next && sim_has(s->campaigning, next->leader) &&
         next->began->at_us - now->at_us <= TRACE_PROMPT_US)

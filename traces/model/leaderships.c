@@ -11,12 +11,13 @@ enum {
 };
 
 typedef struct server_history {
-    uint64_t term;           /* 0: unknown */
-    size_t leadership;       /* 1 + the position of its latest one, or 0 */
-    const trace_event *seen; /* its latest own event */
-    const trace_event *left; /* since this event it does not follow the newest leader */
-    bool only_campaigned;    /* so it may return to that leader without a word */
-    bool behind;             /* at `left` it had not reached that leader's term */
+    uint64_t term;               /* 0: unknown */
+    size_t leadership;           /* 1 + the position of its latest one, or 0 */
+    const trace_event *seen;     /* its latest own event */
+    const trace_event *stopping; /* its note that it shuts down, until it restarts */
+    const trace_event *left;     /* since this event it does not follow the newest leader */
+    bool only_campaigned;        /* so it may return to that leader without a word */
+    bool behind;                 /* at `left` it had not reached that leader's term */
 } server_history;
 
 typedef struct succession {
@@ -206,6 +207,8 @@ static void read_claim(succession *s, const trace_event *e, sim_id leader, uint6
         l->term = term;
     if (!l) {
         begin(s, (trace_leadership){leader, term, indirect, .began = e, .shown = e});
+        if (!indirect && !trace_was_elected(at(s, s->n)))
+            at(s, s->n)->stopping = s->servers[leader].stopping;
         return;
     }
     const bool is_newest = l == at(s, s->newest);
@@ -235,6 +238,8 @@ static void read_event(succession *s, const trace_event *e)
         h->term = e->delta->term;
     if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
         s->voters = e->as->config.now.voters;
+    if (trace_observes(e, SIM_OBSERVED_STOPPING) || e->kind == SIM_EVENT_RESTART)
+        h->stopping = e->kind == SIM_EVENT_RESTART ? NULL : e;
     trace_leadership *own = at(s, h->leadership), *newest = at(s, s->newest);
     if (own && !own->resigned)
         read_leader(s, own, e);
@@ -270,6 +275,16 @@ static void confirm_handovers(const succession *s)
              (l->term && l[1].term && l[1].term != l->term + 1)))
             l->handover = NULL;
     }
+}
+
+const trace_event *trace_leadership_place(const trace *t, const trace_leadership *leadership)
+{
+    const trace_event *began = leadership->began, *e = began;
+    if (trace_observes(e, SIM_OBSERVED_HAD_LEADER))
+        while (e > t->events && began->at_us - e[-1].at_us <= TRACE_PROMPT_US &&
+               e[-1].node_id == began->node_id && e->kind != SIM_EVENT_TIMER)
+            e--;
+    return e;
 }
 
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n)

@@ -170,6 +170,13 @@ static bool may_precede_change(const trace_event *e)
            !trace_observes(e, SIM_OBSERVED_CANNOT_CAMPAIGN);
 }
 
+/* What a replaced leader logs until it steps down counts for the end of its own leadership. */
+static bool is_about_end(const trace_event *note, const trace_leadership *previous)
+{
+    return previous && note->node_id == previous->leader && previous->resigned &&
+           note < previous->resigned;
+}
+
 trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadership *leadership,
                                            const trace_leadership *previous)
 {
@@ -196,8 +203,19 @@ trace_obstacles trace_obstacles_before_end(const trace *t, const trace_leadershi
         if (!e->node_id)
             continue;
         read_event(&later, e);
-        if (may_precede_change(e) && still_applies(&later, e))
+        if (may_precede_change(e) && still_applies(&later, e) && !is_about_end(e, previous))
             add_observation(&found, e);
     }
+    return oldest_first(found);
+}
+
+trace_obstacles trace_obstacles_during(const trace_event *from, const trace_event *until)
+{
+    trace_obstacles found = {0};
+    assert(from <= until);
+    for (const trace_event *e = until; e > from; e--)
+        if (trace_observes_obstacle(e) && !trace_observes(e, SIM_OBSERVED_REFUSED) &&
+            e->as->text.observed < SIM_OBSERVED_STOPPING)
+            add_unless_repeated(&found, e, have_same_subject);
     return oldest_first(found);
 }

@@ -127,6 +127,22 @@ static void add_period(timeline *l, const trace_period *p)
     l->has_periods[p->proven] = true;
 }
 
+/* A killed leader logs nothing until it restarts, if it ever does. Returns the event from which
+ * the leader is unknown although its own log still says that it leads, or NULL. *period moves
+ * on, so the leaderships come in order. */
+static const trace_event *silent_from(const trace_leader_history *h, size_t *period,
+                                      const trace_leadership *led)
+{
+    const trace_event *seen = led->last_seen > led->shown ? led->last_seen : led->shown;
+    if (led->resigned && led->resigned->kind != SIM_EVENT_RESTART)
+        return NULL;
+    while (*period < h->periods_n && h->periods[*period].from < seen)
+        ++*period;
+    const trace_event *from = *period < h->periods_n ? h->periods[*period].from : NULL;
+    return from && from->section == seen->section && (!led->ended || from < led->ended) ? from
+                                                                                        : NULL;
+}
+
 static void read_history(timeline *l)
 {
     const trace *t = l->sheet.t;
@@ -134,15 +150,19 @@ static void read_history(timeline *l)
     l->changes = sim_arena_take(&l->arena, ((size_t)t->events_n + 1) * sizeof *l->changes);
     for (size_t i = 0; i < history.periods_n; i++)
         add_period(l, &history.periods[i]);
-    for (size_t i = 0; i < history.leaderships_n; i++) {
+    for (size_t i = 0, period = 0; i < history.leaderships_n; i++) {
         const trace_leadership *led = &history.leaderships[i];
         const sim_set leader = sim_one(led->leader);
         l->changes[led->began->seq].reported |= led->indirect ? leader : 0;
+        const trace_event *silent = led->indirect ? NULL : silent_from(&history, &period, led);
+        if (silent)
+            l->changes[silent->seq].unclear |= leader;
         if (!led->ended)
             continue;
         lane_change *end = &l->changes[led->ended->seq];
-        const bool has_own_end = led->resigned && !trace_witness(led->resigned);
-        if (led->may_continue || led->indirect)
+        const bool has_own_end = led->resigned && !trace_witness(led->resigned) &&
+                                 led->resigned->kind != SIM_EVENT_RESTART;
+        if (led->may_continue || led->indirect || silent)
             end->unclear |= has_own_end ? 0 : leader;
         else
             end->deposed |= leader;

@@ -80,12 +80,19 @@ void trace_wall_text(const trace *t, uint64_t wall_us, sim_text *out)
     }
 }
 
+void trace_put_source(const trace *t, const char *source, sim_text *out)
+{
+    const size_t len = t && t->source_folder ? strlen(t->source_folder) : 0;
+    const bool is_inside = len && strncmp(source, t->source_folder, len) == 0;
+    trace_put_printable(is_inside ? source + len : source, out);
+}
+
 void trace_origin_text(const trace *t, const trace_origin *origin, sim_text *out)
 {
     if (!origin)
         return;
     const char *source = trace_or_empty(origin->source);
-    trace_put_printable(source, out);
+    trace_put_source(t, source, out);
     /* A recorder's clock that shows an earlier year counts from something else, such as a boot.
      */
     if (t->imported ? origin->wall_us > 0 : origin->wall_us / SECOND_US >= YEAR_2000_SECONDS) {

@@ -4,16 +4,19 @@
  * A log omits most messages, so a missing line proves nothing. Each cause here is one that a
  * server has logged. Anything else is stated as an absence. */
 #include "sim/quorum.h"
-#include "traces/leader_history.h"
+#include "traces/diagnoses.h"
 #include "traces/logged_obstacles.h"
 #include "traces/origin.h"
 #include "traces/waiting/inquiry.h"
+
+enum { DIAGNOSES_MAX = 2 };
 
 typedef struct logged_server {
     const trace_event *seen;
     /* The rest is since it last had a leader. */
     const trace_event *since; /* the first event that shows it without one, or NULL */
     const trace_event *campaign, *without_leader;
+    const trace_event *own_vote_only;
     uint64_t elections;
     sim_set asked, answered, refused; /* refused: in its present term */
     const trace_event *refusal;
@@ -72,6 +75,8 @@ static void read_event(outage *o, const trace_event *e)
         *s = (logged_server){e, s->campaign, s->campaign, .elections = s->campaign != NULL};
     if (e->kind == SIM_EVENT_TERM)
         s->refused = 0;
+    if (trace_observes(e, SIM_OBSERVED_OWN_VOTE_ONLY))
+        s->own_vote_only = e;
     if (sim_event_is_message(e->kind))
         read_vote_message(s, e);
     if (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
@@ -106,6 +111,9 @@ static void say_answers(const outage *o)
     inquiry *q = o->q;
     const logged_server *s = &o->servers[o->candidate];
     const sim_set silent = s->asked & ~s->answered;
+    if (s->own_vote_only)
+        wait_say(q, WAIT_SUBJECT, "%s got only its own vote (%s)", wait_name(q, o->candidate),
+                 wait_place(q, s->own_vote_only));
     if (s->refused)
         wait_say(q, WAIT_OBSTACLE, "%s refused to vote for %s (%s)", wait_names(q, s->refused),
                  wait_name(q, o->candidate), wait_place(q, s->refusal));
@@ -193,6 +201,33 @@ static void say_state(const outage *o)
         wait_say(q, WAIT_SUBJECT, "%s has no leader (%s)", note->node, wait_place(q, note));
 }
 
+/* Why the last leadership ended, why none has followed, and what is configured wrongly. */
+static void say_diagnoses(const outage *o)
+{
+    inquiry *q = o->q;
+    trace_diagnoses found = trace_diagnose(q->t, q->seq, o->history);
+    uint32_t said = 0;
+    for (size_t i = found.n; i && said < DIAGNOSES_MAX; i--) {
+        const trace_diagnosis *d = &found.at[i - 1];
+        const trace_event *e = d->evidence[0];
+        for (size_t k = 1; k < TRACE_EVIDENCE_MAX && d->evidence[k]; k++)
+            e = d->evidence[k];
+        const bool applies = d->ended
+                                 ? d->ended->began == o->last.began
+                                 : e->seq >= wait_seq(o->last.began) ||
+                                       e->at_us + TRACE_LEAD_UP_US >= o->period->from->at_us;
+        if (!d->cause || !applies || e->section != o->period->from->section)
+            continue;
+        sim_text text = {0};
+        trace_put_diagnosis(q->t, d, &text);
+        wait_say(q, WAIT_OBSTACLE, "the logs %s that %s (%s)", d->proven ? "prove" : "suggest",
+                 text.at, wait_place(q, e));
+        sim_text_free(&text);
+        said++;
+    }
+    trace_diagnoses_free(&found);
+}
+
 static void say_advice(const outage *o)
 {
     inquiry *q = o->q;
@@ -236,6 +271,7 @@ static bool explain(outage *o)
         say_campaign(o, o->candidate);
         say_answers(o);
     }
+    say_diagnoses(o);
     say_obstacles(o);
     say_stopped_servers(o);
     say_advice(o);

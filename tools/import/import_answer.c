@@ -1,0 +1,327 @@
+/* import_answer.c - see import_answer.h. */
+#include "tools/import/import_answer.h"
+
+#include "sim/base/memory.h"
+#include "tools/import/import_text.h"
+#include "traces/origin.h"
+
+#include <stdlib.h>
+
+enum { PATTERNS_SHOWN = 5, AFTERMATH_MAX = 8 };
+
+/* The diagnoses with one cause and server. */
+typedef struct pattern {
+    const trace_diagnosis *example; /* the first proven one, or else the first */
+    size_t n, proven;
+    int urgency;
+} pattern;
+
+typedef struct patterns {
+    pattern *at; /* the most important first; the caller frees it */
+    size_t n;
+} patterns;
+
+static const char *certainty(const trace_diagnosis *d)
+{
+    return d->proven ? "proven" : "suggested";
+}
+
+static void put_times(size_t n, sim_text *out)
+{
+    if (n > 2)
+        sim_text_format(out, "%zu times", n);
+    else
+        sim_text_put(out, n == 1 ? "once" : "twice");
+}
+
+/* Names the Raft group, test or cluster of a diagnosis, if the logs have several. */
+static void put_section(const trace *t, const trace_diagnosis *d, sim_text *out)
+{
+    size_t low = 0;
+    for (size_t high = d->evidence[0]->seq; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (t->events[middle].section < d->evidence[0]->section)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    if (t->events[low].kind == SIM_EVENT_SECTION)
+        sim_text_format(out, "[%s] ", t->events[low].as->section.title);
+}
+
+/* ---- which cause comes first ---- */
+
+static bool is_about_majority(const trace_diagnosis *d)
+{
+    return d->cause == TRACE_CAUSE_MAJORITY_DOWN || d->cause == TRACE_CAUSE_CUT_OFF;
+}
+
+/* A server that was cut off often deposes the next leader when it is back. */
+static bool is_aftermath(const import_summary *s, const trace_diagnosis *d)
+{
+    if (d->cause != TRACE_CAUSE_DISRUPTION)
+        return false;
+    for (const trace_diagnosis *e = d; e > s->diagnoses.at && d - e < AFTERMATH_MAX;) {
+        e--;
+        if (e->cause && e->cause != TRACE_CAUSE_DISRUPTION && e->ended &&
+            e->ended->ended->at_us + TRACE_LEAD_UP_US >= d->evidence[0]->at_us &&
+            (e->server == d->server || is_about_majority(e)))
+            return true;
+    }
+    return false;
+}
+
+/* A cluster that is still without a leader matters most, and a planned change least. */
+static int urgency_of(const import_summary *s, const trace_diagnosis *d)
+{
+    const trace_period *end = trace_final_period(&s->history, d->evidence[0]->section);
+    const trace_leadership *last =
+        s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
+    if (trace_is_misconfiguration(d->cause))
+        return 4;
+    if (is_about_majority(d) && end &&
+        (!last || d->ended == last || d->evidence[0] > last->began))
+        return 3;
+    return d->cause == TRACE_CAUSE_HANDOVER || is_aftermath(s, d) ? 1 : d->cause ? 2 : 0;
+}
+
+static int by_importance(const void *a, const void *b)
+{
+    const pattern *x = a, *y = b;
+    if (x->urgency != y->urgency)
+        return y->urgency - x->urgency;
+    if (x->n != y->n)
+        return x->n < y->n ? 1 : -1;
+    if (is_about_majority(x->example) != is_about_majority(y->example))
+        return is_about_majority(x->example) ? -1 : 1; /* these take longest */
+    return (x->example > y->example) - (x->example < y->example);
+}
+
+static patterns find_patterns(const import_summary *s)
+{
+    const size_t slots = (size_t)TRACE_CAUSE_COUNT * (SIM_NODES_MAX + 1);
+    patterns found = {sim_alloc(slots * sizeof *found.at), 0};
+    for (size_t i = 0; i < s->diagnoses.n; i++) {
+        const trace_diagnosis *d = &s->diagnoses.at[i];
+        pattern *p = &found.at[(size_t)d->cause * (SIM_NODES_MAX + 1) + d->server];
+        const int urgency = urgency_of(s, d);
+        if (!p->n || urgency > p->urgency ||
+            (urgency == p->urgency && d->proven > p->example->proven))
+            *p = (pattern){d, p->n, p->proven, urgency};
+        p->n++;
+        p->proven += d->proven;
+    }
+    for (size_t i = 0; i < slots; i++)
+        if (found.at[i].n)
+            found.at[found.n++] = found.at[i];
+    qsort(found.at, found.n, sizeof *found.at, by_importance);
+    return found;
+}
+
+/* ---- the first lines ---- */
+
+static void put_changes(const import_summary *s, sim_text *out)
+{
+    const trace_leader_history *h = &s->history;
+    size_t certain = 0, doubtful = 0;
+    for (size_t i = 0; i < h->leaderships_n; i++) {
+        const trace_leadership *l = &h->leaderships[i];
+        const bool is_replaced = i + 1 < h->leaderships_n &&
+                                 l[1].began->section == l->began->section &&
+                                 (trace_was_elected(l + 1) || (l->term && l[1].term > l->term));
+        if (s->changes[i])
+            ++*(l->may_continue && !is_replaced ? &doubtful : &certain);
+    }
+    if (certain || doubtful) {
+        sim_text_put(out, certain ? "A leadership ended " : "A leadership may have ended ");
+        put_times(certain ? certain : doubtful, out);
+    } else if (h->leaderships_n && trace_was_elected(h->leaderships)) {
+        sim_text_put(out, "These logs show an election, but not the end of a leadership");
+    } else {
+        sim_text_put(out, h->leaderships_n ? "These logs show no change of leader"
+                                           : "These logs show no leader");
+    }
+    if (certain && doubtful) {
+        sim_text_put(out, ", and maybe ");
+        put_times(doubtful, out);
+        sim_text_put(out, " more");
+    }
+    sim_text_char(out, '.');
+}
+
+static void put_longest_gap(const import_summary *s, import_gaps gaps, sim_text *out)
+{
+    const import_gap *longest = NULL;
+    for (size_t i = 0; i < gaps.n; i++)
+        if (!gaps.at[i].last->open && import_wall_us(gaps.at[i].first->from) &&
+            s->history.leaderships_n &&
+            gaps.at[i].first->from > s->history.leaderships->began &&
+            (!longest || import_gap_us(&gaps.at[i]) > import_gap_us(longest)))
+            longest = &gaps.at[i];
+    if (!longest || import_gap_us(longest) < TRACE_STUCK_US)
+        return;
+    import_put_span(s,
+                    longest->first->proven ? " The longest time without a leader was "
+                                           : " The longest time with an unknown leader was ",
+                    import_gap_us(longest), import_is_lower_bound(s, longest->first), out);
+    sim_text_char(out, '.');
+}
+
+static void put_final_state(const import_summary *s, sim_text *out)
+{
+    const trace_leader_history *h = &s->history;
+    const trace_period *end = trace_final_period(h, s->t->events[s->t->events_n - 1].section);
+    const trace_leadership *last =
+        h->leaderships_n ? &h->leaderships[h->leaderships_n - 1] : NULL;
+    if (s->end == TRACE_LOGS_STUCK)
+        sim_text_put(out, s->result->group_sections ? " A group ends without a leader."
+                                                    : " The logs end without a leader.");
+    else if (end && last && !s->result->group_sections)
+        sim_text_put(out, " At the end, the leader is unknown.");
+    else if (last && !last->ended && !s->result->group_sections)
+        sim_text_format(out, " At the end, %s leads.", s->t->names[last->leader]);
+}
+
+static void put_main_cause(const import_summary *s, const pattern *p, sim_text *out)
+{
+    const trace_diagnosis *d = p->example;
+    put_section(s->t, d, out);
+    if (d->cause) {
+        sim_text_format(out, "The logs %s that ", d->proven ? "prove" : "suggest");
+        trace_put_diagnosis(s->t, d, out);
+    } else {
+        sim_text_put(out,
+                     *d->reasoning ? "The logs show no cause, but " : "The logs show no cause");
+        trace_put_reasoning(s->t, d, out);
+    }
+    sim_text_char(out, '.');
+    if (p->n > 1 && d->cause) {
+        sim_text_format(out, " The same cause involves %s ", s->t->names[d->server]);
+        put_times(p->n, out);
+        sim_text_format(out, " (%zu proven).", p->proven);
+    }
+    sim_text_put(out, "\nFirst evidence: ");
+    trace_put_evidence(s->t, d->evidence[0], out);
+    import_put_citation(s->t, d->evidence[0], out);
+}
+
+/* Counts all other diagnoses by the names of their causes. */
+static void put_other_causes(patterns found, sim_text *out)
+{
+    size_t shown = 0;
+    for (size_t i = 1; i < found.n; i++) {
+        const char *name = trace_cause_name(found.at[i].example->cause);
+        size_t n = 0, first = i;
+        for (size_t k = found.n - 1; k; k--) {
+            if (strcmp(trace_cause_name(found.at[k].example->cause), name) != 0)
+                continue;
+            n += found.at[k].n;
+            first = k;
+        }
+        if (first != i || !found.at[0].example->cause)
+            continue;
+        sim_text_format(out, "%s%zu× ", shown++ ? ", " : "Other incidents: ", n);
+        for (; *name; name++)
+            sim_text_add(out, *name == '_' ? " " : name, 1);
+    }
+    sim_text_put(out, shown ? ".\n" : "");
+}
+
+/* The servers that are named in a diagnosis come first, because their logs would show most. */
+static sim_set lacking_logs(const import_summary *s, const trace_diagnosis *d)
+{
+    const sim_set named =
+        d ? (d->server ? sim_one(d->server) : 0) | d->servers | (d->peer ? sim_one(d->peer) : 0)
+          : 0;
+    return named & ~s->t->logged ? named & ~s->t->logged : s->history.lacking_logs;
+}
+
+static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim_text *out)
+{
+    const sim_set lacking = d && d->proven ? 0 : lacking_logs(s, d);
+    const bool is_known = d && d->cause;
+    if (is_known) {
+        sim_text_put(out, "Look at ");
+        trace_put_advice(s->t, d, out);
+        sim_text_put(out, lacking ? ". " : ".\n");
+    }
+    if (lacking) {
+        sim_text_format(out, "Add the log%s of ", sim_plural(sim_count(lacking)));
+        trace_put_server_list(s->t, lacking, out);
+        sim_text_put(out, is_known ? " for more evidence.\n" : " to learn more.\n");
+    } else if (!is_known && sim_count(s->t->logged) == 1 && !s->history.voters) {
+        sim_text_put(out, "Add the logs of the other servers to learn more.\n");
+    } else if (!is_known && d) {
+        sim_text_format(out, "Look at the other messages of %s around that time.\n",
+                        s->t->names[d->peer]);
+    } else if (!is_known) {
+        sim_text_put(out, "Look at \"Why it waits\" below.\n");
+    }
+}
+
+void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
+{
+    const patterns found = find_patterns(s);
+    put_changes(s, out);
+    put_longest_gap(s, gaps, out);
+    put_final_state(s, out);
+    sim_text_char(out, '\n');
+    if (found.n) {
+        put_main_cause(s, &found.at[0], out);
+        put_other_causes(found, out);
+    }
+    if (found.n || s->why.lines_n)
+        put_next_step(s, found.n ? found.at[0].example : NULL, out);
+    free(found.at);
+}
+
+/* ---- the chronology and the evidence ---- */
+
+void import_put_cause(const import_summary *s, const trace_leadership *l, sim_text *out)
+{
+    const uint32_t place = s->changes[l - s->history.leaderships];
+    const trace_diagnosis *d = place ? &s->diagnoses.at[place - 1] : NULL;
+    if (!d || !d->cause)
+        return;
+    sim_text_format(out, "    cause, %s: ", certainty(d));
+    trace_put_diagnosis(s->t, d, out);
+    import_put_citation(s->t, d->evidence[0], out);
+}
+
+static void put_diagnosis(const trace *t, const trace_diagnosis *d, size_t others,
+                          sim_text *out)
+{
+    sim_text_put(out, "  ");
+    put_section(t, d, out);
+    sim_text_format(out, "%s: ", certainty(d));
+    trace_put_diagnosis(t, d, out);
+    if (others)
+        sim_text_format(out, "; %zu more of this kind", others);
+    sim_text_put(out, "\n    because ");
+    trace_put_reasoning(t, d, out);
+    sim_text_put(out, ":\n");
+    for (size_t i = 0; i < TRACE_EVIDENCE_MAX && d->evidence[i]; i++) {
+        sim_text_put(out, "      ");
+        trace_put_evidence(t, d->evidence[i], out);
+        import_put_citation(t, d->evidence[i], out);
+    }
+}
+
+void import_put_diagnoses(const import_summary *s, bool all, bool colour, sim_text *out)
+{
+    const patterns found = find_patterns(s);
+    size_t left_out = 0;
+    if (found.n && found.at[0].example->cause)
+        import_put_heading("Diagnoses", colour, out);
+    for (size_t i = 0; all && i < s->diagnoses.n; i++)
+        if (s->diagnoses.at[i].cause)
+            put_diagnosis(s->t, &s->diagnoses.at[i], 0, out);
+    for (size_t i = 0; !all && i < found.n && found.at[i].example->cause; i++) {
+        if (i < PATTERNS_SHOWN)
+            put_diagnosis(s->t, found.at[i].example, found.at[i].n - 1, out);
+        left_out += found.at[i].n - (i < PATTERNS_SHOWN);
+    }
+    if (left_out)
+        sim_text_format(out, "  … %zu more; list them with --all\n", left_out);
+    free(found.at);
+}

@@ -1,0 +1,20 @@
+/* import_text.h - the headings, durations and citations that all parts of the report share. */
+#ifndef TOOLS_IMPORT_IMPORT_TEXT_H
+#define TOOLS_IMPORT_IMPORT_TEXT_H
+#include "tools/import/import_summary.h"
+
+/* 0 if the event's line has no time. */
+static inline uint64_t import_wall_us(const trace_event *e)
+{
+    return e->origin ? e->origin->wall_us : 0;
+}
+
+void import_put_heading(const char *heading, bool colour, sim_text *out);
+void import_put_duration(uint64_t us, sim_text *out);
+/* Appends the words and a duration, no more exactly than the stamps give it. */
+void import_put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
+                     sim_text *out);
+/* Appends " (s1.log:17, 2025-03-01 02:00:00)" and ends the line. */
+void import_put_citation(const trace *t, const trace_event *e, sim_text *out);
+
+#endif

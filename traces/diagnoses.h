@@ -1,0 +1,79 @@
+/* diagnoses.h - why the cluster of an imported recording changed its leader, or had none
+ * (docs/logs.md).
+ *
+ *     trace_diagnoses found = trace_diagnose(t, t->events_n, &history);
+ *     trace_put_diagnosis(t, &found.at[0], &text);  // "n2 returned with a higher term and …"
+ *     trace_diagnoses_free(&found);
+ *
+ * Different faults often leave the same lines. A leader that reads a request for a vote may
+ * have been paused, or the candidate may have been cut off from it. A diagnosis is therefore
+ * `proven` only if its lines exclude the other causes of this list. It is suggested if they
+ * merely fit it best, and otherwise the cause is unknown. */
+#ifndef TRACES_DIAGNOSES_H
+#define TRACES_DIAGNOSES_H
+#include "traces/leader_history.h"
+
+typedef enum trace_cause {                      /* the comments use the fields of a diagnosis */
+                           TRACE_CAUSE_UNKNOWN, /* `server` left the leader first, or deposed
+                                                   it; or it is 0 */
+                           TRACE_CAUSE_DISRUPTION, /* `server` returned with a higher term and
+                                                      deposed `peer` */
+                           TRACE_CAUSE_MAJORITY_DOWN, /* `servers` were down or unreachable;
+                                                         `server` is one of them */
+                           TRACE_CAUSE_CUT_OFF,       /* `server` reached no majority */
+                           TRACE_CAUSE_BROKEN_LINK,   /* messages from `peer` did not reach
+                                                         `server` */
+                           TRACE_CAUSE_STALL,         /* the leader `server` did not run */
+                           TRACE_CAUSE_DISK, /* the leader `server` was held up by its disk */
+                           TRACE_CAUSE_STOP, /* the leader `server` was stopped */
+                           TRACE_CAUSE_HANDOVER, /* the leader `server` handed over, to `peer`
+                                                    if that is known */
+                           TRACE_CAUSE_ADDRESS, /* another server's address leads to `server` */
+                           TRACE_CAUSE_CLUSTER_ID, /* `server` and a peer have different cluster
+                                                      IDs */
+                           TRACE_CAUSE_NONVOTER,   /* `server` leads, but is no voter */
+                           TRACE_CAUSE_COUNT
+} trace_cause;
+
+enum { TRACE_EVIDENCE_MAX = 5 };
+
+typedef struct trace_diagnosis {
+    trace_cause cause;
+    bool proven;
+    sim_id server, peer;
+    sim_set servers;
+    const trace_leadership *ended; /* whose end it explains, or NULL */
+    const char *reasoning;         /* a static text for trace_put_reasoning() */
+    /* At least one event, in the order of the recording. The rest is NULL. */
+    const trace_event *evidence[TRACE_EVIDENCE_MAX];
+} trace_diagnosis;
+
+typedef struct trace_diagnoses {
+    /* Each change of leader has one, also if its cause is unknown, in the order of the
+     * leaderships. The others are about a time without a leader, a link or the configuration.
+     */
+    trace_diagnosis *at;
+    size_t n, capacity;
+} trace_diagnoses;
+
+/* `history` is that of the events up to seq. The result points into it and into the trace. */
+trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
+                               const trace_leader_history *history);
+void trace_diagnoses_free(trace_diagnoses *diagnoses);
+
+static inline bool trace_is_misconfiguration(trace_cause cause)
+{
+    return cause >= TRACE_CAUSE_ADDRESS;
+}
+/* The name of a cause for programs. Related causes share one: "no_majority". */
+const char *trace_cause_name(trace_cause cause);
+/* Each of these appends a clause without a full stop: what happened, how the evidence shows
+ * that, what to look at, and what one event of the evidence says. */
+void trace_put_diagnosis(const trace *t, const trace_diagnosis *d, sim_text *out);
+void trace_put_reasoning(const trace *t, const trace_diagnosis *d, sim_text *out);
+void trace_put_advice(const trace *t, const trace_diagnosis *d, sim_text *out);
+void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out);
+/* Appends "n1, n2 and n3". */
+void trace_put_server_list(const trace *t, sim_set servers, sim_text *out);
+
+#endif

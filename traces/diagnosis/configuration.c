@@ -1,0 +1,57 @@
+/* configuration.c - finds a wrong address, a wrong cluster ID, and a nonvoter that leads. Each
+ * is reported once for each server, whether or not it has cost a leader. */
+#include "traces/diagnosis/investigation.h"
+
+static void read_sign(investigation *in, const trace_event *e)
+{
+    const sim_sign sign = (sim_sign)e->as->text.suggests;
+    if (sign != SIM_SIGN_ADDRESS && sign != SIM_SIGN_CLUSTER_ID)
+        return;
+    size_t *place = &in->servers[e->node_id].misconfigured[sign];
+    const trace_diagnosis *old = *place ? &in->found->at[*place - 1] : NULL;
+    const trace_diagnosis d = {
+        sign == SIM_SIGN_ADDRESS ? TRACE_CAUSE_ADDRESS : TRACE_CAUSE_CLUSTER_ID,
+        true,
+        e->node_id,
+        old && old->peer ? old->peer : e->as->text.peer,
+        .reasoning = sign == SIM_SIGN_ADDRESS
+                         ? "a message for another server arrived at {server}"
+                         : "{server} logged that a request had the ID of another cluster",
+        .evidence = {old ? old->evidence[0] : NULL, e}};
+    if (old)
+        diagnosis_replace(in, *place, d);
+    else
+        *place = diagnosis_add(in, d);
+}
+
+/* Some libraries log the voters only at a start, and a nonvoter is usually promoted later. That
+ * needs a leader, so the list counts only if the server times out without having had one. */
+static void read_election(investigation *in, const trace_event *e)
+{
+    const trace_event *list = in->servers[e->node_id].voter_list;
+    if (!list || sim_has(list->as->config.now.voters | in->voters.listed, e->node_id) ||
+        e->at_us - list->at_us > RELATED_US)
+        return;
+    diagnosis_add(in, (trace_diagnosis){TRACE_CAUSE_NONVOTER, true, e->node_id,
+                                        .servers = list->as->config.now.voters,
+                                        .reasoning = "by its own list, only {servers} may vote",
+                                        .evidence = {list, e}});
+}
+
+void diagnosis_read_configuration(investigation *in, const trace_event *e)
+{
+    watched_server *s = &in->servers[e->node_id];
+    if (!trace_is_own(e))
+        return;
+    const bool is_urged = diagnosis_begins_election(e) && !diagnosis_has_timed_out(in, e);
+    if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
+        s->voter_list = e;
+    else if (is_urged || trace_observes(e, SIM_OBSERVED_LEADER) ||
+             (trace_observes(e, SIM_OBSERVED_NO_LEADER) && e->as->text.peer))
+        s->voter_list = NULL;
+    else if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER &&
+             !*trace_or_empty(e->as->role.why))
+        read_election(in, e);
+    else if (trace_observes_obstacle(e))
+        read_sign(in, e);
+}

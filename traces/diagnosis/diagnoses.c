@@ -1,0 +1,199 @@
+/* diagnoses.c - passes the events of each cluster to the rules (see investigation.h). */
+#include "sim/base/memory.h"
+#include "traces/diagnosis/investigation.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+/* ---- leaderships ---- */
+
+static void judge_end(investigation *in, const trace_event *at)
+{
+    const trace_leadership *l = in->led;
+    if (!in->in_office)
+        return;
+    in->in_office = false;
+    if (l->ended && l->reason != TRACE_CLUSTER_ENDED) {
+        trace_diagnosis d = diagnosis_of_change(in, at);
+        d.ended = l;
+        in->change = diagnosis_add(in, d);
+        const trace_event *last = in->servers[l->leader].last;
+        const bool lost_quorum = last && trace_observes(last, SIM_OBSERVED_NO_QUORUM);
+        in->servers[l->leader].elections.lost_quorum =
+            lost_quorum && !d.proven ? in->change : 0;
+        return;
+    }
+    for (sim_id id = 0; (id = sim_next(in->logged, id));) {
+        const trace_diagnosis link = diagnosis_of_link(in, id);
+        if (link.proven)
+            diagnosis_add(in, link);
+    }
+}
+
+/* A leader that fails together with its majority is one incident. A leader that was shut down
+ * before the others failed is two. */
+static void add_gap(investigation *in)
+{
+    const trace_diagnosis *change = in->change ? &in->found->at[in->change - 1] : NULL;
+    const trace_diagnosis gap = in->gap;
+    in->gap = (trace_diagnosis){0};
+    if (!gap.cause)
+        return;
+    const bool is_same = change && (change->cause == TRACE_CAUSE_CUT_OFF ||
+                                    change->cause == TRACE_CAUSE_MAJORITY_DOWN);
+    const bool is_part = change && !change->proven &&
+                         (!change->cause || (change->cause == TRACE_CAUSE_STOP &&
+                                             sim_has(gap.servers, change->server)));
+    if (is_part ||
+        (is_same && gap.cause == TRACE_CAUSE_MAJORITY_DOWN && gap.proven >= change->proven))
+        diagnosis_replace(in, in->change, gap);
+    else if (!is_same)
+        diagnosis_add(in, gap);
+}
+
+/* An excerpt can name an older leader after a newer one. */
+static const trace_leadership *next_in_office(const investigation *in,
+                                              const trace_leadership *l)
+{
+    const trace_leadership *end = in->history->leaderships + in->history->leaderships_n;
+    while (l < end && l->ended == l->began && l->reason == TRACE_REPLACED)
+        l++;
+    return l < end && l->began < in->end ? l : NULL;
+}
+
+static void begin_leadership(investigation *in, const trace_event *at)
+{
+    judge_end(in, at);
+    add_gap(in);
+    in->led = in->successor;
+    in->successor = next_in_office(in, in->led + 1);
+    in->in_office = true;
+    in->change = 0;
+    in->never_followed = in->campaigning | in->leading;
+    in->refused_connection = in->timeout_now = NULL;
+    for (sim_id id = 0; (id = sim_next(in->voters.named, id));) {
+        in->servers[id].away = (absence){0};
+        in->servers[id].moved_on = NULL;
+    }
+}
+
+/* ---- events ---- */
+
+static void read_own_event(investigation *in, const trace_event *e)
+{
+    watched_server *s = &in->servers[e->node_id];
+    const sim_set own = sim_one(e->node_id);
+    s->last = e;
+    s->next = diagnosis_next_own(in, e);
+    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH ||
+        e->kind == SIM_EVENT_RESTART) {
+        in->campaigning = trace_campaigns(e) ? in->campaigning | own : in->campaigning & ~own;
+        const bool leads = e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER;
+        in->leading = leads ? in->leading | own : in->leading & ~own;
+        in->never_followed &= in->campaigning | in->leading;
+        in->stopped = e->kind == SIM_EVENT_CRASH ? in->stopped | own : in->stopped & ~own;
+    }
+    if (e->kind == SIM_EVENT_TIMER)
+        s->timeout = e;
+    if (e->delta->changed & SIM_STATE_TERM)
+        s->term = e->delta->term;
+    if (e->origin->term_unknown ||
+        (trace_observes(e, SIM_OBSERVED_LEADER) && !e->as->text.term))
+        s->term = 0;
+    if (trace_campaigns(e) || e->kind == SIM_EVENT_RESTART)
+        s->unsettled = e;
+    if (e->kind == SIM_EVENT_DELIVER && diagnosis_is_vote_request(e)) {
+        const trace_envelope *m = trace_envelope_of(e);
+        if (m->rpc == TRACE_RPC_VOTE && !m->term_unknown &&
+            trace_is_own(trace_send_of(in->t, e)))
+            in->compared_clocks |= sim_one(m->head.from);
+    }
+}
+
+static void survey_cluster(investigation *in)
+{
+    for (const trace_event *e = in->first; e < in->end; e++) {
+        if (!trace_is_own(e))
+            continue;
+        if (!sim_has(in->logged, e->node_id))
+            in->servers[e->node_id].next = e;
+        in->logged |= sim_one(e->node_id);
+        in->reports_losses |= trace_observes(e, SIM_OBSERVED_UNREACHABLE) ||
+                              trace_observes(e, SIM_OBSERVED_REACHABLE) ||
+                              trace_observes(e, SIM_OBSERVED_NO_QUORUM);
+    }
+}
+
+static void read_cluster(investigation *in)
+{
+    const trace_event *place =
+        in->successor ? trace_leadership_place(in->t, in->successor) : NULL;
+    in->voters = voters_begin(in->t, in->first, in->end);
+    survey_cluster(in);
+    for (const trace_event *e = in->first; e < in->end; e++) {
+        while (place && place <= e) {
+            begin_leadership(in, e);
+            place = in->successor ? trace_leadership_place(in->t, in->successor) : NULL;
+        }
+        if (in->led && e == in->led->resigned)
+            judge_end(in, e);
+        if (!e->node_id || e->kind == SIM_EVENT_VIOLATION)
+            continue;
+        voters_read(&in->voters, e);
+        if (in->in_office)
+            diagnosis_read_absences(in, e);
+        diagnosis_read_majorities(in, e);
+        diagnosis_read_configuration(in, e);
+        if (trace_is_own(e))
+            read_own_event(in, e);
+    }
+    judge_end(in, in->end - 1);
+    diagnosis_end_majorities(in);
+    add_gap(in);
+}
+
+/* The rules ask what a server logs next, which may be thousands of events later. */
+static uint32_t *link_own_events(const trace *t, uint64_t n)
+{
+    uint32_t *next_own = sim_alloc((n + 1) * sizeof *next_own), later[SIM_NODES_MAX + 1] = {0};
+    assert(n < UINT32_MAX);
+    for (uint32_t i = (uint32_t)n; i; i--) {
+        const trace_event *e = &t->events[i - 1];
+        next_own[i - 1] = later[e->node_id];
+        if (e->kind == SIM_EVENT_SECTION)
+            memset(later, 0, sizeof later);
+        else if (trace_is_own(e))
+            later[e->node_id] = i;
+    }
+    return next_own;
+}
+
+trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
+                               const trace_leader_history *history)
+{
+    assert(t->imported && seq <= t->events_n);
+    trace_diagnoses found = {0};
+    uint32_t *next_own = link_own_events(t, seq);
+    investigation *in = sim_alloc(sizeof *in);
+    size_t passed = 0; /* leaderships */
+    for (uint64_t first = 0, end; first < seq; first = end) {
+        for (end = first + 1; end < seq && t->events[end].kind != SIM_EVENT_SECTION;)
+            end++;
+        *in = (investigation){
+            t, history, &found, next_own, .first = t->events + first, .end = t->events + end};
+        while (passed < history->leaderships_n &&
+               history->leaderships[passed].began < in->first)
+            passed++;
+        if (passed < history->leaderships_n)
+            in->successor = next_in_office(in, &history->leaderships[passed]);
+        read_cluster(in);
+    }
+    free(in);
+    free(next_own);
+    return found;
+}
+
+void trace_diagnoses_free(trace_diagnoses *diagnoses)
+{
+    free(diagnoses->at);
+}

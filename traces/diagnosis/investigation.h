@@ -1,0 +1,150 @@
+/* investigation.h - what the rules of trace_diagnose() know at one event of a cluster's logs.
+ *
+ * diagnoses.c reads the events once, in order. absences.c keeps what the followers have done
+ * under the present leader, and leader_changes.c names the cause when that leadership is over.
+ * majorities.c and configuration.c follow what does not depend on a leadership. */
+#ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
+#define TRACES_DIAGNOSIS_INVESTIGATION_H
+#include "traces/diagnoses.h"
+#include "traces/model/voter_evidence.h"
+#include "traces/origin.h"
+
+enum {
+    ARRIVAL_US = 30000,            /* within which a working network delivers a message */
+    RELATED_US = 60 * 1000 * 1000, /* an older line is about another incident */
+};
+
+/* The campaigns of a server since it last followed the present leader. */
+typedef struct absence {
+    const trace_event *first,
+        *latest;                  /* campaigns; without its log, arrivals of its requests */
+    const trace_event *complaint; /* its first report of an obstacle in this time */
+    uint32_t campaigns;
+    uint32_t before_others; /* the campaigns while others were running, and none had left */
+    bool timed_out;         /* a timeout caused the first one */
+    bool raises_term;       /* not all of them were pre-votes */
+    bool was_new;           /* it had just started, or had never followed this leader */
+    bool answered;          /* the leader's answer to the first one reached it */
+    /* The arrivals of its first and of a later request, at the leader and at a follower that
+     * had not left, and has received both. `follower_campaign` counts which one that later
+     * request was. */
+    const trace_event *at_leader[2], *at_follower[2];
+    sim_set
+        first_receivers; /* the followers that had not left, and received its first request */
+    uint32_t follower_campaign;
+    bool follower_confirms; /* its log shows that its leader was this one, and not an older one
+                             */
+} absence;
+
+/* The elections of a server since it last had any leader. */
+typedef struct candidacy {
+    const trace_event *campaign; /* the present one, or NULL */
+    sim_set asked, heard_by, answered_by;
+    const trace_event *heard; /* an arrival of the present request */
+    /* The latest election that ended without contact to a majority, or NULL. */
+    const trace_event *failed;
+    sim_set missed; /* in that election */
+    uint32_t failures;
+    const trace_event *unanswered; /* an arrival of the previous request, which got no answer */
+    size_t lost_quorum; /* 1 + the position of the unproven diagnosis of its leadership, or 0 */
+} candidacy;
+
+typedef struct watched_server {
+    const trace_event *last, *next; /* in its own log; NULL: there is none */
+    const trace_event *unsettled;   /* its latest campaign or start */
+    const trace_event *timeout;     /* its latest one */
+    const trace_event *moved_on;    /* it has entered a term above the present leader's */
+    const trace_event *missing;     /* the latest report that it cannot be reached */
+    const trace_event *voter_list;  /* its own latest one, unless it has had a leader since */
+    uint64_t term;                  /* by its own log; 0: unknown */
+    sim_set unreachable, refusing;  /* by its own reports; `refusing` seem to be down */
+    size_t misconfigured[SIM_SIGN_COUNT]; /* 1 + the position of its diagnosis, or 0 */
+    absence away;
+    candidacy elections;
+} watched_server;
+
+typedef struct investigation {
+    const trace *t;
+    const trace_leader_history *history;
+    trace_diagnoses *found;
+    const uint32_t *next_own;       /* by position: 1 + that of its server's next event, or 0 */
+    const trace_event *first, *end; /* of the cluster; `end` follows its last event */
+    voter_evidence voters;
+    bool reports_losses; /* its servers log a lost connection or quorum somewhere */
+    sim_set logged;      /* have lines of their own in this cluster */
+    sim_set campaigning, leading, stopped;
+    /* A request of theirs is in two logs, so the import has corrected a clock that is ahead. */
+    sim_set compared_clocks;
+    const trace_leadership *led, *successor; /* the present or latest leadership; may be NULL */
+    bool in_office;                          /* the end of `led` has not been judged yet */
+    sim_set never_followed;                /* did not follow when `led` began, and do not yet */
+    const trace_event *refused_connection; /* to the leader, since its last line */
+    const trace_event *timeout_now;        /* its arrival from the leader */
+    size_t change;       /* 1 + the position of the diagnosis of the end of `led`, or 0 */
+    trace_diagnosis gap; /* why no leader follows `led`; its cause may be unknown */
+    watched_server servers[SIM_NODES_MAX + 1];
+} investigation;
+
+static inline const trace_event *diagnosis_next_own(const investigation *in,
+                                                    const trace_event *e)
+{
+    const uint32_t next = in->next_own[e - in->t->events];
+    return next ? &in->t->events[next - 1] : NULL;
+}
+
+/* Whether the stamps show that `later` came more than `us` after `earlier`. */
+static inline bool diagnosis_is_after(const trace_event *later, const trace_event *earlier,
+                                      uint64_t us)
+{
+    const bool whole_seconds = later->origin->wall_us % 1000000 == 0;
+    return later->origin->wall_us &&
+           later->at_us > earlier->at_us + us + (whole_seconds ? 1000000 : 0);
+}
+
+static inline bool diagnosis_is_vote_request(const trace_event *e)
+{
+    const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
+    return m && m->head.from && m->head.to && !m->reply &&
+           (m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE);
+}
+
+/* A successful pre-vote continues the same election. */
+static inline bool diagnosis_begins_election(const trace_event *e)
+{
+    return trace_campaigns(e) && trace_is_own(e) &&
+           (e->as->role.from != SIM_PRE_CANDIDATE || e->as->role.to != SIM_CANDIDATE);
+}
+
+/* Whether a timeout began this campaign. Some servers write their new state to disk in between.
+ */
+static inline bool diagnosis_has_timed_out(const investigation *in, const trace_event *campaign)
+{
+    const trace_event *timeout = in->servers[campaign->node_id].timeout;
+    return timeout && timeout > in->servers[campaign->node_id].unsettled &&
+           campaign->at_us - timeout->at_us <= 1000000;
+}
+
+/* Sorts the evidence and drops its repeated lines. Returns 1 + the position. */
+size_t diagnosis_add(investigation *in, trace_diagnosis d);
+/* Replaces the diagnosis at that place, but keeps the leadership that it explains. */
+void diagnosis_replace(investigation *in, size_t place, trace_diagnosis d);
+/* Whether these servers are a majority. Without a list, the named servers are the voters. */
+bool diagnosis_is_majority(const investigation *in, sim_set servers);
+
+/* absences.c */
+void diagnosis_read_absences(investigation *in, const trace_event *e);
+/* A diagnosis of the link from the leader to a server that has left it, or an unknown cause. */
+trace_diagnosis diagnosis_of_link(const investigation *in, sim_id id);
+
+/* leader_changes.c. `at` is the leader's own end, the next leadership, or the last event. */
+trace_diagnosis diagnosis_of_change(const investigation *in, const trace_event *at);
+
+/* majorities.c */
+void diagnosis_read_majorities(investigation *in, const trace_event *e);
+/* Sets `gap` if the logs end while a server finds no majority. */
+void diagnosis_end_majorities(investigation *in);
+
+/* configuration.c */
+void diagnosis_read_configuration(investigation *in, const trace_event *e);
+
+#endif

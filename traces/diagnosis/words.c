@@ -1,0 +1,146 @@
+/* words.c - the sentences about a diagnosis (see traces/diagnoses.h). */
+#include "traces/diagnoses.h"
+#include "traces/origin.h"
+
+#include <assert.h>
+#include <inttypes.h>
+
+static const struct {
+    const char *name, *summary, *advice;
+} causes[TRACE_CAUSE_COUNT] = {
+    [TRACE_CAUSE_UNKNOWN] = {"unknown", "the cause is unknown", ""},
+    [TRACE_CAUSE_DISRUPTION] =
+        {"disruptive_follower",
+         "{server} returned with a higher term and deposed the healthy "
+         "leader {peer}",
+         "why {server} did not hear its leader: its network, a pause or a "
+         "restart. Pre-vote guards against this"},
+    [TRACE_CAUSE_MAJORITY_DOWN] =
+        {"no_majority", "{servers} {were} down or unreachable, which left no majority",
+         "why {servers} {were} down"},
+    [TRACE_CAUSE_CUT_OFF] =
+        {"no_majority", "{server} could not reach a majority",
+         "the network of {server}, and whether the other servers were running"},
+    [TRACE_CAUSE_BROKEN_LINK] = {"broken_link", "messages from {peer} did not reach {server}",
+                                 "the route and the firewalls from {peer} to {server}"},
+    [TRACE_CAUSE_STALL] =
+        {"leader_stalled", "the leader {server} stalled",
+         "the host of {server}: its CPU, memory and disk, or a paused process"},
+    [TRACE_CAUSE_DISK] = {"leader_stalled", "the leader {server} was held up by its disk",
+                          "the latency and the free space of the disk of {server}"},
+    [TRACE_CAUSE_STOP] =
+        {"leader_stopped", "the leader {server} was stopped",
+         "what stopped {server}, in its service manager's and its kernel's logs"},
+    [TRACE_CAUSE_HANDOVER] = {"handover", "the leader {server} handed over its leadership",
+                              "who asked {server} for the transfer, if it was not planned"},
+    [TRACE_CAUSE_ADDRESS] = {"wrong_address", "a peer's address leads to {server}",
+                             "the addresses in the list of members, and what they resolve to"},
+    [TRACE_CAUSE_CLUSTER_ID] = {"wrong_cluster_id",
+                                "{server} and {peer} have different cluster IDs",
+                                "whether {server} or {peer} was started with other members or "
+                                "with the data of another cluster"},
+    [TRACE_CAUSE_NONVOTER] = {"nonvoter_leads",
+                              "{server} became leader although it is no voter",
+                              "the list of voters of {server}, and the version of its library"},
+};
+
+const char *trace_cause_name(trace_cause cause)
+{
+    assert(cause < TRACE_CAUSE_COUNT);
+    return causes[cause].name;
+}
+
+void trace_put_server_list(const trace *t, sim_set servers, sim_text *out)
+{
+    for (sim_id id = 0; (id = sim_next(servers, id));) {
+        const sim_id next = sim_next(servers, id);
+        const char *separator = next && sim_next(servers, next) ? ", " : " and ";
+        sim_text_format(out, "%s%s", t->names[id], next ? separator : "");
+    }
+}
+
+static bool skips(const char **text, const char *field)
+{
+    const bool found = strncmp(*text, field, strlen(field)) == 0;
+    *text += found ? strlen(field) : 0;
+    return found;
+}
+
+static void put_filled(const trace *t, const trace_diagnosis *d, const char *text,
+                       sim_text *out)
+{
+    while (*text) {
+        if (skips(&text, "{server}"))
+            sim_text_put(out, t->names[d->server]);
+        else if (skips(&text, "{peer}"))
+            sim_text_put(out, d->peer ? t->names[d->peer] : "a peer");
+        else if (skips(&text, "{servers}"))
+            trace_put_server_list(t, d->servers, out);
+        else if (skips(&text, "{were}"))
+            sim_text_put(out, sim_count(d->servers) > 1 ? "were" : "was");
+        else
+            sim_text_char(out, *text++);
+    }
+}
+
+void trace_put_diagnosis(const trace *t, const trace_diagnosis *d, sim_text *out)
+{
+    put_filled(t, d, causes[d->cause].summary, out);
+}
+
+void trace_put_reasoning(const trace *t, const trace_diagnosis *d, sim_text *out)
+{
+    put_filled(t, d, d->reasoning, out);
+}
+
+void trace_put_advice(const trace *t, const trace_diagnosis *d, sim_text *out)
+{
+    put_filled(t, d, causes[d->cause].advice, out);
+}
+
+static void put_message(const trace *t, const trace_event *e, sim_text *out)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const bool sends = e->kind == SIM_EVENT_SEND;
+    sim_text_format(out, " %s ", sends ? "sent" : "received");
+    trace_put_printable(m->type, out);
+    if (!m->term_unknown && m->head.term)
+        sim_text_format(out, " of term %" PRIu64, m->head.term);
+    sim_text_format(out, " %s %s", sends ? "to" : "from",
+                    t->names[sends ? m->head.to : m->head.from]);
+}
+
+static const char *role_words(const trace *t, const trace_event *e)
+{
+    if (e->as->role.to == SIM_LEADER)
+        return " became leader";
+    if (!trace_campaigns(e))
+        return e->as->role.from == SIM_LEADER ? " stepped down" : " became a follower";
+    return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_TIMER
+               ? " timed out and began an election"
+               : " began an election";
+}
+
+void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out)
+{
+    sim_text_put(out, e->node);
+    if (sim_event_is_message(e->kind)) {
+        put_message(t, e, out);
+    } else if (e->kind == SIM_EVENT_ROLE) {
+        sim_text_put(out, role_words(t, e));
+    } else if (e->kind == SIM_EVENT_TERM) {
+        sim_text_format(out, " entered term %" PRIu64, e->delta->term);
+    } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART) {
+        sim_text_put(out, e->kind == SIM_EVENT_CRASH ? " stopped" : " started");
+    } else if (e->kind == SIM_EVENT_CONFIG) {
+        sim_text_put(out, " listed the voters: ");
+        trace_put_server_list(t, e->as->config.now.voters, out);
+    } else if (e->kind == SIM_EVENT_NOTE) {
+        sim_text_put(out, ": ");
+        trace_put_printable(e->as->text.text, out);
+    } else {
+        sim_text_put(out, " wrote this line");
+    }
+    if (trace_witness(e))
+        sim_text_format(out, ", according to %s", t->names[trace_witness(e)]);
+}
