@@ -214,6 +214,33 @@ def test_a_snapshot_of_a_scenario_has_no_digest(boot):
     assert [(a["do"], a.get("digest")) for a in done] == [("restored", None), ("applied", None)]
 
 
+@pytest.mark.parametrize("first", [0, 2])
+def test_a_library_keeps_its_own_indexes(boot, first):
+    class Shifted(Puppet):
+        first_index = first
+
+        def start(self, node, disk):
+            super().start(node, disk)
+            self.commit, self.first = disk.commit, disk.first
+
+        def snapshot(self, index, term):
+            self.snap = observed.Snapshot(index, term, self.save_state())
+
+    node = boot(Shifted)
+    assert (node.started["commit"], node.it.commit, node.it.first) == (0, first - 1, first)
+    sent = node.sent(heartbeat(prevLogIndex=first - 1, prevLogTerm=-1, leaderCommit=first))
+    assert (sent["prev"], sent["commit"]) == ("0@0", 1)
+    assert node.sent({"success": True, "matchIndex": first})["match"] == 1
+    answer = node.ask(script=lambda it: it.apply("2 x", first + 1), log=log(1, 1, 1),
+                      commit=first + 1)
+    assert [answer["commit"], *[action["index"] for action in answer["do"]]] == [2, 2, 1]
+    (compacted,) = node.does("snapshot", fields=ASKED)
+    assert (compacted["last"], node.it.snap.index) == ("2@1", first + 1)
+    again = boot(Shifted, snapshot={**ASKED, "extra": compacted["extra"]})
+    assert (again.it.snap, again.it.first) == (node.it.snap, first + 2)
+    assert "failed" not in again.started
+
+
 @pytest.mark.parametrize(("commit", "applied"), [(3, 3), (3, 2), (2, 1)])
 def test_a_library_at_another_index_is_not_asked_for_a_snapshot(boot, commit, applied):
     node = boot()
@@ -376,9 +403,9 @@ def swallowed(it):
     ({"role": 2}, None, "the role in memory() is 2"),
     ({"leader": 2}, None, "the leader in memory() is 2, but must be a node's name"),
     ({"vote": -1}, None, "the vote in storage() is -1"),
-    ({"commit": -1}, None, "the commit index in memory() is -1"),
+    ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
     ({"more": {"x": 1}}, None, "memory() raises TypeError"),
-    ({"log": None}, None, "the log in storage() is None"),
+    ({"log": None}, None, "the log in storage() raises TypeError"),
     ({"log": [(1, "x")]}, None, "add entry(self, own)"),
     ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
     ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),

@@ -81,10 +81,19 @@ def field_of(thing: Any, name: str, missing: object = None) -> Any:
 
 
 def number(value: object, what: str) -> int:
-    """Checks a term or an index."""
+    """Checks a term."""
     if not isinstance(value, int) or isinstance(value, bool) or value < 0:
-        raise Mistake(f"{what} is {value!r}, but must be a whole number from 0 on")
+        raise Mistake(f"{what} is {value!r:.60}, but must be a whole number from 0 on")
     return value
+
+
+def index_of(value: object, what: str, first_index: int) -> int:
+    """Checks an index of the library, and returns Wavetank's, which counts from 1."""
+    lowest = min(first_index - 1, 0)
+    if not isinstance(value, int) or isinstance(value, bool) or value < lowest:
+        hint = "; if the log begins at index 0, set `first_index`" if value == -1 else ""
+        raise Mistake(f"{what} is {value!r:.60}, but must be a whole number from {lowest} on{hint}")
+    return max(0, value + 1 - first_index)
 
 
 class Description(NamedTuple):
@@ -104,7 +113,8 @@ class Description(NamedTuple):
 class Names:
     """The thesis's names, and those of Adapter.names."""
 
-    def __init__(self, names: Mapping[str, Any]) -> None:
+    def __init__(self, names: Mapping[str, Any], first_index: int) -> None:
+        self.first_index = first_index
         self.fields = {name: own for name, own in names.items() if not name[:1].isupper()}
         self.declared = dict(TYPES)
         self.types: dict[str, str] = {}
@@ -173,31 +183,36 @@ class Names:
                 raise Mistake(f"the {kind} has no field {name}, and `names` does not give another")
             return value
 
-        def count(name: str) -> int:
-            return number(needed(name), f"{name} of the {kind}")
+        def index(name: str) -> int:
+            return index_of(needed(name), f"{name} of the {kind}", self.first_index)
+
+        def place(name: str) -> EntryID:
+            """The place before the first entry has no term, which some libraries write as -1."""
+            at, term = index(name + "Index"), name + "Term"
+            return EntryID(at, number(needed(term), f"{term} of the {kind}") if at else 0)
 
         values: dict[str, Any] = {}
         if kind in ("RequestVote", "PreVote"):
-            values = {"last": EntryID(count("lastLogIndex"), count("lastLogTerm"))}
+            values = {"last": place("lastLog")}
         elif kind in ("RequestVoteReply", "PreVoteReply"):
             values = {"granted": bool(needed("voteGranted"))}
         elif kind == "AppendEntries":
-            values = {"prev": EntryID(count("prevLogIndex"), count("prevLogTerm")),
-                      "commit": count("leaderCommit"),
+            values = {"prev": place("prevLog"), "commit": index("leaderCommit"),
                       "entries": [entry(own) for own in self.entries_of(message, needed)]}
         elif kind == "AppendEntriesReply":
             ok, own = bool(needed("success")), self.find(message, "matchIndex")
             if not ok:
-                match = own if isinstance(own, int) and own > 0 else 0
+                match = max(0, own + 1 - self.first_index) if isinstance(own, int) else 0
             elif own is None and request and request[1] is not None:
                 match = request[1]
             else:
-                match = count("matchIndex")
+                match = index("matchIndex")
             values = {"ok": ok, "match": match}
         elif kind == "InstallSnapshot":
-            values = {"last": EntryID(count("lastIndex"), count("lastTerm"))}
+            values = {"last": place("last")}
         term = self.find(message, "term")
-        return Description(kind, term if term is None else count("term"), values)
+        term = None if term is None else number(term, f"the term of the {kind}")
+        return Description(kind, term, values)
 
     def entries_of(self, message: Any, needed: Callable[[str], Any]) -> Any:
         """A heartbeat may have None for its entries, which is not a missing field."""

@@ -14,7 +14,7 @@ from typing import Any, Callable, NamedTuple
 import wavetank
 
 from . import Answer, Entry, EntryID, Members
-from ._names import Mistake, number
+from ._names import Mistake
 
 
 class Snapshot(NamedTuple):
@@ -37,8 +37,8 @@ class Storage(NamedTuple):
     vote: a node's name, or None.
     log: the library's own entries, as a list or any other iterable, or as a dict by index.
         Entries that the snapshot covers are ignored.
-    first: the index of the first entry of `log`. By default it follows the snapshot, or is 1.
-        Give 0 if the list begins with a placeholder.
+    first: the index of the first entry of `log`. By default the log begins after the snapshot, or
+        at Adapter.first_index. Give 0 if the list has a placeholder before the entry 1.
     commit: the commit index, if the library stores it.
     extra: any other bytes that the library stores with term and vote.
     """
@@ -48,7 +48,7 @@ class Storage(NamedTuple):
     log: Iterable[Any]
     snapshot: Snapshot | None = None
     first: int | None = None
-    commit: int = 0
+    commit: int | None = None
     extra: bytes = b""
 
 
@@ -88,7 +88,7 @@ def _common_length(a: list[Any], b: list[Any]) -> int:
 
 
 class Disk:
-    """What Wavetank's disk has for one node."""
+    """What Wavetank's disk has for one node. A `shown` storage has Wavetank's indexes already."""
 
     def __init__(self, disk: wavetank.Disk, entry: Callable[[Any], Entry]) -> None:
         self.entry = entry
@@ -109,11 +109,12 @@ class Disk:
         """The index before the first entry of `log`."""
         return self.snapshot.index if self.snapshot else 0
 
-    def contents(self) -> Storage:
-        """What Adapter.start() gets."""
+    def contents(self, first_index: int) -> Storage:
+        """What Adapter.start() gets, with the library's indexes."""
         term, vote, commit, extra = self.saved
-        return Storage(term, vote or None, list(self.log), self.snapshot, self.base + 1, commit,
-                       extra)
+        snapshot = self.snapshot and self.snapshot._replace(index=self.base + first_index - 1)
+        return Storage(term, vote or None, list(self.log), snapshot, self.base + first_index,
+                       commit + first_index - 1, extra)
 
     def check_loaded(self, shown: Storage) -> None:
         """Otherwise an adapter that forgets to load the disk looks like a library that erases it.
@@ -136,9 +137,9 @@ class Disk:
     def follow(self, shown: Storage, answer: Answer) -> None:
         """Adds the writes that make the disk equal to the storage. A new term precedes the entries
         of that term, and a commit index follows the entries that it covers."""
-        saved = shown.term, shown.vote or "", shown.commit, shown.extra
+        saved = shown.term, shown.vote or "", shown.commit or 0, shown.extra
         if saved[:2] != self.saved[:2]:
-            self._save((*saved[:2], min(shown.commit, self.saved[2]), shown.extra), answer)
+            self._save((*saved[:2], min(saved[2], self.saved[2]), shown.extra), answer)
         if shown.snapshot != self.snapshot:
             self._follow_snapshot(shown, answer)
         self._follow_log(self._after(self.base, shown), answer)
@@ -158,7 +159,7 @@ class Disk:
                               f"begin at {base + 1} and have no gap")
             return [shown.log[index] for index in indexes]
         log = list(shown.log)
-        first = base + 1 if shown.first is None else number(shown.first, "`first` of storage()")
+        first = base + 1 if shown.first is None else shown.first
         if log and first > base + 1:
             raise Mistake(f"storage() shows a log that begins at index {first}, but "
                           + (f"its snapshot ends at {base}" if base else "no snapshot"))

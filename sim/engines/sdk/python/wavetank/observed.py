@@ -33,7 +33,7 @@ from typing import Any, Callable, ClassVar, NamedTuple, Protocol, TypeVar
 import wavetank
 
 from . import Answer, Entry, EntryID, Members, Message, Node
-from ._names import Mistake, Names, field_of, number, plain, word_of
+from ._names import Mistake, Names, field_of, index_of, number, plain, word_of
 from ._writes import Disk, Snapshot, State, Storage
 
 __all__ = ["Adapter", "Memory", "Snapshot", "StateMachine", "Storage", "run"]
@@ -114,6 +114,10 @@ class Adapter:
     names: ClassVar[Mapping[str, Any]] = {}
     """The library's names where they are not those of the thesis, such as
     {"AppendEntriesReply": "ack", "leaderCommit": "commit", "matchIndex": lambda m: m.next - 1}."""
+
+    first_index: ClassVar[int] = 1
+    """The library's index of the first entry that a leader appends. The adapter gives and gets the
+    library's indexes everywhere but in `answer`. Wavetank's reports count from 1."""
 
     state_machine: ClassVar[Callable[[], StateMachine]] = _RunningHash
     """The class of the state machine behind apply(), save_state() and load_state()."""
@@ -246,7 +250,7 @@ class _Host(wavetank.Server):
     def start(self) -> None:
         self.names.check()
         self.adapter_class.__init__(self.adapter)
-        self.adapter.start(self.node, self.disk.contents())
+        self.adapter.start(self.node, self.disk.contents(self.adapter.first_index))
         self.disk.check_loaded(self.storage())
         early, self.early = self.early, None
         for action in early or ():
@@ -288,6 +292,9 @@ class _Host(wavetank.Server):
                           f"'{self.node.nodes[0]}'")
         return value
 
+    def index(self, value: object, what: str) -> int:
+        return index_of(value, what, self.adapter.first_index)
+
     def memory(self) -> Memory:
         shown = _shown("memory()", self.adapter.memory)
         if not isinstance(shown, Memory):
@@ -300,7 +307,7 @@ class _Host(wavetank.Server):
         return Memory(role, number(shown.term, "the term in memory()"),
                       self.name(shown.vote, "the vote in memory()"),
                       self.node.name if role == "leader" else leader,
-                      number(shown.commit, "the commit index in memory()"), shown.members,
+                      self.index(shown.commit, "the commit index in memory()"), shown.members,
                       shown.match, self.name(shown.transferring, "`transferring` in memory()"),
                       shown.deadline)
 
@@ -309,16 +316,24 @@ class _Host(wavetank.Server):
         if not isinstance(shown, Storage):
             raise Mistake(f"storage() returns {shown!r:.60}, which is no observed.Storage")
         number(shown.term, "the term in storage()")
-        number(shown.commit, "the commit index in storage()")
         self.name(shown.vote, "the vote in storage()")
-        if not isinstance(shown.log, Iterable):
-            raise Mistake(f"the log in storage() is {shown.log!r:.60}, which is not iterable")
         if not isinstance(shown.snapshot, (Snapshot, type(None))):
             raise Mistake(f"the snapshot in storage() is {shown.snapshot!r:.60}, which is no "
                           "observed.Snapshot")
-        if isinstance(shown.log, (list, Mapping)):
-            return shown
-        return shown._replace(log=_shown("the log in storage()", list, shown.log))
+        term, vote, log, snapshot, first, commit, extra = shown
+        shift = 1 - self.adapter.first_index
+        if isinstance(log, Mapping):
+            log = {self.index(at, "a key of the log in storage()"): own for at, own in log.items()}
+        else:
+            log = _shown("the log in storage()", list, log)
+        if snapshot:  # a library may have an empty one at first
+            last = self.index(snapshot.index, "the index of the snapshot in storage()")
+            snapshot = snapshot._replace(index=last) if last else None
+        if first is not None:
+            first = number(first, "`first` in storage()") + shift
+        if commit is not None:
+            commit = self.index(commit, "the commit index in storage()")
+        return Storage(term, vote, log, snapshot, first, commit, extra)
 
     def entry(self, own: Any) -> Entry:
         entry = own if isinstance(own, Entry) else _shown("entry()", self.adapter.entry, own)
@@ -355,10 +370,12 @@ class _Host(wavetank.Server):
             if command not in self.disk.indexes and self.early is None:
                 self.disk.follow(self.storage(), _answer())
             index = self.disk.indexes.get(command)
+        else:
+            index = self.index(index, "the index in apply()")
         if index is None:
             raise Mistake(f"apply() gets the command {command!r:.60} without an index, and "
                           "storage() has never shown it")
-        self.applied = number(index, "the index in apply()")
+        self.applied = index
         self.machine.apply(command)
         _answer().applied(index, command, self.digest())
 
@@ -422,7 +439,7 @@ class _Host(wavetank.Server):
                 entry.kind == "command" for entry in unapplied):
             return "the library's state machine is at another index"
         self.asked = wavetank.Snapshot(last, data, members)
-        return self.call("snapshot", last.index, last.term)
+        return self.call("snapshot", last.index + self.adapter.first_index - 1, last.term)
 
     def on_stop(self) -> None:
         if not self.mistake and hasattr(self.adapter, "on_stop"):
@@ -443,7 +460,8 @@ class _Host(wavetank.Server):
         answer.state(memory.role, memory.term, memory.vote, memory.leader, memory.commit, members,
                      memory.transferring)
         if memory.match is not None and memory.role == "leader":
-            answer.match({name: index for name, index in sorted(memory.match.items())
+            answer.match({name: self.index(index, "a match index in memory()")
+                          for name, index in sorted(memory.match.items())
                           if name != self.node.name})
         self.order_messages(answer.fields["do"])
         self.set_timers(memory, answer)
@@ -488,7 +506,7 @@ def _engine(name: str, version: str, adapter: type[Adapter],
     def passed_on(call: str) -> Callable[..., str | None]:
         return lambda host, *arguments: host.call(call, *arguments)
 
-    names = Names(adapter.names)
+    names = Names(adapter.names, adapter.first_index)
     functions = {call: _Host.take_snapshot if call == "snapshot" else passed_on(call)
                  for call in (*wavetank.OPTIONAL, "wake") if getattr(adapter, call, None)}
     can = tuple(dict.fromkeys(("applied", *declarations.pop("can", ()))))
