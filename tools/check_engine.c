@@ -72,6 +72,14 @@ static bool expect(trial *a, bool good, const char *format, ...)
     return false;
 }
 
+/* The trial has shown that a declaration of the engine is not true.  Returns false. */
+static bool refute(trial *a, outside_contradiction declaration, const char *facts)
+{
+    if (!a->contradiction.len)
+        outside_contradiction_put(declaration, facts, &a->contradiction);
+    return false;
+}
+
 static const sim_view *view(const trial *a, sim_id id)
 {
     return sim_view_of(a->t, id);
@@ -249,6 +257,9 @@ static bool try_timeout(trial *a)
     if (!boot(a, NULL) || !expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text))
         return false;
     const sim_view *v = view(a, 1);
+    if (a->engine->always_pre_vote && v->role == SIM_CANDIDATE && v->term > a->booted.term)
+        refute(a, CONTRADICTS_DEVIATION,
+               "the engine declares `always_pre_vote`, but reports an election without one");
     return expect(a, v->role != SIM_FOLLOWER || v->term,
                   "after `timer election` n1 stays follower of term 0: it neither stood for "
                   "election nor said why not") &&
@@ -273,6 +284,9 @@ static bool try_votes(trial *a)
         return expect(a, false, "%s", a->error.text);
     const sim_view *v = view(a, 1);
     const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
+    if (!no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
+        refute(a, CONTRADICTS_DEVIATION,
+               "the engine declares that it has no `no_op`, but a new leader appends one");
     return expect(a, view(a, 2)->vote == 1 || view(a, 3)->vote == 1,
                   "n1 has asked n2 and n3, and neither has voted for it (`vote` in their "
                   "answers)") &&
@@ -648,9 +662,15 @@ static bool try_match(trial *a)
 
 static bool try_pre_vote(trial *a)
 {
-    return boot(a, "pre_vote") &&
-           expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text) &&
-           expect(a,
+    if (!boot(a, "pre_vote") ||
+        !expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text))
+        return false;
+    if (view(a, 1)->role == SIM_CANDIDATE && view(a, 1)->term > a->booted.term)
+        refute(
+            a, CONTRADICTS_DECLARATION,
+            "the engine declares `pre_vote`, but reports an election without one when `start` "
+            "asks for it");
+    return expect(a,
                   view(a, 1)->role == SIM_PRE_CANDIDATE && view(a, 1)->term == a->booted.term,
                   "with pre_vote n1 asks before it stands for election: a pre_candidate of "
                   "term 0, "
@@ -747,14 +767,6 @@ static bool try_random_runs(trial *a)
 
 /* ---- declarations --------------------------------------------------------------------------
  */
-
-/* The trial has shown that a declaration of the engine is not true.  Returns false. */
-static bool refute(trial *a, outside_contradiction declaration, const char *facts)
-{
-    if (!a->contradiction.len)
-        outside_contradiction_put(declaration, facts, &a->contradiction);
-    return false;
-}
 
 static bool differs(trial *a, const char *how)
 {

@@ -64,6 +64,7 @@ static void install(audit_node *n, uint64_t index, bool keeps_log)
         return;
     memset(n->log, 0, (size_t)(index + 1) * sizeof *n->log);
     n->snapshot_index = index;
+    n->owes_restored = index > 0;
 }
 
 static void follow_action(const audit_call *call, const sim_action *action)
@@ -188,6 +189,13 @@ static void audited_propose(void *self, sim_us now, uint64_t ticket, const sim_e
     follow_call(self, (audit_call){.proposal = entry, .ticket = ticket});
 }
 
+static void audited_persisted(void *self, sim_us now, sim_entry_id up_to)
+{
+    node_of(self)->durable = up_to.index;
+    running.real.persisted(self, now, up_to);
+    follow_call(self, (audit_call){.confirms_write = true});
+}
+
 /* Defines the function that passes a call on.  `input` is the message that it brings, or NULL.
  */
 #define AUDITED(name, parameters, input, ...)                                                  \
@@ -200,7 +208,6 @@ static void audited_propose(void *self, sim_us now, uint64_t ticket, const sim_e
 AUDITED(receive, (void *self, sim_us now, const sim_message *m), m, now, m)
 AUDITED(receive_more, (void *self, sim_us now, const sim_message *m), m, now, m)
 AUDITED(timer, (void *self, sim_us now, sim_timer timer), NULL, now, timer)
-AUDITED(persisted, (void *self, sim_us now, sim_entry_id up_to), NULL, now, up_to)
 AUDITED(campaign, (void *self, sim_us now, bool anyway), NULL, now, anyway)
 AUDITED(step_down, (void *self, sim_us now), NULL, now)
 AUDITED(transfer, (void *self, sim_us now, sim_id to), NULL, now, to)

@@ -142,6 +142,8 @@ static void check_timers(audit *a, const audit_call *call)
 {
     audit_node *n = call->node;
     const sim_action *last = NULL;
+    const bool was_beating = n->runs[SIM_TIMER_HEARTBEAT],
+               was_waiting = n->runs[SIM_TIMER_ELECTION];
     for (const sim_action *t = call->actions; t != call->actions_end; t++) {
         if (t->kind != SIM_DO_ARM && t->kind != SIM_DO_DISARM)
             continue;
@@ -150,6 +152,13 @@ static void check_timers(audit *a, const audit_call *call)
     }
     const sim_timer needed =
         n->view.role == SIM_LEADER ? SIM_TIMER_HEARTBEAT : SIM_TIMER_ELECTION;
+    if (n->view.role == SIM_LEADER && was_beating && !n->runs[needed] && !was_waiting &&
+        n->runs[SIM_TIMER_ELECTION] && call->before.role == SIM_LEADER)
+        audit_note(
+            a, n, CONTRADICTS_FOLLOWER_TIMERS,
+            "%s reports that it still leads, but stops its heartbeat timer and starts its "
+            "election timer",
+            n->name);
     a->has_started[needed] |= n->runs[needed];
     if (a->has_started[a->missing_timer])
         audit_withdraw(a, NULL, CONTRADICTS_TIMER);
@@ -163,6 +172,23 @@ static void check_timers(audit *a, const audit_call *call)
                n->name, sim_role_name(n->view.role),
                last->kind == SIM_DO_ARM ? "starts" : "stops",
                sim_timer_name((sim_timer)last->timer), sim_timer_name(needed));
+}
+
+/* A library may take the node that it votes for as its leader, or keep its own name after it
+ * has led.  An adapter that reports the vote as the leader does the first on the candidate,
+ * too. */
+static void check_leader(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    const sim_message *m = call->message;
+    const audit_node *candidate = &a->nodes[m->from];
+    if (sim_is_request(sim_message_kind_of(&a->real, m->type), SIM_RPC_VOTE) &&
+        !call->before.leader && n->view.leader == m->from && n->view.term == m->term &&
+        candidate->view.role == SIM_CANDIDATE && candidate->view.term == m->term &&
+        candidate->view.leader == m->from && !a->real.leaders_ordered_by_node)
+        audit_note(a, n, CONTRADICTS_LEADER,
+                   "%s and its voter %s report %s as the leader, but its role is candidate",
+                   candidate->name, n->name, candidate->name);
 }
 
 /* ---- appends and proposals --------------------------------------------------------------- */
@@ -221,14 +247,27 @@ static void check_proposal(audit *a, const audit_call *call)
             audit_note(a, n, CONTRADICTS_ACCEPT,
                        "%s accepts a command as " ENTRY_ID ", but appends it as " ENTRY_ID,
                        n->name, s->point.index, s->point.term, index, n->view.term);
-    /* A library that counts its own entry too early still commits it only on a later input. */
-    if (n->view.commit == index && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
+    const sim_action *refusal = next_action(call, NULL, SIM_DO_REFUSE);
+    if (refusal && refusal->ticket == call->ticket &&
+        strcmp(refusal->text, "not_leader") == 0 && n->view.role == SIM_LEADER &&
+        n->last == call->last_before + 1)
+        audit_note(a, n, CONTRADICTS_ACCEPT,
+                   "%s refuses a command with not_leader, but appends it as " ENTRY_ID, n->name,
+                   index, n->view.term);
+}
+
+/* A library that counts its own entry too early still waits for some write to be confirmed. */
+static void check_sole_voter(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    if (!call->confirms_write && n->last > call->last_before && n->view.commit == n->last &&
+        n->view.role == SIM_LEADER && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
         !a->real.synchronous_writes)
         audit_note(a, n, CONTRADICTS_SYNCHRONOUS,
                    "the sole voter %s commits entry %" PRIu64
                    " in the call that appends it, but the engine does not declare that such a "
                    "write is durable already",
-                   n->name, index);
+                   n->name, n->last);
 }
 
 /* ---- snapshots --------------------------------------------------------------------------- */
@@ -448,12 +487,50 @@ void audit_check_forgery(audit *a, const sim_message *m)
     a->has_forged_snapshot |= i == a->snapshot_messages_n;
 }
 
+static bool brings(const description *d, const audit_entry *e)
+{
+    for (uint32_t i = 0; i < d->entries_n; i++)
+        if (d->entries[i].term == e->term && d->entries[i].checksum == e->checksum)
+            return true;
+    return false;
+}
+
+/* A library may put a message's entries in the wrong places, or stamp them with its current
+ * term. But it does not make up an entry. */
+static void check_appended_entries(audit *a, const audit_call *call, const description *d)
+{
+    const audit_node *n = call->node;
+    if (n->has_lost_entries || n->view.role == SIM_LEADER ||
+        call->message->term != n->view.term || call->before.term > n->view.term ||
+        d->first + d->entries_n - 1 != n->last)
+        return;
+    for (uint32_t i = 0; i < d->entries_n; i++) {
+        const sim_entry *sent = &d->entries[i];
+        const audit_entry *e = audit_entry_at(n, d->first + i);
+        if (!e || d->first + i <= call->last_before)
+            continue;
+        const bool loses_command = sent->kind != SIM_ENTRY_NOOP &&
+                                   sent->kind != SIM_ENTRY_CONFIG && !e->is_command &&
+                                   e->term == sent->term;
+        if (!brings(d, e) && (loses_command || (!call->last_before && e->term != sent->term &&
+                                                e->term != n->view.term)))
+            audit_note(a, n, CONTRADICTS_APPEND,
+                       "%s gets the entry " ENTRY_ID " in a message, but appends %s " ENTRY_ID,
+                       n->name, d->first + i, sent->term,
+                       loses_command ? "it without its command as" : "it as", d->first + i,
+                       e->term);
+    }
+}
+
 static void check_received(audit *a, const audit_call *call)
 {
     const sim_message *m = call->message;
     const description d = describe(a, m);
     if (d.has_match && !d.refuses && d.match > call->node->acknowledged)
         call->node->acknowledged = d.match;
+    if (d.entries_n && sim_is_request(d.kind, SIM_RPC_APPEND))
+        check_appended_entries(a, call, &d);
+    check_leader(a, call);
     const uint64_t hash = a->suspects_n ? sim_message_hash(&a->real, m) : 0;
     for (size_t i = 0; i < a->suspects_n; i++)
         if (a->suspects[i].hash == hash && a->suspects[i].from == m->from &&
@@ -489,6 +566,41 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
                    n->name, r->index);
 }
 
+/* A library that applies too early does so before it knows that a majority has the entry.  With
+ * up to three voters, it knows from its own disk and one acknowledgment. */
+static void check_applied_commit(audit *a, const audit_node *n, const sim_library_report *r)
+{
+    const audit_entry *own = audit_entry_at(n, r->index);
+    const uint32_t voters = sim_count(n->view.voters);
+    if (n->view.role == SIM_LEADER && r->index > n->view.commit && own && own->is_command &&
+        own->term == n->view.term && own->checksum == r->checksum && !n->has_lost_entries &&
+        n->durable >= r->index && !n->view.learners && !n->view.outgoing &&
+        (voters == 1 || (voters <= 3 && n->acknowledged >= r->index)))
+        audit_note(a, n, CONTRADICTS_COMMIT,
+                   "the leader %s applies entry %" PRIu64
+                   ", which a majority has, but its state has the commit index %" PRIu64,
+                   n->name, r->index, n->view.commit);
+}
+
+/* A state machine that has not got its snapshot would have another digest than the others. */
+static void check_applied_after_snapshot(audit *a, const audit_node *n,
+                                         const sim_library_report *r)
+{
+    if (!n->owes_restored || !r->has_digest || r->index <= n->snapshot_index)
+        return;
+    for (sim_id id = 1; id <= SIM_NODES_MAX; id++) {
+        const audit_entry *e = id != n->id ? audit_entry_at(&a->nodes[id], r->index) : NULL;
+        const audit_snapshot *given = snapshot_at(a, n->snapshot_index, NULL);
+        if (e && e->has_digest && e->digest == r->digest && given && given->has_digest &&
+            given->digest != r->digest)
+            audit_note(a, n, CONTRADICTS_NO_RESTORED,
+                       "by its digest at index %" PRIu64
+                       ", %s has loaded its snapshot at %" PRIu64
+                       ", but it has not reported that",
+                       r->index, n->name, n->snapshot_index);
+    }
+}
+
 /* A state machine that is durable reports its own index, without data. */
 static void check_restored(audit *a, const audit_node *n, const sim_library_report *r)
 {
@@ -507,22 +619,34 @@ static void check_restored(audit *a, const audit_node *n, const sim_library_repo
                    n->name, r->index);
 }
 
-static void check_reports(audit *a, audit_node *n)
+static void check_reports(audit *a, const audit_call *call)
 {
+    audit_node *n = call->node;
     uint32_t count = 0;
     const sim_library_report *reports = a->real.reports(n->self, &count);
-    for (uint32_t i = 0; i < count; i++)
-        if (reports[i].kind == SIM_LIBRARY_APPLIED)
-            check_applied(a, n, &reports[i]);
-        else if (reports[i].kind == SIM_LIBRARY_RESTORED)
-            check_restored(a, n, &reports[i]);
+    for (uint32_t i = 0; i < count; i++) {
+        const sim_library_report *r = &reports[i];
+        if (r->kind == SIM_LIBRARY_APPLIED) {
+            check_applied(a, n, r);
+            check_applied_commit(a, n, r);
+            check_applied_after_snapshot(a, n, r);
+        } else if (r->kind == SIM_LIBRARY_RESTORED) {
+            n->owes_restored = false;
+            check_restored(a, n, r);
+        }
+    }
 }
 
 void audit_check_call(audit *a, const audit_call *call)
 {
-    audit_withdraw(a, NULL, CONTRADICTS_DIGEST); /* the checkers have accepted it */
+    /* The checkers end a run for these.  It goes on, so they have accepted them. */
+    audit_withdraw(a, NULL, CONTRADICTS_DIGEST);
+    audit_withdraw(a, NULL, CONTRADICTS_COMMIT);
+    audit_withdraw(a, NULL, CONTRADICTS_NO_RESTORED);
+    audit_withdraw(a, NULL, CONTRADICTS_SYNCHRONOUS);
     check_save(a, call);
     check_timers(a, call);
+    check_sole_voter(a, call);
     if (call->proposal)
         check_proposal(a, call);
     if (call->snapshot)
@@ -532,5 +656,5 @@ void audit_check_call(audit *a, const audit_call *call)
     for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_SEND));)
         check_sent(a, call, s->message);
     if (a->real.reports)
-        check_reports(a, call->node);
+        check_reports(a, call);
 }

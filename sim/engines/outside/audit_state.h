@@ -26,6 +26,9 @@ typedef struct audit_node {
     uint64_t last, snapshot_index;
     bool has_lost_entries; /* by a truncation or a snapshot, so a late report may be of those */
     bool is_given_up;      /* a write was impossible, so its log is unknown */
+    bool owes_restored; /* it has a snapshot from its disk or its leader, and has not reported
+                           `restored` */
+    uint64_t durable;   /* as persisted() last said */
     uint64_t saved_term;
     sim_id saved_vote;
     uint64_t acknowledged; /* the highest `match` in the descriptions that it has got */
@@ -58,6 +61,7 @@ typedef struct audit_call {
     const sim_entry *proposal;  /* of propose(), with the ticket */
     uint64_t ticket;
     const audit_snapshot *snapshot; /* of snapshot() */
+    bool confirms_write;            /* it is persisted() */
     sim_view before;
     uint64_t last_before;
     const sim_action *actions, *actions_end;

@@ -26,17 +26,23 @@
     X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/engines.md#make-the-library-deterministic") \
     X(RESET,       FAULT, "the declaration `reset`",           "docs/engine_protocol.md#the-greeting") \
     X(INDEPENDENT, FAULT, "the declaration `independent_nodes`", "docs/every_order.md#states-and-limits") \
+    X(DECLARATION, FAULT, "that declaration",                  "docs/engines.md#optional-capabilities") \
+    X(DEVIATION,   FAULT, "that declaration",                  "docs/engines.md#deviations-from-the-thesis") \
+    X(LEADER,      FAULT, "the state's `leader`",              "docs/engines.md#write-the-adapter") \
+    X(COMMIT,      CLUE,  "the state's `commit`",              "docs/engines.md#the-apply-path") \
     X(SAVE,        CLUE,  "`save`, or the state",              "docs/engines.md#write-the-adapter") \
     X(APPEND,      CLUE,  "`append`",                          "docs/engines.md#write-the-adapter") \
     X(NO_APPEND,   CLUE,  "the log, for lack of an `append`",  "docs/engines.md#write-the-adapter") \
-    X(ACCEPT,      CLUE,  "`accept`",                          "docs/engines.md#write-the-adapter") \
+    X(ACCEPT,      CLUE,  "the answer to the command",         "docs/engines.md#write-the-adapter") \
     X(REFUSAL,     CLUE,  "the refusal",                       "docs/engines.md#write-the-adapter") \
     X(TIMER,       CLUE,  "the timer, or the role",            "docs/engines.md#write-the-adapter") \
+    X(FOLLOWER_TIMERS, CLUE, "the timer, or the role",         "docs/engines.md#write-the-adapter") \
     X(MESSAGE,     CLUE,  "the description of the message",    "docs/engine_protocol.md#answers") \
     X(CLAIM,       CLUE,  "`message_claim`",                   "docs/engines.md#contradictions") \
     X(SNAPSHOT,    CLUE,  "the snapshot's entry or data",      "docs/engines.md#snapshots") \
     X(NO_INSTALL,  CLUE,  "the log, for lack of an `install`", "docs/engines.md#snapshots") \
     X(APPLIED,     CLUE,  "`applied`, or the `append`",        "docs/engines.md#the-apply-path") \
+    X(NO_RESTORED, CLUE,  "the apply path, for lack of a `restored`", "docs/engines.md#the-apply-path") \
     X(DIGEST,      CLUE,  "`digest`, or the state machine's snapshot", "docs/engines.md#the-apply-path") \
     X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/engines.md#synchronous-storage")
 /* clang-format on */
