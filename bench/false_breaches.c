@@ -3,6 +3,7 @@
  *
  *     false_breaches FIRST_SEED LAST_SEED [ENGINE]
  *
+ * Each run is judged whole, and once more cut short.
  * A correct engine should have none, so each one is printed, with the scenario of the first,
  * and makes the exit code 1.  ENGINE is a program, or a plug-in whose name ends in ".so". */
 #include "scenarios/run/run.h"
@@ -41,6 +42,18 @@ static void judge_text(uint64_t seed, const sim_text *text, totals *sum)
     scenario_diagnostics_free(&mistakes);
 }
 
+/* A failure may end a run at any line: before a server has finished its work, and before the trace
+ * shows the engine's habits.  Short beginnings are the most likely. */
+static void cut_text(uint64_t seed, sim_text *text)
+{
+    enum { LINES_MAX = 24 };
+    const char *end = strstr(text->at, "\ntolerant\n");
+    for (uint64_t lines = 2 + (seed % LINES_MAX); end && end[1] && lines; lines--)
+        end = strchr(end + 1, '\n');
+    if (end)
+        text->at[text->len = (size_t)(end + 1 - text->at)] = '\0';
+}
+
 static bool use_engine(const char *name)
 {
     sim_error error = {0};
@@ -74,6 +87,8 @@ int main(int argc, char **argv)
             continue;
         sim_text text = {0};
         search_run_write(&space, &moves, &text);
+        judge_text(seed, &text, &sum);
+        cut_text(seed, &text);
         judge_text(seed, &text, &sum);
         sim_text_free(&text);
     }

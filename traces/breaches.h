@@ -27,6 +27,8 @@ typedef struct trace_rule {
     bool is_omission;
 } trace_rule;
 extern const trace_rule trace_rules[]; /* ends with a NULL name */
+/* NULL if there is none. */
+const trace_rule *trace_rule_named(const char *name);
 
 typedef struct trace_breach {
     const trace_rule *rule;

@@ -14,6 +14,9 @@ static const search_blocker_info higher_term = {
 static const search_blocker_info no_campaign = {
     "no server asks for votes",
     "no server asks for votes"};
+static const search_blocker_info sole_candidate = {
+    "no server asks for votes",
+    "a candidate that is a quorum by itself does not become leader"};
 static const search_blocker_info no_votes = {
     "candidates get no answers",
     "candidates get no answers"};
@@ -143,10 +146,23 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     }
 }
 
-static const search_blocker_info *election_blocker(const search_traffic *traffic, sim_us since)
+/* It has nobody to ask, so no message shows its campaigns. */
+static bool has_sole_candidate(const sim *cluster)
+{
+    for (sim_id id = 1; id <= sim_nodes(cluster); id++) {
+        const sim_view *v = sim_view_of(cluster, id);
+        if (sim_lifecycle_of(cluster, id) == SIM_UP && is_candidate(cluster, id) &&
+            (v->voters | v->outgoing) == sim_one(id))
+            return true;
+    }
+    return false;
+}
+
+static const search_blocker_info *election_blocker(const search_traffic *traffic,
+                                                   const sim *cluster, sim_us since)
 {
     if (traffic->asked_for_votes <= since)
-        return &no_campaign;
+        return has_sole_candidate(cluster) ? &sole_candidate : &no_campaign;
     return traffic->answered_candidate <= since ? &no_votes : &elections_fail;
 }
 
@@ -286,7 +302,7 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
         return &no_electable_log;
     if (!leader)
-        return election_blocker(traffic, since);
+        return election_blocker(traffic, cluster, since);
     if (majority.has_cuts && !search_hears_quorum(cluster, leader))
         return &deaf_leader;
     if (probe == MOVE_PROBE_FOLLOW)

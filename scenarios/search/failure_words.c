@@ -28,6 +28,15 @@ void search_name_failure(search_outline *out, const char *text)
     out->begins_with_name = word && isdigit((unsigned char)out->failure[word - 1]);
 }
 
+void search_name_guilty_step(search_outline *out, const search_guilty_step *guilty)
+{
+    const size_t len = strcspn(out->failure, " ");
+    static_assert(sizeof out->deed == sizeof guilty->deed, "it is copied whole");
+    if (out->begins_with_name &&
+        (len != strlen(guilty->node) || memcmp(out->failure, guilty->node, len) != 0))
+        memcpy(out->deed, guilty->deed, sizeof out->deed);
+}
+
 void search_name_verdict(search_outline *out, const search_verdict *verdict)
 {
     sim_text text = {0};

@@ -25,6 +25,7 @@ typedef struct search_manual_step {
 typedef struct search_outline {
     char failure[200]; /* "n2 votes for two candidates in one term"; empty: it is unknown */
     char context[100]; /* "a restart and a snapshot", or empty */
+    char deed[320];    /* of the guilty step, if the failure is that of another server */
     bool begins_with_name;
     bool counts_events;    /* a condition counts within its section */
     uint32_t fault_line;   /* of the first fault, or 0 */
@@ -102,6 +103,9 @@ void search_outline_end(search_outliner *outliner, const search_verdict *verdict
 /* Sets out->failure for a violation of `node`.  index: that of each fact. */
 void search_name_violation(search_outline *out, const sim *cluster, sim_id node,
                            const uint64_t index[2]);
+/* Sets out->deed, unless the failure names that server or none.  A title would else blame a server
+ * that has done nothing wrong. */
+void search_name_guilty_step(search_outline *out, const search_guilty_step *guilty);
 /* Sets out->failure to a text, or to its beginning if it is long. */
 void search_name_failure(search_outline *out, const char *text);
 /* The same for a failure of which only the verdict is known. */

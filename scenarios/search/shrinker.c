@@ -710,6 +710,24 @@ static void outline_lost_run(shrinker *s)
     report(s);
 }
 
+/* An engine that crashes or hangs may take the process with it, and the trace, too. */
+static void add_guilty_step(shrinker *s)
+{
+    if (s->verdict.result == VERDICT_CRASH)
+        return;
+    search_verdict verdict;
+    s->job->judge(&(search_trial){.text = s->best.at,
+                                  .bugs = s->job->bugs,
+                                  .events_max = s->events_max,
+                                  .finds_guilty_step = true},
+                  &verdict);
+    if (!*verdict.guilty.rule)
+        return;
+    s->verdict.guilty = verdict.guilty;
+    search_name_guilty_step(&s->outline, &verdict.guilty);
+    report(s);
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     static const char tolerant[] = "\ntolerant\n";
@@ -744,6 +762,7 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         }
         lengthen_last_wait(&s);
         outline_lost_run(&s);
+        add_guilty_step(&s);
     }
     free(s.lines.at);
     sim_text_free(&s.best);

@@ -29,8 +29,10 @@ static void write_heading(const char *command, const char *title, sim_text *out)
 void search_write_title(const search_outline *outline, sim_text *out)
 {
     sim_text title = {0};
+    if (*outline->deed)
+        sim_text_format(&title, "%s Then, ", outline->deed);
     if (*outline->context)
-        sim_text_format(&title, "After %s, ", outline->context);
+        sim_text_format(&title, "%s %s, ", title.len ? "after" : "After", outline->context);
     sim_text_put(&title, outline->failure);
     if (!*outline->context && !outline->begins_with_name)
         title.at[0] = (char)toupper((unsigned char)title.at[0]);

@@ -13,6 +13,7 @@ typedef struct search_trial {
     uint64_t events_max;     /* 0: no limit */
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
     struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
+    bool finds_guilty_step;         /* it takes a second run */
 } search_trial;
 
 /* How a run ended, in rising order of urgency. */
@@ -55,6 +56,13 @@ typedef struct search_crash_site {
     uint64_t inputs;   /* the messages, timers, requests and restarts of the run */
 } search_crash_site;
 
+/* The first marked step that breaks a rule (traces/dependencies.h).  All empty: none is known. */
+typedef struct search_guilty_step {
+    char node[64];
+    char rule[48]; /* its name */
+    char deed[320];
+} search_guilty_step;
+
 /* Plain data, so that processes can exchange it.  Lines count from 1. */
 typedef struct search_verdict {
     search_result result;
@@ -80,6 +88,7 @@ typedef struct search_verdict {
     char library[SEARCH_CAUSE_BYTES];
     char modes[SIM_MODES_BYTES]; /* of a failure: the engine's modes that were on */
     search_crash_site site;
+    search_guilty_step guilty; /* only if the trial asks for it */
     bool judges_apply_path; /* for `conformance`, when an engine has started */
     bool may_wait_longer;   /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
@@ -108,6 +117,11 @@ void search_witness_end(search_witness *witness, const struct search_wait *misse
 /* Of the latest run.  Its `events` include those that the witness has added to name the cause.
  */
 const search_verdict *search_witness_verdict(const search_witness *witness);
+
+/* ---- guilty_step.c ----------------------------------------------------------------------- */
+
+/* Runs the trial again.  Leaves *out as it is if no rule is broken. */
+void search_find_guilty_step(const search_trial *trial, search_guilty_step *out);
 
 /* ---- cause_text.c ------------------------------------------------------------------------ */
 

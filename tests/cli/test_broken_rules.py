@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT
+from stories import title
 from svg_checks import words_of
 from test_guilty_steps import page_run
 
@@ -315,3 +316,33 @@ def test_the_call_in_which_an_engine_fails_is_marked(t):
     t.write("engine.py", FAILING_ENGINE)
     t.wavetank("run", "--engine", "python3 engine.py", "a.scenario").expect(
         1, out="\n  > E3 ", not_out="Raft's rule")
+
+
+def shrunk(t, engine, mistake, scenario):
+    t.write("a.scenario", scenario)
+    out = t.wavetank("shrink", "--json", "--engine", engine, "a.scenario", env={"MISTAKE": mistake}).out
+    finding = json.loads(out.splitlines()[0])
+    return finding, title(t.read(finding["file"]))
+
+
+def test_a_finding_has_its_guilty_step_in_json_and_in_a_title_that_would_blame_another(t, engine):
+    finding, heading = shrunk(t, engine, "outdated_log_is_refused", MISTAKES["outdated_log_is_refused"][0])
+    step = finding["guilty_step"]
+    assert (step["rule"], step["statement"]) == ("outdated_log_is_refused", statements()[step["rule"]])
+    assert step["deed"].startswith(step["node"] + " votes for ")
+    assert re.fullmatch(re.escape(step["deed"]) + r" Then, (after .*, )?n\d .*", heading)
+
+
+def test_shards_keep_the_guilty_step(t, engine):
+    for shard in 1, 2:
+        t.wavetank("fuzz", "-j1", "--engine", engine, "--seeds", "1..2", "--shard", f"{shard}/2",
+                   "--found", f"shards/{shard}", env={"MISTAKE": "commit_needs_quorum"})
+    out = t.wavetank("fuzz", "--merge", "shards", "--json").expect(1).out
+    assert json.loads(out.splitlines()[0])["guilty_step"]["rule"] == "commit_needs_quorum"
+
+
+def test_a_sole_voter_is_not_said_to_ask_nobody(t, engine):
+    scenario = "cluster 1\nawait n1 follows leader within 1min\n"
+    finding, heading = shrunk(t, engine, "quorum_elects", scenario)
+    assert heading.endswith("a candidate that is a quorum by itself does not become leader")
+    assert finding["guilty_step"]["deed"] == "n1 is a majority by itself in term 1, and stays candidate."

@@ -194,6 +194,8 @@ static void print_json_finding(const campaign *c, const finding *f)
     json_t *modes = finding_modes_as_json(f);
     if (modes)
         json_object_set_new(line, "modes", modes);
+    if (*e->guilty.rule)
+        json_object_set_new(line, "guilty_step", finding_guilty_step_as_json(e));
     if (f->surprise.len)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
     print_line(line);

@@ -6,6 +6,7 @@
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/search/cause_record.h"
+#include "traces/breaches.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -89,6 +90,15 @@ void finding_improve(finding_example *e, const char *text, const search_verdict 
     sim_text_put(&e->library, verdict->library);
     memcpy(e->modes, verdict->modes, sizeof e->modes);
     e->site = verdict->site;
+    e->guilty = verdict->guilty;
+}
+
+json_t *finding_guilty_step_as_json(const finding_example *e)
+{
+    const trace_rule *rule = trace_rule_named(e->guilty.rule);
+    return rule ? json_pack("{s:s, s:s, s:s, s:s}", "node", e->guilty.node, "rule", rule->name,
+                            "statement", rule->statement, "deed", e->guilty.deed)
+                : NULL;
 }
 
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,

@@ -17,6 +17,7 @@ typedef struct finding_example {
     sim_text library; /* as in search_verdict */
     char modes[SIM_MODES_BYTES];
     search_crash_site site;
+    search_guilty_step guilty;
     bool is_from_file; /* it is a file of --known, and no run of a seed */
     bool taken;        /* a worker has begun to shrink it */
     bool shrunk;       /* and has finished */
@@ -60,6 +61,8 @@ finding_example *finding_add_example(finding *f, uint64_t rank, const char *text
 void finding_improve(finding_example *e, const char *text, const search_verdict *verdict);
 /* `story` may be NULL. */
 void finding_set_story(finding_example *e, const char *story);
+/* The guilty step of an example, or NULL if none is known. */
+struct json_t *finding_guilty_step_as_json(const finding_example *e);
 /* Returns the cheapest example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
 /* Writes the best example, with its message, its library, `remarks` and the record of its cause

@@ -70,6 +70,8 @@ static json_t *pack_finding(const finding *f)
             json_object_set_new(example, "site",
                                 json_pack(SITE, "function", e->site.function, "inputs",
                                           (json_int_t)e->site.inputs));
+        if (*e->guilty.rule)
+            json_object_set_new(example, "guilty_step", finding_guilty_step_as_json(e));
         if (e->is_from_file)
             json_object_set_new(example, "from_file", json_true());
         json_array_append_new(examples, example);
@@ -199,6 +201,10 @@ static void unpack_verdict(const json_t *example, search_verdict *out)
     snprintf(out->message, sizeof out->message, "%s", text_of(example, "message"));
     snprintf(out->library, sizeof out->library, "%s", text_of(example, "library"));
     snprintf(out->modes, sizeof out->modes, "%s", text_of(example, "modes"));
+    const json_t *guilty = json_object_get(example, "guilty_step");
+    snprintf(out->guilty.node, sizeof out->guilty.node, "%s", text_of(guilty, "node"));
+    snprintf(out->guilty.rule, sizeof out->guilty.rule, "%s", text_of(guilty, "rule"));
+    snprintf(out->guilty.deed, sizeof out->guilty.deed, "%s", text_of(guilty, "deed"));
     if (json_unpack(json_object_get(example, "site"), SITE, "function", &function, "inputs",
                     &inputs) == 0) {
         out->site = (search_crash_site){.has_place = true, .inputs = (uint64_t)inputs};

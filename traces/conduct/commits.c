@@ -1,7 +1,8 @@
 /* commits.c - the rules for committing and applying.
  *
  * A library may report both late.  So a commit may rest on anything that the server has learned
- * earlier, also in another role, and a missing one is a duty. */
+ * earlier, also in another role, and a missing one is a duty.  Any message may carry a commit
+ * index, so a server may commit whatever another one has. */
 #include "sim/quorum.h"
 #include "traces/conduct/review.h"
 #include "traces/typed_fields.h"
@@ -28,7 +29,7 @@ static void judge_leaders_commit(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     sim_entry_id entry = {.index = e->as->range.to};
-    if (entry.index <= s->heard_commit || r->changes_members ||
+    if (entry.index <= s->heard_commit || entry.index <= r->committed || r->changes_members ||
         !review_term_at(r, s->id, entry.index, &entry.term))
         return;
     const sim_set others = holders(r, s, entry.index, false), all = others | sim_one(s->id);
@@ -92,6 +93,7 @@ static void on_commit(review *r, server *s, const trace_event *e)
         judge_leaders_commit(r, s, e);
     if (r->reports_applies && e->as->range.to <= n->last.index)
         expect_applies(r, s, e);
+    r->committed = e->as->range.to > r->committed ? e->as->range.to : r->committed;
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
@@ -99,6 +101,7 @@ static void on_event(review *r, server *s, const trace_event *e)
     const trace_node *n = review_node(r, s->id);
     if (e->kind == SIM_EVENT_DELIVER) {
         const uint64_t commit = rpc_fields_of(trace_envelope_of(e)).commit;
+        s->known_committed = r->committed;
         s->heard_commit = commit > s->heard_commit ? commit : s->heard_commit;
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER &&
@@ -129,7 +132,7 @@ static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
     uint64_t term;
     if (own.index <= re->before.commit || own.index <= s->led_up_to)
         return;
-    if (own.index > s->heard_commit && !s->unreadable)
+    if (own.index > s->heard_commit && own.index > s->known_committed && !s->unreadable)
         review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
                       "commits up to %" PRIu64 ", but the leader's commit index is %" PRIu64,
                       own.index, f->commit);

@@ -10,6 +10,14 @@ enum { ACT, OMISSION };
 #define FIGURE_2_ROW(name, part, broken_by, statement) {#name, part, statement, broken_by},
 const trace_rule trace_rules[] = {FIGURE_2_RULES(FIGURE_2_ROW){0}};
 
+const trace_rule *trace_rule_named(const char *name)
+{
+    const trace_rule *rule = trace_rules;
+    while (rule->name && strcmp(rule->name, name) != 0)
+        rule++;
+    return rule->name ? rule : NULL;
+}
+
 static const char *keep_text(review *r, sim_text *text)
 {
     const char *kept = sim_arena_text(&r->out->arena, text->at, text->len);

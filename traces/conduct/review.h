@@ -125,6 +125,7 @@ typedef struct server {
 
     uint64_t led_up_to; /* the highest index that it can have committed as an earlier leader */
 
+    uint64_t known_committed; /* review.committed when its latest message came */
     duty commit, apply;
     uint64_t applied; /* by the library's own state machine */
     duty latest_command;
@@ -147,6 +148,7 @@ typedef struct review {
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
     message_facts *messages;
+    uint64_t committed; /* the highest index that any server has committed */
     sim_range timeout;
     sim_us heartbeat_us;
     sim_us patience_us; /* for what a library may do late */

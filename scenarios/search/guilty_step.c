@@ -1,0 +1,33 @@
+/* guilty_step.c - adds the step that breaks a rule of Figure 2 to a verdict.
+ *
+ * That needs a whole trace, which a search cannot afford for each trial.  So the shrinker asks
+ * once, for its result, and the scenario is run again with a recorder. */
+#include "scenarios/run/run.h"
+#include "scenarios/search/verdict.h"
+#include "traces/dependencies.h"
+
+#include <stdio.h>
+
+void search_find_guilty_step(const search_trial *trial, search_guilty_step *out)
+{
+    run_options options = {.over = {.bugs = trial->bugs, .keep_going = trial->keep_going},
+                           .record = TRACE_TYPED,
+                           .library_logs = true};
+    while (trial->bugs && trial->bugs[options.over.bugs_n])
+        options.over.bugs_n++;
+    scenario_diagnostics mistakes = {0};
+    run ran;
+    if (run_text("", trial->text, strlen(trial->text), &options, &mistakes, &ran)) {
+        trace_dependencies d;
+        trace_dependencies_find(ran.trace, &d);
+        const trace_mark *mark = trace_guilty_step(&d);
+        if (mark) {
+            (void)snprintf(out->node, sizeof out->node, "%s", ran.trace->names[mark->node]);
+            (void)snprintf(out->rule, sizeof out->rule, "%s", mark->rule->name);
+            (void)snprintf(out->deed, sizeof out->deed, "%s", mark->deed);
+        }
+        trace_dependencies_free(&d);
+        run_free(&ran);
+    }
+    scenario_diagnostics_free(&mistakes);
+}
