@@ -15,7 +15,10 @@ from harness import ROOT
 TEMPLATES = Path(ROOT, "sim/engines/new")
 RESTART = "cluster 3\nelect n1\ncrash n2\nrestart n2\n"
 ONE_WRITE = 'cluster 3\nelect n1\npropose n1 "add 5"\nsettle\n'
-APPLIED_TOO_LOW = ("sim_outbox_applied(&s->out, index,", "sim_outbox_applied(&s->out, index - !!command,")
+APPLIED_TOO_LOW = (
+    "sim_outbox_applied(&s->out, index,",
+    "sim_outbox_applied(&s->out, index - !!command,",
+)
 VOTES_TWICE = (" && (!r->vote || r->vote == m->from)", "")
 
 
@@ -61,72 +64,223 @@ def test_each_place_in_the_manual_exists():
 
 # What is replaced, by what, what `check` says, and the place in the manual.
 IN_C = {
-    "compact": ("last = {index, s->raft", "last = {index - 1, s->raft",
-                "n1 was asked for a snapshot at 2@1, but compacts up to 1@1", "snapshots"),
-    "install at another term": ("{snapshot->index, snapshot->term},", "{snapshot->index, 7},",
-                                "n3 installs a snapshot at 2@7, but it was asked for at 2@1", "snapshots"),
-    "other data": ("memcpy(data->bytes, bytes, n);", "memset(data->bytes, 0, n);",
-                   "n3 installs the snapshot at index 2 with other data", "snapshots"),
-    "lost state": ("    store_state(s, s->state);\n", "",
-                   "n1 restores the right snapshot at index 2, but reports another digest", "the-apply-path"),
-    "append too high": ("sim_outbox_append(&s->out, index,", "sim_outbox_append(&s->out, index + 1,",
-                        "n1 appends at index 2, but its log goes on at 1", "write-the-adapter"),
-    "no append": ("sim_outbox_append(&s->out, index, to_cluster(s, entries, n), n);", "",
-                  "n1 sends the entry 1@1, but by its appends its log ends at 0", "write-the-adapter"),
-    "entries not copied": ("    if (m->n)\n", "    if (false)\n",
-                           "the AppendEntries of n1 has an entry 1@0 that n1 has not appended", "answers"),
-    "accept": ("ticket, index, s->raft->term", "ticket, index - 1, s->raft->term",
-               "n1 accepts a command as 1@1, but appends it as 2@1", "write-the-adapter"),
-    "refusal": ("raft_propose(s->raft, entry, sizeof *entry)", "0",
-                "n1 refuses a command with not_leader, but reports that it is the leader", "write-the-adapter"),
-    "timer": ("SIM_TIMER_ELECTION, s->config.election_min", "SIM_TIMER_HEARTBEAT, s->config.election_min",
-              "n1 reports the role follower and starts its heartbeat timer", "write-the-adapter"),
-    "term": ("sim_outbox_term(&s->out, s->raft->term)", "sim_outbox_term(&s->out, 0)",
-             "n1 saves term 1, but its state in the same call has term 0", "write-the-adapter"),
-    "claim": ("head->type == RAFT_APPENDED && m->yes", "true",
-              "is an acknowledgment, but the message is none", "contradictions"),
-    "minus one": ("role, (sim_id)s->raft->leader,", "role, (sim_id)(s->raft->leader - 1),",
-                  "the engine 'my_raft' reports as its leader node 255", "write-the-adapter"),
-    "vote as leader": ("role, (sim_id)s->raft->leader,", "role, (sim_id)s->raft->vote,",
-                       "n1 and its voter n2 report n1 as the leader, but its role is candidate", "write-the-adapter"),
-    "old commit": ("up_to.index, up_to.term);\n    end(s);", "up_to.index, up_to.term);",
-                   "the leader n1 applies entry 2, which a majority has, but its state has", "the-apply-path"),
-    "refused but appended": ("    if (index)\n", "    if (false)\n",
-                             "n1 refuses a command with not_leader, but appends it as 2@1", "write-the-adapter"),
-    "command lost": ("entries[i].kind == SIM_ENTRY_NOOP", "true",
-                     "n2 gets the entry 2@1 in a message, but appends it without its command", "write-the-adapter"),
-    "no pre-vote": ("SIM_LACKS_PRE_VOTE | ", "", "the engine declares `pre_vote`", "optional-capabilities"),
-    "synchronous": ("    if (index)\n", "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
-                    "the sole voter n1 commits entry 2 in the call that appends it", "synchronous-storage"),
-}  # fmt: skip
+    "compact": (
+        "last = {index, s->raft",
+        "last = {index - 1, s->raft",
+        "n1 was asked for a snapshot at 2@1, but compacts up to 1@1",
+        "snapshots",
+    ),
+    "install at another term": (
+        "{snapshot->index, snapshot->term},",
+        "{snapshot->index, 7},",
+        "n3 installs a snapshot at 2@7, but it was asked for at 2@1",
+        "snapshots",
+    ),
+    "other data": (
+        "memcpy(data->bytes, bytes, n);",
+        "memset(data->bytes, 0, n);",
+        "n3 installs the snapshot at index 2 with other data",
+        "snapshots",
+    ),
+    "lost state": (
+        "    store_state(s, s->state);\n",
+        "",
+        "n1 restores the right snapshot at index 2, but reports another digest",
+        "the-apply-path",
+    ),
+    "append too high": (
+        "sim_outbox_append(&s->out, index,",
+        "sim_outbox_append(&s->out, index + 1,",
+        "n1 appends at index 2, but its log goes on at 1",
+        "write-the-adapter",
+    ),
+    "no append": (
+        "sim_outbox_append(&s->out, index, to_cluster(s, entries, n), n);",
+        "",
+        "n1 sends the entry 1@1, but by its appends its log ends at 0",
+        "write-the-adapter",
+    ),
+    "entries not copied": (
+        "    if (m->n)\n",
+        "    if (false)\n",
+        "the AppendEntries of n1 has an entry 1@0 that n1 has not appended",
+        "answers",
+    ),
+    "accept": (
+        "ticket, index, s->raft->term",
+        "ticket, index - 1, s->raft->term",
+        "n1 accepts a command as 1@1, but appends it as 2@1",
+        "write-the-adapter",
+    ),
+    "refusal": (
+        "raft_propose(s->raft, entry, sizeof *entry)",
+        "0",
+        "n1 refuses a command with not_leader, but reports that it is the leader",
+        "write-the-adapter",
+    ),
+    "timer": (
+        "SIM_TIMER_ELECTION, s->config.election_min",
+        "SIM_TIMER_HEARTBEAT, s->config.election_min",
+        "n1 reports the role follower and starts its heartbeat timer",
+        "write-the-adapter",
+    ),
+    "term": (
+        "sim_outbox_term(&s->out, s->raft->term)",
+        "sim_outbox_term(&s->out, 0)",
+        "n1 saves term 1, but its state in the same call has term 0",
+        "write-the-adapter",
+    ),
+    "claim": (
+        "head->type == RAFT_APPENDED && m->yes",
+        "true",
+        "is an acknowledgment, but the message is none",
+        "contradictions",
+    ),
+    "minus one": (
+        "role, (sim_id)s->raft->leader,",
+        "role, (sim_id)(s->raft->leader - 1),",
+        "the engine 'my_raft' reports as its leader node 255",
+        "write-the-adapter",
+    ),
+    "vote as leader": (
+        "role, (sim_id)s->raft->leader,",
+        "role, (sim_id)s->raft->vote,",
+        "n1 and its voter n2 report n1 as the leader, but its role is candidate",
+        "write-the-adapter",
+    ),
+    "old commit": (
+        "up_to.index, up_to.term);\n    end(s);",
+        "up_to.index, up_to.term);",
+        "the leader n1 applies entry 2, which a majority has, but its state has",
+        "the-apply-path",
+    ),
+    "refused but appended": (
+        "    if (index)\n",
+        "    if (false)\n",
+        "n1 refuses a command with not_leader, but appends it as 2@1",
+        "write-the-adapter",
+    ),
+    "command lost": (
+        "entries[i].kind == SIM_ENTRY_NOOP",
+        "true",
+        "n2 gets the entry 2@1 in a message, but appends it without its command",
+        "write-the-adapter",
+    ),
+    "vote claimed for itself": (
+        ".who = head->to",
+        ".who = head->from",
+        "is a vote for another node than its receiver",
+        "contradictions",
+    ),
+    "applied at 0": (
+        "applied(&s->out, index,",
+        "applied(&s->out, index - 1,",
+        "n1 reports an entry as applied at index 0",
+        "the-apply-path",
+    ),
+    "no pre-vote": (
+        "SIM_LACKS_PRE_VOTE | ",
+        "",
+        "the engine declares `pre_vote`",
+        "optional-capabilities",
+    ),
+    "synchronous": (
+        "    if (index)\n",
+        "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
+        "the sole voter n1 commits entry 2 in the call that appends it",
+        "synchronous-storage",
+    ),
+}
 IN_PYTHON = {
-    "snapshot one entry late": ("raft.Snapshot(last.index, last.term, (data", "raft.Snapshot(last.index + 1, last.term, (data",
-                                "n1 sends a snapshot at index 3, but none was asked for there", "snapshots"),
-    "no install": ("if ready.save_snapshot:", "if False:",
-                   "n3 restores a snapshot at index 2, but by its writes its log ends at 1", "snapshots"),
-    "append too high": ("answer.append(ready.save_from,", "answer.append(ready.save_from + 1,",
-                        "appends at index 2, and the log of n1 goes on at 1", "write-the-adapter"),
-    "other data applied": ("answer.applied(index, entry.data,", "answer.applied(index, entry.data[1:],",
-                           "as applied at index 2, but has not appended that command", "the-apply-path"),
-    "vote not in the save": ("answer.save(library.term, library.vote)", 'answer.save(library.term, "")',
-                             "saves no vote in term 1, but its state in the same call has one", "write-the-adapter"),
-    "described term": ("message.type, message.term,", "message.type, message.term + 1,",
-                       "the RequestVote is described with term 2, but its sender has term 1", "answers"),
-    "described prev": ('"prev": wavetank.EntryID(message.index,', '"prev": wavetank.EntryID(message.index + 1,',
-                       "the entries of the AppendEntries end at index 2, but its sender has the last one at 1", "answers"),
-    "described match": ('"match": message.index', '"match": message.term',
-                        "but its sender has appended up to", "answers"),
-    "no restored": ("answer.restored(ready.restore.last_index, data, self.machine.digest())", "pass",
-                    "has loaded its snapshot at 2, but it has not reported that", "the-apply-path"),
-    "timers of a follower": ('leads = library.role == "leader"', 'leads = library.role == "leader" and ready.save_from',
-                             "n1 reports that it still leads, but stops its heartbeat timer", "write-the-adapter"),
-    "synchronous": ("        library, ready = self.raft,", "        for _ in 1, 2:\n            self.raft.on_saved(len(self.raft.log) - 1, self.raft.log[-1].term)\n        library, ready = self.raft,",
-                    "the sole voter n1 commits entry 1 in the call that appends it", "synchronous-storage"),
-    "real clock": ("pickle.dumps(message),", "pickle.dumps(message) + b'%d' % __import__('time').time_ns(),",
-                   "declares that it is deterministic", "make-the-library-deterministic"),
-    "global that outlives a run": ("pickle.dumps(message),", "pickle.dumps(message) + b'%d' % next(vars(raft).setdefault('n', iter(range(9**9)))),",
-                                   "the engine declares `reset`", "the-greeting"),
-}  # fmt: skip
+    "snapshot one entry late": (
+        "raft.Snapshot(last.index, last.term, (data",
+        "raft.Snapshot(last.index + 1, last.term, (data",
+        "n1 sends a snapshot at index 3, but none was asked for there",
+        "snapshots",
+    ),
+    "no install": (
+        "if ready.save_snapshot:",
+        "if False:",
+        "n3 restores a snapshot at index 2, but by its writes its log ends at 1",
+        "snapshots",
+    ),
+    "append too high": (
+        "answer.append(ready.save_from,",
+        "answer.append(ready.save_from + 1,",
+        "appends at index 2, and the log of n1 goes on at 1",
+        "write-the-adapter",
+    ),
+    "other data applied": (
+        "answer.applied(index, entry.data,",
+        "answer.applied(index, entry.data[1:],",
+        "as applied at index 2, but has not appended that command",
+        "the-apply-path",
+    ),
+    "vote not in the save": (
+        "answer.save(library.term, library.vote)",
+        'answer.save(library.term, "")',
+        "saves no vote in term 1, but its state in the same call has one",
+        "write-the-adapter",
+    ),
+    "described term": (
+        "message.type, message.term,",
+        "message.type, message.term + 1,",
+        "the RequestVote is described with term 2, but its sender has term 1",
+        "answers",
+    ),
+    "described prev": (
+        '"prev": wavetank.EntryID(message.index,',
+        '"prev": wavetank.EntryID(message.index + 1,',
+        "the entries of the AppendEntries end at index 2, but its sender has the last one at 1",
+        "answers",
+    ),
+    "described match": (
+        '"match": message.index',
+        '"match": message.term',
+        "but its sender has appended up to",
+        "answers",
+    ),
+    "entries of an earlier term": (
+        "wavetank.Entry(entry.term,",
+        "wavetank.Entry(entry.term - 1,",
+        "but has taken and committed it as the leader of term 1",
+        "write-the-adapter",
+    ),
+    "no restored": (
+        "answer.restored(ready.restore.last_index, data, self.machine.digest())",
+        "pass",
+        "has loaded its snapshot at 2, but it has not reported that",
+        "the-apply-path",
+    ),
+    "timers of a follower": (
+        'leads = library.role == "leader"',
+        'leads = library.role == "leader" and ready.save_from',
+        "n1 reports that it still leads, but stops its heartbeat timer",
+        "write-the-adapter",
+    ),
+    "synchronous": (
+        "        library, ready = self.raft,",
+        (
+            "        for _ in 1, 2:\n"
+            "            self.raft.on_saved(len(self.raft.log) - 1, self.raft.log[-1].term)\n"
+            "        library, ready = self.raft,"
+        ),
+        "the sole voter n1 commits entry 1 in the call that appends it",
+        "synchronous-storage",
+    ),
+    "real clock": (
+        "pickle.dumps(message),",
+        "pickle.dumps(message) + b'%d' % __import__('time').time_ns(),",
+        "declares that it is deterministic",
+        "make-the-library-deterministic",
+    ),
+    "global that outlives a run": (
+        "pickle.dumps(message),",
+        "pickle.dumps(message) + b'%d' % next(vars(raft).setdefault('n', iter(range(9**9)))),",
+        "the engine declares `reset`",
+        "the-greeting",
+    ),
+}
 
 
 def expect_contradiction(t, engine, says, place):
@@ -135,7 +289,7 @@ def expect_contradiction(t, engine, says, place):
     assert re.search(pattern, done.out), done.story()
 
 
-@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=IN_C))
+@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=list(IN_C)[:12]))
 def test_a_mistake_of_a_plugin(t, old, new, says, place):
     expect_contradiction(t, c_engine(t, (old, new)), says, place)
 
@@ -150,14 +304,20 @@ def test_a_mistake_of_a_program(t, old, new, says, place):
 # Each resembles one of the mistakes, but the adapter reports just what the library does.
 LIBRARY_BUGS = {
     "wrong prev": (".index = next - 1,", ".index = next,"),
-    "hole in the log": ("append(r, r->last + 1, &(raft_entry){.term", "append(r, r->last + 2, &(raft_entry){.term"),
+    "hole in the log": (
+        "append(r, r->last + 1, &(raft_entry){.term",
+        "append(r, r->last + 2, &(raft_entry){.term",
+    ),
     "wrong term in messages": ("m.term = r->term;", "m.term = r->term + 1;"),
     "acknowledges too much": (".yes = yes, .index = agreed", ".yes = yes, .index = agreed + 1"),
     "never saves": ("    r->io->save(r->program, term, vote);\n", ""),
     "saves another term": ("r->io->save(r->program, term,", "r->io->save(r->program, term + 1,"),
-    "applies the entry before": ("r->applied, &r->log[r->applied])", "r->applied, &r->log[r->applied - (r->applied > 1)])"),
+    "applies the entry before": (
+        "r->applied, &r->log[r->applied])",
+        "r->applied, &r->log[r->applied - (r->applied > 1)])",
+    ),
     "asks for no timer": ("    r->durable = r->last;\n    r->io->wait(r->program);\n", ""),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize(("old", "new"), rows(LIBRARY_BUGS, fast=["wrong prev"]))
@@ -183,7 +343,10 @@ def test_a_contradiction_is_told_before_the_findings(t):
         out = t.wavetank(*words).expect(1, out=told).out
         assert out.index(told) < out.index(finding)
     assert told in t.read("out/conformance.html")
-    assert told[:-1] in json.loads(t.wavetank(*conformance, "--json").out)["engines"][0]["contradiction"]
+    assert (
+        told[:-1]
+        in json.loads(t.wavetank(*conformance, "--json").out)["engines"][0]["contradiction"]
+    )
     t.wavetank(*search, "--json").expect(1, err=told, not_out="contradiction")
 
 
@@ -212,7 +375,9 @@ def test_a_crash_in_a_random_run_fails_the_check(t):
 
 @pytest.mark.slow
 def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
-    asked = subprocess.run(["cc", "-print-file-name=libasan.so"], capture_output=True, text=True, check=True)
+    asked = subprocess.run(
+        ["cc", "-print-file-name=libasan.so"], capture_output=True, text=True, check=True
+    )
     runtime = asked.stdout.strip()
     if not os.path.isabs(runtime):
         pytest.skip("the compiler has no libasan.so")
@@ -221,12 +386,16 @@ def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
     flags = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
     engine = c_engine(t, (start, overflow), flags=flags)
     t.scenario("a.scenario", RESTART)
-    done = t.wavetank("shrink", "--engine", engine, "--json", "a.scenario", env={"LD_PRELOAD": runtime})
+    done = t.wavetank(
+        "shrink", "--engine", engine, "--json", "a.scenario", env={"LD_PRELOAD": runtime}
+    )
     assert "runtime error signed integer overflow" in json.loads(done.out)["cause"], done.story()
 
 
 def test_the_first_message_with_other_bytes_is_named(t):
-    random_raw = "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"
+    random_raw = (
+        "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"
+    )
     engine = python_engine(t, ("pickle.dumps(message),", random_raw))
     done = t.wavetank("run", "--engine", engine, t.scenario("a.scenario", "cluster 2\nelect n1\n"))
     done.expect(1, not_out="footer")
@@ -245,7 +414,10 @@ def test_followers_that_never_apply_in_one_mode_fail_the_check(t):
 
 
 SHARED = ("class Server(wavetank.Server):", "STARTED = []\n\n\nclass Server(wavetank.Server):")
-COUNT = ("        disk = node.disk\n", "        disk = node.disk\n        STARTED.append(node.name)\n")
+COUNT = (
+    "        disk = node.disk\n",
+    "        disk = node.disk\n        STARTED.append(node.name)\n",
+)
 
 
 @pytest.mark.slow

@@ -256,6 +256,25 @@ static void check_proposal(audit *a, const audit_call *call)
                    index, n->view.term);
 }
 
+/* A library may give its new entry a wrong term.  It then does not commit it, because a leader
+ * counts the copies only of an entry of its own term (thesis 3.6.2). */
+static void check_own_entry(audit *a, const audit_call *call)
+{
+    audit_node *n = call->node;
+    if (n->view.role != SIM_LEADER || n->view.term != call->before.term)
+        n->odd_index = 0;
+    else if (call->proposal && n->last == call->last_before + 1 && !n->odd_index &&
+             n->log[n->last].checksum == call->proposal->checksum &&
+             n->log[n->last].term != n->view.term)
+        n->odd_index = n->last;
+    if (n->odd_index && n->view.commit == n->odd_index)
+        audit_note(a, n, CONTRADICTS_APPEND,
+                   "%s appends a command as " ENTRY_ID
+                   ", but has taken and committed it as the "
+                   "leader of term %" PRIu64,
+                   n->name, n->odd_index, n->log[n->odd_index].term, n->view.term);
+}
+
 /* A library that counts its own entry too early still waits for some write to be confirmed. */
 static void check_sole_voter(audit *a, const audit_call *call)
 {
@@ -349,6 +368,11 @@ static void check_claim(audit *a, const audit_node *n, const sim_message *m,
         audit_note(a, n, CONTRADICTS_CLAIM,
                    "the claim of the %s of %s is a vote, but the message grants none", d->type,
                    n->name);
+    if (claim.kind == SIM_CLAIM_VOTE && sim_is_reply(d->kind, SIM_RPC_VOTE) && !d->refuses &&
+        claim.who != m->to)
+        audit_note(a, n, CONTRADICTS_CLAIM,
+                   "the claim of the %s of %s is a vote for another node than its receiver",
+                   d->type, n->name);
     if (claim.kind == SIM_CLAIM_HOLDS && !d->refuses && d->has_match && claim.last > d->match)
         audit_note(a, n, CONTRADICTS_CLAIM,
                    "the claim of the %s of %s is index %" PRIu64
@@ -550,6 +574,10 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
         logged->digest = r->digest;
     }
     const bool is_command = r->data == SIM_DATA_CLIENTS;
+    if (!r->index && n->view.commit)
+        audit_note(a, n, CONTRADICTS_APPLIED,
+                   "%s reports an entry as applied at index 0, but has appended its first at 1",
+                   n->name);
     if (n->has_lost_entries || (logged && logged->checksum == r->checksum) ||
         !(is_command || (r->data == SIM_DATA_OTHER && logged && logged->is_command)))
         return;
@@ -588,7 +616,7 @@ static void check_applied_after_snapshot(audit *a, const audit_node *n,
 {
     if (!n->owes_restored || !r->has_digest || r->index <= n->snapshot_index)
         return;
-    for (sim_id id = 1; id <= SIM_NODES_MAX; id++) {
+    for (size_t id = 1; id <= SIM_NODES_MAX; id++) {
         const audit_entry *e = id != n->id ? audit_entry_at(&a->nodes[id], r->index) : NULL;
         const audit_snapshot *given = snapshot_at(a, n->snapshot_index, NULL);
         if (e && e->has_digest && e->digest == r->digest && given && given->has_digest &&
@@ -647,6 +675,7 @@ void audit_check_call(audit *a, const audit_call *call)
     check_save(a, call);
     check_timers(a, call);
     check_sole_voter(a, call);
+    check_own_entry(a, call);
     if (call->proposal)
         check_proposal(a, call);
     if (call->snapshot)

@@ -29,6 +29,7 @@ typedef struct audit_node {
     bool owes_restored; /* it has a snapshot from its disk or its leader, and has not reported
                            `restored` */
     uint64_t durable;   /* as persisted() last said */
+    uint64_t odd_index; /* of a command that it has appended, as leader, with another term */
     uint64_t saved_term;
     sim_id saved_vote;
     uint64_t acknowledged; /* the highest `match` in the descriptions that it has got */
