@@ -699,6 +699,8 @@ def test_the_first_screen_shows_one_moment_and_whole_effects(t):
         b.open(t.path("page.html"))
         b.wait("shown")
         assert b.value(now_is_in_view) and b.value("at < shown.events.words.length"), width
+        if width < 500:
+            assert b.value("getComputedStyle(document.querySelector('.now .card')).strokeWidth") == "3px"
         assert b.value("lineAtHand == shown.events.line[at - 1]") and row(b, 1)[:2] == ["leader", "1"]
     assert b.value("$('edit').scrollWidth <= $('edit').clientWidth")
     assert b.value("[...document.querySelectorAll('.mark')].every(x => x.scrollWidth <= x.clientWidth)")
