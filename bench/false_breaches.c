@@ -42,8 +42,8 @@ static void judge_text(uint64_t seed, const sim_text *text, totals *sum)
     scenario_diagnostics_free(&mistakes);
 }
 
-/* A failure may end a run at any line: before a server has finished its work, and before the trace
- * shows the engine's habits.  Short beginnings are the most likely. */
+/* A failure may end a run at any line: before a server has finished its work, and before the
+ * trace shows the engine's habits.  Short beginnings are the most likely. */
 static void cut_text(uint64_t seed, sim_text *text)
 {
     enum { LINES_MAX = 24 };

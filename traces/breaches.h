@@ -35,6 +35,9 @@ typedef struct trace_breach {
     uint64_t seq; /* an event of the step */
     sim_id node;
     const char *deed; /* what the server did, as one sentence */
+    /* An event of the first step that left out the same, if a later step made up for that; else
+     * 0. This breaks no rule, but it may be where the mistake shows first. */
+    uint64_t precedent;
 } trace_breach;
 
 typedef struct trace_breaches { /* zero-initialised: none */

@@ -47,7 +47,7 @@ typedef struct trace_mark {
     uint64_t step;
     sim_id node;
     const trace_rule *rule;      /* NULL: it is not known to break one */
-    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule, as one sentence */
+    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule; else a remark, or "" */
 } trace_mark;
 
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };

@@ -32,6 +32,8 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     uint64_t request;
     uint64_t
         append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
+    sim_set counted;        /* the servers of which a line counts messages or timers */
+    uint64_t counted_since; /* the seq from which it counts */
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.

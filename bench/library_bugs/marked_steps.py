@@ -23,11 +23,12 @@ from detection import argument_parser, exit_with
 from edited_library import BenchmarkError
 from first_difference import Call, compare
 
+from tools.testing.mutants import Mutant
+
 MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
-# The rules were developed on these.  A sample of another seed leaves them out.
-DEVELOPMENT_SEED = 1
-DEVELOPMENT_DRAWS = {"template": 43, "hashicorp": 30}
-MARKED_STEP = re.compile(r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*)?", re.MULTILINE)
+# The rules were developed on the first mutants of these seeds.  Later samples leave them out.
+DEVELOPMENT_DRAWS = {"template": {1: 43, 2: 40}, "hashicorp": {1: 30, 2: 38}}
+MARKED_STEP = re.compile(r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! |same rule))?", re.MULTILINE)
 
 
 @dataclass
@@ -98,6 +99,14 @@ def measure(program: Path, folder: Path, unchanged: Path) -> Outcome:
     )
 
 
+def draw_unused(library: mutant_findings.Source, seed: int) -> list[Mutant]:
+    used: list[Mutant] = []
+    for earlier, count in DEVELOPMENT_DRAWS[library.name].items():
+        if earlier < seed:
+            used += [m for m in mutant_findings.draw(library, earlier) if m not in used][:count]
+    return [mutant for mutant in mutant_findings.draw(library, seed) if mutant not in used]
+
+
 def print_figures(outcomes: list[Outcome]) -> bool:
     """Returns whether all targets are met."""
     total = len(outcomes)
@@ -113,10 +122,10 @@ def print_figures(outcomes: list[Outcome]) -> bool:
 
 
 def main() -> bool:
-    parser = argument_parser(__doc__, seconds=2)
-    parser.add_argument("--seed", type=int, default=2, help="chooses the sample (default: 2)")
-    parser.add_argument("--template", type=int, default=30, help="mutants of the Go template")
-    parser.add_argument("--hashicorp", type=int, default=20, help="mutants of hashicorp/raft")
+    parser = argument_parser(__doc__, seconds=1)
+    parser.add_argument("--seed", type=int, default=4, help="chooses the sample (default: 4)")
+    parser.add_argument("--template", type=int, default=28, help="mutants of the Go template")
+    parser.add_argument("--hashicorp", type=int, default=14, help="mutants of hashicorp/raft")
     options = parser.parse_args()
     outcomes = []
     for name, count in ("template", options.template), ("hashicorp", options.hashicorp):
@@ -124,10 +133,7 @@ def main() -> bool:
             continue
         library = mutant_findings.open_library(name, options.work)
         findings = mutant_findings.Findings(library, options.program, options.seconds)
-        drawn = mutant_findings.draw(library, options.seed)
-        if options.seed != DEVELOPMENT_SEED:
-            used = mutant_findings.draw(library, DEVELOPMENT_SEED)[: DEVELOPMENT_DRAWS[name]]
-            drawn = [mutant for mutant in drawn if mutant not in used]
+        drawn = draw_unused(library, options.seed)
         if options.names:
             drawn = [mutant for mutant in drawn if go_mutants.name_of(mutant) in options.names]
         for _, folder in findings.sample(drawn, count):

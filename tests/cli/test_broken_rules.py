@@ -196,12 +196,19 @@ MISTAKES = {
         WRITES, "n1 commits entry 2, and its library does not apply it in 600ms",
         {"while (r->applied < r->commit && «r->applied < r->last»)": "r->role != RAFT_LEADER"}),
 }  # fmt: skip
+OTHER_MISTAKES = {
+    "late_commit": {"        «count_copies(r)»;\n    } else": NOTHING},
+    "silent_vote": {"«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING},
+    "denied_vote": {".type = RAFT_VOTED, .to = m->from, .yes = «yes»": "false"},
+    "noop_of_term_0": {"&(raft_entry){.term = «r->term»}": "0"},
+    "fickle_candidate": {"    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"},
+}
 
 
 def with_mistakes(texts):
     """Turns each edited expression into a choice. Edits may share a place or be nested."""
     insertions = {file: [] for file in texts}
-    for name, (_, _, edits) in MISTAKES.items():
+    for name, edits in [*((name, row[2]) for name, row in MISTAKES.items()), *OTHER_MISTAKES.items()]:
         for place, new in edits.items():
             before, old, after = re.split("[«»]", place)
             file = next((f for f, text in texts.items() if before + old + after in text), None)
@@ -286,13 +293,17 @@ def test_every_output_has_the_guilty_step(t, engine):
         assert ("breaks a rule here" in words) == (i < len(pictures))
 
 
-def test_what_a_report_names_is_not_pale(t, engine):
-    """"Why it waits" counts all the granted votes, although it cites only the last."""
-    report = run(t, engine, "quorum_elects", "cluster 2\nawait n1 follows leader within 3s\n", "--verbose")
-    assert "RequestVoteReply that grant the vote" in report
+@pytest.mark.parametrize("mistake, counted, delivery", [
+    ("quorum_elects", "RequestVoteReply that grant the vote", r"deliver .* T\d+ granted"),
+    ("silent_vote", "and answered none", "deliver .* RequestVote "),
+])
+def test_what_a_report_names_is_not_pale(t, engine, mistake, counted, delivery):
+    """The lines of "Why it waits" count messages without citing them."""
+    report = run(t, engine, mistake, "cluster 2\nawait n1 follows leader within 3s\n", "--verbose")
+    assert counted in report
     t.wavetank("render", "--html", "--out", "html", "out/json/a.trace.jsonl").expect(0)
     page = page_run(next(Path(t.path("html")).rglob("*.html")))
-    votes = {seq for seq, words in enumerate(page["events"]["words"], 1) if re.match(r"deliver .* T\d+ granted", words)}
+    votes = {seq for seq, words in enumerate(page["events"]["words"], 1) if re.match(delivery, words)}
     steps = {int(seq) for seq in re.findall(r"^  [ >] E(\d+) ", report.partition("\nNodes after")[0], re.M)}
     assert len(votes) > 8 and steps
     assert not (votes | steps) - set(page["dependencies"]), report
@@ -302,6 +313,24 @@ def test_only_the_server_that_does_not_apply_is_marked(t, engine):
     scenario = 'cluster 3\nelect n3\npropose n3 "add 1"\nsettle\nawait all applied equal within 1s\n'
     report = run(t, engine, "committed_is_applied", scenario, "--verbose")
     assert re.findall(r"^ +> E\d+ +\S+ +(n\d)", report, re.M) == ["n3"], report
+
+
+@pytest.mark.parametrize("mistake, scenario, deed", [
+    ("silent_vote", ELECTS, "does not answer the RequestVote"),
+    ("denied_vote", ELECTS, "although it has voted for no other"),
+    ("noop_of_term_0", ELECTED, "n1 leads term 1, and appends 1@0"),
+    ("fickle_candidate", "cluster 1\nadvance 1s\n", "n1 is a majority by itself in term 1, and stays follower"),
+])
+def test_other_ways_to_break_a_rule(t, engine, mistake, scenario, deed):
+    report = run(t, engine, mistake, scenario, "--no-trace")
+    assert deed in re.search(r"^ {8}! .*|\Z", report, re.M)[0], report
+
+
+def test_an_earlier_harmless_delay_is_marked_without_a_rule(t, engine):
+    """The leader commits only when its own write is durable, so the no-op waits for the write."""
+    report = run(t, engine, "late_commit", ELECTED + 'propose n1 "add 1"\nsettle\nadvance 1s\n')
+    remarks = re.findall(r"^ {8}! (.{25})", report, re.M)
+    assert remarks == ["n1 leaves out the same as", "n1 knows that a majority ", "Raft's rule (Figure 2, Le"], report
 
 
 def test_an_election_in_term_0_names_both_voters(t, engine):

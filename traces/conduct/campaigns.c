@@ -49,6 +49,10 @@ static void on_event(review *r, server *s, const trace_event *e)
         count_vote(s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply)
         s->sent_term = m->head.term;
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
+        s->pre_vote_round = s->reaction.input ? s->reaction.input : e;
+        s->pre_votes = 0;
+    }
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == s->id)
         s->campaign = s->reaction.is_alone ? s->reaction.input : NULL;
     if (e->kind == SIM_EVENT_RESTART)
@@ -115,8 +119,25 @@ static void judge_count(review *r, server *s, const trace_node *after)
                       review_names(r, votes), after->term);
     else
         review_accuse(r, s, FIGURE_2_quorum_elects, re->input,
-                      "is a majority by itself in term %" PRIu64 ", and stays candidate",
-                      after->term);
+                      "is a majority by itself in term %" PRIu64 ", and stays %s", after->term,
+                      after->role);
+}
+
+/* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
+ */
+static void judge_pre_votes(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input) || !re->request ||
+        re->request->seq < s->calls[re->message->head.from].given_up_at ||
+        re->request < s->pre_vote_round || re->input->as->message.ignored)
+        return;
+    s->pre_votes |= sim_one(re->message->head.from) | sim_one(s->id);
+    if (!re->effects.n && !r->changes_members && !r->has_own_clock &&
+        is_quorum(after, s->pre_votes))
+        review_accuse(r, s, FIGURE_2_timeout_starts_election, re->input,
+                      "has the pre-votes of %s, and starts no election",
+                      review_names(r, s->pre_votes));
 }
 
 /* A campaign that a transfer has ordered may go on although the old leader is still heard. */
@@ -144,7 +165,12 @@ static void on_reaction(review *r, server *s)
     if (!re->input->cause && re->input->kind != SIM_EVENT_TIMER) /* a preset */
         return;
     judge_campaign(r, s, after);
-    if (!re->is_complete || after->role_id != SIM_CANDIDATE)
+    if (re->is_complete && after->role_id == SIM_PRE_CANDIDATE)
+        judge_pre_votes(r, s, after);
+    /* A sole voter has no reason to give up, either. */
+    const bool gives_up = s->campaign == re->input && after->role_id == SIM_FOLLOWER &&
+                          is_timer(re->input, SIM_TIMER_ELECTION) && !r->changes_members;
+    if (!re->is_complete || (after->role_id != SIM_CANDIDATE && !gives_up))
         return;
     judge_count(r, s, after);
     if (reaction_takes(re, TRACE_RPC_APPEND, false) ||

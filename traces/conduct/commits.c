@@ -42,7 +42,7 @@ static void judge_leaders_commit(review *r, server *s, const trace_event *e)
         review_accuse(r, s, FIGURE_2_entries_are_saved, e,
                       "counts itself to commit " ENTRY_FORMAT ", which is not on its disk yet",
                       ENTRY_ARGS(entry));
-    else if (entry.term < n->term && voters_of(n) & ~all &&
+    else if (entry.term < n->term && entry.index <= s->inherited && voters_of(n) & ~all &&
              !(n->last.term == n->term &&
                is_quorum(r, n, holders(r, s, entry.index + 1, false) | sim_one(s->id), true)))
         review_accuse(r, s, FIGURE_2_commit_needs_current_term, e,
@@ -141,7 +141,8 @@ static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
                       "commits up to %" PRIu64 ", but its log ends at " ENTRY_FORMAT, own.index,
                       ENTRY_ARGS(after->last));
     else if (f->has_entries && (own.index > f->end || re->fit == FIT_DIFFERS) &&
-             review_node(r, leader)->term == re->message->head.term &&
+             after->term == re->message->head.term &&
+             review_node(r, leader)->term == after->term &&
              review_term_at(r, s->id, own.index, &own.term) &&
              review_term_at(r, leader, own.index, &term) && term != own.term)
         review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
@@ -149,7 +150,7 @@ static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
                       ENTRY_ARGS(own));
 }
 
-static void on_reaction(review *r, server *s)
+static void judge_follower(review *r, server *s)
 {
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_APPEND, false))
@@ -163,6 +164,16 @@ static void on_reaction(review *r, server *s)
     if (due > after->commit && due <= after->last.index && re->fit == FIT_MATCHES &&
         f.prev.index >= re->before.commit && is_yes(reaction_reply(re)))
         duty_open(&s->commit, s, re->input, due);
+}
+
+static void on_reaction(review *r, server *s)
+{
+    judge_follower(r, s);
+    const figure_2_rule rule = review_node(r, s->id)->role_id == SIM_LEADER
+                                   ? FIGURE_2_quorum_commits
+                                   : FIGURE_2_follower_commits;
+    if (s->reaction.is_complete && !r->first_delay[rule])
+        r->first_delay[rule] = s->commit.step;
 }
 
 static void on_time(review *r, server *s)

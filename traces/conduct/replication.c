@@ -19,6 +19,7 @@ static sim_set others_of(const review *r, const server *s)
 static void take_office(const review *r, server *s, const trace_event *e)
 {
     s->elected = e->cause ? e : NULL; /* a preset has no acknowledgments */
+    s->inherited = review_node(r, s->id)->last.index;
     s->heartbeat = NULL;
     s->command = (duty){0};
     for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
@@ -157,7 +158,8 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     const reaction *re = &s->reaction;
     const trace_event *append = reaction_effect(re, SIM_EVENT_APPEND);
     const bool stays = re->before.role_id == after->role_id && re->before.term == after->term;
-    if (!stays)
+    const bool is_elected = re->before.role_id != SIM_LEADER && after->role_id == SIM_LEADER;
+    if (!stays && !is_elected)
         return;
     if (after->role_id != SIM_LEADER) {
         if (append && re->input->kind == SIM_EVENT_REQUEST)

@@ -38,8 +38,9 @@ void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_e
     va_end(args);
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    out->at[out->n++] =
-        (trace_breach){&trace_rules[rule], step->seq, s->id, keep_text(r, &deed)};
+    out->at[out->n++] = (trace_breach){
+        &trace_rules[rule], step->seq, s->id, keep_text(r, &deed),
+        r->first_delay[rule] && r->first_delay[rule] < step ? r->first_delay[rule]->seq : 0};
 }
 
 const trace_node *review_node(const review *r, sim_id id)

@@ -113,14 +113,17 @@ typedef struct server {
     /* Its elections. */
     const trace_event *campaign;
     uint64_t sent_term, votes_term;
-    sim_set votes_min, votes_max; /* that it has certainly and possibly counted */
+    sim_set votes_min, votes_max;      /* that it has certainly and possibly counted */
+    const trace_event *pre_vote_round; /* the input that began its latest one */
+    sim_set pre_votes;                 /* that it has certainly counted in that round */
     duty election;
     const trace_event *ignored_timer; /* the first since that duty */
 
     /* Its leadership. */
     const trace_event *elected, *heartbeat;
-    uint64_t led_term; /* the latest one that it has stopped leading */
-    progress *peers;   /* by id */
+    uint64_t led_term;  /* the latest one that it has stopped leading */
+    uint64_t inherited; /* the index of its last entry when it was elected */
+    progress *peers;    /* by id */
     duty command;
 
     uint64_t led_up_to; /* the highest index that it can have committed as an earlier leader */
@@ -147,6 +150,8 @@ typedef struct review {
     const trace_event *command; /* of the scenario: the latest one, or NULL */
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
+    /* By rule: the first step that has left its duty to a later one, or NULL. */
+    const trace_event *first_delay[FIGURE_2_COUNT];
     message_facts *messages;
     uint64_t committed; /* the highest index that any server has committed */
     sim_range timeout;

@@ -145,7 +145,7 @@ static void on_reaction(review *r, server *s)
     if (is_yes(reply) || (vote && vote->as->vote.candidate == re->message->head.from &&
                           vote->as->vote.term == re->message->head.term))
         judge_grant(r, s, earlier_vote);
-    else if (owes_vote(r, s, earlier_vote))
+    if (!is_yes(reply) && owes_vote(r, s, earlier_vote))
         judge_refusal(r, s, reply);
 }
 

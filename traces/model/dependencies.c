@@ -289,6 +289,16 @@ static void start_at_idle_leader(const trace *t, trace_dependencies *d)
     }
 }
 
+/* "n1 received 150 RequestVoteReply" cites none of them. */
+static void start_at_counted(const trace *t, trace_dependencies *d)
+{
+    for (const trace_event *e = t->events + d->waiting.counted_since; e < t->events + d->end;
+         e++)
+        if ((e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_TIMER) &&
+            sim_has(d->waiting.counted, e->node_id))
+            distance_lower(d, e->seq, DISTANCE_FAR);
+}
+
 /* "Why it waits" has already put these events into words, so they are far. */
 static bool start_at_waiting(const trace *t, trace_dependencies *d)
 {
@@ -299,8 +309,10 @@ static bool start_at_waiting(const trace *t, trace_dependencies *d)
             any = true;
         }
     }
-    if (d->waiting.lines_n)
+    if (d->waiting.lines_n) {
         start_at_idle_leader(t, d);
+        start_at_counted(t, d);
+    }
     return any;
 }
 

@@ -327,10 +327,10 @@ static void put_breach(const step_printer *p, const trace_mark *mark)
 {
     const char *begin = p->colour ? "\033[31m" : "", *end = p->colour ? "\033[0m" : "";
     const trace_mark *first = trace_guilty_step(p->d);
-    const bool repeats = first != mark && first->rule == mark->rule;
+    const bool repeats = mark->rule && first != mark && first->rule == mark->rule;
     sim_text_format(p->out, "%*s%s! %s%s%s\n", EFFECTS_INDENT - 2, "", begin, mark->deed,
                     repeats ? " That breaks the same rule." : "", end);
-    if (repeats)
+    if (repeats || !mark->rule)
         return;
     sim_text_format(p->out, "%*s%s! ", EFFECTS_INDENT - 2, "", begin);
     trace_rule_sentence(mark->rule, p->out);
@@ -354,7 +354,7 @@ static void put_step(const step_printer *p, uint64_t step)
         put_effects(p, first, head.seq == step ? p->d->next[step] : step);
     sim_text_char(p->out, '\n');
     const trace_mark *mark = trace_mark_of(p->d, step);
-    if (mark && mark->rule)
+    if (mark && *mark->deed)
         put_breach(p, mark);
 }
 

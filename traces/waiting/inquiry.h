@@ -146,9 +146,10 @@ typedef struct inquiry {
     sim_id lagging;                   /* the follower that the text is about, or 0 */
 
     sim_set blamed[WAIT_FAULTS];
-    bool explained; /* a cause was found */
-    bool named;     /* an omission was found */
-    bool blocked;   /* that cause is more than work in progress */
+    bool explained;  /* a cause was found */
+    sim_set counted; /* the subjects of WAIT_COUNTED sentences */
+    bool named;      /* an omission was found */
+    bool blocked;    /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;

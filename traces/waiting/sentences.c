@@ -197,8 +197,10 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     sim_text_char(&text, '.');
     size_t word = strcspn(text.at, " ,");
     word -= word && text.at[word - 1] == ':';
-    if (trace_node_index(&q->t->header, text.at, word) < 0 && text.at[0] >= 'a' &&
-        text.at[0] <= 'z')
+    const int subject = trace_node_index(&q->t->header, text.at, word);
+    if (rank == WAIT_COUNTED)
+        q->counted |= subject < 0 ? q->all : sim_one((sim_id)(subject + 1));
+    if (subject < 0 && text.at[0] >= 'a' && text.at[0] <= 'z')
         text.at[0] = (char)(text.at[0] - 'a' + 'A');
     trace_waiting_line sentence = q->draft;
     q->draft.events_n = 0;
@@ -226,6 +228,8 @@ void wait_pack(inquiry *q, trace_waiting *out)
            (q->t->imported ? TRACE_WAITING_LOGGED_MAX : TRACE_WAITING_LINES_MAX))
         join_shortest(q);
     out->lines_n = q->sentences_n;
+    out->counted = q->counted;
+    out->counted_since = q->counted && q->counts ? q->counts->since : 0;
     memcpy(out->lines, q->sentences, q->sentences_n * sizeof *out->lines);
 }
 
