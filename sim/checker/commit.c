@@ -132,6 +132,13 @@ static bool adds_second_voter(const check_node *n, uint64_t index)
            before->voters & now->voters;
 }
 
+/* Whether n may know of the commit from a leader of an earlier term that is still in office. */
+static bool may_have_told(const check_node *leader, const check_node *n, uint64_t index)
+{
+    return leader->role == SIM_LEADER && n->role != SIM_LEADER && leader->role_term < n->term &&
+           check_term_at(n, index) <= leader->role_term;
+}
+
 /* The commit may have been decided by another membership than the node's present one: an
  * earlier one of a leader (leader_memberships.c), or the present one of the node's leader.  A
  * recording may lack the leader, so a node's own previous membership counts too, where members
@@ -142,6 +149,9 @@ SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, ui
     const sim_membership *past;
     for (size_t cursor = 0; (past = check_past_membership_next(c, n, to, &cursor));)
         if (is_held_by(c, past, to))
+            return true;
+    for (const check_node *old = &c->at[1]; old <= &c->at[c->nodes]; old++)
+        if (may_have_told(old, n, to) && is_held_by(c, &old->active_members, to))
             return true;
     const check_fact *elected = check_facts_place(c, &c->leaders, n->term);
     const check_node *leader = &c->at[check_node_of(elected->source)];

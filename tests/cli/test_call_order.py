@@ -249,3 +249,19 @@ def test_a_deposed_leader_has_led_while_it_appended_in_its_term(t):
     deposed = step("n1", *writes, role="follower", voters="n1 n3", commit=1)
     play(t, [*steps, deposed], **SYNCHRONOUS).expect(0)
     play(t, [*steps[:2], deposed], **SYNCHRONOUS).expect(1, out="is durable only on n1")
+
+
+def test_a_refused_substitute_noop_is_offered_again_and_ends_no_transfer(t):
+    beat = {"do": "timer", "timer": "heartbeat"}
+    steps = [
+        "cluster 2",
+        "hold noop n1",
+        step("n1", save(1, "n1"), beat, role="leader"),
+        step("n1", command="transfer n1 -> n2 as handed"),
+        step("n1", command="release noop n1", refused="transferring"),
+        "expect handed pending",
+        step("n1", beat, command="heartbeat n1"),
+        step("n1", append(1, noop(1)), command="expect n1 last 1"),
+        step("n1", beat, command="heartbeat n1"),  # a third offer would find no answer
+    ]
+    play(t, steps, no_op=False, can=["transfer"]).expect(0)

@@ -111,3 +111,19 @@ def test_a_recording_without_config_events_is_judged_alike(t):
                 lines.append({"seq": len(lines), "kind": event["kind"], **fields})
         recording = t.write("r.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         t.wavetank("check", recording).expect(code, err=[TOO_FEW] * code)
+
+
+def test_a_candidate_may_show_a_commit_of_a_leader_that_is_still_in_office(t):
+    """n2 applies a change that leaves only n3, after n1 has committed by the old members."""
+    steps = [
+        "cluster 3",
+        step("n1", save(1, "n1"), append(1, *LOG), role="leader"),
+        step("n2", save(1), append(1, *LOG)),
+        step("n2", commit=2, voters="n3"),
+    ]
+    campaigns = step("n2", save(2, "n2"), role="candidate", commit=3)
+    play(t, [*steps, campaigns], **APPLIED).expect(0, out="1 passed")
+    applied = step("n1", commit=2, voters="n3")
+    longer = [step("n1", append(4, noop(1))), step("n2", append(4, noop(1)))]
+    campaigns = step("n2", save(2, "n2"), role="candidate", commit=4)
+    play(t, [*steps, applied, *longer, campaigns], **APPLIED).expect(1, out="a quorum is 1 of 1")
