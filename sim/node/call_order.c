@@ -11,7 +11,7 @@
  *
  * So each report has a first position at which it can be true, and waits for it:
  *
- *   a new leader   after the writes of the terms before its own
+ *   a new leader   after the writes of the terms before its own, and a change that elects it
  *   an old leader  steps down after the appends of its own term
  *   a commit       after the last write that changes the entries up to its index.  If no server
  *                  has shown this commit before, also after the save of the term that has it
@@ -169,10 +169,20 @@ static bool counts_when_applied(const sim_call_order *o)
     return o->cluster->engine->members_count == SIM_MEMBERS_FROM_APPLY;
 }
 
+/* A server may learn as a follower that a change is committed, become the only voter by it, and
+ * elect itself.  As a leader, it could not have committed that entry of an earlier term. */
+static bool is_elected_by_new_members(const sim_call_order *o)
+{
+    return o->role->to == SIM_LEADER && o->term_rose && counts_when_applied(o) && o->commit &&
+           o->members && o->members->index <= o->commit->index &&
+           o->members->index > sim_check_committed(o->cluster->check);
+}
+
 /* A leader may give up its term because it has committed its own removal (thesis 4.2.2). */
 static bool role_is_due(const sim_call_order *o)
 {
-    if (!o->role || o->at < o->role_begins || !may_come(o, o->role))
+    if (!o->role || o->at < o->role_begins || !may_come(o, o->role) ||
+        is_elected_by_new_members(o))
         return false;
     return !o->leads_term || !is_unplaced(o->role) ||
            !(o->commit || (o->members && is_unplaced(o->members)));
@@ -223,7 +233,9 @@ static uint64_t part_before_change(const sim_call_order *o, uint64_t index)
         return index;
     const uint64_t before = sim_check_committable(o->cluster->check, o->node->id, index);
     /* A change that counts when it is applied cannot help to commit its own entry. */
-    return counts_when_applied(o) && change->index > before ? index : before;
+    if (counts_when_applied(o) && change->index > before)
+        return change->index < index ? change->index : index;
+    return before;
 }
 
 uint64_t sim_call_take_commit(sim_call_order *o, uint64_t committed)

@@ -265,3 +265,20 @@ def test_a_refused_substitute_noop_is_offered_again_and_ends_no_transfer(t):
         step("n1", beat, command="heartbeat n1"),  # a third offer would find no answer
     ]
     play(t, steps, no_op=False, can=["transfer"]).expect(0)
+
+
+def test_nothing_is_judged_after_a_synchronous_write_that_fails(t):
+    changes = append(2, config(1, "n1")), append(3, config(1, "n1 n3"))
+    fails = ["disk n1 fail", step("n1", *changes, voters="n1 n3", commit=2), "expect n1 crashed"]
+    play(t, ["cluster 3", "spare n3", LEADS_ALONE, *fails], **SYNCHRONOUS).expect(0)
+
+
+def test_a_follower_may_apply_a_change_and_elect_itself_by_it(t):
+    """n1 has committed the change by two of three, and has not reported that."""
+    log = [noop(1), config(1, "n2")]
+    steps = ["cluster 3", step("n1", save(1, "n1"), append(1, *log), role="leader")]
+    wins = step("n2", save(2, "n2"), append(3, noop(2)), role="leader", voters="n2", commit=3)
+    greeting = {"members_count": "applied", **SYNCHRONOUS}
+    play(t, [*steps, step("n2", save(1), append(1, *log)), wins], **greeting).expect(0)
+    alone = step("n2", save(1, "n2"), append(1, *log))
+    play(t, ["cluster 3", alone, wins], **greeting).expect(1, out="2@1 is durable only on n2")
