@@ -7,7 +7,10 @@
  *
  * Waiting for a new membership is not enough, because the library may reject the change, and
  * then none comes.  So the doubt also ends when the library reports the entry as applied, and
- * at the latest after an election timeout (docs/engines.md). */
+ * at the latest after an election timeout (docs/engines.md).
+ *
+ * Where a change counts when it is durable, the others may commit it before this node's disk
+ * has it.  Then the doubt ends when the node has learned of its write. */
 #include "sim/node/node.h"
 
 static bool is_reported(const sim_node *n, const sim_membership *m)
@@ -27,9 +30,17 @@ static uint64_t newest_change(const sim_node *n, uint64_t from)
     return 0;
 }
 
+static bool awaits_write(const sim_node *n)
+{
+    const uint64_t index = n->late_change.index;
+    const sim_entry *e = index >= n->view.first ? sim_disk_written(&n->disk, index) : NULL;
+    return e && (sim_disk_last(&n->disk) < index || n->notify_pending ||
+                 sim_notifications_left(n) || sim_disk_point(&n->disk, index).term != e->term);
+}
+
 void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
 {
-    if (t->engine->members_count != SIM_MEMBERS_FROM_APPLY)
+    if (t->engine->members_count == SIM_MEMBERS_FROM_APPEND)
         return;
     const sim_view *v = &n->view;
     const uint64_t committed = newest_change(n, before->commit);
@@ -37,6 +48,11 @@ void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
         n->late_change.index = committed;
         n->late_change.until =
             sim_clock_local(t, &n->clock) + (int64_t)n->options->election_timeout.high;
+    }
+    if (t->engine->members_count == SIM_MEMBERS_FROM_DURABLE) {
+        if (t->engine->synchronous_writes || !awaits_write(n))
+            n->late_change.index = 0;
+        return;
     }
     sim_membership members = {before->voters, before->outgoing, before->learners, false};
     const bool have_changed = !is_reported(n, &members);
@@ -55,6 +71,8 @@ bool sim_has_late_members(const sim *t, const sim_node *n)
 {
     if (!n->late_change.index)
         return false;
+    if (t->engine->members_count == SIM_MEMBERS_FROM_DURABLE)
+        return awaits_write(n);
     /* A command such as `timeout` moves the clock past a wake-up without making it happen. */
     const sim_node_timer *wake = &n->timers[SIM_TIMER_WAKE];
     return sim_clock_local(t, &n->clock) < n->late_change.until ||

@@ -171,7 +171,9 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
     }
     for (uint32_t i = 0; i < count && !t->violation.invariant; i++) {
         judge(t, n, seq, &reports[i]);
-        if (reports[i].kind == SIM_LIBRARY_APPLIED && reports[i].index >= n->late_change.index)
+        if (reports[i].kind == SIM_LIBRARY_APPLIED &&
+            reports[i].index >= n->late_change.index &&
+            t->engine->members_count == SIM_MEMBERS_FROM_APPLY)
             sim_node_at(t, n->id)->late_change.index = 0;
     }
 }

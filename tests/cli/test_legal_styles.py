@@ -13,7 +13,7 @@ from harness import PROGRAM, ROOT
 
 STYLES = Path(ROOT, "tests/engines/styles")
 # Values of STYLE: the remainder by 3 is members_count, and an odd one writes synchronously.
-APPENDED, APPLIED = "0", "2"
+APPENDED, DURABLE, APPLIED = "0", "4", "2"
 
 
 def engine(face):
@@ -158,4 +158,15 @@ def test_no_snapshot_is_taken_while_the_library_has_not_applied_its_members(t):
     )
     scenario = t.scenario("x.scenario", text)
     styles = {"STYLE": APPLIED, "STYLES": "CHANGE_IN_WAKE_UP"}
+    t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)
+
+
+def test_no_snapshot_is_taken_before_a_committed_change_is_durable(t):
+    text = (
+        "cluster 3\nelect n1\nhold disk n1\nremove n3 at n1\nsettle\nexpect n1 commit 2\n"
+        "snapshot n1 as early\nrelease disk n1\nsettle\nsnapshot n1 as late\n"
+        "expect early refused nothing_to_snapshot\nexpect late ok\n"
+    )
+    scenario = t.scenario("x.scenario", text)
+    styles = {"STYLE": DURABLE, "STYLES": ""}
     t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)

@@ -259,6 +259,11 @@ static void note_result(const outside_node *n, uint64_t index, const sim_members
     outside_entry *change = index ? (outside_entry *)place(n, index)->change : NULL;
     if (!change || change->has_result)
         return;
+    /* A node whose disk or apply path is slow may only now have reached the change before. */
+    const uint64_t earlier = last_change(n, index - 1);
+    const outside_entry *before = earlier ? place(n, earlier)->change : NULL;
+    if (before && before->has_result && sim_membership_equal(&before->result, members))
+        return;
     change->has_result = true;
     change->result = *members;
 }

@@ -614,8 +614,8 @@ bool server_waits(server *s, const raft_event *input)
     /* Wavetank could not learn of a membership that begins and ends within one answer. */
     const bool hides_members = input->kind == RAFT_EV_CHANGE && server_has(s, OPAQUE_CHANGES) &&
                                server_has(s, SYNCHRONOUS);
-    if (!is_request || hides_members || s->inputs > WAITING_MAX || !server_draw(s, 3) ||
-        !server_uses(s, LATE_REQUESTS))
+    if (!is_request || hides_members || s->is_late || s->inputs > WAITING_MAX ||
+        !server_draw(s, 3) || !server_uses(s, LATE_REQUESTS))
         return false;
     s->wake_at = s->now + 1 + server_draw(s, LATE_US_MAX);
     return true;
