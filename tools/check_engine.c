@@ -176,12 +176,23 @@ static bool heartbeat(trial *a, sim_id leader)
     return true;
 }
 
+/* Lets the node's election timer expire, so that it no longer waits for its old leader.  Its
+ * pre-vote is dropped: that would succeed, and elect this node instead of the intended one. */
+static bool forget_leader(trial *a, sim_id id)
+{
+    if (!sim_timeout(a->t, id, &a->error))
+        return false;
+    if (view(a, id)->role == SIM_PRE_CANDIDATE)
+        sim_drop_message(a->t, &(sim_filter){.from = id}, true, &a->error);
+    return true;
+}
+
 /* Whoever has just heard a leader may refuse its vote (thesis 4.2.3): the other must have
  * missed it, too. */
 static bool elect(trial *a, sim_id id, sim_id other)
 {
     for (int i = 0; i < 4 && view(a, id)->role != SIM_LEADER; i++)
-        if (!sim_timeout(a->t, i % 2 ? other : id, &a->error) || !settle(a))
+        if (!(i % 2 ? forget_leader(a, other) : sim_timeout(a->t, id, &a->error)) || !settle(a))
             break;
     return expect(a, view(a, id)->role == SIM_LEADER,
                   "n%d is not elected, though n%d would vote for it: it is %s of term %" PRIu64,

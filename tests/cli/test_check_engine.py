@@ -140,6 +140,12 @@ def test_a_leader_may_append_nothing_by_itself(t):
     t.wavetank("check", "--engine", f"{PYTHON} between.py").expect(0, out="0 wrong")
 
 
+@pytest.mark.slow
+def test_a_follower_may_refuse_pre_votes_until_its_own_timer_expires(t):
+    engine = f"{PYTHON} {ROOT}/tests/engines/variant_engine.py pre_votes always_pre_vote"
+    t.wavetank("check", "--engine", engine).expect(0, out=" 0 wrong")
+
+
 def test_what_a_node_has_told_binds_it(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'receive': "

@@ -158,7 +158,53 @@ class Remover(Server):
         answer.fields["members"] = wavetank.Members(self.raft.voters)
 
 
+class PreVoter(Server):
+    """Refuses pre-votes until its own timer expires, like a library that is ticked only then."""
+
+    supporters = frozenset()
+    posts = ()
+
+    def post(self, to, kind, term, content, **values):
+        self.posts = (*self.posts, (to, kind, term, main.pickle.dumps(content), values))
+
+    def timer(self, name):
+        library = self.raft
+        if name != "election":
+            super().timer(name)
+            return
+        library.role, library.leader, library.ready.restart_timer = "pre_candidate", "", True
+        last = (library.log[-1].term, library._last())
+        for to in library.voters:
+            if to != library.name:
+                self.post(to, "PreVote", library.term + 1, last)
+        self.supporters = frozenset()
+        self.count(library.name)
+
+    def count(self, supporter):
+        self.supporters |= {supporter}
+        if self.raft.role == "pre_candidate" and 2 * len(self.supporters) > len(self.raft.voters):
+            self.raft.campaign()
+
+    def receive(self, message):
+        library, content = self.raft, main.pickle.loads(message.raw)
+        if message.type == "PreVote":
+            yes = not library.leader and content >= (library.log[-1].term, library._last())
+            self.post(message.sender, "PreVoteReply", library.term, yes, granted=yes)
+        elif message.type != "PreVoteReply":
+            super().receive(message)
+        elif content:
+            self.count(message.sender)
+
+    def answer(self, answer):
+        super().answer(answer)
+        for to, kind, term, raw, values in self.posts:
+            answer.send(to, kind, term, raw, **values)
+        self.posts = ()
+
+
 if __name__ == "__main__":
+    if "pre_votes" in VARIANTS:
+        main.MESSAGES |= {"PreVote": {}, "PreVoteReply": {"granted": "yesno"}}
     raft.Raft = Library
     main.entry_of = entry_of
     about = wavetank.About(
@@ -172,5 +218,10 @@ if __name__ == "__main__":
         settings=tuple(word for word in sys.argv[1:] if "=" in word),
         **dict.fromkeys(VARIANTS & DECLARATIONS, True),
     )
-    servers = {"slow_reads": SlowReader, "removes": Remover, "hasty_reads": HastyReader}
+    servers = {
+        "slow_reads": SlowReader,
+        "removes": Remover,
+        "hasty_reads": HastyReader,
+        "pre_votes": PreVoter,
+    }
     wavetank.run(about, next((servers[word] for word in VARIANTS if word in servers), Server))
