@@ -207,6 +207,12 @@ def follows(leader, **more):
 TRANSFERS = {
     "target_leads": [follows("n2"), "expect first ok"],
     "another_server_leads": [follows("n3"), "expect first redirect n3"],
+    "old_leader_is_elected_again": [
+        follows(""),
+        "expect first pending",
+        step("n1", save(3, "n1"), role="leader", leader="n1"),
+        "expect first refused timeout",
+    ],
     "ends_during_a_proposal": [
         step("n1", append(2, WRITE), command=f"{PROPOSE} as w", transferring=""),
         "expect first refused timeout and w pending",

@@ -473,12 +473,15 @@ static void read_state(outside_node *n, const sim_json *a, sim_view *v)
         v->role = SIM_FOLLOWER;
 }
 
-/* A transfer ends with another leader, or when the old one says that it tries no more. */
+/* A transfer ends with another leader, or when the old one says that it tries no more.  It also
+ * ends if the target deposes the old leader but loses the election, and the old one wins the
+ * next. */
 static void add_transfer(outside_node *n, bool gave_up)
 {
     const sim_view *v = &n->out.view;
     const bool is_replaced = v->leader && v->leader != n->config.id;
-    if (!n->transfer.is_open || (!is_replaced && !gave_up))
+    const bool leads_again = v->role == SIM_LEADER && v->term > n->transfer.term;
+    if (!n->transfer.is_open || (!is_replaced && !gave_up && !leads_again))
         return;
     if (!is_replaced)
         sim_outbox_refuse(&n->out, 0, "timeout", 0);

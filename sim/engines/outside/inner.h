@@ -121,8 +121,9 @@ typedef struct outside_node {
     sim_start_details details; /* of the call `start` */
     sim_id earlier_target;     /* transferring_to before the latest `transfer` */
     struct {
-        bool is_open; /* somebody waits for its end */
-        sim_id to;    /* 0: any voter */
+        bool is_open;  /* somebody waits for its end */
+        sim_id to;     /* 0: any voter */
+        uint64_t term; /* in which it was requested */
     } transfer, earlier_transfer;
     sim_us now;
     sim_arena step; /* what its actions point to */
