@@ -263,6 +263,11 @@ def test_a_report_states_the_broken_rule(t, engine, rule):
     assert report.count("\n  > E") <= 3 and "cause is unknown" not in report, report
 
 
+def test_a_commit_index_that_falls_is_not_shown_as_a_range(t, engine):
+    report = run(t, engine, "commit_never_falls", MISTAKES["commit_never_falls"][0])
+    assert "commit falls to 0" in report and "commit 3..0" not in report, report
+
+
 def test_the_same_scenarios_accuse_no_correct_server(t, engine):
     for i, scenario in enumerate(sorted({scenario for scenario, _, _ in MISTAKES.values()})):
         t.scenario(f"all/{i}.scenario", scenario + "expect n1 term 99\n")

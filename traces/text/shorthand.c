@@ -144,6 +144,8 @@ static void put_range(sim_text *out, bool first_unknown, uint64_t first, uint64_
 {
     if (first_unknown)
         sim_text_put(out, "up to ");
+    else if (first > last)
+        sim_text_put(out, "falls to ");
     else if (first != last)
         sim_text_format(out, "%" PRIu64 "..", first);
     sim_text_u64(out, last);
