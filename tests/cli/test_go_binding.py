@@ -34,6 +34,19 @@ restart n1 n3
 request anna "add 4"
 await all state "7" within 5s
 """
+SNAPSHOT_AT_A_NO_OP = """cluster 3
+elect n1
+propose n1 "add 1"
+converge
+elect n2
+converge
+snapshot n2
+expect n2 snapshot 3@2
+crash n2
+restart n2
+request anna "add 2"
+await all state "3" within 5s
+"""
 
 
 def results(output):
@@ -71,6 +84,15 @@ def test_three_breaks_of_the_apply_path_are_safety_causes(t):
     for words, result in zip(["again", "without the command", "unknown data"], report["engines"]):
         [cause] = result["causes"]
         check(cause["class"] == "safety" and words in json.dumps(cause), cause)
+
+
+@pytest.mark.slow
+def test_the_state_machine_takes_a_snapshot_at_an_entry_that_it_did_not_get(t):
+    mine = template(t)
+    replace(t, RAFT, APPLY, f"if command != nil {{ {APPLY} }}")
+    go(t, mine, "build", "-ldflags=-w", "-o", t.path("engine"))
+    scenario = t.scenario("x.scenario", SNAPSHOT_AT_A_NO_OP)
+    t.wavetank("run", "--engine", t.path("engine"), scenario).expect(0, out="1 passed")
 
 
 @pytest.mark.slow

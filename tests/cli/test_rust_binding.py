@@ -23,6 +23,29 @@ def test_its_own_tests_pass(t):
     check(sum(map(int, passed)) > 10, passed)
 
 
+GAP_IN_THE_APPLIED_ENTRIES = """
+#[test]
+fn keeps_its_state() {
+    let mut machine = Machine::default();
+    machine.apply(1, b"1 add 1");
+    let digest = machine.digest();
+    assert_eq!(machine.snapshot(2), digest.to_le_bytes());
+    assert_eq!(machine.digest(), digest);
+}
+"""
+
+
+@pytest.mark.slow
+def test_the_templates_state_machine_takes_a_snapshot_at_an_entry_that_it_did_not_get(t):
+    require_cargo()
+    machine = t.read(Path(ROOT, "sim/engines/new/rust/src/machine.rs"))
+    source = t.path(t.write("machine.rs", machine + GAP_IN_THE_APPLIED_ENTRIES))
+    program = t.path("machine")
+    subprocess.run(["rustc", "--edition=2021", "--test", "-o", program, source], check=True)
+    done = subprocess.run([program], capture_output=True, text=True, check=False)
+    check("1 passed; 0 failed" in done.stdout, done.stdout)
+
+
 def test_it_has_the_version_of_wavetank(t):
     check(f'\nversion = "{version()}"\n' in t.read(SDK / "Cargo.toml"), "the versions differ")
 

@@ -22,6 +22,7 @@ impl Machine {
     pub fn snapshot(&mut self, index: u64) -> Vec<u8> {
         let hash = self.hashes.range(..=index).next_back().map_or(0, |(_, hash)| *hash);
         self.hashes = self.hashes.split_off(&index);
+        self.hashes.insert(index, hash); // a library need not apply an entry without a command
         hash.to_le_bytes().into()
     }
 
