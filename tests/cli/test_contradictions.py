@@ -310,6 +310,7 @@ LIBRARY_BUGS = {
     ),
     "wrong term in messages": ("m.term = r->term;", "m.term = r->term + 1;"),
     "acknowledges too much": (".yes = yes, .index = agreed", ".yes = yes, .index = agreed + 1"),
+    "keeps no copy of a command": ("    if (e->data)\n", "    if (false)\n"),
     "never saves": ("    r->io->save(r->program, term, vote);\n", ""),
     "saves another term": ("r->io->save(r->program, term,", "r->io->save(r->program, term + 1,"),
     "applies the entry before": (

@@ -402,8 +402,12 @@ static void check_sent_entries(audit *a, const audit_node *n, const description 
     for (uint32_t i = 0; i < d->entries_n; i++) {
         const sim_entry *e = &d->entries[i];
         const audit_entry *logged = audit_entry_at(n, d->first + i);
-        if (logged && logged->term == e->term && logged->checksum == e->checksum)
+        if (logged && logged->term == e->term && logged->checksum == e->checksum) {
+            a->has_sent_command |= logged->is_command;
             continue;
+        }
+        if (a->has_sent_command && !outside_is_process(&a->real))
+            return; /* the library of a plug-in can damage its log in memory */
         const bool is_stamped = e->term == n->view.term && logged && e->term > logged->term;
         if (logged && !is_stamped && (logged->is_command || e->term != logged->term) &&
             !(e->term && index_in_log(n, e->checksum, e->term)))
@@ -565,7 +569,8 @@ static void check_received(audit *a, const audit_call *call)
 /* ---- the apply path ---------------------------------------------------------------------- */
 
 /* A library may hand an earlier command to its state machine again, at an index that it has
- * committed, or apply an entry that it has replaced since. */
+ * committed, or apply an entry that it has replaced since.  That of a plug-in can also
+ * hand over stale memory. */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);
@@ -587,7 +592,7 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
                    "%s reports a command as applied at index %" PRIu64
                    ", but has appended it at %" PRIu64,
                    n->name, r->index, index);
-    else if (!index && r->index > n->snapshot_index)
+    else if (!index && r->index > n->snapshot_index && outside_is_process(&a->real))
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports a command as applied at index %" PRIu64
                    ", but has not appended that command",

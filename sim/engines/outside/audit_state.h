@@ -81,7 +81,7 @@ typedef struct audit {
     size_t suspects_n, suspects_capacity;
     /* An adapter makes its mistake every time.  So what has been right once in a run is a
      * matter of the library if it goes wrong later. */
-    bool has_saved_vote, has_accepted, has_started[SIM_TIMER_COUNT];
+    bool has_saved_vote, has_accepted, has_sent_command, has_started[SIM_TIMER_COUNT];
     sim_timer missing_timer; /* of CONTRADICTS_TIMER */
     struct {
         uint64_t order; /* 0: there is none of this kind */
