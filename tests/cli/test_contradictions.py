@@ -234,12 +234,6 @@ IN_PYTHON = {
         "the entries of the AppendEntries end at index 2, but its sender has the last one at 1",
         "answers",
     ),
-    "described match": (
-        '"match": message.index',
-        '"match": message.term',
-        "but its sender has appended up to",
-        "answers",
-    ),
     "entries of an earlier term": (
         "wavetank.Entry(entry.term,",
         "wavetank.Entry(entry.term - 1,",
@@ -349,6 +343,15 @@ def test_a_contradiction_is_told_before_the_findings(t):
         in json.loads(t.wavetank(*conformance, "--json").out)["engines"][0]["contradiction"]
     )
     t.wavetank(*search, "--json").expect(1, err=told, not_out="contradiction")
+
+
+def test_a_clue_is_told_only_if_its_run_fails(t):
+    engine = python_engine(t, ('"match": message.index', '"match": message.term'))
+    words = ["run", "--engine", engine, "a.scenario"]
+    t.scenario("a.scenario", ONE_WRITE)
+    t.wavetank(*words).expect(0, not_out="contradiction")
+    t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")
+    t.wavetank(*words).expect(1, out="with `match` 1, but its sender has appended up to 2")
 
 
 def test_nothing_else_of_the_check_is_mentioned(t):
