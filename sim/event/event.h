@@ -92,7 +92,8 @@ typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
     X(HAD_LEADER, "had_leader")                                                                \
     X(LOG_GREW, "log_grew")                                                                    \
     X(QUORUM, "quorum")                                                                        \
-    X(OWN_VOTE_ONLY, "own_vote_only")
+    X(OWN_VOTE_ONLY, "own_vote_only")                                                          \
+    X(NONVOTER, "nonvoter")
 #define SIM_NAME(name, text) SIM_OBSERVED_##name,
 typedef enum sim_observation { SIM_OBSERVATIONS(SIM_NAME) SIM_OBSERVED_COUNT } sim_observation;
 #undef SIM_NAME

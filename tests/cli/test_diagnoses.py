@@ -79,8 +79,31 @@ STORIES = {
     ],
     "relayed term": [*election(10.1, "b", 5, "c"), *higher_term(10.15, "a", "MsgAppResp", "c", 5)],
     "pause": [*election(10.1, "b", 5, "c"), *higher_term(14.1, "a", "MsgVote", "b", 5)],
+    "pause, two time out": [
+        *election(10.1, "c", 5),
+        *election(10.3, "b", 6, "c"),
+        *higher_term(14.1, "a", "MsgVote", "b", 6),
+    ],
+    "slow link of one": [
+        *election(10.1, "b", 5),
+        *ignores(13.1, "c", "b"),
+        *higher_term(13.2, "a", "MsgVote", "b", 5),
+    ],
+    "cut off, then restarts": [
+        *campaigns("b", 9),
+        *start(13.6, "a", 4),
+        *start(13.7, "c", 4),
+        *election(14.6, "c", 5, "a"),
+    ],
+    "short cut": [
+        *election(10.1, "b", 5),
+        *ignores(10.102, "c", "b"),
+        *higher_term(10.9, "a", "MsgAppResp", "b", 5),
+        *election(11.6, "b", 6, "a", "c"),
+    ],
     "long pause": [
         *campaigns("b", 2),
+        *ignores(10.102, "c", "b"),
         *ignores(14.1, "a", "b"),
         *ignores(14.1, "a", "b"),
         *higher_term(14.1, "a", "MsgApp", "b", 6),
@@ -120,6 +143,7 @@ STORIES = {
         *start(12.7, "c", 4),
         *election(13.6, "b", 8, "a"),
     ],
+    "all restart": [*campaigns("b", 3), *(x for s in "abc" for x in start(12.6, s, 7))],
     "majority refuses": [
         *campaigns("b", 3),
         *((10.2, f"b failed to dial {x} on stream Message (connection refused)") for x in "ac"),
@@ -162,7 +186,11 @@ EXPECTED = """
     leader answers         abc  disruptive_follower b
     two leaders            abc  broken_link b!
     relayed term           abc  broken_link b
-    pause                  abc  leader_stalled a!
+    pause                  abc  leader_stalled a
+    pause, two time out    abc  leader_stalled a!
+    slow link of one       abc  disruptive_follower b!
+    cut off, then restarts  abc  leader_stopped a
+    short cut              abc  broken_link b
     pause                  bc   none
     long pause             abc  leader_stalled a!
     long pause             a    leader_stalled a
@@ -178,6 +206,7 @@ EXPECTED = """
     quiet transfer         abc  handover a
     majority killed        abc  no_majority a!
     majority killed        b    none
+    all restart            abc  no_majority a
     majority refuses       b    no_majority a
     leader cut off         abc  no_majority a!
     leader cut off         a    no_majority a
@@ -222,10 +251,29 @@ def test_the_report_opens_with_the_answer_and_cites_the_evidence(t):
     check("a received AppendEntriesReply of term 7 from b (a.log:" in out, out)
 
 
+def test_a_follower_that_was_cut_off_earlier_is_no_evidence_against_the_leader(t):
+    lines = [*BEGINNING, *campaigns("b", 9), *election(15.5, "c", 5), *start(16.4, "a", 4)]
+    lines += election(16.6, "c", 6, "a")
+    diagnosis = imported(t, *write_story(t, lines))["diagnoses"][0]
+    check(diagnosis["evidence"][0]["text"].startswith("c timed out"), diagnosis)
+
+
+def test_a_stray_request_long_ago_is_not_the_answer(t):
+    stray = (2.1, "a request cluster ID mismatch: local-member-id=a")
+    later = [(second + 100, text) for second, text in STORIES["returning follower"]]
+    report = imported(t, *write_story(t, [*BEGINNING, stray, *later]))
+    check("b returned" in report["answer"][1] and "wrong cluster id" in report["answer"][3], report)
+
+
+def test_without_a_cause_the_answer_has_the_last_complaint(t):
+    report = imported(t, str(Path(ROOT, "docs/examples/logs/one_server.txt")), "--since", "02:40")
+    check(any(x.startswith("Last complaint: a1: cannot reach") for x in report["answer"]), report)
+
+
 def test_an_unknown_cause_names_who_began_and_which_log_is_missing(t):
     files = write_story(t, BEGINNING + STORIES["pause"], "bc")
     t.wavetank("import", *files).expect(
-        0, out=["no cause, but b was the first", "Add the log of a to"], not_out="Diagnoses"
+        0, out=["no cause, but b was the first", "Add the log of server a to"], not_out="Diagnoses"
     )
 
 
@@ -234,9 +282,7 @@ def test_the_most_frequent_cause_comes_first_and_the_others_are_counted(t):
     lines += [*election(40.1, "c", 7, "b"), *start(45.1, "a", 6)]
     files = list(write_story(t, lines))
     out = t.wavetank("import", *files).expect(0, out="… 1 more; list them with --all").out
-    check(
-        "involves a twice (0 proven)" in out and "Other incidents: 1× leader stopped." in out, out
-    )
+    check("This happened twice." in out and "Other incidents: 1× leader stopped." in out, out)
     check(t.wavetank("import", "--all", *files).out.count("  suggested: ") == 3, out)
 
 

@@ -71,7 +71,9 @@ def test_no_gap_precedes_a_leader_that_only_its_resignation_shows(t):
 
 def test_the_peer_with_the_newer_term_is_named_and_its_log_shows_why(t):
     t.wavetank("import", excerpt(t, "disruptive_peer")).expect(
-        0, out=["elm returned with a higher term", "Add the log of elm"], not_out="cause is unknown"
+        0,
+        out=["elm returned with a higher term", "Add the log of server elm"],
+        not_out="cause is unknown",
     )
     lines = (
         "10.000Z heartbeat timeout reached, starting election: last-leader-addr=ash:8201",
@@ -116,9 +118,25 @@ def test_a_wrong_configuration_is_named_with_its_lines(t):
 
 def test_a_nonvoter_that_has_had_a_leader_may_have_been_promoted(t):
     text = t.read(excerpt(t, "nonvoter_wins"))
-    for other in (text.replace('from ""', 'from "192.0.2.1:8300"'), text.replace("00:08", "09:08")):
+    for other in (
+        text.replace('from ""', 'from "192.0.2.1:8300"'),
+        text.replace("00:08", "09:08"),
+        text.replace("Node at 192.0.2.2", "Node at 192.0.2.9"),  # the voter, with a new address
+    ):
         report = imported(t, t.write("x.log", other))
-        check(not report["diagnoses"] and not report["warnings"], report)
+        check(not report["diagnoses"] and "no voter" not in str(report["warnings"]), report)
+    lines = text.splitlines(True)
+    (diagnosis,) = imported(t, t.write("x.log", "".join(lines[:1] + lines[2:])))["diagnoses"]
+    check(not diagnosis["proven"], "without its timeout, it may have been asked to take over")
+
+
+def test_grep_in_a_system_log_keeps_the_hosts_apart(t):
+    line = (
+        "{}:Feb 10 03:45:53 {} consul[7]: raft: Failed to contact quorum of nodes, stepping down\n"
+    )
+    text = line.format("/var/log/syslog.1", "ash") + line.format("messages", "elm")
+    report = imported(t, t.write("x.log", text))
+    check([server["name"] for server in report["servers"]] == ["ash", "elm"], report)
 
 
 def test_the_loss_of_a_leadership_shows_that_the_server_led(t):

@@ -71,6 +71,19 @@ static bool is_aftermath(const import_summary *s, const trace_diagnosis *d)
     return false;
 }
 
+/* One stray request, long before the first trouble, does not explain that trouble. */
+static bool is_long_past(const import_summary *s, const trace_diagnosis *d)
+{
+    const trace_event *latest = d->evidence[1] ? d->evidence[1] : d->evidence[0];
+    const trace_event *trouble = NULL;
+    for (size_t i = 0; !trouble && i < s->history.leaderships_n; i++)
+        if (s->changes[i] &&
+            s->history.leaderships[i].ended->at_us + TRACE_LEAD_UP_US >= d->evidence[0]->at_us)
+            trouble = s->history.leaderships[i].ended;
+    return d->cause != TRACE_CAUSE_NONVOTER && trouble &&
+           trouble->at_us > latest->at_us + TRACE_LEAD_UP_US;
+}
+
 /* A cluster that is still without a leader matters most, and a planned change least. */
 static int urgency_of(const import_summary *s, const trace_diagnosis *d)
 {
@@ -78,7 +91,7 @@ static int urgency_of(const import_summary *s, const trace_diagnosis *d)
     const trace_leadership *last =
         s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
     if (trace_is_misconfiguration(d->cause))
-        return 4;
+        return is_long_past(s, d) ? 1 : 4;
     if (is_about_majority(d) && end &&
         (!last || d->ended == last || d->evidence[0] > last->began))
         return 3;
@@ -136,7 +149,7 @@ static void put_changes(const import_summary *s, sim_text *out)
         sim_text_put(out, certain ? "A leadership ended " : "A leadership may have ended ");
         put_times(certain ? certain : doubtful, out);
     } else if (h->leaderships_n && trace_was_elected(h->leaderships)) {
-        sim_text_put(out, "These logs show an election, but not the end of a leadership");
+        sim_text_put(out, "These logs show a leader's election, and no later change of leader");
     } else {
         sim_text_put(out, h->leaderships_n ? "These logs show no change of leader"
                                            : "These logs show no leader");
@@ -176,6 +189,8 @@ static void put_final_state(const import_summary *s, sim_text *out)
     if (s->end == TRACE_LOGS_STUCK)
         sim_text_put(out, s->result->group_sections ? " A group ends without a leader."
                                                     : " The logs end without a leader.");
+    else if (end && last && !last->ended && !s->result->group_sections)
+        sim_text_format(out, " The last known leader is %s.", s->t->names[last->leader]);
     else if (end && last && !s->result->group_sections)
         sim_text_put(out, " At the end, the leader is unknown.");
     else if (last && !last->ended && !s->result->group_sections)
@@ -196,11 +211,13 @@ static void put_main_cause(const import_summary *s, const pattern *p, sim_text *
     }
     sim_text_char(out, '.');
     if (p->n > 1 && d->cause) {
-        sim_text_format(out, " The same cause involves %s ", s->t->names[d->server]);
+        sim_text_put(out, " This happened ");
         put_times(p->n, out);
-        sim_text_format(out, " (%zu proven).", p->proven);
+        if (p->proven < p->n && p->proven)
+            sim_text_format(out, ", of which the logs prove %zu", p->proven);
+        sim_text_char(out, '.');
     }
-    sim_text_put(out, "\nFirst evidence: ");
+    sim_text_put(out, d->cause ? "\nFirst evidence: " : "\nFirst sign: ");
     trace_put_evidence(s->t, d->evidence[0], out);
     import_put_citation(s->t, d->evidence[0], out);
 }
@@ -211,6 +228,7 @@ static void put_other_causes(patterns found, sim_text *out)
     size_t shown = 0;
     for (size_t i = 1; i < found.n; i++) {
         const char *name = trace_cause_name(found.at[i].example->cause);
+        const bool is_unknown = !found.at[i].example->cause;
         size_t n = 0, first = i;
         for (size_t k = found.n - 1; k; k--) {
             if (strcmp(trace_cause_name(found.at[k].example->cause), name) != 0)
@@ -223,6 +241,7 @@ static void put_other_causes(patterns found, sim_text *out)
         sim_text_format(out, "%s%zu× ", shown++ ? ", " : "Other incidents: ", n);
         for (; *name; name++)
             sim_text_add(out, *name == '_' ? " " : name, 1);
+        sim_text_put(out, is_unknown ? " cause" : "");
     }
     sim_text_put(out, shown ? ".\n" : "");
 }
@@ -246,7 +265,8 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
         sim_text_put(out, lacking ? ". " : ".\n");
     }
     if (lacking) {
-        sim_text_format(out, "Add the log%s of ", sim_plural(sim_count(lacking)));
+        sim_text_format(out, "Add the log%s of server%s ", sim_plural(sim_count(lacking)),
+                        sim_plural(sim_count(lacking)));
         trace_put_server_list(s->t, lacking, out);
         sim_text_put(out, is_known ? " for more evidence.\n" : " to learn more.\n");
     } else if (!is_known && sim_count(s->t->logged) == 1 && !s->history.voters) {
@@ -257,6 +277,17 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     } else if (!is_known) {
         sim_text_put(out, "Look at \"Why it waits\" below.\n");
     }
+}
+
+/* Without a diagnosis, this is the most useful line of logs that end without a leader. */
+static void put_last_complaint(const import_summary *s, sim_text *out)
+{
+    const trace_obstacles open = import_latest_complaints(s);
+    if (!open.n)
+        return;
+    sim_text_put(out, "Last complaint: ");
+    trace_put_evidence(s->t, open.at[open.n - 1], out);
+    import_put_citation(s->t, open.at[open.n - 1], out);
 }
 
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
@@ -270,6 +301,8 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
         put_main_cause(s, &found.at[0], out);
         put_other_causes(found, out);
     }
+    if (s->why.lines_n && !(found.n && found.at[0].example->cause))
+        put_last_complaint(s, out);
     if (found.n || s->why.lines_n)
         put_next_step(s, found.n ? found.at[0].example : NULL, out);
     free(found.at);

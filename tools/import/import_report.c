@@ -504,10 +504,7 @@ static void put_limits(const import_summary *s, sim_text *out)
 /* Without "Why it waits", lists the latest obstacles since the last election. */
 static void put_complaints(const import_summary *s, bool colour, sim_text *out)
 {
-    const trace_leader_history *h = &s->history;
-    const uint64_t since =
-        h->leaderships_n ? h->leaderships[h->leaderships_n - 1].began->seq : 0;
-    const trace_obstacles open = trace_present_obstacles(s->t, since, 0, s->t->events_n);
+    const trace_obstacles open = import_latest_complaints(s);
     if (open.n)
         import_put_heading("Latest complaints", colour, out);
     for (uint32_t i = open.n; i && open.n - i < COMPLAINTS_MAX; i--)

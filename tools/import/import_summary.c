@@ -28,6 +28,14 @@ trace_obstacles import_obstacles_of(const import_summary *summary, const trace_p
     return trace_obstacles_during(first->from, last->until);
 }
 
+trace_obstacles import_latest_complaints(const import_summary *summary)
+{
+    const trace_leader_history *h = &summary->history;
+    const uint64_t since =
+        h->leaderships_n ? h->leaderships[h->leaderships_n - 1].began->seq : 0;
+    return trace_present_obstacles(summary->t, since, 0, summary->t->events_n);
+}
+
 static void diagnose(import_summary *s)
 {
     s->diagnoses = trace_diagnose(s->t, s->t->events_n, &s->history);

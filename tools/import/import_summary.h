@@ -34,6 +34,8 @@ trace_obstacles import_observations(const import_summary *summary,
 /* What the servers logged during these periods, if they are long and have ended. */
 trace_obstacles import_obstacles_of(const import_summary *summary, const trace_period *first,
                                     const trace_period *last);
+/* The obstacles since the last leadership began that still apply when the logs end. */
+trace_obstacles import_latest_complaints(const import_summary *summary);
 /* Whether a time without a leader may have begun earlier or lasted longer than is proven. */
 bool import_is_lower_bound(const import_summary *summary, const trace_period *period);
 /* How a group's logs end: "leader", "without_leader" or "leader_unknown". NULL if the recording

@@ -71,6 +71,14 @@ static bool names_leader(const investigation *in, const trace_event *arrival)
     return in->led->term && in->servers[arrival->node_id].term == in->led->term;
 }
 
+/* A slow link can deliver the request of an earlier campaign just after the latest one. */
+static bool is_of_latest_campaign(const investigation *in, const trace_event *arrival,
+                                  const absence *a)
+{
+    const trace_event *send = trace_send_of(in->t, arrival);
+    return !trace_is_own(send) || send > a->latest;
+}
+
 static void read_request(investigation *in, const trace_event *e)
 {
     const sim_id candidate = trace_envelope_of(e)->head.from, voter = e->node_id;
@@ -80,9 +88,11 @@ static void read_request(investigation *in, const trace_event *e)
     if (!sim_has(in->logged, candidate) &&
         (!a->latest || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US)))
         count_campaign(in, candidate, e);
-    if (!a->campaigns || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US))
+    if (!a->campaigns || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US) ||
+        !is_of_latest_campaign(in, e, a))
         return;
     const bool is_later = a->campaigns > 1;
+    a->reached_others |= voter != in->led->leader;
     if (voter == in->led->leader) {
         if (!a->at_leader[is_later])
             a->at_leader[is_later] = e;

@@ -24,18 +24,21 @@ static void read_sign(investigation *in, const trace_event *e)
         *place = diagnosis_add(in, d);
 }
 
-/* Some libraries log the voters only at a start, and a nonvoter is usually promoted later. That
- * needs a leader, so the list counts only if the server times out without having had one. */
+/* Some libraries log the members only at a start, and a nonvoter is usually promoted later.
+ * That needs a leader. So the list is certain only if the server times out without having had
+ * one. */
 static void read_election(investigation *in, const trace_event *e)
 {
-    const trace_event *list = in->servers[e->node_id].voter_list;
-    if (!list || sim_has(list->as->config.now.voters | in->voters.listed, e->node_id) ||
-        e->at_us - list->at_us > RELATED_US)
+    const watched_server *s = &in->servers[e->node_id];
+    if (!s->nonvoter || sim_has(in->voters.listed, e->node_id) ||
+        e->at_us - s->nonvoter->at_us > RELATED_US)
         return;
-    diagnosis_add(in, (trace_diagnosis){TRACE_CAUSE_NONVOTER, true, e->node_id,
-                                        .servers = list->as->config.now.voters,
-                                        .reasoning = "by its own list, only {servers} may vote",
-                                        .evidence = {list, e}});
+    diagnosis_add(
+        in,
+        (trace_diagnosis){
+            TRACE_CAUSE_NONVOTER, s->timeout && s->timeout > s->nonvoter, e->node_id,
+            .reasoning = "{server} has logged no leader in between that could have promoted it",
+            .evidence = {s->nonvoter, e}});
 }
 
 void diagnosis_read_configuration(investigation *in, const trace_event *e)
@@ -43,12 +46,11 @@ void diagnosis_read_configuration(investigation *in, const trace_event *e)
     watched_server *s = &in->servers[e->node_id];
     if (!trace_is_own(e))
         return;
-    const bool is_urged = diagnosis_begins_election(e) && !diagnosis_has_timed_out(in, e);
-    if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
-        s->voter_list = e;
-    else if (is_urged || trace_observes(e, SIM_OBSERVED_LEADER) ||
+    if (trace_observes(e, SIM_OBSERVED_NONVOTER))
+        s->nonvoter = e;
+    else if (trace_observes(e, SIM_OBSERVED_LEADER) ||
              (trace_observes(e, SIM_OBSERVED_NO_LEADER) && e->as->text.peer))
-        s->voter_list = NULL;
+        s->nonvoter = NULL;
     else if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER &&
              !*trace_or_empty(e->as->role.why))
         read_election(in, e);

@@ -24,6 +24,7 @@ typedef struct absence {
     bool timed_out;         /* a timeout caused the first one */
     bool raises_term;       /* not all of them were pre-votes */
     bool was_new;           /* it had just started, or had never followed this leader */
+    bool reached_others;    /* one of its requests arrived promptly at another follower */
     bool answered;          /* the leader's answer to the first one reached it */
     /* The arrivals of its first and of a later request, at the leader and at a follower that
      * had not left, and has received both. `follower_campaign` counts which one that later
@@ -41,8 +42,9 @@ typedef struct candidacy {
     const trace_event *campaign; /* the present one, or NULL */
     sim_set asked, heard_by, answered_by;
     const trace_event *heard; /* an arrival of the present request */
-    /* The latest election that ended without contact to a majority, or NULL. */
-    const trace_event *failed;
+    /* The latest election that ended without contact to a majority, or NULL; and the first
+     * such. */
+    const trace_event *failed, *first_failed;
     sim_set missed; /* in that election */
     uint32_t failures;
     const trace_event *unanswered; /* an arrival of the previous request, which got no answer */
@@ -55,9 +57,9 @@ typedef struct watched_server {
     const trace_event *timeout;     /* its latest one */
     const trace_event *moved_on;    /* it has entered a term above the present leader's */
     const trace_event *missing;     /* the latest report that it cannot be reached */
-    const trace_event *voter_list;  /* its own latest one, unless it has had a leader since */
-    uint64_t term;                  /* by its own log; 0: unknown */
-    sim_set unreachable, refusing;  /* by its own reports; `refusing` seem to be down */
+    const trace_event *nonvoter; /* its note that it is one, unless it has had a leader since */
+    uint64_t term;               /* by its own log; 0: unknown */
+    sim_set unreachable, refusing;        /* by its own reports; `refusing` seem to be down */
     size_t misconfigured[SIM_SIGN_COUNT]; /* 1 + the position of its diagnosis, or 0 */
     absence away;
     candidacy elections;

@@ -11,8 +11,9 @@ enum {
     OVERDUE_US = 3000000,  /* a running leader notices sooner that it has been replaced */
     SIGN_US = 10000000,    /* an older complaint does not suggest a stall */
     BURST_US = 20000,      /* a server that wakes up reads its queue within this time */
-    LOOK_AHEAD_MAX = 64,   /* events of one server */
-    LOOK_BACK_MAX = 2000,  /* events of all servers */
+    MOMENT_US = 1000,
+    LOOK_AHEAD_MAX = 64,  /* events of one server */
+    LOOK_BACK_MAX = 2000, /* events of all servers */
     STALE_MESSAGES_MIN =
         4, /* a leader that has just reconnected sends fewer before it learns */
 };
@@ -33,6 +34,7 @@ typedef struct change {
     const trace_event *active;  /* its first line after `left` */
     const trace_event *request; /* the first for a vote that it read after `left` */
     const trace_event *burst; /* one that it read together with the candidate's previous one */
+    bool has_read_several;    /* requests within one moment */
     sim_set missed;           /* it failed to reach them well before it resigned */
     const trace_event *missing; /* the latest such report */
 } change;
@@ -56,10 +58,27 @@ static bool has_exact_term(const trace_event *request)
 
 /* ---- collecting ---- */
 
+/* A follower that has long been cut off is a bystander when the leader fails later. */
+static sim_set bystanders(const change *c)
+{
+    const investigation *in = c->in;
+    sim_set early = 0, later = 0;
+    const bool has_failed = !c->resigned || c->resigned->kind == SIM_EVENT_RESTART ||
+                            diagnosis_is_after(c->resigned, c->at, TRACE_PROMPT_US);
+    for (sim_id id = 0; (id = sim_next(in->logged & ~sim_one(c->leader), id));) {
+        const absence *a = &in->servers[id].away;
+        if (a->first)
+            *(a->campaigns > 2 && !a->reached_others && !a->at_leader[0] ? &early : &later) |=
+                sim_one(id);
+    }
+    return has_failed && later && sim_has(in->logged, c->leader) ? early : 0;
+}
+
 static void read_followers(change *c)
 {
     const investigation *in = c->in;
-    for (sim_id id = 0; (id = sim_next(in->logged & ~sim_one(c->leader), id));) {
+    const sim_set followers = in->logged & ~sim_one(c->leader) & ~bystanders(c);
+    for (sim_id id = 0; (id = sim_next(followers, id));) {
         const watched_server *s = &in->servers[id];
         const trace_event *left = s->away.first ? s->away.first : s->moved_on;
         if (left && (!c->left || left < c->left))
@@ -69,7 +88,7 @@ static void read_followers(change *c)
             c->first = id;
     }
     const trace_event *since = c->left ? c->left : c->at;
-    for (sim_id id = 0; (id = sim_next(in->logged & ~sim_one(c->leader) & ~c->absent, id));) {
+    for (sim_id id = 0; (id = sim_next(followers & ~c->absent, id));) {
         const watched_server *s = &in->servers[id];
         const bool runs = s->last && !sim_has(in->stopped, id) &&
                           (s->next ? s->next->kind != SIM_EVENT_RESTART
@@ -142,6 +161,7 @@ static void read_leader(change *c)
             continue;
         const trace_envelope *m = trace_envelope_of(e);
         const trace_event **previous = &requests[m->head.from][m->rpc == TRACE_RPC_PRE_VOTE];
+        c->has_read_several |= c->request && e->at_us - c->request->at_us <= MOMENT_US;
         if (!c->request || (!has_exact_term(c->request) && has_exact_term(e) &&
                             e->at_us - c->request->at_us <= BURST_US))
             c->request = e;
@@ -232,10 +252,9 @@ static trace_diagnosis unlogged_stop(const change *c)
             "the next line of {server} is a start, so it stopped while it was the leader";
         d.evidence[2] = c->resigned;
     } else if (in->refused_connection && !c->resigned) {
-        d.reasoning = "its followers left, and a connection to {server} was refused";
+        d.reasoning = "its followers timed out, and a connection to {server} was refused";
     } else if (last && !in->servers[c->leader].next && !c->active && in->successor && c->left) {
-        d.reasoning = "the log of {server} ends before its followers left";
-        d.evidence[2] = last;
+        d.reasoning = "the log of {server} ends before its followers time out";
     } else {
         return (trace_diagnosis){0};
     }
@@ -288,26 +307,48 @@ static const trace_event *sent_by(const change *c, const trace_event *request, b
     return NULL;
 }
 
-/* A server that is cut off loses its messages. One that is paused finds them in its queue. A
- * clock that is ahead also makes a request seem late, but cannot put two campaigns into one
- * moment. */
+/* Whether a follower logs a message of the leader between two events. */
+static bool is_heard_between(const change *c, const trace_event *from, const trace_event *until)
+{
+    for (const trace_event *e = until; e > from && until - e < LOOK_BACK_MAX; e--)
+        if (e->kind == SIM_EVENT_DELIVER && trace_is_own(e) && sender(e) == c->leader &&
+            diagnosis_is_after(until, e, TRACE_PROMPT_US) &&
+            diagnosis_is_after(e, from, TRACE_PROMPT_US))
+            return true;
+    return false;
+}
+
+/* A server that is cut off loses its messages. One that is paused finds them in its queue. The
+ * candidate's own slow link also delays them, but then to all servers. A clock that jumps ahead
+ * also makes one request seem late, but cannot make a second follower time out, or put two
+ * requests into one moment. */
 static trace_diagnosis late_reading(const change *c)
 {
+    const investigation *in = c->in;
     bool is_exact = false;
     const trace_event *sent = c->request && c->left ? sent_by(c, c->request, &is_exact) : NULL;
     const bool is_late = sent && diagnosis_is_after(c->request, sent, TRACE_PROMPT_US);
     const trace_event *read = is_late ? c->request : c->burst;
-    if (!read || (c->left && !was_silent_until(c, read)))
+    if (!read ||
+        (c->left && (!was_silent_until(c, read) || is_heard_between(c, c->left, read))))
         return (trace_diagnosis){0};
-    const bool has_one_clock = is_exact && sim_has(c->in->compared_clocks, c->leader);
+    const sim_id candidate = sender(read);
+    const bool is_prompt_elsewhere =
+        in->servers[candidate].away.reached_others ||
+        (outlived_its_term(c) && in->successor && in->successor->leader == candidate);
+    if (!is_prompt_elsewhere && sim_count(c->absent) < 2 && c->loyal)
+        return (trace_diagnosis){0};
+    const bool has_one_clock = is_exact && sim_has(in->compared_clocks, c->leader);
+    const bool is_confirmed = sim_count(c->absent) > 1 || c->has_read_several;
     return (trace_diagnosis){
         cause_of_stall(c),
-        c->first && (c->burst || has_one_clock),
+        c->first && is_prompt_elsewhere && (c->burst || (has_one_clock && is_confirmed)),
         c->leader,
-        sender(read),
-        .reasoning = is_late ? "{server} logged nothing while its followers left, and read the "
-                               "request of {peer} only later"
-                             : "{server} read the requests of several elections at once",
+        candidate,
+        .reasoning =
+            is_late ? "{server} logged nothing while its followers timed out, and read the "
+                      "request of {peer} only later"
+                    : "{server} read the requests of several elections at once",
         .evidence = {c->left, is_late ? sent : c->request, read, c->burst,
                      c->sign && c->left && c->sign > c->left ? c->sign : NULL}};
 }
@@ -319,7 +360,7 @@ static trace_diagnosis logged_stall(const change *c)
     const bool proven = c->first && was_silent_until(c, c->sign);
     return (trace_diagnosis){
         cause_of_stall(c), proven, c->leader,
-        .reasoning = proven ? "{server} logged nothing while its followers left, and then "
+        .reasoning = proven ? "{server} logged nothing while its followers timed out, and then "
                               "reported the delay itself"
                             : "{server} reported a problem of its own around its step-down",
         .evidence = {c->left, c->sign, c->resigned}};
@@ -359,24 +400,28 @@ static trace_diagnosis repeated_timeouts(const change *c)
     return best;
 }
 
-/* The voter goes on receiving messages of the old term. Returns how many, and the last one. */
+/* The voter goes on receiving messages of the old term, without a pause after its vote. Returns
+ * how many, and the last one. */
 static uint32_t stale_messages(const change *c, const trace_event *vote,
                                const trace_event **last)
 {
     uint32_t n = 0;
+    uint64_t first_us = 0, longest_us = 0; /* before the first one, and between the others */
     const trace_event *e = vote;
     *last = vote;
     for (int i = 0; i < LOOK_AHEAD_MAX && (e = diagnosis_next_own(c->in, e)); i++) {
         if (e->kind != SIM_EVENT_DELIVER || sender(e) != c->leader ||
             !sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_APPEND))
             continue;
-        if (diagnosis_is_after(e, *last, n ? RELATED_US : TRACE_PROMPT_US) ||
-            (c->resigned && e > c->resigned))
+        const uint64_t us = e->at_us - (*last)->at_us;
+        if (us > RELATED_US || (c->resigned && e > c->resigned))
             break;
+        first_us = n ? first_us : us;
+        longest_us = n && us > longest_us ? us : longest_us;
         n += !n || diagnosis_is_after(e, *last, BURST_US);
         *last = e;
     }
-    return n;
+    return first_us <= longest_us + ARRIVAL_US ? n : 0;
 }
 
 /* Without a guard against disruption, the first campaign succeeds through a third server. The
@@ -385,21 +430,25 @@ static trace_diagnosis third_server(const change *c)
 {
     const absence *a = first_absence(c);
     const trace_event *vote = c->first ? a->at_follower[0] : NULL, *stale;
-    if (!vote || !a->timed_out || (c->request && c->request < c->resigned))
+    if (!vote || !a->timed_out || (sender(c->request) == c->first && c->request < c->resigned))
         return (trace_diagnosis){0};
     const uint32_t n = stale_messages(c, vote, &stale);
     const bool is_relayed = c->deposed_by && trace_envelope_of(c->deposed_by)->reply &&
                             !sim_has(c->absent, sender(c->deposed_by)) && a->campaigns == 1 &&
                             !diagnosis_is_after(c->deposed_by, vote, TRACE_PROMPT_US);
-    if (!is_relayed && n < STALE_MESSAGES_MIN)
+    const bool has_returned = sender(c->deposed_by) == c->first &&
+                              trace_envelope_of(c->deposed_by)->reply &&
+                              a->first_receivers & c->loyal && !a->at_leader[0];
+    const bool is_stale = n >= STALE_MESSAGES_MIN;
+    if (!is_relayed && !is_stale && !has_returned)
         return (trace_diagnosis){0};
     return (trace_diagnosis){
         TRACE_CAUSE_BROKEN_LINK,
-        !is_relayed && outlived_its_term(c),
+        is_stale && outlived_its_term(c),
         c->first,
         c->leader,
         .reasoning = "{server} and {peer} both reached a third server, but not each other",
-        .evidence = {a->first, vote, is_relayed ? c->deposed_by : stale, c->resigned}};
+        .evidence = {a->first, vote, is_stale ? stale : c->deposed_by, c->resigned}};
 }
 
 /* The answer may arrive after the leader has stepped down. */
@@ -584,11 +633,11 @@ static trace_diagnosis missed_election(const change *c)
 static trace_diagnosis unknown_cause(const change *c)
 {
     if (c->first)
-        return (trace_diagnosis){.server = c->first,
-                                 .peer = c->leader,
-                                 .reasoning =
-                                     "{server} was the first in these logs to leave {peer}",
-                                 .evidence = {first_absence(c)->first}};
+        return (trace_diagnosis){
+            .server = c->first,
+            .peer = c->leader,
+            .reasoning = "{server} was the first in these logs to stop following {peer}",
+            .evidence = {first_absence(c)->first}};
     if (c->deposed_by)
         return (trace_diagnosis){.server = sender(c->deposed_by),
                                  .peer = c->leader,

@@ -7,7 +7,9 @@
 #include "traces/diagnosis/investigation.h"
 
 enum {
-    OUTAGE_US = 1000000, /* a shorter time between stops and a start is no outage */
+    ELECTIONS_AFTER_START = 3, /* the third begins when two have failed */
+    LOOK_AHEAD_MAX = 256,      /* events of one server */
+    OUTAGE_US = 1000000,       /* a shorter time between stops and a start is no outage */
     /* Servers never start at the same moment, so the first election needs longer to be overdue.
      */
     FIRST_ELECTION_US = 30 * 1000 * 1000,
@@ -63,22 +65,57 @@ static sim_set down_during(const investigation *in, const candidacy *c, const tr
     return down;
 }
 
+/* A healthy server may log nothing for days before it is restarted, while the candidate alone
+ * is cut off. The candidate then goes on failing. Returns whether the start at `now` helps it,
+ * and sets *is_unknown if its log ends or starts anew too early to tell. */
+static bool is_helped_by_start(const investigation *in, const candidacy *c,
+                               const trace_event *now, bool *is_unknown)
+{
+    int elections = 0;
+    const trace_event *e = in->servers[c->campaign->node_id].next;
+    for (int i = 0; e && e->kind != SIM_EVENT_RESTART && i < LOOK_AHEAD_MAX;
+         i++, e = diagnosis_next_own(in, e)) {
+        const bool is_reached =
+            e->kind == SIM_EVENT_DELIVER
+                ? trace_envelope_of(e)->head.from == now->node_id
+                : trace_observes(e, SIM_OBSERVED_REACHABLE) && e->as->text.peer == now->node_id;
+        if (is_reached || (e->kind == SIM_EVENT_ROLE && !trace_campaigns(e)))
+            return true;
+        if (diagnosis_begins_election(e) && ++elections == ELECTIONS_AFTER_START)
+            return false;
+    }
+    *is_unknown = true;
+    return true;
+}
+
+static const trace_event *first_election_without(const investigation *in, const candidacy *c,
+                                                 sim_set down)
+{
+    for (sim_id id = 0; (id = sim_next(down, id));)
+        if (in->servers[id].last > c->first_failed)
+            return c->failed;
+    return c->first_failed;
+}
+
 static void offer_down_servers(investigation *in, const candidacy *c, const trace_event *now)
 {
     const sim_set down = down_during(in, c, now);
-    if (!leaves_no_majority(in, down))
+    const sim_set silent = down & ~in->stopped;
+    const bool were_refused = c && !(silent & ~in->servers[c->campaign->node_id].refusing);
+    bool is_unknown = silent && !were_refused && now->kind != SIM_EVENT_RESTART;
+    if (!leaves_no_majority(in, down) || (silent && !were_refused && !is_unknown &&
+                                          !is_helped_by_start(in, c, now, &is_unknown)))
         return;
     trace_diagnosis d = missing_servers(
-        down, voters_are_known(&in->voters),
-        down & ~in->stopped
-            ? "an election got no answer from {servers}, whose lines resume only "
-              "with a start"
+        down, voters_are_known(&in->voters) && !is_unknown,
+        silent
+            ? "an election got no answer from {servers}, and the next line of each is a start"
             : "{servers} had stopped");
     size_t n = 0;
     for (sim_id id = 0; n < TRACE_EVIDENCE_MAX - 1 && (id = sim_next(down, id));)
         d.evidence[n++] =
             sim_has(in->stopped, id) ? in->servers[id].last : in->servers[id].next;
-    d.evidence[n] = c ? c->failed : NULL;
+    d.evidence[n] = c ? first_election_without(in, c, down) : NULL;
     offer(in, d, now);
 }
 
@@ -156,7 +193,7 @@ static void offer_failed_election(investigation *in, sim_id id, const trace_even
         cite_reports(in, d.servers, &d);
     } else if (leaves_no_majority(in, stuck) && sim_count(stuck) > 1) {
         d = (trace_diagnosis){TRACE_CAUSE_CUT_OFF, all_complain, id, .servers = stuck,
-                              .reasoning = "{servers} had left the leader, and none of them "
+                              .reasoning = "{servers} had lost the leader, and none of them "
                                            "reached a majority"};
         size_t n = 1;
         for (sim_id other = 0; n < TRACE_EVIDENCE_MAX && (other = sim_next(stuck, other));)
@@ -178,6 +215,7 @@ static void read_election(investigation *in, const trace_event *e)
         c->failed = leaves_no_majority(in, missed) ? c->campaign : NULL;
         c->missed = missed & all_voters(in);
         c->failures = c->failed ? c->failures + 1 : 0;
+        c->first_failed = c->failures > 1 ? c->first_failed : c->failed;
     }
     if (c->lost_quorum && c->failed)
         confirm_lost_quorum(in, e->node_id, e);
@@ -264,14 +302,15 @@ void diagnosis_end_majorities(investigation *in)
         look_for_down_servers(in, last);
     for (sim_id id = 0; (id = sim_next(in->campaigning, id));) {
         const candidacy *c = &in->servers[id].elections;
-        if (!is_stuck(in, id, last) || c->failures < 2)
+        if (!is_stuck(in, id, last) || c->failures < 2 ||
+            (in->led && in->led->began > c->first_failed))
             continue;
         trace_diagnosis d = {TRACE_CAUSE_CUT_OFF,
                              false,
                              id,
                              .servers = c->missed,
                              .reasoning = "its last elections got no answer from {servers}",
-                             .evidence = {c->failed}};
+                             .evidence = {c->first_failed}};
         cite_reports(in, c->missed & in->servers[id].unreachable, &d);
         offer(in, d, last);
     }

@@ -663,6 +663,9 @@ static void tell(narrator *n, const log_fact *fact)
             note(n, fact, "stopping", "begins to shut down");
         s->stopping = true;
         break;
+    case FACT_NONVOTER:
+        note(n, fact, "nonvoter", "lists itself as a nonvoter");
+        break;
     case FACT_MEMBERS:
         tell_voters(n, fact);
         break;

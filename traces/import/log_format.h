@@ -47,6 +47,7 @@ enum {
     X(QUORUM, "quorum", "votes", "")                                                           \
     X(MEMBERS, "members", "", "")                                                              \
     X(MEMBER, "member", "peer", "")                                                            \
+    X(NONVOTER, "nonvoter", "peer", "")                                                        \
     X(TROUBLE, "trouble", "text", "")                                                          \
     X(STOPPING, "stopping", "", "")                                                            \
     X(CLUSTER, "cluster", "id", "")                                                            \

@@ -52,7 +52,7 @@ static bool add_nodes(census *c)
             if (log_is_about_raft(fact) && (clients || fact->kind != FACT_LOST_LEADER))
                 fits &= add_node(c, fact->server);
     for (const log_fact *fact = import->facts.at; fact < end; fact++)
-        if (node_of(c, fact->server))
+        if (node_of(c, fact->server) && fact->kind != FACT_NONVOTER)
             fits &= add_node(c, fact->peer);
     return fits || log_refuse(import,
                               "import one cluster at a time, or join a server's addresses with "
@@ -299,7 +299,8 @@ static void rewrite_facts(const census *c)
         }
         fact->server = server;
         fact->peer = peer;
-        if (fact->kind == FACT_SELF || (!server && fact->kind != FACT_NEW_CLUSTER)) {
+        if (fact->kind == FACT_SELF || (fact->kind == FACT_NONVOTER && peer != server) ||
+            (!server && fact->kind != FACT_NEW_CLUSTER)) {
             fact->kind = FACT_REMOVED;
         } else if (fact->kind == FACT_MEMBER && continues_list(fact, list, kept[server])) {
             list->voters |= peer ? sim_one(peer) : 0;
@@ -309,7 +310,8 @@ static void rewrite_facts(const census *c)
                            (peer ? sim_one(peer) : 0);
             fact->kind = FACT_MEMBERS;
         }
-        kept[server] = fact->kind == FACT_REMOVED ? kept[server] : fact;
+        kept[server] =
+            fact->kind == FACT_REMOVED || fact->kind == FACT_NONVOTER ? kept[server] : fact;
         lists[server] = fact->kind == FACT_MEMBERS ? fact : list;
         import->logged |= server ? sim_one(server) : 0;
     }

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define ISO_TIME "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,}+(?:Z|[-+][\\d:]++)"
-#define OWN_LINE "(?=[ \\t]*+(?:(?:raft)?\\[?\\d{4}[-/]\\d\\d[-/]|\\{\"))"
+#define OWN_LINE "(?=[ \\t]*+(?:(?:raft)?\\[?\\d{4}[-/.]\\d\\d[-/.]|\\{\"))"
 #define NO_LEVEL "(?!(?i:trace|debug|info|notice|warn|warning|error|fatal)\\b)"
 
 enum { PREFIXES_MAX = 4, STAMP_COLUMN_MAX = 40, HOST_BYTES_MAX = 100 };
@@ -32,7 +32,8 @@ static const char prefixes[] =
     /* a quotation in a mail or an issue */
     "|> "
     /* grep in several files */
-    "|(?<host>[\\w./-]+\\.(?:log|txt|out)[\\w.-]*+):(?:\\d+:(?!\\d\\d:\\d\\d\\b))?"
+    "|(?<host>(?:[\\w./-]+\\.(?:log|txt|out)|(?:[\\w./-]*/)?(?:syslog|messages))[\\w.-]*+):"
+    "(?:\\d+:(?!\\d\\d:\\d\\d\\b))?"
     /* the container runtime's files, and --timestamps */
     "|(?<time>" ISO_TIME ") (?:std(?:out|err) [FP] |" OWN_LINE "))";
 
