@@ -975,13 +975,14 @@ static void print_below(const char *lines)
 static void tell_wrong(trial *a, size_t i)
 {
     char *first = a->contradiction.at;
-    if (a->contradiction.len && (a->breaks_rule || !a->wrong.len)) {
+    const bool says_more = a->wrong.len && !(first && strstr(first, a->wrong.at));
+    if (a->contradiction.len && (a->breaks_rule || !says_more)) {
         char *second = strchr(first, '\n');
         *second = '\0';
         tell("wrong", i, first);
         *second = '\n';
         print_below(second + 1);
-        if (a->wrong.len)
+        if (says_more)
             printf("%*sit leads to: %s\n", SAYS_COLUMN, "", a->wrong.at);
         return;
     }
