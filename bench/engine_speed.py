@@ -21,7 +21,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.path.abspath(os.environ.get("WAVETANK", ROOT / "build/wavetank"))
 PAIRS = 3
-PYTHON = "python3 -B sim/engines/new/python/main.py"
+PYTHON = "python3 -B sim/engines/examples/python/main.py"
+RELEASED_PYTHON = "python3 -B sim/engines/new/python/main.py"  # the same adapter in that checkout
 # Name, the value of --engine, and a number of seeds that takes a few seconds.
 ENGINES = [
     ("built-in core", "native", 20000),
@@ -33,7 +34,7 @@ ENGINES = [
     ("openraft, in process", "build/engines/openraft.so", 300),
     ("hashicorp/raft, program", "build/engines/hashicorp", 150),
     ("MicroRaft, program", "java @build/engines/microraft/engine", 300),
-    ("Python template, program", PYTHON, 100),
+    ("Python example, program", PYTHON, 100),
 ]
 RACE = 'scenario "Two candidates"\ncluster 3\ntimeout n1\ntimeout n2\nsettle\n'
 
@@ -93,10 +94,14 @@ def compare(other: Path, folder: str) -> bool:
         met.append(judge(f"fuzz on {name}", [now()[1] / before()[1] for _ in range(PAIRS)], 2.5))
     race = Path(folder, "race.scenario")
     race.write_text(RACE)
-    for name, engine in (("etcd", "build/engines/etcd"), ("the Python template", PYTHON)):
-        search = ["run", "--every-order", "--no-trace", "--engine", engine, str(race)]
+    search = ["run", "--every-order", "--no-trace", str(race), "--engine"]
+    for name, released, engine in (
+        ("etcd", "build/engines/etcd", "build/engines/etcd"),
+        ("the Python example", RELEASED_PYTHON, PYTHON),
+    ):
         ratios = [
-            timed([old, *search], other, (0,))[1] / timed([PROGRAM, *search], ROOT, (0,))[1]
+            timed([old, *search, released], other, (0,))[1]
+            / timed([PROGRAM, *search, engine], ROOT, (0,))[1]
             for _ in range(PAIRS)
         ]
         met.append(judge(f"--every-order on {name}", ratios, 6))

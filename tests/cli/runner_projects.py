@@ -161,8 +161,8 @@ class Python(Project):
     result_line = r"(?m)^test_engine.py::test_engine\[(?P<name>.+?)\] (?P<word>[A-Z]+)"
 
     def build(self):
-        self.add_after("main.py", "import pickle", "\nimport os")
-        self.add_after("main.py", "self.raft, self.raft.take_ready()",
+        self.add_after("main.py", "import raft", "\nimport os, wavetank")
+        self.add_after("main.py", "library = self.raft",
                        '\n        wavetank.always("nobody leads",'
                        ' "FAULT" not in os.environ or library.role != "leader")')
 

@@ -244,8 +244,8 @@ def test_an_engine_that_is_not_deterministic_is_a_crash_cause(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
     check(causes(t, engine, ELECTED, seeds="1..2") == [], "the template is deterministic")
-    shuffled = "in sorted(ready.messages, key=lambda _: __import__('os').urandom(4)):"
-    t.write("mine/main.py", t.read("mine/main.py").replace("in ready.messages:", shuffled))
+    random_terms = "self.term + 1 + __import__('os').urandom(1)[0],"
+    t.write("mine/raft.py", t.read("mine/raft.py").replace("self.term + 1,", random_terms))
     wanted = [("crash", "the engine is not deterministic")]
     for script, seeds in ((ELECTED, "none"), ("cluster 1\n", "1..4")):
         check(causes(t, engine, script, seeds=seeds) == wanted, script)

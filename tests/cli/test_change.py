@@ -52,6 +52,6 @@ def test_a_change_whose_entry_is_replaced_has_failed(t):
 
 
 def test_what_replaces_an_entry_is_written_before_it_is_committed(t):
-    python = os.path.join(ROOT, "sim/engines/new/python/main.py")
+    python = os.path.join(ROOT, "sim/engines/examples/python/main.py")
     t.wavetank("run", "--engine", f"{sys.executable} {python}", os.path.join(
         ROOT, "scenarios/elections/leader_crashes_before_its_no_op_spreads.scenario")).expect(0)

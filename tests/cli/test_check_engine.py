@@ -7,7 +7,7 @@ import pytest
 from build_folder import built
 from harness import ROOT, check
 
-GOOD = os.path.join(ROOT, "sim/engines/new/python/main.py")
+GOOD = os.path.join(ROOT, "sim/engines/examples/python/main.py")
 MISTAKEN = "tests/mistaken.so"  # a plug-in that makes the mistake that $MISTAKE names
 
 # Runs the starting point for Python, and changes its answers on their way.

@@ -6,10 +6,10 @@ import sys
 import pytest
 from harness import ROOT
 
-# The Python template with a statement before each answer, and one at a clean shutdown.
+# The Python example with a statement before each answer, and one at a clean shutdown.
 ENGINE = f"""
 import random, sys
-sys.path.insert(0, {ROOT + "/sim/engines/new/python"!r})
+sys.path.insert(0, {ROOT + "/sim/engines/examples/python"!r})
 import main, wavetank
 
 PROCESS_SEED = random.getrandbits(64)

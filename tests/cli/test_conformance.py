@@ -18,9 +18,9 @@ from stories import commands
 
 ELECTION = "cluster 3\nelect n1\n"
 RESTART = 'cluster 3\npreset elected n1\npropose n1 "add 1"\nconverge\ncrash n2 n3\nrestart n2 n3'
-START = "def __init__(self, node):"
-TIMER = "def timer(self, name):"
-PROPOSE = "def propose(self, data):"
+START = "def start(self, node, disk):"
+TIMER = "def election_timeout(self):"
+PROPOSE = "def propose(self, command):"
 
 
 def judge(t, *args, code=1):
@@ -56,7 +56,7 @@ def edit(t, path, old, new):
 def program(t, name, method=TIMER, statement="pass"):
     """The Python template, with a statement at the start of a method."""
     t.wavetank("new", "--engine", "python", name).expect(0)
-    edit(t, f"{name}/main.py", "import pickle", "import os, pickle, signal, sys")
+    edit(t, f"{name}/main.py", "import raft", "import os, raft, signal, sys")
     edit(t, f"{name}/main.py", method, f"{method}\n        {statement}")
     return f"{shlex.quote(sys.executable)} -S {name}/main.py"
 
@@ -210,7 +210,7 @@ def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
 
 def test_endless_messages_are_stuck(t):
     echo = "if self.raft.role == 'leader': self.raft.heartbeat()"
-    engine = program(t, "echo", "def receive(self, message):", echo)
+    engine = program(t, "echo", "def receive(self, sender, message):", echo)
     (result,) = judge(t, engine, *own(t, a="cluster 2\noption settle_limit 50\nelect n1\n"))
     check(classes(result) == ["stuck"] and "circle" in result["causes"][0]["summary"], result)
 
@@ -303,7 +303,7 @@ def test_a_failure_that_does_not_recur_says_so(t):
 
 @pytest.mark.slow
 def test_what_an_engine_declines_is_not_applicable(t):
-    engine = program(t, "mine", "def answer(self, answer):", "answer.unsupported('do that')")
+    engine = program(t, "mine", START, "self.answer.unsupported('do that')")
     (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=0)
     check(counts(result) == (0, 0, 1) and not result["causes"], result)
     for more in ([], ["--seeds", "1..2"], ["--every-order"]):

@@ -40,7 +40,7 @@ def c_engine(t, *edits, flags=()):
 
 
 def python_engine(t, *edits):
-    files = {name: TEMPLATES / "python" / name for name in ("main.py", "raft.py", "machine.py")}
+    files = {name: TEMPLATES / "../examples/python" / name for name in ("main.py", "raft.py", "machine.py")}
     edited(t, files, edits)
     shutil.copy(TEMPLATES / "../sdk/python/wavetank/__init__.py", t.path("wavetank.py"))
     return shlex.join([sys.executable, "-S", "main.py"])

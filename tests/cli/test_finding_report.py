@@ -17,10 +17,10 @@ section "Two candidates"
   timeout n2
   settle
 """
-# The Python template, which forgets its vote and logs its own path.
+# The Python example, which forgets its vote and logs its own path.
 ENGINE = f"""
 import sys
-sys.path.insert(0, {ROOT + "/sim/engines/new/python"!r})
+sys.path.insert(0, {ROOT + "/sim/engines/examples/python"!r})
 import main, wavetank
 
 class Server(main.Server):

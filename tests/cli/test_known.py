@@ -219,8 +219,8 @@ def test_a_cause_names_the_mode_that_it_needs(t):
     engine = python_engine(
         t,
         ("main.py", "reset=True,", 'reset=True, modes=("eager", "lazy"),'),
-        ("main.py", "self.states = {}", 'self.lazy, self.states = "lazy" in node.modes, {}'),
-        ("main.py", "in ready.apply:", "in ready.apply * (1 + self.lazy):"),
+        ("main.py", "apply=self.apply",
+         'apply=lambda *it: [self.apply(*it) for _ in range(1 + ("lazy" in node.modes))]'),
     )
     (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..6", "-j1")
     assert finding["modes"] == ["lazy"] and "only in the mode lazy" in t.read(finding["file"])
@@ -233,8 +233,8 @@ def test_a_cause_names_the_mode_that_it_needs(t):
 
 @pytest.mark.slow
 def test_a_wrong_prev_is_one_cause_for_all_commands(t):
-    wrong = "index=prev + bool(self.log[prev + 1:] and self.log[-1].data), "
-    engine = python_engine(t, ("raft.py", "index=prev, ", wrong))
+    wrong = "(self.term, prev + bool(entries and entries[-1].command), "
+    engine = python_engine(t, ("raft.py", "(self.term, prev, ", wrong))
     scripts = ('propose n1 "add 1"', 'request client "get"')
     for number, script in enumerate(scripts):
         t.scenario(f"own/{number}.scenario", f"cluster 2\nelect n1\n{script}\nsettle\n")

@@ -3,6 +3,7 @@
 import importlib.util
 import re
 import shlex
+import shutil
 import sys
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from harness import ROOT, check
 
 PYTHON = f"{shlex.quote(sys.executable)} -S"
 ASYNCIO_RAFT = f"{PYTHON} {shlex.quote(ROOT)}/tests/engines/asyncio_engine.py"
+EXAMPLE = Path(ROOT, "sim/engines/examples/python")
 PYTEST = (sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-v")
 
 # Adapters that drive wavetank_asyncio.Loop by themselves.
@@ -80,6 +82,8 @@ def outcomes(printed):
 
 def run_adapter(t, source, scenario):
     new(t)
+    for name in ("main.py", "raft.py"):
+        shutil.copy(EXAMPLE / name, t.path("mine"))
     t.write("mine/other.py", f"import wavetank_asyncio, wavetank, main\n{source}\n"
             'wavetank.run(wavetank.About("other", "1", main.MESSAGES), Server)\n')
     path = t.scenario("x.scenario", scenario)
@@ -98,14 +102,34 @@ def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
     check(printed.startswith("0 ") and "/sdk/python/wavetank/" in printed, printed)
 
 
+def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):
+    new(t)
+    lines = t.lines("mine/main.py")
+    assert len(lines) <= 70 and max(map(len, lines)) <= 100
+    assert "    def snapshot(self, index, term):" in lines and not any(";" in line for line in lines[4:])
+
+
+@pytest.mark.parametrize(("old", "new_text", "says"), [
+    ("store = raft.Store(disk.term, disk.vote)", "store = raft.Store(disk.term)",
+     "start() was given a disk with term 1 and a vote for n1, which storage() does not show"),
+    ("self.raft.compact(index,", "self.raft.compact(index - 1,",
+     "storage() shows a snapshot at 1@1, but its state was saved for 2@1"),
+], ids=["vote", "snapshot"])
+def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, says):
+    new(t)
+    edit(t, "mine/main.py", old, new_text)
+    t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
+        1, out=[f"has a mistake in its adapter: {says}", "contradiction: "], not_out="is violated")
+
+
 @pytest.mark.slow
 def test_each_fault_of_the_apply_path_is_unsafe(t):
     new(t)
     engine = f"{PYTHON} -B mine/main.py"
     check(causes(t, engine) == [], "the template has a cause")
     for path, old, broken, fault in (
-        ("raft.py", "first = self.applied + 1", "first = max(1, self.applied)", "twice"),
-        ("raft.py", "= self.applied + 1", "= max(self.applied + 1, self.commit)", "skip"),
+        ("raft.py", "    self.apply(", "    for _ in 1, 2: self.apply(", "twice"),
+        ("raft.py", "self.commit += 1", "self.commit = index", "skip"),
         ("machine.py", 'int.from_bytes(saved, "big")', "0", "snapshot"),
     ):
         source = t.read(f"mine/{path}")

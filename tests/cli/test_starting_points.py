@@ -22,6 +22,8 @@ log/unsynced_entries_are_lost
 partitions/leader_cut_off_from_four partitions/paused_leader_wakes_up partitions/two_against_two
 """.split()
 
+PENDING_WRITES = ("elections/one_node", "log/torn_tail", "log/unsynced_entries_are_lost")
+
 ROUGH = """
 cluster 3
 section "One after the other is cut off, and crashes"
@@ -108,15 +110,23 @@ def test_c_can_what_the_others_can(t):
 @pytest.mark.slow
 def test_python_from_nothing_to_an_election(t):
     engine = page(t, "python", "python3")
-    live(t, engine)
+    live(t, engine, [name for name in SCENARIOS if name not in PENDING_WRITES])
     said_again(t, engine)
     text = t.read("mine/raft.py").replace(
-        "    def _on_request_vote(self, m: Message) -> None:\n",
-        "    def _on_request_vote(self, m: Message) -> None:\n"
+        "    def _on_request_vote(self, sender: str, m: RequestVote) -> None:\n",
+        "    def _on_request_vote(self, sender: str, m: RequestVote) -> None:\n"
         "        print('printed by the library')\n"
         "        assert self.name != 'n2', 'no such vote'\n")
     t.write("mine/raft.py", text)
     breaks(t, engine, "AssertionError: no such vote")
+
+
+@pytest.mark.slow
+def test_the_python_example_goes_on_while_writes_are_pending(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    for name in ("main.py", "raft.py"):
+        shutil.copy(os.path.join(ROOT, "sim/engines/examples/python", name), t.path("mine"))
+    live(t, "python3 -S main.py", PENDING_WRITES)
 
 
 def test_coroutines_live_in_the_time_of_the_simulator(t):

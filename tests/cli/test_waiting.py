@@ -173,10 +173,10 @@ def test_a_pending_request_is_followed_as_far_as_it_got(t):
     check(steps == ["ReadIndex", "AppendEntries", "AppendEntriesReply", "ReadIndexReply"], out)
 
 
-# The Python template, which refuses each proposal with the reason in its argument.
+# The Python example, which refuses each proposal with the reason in its argument.
 REFUSING = f"""
 import sys
-sys.path.insert(0, {ROOT + "/sim/engines/new/python"!r})
+sys.path.insert(0, {ROOT + "/sim/engines/examples/python"!r})
 import main, wavetank
 
 class Server(main.Server):

@@ -116,7 +116,7 @@ def program(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     edit(t, "mine/main.py", "reset=True", "reset=True, counts_ticks=True")
     method = "    def flush(self):\n        self.raft.campaign()\n\n"
-    edit(t, "mine/main.py", "    def timer(", f"{method}    def timer(")
+    edit(t, "mine/main.py", "    def propose(", f"{method}    def propose(")
     return f"{shlex.quote(sys.executable)} -B mine/main.py"
 
 

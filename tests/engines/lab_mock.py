@@ -1,10 +1,10 @@
-"""The Python template, greeting like a lab engine: lab_mock.py NAME PARTS [FAULT...]."""
+"""The Python example, greeting like a lab engine: lab_mock.py NAME PARTS [FAULT...]."""
 
 import random
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/new/python"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/examples/python"))
 
 import main
 import wavetank

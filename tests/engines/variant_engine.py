@@ -1,4 +1,4 @@
-"""The Python template with the habits and bugs of real libraries.
+"""The Python example with the habits and bugs of real libraries.
 
 Each argument is a variant that this file looks for, a declaration of the greeting, or a setting.
 """
@@ -6,7 +6,7 @@ Each argument is a variant that this file looks for, a declaration of the greeti
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/new/python"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sim/engines/examples/python"))
 
 import main
 import wavetank

@@ -87,6 +87,7 @@ def test_the_manual_the_data_and_the_library_are_installed_and_no_more(prefix):
               if not f.endswith(("/pkgconfig/wavetank.pc", "/libwavetank.a"))
               and not (f.startswith("include/wavetank/") and f.endswith(".h"))
               and not f.startswith(("share/wavetank/engines/new/", "share/wavetank/engines/lab/",
+                                    "share/wavetank/engines/examples/",
                                     "share/wavetank/engines/sdk/", "share/doc/wavetank/"))
               and not (f.startswith("share/wavetank/")
                        and f.endswith((".md", ".scenario", ".wasm")))}

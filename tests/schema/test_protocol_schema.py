@@ -14,7 +14,7 @@ import pytest
 from harness import PROGRAM, ROOT, check_none
 from validate import Validator
 
-ENGINE = f"{sys.executable} {ROOT}/sim/engines/new/python/main.py"
+ENGINE = f"{sys.executable} {ROOT}/sim/engines/examples/python/main.py"
 PAGE = os.path.join(ROOT, "docs/engine_protocol.md")
 SHOWN = 'scenario "shown"\ncluster 2\nelect n1\npropose n1 "add 5"\nsettle\n'
 MORE = """scenario "more"

@@ -1,0 +1,1 @@
+../../new/python/machine.py

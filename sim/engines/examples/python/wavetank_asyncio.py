@@ -1,0 +1,1 @@
+../../new/python/wavetank_asyncio.py
