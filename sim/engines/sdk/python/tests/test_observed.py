@@ -407,6 +407,8 @@ def swallowed(it):
     ({"more": {"x": 1}}, None, "memory() raises TypeError"),
     ({"log": None}, None, "the log in storage() raises TypeError"),
     ({"log": [(1, "x")]}, None, "add entry(self, own)"),
+    ({"log": [{"term": 1, "cmd": "1 x"}]}, None, "add entry(self, own)"),
+    ({"log": [wavetank.Entry(1, b"x", "noop")]}, None, "a no-op with the data b'x'"),
     ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
     ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
     ({"snap": (1, 1)}, None, "which is no observed.Snapshot"),

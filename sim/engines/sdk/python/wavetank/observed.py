@@ -161,10 +161,12 @@ class Adapter:
 
     def entry(self, own: Any) -> Entry:
         """Translates one of the library's entries, from its log or from a message. This default
-        reads the fields `term` and `command` or `data`. An entry without a command is a no-op."""
-        term, command = field_of(own, "term"), field_of(own, "command") or field_of(own, "data")
+        reads the fields `term` and `command` or `data`. An empty command makes it a no-op."""
+        term, command = field_of(own, "term"), field_of(own, "command", missing=...)
+        if command is ...:
+            command = field_of(own, "data", missing=...)
         if term is None or not isinstance(command or b"", (bytes, str)):
-            raise Mistake(f"the entry {own!r:.80} has no `term`, or a `command` that is no text; "
+            raise Mistake(f"the entry {own!r:.80} lacks `term`, or a `command` that is text; "
                           "add entry(self, own), which returns a wavetank.Entry")
         return Entry(term, _bytes(command), "command" if command else "noop")
 
@@ -340,6 +342,9 @@ class _Host(wavetank.Server):
         if not isinstance(entry, Entry) or not isinstance(entry.data, bytes):
             raise Mistake(f"entry() returns {entry!r:.80}, which is no wavetank.Entry with bytes")
         number(entry.term, "the term of an entry")
+        if entry.kind == "noop" and entry.data:
+            raise Mistake(f"entry() returns a no-op with the data {entry.data!r:.60}, which the "
+                          "disk would not keep; give it as `extra`")
         return entry
 
     # ---- what the library calls ----
