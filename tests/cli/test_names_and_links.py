@@ -60,7 +60,7 @@ def test_a_program_gets_each_servers_own_options(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = "python3 " + t.path("mine/main.py")
     run(t, """cluster 3; option n2 election_timeout 60ms..70ms; await n2 candidate within 70ms
-await n2 leader within 50ms; crash n2; restart n3 with election_timeout 80ms
+await n2 leader within 50ms; settle; crash n2; restart n3 with election_timeout 80ms
 await n3 candidate within 80ms""", "--engine", engine).expect(0)
 
 
