@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import tomllib
-from template_mutants import LANGUAGES, ROOT, build, draw, name_of
+from template_mutants import LANGUAGES, ROOT, all_mutants, build, draw, name_of
 
 from tools.testing.mutants import Mutant
 
@@ -86,8 +86,11 @@ def judge(mutant: Mutant, work: Path) -> Result | None:
 
 
 def sample(name: str, part: str, seed: int, scale: float) -> list[Mutant]:
-    """Other seeds leave out the mutants of the development samples."""
+    """Other seeds leave out the mutants of the development samples.  A file that has too few
+    mutants for that gets all of them."""
     size = SIZES[part][name]
+    if len(every := all_mutants(name, part)) <= 2 * size:
+        return every
     seen: list[Mutant] = []
     for earlier in DEVELOPMENT_SEEDS:
         if earlier == seed:

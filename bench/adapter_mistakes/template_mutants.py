@@ -125,6 +125,12 @@ def draw(name: str, part: str, seed: int) -> list[Mutant]:
     return mutants.draw(TEMPLATES, [f"{name}/{getattr(LANGUAGES[name], part)}"], seed, by_line)
 
 
+def all_mutants(name: str, part: str) -> list[Mutant]:
+    """Every mutant of a template's "adapter" or "raft"."""
+    path = f"{name}/{getattr(LANGUAGES[name], part)}"
+    return [mutant for line in by_line(path, (TEMPLATES / path).read_text()) for mutant in line]
+
+
 def name_of(mutant: Mutant) -> str:
     """The same for every seed that draws this mutant."""
     return f"{mutant.path.replace('/', '-')}-{mutant.number}-{zlib.crc32(mutant.new.encode()):08x}"
