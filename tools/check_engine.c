@@ -112,6 +112,9 @@ static bool boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *o
 {
     sim_options options;
     sim_options_default(&options);
+    /* Far below the defaults, so that messages that circle forever cost little time. */
+    options.settle_limit = 1000;
+    options.advance_limit = 20000;
     if (option)
         sim_options_set(&options, option, "on", NULL);
     if (a->mode)
