@@ -20,6 +20,8 @@ bool sim_members_are_late(const sim *t, sim_id node);
 const sim_membership *sim_newest_applied_members(const sim *t);
 /* Whether the node was asked to transfer leadership, and has not reported the result. */
 bool sim_transfer_is_open(const sim *t, sim_id node);
+/* Whether a client with a session has an unanswered request, which it will send again. */
+bool sim_client_is_waiting(const sim *t);
 /* Whether any node was ever asked for a joint configuration that is left by hand. */
 bool sim_asked_to_leave_by_hand(const sim *t);
 

@@ -300,6 +300,14 @@ bool sim_transfer_is_open(const sim *t, sim_id node)
     return node_of(t, node)->transfer != 0;
 }
 
+bool sim_client_is_waiting(const sim *t)
+{
+    for (size_t i = 0; i < t->clients_n; i++)
+        if (t->clients[i].waiting.first != t->clients[i].waiting.last)
+            return true;
+    return false;
+}
+
 bool sim_asked_to_leave_by_hand(const sim *t)
 {
     return t->asked_to_leave_by_hand;

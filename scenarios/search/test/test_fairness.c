@@ -175,6 +175,8 @@ static const struct {
     {ELECTED, MOVE_PROBE_RECONFIGURE, true},
     {ELECTED "crash n2\n", MOVE_PROBE_RECONFIGURE, false},
     {ELECTED, MOVE_PROBE_HANDOVER, true},
+    {ELECTED "request anna \"add 1\"\nsettle\n", MOVE_PROBE_HANDOVER, true},
+    {"cluster 3\nrequest anna \"add 1\"\nelect n1\n", MOVE_PROBE_HANDOVER, false},
     {ELECTED "disk n3 slow 400ms\n" WRITE "disk n3 ok\n", MOVE_PROBE_HANDOVER, false},
     {ELECTED "isolate n3\n" WRITE "heal\n", MOVE_PROBE_HANDOVER, false},
     {ELECTED "link n1 -> n3 loss 1%\n", MOVE_PROBE_HANDOVER, false},
