@@ -91,7 +91,7 @@ def event_of_call(
     call: Json, trace: list[Json], inputs: dict[tuple[str, str], list[int]], seen: Counter[Any]
 ) -> Optional[int]:
     """None for a first start, and for a call after the end of the run."""
-    node, name = call.get("node", ""), call["call"]
+    node, name = str(call.get("node", "")), str(call["call"])
     if name == "start" and not seen[node]:
         seen[node] += 1
         return None
@@ -99,7 +99,9 @@ def event_of_call(
     if key[1] == "request":
         # A request to a server that is down has an event and no call.
         left = [seq for seq in inputs.get(key, []) if seq > seen[key]]
-        seen[key] = next((s for s in left if trace[s]["at_us"] == call["now"]), min(left, default=0))
+        seen[key] = next(
+            (s for s in left if trace[s]["at_us"] == call["now"]), min(left, default=0)
+        )
         return seen[key] or None
     seen[key] += 1
     found = inputs.get(key, [])

@@ -28,7 +28,9 @@ from tools.testing.mutants import Mutant
 MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
 # The rules were developed on the first mutants of these seeds.  Later samples leave them out.
 DEVELOPMENT_DRAWS = {"template": {1: 43, 2: 40}, "hashicorp": {1: 30, 2: 38}}
-MARKED_STEP = re.compile(r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! |same rule))?", re.MULTILINE)
+MARKED_STEP = re.compile(
+    r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! |same rule))?", re.MULTILINE
+)
 
 
 @dataclass
@@ -118,14 +120,15 @@ def print_figures(outcomes: list[Outcome]) -> bool:
     print(f"  the true step is pale                {pale} (at most {PALE_PERCENT}%)")
     print(f"    other steps are pale               {sum(o.has_pale_steps for o in outcomes)}")
     print(f"  rules that the original breaks, too  {wrong} (none)")
-    return 100 * marked >= MARKED_PERCENT * total > 0 == wrong and 100 * pale <= PALE_PERCENT * total
+    are_marked = 100 * marked >= MARKED_PERCENT * total > 0
+    return are_marked and 100 * pale <= PALE_PERCENT * total and not wrong
 
 
 def main() -> bool:
     parser = argument_parser(__doc__, seconds=1)
     parser.add_argument("--seed", type=int, default=4, help="chooses the sample (default: 4)")
-    parser.add_argument("--template", type=int, default=28, help="mutants of the Go template")
-    parser.add_argument("--hashicorp", type=int, default=14, help="mutants of hashicorp/raft")
+    parser.add_argument("--template", type=int, default=36, help="mutants of the Go template")
+    parser.add_argument("--hashicorp", type=int, default=10, help="mutants of hashicorp/raft")
     options = parser.parse_args()
     outcomes = []
     for name, count in ("template", options.template), ("hashicorp", options.hashicorp):

@@ -57,7 +57,7 @@ def draw(library: Source, seed: int) -> list[Mutant]:
 
 
 class Findings:
-    """A mutant's folder has `mutant.json`, and, if it was found, `engine` and `finding.scenario`."""
+    """A mutant's folder has `mutant.json`; if it was found, `engine` and `finding.scenario`."""
 
     def __init__(self, library: Source, program: Path, seconds: float) -> None:
         self.library, self.seconds = library, seconds

@@ -47,174 +47,309 @@ LATE_APPEND = ELECTED + 'hold n1 -> n2\npropose n1 "add 1"\npropose n1 "add 2"\n
 # An edit replaces the part in « », in the first place that has the text.
 MISTAKES = {
     "term_never_falls": (
-        DEPOSED + "heartbeat n1\nsettle\n", "goes from term 2 back to term 1",
-        {"if («m->term > r->term») {": "m->term != r->term"}),
+        DEPOSED + "heartbeat n1\nsettle\n",
+        "goes from term 2 back to term 1",
+        {"if («m->term > r->term») {": "m->term != r->term"},
+    ),
     "higher_term_is_adopted": (
-        DEPOSED + "heartbeat n2\nsettle\n", "n1 gets AppendEntries of term 2 in term 1, and stays leader",
-        {"«save(r, m->term, 0)»": "r->role == RAFT_LEADER ? (void)0 : save(r, m->term, 0)",
-         "        «r->role = RAFT_FOLLOWER»;\n        r->leader = 0;": "r->role = r->role == RAFT_LEADER ? RAFT_LEADER : RAFT_FOLLOWER"}),
+        DEPOSED + "heartbeat n2\nsettle\n",
+        "n1 gets AppendEntries of term 2 in term 1, and stays leader",
+        {
+            "«save(r, m->term, 0)»": "r->role == RAFT_LEADER ? (void)0 : save(r, m->term, 0)",
+            "        «r->role = RAFT_FOLLOWER»;\n        r->leader = 0;": (
+                "r->role = r->role == RAFT_LEADER ? RAFT_LEADER : RAFT_FOLLOWER"
+            ),
+        },
+    ),
     "term_has_a_source": (
-        "cluster 3\ntimeout n1\ndeliver n1 -> n2\n", "n2 gets RequestVote of term 1, and enters term 2",
-        {"save(r, «m->term», 0)": "m->term + 1"}),
+        "cluster 3\ntimeout n1\ndeliver n1 -> n2\n",
+        "n2 gets RequestVote of term 1, and enters term 2",
+        {"save(r, «m->term», 0)": "m->term + 1"},
+    ),
     "role_is_kept": (
-        "cluster 2\ntimeout n1\nsettle\n", "n1 is candidate in term 1, and becomes a follower",
-        {"if (m->yes && m->term == r->term)\n            «r->votes[m->from] = true»;": "(r->role = RAFT_FOLLOWER)"}),
+        "cluster 2\ntimeout n1\nsettle\n",
+        "n1 is candidate in term 1, and becomes a follower",
+        {
+            "if (m->yes && m->term == r->term)\n            «r->votes[m->from] = true»;": (
+                "(r->role = RAFT_FOLLOWER)"
+            )
+        },
+    ),
     "campaign_raises_term": (
-        ELECTED, "n1 is in term 0, and campaigns in term 0",
-        {"save(r, «r->term + 1», r->id)": "r->term"}),
+        ELECTED,
+        "n1 is in term 0, and campaigns in term 0",
+        {"save(r, «r->term + 1», r->id)": "r->term"},
+    ),
     "term_is_saved": (
-        ELECTED, "n1 sends RequestVote in term 1, but has saved only term 0",
-        {"«r->io->save(r->program, term, vote)»": NOTHING}),
+        ELECTED,
+        "n1 sends RequestVote in term 1, but has saved only term 0",
+        {"«r->io->save(r->program, term, vote)»": NOTHING},
+    ),
     "vote_is_kept": (
-        "cluster 2\ntimeout n1\nsettle\n", "n2 forgets its vote for n1 in term 1",
-        {"        «r->leader = m->from»;": "(save(r, r->term, 0), r->leader = m->from)"}),
+        "cluster 2\ntimeout n1\nsettle\n",
+        "n2 forgets its vote for n1 in term 1",
+        {"        «r->leader = m->from»;": "(save(r, r->term, 0), r->leader = m->from)"},
+    ),
     "new_term_has_no_vote": (
-        DEPOSED, "n2 has a vote for n1 in term 2|n3 has a vote for n1 in term 2",
-        {"save(r, m->term, «0»)": "r->vote"}),
+        DEPOSED,
+        "n2 has a vote for n1 in term 2|n3 has a vote for n1 in term 2",
+        {"save(r, m->term, «0»)": "r->vote"},
+    ),
     "stale_candidate_is_refused": (
         "cluster 2\ntimeout n1\ntimeout n1\nreorder n1 -> n2\nsettle\n",
         "n2 is in term 2, and grants n1 a vote that it asked for in term 1",
-        {"yes = «m->term == r->term» && complete": "true"}),
+        {"yes = «m->term == r->term» && complete": "true"},
+    ),
     "second_candidate_is_refused": (
-        RIVALS, "has voted for n. in term 1, and grants its vote to n., too",
-        {"complete && «(!r->vote || r->vote == m->from)»": "true"}),
+        RIVALS,
+        "has voted for n. in term 1, and grants its vote to n., too",
+        {"complete && «(!r->vote || r->vote == m->from)»": "true"},
+    ),
     "outdated_log_is_refused": (
-        BEHIND + "heal\ntimeout n3\nsettle\n", "whose log ends at 1@1, although its own ends at 2@1",
-        {"&& «complete» && ": "true"}),
+        BEHIND + "heal\ntimeout n3\nsettle\n",
+        "whose log ends at 1@1, although its own ends at 2@1",
+        {"&& «complete» && ": "true"},
+    ),
     "vote_is_saved": (
-        ELECTED, "n2 grants its vote to n1 in term 1, and its disk does not have it",
-        {"«save(r, r->term, m->from)»": "(void)(r->vote = m->from)"}),
+        ELECTED,
+        "n2 grants its vote to n1 in term 1, and its disk does not have it",
+        {"«save(r, r->term, m->from)»": "(void)(r->vote = m->from)"},
+    ),
     "vote_is_granted": (
-        ELECTS, "although it has voted for no other, and the candidate's 0@0 is not behind",
-        {"«m->index >= r->last»": "m->index > r->last"}),
+        ELECTS,
+        "although it has voted for no other, and the candidate's 0@0 is not behind",
+        {"«m->index >= r->last»": "m->index > r->last"},
+    ),
     "stale_leader_is_refused": (
-        DEPOSED + "heartbeat n1\nsettle\n", "is in term 2, and accepts AppendEntries of term 1 from n1",
-        {"    bool yes = «m->term == r->term»;": "true"}),
+        DEPOSED + "heartbeat n1\nsettle\n",
+        "is in term 2, and accepts AppendEntries of term 1 from n1",
+        {"    bool yes = «m->term == r->term»;": "true"},
+    ),
     "candidate_follows_leader": (
-        RIVALS, "gets AppendEntries from n., the leader of its term 1, and stays candidate",
-        {"    if (yes) {\n        «r->role = RAFT_FOLLOWER»;": "r->role"}),
+        RIVALS,
+        "gets AppendEntries from n., the leader of its term 1, and stays candidate",
+        {"    if (yes) {\n        «r->role = RAFT_FOLLOWER»;": "r->role"},
+    ),
     "mismatch_is_refused": (
-        DIVERGED + "elect n3\nheal\nheartbeat n3\nsettle\n", "n1 accepts a request that follows 2@2, although its log has 2@1",
-        {"yes = «has_entry(r, m->index, m->index_term)»": "m->index <= r->last"}),
+        DIVERGED + "elect n3\nheal\nheartbeat n3\nsettle\n",
+        "n1 accepts a request that follows 2@2, although its log has 2@1",
+        {"yes = «has_entry(r, m->index, m->index_term)»": "m->index <= r->last"},
+    ),
     "match_is_accepted": (
         "cluster 2\ntimeout n1\nsettle until n1 leader\nheartbeat n1\ndeliver n1 -> n2\n",
         "n2 refuses the request of n1, although its log matches at 0@0",
-        {"(index <= r->last && «term_at(r, index) == term»)": "term_at(r, index) != term"}),
+        {"(index <= r->last && «term_at(r, index) == term»)": "term_at(r, index) != term"},
+    ),
     "only_conflicts_are_deleted": (
-        LATE_APPEND + "release n1 -> n2\nsettle\n", "n2 deletes entry 3, which conflicts with nothing",
-        {"while (yes && «known < m->n» && has": "false"}),
+        LATE_APPEND + "release n1 -> n2\nsettle\n",
+        "n2 deletes entry 3, which conflicts with nothing",
+        {"while (yes && «known < m->n» && has": "false"},
+    ),
     "conflict_is_deleted": (
-        REPAIRED, "n1 keeps 2@1, although the leader sends 2@2",
-        {"«has_entry(r, m->index + 1 + known, m->entries[known].term)»": "m->index + known < r->last"}),
+        REPAIRED,
+        "n1 keeps 2@1, although the leader sends 2@2",
+        {
+            "«has_entry(r, m->index + 1 + known, m->entries[known].term)»": (
+                "m->index + known < r->last"
+            )
+        },
+    ),
     "entries_are_appended": (
-        ELECTED, "accepts 1@1, but does not write it to its log",
-        {"    if («yes && known < m->n»)\n": "false"}),
+        ELECTED,
+        "accepts 1@1, but does not write it to its log",
+        {"    if («yes && known < m->n»)\n": "false"},
+    ),
     "entries_are_saved": (
-        'cluster 2\nelect n1\nhold disk n1\npropose n1 "add 1"\nsettle\n', "n1 counts itself to commit 2@1",
-        {"r->match[r->id] = «r->durable»": "r->last",
-         "«raft_propose(s->raft, entry, sizeof *entry)»":
-             "(s->out.in_parallel = true, s->out.saved = 0, raft_propose(s->raft, entry, sizeof *entry))"}),
+        'cluster 2\nelect n1\nhold disk n1\npropose n1 "add 1"\nsettle\n',
+        "n1 counts itself to commit 2@1",
+        {
+            "r->match[r->id] = «r->durable»": "r->last",
+            "«raft_propose(s->raft, entry, sizeof *entry)»": (
+                "(s->out.in_parallel = true, s->out.saved = 0, raft_propose(s->raft, "
+                "entry, sizeof *entry))"
+            ),
+        },
+    ),
     "reply_names_the_match": (
-        ELECTED, "acknowledges index 0, but the request ends at 1",
-        {"yes ? «m->index + m->n» : 0": "m->index"}),
+        ELECTED,
+        "acknowledges index 0, but the request ends at 1",
+        {"yes ? «m->index + m->n» : 0": "m->index"},
+    ),
     "follower_commit_is_bounded": (
-        ELECTED, "commits up to 1, but the leader's commit index is 0",
-        {"    if («r->commit < m->commit» && r->commit < agreed)": "(r->commit = agreed, false)"}),
+        ELECTED,
+        "commits up to 1, but the leader's commit index is 0",
+        {"    if («r->commit < m->commit» && r->commit < agreed)": "(r->commit = agreed, false)"},
+    ),
     "follower_commits": (
-        WRITES, "learns that its entry 1 is committed, and does not commit it in 600ms",
-        {"&& «r->commit < agreed»)": "false"}),
+        WRITES,
+        "learns that its entry 1 is committed, and does not commit it in 600ms",
+        {"&& «r->commit < agreed»)": "false"},
+    ),
     "request_is_answered": (
-        ELECTS, "does not answer the RequestVote of n. in term 1", {"«on_vote(r, m)»;": NOTHING}),
+        ELECTS,
+        "does not answer the RequestVote of n. in term 1",
+        {"«on_vote(r, m)»;": NOTHING},
+    ),
     "message_has_current_term": (
-        "cluster 2\ntimeout n1\nsettle\n", "n2 is in term 1, but its RequestVoteReply says term 0",
-        {"m.term = «r->term»": "m.type == RAFT_VOTED ? 0 : r->term"}),
+        "cluster 2\ntimeout n1\nsettle\n",
+        "n2 is in term 1, but its RequestVoteReply says term 0",
+        {"m.term = «r->term»": "m.type == RAFT_VOTED ? 0 : r->term"},
+    ),
     "leader_restarts_timer": (
-        WRITES, "lets its timer run on, and campaigns only .* after it has heard its leader",
-        {"«r->io->wait(r->program)»;\n        yes =": NOTHING}),
+        WRITES,
+        "lets its timer run on, and campaigns only .* after it has heard its leader",
+        {"«r->io->wait(r->program)»;\n        yes =": NOTHING},
+    ),
     "vote_restarts_timer": (
-        "cluster 2\ncut n2 -> n1\nadvance 2s\n", "n2 lets its timer run on, and campaigns only .* after it has voted",
-        {"    if (yes)\n        «r->io->wait(r->program)»": NOTHING}),
+        "cluster 2\ncut n2 -> n1\nadvance 2s\n",
+        "n2 lets its timer run on, and campaigns only .* after it has voted",
+        {"    if (yes)\n        «r->io->wait(r->program)»": NOTHING},
+    ),
     "timeout_starts_election": (
-        ELECTS, "starts no election when its timer expires", {"«raft_elect(s->raft)»": NOTHING}),
+        ELECTS,
+        "starts no election when its timer expires",
+        {"«raft_elect(s->raft)»": NOTHING},
+    ),
     "candidate_votes_for_itself": (
-        ELECTED, "n1 campaigns in term 1 without saving a vote for itself",
-        {"r->term + 1, «r->id»)": "0"}),
+        ELECTED,
+        "n1 campaigns in term 1 without saving a vote for itself",
+        {"r->term + 1, «r->id»)": "0"},
+    ),
     "candidate_asks_all": (
-        ELECTED, "n1 campaigns in term 1, and does not ask n3",
-        {"        if («r->servers[i] != r->id»)\n            send": "i == 1"}),
+        ELECTED,
+        "n1 campaigns in term 1, and does not ask n3",
+        {"        if («r->servers[i] != r->id»)\n            send": "i == 1"},
+    ),
     "candidate_names_its_log": (
-        DEPOSED, "n2 names 2@1, but its log ends at 1@1", {".index = «r->last»,": "r->last + !!r->last"}),
+        DEPOSED,
+        "n2 names 2@1, but its log ends at 1@1",
+        {".index = «r->last»,": "r->last + !!r->last"},
+    ),
     "leader_needs_quorum": (
-        ELECTED, "n1 becomes leader of term 1 with the vote of n1, out of 3 voters",
-        {"|| «n <= r->servers_n / 2»)": "false"}),
+        ELECTED,
+        "n1 becomes leader of term 1 with the vote of n1, out of 3 voters",
+        {"|| «n <= r->servers_n / 2»)": "false"},
+    ),
     "quorum_elects": (
-        ELECTS, "has the votes of n. and n. in term 1, and stays candidate",
-        {"n += «r->votes[r->servers[i]]»;": "0"}),
+        ELECTS,
+        "has the votes of n. and n. in term 1, and stays candidate",
+        {"n += «r->votes[r->servers[i]]»;": "0"},
+    ),
     "campaign_is_repeated": (
-        "cluster 2\nisolate n1\nadvance 3s\n", "campaigns here, and its election timer does not expire",
-        {"true;\n    «r->io->wait(r->program)»": NOTHING}),
+        "cluster 2\nisolate n1\nadvance 3s\n",
+        "campaigns here, and its election timer does not expire",
+        {"true;\n    «r->io->wait(r->program)»": NOTHING},
+    ),
     "only_leader_appends": (
-        WRITES, "n1 leads term 1, and appends 2@0", {"&(raft_entry){«r->term», data": "0"}),
+        WRITES,
+        "n1 leads term 1, and appends 2@0",
+        {"&(raft_entry){«r->term», data": "0"},
+    ),
     "command_is_appended": (
-        WRITES, "n1 leads, and neither appends nor refuses the command in 600ms",
-        {"«raft_propose(s->raft, entry, sizeof *entry)»": "0",
-         "«sim_outbox_refuse(&s->out, ticket, NULL, (sim_id)s->raft->leader)»": NOTHING}),
+        WRITES,
+        "n1 leads, and neither appends nor refuses the command in 600ms",
+        {
+            "«raft_propose(s->raft, entry, sizeof *entry)»": "0",
+            "«sim_outbox_refuse(&s->out, ticket, NULL, (sim_id)s->raft->leader)»": NOTHING,
+        },
+    ),
     "request_shows_the_log": (
-        WRITES, "n1 sends n2 1@2 as the previous entry, but its log has 1@1",
-        {".index_term = «term_at(r, next - 1)»": "2 * term_at(r, next - 1)"}),
+        WRITES,
+        "n1 sends n2 1@2 as the previous entry, but its log has 1@1",
+        {".index_term = «term_at(r, next - 1)»": "2 * term_at(r, next - 1)"},
+    ),
     "request_shows_the_commit": (
-        WRITES, "n1 has committed up to 1, and tells n2 0", {".commit = «r->commit»,": "0"}),
+        WRITES,
+        "n1 has committed up to 1, and tells n2 0",
+        {".commit = «r->commit»,": "0"},
+    ),
     "leader_sends_heartbeats": (
-        WRITES, "n1 sends n2 nothing when its heartbeat timer expires",
-        {"«raft_heartbeat(s->raft)»": NOTHING}),
+        WRITES,
+        "n1 sends n2 nothing when its heartbeat timer expires",
+        {"«raft_heartbeat(s->raft)»": NOTHING},
+    ),
     "leader_sends_entries": (
-        WRITES, "n1 appends entry 1, and does not send it to n2",
-        {".n = «(uint32_t)(r->last + 1 - next)»": "0"}),
+        WRITES,
+        "n1 appends entry 1, and does not send it to n2",
+        {".n = «(uint32_t)(r->last + 1 - next)»": "0"},
+    ),
     "success_advances": (
-        "cluster 2\noption settle_limit 200\nelect n1\n", "n1 learns that n2 has entry 1, and sends it that entry again and again",
-        {"«r->next[m->from] = r->match[m->from] + 1»;": "(replicate(r, m->from), 0)"}),
+        "cluster 2\noption settle_limit 200\nelect n1\n",
+        "n1 learns that n2 has entry 1, and sends it that entry again and again",
+        {"«r->next[m->from] = r->match[m->from] + 1»;": "(replicate(r, m->from), 0)"},
+    ),
     "refusal_steps_back": (
         "option settle_limit 300\n" + BEHIND + "elect n2\nheal\nheartbeat n2\nsettle\n",
-        "n2 learns that the log of n3 differs at index 2", {"«r->next[m->from]--»": "0"}),
+        "n2 learns that the log of n3 differs at index 2",
+        {"«r->next[m->from]--»": "0"},
+    ),
     "commit_needs_quorum": (
-        ELECTED, "n1 commits 1@1, which it knows to be only on n1, out of 3 voters",
-        {"if («n > r->servers_n / 2»)": "n > 0"}),
+        ELECTED,
+        "n1 commits 1@1, which it knows to be only on n1, out of 3 voters",
+        {"if («n > r->servers_n / 2»)": "n > 0"},
+    ),
     "commit_needs_current_term": (
-        ELECTED + 'cut n2 -> n1\nisolate n3\npropose n1 "add 1"\nsettle\ncrash n1\nrestart n1\nheal\n'
-        "isolate n3\ntimeout n1\nsettle\n", "n1 leads term 2, and commits 2@1 by counting its copies",
-        {"&& «r->log[i].term == r->term»;": "true",
-         "«append(r, r->last + 1, &(raft_entry){.term = r->term}, 1)»":
-             "r->term == 1 ? append(r, 1, &(raft_entry){.term = 1}, 1) : (void)0"}),
+        ELECTED
+        + 'cut n2 -> n1\nisolate n3\npropose n1 "add 1"\nsettle\ncrash n1\nrestart n1\nheal\n'
+        "isolate n3\ntimeout n1\nsettle\n",
+        "n1 leads term 2, and commits 2@1 by counting its copies",
+        {
+            "&& «r->log[i].term == r->term»;": "true",
+            "«append(r, r->last + 1, &(raft_entry){.term = r->term}, 1)»": (
+                "r->term == 1 ? append(r, 1, &(raft_entry){.term = 1}, 1) : (void)0"
+            ),
+        },
+    ),
     "quorum_commits": (
-        WRITES, "n1 knows that a majority has 1@1, and does not commit it in 600ms",
-        {"            «r->commit = i»;": "0"}),
+        WRITES,
+        "n1 knows that a majority has 1@1, and does not commit it in 600ms",
+        {"            «r->commit = i»;": "0"},
+    ),
     "commit_never_falls": (
-        WRITES + "elect n2\n", "lowers its commit index from 2 to 0",
-        {"«*out = ((const server *)self)->out.view»":
-            "(*out = ((const server *)self)->out.view, out->commit *= out->role != SIM_CANDIDATE, *out)"}),
+        WRITES + "elect n2\n",
+        "lowers its commit index from 2 to 0",
+        {
+            "«*out = ((const server *)self)->out.view»": (
+                "(*out = ((const server *)self)->out.view, "
+                "out->commit *= out->role != SIM_CANDIDATE, *out)"
+            )
+        },
+    ),
     "committed_is_applied": (
-        WRITES, "n1 commits entry 2, and its library does not apply it in 600ms",
-        {"while (r->applied < r->commit && «r->applied < r->last»)": "r->role != RAFT_LEADER"}),
-}  # fmt: skip
+        WRITES,
+        "n1 commits entry 2, and its library does not apply it in 600ms",
+        {"while (r->applied < r->commit && «r->applied < r->last»)": "r->role != RAFT_LEADER"},
+    ),
+}
 OTHER_MISTAKES = {
     "late_commit": {"        «count_copies(r)»;\n    } else": NOTHING},
-    "silent_vote": {"«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING},
+    "silent_vote": {
+        "«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING
+    },
     "denied_vote": {".type = RAFT_VOTED, .to = m->from, .yes = «yes»": "false"},
     "noop_of_term_0": {"&(raft_entry){.term = «r->term»}": "0"},
-    "fickle_candidate": {"    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"},
+    "fickle_candidate": {
+        "    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"
+    },
 }
 
 
 def with_mistakes(texts):
     """Turns each edited expression into a choice. Edits may share a place or be nested."""
     insertions = {file: [] for file in texts}
-    for name, edits in [*((name, row[2]) for name, row in MISTAKES.items()), *OTHER_MISTAKES.items()]:
+    for name, edits in [
+        *((name, row[2]) for name, row in MISTAKES.items()),
+        *OTHER_MISTAKES.items(),
+    ]:
         for place, new in edits.items():
             before, old, after = re.split("[«»]", place)
             file = next((f for f, text in texts.items() if before + old + after in text), None)
             assert file, f"the template has no {place!r}"
             start = texts[file].index(before + old + after) + len(before)
-            insertions[file] += [(start, -len(old), f"(IS({name}) ? ({new}) : ("), (start + len(old), 0, "))")]
+            insertions[file] += [
+                (start, -len(old), f"(IS({name}) ? ({new}) : ("),
+                (start + len(old), 0, "))"),
+            ]
     for file, text in texts.items():
         for at, _, words in sorted(insertions[file], reverse=True):
             text = text[:at] + words + text[at:]
@@ -258,7 +393,9 @@ def test_the_manual_and_these_tests_have_every_rule():
 def test_a_report_states_the_broken_rule(t, engine, rule):
     scenario, deed, _ = MISTAKES[rule]
     report = run(t, engine, rule, scenario, "--no-trace")
-    first = re.search(r"^  > E\d+ .*\n(?: {10}.*\n)* {8}! (.*)\n {8}! Raft's rule .*?: (.*)", report, re.M)
+    first = re.search(
+        r"^  > E\d+ .*\n(?: {10}.*\n)* {8}! (.*)\n {8}! Raft's rule .*?: (.*)", report, re.M
+    )
     assert first and re.search(deed, first[1]) and first[2] == statements()[rule], report
     assert report.count("\n  > E") <= 3 and "cause is unknown" not in report, report
 
@@ -272,13 +409,16 @@ def test_the_same_scenarios_accuse_no_correct_server(t, engine):
     for i, scenario in enumerate(sorted({scenario for scenario, _, _ in MISTAKES.values()})):
         t.scenario(f"all/{i}.scenario", scenario + "expect n1 term 99\n")
     for options in [], ["--engine", engine]:
-        t.wavetank("run", "-j1", "--no-trace", *options, "all").expect(1, out="0 passed", not_out="Raft's rule")
+        t.wavetank("run", "-j1", "--no-trace", *options, "all").expect(
+            1, out="0 passed", not_out="Raft's rule"
+        )
 
 
 def test_a_broken_rule_is_no_failure(t, engine):
     t.scenario("a.scenario", MISTAKES["candidate_asks_all"][0] + "expect n1 leader\n")
-    t.wavetank("run", "--engine", engine, "a.scenario", env={"MISTAKE": "candidate_asks_all"}).expect(
-        0, not_out="rule")
+    t.wavetank(
+        "run", "--engine", engine, "a.scenario", env={"MISTAKE": "candidate_asks_all"}
+    ).expect(0, not_out="rule")
 
 
 def test_every_output_has_the_guilty_step(t, engine):
@@ -289,8 +429,10 @@ def test_every_output_has_the_guilty_step(t, engine):
         t.wavetank("render", f"--{kind}", "--out", kind, trace).expect(0)
     page = page_run(next(Path(t.path("html")).rglob("*.html")))
     assert page["marks"] == [{"seq": seq, "rule": "quorum_elects"}]
-    pictures = [words_of(next(Path(t.path("svg")).rglob("*.svg"))),
-                next(Path(t.path("mermaid")).rglob("*.mmd")).read_text("utf-8")]
+    pictures = [
+        words_of(next(Path(t.path("svg")).rglob("*.svg"))),
+        next(Path(t.path("mermaid")).rglob("*.mmd")).read_text("utf-8"),
+    ]
     why = t.wavetank("replay", "--step", trace, stdin="f\n:why\n").out
     for i, text in enumerate([*pictures, why, page["events"]["words"][seq - 1]]):
         words = re.sub(r"(\s|<br/?>)+", " ", text)
@@ -298,34 +440,51 @@ def test_every_output_has_the_guilty_step(t, engine):
         assert ("breaks a rule here" in words) == (i < len(pictures))
 
 
-@pytest.mark.parametrize("mistake, counted, delivery", [
-    ("quorum_elects", "RequestVoteReply that grant the vote", r"deliver .* T\d+ granted"),
-    ("silent_vote", "and answered none", "deliver .* RequestVote "),
-])
+@pytest.mark.parametrize(
+    "mistake, counted, delivery",
+    [
+        ("quorum_elects", "RequestVoteReply that grant the vote", r"deliver .* T\d+ granted"),
+        ("silent_vote", "and answered none", "deliver .* RequestVote "),
+    ],
+)
 def test_what_a_report_names_is_not_pale(t, engine, mistake, counted, delivery):
     """The lines of "Why it waits" count messages without citing them."""
     report = run(t, engine, mistake, "cluster 2\nawait n1 follows leader within 3s\n", "--verbose")
     assert counted in report
     t.wavetank("render", "--html", "--out", "html", "out/json/a.trace.jsonl").expect(0)
     page = page_run(next(Path(t.path("html")).rglob("*.html")))
-    votes = {seq for seq, words in enumerate(page["events"]["words"], 1) if re.match(delivery, words)}
-    steps = {int(seq) for seq in re.findall(r"^  [ >] E(\d+) ", report.partition("\nNodes after")[0], re.M)}
+    votes = {
+        seq for seq, words in enumerate(page["events"]["words"], 1) if re.match(delivery, words)
+    }
+    steps = {
+        int(seq)
+        for seq in re.findall(r"^  [ >] E(\d+) ", report.partition("\nNodes after")[0], re.M)
+    }
     assert len(votes) > 8 and steps
     assert not (votes | steps) - set(page["dependencies"]), report
 
 
 def test_only_the_server_that_does_not_apply_is_marked(t, engine):
-    scenario = 'cluster 3\nelect n3\npropose n3 "add 1"\nsettle\nawait all applied equal within 1s\n'
+    scenario = (
+        'cluster 3\nelect n3\npropose n3 "add 1"\nsettle\nawait all applied equal within 1s\n'
+    )
     report = run(t, engine, "committed_is_applied", scenario, "--verbose")
     assert re.findall(r"^ +> E\d+ +\S+ +(n\d)", report, re.M) == ["n3"], report
 
 
-@pytest.mark.parametrize("mistake, scenario, deed", [
-    ("silent_vote", ELECTS, "does not answer the RequestVote"),
-    ("denied_vote", ELECTS, "although it has voted for no other"),
-    ("noop_of_term_0", ELECTED, "n1 leads term 1, and appends 1@0"),
-    ("fickle_candidate", "cluster 1\nadvance 1s\n", "n1 is a majority by itself in term 1, and stays follower"),
-])
+@pytest.mark.parametrize(
+    "mistake, scenario, deed",
+    [
+        ("silent_vote", ELECTS, "does not answer the RequestVote"),
+        ("denied_vote", ELECTS, "although it has voted for no other"),
+        ("noop_of_term_0", ELECTED, "n1 leads term 1, and appends 1@0"),
+        (
+            "fickle_candidate",
+            "cluster 1\nadvance 1s\n",
+            "n1 is a majority by itself in term 1, and stays follower",
+        ),
+    ],
+)
 def test_other_ways_to_break_a_rule(t, engine, mistake, scenario, deed):
     report = run(t, engine, mistake, scenario, "--no-trace")
     assert deed in re.search(r"^ {8}! .*|\Z", report, re.M)[0], report
@@ -335,7 +494,11 @@ def test_an_earlier_harmless_delay_is_marked_without_a_rule(t, engine):
     """The leader commits only when its own write is durable, so the no-op waits for the write."""
     report = run(t, engine, "late_commit", ELECTED + 'propose n1 "add 1"\nsettle\nadvance 1s\n')
     remarks = re.findall(r"^ {8}! (.{25})", report, re.M)
-    assert remarks == ["n1 leaves out the same as", "n1 knows that a majority ", "Raft's rule (Figure 2, Le"], report
+    assert remarks == [
+        "n1 leaves out the same as",
+        "n1 knows that a majority ",
+        "Raft's rule (Figure 2, Le",
+    ], report
 
 
 def test_an_election_in_term_0_names_both_voters(t, engine):
@@ -349,28 +512,47 @@ def test_the_call_in_which_an_engine_fails_is_marked(t):
     t.scenario("a.scenario", "cluster 1\nelect n1\n")
     t.write("engine.py", FAILING_ENGINE)
     t.wavetank("run", "--engine", "python3 engine.py", "a.scenario").expect(
-        1, out="\n  > E3 ", not_out="Raft's rule")
+        1, out="\n  > E3 ", not_out="Raft's rule"
+    )
 
 
 def shrunk(t, engine, mistake, scenario):
     t.write("a.scenario", scenario)
-    out = t.wavetank("shrink", "--json", "--engine", engine, "a.scenario", env={"MISTAKE": mistake}).out
+    out = t.wavetank(
+        "shrink", "--json", "--engine", engine, "a.scenario", env={"MISTAKE": mistake}
+    ).out
     finding = json.loads(out.splitlines()[0])
     return finding, title(t.read(finding["file"]))
 
 
 def test_a_finding_has_its_guilty_step_in_json_and_in_a_title_that_would_blame_another(t, engine):
-    finding, heading = shrunk(t, engine, "outdated_log_is_refused", MISTAKES["outdated_log_is_refused"][0])
+    finding, heading = shrunk(
+        t, engine, "outdated_log_is_refused", MISTAKES["outdated_log_is_refused"][0]
+    )
     step = finding["guilty_step"]
-    assert (step["rule"], step["statement"]) == ("outdated_log_is_refused", statements()[step["rule"]])
+    assert (step["rule"], step["statement"]) == (
+        "outdated_log_is_refused",
+        statements()[step["rule"]],
+    )
     assert step["deed"].startswith(step["node"] + " votes for ")
     assert re.fullmatch(re.escape(step["deed"]) + r" Then, (after .*, )?n\d .*", heading)
 
 
 def test_shards_keep_the_guilty_step(t, engine):
     for shard in 1, 2:
-        t.wavetank("fuzz", "-j1", "--engine", engine, "--seeds", "1..2", "--shard", f"{shard}/2",
-                   "--found", f"shards/{shard}", env={"MISTAKE": "commit_needs_quorum"})
+        t.wavetank(
+            "fuzz",
+            "-j1",
+            "--engine",
+            engine,
+            "--seeds",
+            "1..2",
+            "--shard",
+            f"{shard}/2",
+            "--found",
+            f"shards/{shard}",
+            env={"MISTAKE": "commit_needs_quorum"},
+        )
     out = t.wavetank("fuzz", "--merge", "shards", "--json").expect(1).out
     assert json.loads(out.splitlines()[0])["guilty_step"]["rule"] == "commit_needs_quorum"
 
@@ -379,4 +561,7 @@ def test_a_sole_voter_is_not_said_to_ask_nobody(t, engine):
     scenario = "cluster 1\nawait n1 follows leader within 1min\n"
     finding, heading = shrunk(t, engine, "quorum_elects", scenario)
     assert heading.endswith("a candidate that is a quorum by itself does not become leader")
-    assert finding["guilty_step"]["deed"] == "n1 is a majority by itself in term 1, and stays candidate."
+    assert (
+        finding["guilty_step"]["deed"]
+        == "n1 is a majority by itself in term 1, and stays candidate."
+    )

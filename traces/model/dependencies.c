@@ -424,6 +424,10 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
     }
     if (trace_guilty_step(out))
         trace_waiting_drop_doubt(&out->waiting);
+    /* Any step of a wait without a known cause may be the one that left something out. */
+    const bool is_unexplained = !violation && out->waiting.lines_n && out->waiting.unknown;
+    for (uint64_t seq = 1; is_unexplained && seq <= t->events_n; seq++)
+        distance_lower(out, seq, DISTANCE_FAR);
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
 }
