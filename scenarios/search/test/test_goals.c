@@ -258,14 +258,14 @@ static void keep(void *self, const char *text, const search_verdict *verdict, ui
     f->verdict = *verdict;
 }
 
-/* The seeds are those of `conformance`. */
+/* Most faults show within the 500 seeds of `conformance`.  A transfer under load is rarer. */
 static finding find(const char *cause)
 {
     static search_run run;
     const search_space space = {0};
     finding shrunk = {0};
     sim_text text = {0};
-    for (uint64_t seed = 1; seed <= 500 && !shrunk.text.len; seed++) {
+    for (uint64_t seed = 1; seed <= 2000 && !shrunk.text.len; seed++) {
         if (!search_is_finding(search_run_seed(&space, seed, NULL, &run)))
             continue;
         sim_text_clear(&text);
