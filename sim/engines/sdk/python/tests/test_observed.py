@@ -380,6 +380,16 @@ def test_the_thesiss_reply_acknowledges_the_entries_of_its_request(boot):
                                            "match": match}
 
 
+def test_an_impossible_index_is_left_to_the_checkers_once_there_is_a_log(boot):
+    node, impossible = boot(), heartbeat(prevLogIndex=-1)
+    answer = boot().ask(script=lambda it: it.send("n2", impossible))
+    assert "set `first_index`" in mistake_of(answer)
+    node.does(log=log(1))
+    assert node.sent(impossible)["type"] == "Other"
+    reply = {"type": "AppendEntriesReply", "success": True}
+    assert node.hears(impossible, lambda it: it.send("n2", reply))["do"][0]["type"] == "Other"
+
+
 def test_a_message_is_copied_when_it_is_sent(boot):
     message = ["a"]
     (send,) = boot().does(script=lambda it: [it.send("n2", message), message.clear()])

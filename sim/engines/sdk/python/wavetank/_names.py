@@ -24,6 +24,10 @@ class Mistake(Exception):
     """The adapter has broken a rule of wavetank.observed. The library is not accused."""
 
 
+class OutOfRange(Mistake):
+    """A value cannot be a term or an index."""
+
+
 # What the greeting declares. A message of no known type is an Other, and shows only its term.
 TYPES: dict[str, dict[str, str]] = {
     "RequestVote": {"last": "entry"},
@@ -83,7 +87,7 @@ def field_of(thing: Any, name: str, missing: object = None) -> Any:
 def number(value: object, what: str) -> int:
     """Checks a term."""
     if not isinstance(value, int) or isinstance(value, bool) or value < 0:
-        raise Mistake(f"{what} is {value!r:.60}, but must be a whole number from 0 on")
+        raise OutOfRange(f"{what} is {value!r:.60}, but must be a whole number from 0 on")
     return value
 
 
@@ -92,7 +96,8 @@ def index_of(value: object, what: str, first_index: int) -> int:
     lowest = min(first_index - 1, 0)
     if not isinstance(value, int) or isinstance(value, bool) or value < lowest:
         hint = "; if the log begins at index 0, set `first_index`" if value == -1 else ""
-        raise Mistake(f"{what} is {value!r:.60}, but must be a whole number from {lowest} on{hint}")
+        raise OutOfRange(f"{what} is {value!r:.60}, but must be a whole number from {lowest} on"
+                         + hint)
     return max(0, value + 1 - first_index)
 
 
@@ -112,6 +117,8 @@ class Description(NamedTuple):
 
 class Names:
     """The thesis's names, and those of Adapter.names."""
+
+    UNKNOWN = Description("Other", None, {})
 
     def __init__(self, names: Mapping[str, Any], first_index: int) -> None:
         self.first_index = first_index
@@ -205,6 +212,8 @@ class Names:
                 match = max(0, own + 1 - self.first_index) if isinstance(own, int) else 0
             elif own is None and request and request[1] is not None:
                 match = request[1]
+            elif own is None and request:  # what it acknowledges is unknown
+                return self.UNKNOWN
             else:
                 match = index("matchIndex")
             values = {"ok": ok, "match": match}

@@ -33,7 +33,7 @@ from typing import Any, Callable, ClassVar, NamedTuple, Protocol, TypeVar
 import wavetank
 
 from . import Answer, Entry, EntryID, Members, Message, Node
-from ._names import Mistake, Names, field_of, index_of, number, plain, word_of
+from ._names import Mistake, Names, OutOfRange, field_of, index_of, number, plain, word_of
 from ._writes import Disk, Snapshot, State, Storage
 
 __all__ = ["Adapter", "Memory", "Snapshot", "StateMachine", "Storage", "run"]
@@ -353,7 +353,14 @@ class _Host(wavetank.Server):
         if not self.name(to, "the receiver in send()"):
             raise Mistake("send() gets no receiver")
         request = self.received[1:] if self.received and self.received[0] == to else None
-        said = _shown("a function in `names`", self.names.describe, message, self.entry, request)
+        try:
+            said = _shown("reading a message", self.names.describe, message, self.entry, request)
+        except OutOfRange:
+            # With an empty log, this shows how the library counts. Later it is rather its bug,
+            # such as a next index that falls too far, whose effect the checkers should see.
+            if not self.disk.log and not self.disk.snapshot:
+                raise
+            said = Names.UNKNOWN
         raw = _shown("pickling a message", pickle.dumps, (said.type, said.end(), message))
 
         def leave() -> None:
