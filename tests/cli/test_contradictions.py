@@ -449,3 +449,18 @@ def test_start_names_a_learner_but_not_what_a_spare_will_be(t):
     t.wavetank("run", "--engine", engine, "--engine-log", "log", "a.scenario").expect(0)
     assert '"members":{"voters":["n1"],"learners":["n2"]}' in t.read("log")
     assert "### Learners" in Path(ROOT, "docs/engines.md").read_text()
+
+
+@pytest.mark.slow
+def test_a_pre_vote_must_not_claim_the_next_term(t):
+    """The election timer only sends a PreVote, and the adapter's claims are the template's."""
+    snapshot = '"InstallSnapshot", sent_snapshot, sizeof(message)},'
+    pre_vote = "sim_outbox_send(&s->out, RAFT_SNAPSHOT + 1, 2, 1, sizeof(message));"
+    engine = c_engine(
+        t,
+        (snapshot, snapshot + '{"PreVote", vote, sizeof(message)},'),
+        ("raft_elect(s->raft);", pre_vote),
+    )
+    scenario = t.scenario("x.scenario", "cluster 3\ntimeout n1\ncrash n1\nrestart n1\n")
+    result = t.wavetank("run", "--engine", engine, scenario).expect(1, out="told others of term 1")
+    assert "but its claim is not SIM_CLAIM_FUTURE" in result.out + result.err

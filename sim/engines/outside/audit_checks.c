@@ -364,6 +364,12 @@ static void check_claim(audit *a, const audit_node *n, const sim_message *m,
     const bool is_vote_reply = d->kind.reply && sim_is_about_votes(d->kind);
     if (d->kind.rpc == SIM_RPC_OTHER)
         return;
+    if (d->kind.rpc == SIM_RPC_PRE_VOTE && m->term > n->view.term &&
+        claim.kind != SIM_CLAIM_FUTURE)
+        audit_note(a, n, CONTRADICTS_CLAIM,
+                   "the %s of %s has a term that it has not entered, but its claim is not "
+                   "SIM_CLAIM_FUTURE",
+                   d->type, n->name);
     if (claim.kind == SIM_CLAIM_VOTE && claim.who != n->id && (!is_vote_reply || d->refuses))
         audit_note(a, n, CONTRADICTS_CLAIM,
                    "the claim of the %s of %s is a vote, but the message grants none", d->type,
