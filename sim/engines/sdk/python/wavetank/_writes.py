@@ -132,7 +132,7 @@ class Disk:
                 return
             has = f"the entry {self.base + same + 1}@{self.log[same].term}"
         raise Mistake(f"start() was given a disk with {has}, which storage() does not show "
-                      "afterwards")
+                      "afterwards (unless the library itself erases it)")
 
     def follow(self, shown: Storage, answer: Answer) -> None:
         """Adds the writes that make the disk equal to the storage. A new term precedes the entries
@@ -184,7 +184,8 @@ class Disk:
         state = State.decode(encoded, "the state of the snapshot in storage()")
         if (index, term) != (state.last.index, state.last.term):
             raise Mistake(f"storage() shows a snapshot at {index}@{term}, but its state was saved "
-                          f"for {state.last.index}@{state.last.term}")
+                          f"for {state.last.index}@{state.last.term} (unless the library itself "
+                          "stores a wrong entry)")
         rest = self.log[index - self.base:] if index >= self.base else []
         extra = state.encode() + b"\n" + extra
         if state == self.taken:
