@@ -55,7 +55,8 @@ def results(output):
 
 @pytest.mark.slow
 def test_its_own_tests_pass(t):
-    check("ok " in go(t, BINDING, "test", "-vet=off", "-count=1"), "no test has run")
+    out = go(t, BINDING, "test", "-vet=off", "-count=1", "./...")
+    check(out.count("ok ") == 3, f"some tests have not run:\n{out}")
 
 
 @pytest.mark.slow

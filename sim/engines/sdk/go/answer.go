@@ -252,5 +252,8 @@ func (a *Answer) Refuse(ticket uint64, why error) {
 // Unsupported ends the run as not applicable: the library cannot do what, such as "run alone".
 func (a *Answer) Unsupported(what string) { a.ending = putText(nil, `"unsupported":`, what) }
 
+// Mistake ends the run because the adapter has broken a rule. The library is not blamed.
+func (a *Answer) Mistake(text string) { a.ending = putText(nil, `"mistake":true,"failed":`, text) }
+
 // Failed ends the run with a fault of the library. Lines after the first are details.
 func (a *Answer) Failed(text string) { a.ending = putText(nil, `"failed":`, text) }

@@ -36,11 +36,18 @@ const (
 // engine, so -race, -cover and -coverpkg apply to the library.
 func Test(t *testing.T, main func()) {
 	t.Helper()
+	TestBinary(t, main, func() string { return os.Args[0] })
+}
+
+// TestBinary is [Test] with another build of this package's tests as the engine. build returns its
+// path.
+func TestBinary(t *testing.T, main func(), build func() string) {
+	t.Helper()
 	if os.Getenv(engineVariable) != "" {
 		main()
 		return
 	}
-	engine := engineCommand(t.Name())
+	engine := engineCommand(build(), t.Name())
 	files, err := findScenarios()
 	if err != nil {
 		t.Fatal(err)
@@ -58,13 +65,13 @@ func Test(t *testing.T, main func()) {
 	t.Run(searchName, func(t *testing.T) { search(t, engine) })
 }
 
-// engineCommand runs only the named test of this binary.
-func engineCommand(test string) string {
+// engineCommand runs only the named test of a test binary.
+func engineCommand(binary, test string) string {
 	levels := strings.Split(test, "/")
 	for i, name := range levels {
 		levels[i] = "^" + regexp.QuoteMeta(name) + "$"
 	}
-	words := []string{os.Args[0], "-test.run=" + strings.Join(levels, "/")}
+	words := []string{binary, "-test.run=" + strings.Join(levels, "/")}
 	// When the test ends, package testing adds up the counters of all processes in this folder.
 	if folder := flag.Lookup("test.gocoverdir"); folder != nil && folder.Value.String() != "" {
 		words = append(words, "-test.gocoverdir="+folder.Value.String())
@@ -135,13 +142,22 @@ func simulate(t *testing.T, command, engine string, args ...string) (report stri
 		t.Fatalf("cannot start the simulator: %v\nBuild and install Wavetank %s as its README says. "+
 			"Then put wavetank on the PATH, or set WAVETANK to its path.", err, Version)
 	}
-	// The test binary is deleted soon, so suggested commands name what `go build` writes.
-	report = strings.ReplaceAll(string(output), shellWord(engine), "./"+filepath.Base(
-		strings.TrimSuffix(os.Args[0], ".test")))
+	// The test binary is deleted soon, so suggested commands name what a build writes.
+	report = strings.ReplaceAll(string(output), shellWord(engine), "./"+programName())
 	if err != nil {
 		report += err.Error()
 	}
 	return report, run.ProcessState.ExitCode()
+}
+
+// programName is that of `go build`. In a folder that `wavetank new` has written into another
+// module, the README builds with `-o engine`.
+func programName() string {
+	_, noLock := os.Stat("wavetank.lock")
+	if _, noModule := os.Stat("go.mod"); noLock == nil && noModule != nil {
+		return "engine"
+	}
+	return filepath.Base(strings.TrimSuffix(os.Args[0], ".test"))
 }
 
 func runScenario(t *testing.T, engine, file string) {
