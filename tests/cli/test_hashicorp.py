@@ -1,6 +1,5 @@
 """hashicorp/raft as an engine. tests/long/hashicorp-raft builds it and runs these tests."""
 import re
-import subprocess
 from pathlib import Path
 
 from harness import ROOT, check
@@ -107,14 +106,3 @@ restart n1
 def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")
-
-
-def test_a_go_with_another_runtime_is_named(t):
-    t.write("bin/go", f'#!/bin/sh\n[ "$2" = GOROOT ] && echo "{t.folder}" || echo go1.99.0\n')
-    Path(t.path("bin/go")).chmod(0o755)
-    t.write("src/runtime/select.go", "package runtime\n")
-    env = t.environment()
-    env["PATH"] = f"{t.path('bin')}:{env['PATH']}"
-    done = subprocess.run([f"{ROOT}/tools/engines", "hashicorp"], env=env, capture_output=True,
-                          text=True, check=False)
-    check(done.returncode == 1 and "go1.99.0 does not fit" in done.stdout, done)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"wavetank/goroutines"
+
 	"github.com/hashicorp/raft"
 )
 
@@ -11,12 +13,12 @@ const inFlightMax = 256 // the highest pipeline_max
 
 // A pipeline sends AppendEntries to one peer without waiting, and returns the results in order.
 type pipeline struct {
-	transport *transport
-	to        raft.ServerID
-	inFlight  chan pipelinedCall
-	results   chan raft.AppendFuture
-	ended     chan struct{} // closed by forward
-	closed    chan struct{}
+	node     *goroutines.Node
+	to       raft.ServerID
+	inFlight chan pipelinedCall
+	results  chan raft.AppendFuture
+	ended    chan struct{} // closed by forward
+	closed   chan struct{}
 }
 
 // AppendEntriesPipeline treats pipeline_max as the library's TCP transport treats MaxRPCsInFlight.
@@ -27,7 +29,7 @@ func (t *transport) AppendEntriesPipeline(to raft.ServerID,
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
 	// Two calls are outside the channel: forward waits for one, and the sender blocks with one.
-	p := &pipeline{transport: t, to: to, inFlight: make(chan pipelinedCall, limit-2),
+	p := &pipeline{node: t.node, to: to, inFlight: make(chan pipelinedCall, limit-2),
 		results: make(chan raft.AppendFuture), ended: make(chan struct{}), closed: make(chan struct{})}
 	go p.forward()
 	return p, nil
@@ -51,7 +53,7 @@ func (p *pipeline) forward() {
 
 func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest,
 	reply *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	c := pipelinedCall{p.transport.begin(p.to, request, reply, nil), time.Now()}
+	c := pipelinedCall{p.node.Begin(string(p.to), request, reply), time.Now(), request, reply}
 	select {
 	case p.inFlight <- c:
 		return c, nil
@@ -69,16 +71,13 @@ func (p *pipeline) Close() error {
 }
 
 type pipelinedCall struct {
-	*call
-	start time.Time
+	call    *goroutines.Call
+	start   time.Time
+	request *raft.AppendEntriesRequest
+	reply   *raft.AppendEntriesResponse
 }
 
-func (c pipelinedCall) Start() time.Time { return c.start }
-
-func (c pipelinedCall) Request() *raft.AppendEntriesRequest {
-	return c.request.(*raft.AppendEntriesRequest)
-}
-
-func (c pipelinedCall) Response() *raft.AppendEntriesResponse {
-	return c.reply.(*raft.AppendEntriesResponse)
-}
+func (c pipelinedCall) Error() error                          { return c.call.Wait() }
+func (c pipelinedCall) Start() time.Time                      { return c.start }
+func (c pipelinedCall) Request() *raft.AppendEntriesRequest   { return c.request }
+func (c pipelinedCall) Response() *raft.AppendEntriesResponse { return c.reply }

@@ -1,12 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"time"
 
-	"wavetank"
+	"wavetank/goroutines"
 
 	"github.com/hashicorp/go-hclog"
 )
@@ -17,16 +16,16 @@ var logEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // logFiles stay open, so a restarted server appends and a new process starts with empty files.
 var logFiles = map[string]*os.File{}
 
-// A serverLog keeps the library's lines until the call ends. A system call inside the bubble would
-// let another goroutine run at an unpredictable moment.
+// A serverLog discards the lines of the shutdown that follows a crash.
 type serverLog struct {
-	lines   bytes.Buffer
+	node    *goroutines.Node
 	outputs []*os.File
 }
 
-// open returns a logger like the library's default one, but with the node's clock. It writes to
-// standard error if the run keeps that, and to NODE.log in the folder named by WAVETANK_ENGINE_LOGS.
-func (l *serverLog) open(n *wavetank.Node) hclog.Logger {
+// newLogger returns a logger like the library's default one, but with the simulator's time. It
+// writes to standard error if the run keeps that, and to NODE.log in $WAVETANK_ENGINE_LOGS.
+func newLogger(n *goroutines.Node) hclog.Logger {
+	l := serverLog{node: n}
 	if n.Log {
 		l.outputs = append(l.outputs, os.Stderr)
 	}
@@ -42,17 +41,16 @@ func (l *serverLog) open(n *wavetank.Node) hclog.Logger {
 	if l.outputs == nil {
 		return hclog.NewNullLogger()
 	}
-	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Debug, Output: &l.lines,
+	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Debug, Output: l,
 		TimeFn: func() time.Time { return logEpoch.Add(n.Now()) }})
 }
 
-func (l *serverLog) flush() {
-	if l.lines.Len() == 0 {
-		return
-	}
+func (l serverLog) Write(line []byte) (int, error) {
 	for _, file := range l.outputs {
-		_, err := file.Write(l.lines.Bytes())
-		must(err)
+		if !l.node.Crashed() {
+			_, err := file.Write(line)
+			must(err)
+		}
 	}
-	l.lines.Reset()
+	return len(line), nil
 }

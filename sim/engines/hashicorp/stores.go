@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"wavetank"
+	"wavetank/goroutines"
 
 	"github.com/hashicorp/raft"
 )
@@ -22,16 +23,15 @@ const (
 // and repeats each write on the simulator's disk.
 type store struct {
 	*raft.InmemStore
-	node       *wavetank.Node
-	snapshot   *snapshot // the newest; nil on a new server that waits to be added
-	compacting bool      // the next snapshot is the server's own, not the leader's
+	node     *goroutines.Node
+	snapshot *snapshot // the newest; nil on a new server that waits to be added
 }
 
 // loadStore fills a store from the simulator's disk.
 //
 // BootstrapCluster would write the initial membership as entry 1@1, but the simulator's log starts
 // empty. A snapshot at 0@0 holds that membership instead, so both have the same indexes and terms.
-func loadStore(n *wavetank.Node) *store {
+func loadStore(n *goroutines.Node) *store {
 	memory, disk := raft.NewInmemStore(), &n.Disk
 	s := &store{InmemStore: memory, node: n}
 	must(memory.SetUint64([]byte(termKey), disk.Term))
@@ -39,16 +39,17 @@ func loadStore(n *wavetank.Node) *store {
 		must(memory.SetUint64([]byte(voteTermKey), disk.Term))
 		must(memory.Set([]byte(voteKey), []byte(disk.Vote)))
 	}
-	base := wavetank.Snapshot{Members: n.Members}
+	last, data := n.StoredSnapshot()
+	members := n.Members
 	if disk.Snapshot != nil {
-		base = *disk.Snapshot
+		members = disk.Snapshot.Members
 	}
-	if disk.Snapshot != nil || slices.Contains(n.Members.Voters, n.Name) {
+	if disk.Snapshot != nil || slices.Contains(members.Voters, n.Name) {
 		// The configuration index 0 would mean that there is no configuration.
-		s.snapshot = s.newSnapshot(base.Last, toConfiguration(base.Members), max(base.Last.Index, 1))
-		s.snapshot.Write(wavetank.JoinSnapshot(base.Data, string(base.Extra)))
+		s.snapshot = s.newSnapshot(last, toConfiguration(members), max(last.Index, 1))
+		s.snapshot.Write(data)
 	}
-	must(memory.StoreLogs(toLogs(disk.Entries, base.Last.Index+1)))
+	must(memory.StoreLogs(toLogs(disk.Entries, last.Index+1)))
 	return s
 }
 
@@ -67,24 +68,16 @@ func (s *store) number(key string) uint64 {
 	return value
 }
 
-func (s *store) vote() string {
-	if s.number(voteTermKey) != s.number(termKey) {
-		return ""
-	}
-	name, _ := s.Get([]byte(voteKey))
-	return string(name)
-}
-
 func (s *store) SetUint64(key []byte, value uint64) error {
 	if string(key) == termKey && value != s.number(termKey) {
-		s.node.Answer.Save(value, "")
+		s.node.SaveVote(value, "")
 	}
 	return s.InmemStore.SetUint64(key, value)
 }
 
 // Set completes a vote, whose term the library has just written.
 func (s *store) Set(key, candidate []byte) error {
-	s.node.Answer.Save(s.number(voteTermKey), string(candidate))
+	s.node.SaveVote(s.number(voteTermKey), string(candidate))
 	return s.InmemStore.Set(key, candidate)
 }
 
@@ -93,26 +86,11 @@ func (s *store) Set(key, candidate []byte) error {
 func (s *store) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
 // StoreLogs also truncates the simulator's log: the library deletes a suffix only to replace it.
-// After a restart with an empty log, it can store entries again that its snapshot covers.
 func (s *store) StoreLogs(entries []*raft.Log) error {
-	after := entries
-	for s.snapshot != nil && len(after) > 0 && after[0].Index <= s.snapshot.meta.Index {
-		after = after[1:]
-	}
-	if len(after) > 0 {
-		s.node.Answer.Append(after[0].Index, toEntries(after)...)
+	if len(entries) > 0 {
+		s.node.Append(entries[0].Index, toEntries(entries)...)
 	}
 	return s.InmemStore.StoreLogs(entries)
-}
-
-// termAt returns 0 if the term is unknown.
-func (s *store) termAt(index uint64) uint64 {
-	if s.snapshot != nil && s.snapshot.meta.Index == index {
-		return s.snapshot.meta.Term
-	}
-	var entry raft.Log
-	_ = s.GetLog(index, &entry)
-	return entry.Term
 }
 
 /* ---- snapshots ---- */
@@ -156,24 +134,17 @@ func (s *snapshot) Cancel() error { return nil }
 
 func (s *snapshot) Close() error {
 	previous := s.store.snapshot
-	continuesLog := s.store.termAt(s.meta.Index) == s.meta.Term &&
-		(previous == nil || previous.meta.Index <= s.meta.Index)
 	s.store.snapshot = s
-	answer, last := s.store.node.Answer, entryID(s.meta.Index, s.meta.Term)
-	data, digest := wavetank.SplitSnapshot(s.Bytes())
-	if s.store.compacting {
-		answer.CompactExtra(last, []byte(digest))
+	last, members := entryID(s.meta.Index, s.meta.Term), toMembers(s.meta.Configuration)
+	if previous != nil && previous.meta.ID == s.meta.ID {
+		s.store.node.ReinstallSnapshot()
 		return nil
 	}
-	received := &wavetank.Snapshot{Last: last, Members: toMembers(s.meta.Configuration),
-		Data: data, Extra: []byte(digest)}
-	if continuesLog {
-		answer.InstallKeepingLog(received)
+	if s.store.node.SaveSnapshot(last, &members, s.Bytes()) {
 		return nil
 	}
 	// The library also keeps entries that follow another entry than the snapshot's last. They
 	// are appended again, so that the run goes on and shows what they do.
-	answer.Install(received)
 	var kept []*raft.Log
 	for index := last.Index + 1; ; index++ {
 		entry := new(raft.Log)
@@ -182,8 +153,6 @@ func (s *snapshot) Close() error {
 		}
 		kept = append(kept, entry)
 	}
-	if len(kept) > 0 {
-		answer.Append(last.Index+1, toEntries(kept)...)
-	}
+	s.store.node.Append(last.Index+1, toEntries(kept)...)
 	return nil
 }
