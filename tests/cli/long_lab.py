@@ -105,12 +105,7 @@ def test_a_snapshot_may_be_saved_with_the_next_write(t):
 
 def test_a_runtime_that_cannot_be_seeded_still_judges(t):
     printed = new(t, write(t, "lab", layout(2025)), "x").expect(0)
-    shell(t, ['mkdir cache2; ln -s "$(go env GOROOT)" cache2/go'])
-    for cache, seeded in [("cache", True), ("cache2", False)]:
-        done = shell(t, [f'export GOROOT="$PWD/cache2/go" GOMODCACHE="$PWD/{cache}"',
-                         "cd x; go run -trimpath ./builder"])
-        check(done.returncode == 0 and ("may differ" not in done.stdout) == seeded, done)
-    edits = "x/builder/seed_runtime.go"
+    edits = "x/wavetank/goroutines/overlay/changes.go"
     t.write(edits, t.read(edits).replace("pp.schedtick", "a line that this Go lacks"))
     done = paste(t, printed, 2)
     check(done.returncode == 0 and "may differ" in done.stdout, done)

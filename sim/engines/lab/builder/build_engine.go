@@ -9,12 +9,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 
 	"lab/shape"
+	"wavetank/goroutines/overlay"
 )
 
 const (
@@ -78,22 +78,6 @@ func describe(source *source, fields []string) shape.Solution {
 	return solution
 }
 
-// overlay holds files that exist only for one build; see `go help build`.
-type overlay struct {
-	folder  string
-	Replace map[string]string
-}
-
-func (o *overlay) write(name, text string) string {
-	path := filepath.Join(o.folder, name)
-	check(os.WriteFile(path, []byte(text), 0o600))
-	return path
-}
-
-func (o *overlay) add(path, text string) {
-	o.Replace[must(filepath.Abs(path))] = o.write(fmt.Sprint(len(o.Replace), ".go"), text)
-}
-
 const mainTemplate = `package main
 
 import (
@@ -115,28 +99,24 @@ func build(chosen settings) {
 	}
 	source := load(chosen.From)
 	solution := describe(source, chosen.Fields)
-	files := &overlay{must(os.MkdirTemp("", "wavetank-lab")), map[string]string{}}
-	defer os.RemoveAll(files.folder)
+	files := must(overlay.New())
+	defer files.Remove()
 	// An engine's name is one word.
 	solution.Name = regexp.MustCompile(`[^\pL\pM\pN_.-]`).ReplaceAllString(chosen.Name, "_")
-	solution.DrainsTimers = source.goMinor >= 23
-	solution.Unrepeatable = !seedRuntime(files)
 	for _, file := range source.used {
 		folder := strings.TrimPrefix(file.owner.importPath, "lab/")
-		files.add(filepath.Join(folder, filepath.Base(file.path)), source.rewrite(file))
+		check(files.Add(filepath.Join(folder, filepath.Base(file.path)), source.rewrite(file)))
 	}
-	files.add("program/program.go", mainFile(source, solution))
-	compile := exec.Command("go", "build", "-tags=faketime", "-buildvcs=false", "-trimpath",
-		"-ldflags=-w", "-mod=mod", "-modfile="+moduleFile(source, files),
-		"-overlay="+files.write("overlay.json", string(must(json.Marshal(files)))),
-		"-o", "engine", "./program")
-	compile.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOFLAGS=")
+	check(files.Add("program/program.go", mainFile(source, solution)))
+	compile := must(files.Command("build", "-ldflags=-w", "-mod=mod",
+		"-modfile="+moduleFile(source, files), "-o", "engine", "./program"))
+	compile.Env = append(compile.Env, "CGO_ENABLED=0", "GOWORK=off", "GOFLAGS=")
 	if output, err := compile.CombinedOutput(); err != nil {
 		fail("%s does not compile:\n%s", source.raft.folder, strings.TrimSpace(string(output)))
 	}
 	fmt.Println("built ./engine")
-	if solution.Unrepeatable {
-		fmt.Println("note: the runtime of this Go cannot be seeded, so runs may differ")
+	if files.Warning != "" {
+		fmt.Println("note:", files.Warning)
 	}
 }
 
@@ -152,15 +132,15 @@ func mainFile(source *source, solution shape.Solution) string {
 }
 
 // moduleFile extends the adapter's go.mod by the solution's Go version and libraries.
-func moduleFile(source *source, files *overlay) string {
+func moduleFile(source *source, files *overlay.Overlay) string {
 	version := fmt.Sprintf("go 1.%d", max(source.goMinor, 22))
 	text := goDirective.ReplaceAllString(readText("go.mod"), version)
 	if source.usesLibraries {
 		requirements := regexp.MustCompile(`(?m)^require\s*(\([^)]*\)|.*)`)
 		text += strings.Join(requirements.FindAllString(source.goMod, -1), "\n")
 		if sums, err := os.ReadFile(filepath.Join(source.root, "go.sum")); err == nil {
-			files.write("go.sum", string(sums))
+			must(files.Write("go.sum", string(sums)))
 		}
 	}
-	return files.write("go.mod", text)
+	return must(files.Write("go.mod", text))
 }

@@ -39,8 +39,6 @@ type Solution struct {
 	Log                             Log
 	RPCs                            []RPC
 	Replicates, Persists, Snapshots bool // parts 3B, 3C and 3D have been started
-	DrainsTimers                    bool // go.mod selects the timers of Go 1.23
-	Unrepeatable                    bool // the builder could not seed Go's runtime
 }
 
 // Parts lists the parts of the lab that have been started, for example "3A 3B".
