@@ -15,7 +15,8 @@ enum { ENGINE, FROM, FIELD, UPGRADE };
 
 static const cmd_option options[] = {
     [ENGINE] = {"engine", 0, "LANGUAGE",
-                "write a folder with a Raft of your own: c, go, java, python, rust or lab"},
+                "write a folder with a Raft of your own: c, go, goroutines, java, python, "
+                "rust or lab"},
     [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
     [FIELD] = {"field", 0, "ROLE=NAME",
                "for lab: an unusual name, such as votedFor=ballot; repeatable"},
@@ -167,19 +168,51 @@ static bool add_gitignore(file_set *files, const char *engines, const char *lang
     return good;
 }
 
-/* Adds the binding, writes the folder, and prints the first commands. */
+/* Whether the template is a Go module, and so uses the Go binding. */
+static bool is_go_template(const file_set *files)
+{
+    return file_set_find(files, "go.mod") != NULL;
+}
+
+/* Adds the binding, writes the folder, and prints the first commands.  `module` is the Go
+ * module that the folder becomes a package of, or NULL. */
 static int write_folder(file_set *files, const char *engines, const char *language,
-                        const char *path, const char *name)
+                        const char *path, const char *name, const go_module *module)
 {
     files_error error;
-    const binding_layout *layout = binding_layout_named(language);
+    const binding_layout *layout = binding_layout_named(module                  ? "go-in-module"
+                                                        : is_go_template(files) ? "go"
+                                                                                : language);
+    if (module)
+        go_module_adapt(module, files, 0);
     if (!add_gitignore(files, engines, language, name, &error) ||
-        (layout && !binding_add_files(layout, engines, NULL, files, &error)) ||
+        (layout && !binding_add_files(layout, engines, NULL, module, files, &error)) ||
         !file_set_write(files, path, &error))
         return cmd_system_failed(error.text);
+    if (module)
+        printf("%s is the package %s\n", path, module->import_path.at);
+    if (module && go_module_hides_folder(module))
+        cmd_message("warning: `go test ./...` in %s skips %s, as it does all below testdata, "
+                    "vendor and names that begin with . or _",
+                    module->root.at, path);
     const file_set_file *readme = file_set_find(files, "README.md");
     print_next(path, readme ? readme->text.at : NULL);
     return CMD_OK;
+}
+
+static int write_template(file_set *files, const char *engines, const char *language,
+                          const char *path, const char *name)
+{
+    go_module module = {0};
+    const bool is_package = is_go_template(files) && go_module_find(path, &module);
+    const char *objection = is_package ? go_module_objection(&module) : NULL;
+    const int code =
+        objection
+            ? cmd_mistake(objection, "new: %s cannot be a package of the Go module in %s", path,
+                          module.root.at)
+            : write_folder(files, engines, language, path, name, is_package ? &module : NULL);
+    go_module_free(&module);
+    return code;
 }
 
 /* With these, the templates of Java and Python find their binding in Wavetank's own tree. */
@@ -200,13 +233,14 @@ static int copy_template(const char *engines, const char *language, const char *
     const file_set_replacement replacements[] = {{"my_raft", name},
                                                  {"/usr/local/include/wavetank", include},
                                                  {binding.at, "./wavetank"},
+                                                 {"../../sdk/go", "./wavetank"},
                                                  {0}};
     const file_set_options how = {replacements, stands_for_binding};
     file_set files = {0};
     files_error error;
     const bool good = file_set_add(&files, first.at, "first.scenario", &how, &error) &&
                       file_set_add(&files, from.at, "", &how, &error);
-    const int code = good ? write_folder(&files, engines, language, path, name)
+    const int code = good ? write_template(&files, engines, language, path, name)
                           : cmd_system_failed(error.text);
     file_set_free(&files);
     sim_text_free(&first);
@@ -265,8 +299,8 @@ static int write_engine(const char *language, const char *path)
     } else if (strchr(language, '/') ||
                !load_beside_program(place.at, installed.at, "README.md", &from)) {
         cmd_mistake(
-            "there is: c, go, java, python, rust, lab; any other speaks the protocol by itself "
-            "(docs/engine_protocol.md)",
+            "there is: c, go, goroutines, java, python, rust, lab; any other speaks the "
+            "protocol by itself (docs/engine_protocol.md)",
             "new: no engine to start from in '%s'", language);
     } else if (!load_beside_program(header + 1, "include/wavetank/sim/engine.h", NULL,
                                     &include)) {
@@ -293,7 +327,7 @@ static int copy_lab(const char *engines, const char *path, const lab_solution *s
 {
     file_set files = {0};
     const int code = lab_solution_settings(solution, &file_set_create(&files, "lab.json")->text)
-                         ? write_folder(&files, engines, "lab", path, solution->name)
+                         ? write_folder(&files, engines, "lab", path, solution->name, NULL)
                          : cmd_mistake("rename the folder", "new: %s or %s is not UTF-8", path,
                                        solution->from);
     file_set_free(&files);
@@ -363,7 +397,9 @@ const cmd cmd_new = {
         "overwritten.\n\n"
         "With --engine it writes a working project in the folder NAME: a small Raft in "
         "that language, which you replace with your own library, and its adapter to "
-        "Wavetank (docs/engines.md).\n\n"
+        "Wavetank (docs/engines.md). goroutines is for a Go library with its own goroutines "
+        "and timers (docs/goroutines.md). Inside a Go module, a Go folder becomes a package "
+        "of that module.\n\n"
         "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
         "and prints the commands that build and judge it. The solution's files are only "
         "read. Judging runs the student's code with your permissions (docs/lab.md).\n\n"

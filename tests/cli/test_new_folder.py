@@ -13,6 +13,7 @@ SOLUTION = Path(ROOT, "tests/compat/frozen/5853071/lab/solution")
 BUILD_OUTPUT = {
     "c": ["my-tests.so"],
     "go": ["engine", "engine.so", "engine.h", "engine.test", "cover.out"],
+    "goroutines": ["engine", "engine.test", "cover.out"],
     "java": ["classes/Main.class", "target/site/index.html"],
     "python": ["wavetank/__pycache__/aio.pyc", ".pytest_cache/README.md", ".coverage"],
     "rust": ["target/debug/my-tests"],

@@ -52,7 +52,7 @@ def test_a_starting_point_has_a_name_and_overwrites_nothing(t):
     check("my_raft" not in t.read("deep/mine/mine.c"), "it has its name everywhere")
     t.wavetank("new", "--engine", "c", "deep/mine").expect(2, err="exists and is not overwritten")
     t.wavetank("new", "--engine", "c", "My-Raft").expect(2, err="'My-Raft' is no name")
-    t.wavetank("new", "--engine", "cobol", "x").expect(2, err=["in 'cobol'", "c, go, java, python, rust"])
+    t.wavetank("new", "--engine", "cobol", "x").expect(2, err=["in 'cobol'", "c, go, goroutines, java, python, rust"])
 
 
 def test_a_plug_in_lives_through_rough_weather(t):

@@ -18,6 +18,12 @@ static bool is_outside_go_package(const char *path)
     return strchr(path, '/') || !files_ends_in(path, ".go") || files_ends_in(path, "_test.go");
 }
 
+/* The user's `go test ./...` is not meant to run the binding's own tests. */
+static bool is_outside_go_packages(const char *path)
+{
+    return !files_ends_in(path, ".go") || files_ends_in(path, "_test.go");
+}
+
 static const file_set_replacement lab_binding[] = {{"../sdk/go", "./wavetank"}, {0}};
 
 /* As a module, the binding is part of the user's crate.  That crate may have a feature `tokio`
@@ -40,6 +46,13 @@ static const binding_layout layouts[] = {
      .title = "Go binding",
      .markers = {"wavetank/go.mod"},
      .parts = {{.from = "sdk/go", .to = "wavetank"}}},
+    {.name = "go-in-module",
+     .title = "Go binding",
+     .markers = {"wavetank/goroutines/goroutines.go"},
+     .parts = {{.from = "sdk/go",
+                .to = "wavetank",
+                .how = {.leaves_out = is_outside_go_packages}}},
+     .is_in_go_module = true},
     {.name = "go-package",
      .title = "Go binding",
      .markers = {"wavetank/wavetank.go", "wavetank/run.go"},
@@ -176,7 +189,7 @@ static bool needs_optional(const binding_optional *optional, const char *folder,
 }
 
 bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
-                       file_set *files, files_error *error)
+                       const go_module *module, file_set *files, files_error *error)
 {
     const size_t first = files->n;
     sim_text from = {0};
@@ -188,6 +201,8 @@ bool binding_add_files(const binding_layout *layout, const char *engines, const 
         good = file_set_add(files, from.at, part->to, &part->how, error);
     }
     sim_text_free(&from);
+    if (good && layout->is_in_go_module)
+        go_module_adapt(module, files, first);
     if (upgraded && layout->optional.path &&
         !needs_optional(&layout->optional, upgraded, files))
         file_set_remove(files, layout->optional.path);

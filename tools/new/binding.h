@@ -13,7 +13,7 @@
  */
 #ifndef TOOLS_NEW_BINDING_H
 #define TOOLS_NEW_BINDING_H
-#include "tools/new/file_set.h"
+#include "tools/new/go_module.h"
 
 #define BINDING_LOCK     "wavetank.lock"
 #define BINDING_RELEASED "sdk/released.lock"
@@ -42,6 +42,7 @@ typedef struct binding_layout {
     const char *markers[BINDING_MARKERS_MAX]; /* one of these files shows the layout */
     binding_part parts[BINDING_PARTS_MAX];
     binding_optional optional;
+    bool is_in_go_module; /* its imports depend on the folder's place; see go_module.h */
 } binding_layout;
 
 /* Finds the folder with new/, sdk/ and lab/.  Otherwise it says so and returns false. */
@@ -51,9 +52,10 @@ const binding_layout *binding_layout_named(const char *name);
 /* The layout that a folder's lock file or its files show; NULL if it has no binding. */
 const binding_layout *binding_layout_of(const char *folder);
 /* Adds the files of this version, and last the lock file that lists them.  `upgraded` is the
- * existing folder that they are for, or NULL for a new one. */
+ * existing folder that they are for, or NULL for a new one.  `module` is needed only by a
+ * layout that is in a Go module. */
 bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
-                       file_set *files, files_error *error);
+                       const go_module *module, file_set *files, files_error *error);
 
 /* Whether two texts differ at most in their line ends and in a byte order mark. */
 bool binding_texts_are_equal(const sim_text *a, const sim_text *b);

@@ -86,6 +86,15 @@ const file_set_file *file_set_find(const file_set *set, const char *path)
     return NULL;
 }
 
+void file_set_replace(file_set_file *file, const file_set_replacement *replacements)
+{
+    sim_text text = {0};
+    sim_text_put(&text, "");
+    put_replaced(&text, file->text.at, replacements);
+    sim_text_free(&file->text);
+    file->text = text;
+}
+
 void file_set_remove(file_set *set, const char *path)
 {
     const file_set_file *found = file_set_find(set, path);

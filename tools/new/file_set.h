@@ -35,6 +35,8 @@ bool file_set_add(file_set *set, const char *from, const char *to, const file_se
                   files_error *error);
 /* Returns a new empty file.  The pointer is valid until the next addition. */
 file_set_file *file_set_create(file_set *set, const char *path);
+/* Applies replacements, which end with {0}, to a file's text. */
+void file_set_replace(file_set_file *file, const file_set_replacement *replacements);
 /* Removes the file with this path, if there is one.  The others keep their order. */
 void file_set_remove(file_set *set, const char *path);
 /* NULL if there is none. */

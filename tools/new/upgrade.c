@@ -29,6 +29,7 @@ typedef struct step {
 typedef struct upgrade {
     const char *folder;
     const binding_layout *layout;
+    go_module module; /* if the layout is in one */
     file_set files; /* of this version; the last is the lock file */
     binding_records records;
     bool has_lock; /* otherwise the records are those of the releases without one */
@@ -273,7 +274,15 @@ static int run(upgrade *u, const char *engines)
     if (is_template(u, engines))
         return cmd_mistake("it uses the current binding in place",
                            "new: %s is wavetank's own template", u->folder);
-    if (!binding_add_files(u->layout, engines, u->folder, &u->files, &error))
+    if (u->layout->is_in_go_module) {
+        const char *objection = go_module_find(u->folder, &u->module)
+                                    ? go_module_objection(&u->module)
+                                    : "there is no go.mod in it or above it";
+        if (objection)
+            return cmd_mistake(objection, "new: %s is no longer a package of a Go module",
+                               u->folder);
+    }
+    if (!binding_add_files(u->layout, engines, u->folder, &u->module, &u->files, &error))
         return cmd_system_failed(error.text);
     sim_text lock = {0};
     files_join(&lock, u->folder, BINDING_LOCK);
@@ -320,6 +329,7 @@ int upgrade_folder(const char *folder)
         sim_text_free(&u.steps[i].old_text);
     }
     free(u.steps);
+    go_module_free(&u.module);
     binding_records_free(&u.records);
     file_set_free(&u.files);
     sim_text_free(&engines);

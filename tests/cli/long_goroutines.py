@@ -1,0 +1,158 @@
+"""Package goroutines with other styles of libraries, and other releases of Go.
+
+tests/long/goroutines runs this file. The styles are edits of the template."""
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from go_projects import go, replace
+from harness import ROOT
+from lab_variants import FIRST, layout, new, write
+
+RAFT, ELECTION, REPLICATION = (f"mine/raft/{name}.go" for name in ("raft", "election", "replication"))
+MAIN = "mine/main.go"
+BUILD = ("run", "wavetank/goroutines/builder", "-ldflags=-w")
+STYLES = {
+    "as written": [],
+    "polls, and sends only with a heartbeat": [
+        (RAFT, "case <-r.timer.C:", "case <-time.After(10 * time.Millisecond):"),
+        (RAFT, "case <-r.committed:", "case <-time.After(20 * time.Millisecond):"),
+        (REPLICATION, "r.advanceCommit()\n\tr.replicateToAll()", "r.advanceCommit()"),
+    ],
+    "has long timeouts of its own": [
+        (MAIN, "n.ElectionMin, ElectionMax: n.ElectionMax, Heartbeat: n.HeartbeatEvery",
+         "1e9, ElectionMax: 2e9, Heartbeat: 2e8"),
+    ],
+    "makes one call at a time to each peer": [
+        (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\tbusy sync.Map\n"),
+        (REPLICATION, "\tif r.config.Call(peer, args, reply) != nil {",
+         "\tif _, isBusy := r.busy.LoadOrStore(peer, true); isBusy {\n\t\treturn\n\t}\n"
+         "\terr := r.config.Call(peer, args, reply)\n\tr.busy.Delete(peer)\n\tif err != nil {"),
+    ],
+    "ranges over a map, selects, logs and draws from crypto/rand": [
+        (REPLICATION, 'import "slices"', 'import ("slices"; "log"; "crypto/rand")'),
+        (REPLICATION, "\tLeaderCommit              uint64\n", "\tLeaderCommit uint64\n\tNoise []byte\n"),
+        (REPLICATION, "r.commit}\n", "r.commit, r.noise()}\n"),
+        (REPLICATION, "// follows accepts", """func (r *Raft) noise() []byte {
+            noise, ready, many := make([]byte, 2), make(chan int), map[int]bool{}
+            rand.Read(noise)
+            close(ready)
+            select {
+            case <-ready: noise[0]++
+            case <-ready:
+            }
+            for i := range 20 { many[i] = true }
+            for i := range many { noise = append(noise, byte(i)) }
+            log.Print(noise)
+            return noise
+        }
+        // follows accepts"""),
+    ],
+}
+
+
+def template(t, *edits):
+    t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
+    for edit in edits:
+        replace(t, *edit)
+
+
+def engine(t, *edits, **env):
+    template(t, *edits)
+    assert "not repeatable" not in go(t, "mine", *BUILD, **env)
+    return "mine/engine"
+
+
+def passes(t, built, seeds=100):
+    t.wavetank("check", "--engine", built).expect(0, out="ok      deterministic")
+    t.wavetank("run", "--engine", built, FIRST).expect(0, out="1 passed")
+    t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", f"1..{seeds}").expect(0)
+
+
+@pytest.mark.parametrize("style", STYLES)
+def test_a_correct_library_passes_in_each_style(t, style):
+    passes(t, engine(t, *STYLES[style]))
+
+
+def test_the_template_has_no_fault_in_the_catalogue(t):
+    t.wavetank("conformance", "--seeds", "1..300", engine(t)).expect(0)
+
+
+def test_a_vote_of_an_earlier_election_arrives_late(t):
+    built = engine(t, (ELECTION, "r.stored.Term == args.Term && ", ""))
+    t.scenario("late.scenario", "cluster 3\ntimeout n1\ndeliver n1 -> n2\nhold n2 -> n1\nisolate n3\n"
+               "timeout n1\ntimeout n1\nrelease n2 -> n1\ndeliver n2 -> n1\nexpect n1 candidate\n")
+    t.wavetank("run", "--engine", built, "late.scenario").expect(1, out="n1 lead")
+
+
+def test_a_lock_that_is_held_during_a_call_blocks_only_until_the_reply(t):
+    passes(t, engine(t, (ELECTION, "\t\t\tif r.config.Call(peer, &args, &reply) != nil {", """
+        if peer == r.peers[len(r.peers)-1] && r.config.Name == "n1" && args.Term == 1 {
+            r.mu.Lock()
+            r.config.Call(peer, &args, &RequestVoteReply{})
+            r.mu.Unlock()
+        }
+        if r.config.Call(peer, &args, &reply) != nil {""")), seeds=30)
+
+
+def test_a_deadlock_on_a_mutex_is_reported_with_its_place(t):
+    built = engine(t, (RAFT, "\t\tr.appendOwn(command)\n", "\t\tr.Status()\n"))
+    t.wavetank("run", "--engine", built, FIRST).expect(
+        1, out=["deadlock: Status never returns", "blocks Status (raft.go:", "called by Propose"])
+
+
+def test_another_field_name_needs_one_line(t):
+    template(t)
+    t.write(REPLICATION, t.read(REPLICATION).replace("LeaderCommit", "Committed"))
+    go(t, "mine", *BUILD)
+    t.wavetank("check", "--engine", "mine/engine").expect(
+        1, out=["contradiction", 'goroutines.Name("LeaderCommit", "ITS_NAME")'])
+    replace(t, MAIN, "}, start)", '}, start, goroutines.Name("LeaderCommit", "Committed"))')
+    go(t, "mine", *BUILD)
+    passes(t, "mine/engine", seeds=10)
+
+
+def test_go_test_measures_the_library_and_a_plain_build_names_the_builder(t):
+    template(t)
+    out = go(t, "mine", "test", "-coverpkg=./raft", WAVETANK_SEEDS="30")
+    assert float(re.search(r"coverage: ([\d.]+)%", out)[1]) > 80, out
+    go(t, "mine", "build")
+    t.wavetank("run", "--engine", "mine/engine", FIRST).expect(
+        2, err="go run wavetank/goroutines/builder")
+
+
+def test_with_an_unknown_go_the_engine_runs_and_is_not_repeatable(t):
+    template(t)
+    go(t, "mine", "build", "-o", t.path("builder"), "wavetank/goroutines/builder")
+    t.write("bin/go", f'#!/bin/sh\n"{shutil.which("go")}" "$@" | sed "1s/^go1.*/go1.99.0/"\n')
+    Path(t.path("bin/go")).chmod(0o755)
+    env = t.environment()
+    env["PATH"] = f"{t.path('bin')}:{env['PATH']}"
+    done = subprocess.run([t.path("builder")], cwd=t.path("mine"), env=env, text=True,
+                          capture_output=True, check=True)
+    assert "with go1.99.0 the engine is not repeatable" in done.stderr
+    t.wavetank("run", "--engine", "mine/engine", "--engine-log", "calls", FIRST).expect(0)
+    assert '"deterministic":false' in t.read("calls")
+    t.wavetank("check", "--engine", "mine/engine").expect(0, not_out="ok      deterministic")
+
+
+def known_releases():
+    table = Path(ROOT, "sim/engines/sdk/go/goroutines/overlay/changes.go").read_text()
+    oldest, newest = map(int, re.findall(r"estKnown = (\d+)", table))
+    return [f"go1.{minor}.1" for minor in range(oldest, newest + 1)]
+
+
+@pytest.mark.parametrize("release", known_releases())
+def test_each_known_release_is_repeatable(t, release):
+    """Go downloads the release into its module cache."""
+    env = {"GOTOOLCHAIN": release, "GOPROXY": ""}
+    if subprocess.run(["go", "version"], env=t.environment(**env), check=False).returncode:
+        pytest.skip(f"Go cannot fetch {release}")
+    passes(t, engine(t, *[*STYLES.values()][-1], **env), seeds=30)
+    new(t, write(t, "lab", layout(2025)), "x").expect(0)
+    assert "may differ" not in go(t, "x", "run", "./builder", **env)
+    t.scenario("chance.scenario", "cluster 5\nadvance 2s\n")
+    t.wavetank("run", "--engine", "x/engine", "chance.scenario", env={"FAULT": "gambles"}).expect(0)
