@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scores `wavetank check --engine` with one-line mutants of the five templates.
+"""Scores `wavetank check --engine` with one-line mutants of the templates.
 
 A mutant counts if it compiles, and if `wavetank fuzz` has a finding for it. Of the mutants of the
 adapters, `check` must fail for 85%, and name a contradiction for 40%. For a mutant of a template's
@@ -28,10 +28,10 @@ WAVETANK = os.environ.get("WAVETANK", str(ROOT / "build/wavetank"))
 DEVELOPMENT_SEEDS = (1, 2)  # the checks were written with these samples in view
 # How many lines of each file are mutated.  The languages that compile slowly have fewer.
 SIZES = {
-    "adapter": {"c": 50, "python": 30, "go": 20, "rust": 16, "java": 12},
-    "raft": {"c": 60, "python": 20, "go": 12, "rust": 6, "java": 4},
+    "adapter": {"c": 50, "python": 30, "go": 20, "goroutines": 20, "rust": 16, "java": 12},
+    "raft": {"c": 60, "python": 20, "go": 12, "goroutines": 12, "rust": 6, "java": 4},
 }
-SEEDS = {"c": 1000, "go": 100, "rust": 100, "python": 60, "java": 60}
+SEEDS = {"c": 1000, "go": 100, "goroutines": 100, "rust": 100, "python": 60, "java": 60}
 FAILS_MIN, CONTRADICTS_MIN = 0.85, 0.4  # the aim for the second is 0.5
 PATIENCE = ["--engine-timeout", "5"]
 
@@ -100,11 +100,11 @@ def sample(name: str, part: str, seed: int, scale: float) -> list[Mutant]:
 
 
 def report_adapters(results: list[Result]) -> bool:
-    print(f"\n{'adapter':8}{'with a finding':>16}{'check fails':>13}{'contradiction':>15}")
+    print(f"\n{'adapter':10}{'with a finding':>16}{'check fails':>13}{'contradiction':>15}")
     for name in [*LANGUAGES, ""]:
-        of = [result for result in results if result.mutant.path.startswith(name)]
+        of = [result for result in results if result.mutant.path.startswith(name and f"{name}/")]
         fails, contradicts = sum(r.fails for r in of), sum(r.contradicts for r in of)
-        print(f"{name or 'all':8}{len(of):16}{fails:13}{contradicts:15}")
+        print(f"{name or 'all':10}{len(of):16}{fails:13}{contradicts:15}")
     return fails >= FAILS_MIN * len(results) and contradicts >= CONTRADICTS_MIN * len(results)
 
 

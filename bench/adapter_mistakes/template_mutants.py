@@ -1,4 +1,4 @@
-"""Draws one-line mutations of the five templates, and builds them.
+"""Draws one-line mutations of the templates, and builds them.
 
 An adapter mostly passes values on, and has few operators. So besides the edits of
 tools/testing/mutants.py, a number can be off by one, and a name can be confused with its neighbor.
@@ -56,6 +56,11 @@ LANGUAGES = {
         "",
         ";",
     ),
+}
+LANGUAGES["goroutines"] = LANGUAGES["go"]
+GO_BUILDS = {
+    "go": ["build", "-buildvcs=false"],
+    "goroutines": ["run", "-buildvcs=false", "wavetank/goroutines/builder"],
 }
 
 PYTHON_TEXT_OR_COMMENT = r'""".*?"""|#[^\n]*|"(?:\\.|[^"\\])*"'
@@ -146,8 +151,8 @@ def compile_in(name: str, project: Path, file: str, out: Path) -> str | None:
     if name == "c":
         built = succeeds(project, "make", "-B", "CFLAGS=-g -Werror=incompatible-pointer-types")
         return str(shutil.move(project / "my_raft.so", out / "engine.so")) if built else None
-    if name == "go":
-        built = succeeds(project, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", engine)
+    if name in GO_BUILDS:
+        built = succeeds(project, "go", *GO_BUILDS[name], "-ldflags=-w", "-o", engine)
         return str(engine) if built else None
     if name == "rust":
         flags = ["--offline", "--bins", "--config", "profile.dev.debug=false"]
