@@ -12,8 +12,8 @@ from go_projects import go, replace
 from harness import ROOT
 from lab_variants import FIRST, layout, new, write
 
-RAFT, ELECTION, REPLICATION = (f"mine/raft/{name}.go" for name in ("raft", "election", "replication"))
-MAIN = "mine/main.go"
+MAIN, RAFT = "mine/main.go", "mine/raft/raft.go"
+ELECTION, REPLICATION = "mine/raft/election.go", "mine/raft/replication.go"
 BUILD = ("run", "wavetank/goroutines/builder", "-ldflags=-w")
 STYLES = {
     "as written": [],
@@ -34,7 +34,7 @@ STYLES = {
     ],
     "ranges over a map, selects, logs and draws from crypto/rand": [
         (REPLICATION, 'import "slices"', 'import ("slices"; "log"; "crypto/rand")'),
-        (REPLICATION, "\tLeaderCommit              uint64\n", "\tLeaderCommit uint64\n\tNoise []byte\n"),
+        (REPLICATION, "LeaderCommit              uint64", "LeaderCommit uint64; Noise []byte"),
         (REPLICATION, "r.commit}\n", "r.commit, r.noise()}\n"),
         (REPLICATION, "// follows accepts", """func (r *Raft) noise() []byte {
             noise, ready, many := make([]byte, 2), make(chan int), map[int]bool{}
@@ -83,8 +83,18 @@ def test_the_template_has_no_fault_in_the_catalogue(t):
 
 def test_a_vote_of_an_earlier_election_arrives_late(t):
     built = engine(t, (ELECTION, "r.stored.Term == args.Term && ", ""))
-    t.scenario("late.scenario", "cluster 3\ntimeout n1\ndeliver n1 -> n2\nhold n2 -> n1\nisolate n3\n"
-               "timeout n1\ntimeout n1\nrelease n2 -> n1\ndeliver n2 -> n1\nexpect n1 candidate\n")
+    t.scenario("late.scenario", """
+        cluster 3
+        timeout n1
+        deliver n1 -> n2
+        hold n2 -> n1
+        isolate n3
+        timeout n1
+        timeout n1
+        release n2 -> n1
+        deliver n2 -> n1
+        expect n1 candidate
+    """)
     t.wavetank("run", "--engine", built, "late.scenario").expect(1, out="n1 lead")
 
 

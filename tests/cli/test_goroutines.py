@@ -15,7 +15,8 @@ GO_MOD = "// Not module wrong.\nmodule example.com/lib // the library\n\ngo 1.22
 
 def files_below(t, folder):
     top = Path(t.path(folder))
-    return {str(path.relative_to(top)): path.read_text() for path in top.rglob("*") if path.is_file()}
+    paths = [path for path in top.rglob("*") if path.is_file()]
+    return {str(path.relative_to(top)): path.read_text() for path in paths}
 
 
 @pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 850)])

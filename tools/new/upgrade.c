@@ -30,7 +30,7 @@ typedef struct upgrade {
     const char *folder;
     const binding_layout *layout;
     go_module module; /* if the layout is in one */
-    file_set files; /* of this version; the last is the lock file */
+    file_set files;   /* of this version; the last is the lock file */
     binding_records records;
     bool has_lock; /* otherwise the records are those of the releases without one */
     step *steps;
