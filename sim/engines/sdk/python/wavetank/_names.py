@@ -69,16 +69,22 @@ def _attributes(kind: type) -> dict[str, str]:
             for name in vars(base) if not name.startswith("__")}
 
 
+@functools.cache
+def _is_mapping(kind: type) -> bool:
+    """It is cached because a test against an abstract class is slow."""
+    return issubclass(kind, Mapping)
+
+
 def field_of(thing: Any, name: str, missing: object = None) -> Any:
     """The item or attribute of that name in any spelling, or `missing`."""
-    items = thing if isinstance(thing, Mapping) else getattr(thing, "__dict__", {})
+    kind: type = type(thing)
+    items = thing if _is_mapping(kind) else getattr(thing, "__dict__", {})
     if name in items:
         return items[name]
     wanted = plain(name)
     for key in items:
         if isinstance(key, str) and plain(key) == wanted:
             return items[key]
-    kind: type = type(thing)
     attribute = _attributes(kind).get(wanted)
     value = getattr(thing, attribute, missing) if attribute else missing
     return missing if callable(value) and not isinstance(value, type) else value

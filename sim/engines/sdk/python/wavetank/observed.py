@@ -240,7 +240,7 @@ class _Host(wavetank.Server):
         self.applied = 0  # the index of the last command or snapshot in the state machine
         self.asked: wavetank.Snapshot | None = None
         self.mistake = ""
-        self.inputs = 0
+        self.inputs = self.reported = 0  # how many the library has had, and at the last report
         # The sender, the type and the end() of the message that is being received.
         self.received: tuple[str, str, int | None] | None = None
         self.running_timer = ""
@@ -458,8 +458,9 @@ class _Host(wavetank.Server):
             self.adapter.on_stop()
 
     def answer(self, answer: Answer) -> None:
-        self.attempt(self.report, answer)
-        self.received = None
+        if self.reported < self.inputs:  # an answer may omit what has not changed
+            self.attempt(self.report, answer)
+        self.received, self.reported = None, self.inputs
         if self.mistake:
             answer.fields.update(do=[], failed=self.mistake, mistake=True)
 
