@@ -129,7 +129,7 @@ class Go(Project):
     result_line = r"--- (?P<word>\w+): TestRaft/(?P<name>\S+)"
 
     def build(self):
-        edit(self.t, f"{FOLDER}/main.go", '"maps"', '"maps"\n"os"')
+        edit(self.t, f"{FOLDER}/main.go", '"encoding/json"', '"encoding/json"\n"os"')
         self.add_after("main.go", "todo := r.Ready()",
                        '\nwavetank.Always("nobody leads",'
                        ' os.Getenv("FAULT") == "" || r.Role != "leader")')
