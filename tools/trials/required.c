@@ -1,0 +1,266 @@
+/* required.c - the trials of what every engine must do: elections, replication and restarts. */
+#include "tools/trials/trials.h"
+
+#include <inttypes.h>
+
+bool try_start(trial *a)
+{
+    if (!trial_boot(a, NULL))
+        return false;
+    for (sim_id id = 1; id <= 3; id++)
+        if (!trial_expect(a, trial_view(a, id)->role == SIM_FOLLOWER,
+                          "after `start` n%d is %s, not follower", id,
+                          sim_role_name(trial_view(a, id)->role)) ||
+            !trial_expect(
+                a, trial_is_armed(a, id, SIM_TIMER_ELECTION),
+                "after `start` n%d has not started its election timer: nobody would ever "
+                "stand for election",
+                id))
+            return false;
+    return true;
+}
+
+bool try_timeout(trial *a)
+{
+    if (!trial_boot(a, NULL) ||
+        !trial_expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text))
+        return false;
+    const sim_view *v = trial_view(a, 1);
+    if (a->engine->always_pre_vote && v->role == SIM_CANDIDATE && v->term > a->booted.term)
+        trial_refute(
+            a, CONTRADICTS_DEVIATION,
+            "the engine declares `always_pre_vote`, but reports an election without one");
+    return trial_expect(
+               a, v->role != SIM_FOLLOWER || v->term,
+               "after `timer election` n1 stays follower of term 0: it neither stood for "
+               "election nor said why not") &&
+           trial_expect(a, v->role != SIM_FOLLOWER,
+                        "after `timer election` n1 is in term %" PRIu64
+                        ", and still a follower",
+                        v->term) &&
+           trial_expect(
+               a, !a->engine->always_pre_vote || v->term == a->booted.term,
+               "the engine declares always_pre_vote, but n1 enters a new term at once") &&
+           trial_expect(a, sim_queue_length(a->t) >= 2,
+                        "after `timer election` n1 is %s, and has asked %s for a vote",
+                        sim_role_name(v->role),
+                        sim_queue_length(a->t) ? "only one node" : "nobody") &&
+           trial_expect(
+               a, trial_is_armed(a, 1, SIM_TIMER_ELECTION),
+               "after `timer election` n1 has not started the timer anew: when votes are "
+               "split, "
+               "nobody would try again");
+}
+
+bool try_votes(trial *a)
+{
+    if (!trial_boot(a, NULL) || !sim_timeout(a->t, 1, &a->error) || !trial_settle(a))
+        return trial_expect(a, false, "%s", a->error.text);
+    const sim_view *v = trial_view(a, 1);
+    const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
+    if (!no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
+        trial_refute(
+            a, CONTRADICTS_DEVIATION,
+            "the engine declares that it has no `no_op`, but a new leader appends one");
+    return trial_expect(a, trial_view(a, 2)->vote == 1 || trial_view(a, 3)->vote == 1,
+                        "n1 has asked n2 and n3, and neither has voted for it (`vote` in their "
+                        "answers)") &&
+           trial_expect(a, v->role == SIM_LEADER,
+                        "n1 got the votes of all, and is %s of term %" PRIu64,
+                        sim_role_name(v->role), v->term) &&
+           trial_expect(a, trial_is_armed(a, 1, SIM_TIMER_HEARTBEAT),
+                        "n1 is elected and has not started its heartbeat timer") &&
+           trial_expect(a, v->last.index > a->booted.last.index,
+                        "n1 is elected and appends nothing: greet with \"no_op\": false") &&
+           trial_expect(
+               a, no_op || v->last.index == a->booted.last.index + 1, /* the substitute */
+               "n1 is elected and appends an entry, which its greeting (no_op) denies") &&
+           (v->commit == v->last.index || trial_heartbeat(a, 1)) &&
+           trial_expect(a, v->commit == v->last.index,
+                        "the log of n1 ends at %" PRIu64
+                        " and all have it, and n1 has committed %" PRIu64
+                        ": did it learn from `written` that its own disk has it?",
+                        v->last.index, v->commit);
+}
+
+/* The node asks for votes.  If it must pass a pre-vote first, n2 supports it. */
+static bool stand(trial *a, sim_id id)
+{
+    return sim_timeout(a->t, id, &a->error) &&
+           (trial_view(a, id)->role != SIM_PRE_CANDIDATE ||
+            (sim_deliver(a->t, &(sim_filter){.from = id, .to = 2}, &a->error) &&
+             sim_deliver(a->t, &(sim_filter){.from = 2, .to = id}, &a->error)));
+}
+
+/* n2 has voted for n1 when n3 asks it in the same term.  The checkers see a second vote. */
+static bool two_candidates(trial *a, bool crash)
+{
+    const sim_filter request = {.from = 1, .to = 2};
+    if (!trial_boot(a, NULL) ||
+        !trial_expect(a,
+                      stand(a, 1) && stand(a, 3) && sim_deliver(a->t, &request, &a->error) &&
+                          (!crash || (sim_crash(a->t, 2, false, &a->error) &&
+                                      sim_restart(a->t, 2, false, &a->error))),
+                      "%s", a->error.text))
+        return false;
+    return trial_settle(a);
+}
+
+bool try_second_vote(trial *a)
+{
+    return two_candidates(a, false);
+}
+
+bool try_vote_kept(trial *a)
+{
+    return two_candidates(a, true);
+}
+
+/* Only here does a commit rest on one disk alone, which shows a synchronous storage.  A new
+ * adapter need not support a cluster of one yet, so the trial demands no progress. */
+bool try_sole_voter(trial *a)
+{
+    if (!trial_boot_cluster(a, 1, 0, NULL))
+        return false;
+    if (trial_view(a, 1)->role != SIM_LEADER)
+        sim_timeout(a->t, 1, NULL);
+    sim_settle(a->t, 0, NULL, NULL, NULL);
+    sim_propose(a->t, 1, "add 5", 5, NULL, NULL);
+    return trial_settle(a);
+}
+
+/* The same of entries would be seen by the checkers. */
+bool try_slow_disk(trial *a)
+{
+    if (!trial_boot(a, NULL))
+        return false;
+    sim_isolate(a->t, sim_one(3));
+    sim_disk_hold(a->t, 2, &a->error);
+    if (!trial_expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text) ||
+        !trial_settle(a) ||
+        !trial_expect(
+            a, trial_view(a, 1)->role != SIM_LEADER,
+            "n2 tells n1 of its vote before its disk has it: after a crash it would vote "
+            "again. Save first, and send when that is written"))
+        return false;
+    sim_disk_release(a->t, 2, &a->error);
+    if (!trial_settle(a) || !trial_elect(a, 1, 2))
+        return false;
+    sim_disk_hold(a->t, 2, &a->error);
+    sim_propose(a->t, 1, "add 5", 5, NULL, &a->error);
+    return trial_settle(a) && trial_heartbeat(a, 1);
+}
+
+bool try_heartbeat(trial *a)
+{
+    if (!trial_lead(a))
+        return false;
+    for (sim_id id = 2; id <= 3; id++)
+        if (!trial_expect(a, trial_view(a, id)->leader == 1,
+                          "n%d got a heartbeat of n1, and does not say that n1 is its leader",
+                          id))
+            return false;
+    const uint64_t term = trial_view(a, 1)->term;
+    return trial_expect(a, sim_advance(a->t, 2000000, &a->error), "%s", a->error.text) &&
+           trial_expect(a,
+                        trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term,
+                        "n1 leads and is heard, and within two seconds another node stood for "
+                        "election: who hears a leader starts its election timer anew");
+}
+
+bool try_propose(trial *a)
+{
+    if (!trial_lead(a) || !trial_propose(a, 1, "add 5") || !trial_heartbeat(a, 1))
+        return false;
+    for (sim_id id = 1; id <= 3; id++)
+        if (!trial_shows(a, id, "5"))
+            return false;
+    sim_request r = {0};
+    const uint64_t id = sim_propose(a->t, 2, "add 1", 5, "other", &a->error);
+    return trial_settle(a) && sim_request_of(a->t, id, &r) &&
+           trial_expect(
+               a, r.status != SIM_STATUS_PENDING,
+               "n2 follows n1, and neither refuses a command (not_leader) nor has it appended");
+}
+
+bool try_crash(trial *a)
+{
+    if (!trial_lead(a) || !trial_propose(a, 1, "add 5"))
+        return false;
+    const sim_view before = *trial_view(a, 1);
+    sim_crash(a->t, 1, false, &a->error);
+    if (!trial_expect(
+            a, trial_view(a, 1)->term == before.term && trial_view(a, 1)->vote == before.vote,
+            "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
+            ": it has to `save` both",
+            before.term, trial_view(a, 1)->term) ||
+        !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
+        return false;
+    sim_restart(a->t, 1, false, &a->error);
+    if (!trial_expect(a, trial_view(a, 1)->term >= before.term,
+                      "n1 comes back in term %" PRIu64 ", and its disk had %" PRIu64,
+                      trial_view(a, 1)->term, before.term) ||
+        !trial_heartbeat(a, 2) || !trial_shows(a, 1, "7") || !trial_shows(a, 3, "7"))
+        return false;
+    for (sim_id id = 1; id <= 3; id++) /* only the disks know now */
+        sim_crash(a->t, id, false, &a->error);
+    for (sim_id id = 1; id <= 3; id++)
+        sim_restart(a->t, id, false, &a->error);
+    return trial_elect(a, 1, 2) && trial_shows(a, 1, "7") && trial_shows(a, 3, "7");
+}
+
+/* The same with votes for a log that is behind, and a leader that lacks what is committed. */
+bool try_missed_entry(trial *a)
+{
+    if (!trial_lead(a))
+        return false;
+    sim_isolate(a->t, sim_one(3));
+    if (!trial_propose(a, 1, "add 5"))
+        return false;
+    sim_heal(a->t);
+    return trial_expect(a, sim_timeout(a->t, 3, &a->error), "%s", a->error.text) &&
+           trial_settle(a);
+}
+
+bool try_conflict(trial *a)
+{
+    if (!trial_lead(a))
+        return false;
+    sim_isolate(a->t, sim_one(1));
+    sim_propose(a->t, 1, "add 100", 7, NULL, &a->error);
+    if (!trial_settle(a) || !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
+        return false;
+    sim_heal(a->t);
+    return trial_heartbeat(a, 2) && trial_shows(a, 1, "2");
+}
+
+/* Time flows, nodes crash and are cut off. */
+bool try_time(trial *a)
+{
+    if (!trial_boot(a, NULL))
+        return false;
+    for (int i = 0; i < 6; i++) {
+        const sim_id who = (sim_id)(i % 3 + 1);
+        if (i % 2)
+            sim_isolate(a->t, sim_one(who));
+        else
+            sim_crash(a->t, who, false, &a->error);
+        for (int k = 0; k < 2; k++) {
+            if (!sim_advance(a->t, 1000000, &a->error))
+                return trial_expect(a, false, "%s", a->error.text);
+            for (sim_id id = 1; id <= 3; id++)
+                sim_propose(a->t, id, "add 1", 5, NULL, NULL);
+        }
+        sim_heal(a->t);
+        if (i % 2 == 0)
+            sim_restart(a->t, who, false, &a->error);
+    }
+    const bool good = sim_advance(a->t, 2000000, &a->error);
+    return trial_expect(a, good, "%s", a->error.text) &&
+           trial_expect(
+               a,
+               sim_applied(a->t, 1) && sim_app_hash(a->t, 1) == sim_app_hash(a->t, 2) &&
+                   sim_app_hash(a->t, 1) == sim_app_hash(a->t, 3),
+               "two seconds after the last crash not all nodes have the same state, or nothing "
+               "was committed at all");
+}

@@ -1,0 +1,207 @@
+/* trial.c - the steps that trials are made of (see trial.h). */
+#include "tools/trials/trial.h"
+#include "sim/engines/outside/audit.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+/* ---- what is wrong ----------------------------------------------------------------------- */
+
+bool trial_expect(trial *a, bool good, const char *format, ...)
+{
+    const sim_violation_info *v = a->t ? sim_violation(a->t) : NULL;
+    if (good && !v)
+        return true;
+    if (a->wrong.len) /* the rest comes of it */
+        return false;
+    if (v && sim_failure(a->t)) {
+        sim_text_put(&a->wrong, sim_failure(a->t));
+    } else if (v) {
+        a->breaks_rule = true;
+        sim_text_format(&a->wrong, "%s is violated (%s): %s; %s", v->invariant, v->cite, v->one,
+                        v->other);
+        if (v->detail && *v->detail)
+            sim_text_format(&a->wrong, ": %.*s", (int)strcspn(v->detail, "\n"), v->detail);
+    } else {
+        va_list args;
+        va_start(args, format);
+        sim_text_vformat(&a->wrong, format, args);
+        va_end(args);
+    }
+    return false;
+}
+
+bool trial_refute(trial *a, outside_contradiction declaration, const char *facts)
+{
+    if (!a->contradiction.len)
+        outside_contradiction_put(declaration, facts, &a->contradiction);
+    return false;
+}
+
+const sim_view *trial_view(const trial *a, sim_id id)
+{
+    return sim_view_of(a->t, id);
+}
+
+bool trial_is_armed(const trial *a, sim_id id, sim_timer timer)
+{
+    return sim_deadline(a->t, id, timer) != SIM_US_MAX;
+}
+
+/* ---- what all trials begin with ------------------------------------------------------------
+ */
+
+void trial_end_run(trial *a, bool has_failed)
+{
+    if (a->t && sim_unsupported(a->t)) {
+        a->is_unsupported = true;
+        sim_text_put(&a->remark, sim_unsupported(a->t));
+    }
+    a->has_hung |= a->t && sim_engine_hung(a->t);
+    sim_free(a->t);
+    a->t = NULL;
+    sim_text later = {0};
+    outside_audit_end(has_failed, a->contradiction.len ? &later : &a->contradiction);
+    sim_text_free(&later);
+}
+
+bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *option)
+{
+    sim_options options;
+    sim_options_default(&options);
+    /* Far below the defaults, so that messages that circle forever cost little time. */
+    options.settle_limit = 1000;
+    options.advance_limit = 20000;
+    if (option)
+        sim_options_set(&options, option, "on", NULL);
+    if (a->mode)
+        sim_options_set(&options, "modes", a->mode, NULL);
+    trial_end_run(a, false);
+    outside_audit_begin(a->engine);
+    a->t = sim_new(&(sim_config){.nodes = nodes,
+                                 .seed = 1,
+                                 .engine = a->engine,
+                                 .spares = spares,
+                                 .options = options,
+                                 .options_set = true},
+                   &a->error);
+    if (a->t)
+        a->booted = *trial_view(a, 1);
+    return trial_expect(a, a->t != NULL, "%s", a->error.text);
+}
+
+bool trial_boot(trial *a, const char *option)
+{
+    return a->engine->change ? trial_boot_cluster(a, 4, sim_one(4), option)
+                             : trial_boot_cluster(a, 3, 0, option);
+}
+
+/* Lets the time pass until the wake-ups that are due in a moment.  False: nothing came of it.
+ */
+static bool await_wake_ups(trial *a)
+{
+    enum { MOMENT_US = 5000 };
+    const sim_us now = sim_now(a->t);
+    const uint64_t steps = sim_steps(a->t);
+    sim_us wait = 0;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(a->t); id++) {
+        const sim_us at = sim_deadline(a->t, id, SIM_TIMER_WAKE);
+        const sim_us left = at > now ? at - now : 1;
+        if (left <= MOMENT_US && left > wait)
+            wait = left;
+    }
+    return wait && sim_advance(a->t, wait, NULL) && sim_steps(a->t) > steps;
+}
+
+bool trial_settle(trial *a)
+{
+    enum { WAKE_UP_ROUNDS = 4 };
+    bool good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+    for (int i = 0; good && i < WAKE_UP_ROUNDS && await_wake_ups(a); i++)
+        good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+    return trial_expect(a, good, "messages go to and fro without an end: %s", a->error.text);
+}
+
+bool trial_heartbeat(trial *a, sim_id leader)
+{
+    for (int i = 0; i < 3; i++)
+        if (!trial_expect(
+                a, sim_heartbeat(a->t, leader, &a->error),
+                "n%d leads, and its heartbeat timer does not run: start it anew in each "
+                "answer to `timer heartbeat`",
+                leader) ||
+            !trial_settle(a))
+            return false;
+    return true;
+}
+
+/* Lets the node's election timer expire, so that it no longer waits for its old leader.  Its
+ * pre-vote is dropped: that would succeed, and elect this node instead of the intended one. */
+static bool forget_leader(trial *a, sim_id id)
+{
+    if (!sim_timeout(a->t, id, &a->error))
+        return false;
+    if (trial_view(a, id)->role == SIM_PRE_CANDIDATE)
+        sim_drop_message(a->t, &(sim_filter){.from = id}, true, &a->error);
+    return true;
+}
+
+bool trial_elect(trial *a, sim_id id, sim_id other)
+{
+    for (int i = 0; i < 4 && trial_view(a, id)->role != SIM_LEADER; i++)
+        if (!(i % 2 ? forget_leader(a, other) : sim_timeout(a->t, id, &a->error)) ||
+            !trial_settle(a))
+            break;
+    return trial_expect(
+               a, trial_view(a, id)->role == SIM_LEADER,
+               "n%d is not elected, though n%d would vote for it: it is %s of term %" PRIu64,
+               id, other, sim_role_name(trial_view(a, id)->role), trial_view(a, id)->term) &&
+           trial_heartbeat(a, id);
+}
+
+bool trial_lead(trial *a)
+{
+    return trial_boot(a, NULL) && trial_elect(a, 1, 2);
+}
+
+bool trial_answered(trial *a, uint64_t id, const char *what)
+{
+    sim_request r = {0};
+    const bool known = id && sim_request_of(a->t, id, &r);
+    if (known && r.status == SIM_STATUS_PENDING)
+        return trial_expect(a, false, "%s is not answered, and nothing is on its way any more",
+                            what);
+    return trial_expect(a, known && r.status == SIM_STATUS_OK, "%s is refused: %s", what,
+                        known ? r.answer : a->error.text);
+}
+
+bool trial_propose(trial *a, sim_id to, const char *command)
+{
+    const uint64_t last = trial_view(a, to)->last.index;
+    const uint64_t id = sim_propose(a->t, to, command, strlen(command), "it", &a->error);
+    sim_request r;
+    if (!trial_settle(a))
+        return false;
+    if (id && sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_PENDING &&
+        (!trial_expect(a, trial_view(a, to)->last.index > last,
+                       "n%d leads, and neither refuses a command nor appends it to its log",
+                       to) ||
+         !trial_heartbeat(a, to)))
+        return false;
+    return trial_answered(a, id, "a command to the leader");
+}
+
+bool trial_shows(trial *a, sim_id id, const char *state)
+{
+    sim_text text = {0};
+    sim_text_put(&text, "");
+    sim_app_show(a->t, id, &text);
+    const bool good = trial_expect(
+        a, strcmp(text.at, state) == 0,
+        "n%d has not applied all that is committed: its sum is %s, not %s "
+        "(commit %" PRIu64 ", last %" PRIu64 ")",
+        id, text.at, state, trial_view(a, id)->commit, trial_view(a, id)->last.index);
+    sim_text_free(&text);
+    return good;
+}

@@ -1,0 +1,65 @@
+/* trial.h - one trial of `wavetank check --engine`, and the steps that trials are made of.
+ *
+ *     return trial_lead(a) && trial_propose(a, 1, "add 5") && trial_shows(a, 1, "5");
+ *
+ * Each trial has a cluster of its own: n1, n2 and n3 are members, and n4 may become one where
+ * the engine can change that.  A step returns false at the first thing that is wrong, and
+ * leaves it in the trial, in words for whoever writes the engine. */
+#ifndef TOOLS_TRIALS_TRIAL_H
+#define TOOLS_TRIALS_TRIAL_H
+#include "sim/engines/outside/contradictions.h"
+#include "sim/sim.h"
+#include "tools/check_repeatable.h"
+
+/* What the trials of one engine share. */
+typedef struct session {
+    const sim_engine *engine;
+    bool is_short; /* it only looks for a contradiction, and prints nothing */
+    bool quiet;    /* it prints only what is wrong */
+    bool reuses;   /* a program serves one trial after another, if it offers `reset` */
+    random_runs random;
+    size_t right, wrong, left_out;
+    sim_text contradiction;
+} session;
+
+typedef struct trial {
+    session *session;
+    const sim_engine *engine;
+    sim *t;
+    sim_error error; /* of the last thing that was tried */
+    sim_text wrong;
+    sim_text contradiction; /* as from outside_audit_end() */
+    sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
+    bool breaks_rule;       /* `wrong` is a violation */
+    bool is_unsupported, has_hung;
+    const char *mode; /* that is on, or NULL */
+    sim_view booted;  /* of n1: its log may begin with the first configuration */
+} trial;
+
+/* good, or false with the reason: the engine has broken, or it broke a rule of Raft, or the
+ * text. */
+bool trial_expect(trial *a, bool good, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The trial has shown that a declaration of the engine is not true.  Returns false. */
+bool trial_refute(trial *a, outside_contradiction declaration, const char *facts);
+const sim_view *trial_view(const trial *a, sim_id id);
+bool trial_is_armed(const trial *a, sim_id id, sim_timer timer);
+void trial_end_run(trial *a, bool has_failed);
+/* Begins a run, after the trial's earlier one if there is any. */
+bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *option);
+bool trial_boot(trial *a, const char *option);
+/* An engine may leave a request, a commit or a change for a wake-up. */
+bool trial_settle(trial *a);
+/* Three times: many leaders send new entries with their next heartbeat only, and what is
+ * committed with the one after that. */
+bool trial_heartbeat(trial *a, sim_id leader);
+/* Whoever has just heard a leader may refuse its vote (thesis 4.2.3): the other must have
+ * missed it, too. */
+bool trial_elect(trial *a, sim_id id, sim_id other);
+bool trial_lead(trial *a);
+/* The request is answered ok, or it says what became of it. */
+bool trial_answered(trial *a, uint64_t id, const char *what);
+bool trial_propose(trial *a, sim_id to, const char *command);
+bool trial_shows(trial *a, sim_id id, const char *state);
+
+#endif
