@@ -2,7 +2,7 @@
 """Scores `wavetank check --engine` with one-line mutants of the templates.
 
 A mutant counts if it compiles, and if `wavetank fuzz` has a finding for it. Of the mutants of the
-adapters, `check` must fail for 85%, and name a contradiction for 40%. For a mutant of a template's
+adapters, `check` must fail for 85%, and name a contradiction for half. For a mutant of a template's
 Raft it must name none, except for those that labels.toml explains.
 
 Builds and searches are kept in --work, so a second run repeats only `check`.
@@ -32,7 +32,7 @@ SIZES = {
     "raft": {"c": 60, "python": 20, "go": 12, "goroutines": 12, "rust": 6, "java": 4},
 }
 SEEDS = {"c": 1000, "go": 100, "goroutines": 100, "rust": 100, "python": 60, "java": 60}
-FAILS_MIN, CONTRADICTS_MIN = 0.85, 0.4  # the aim for the second is 0.5
+FAILS_MIN, CONTRADICTS_MIN = 0.85, 0.5
 PATIENCE = ["--engine-timeout", "5"]
 
 
