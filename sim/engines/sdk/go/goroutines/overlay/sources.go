@@ -34,7 +34,7 @@ type Timer struct {
 	hosted WavetankTimer
 }
 
-func startTimer(ticks chan Time, action func(), delay, period Duration) WavetankTimer {
+func wavetankStart(ticks chan Time, action func(), delay, period Duration) WavetankTimer {
 	t := WavetankNewTimer(ticks, action)
 	t.Start(delay, period)
 	return t
@@ -42,14 +42,14 @@ func startTimer(ticks chan Time, action func(), delay, period Duration) Wavetank
 
 func NewTimer(d Duration) *Timer {
 	ticks := make(chan Time, 1)
-	return &Timer{ticks, startTimer(ticks, nil, d, 0)}
+	return &Timer{ticks, wavetankStart(ticks, nil, d, 0)}
 }
 
-func AfterFunc(d Duration, f func()) *Timer { return &Timer{nil, startTimer(nil, f, d, 0)} }
+func AfterFunc(d Duration, f func()) *Timer { return &Timer{nil, wavetankStart(nil, f, d, 0)} }
 
 func After(d Duration) <-chan Time {
 	ticks := make(chan Time, 1)
-	startTimer(ticks, nil, d, 0)
+	wavetankStart(ticks, nil, d, 0)
 	return ticks
 }
 
@@ -83,7 +83,7 @@ func NewTicker(d Duration) *Ticker {
 		panic("non-positive interval for NewTicker")
 	}
 	ticks := make(chan Time, 1)
-	return &Ticker{ticks, startTimer(ticks, nil, d, d)}
+	return &Ticker{ticks, wavetankStart(ticks, nil, d, d)}
 }
 
 func Tick(d Duration) <-chan Time {
