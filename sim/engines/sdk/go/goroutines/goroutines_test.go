@@ -165,6 +165,15 @@ func TestASnapshotMayEndAtANoOpButNotBeyondTheAppliedCommands(t *testing.T) {
 	equal(t, digest, wavetank.NextDigest(wavetank.InitialDigest, []byte("a")))
 }
 
+func TestReadsEndInTheOrderOfTheirTickets(t *testing.T) {
+	var got, wanted wavetank.Answer
+	s := server{endedReads: []endedRead{{9, 0, wavetank.NotLeader}, {4, 2, nil}}}
+	s.reportReads(&got)
+	wanted.Ready(4, 2)
+	wanted.Refuse(9, wavetank.NotLeader)
+	equal(t, got, wanted)
+}
+
 func TestTimersFireInOrderAndATickerSkipsMissedTicks(t *testing.T) {
 	c := &Clock{}
 	start := func(delay, period time.Duration) *timer {
