@@ -28,7 +28,7 @@ WAVETANK = os.environ.get("WAVETANK", str(ROOT / "build/wavetank"))
 DEVELOPMENT_SEEDS = (1, 2)  # the checks were written with these samples in view
 # How many lines of each file are mutated.  The languages that compile slowly have fewer.
 SIZES = {
-    "adapter": {"c": 50, "python": 30, "go": 20, "goroutines": 20, "rust": 16, "java": 12},
+    "adapter": {"c": 50, "python": 30, "go": 20, "goroutines": 30, "rust": 16, "java": 12},
     "raft": {"c": 60, "python": 20, "go": 12, "goroutines": 12, "rust": 6, "java": 4},
 }
 SEEDS = {"c": 1000, "go": 100, "goroutines": 100, "rust": 100, "python": 60, "java": 60}
