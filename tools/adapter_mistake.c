@@ -27,8 +27,8 @@ static bool has_users_adapter(const sim_engine *engine)
 
 static void put_advice(sim_text *out)
 {
-    sim_text_put(out, "Correct that first: it is no broken rule of Raft, and it can cause what "
-                      "follows.\n\n");
+    sim_text_put(out, "Check that first, because it can cause what follows. If the adapter "
+                      "reports faithfully, the library is at fault.\n\n");
 }
 
 void adapter_mistake_watch(const sim_engine *engine)

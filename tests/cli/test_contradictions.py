@@ -40,7 +40,8 @@ def c_engine(t, *edits, flags=()):
 
 
 def python_engine(t, *edits):
-    files = {name: TEMPLATES / "../examples/python" / name for name in ("main.py", "raft.py", "machine.py")}
+    folder = TEMPLATES / "../examples/python"
+    files = {name: folder / name for name in ("main.py", "raft.py", "machine.py")}
     edited(t, files, edits)
     shutil.copy(TEMPLATES / "../sdk/python/wavetank/__init__.py", t.path("wavetank.py"))
     return shlex.join([sys.executable, "-S", "main.py"])
@@ -336,7 +337,7 @@ def test_a_contradiction_is_told_before_the_findings(t):
         (["run", "--engine", engine, "a.scenario"], "error: State Machine Safety"),
     ):
         out = t.wavetank(*words).expect(1, out=told).out
-        assert out.index(told) < out.index(finding)
+        assert out.index(told) < out.index("the library is at fault") < out.index(finding)
     assert told in t.read("out/conformance.html")
     assert (
         told[:-1]
