@@ -538,6 +538,14 @@ def test_a_finding_has_its_guilty_step_in_json_and_in_a_title_that_would_blame_a
     assert re.fullmatch(re.escape(step["deed"]) + r" Then, (after .*, )?n\d .*", heading)
 
 
+def test_a_cause_of_conformance_has_its_guilty_step_in_json(t, engine):
+    rule = "commit_needs_quorum"
+    t.scenario("a.scenario", "cluster 1\nexpect n1 up\n")
+    words = ["conformance", engine, "--scenarios", "a.scenario", "--seeds", "1..3", "-j1", "--json"]
+    causes = json.loads(t.wavetank(*words, env={"MISTAKE": rule}).out)["engines"][0]["causes"]
+    assert {cause["guilty_step"]["rule"] for cause in causes} == {rule}
+
+
 def test_shards_keep_the_guilty_step(t, engine):
     for shard in 1, 2:
         t.wavetank(

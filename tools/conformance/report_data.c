@@ -45,6 +45,10 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
     json_t *modes = finding_modes_as_json(f);
     if (modes)
         json_object_set_new(object, "modes", modes);
+    const finding_example *script = conformance_script(e, cause);
+    json_t *guilty = script ? finding_guilty_step_as_json(script) : NULL;
+    if (guilty)
+        json_object_set_new(object, "guilty_step", guilty);
     if (c->known_files.n)
         json_object_set_new(object, "known", json_boolean(cause->known));
     if (f->surprise.len)
