@@ -556,6 +556,21 @@ def test_a_failure_is_shown_first_and_found_again(t):
 
 
 @pytest.mark.slow
+def test_a_command_that_fails_is_shown_first_and_found_again(t):
+    t.scenario("a.scenario", "cluster 7\nelect n1\nelect n2\nisolate n7\nelect n7\n")
+    t.wavetank("run", "--html", "a.scenario").expect(1)
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait(RESULT + " == 'failed'")
+    at_end = "$('slider').value == $('slider').max"
+    assert b.value(at_end)
+    b.click("[data-key=Home]")
+    assert not b.value(at_end)
+    b.click("[data-key=f]")
+    assert b.value(at_end) and not b.problems
+
+
+@pytest.mark.slow
 def test_the_line_that_failed_is_in_view(t):
     t.scenario("a.scenario", ELECTS + "\n" * 60 + "expect n3 leader\n")
     t.wavetank("run", "a.scenario").expect(1)

@@ -147,9 +147,12 @@ let listed = [];
 let momentsOf = new Map();
 const ENTRIES_SHOWN = 12; // of a log, as traces/export/page.c has it
 const nodeOf = seq => shown.nodes[shown.events.node[seq - 1] - 1] ?? '';
-// The next that failed, also from the beginning on; 0: none did.
+// The next that failed, also from the beginning on; 0: none did. A command that fails, such as
+// `elect`, has no event for that, and ends the run.
 const failureBehind = seq =>
-    shown.events.weight.indexOf(FAILURE, seq) + 1 || shown.events.weight.indexOf(FAILURE) + 1;
+    shown.events.weight.indexOf(FAILURE, seq) + 1 ||
+    shown.events.weight.indexOf(FAILURE) + 1 ||
+    (shown.result === 'failed' ? shown.events.weight.length : 0);
 
 function clearRun() {
     stopPlaying();
