@@ -179,3 +179,31 @@ def test_a_change_in_a_librarys_own_form_is_shown_as_its_members(t, command, lat
     lines = screen.expect(0, not_out='"change"').out.splitlines()
     assert any(line.endswith(f"append 2@1 config {members}") for line in lines), screen.out
     assert any(re.match(r" +2@1 ", line) and line.endswith(members) for line in lines), screen.out
+
+
+@pytest.mark.parametrize(("script", "words"), [
+    ("cluster 3; elect n1; snapshot n1; await n1 first 1 within 1s",
+     "The first index of n1 is already 2; try `first at least 1`."),
+    ('cluster 3; elect n1; request a "add 1"; request b "add 1"; settle; '
+     "await n1 sessions 1 within 1s",
+     "The number of sessions of n1 is already 2; try `sessions at least 1`."),
+    ("cluster 1; timeout n1; settle; await n1 role_changes 1 within 1s",
+     "The number of role changes of n1 is already 2; try `role_changes at least 1`."),
+    (BEHIND + "await n1 sees n2 match 3 sees n3 match 2 within 1s",
+     "The match index of n3 is already 3; try `sees n3 match at least 2`."),
+])
+def test_a_count_beyond_the_awaited_number_gets_a_hint_that_works(t, script, words):
+    assert why(t, script) == words
+    subject, number = re.search(r"`(.+) at least (\d+)`", words).groups()
+    exact = f"{subject} {number} within"
+    better = script.replace(exact, f"{subject} at least {number} within")
+    t.write("y.scenario", better.replace("; ", "\n") + "\n")
+    t.wavetank("run", "y.scenario").expect(0)
+    assert "at least" not in why(t, script.replace(exact, f"{subject} at most 0 within"))
+    assert "at least" not in why(t, script.replace(exact, f"{subject} 99 within"))
+
+
+def test_another_timeout_is_suggested_only_to_a_candidate_that_can_win(t):
+    text = why(t, BEHIND + "crash n1; elect n3")
+    assert text.endswith("n3 cannot win these votes until a leader has updated its log.")
+    assert "try `timeout n2`" in why(t, BEHIND + "crash n1; timeout n3; settle; expect leader")

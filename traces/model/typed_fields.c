@@ -533,3 +533,21 @@ void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint6
         line += *line != '\0';
     }
 }
+
+/* The number after this phrase, as in "n3 first 6". */
+static bool number_after(const char *text, const char *phrase, uint64_t *out)
+{
+    const size_t len = strlen(phrase);
+    for (const char *at = text; (at = strstr(at, phrase)); at++)
+        if (at > text && at[-1] == ' ' && at[len] == ' ')
+            return sim_parse_u64(at + len + 1, strcspn(at + len + 1, " "), out);
+    return false;
+}
+
+bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *wanted,
+                            uint64_t *found)
+{
+    return e->kind == SIM_EVENT_EXPECT && e->as->expect.subjects_n == 1 &&
+           number_after(e->as->expect.condition, phrase, wanted) &&
+           number_after(e->as->expect.actual, phrase, found);
+}

@@ -192,6 +192,31 @@ static void explain_application(inquiry *q, const goal *g)
         wait_for_request(q, wait_find_request(q, NULL));
 }
 
+static void explain_count(inquiry *q, const goal *g, const char *name)
+{
+    wait_say_passed(q, wait_format(q, "the %s of %s", name, wait_name(q, g->id)),
+                    g->part->subject);
+}
+
+static void explain_first(inquiry *q, const goal *g)
+{
+    explain_count(q, g, "first index");
+    if (!has_findings(q))
+        explain_application(q, g);
+}
+
+static void explain_sessions(inquiry *q, const goal *g)
+{
+    explain_count(q, g, "number of sessions");
+    if (!has_findings(q))
+        explain_application(q, g);
+}
+
+static void explain_role_changes(inquiry *q, const goal *g)
+{
+    explain_count(q, g, "number of role changes");
+}
+
 static void explain_transfer(inquiry *q, const goal *g)
 {
     if (!g->named && q->servers[g->id].transfer)
@@ -210,6 +235,11 @@ static void explain_has(inquiry *q, const goal *g)
 static void explain_match(inquiry *q, const goal *g)
 {
     if (!g->named || g->id != q->leader)
+        return;
+    const char *follower = wait_name(q, g->named);
+    wait_say_passed(q, wait_format(q, "the match index of %s", follower),
+                    wait_format(q, "sees %s match", follower));
+    if (has_findings(q))
         return;
     wait_for_entry(q, g->named, SIM_STATE_LAST, 0);
     wait_blame_paths(q, g->id, sim_one(g->named), true);
@@ -261,9 +291,10 @@ static const struct {
     {"applied", .explain = explain_index, .stage = SIM_STATE_APPLIED},
     {"log", .explain = explain_log},
     {"state", .explain = explain_application},
-    {"sessions", .explain = explain_application},
+    {"sessions", .explain = explain_sessions},
+    {"role_changes", .explain = explain_role_changes},
     {"snapshot", .explain = explain_application},
-    {"first", .explain = explain_application},
+    {"first", .explain = explain_first},
     {"config", .explain = explain_membership},
     {"learners", .explain = explain_membership},
     {"learner", .explain = explain_membership},

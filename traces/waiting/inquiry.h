@@ -312,6 +312,9 @@ uint64_t wait_value_of(const trace_node *n, uint32_t value);
 /* Says nothing unless a command waits for this number, and the server has passed it. */
 void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t value,
                         uint64_t wanted);
+/* The same for a value whose history the model lacks.  what: "the first index of n3".  words:
+ * those before the number in the condition, such as "first" or "sees n3 match". */
+void wait_say_passed(inquiry *q, const char *what, const char *words);
 
 /* ---- request_history.c ---- */
 

@@ -92,3 +92,14 @@ void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t val
         wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; %s", wait_name(q, id), subject,
                  wanted, hint);
 }
+
+void wait_say_passed(inquiry *q, const char *what, const char *words)
+{
+    const trace_event *e = &q->t->events[q->seq - 1];
+    uint64_t wanted, found;
+    if (!trace_compared_numbers(e, words, &wanted, &found) || found <= wanted ||
+        !is_waiting_command(q))
+        return;
+    wait_say(q, WAIT_DETAIL, "%s is already %" PRIu64 "; try `%s at least %" PRIu64 "`", what,
+             found, words, wanted);
+}

@@ -205,6 +205,28 @@ static sim_id most_up_to_date(const inquiry *q, sim_set set)
     return best;
 }
 
+/* Whether too few of the voters that it reaches would accept its log. */
+static bool is_too_far_behind(inquiry *q, sim_id id)
+{
+    sim_set willing = wait_reachable(q, id, q->all, true);
+    for (sim_id peer = 0; (peer = sim_next(willing, peer));)
+        if (wait_log_is_ahead(wait_node(q, peer)->last, wait_node(q, id)->last))
+            willing &= ~sim_one(peer);
+    return lacking_quorum(q, id, willing, false);
+}
+
+/* Another timeout is no remedy for a candidate that has lost because of its log. */
+static void suggest_timeout(inquiry *q, sim_id id)
+{
+    if (q->servers[id].elections && is_too_far_behind(q, id))
+        wait_say(q, WAIT_DETAIL, "%s cannot win these votes until a leader has updated its log",
+                 wait_name(q, id));
+    else if (!q->suggests_timeout) { /* one is enough for all alternatives of an `or` */
+        say_no_timer(q, "timeout", id);
+        q->suggests_timeout = true;
+    }
+}
+
 void wait_for_election(inquiry *q, sim_set candidates)
 {
     const sim_id newest = most_up_to_date(q, q->all);
@@ -243,10 +265,8 @@ void wait_for_election(inquiry *q, sim_set candidates)
             wait_say_no_election(q, idle, since);
     }
     if (able && !q->timers_run && (!in_flight || !(able & started))) {
-        if (!q->suggests_timeout) /* one is enough for all alternatives of an `or` */
-            say_no_timer(q, "timeout", most_up_to_date(q, able));
+        suggest_timeout(q, most_up_to_date(q, able));
         q->explained |= !q->endless;
-        q->suggests_timeout = true;
     }
 }
 
