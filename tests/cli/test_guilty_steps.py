@@ -47,7 +47,8 @@ def page_run(path):
     """The data of the page's only run."""
     packed = re.findall(r"[A-Za-z0-9+/=]{100,}", path.read_text())
     parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
-    return next(run for part in parts for run in [part, *part.get("documents", [])] if "events" in run)
+    runs = [run for part in parts for run in [part, *part.get("documents", [])]]
+    return next(run for run in runs if "events" in run)
 
 
 def page_events(path):
@@ -250,3 +251,40 @@ def test_explanations_meet_their_targets_on_a_sample(t):
     )
     check(done.returncode == 0, done.stdout + done.stderr)
     check(int(re.search(r"in all: (\d+)", done.stdout)[1]) >= 25, done.stdout)
+
+
+def drawn_words(t, pale):
+    groups = explanations.drawn_groups(Path(t.folder), "a")
+    return " ".join("".join(g.itertext()) for g in groups if (g.get("class") == "pale") == pale)
+
+
+@pytest.mark.parametrize("option", ["", "option pre_vote on\n"])
+def test_the_entry_for_which_a_vote_is_refused_is_not_pale(t, option):
+    text = COMMITTED_ON_TWO.replace("preset", option + "preset") + "crash n1\nrestart n1\n"
+    t.scenario("a.scenario", text + "crash n2\nrestart n2\nheal\nelect n3\n")
+    t.wavetank("run", "--svg", "a.scenario").expect(1, out="ahead")
+    assert "+2@1" in drawn_words(t, pale=False) and "+2@1" not in drawn_words(t, pale=True)
+
+
+def test_a_picture_explains_a_failed_elect_as_the_report_does(t):
+    t.scenario("a.scenario", COMMITTED_ON_TWO + "crash n1\nheal\nelect n3\n")
+    sentence = "n3 cannot win these votes"
+    t.wavetank("run", "--svg", "a.scenario").expect(1, out=sentence)
+    assert sentence in " ".join(words_of(path) for path in Path(t.path("out/svg")).glob("*.svg"))
+
+
+def test_the_commit_of_an_entry_that_a_restart_loses_is_not_pale(t):
+    needs_bugs(t)
+    text = 'cluster 3\nelect n2\nhold disk n1\ncut n3 -> n2\npropose n2 "add 5"\nsettle\n'
+    t.scenario("a.scenario", text + "crash n1\nrestart n1\n")
+    done = t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario")
+    done.expect(1, out="which is committed up to 2")
+    assert "commits 2" in drawn_words(t, pale=False)
+    assert "commits 2" not in drawn_words(t, pale=True)
+
+
+def test_a_heartbeat_among_the_steps_shows_what_it_sent(t):
+    text = COMMITTED_ON_TWO + "snapshot n1\nheal\nadvance 1s\nexpect n3 first 1\n"
+    t.scenario("a.scenario", text)
+    out = t.wavetank("run", "--verbose", "a.scenario").expect(1).out
+    assert re.search(r"n1  heartbeat timer\n +\[leader [^]]*\] send #\d+ -> n3\n", out), out

@@ -40,6 +40,8 @@ typedef enum state_use {
     USE_SNAPSHOT,
     USE_SEND_ENTRIES,
     USE_SEND_SNAPSHOT,
+    USE_REFUSE_VOTE,
+    USE_REFUSE_ENTRIES,
     USE_RESTART,
     USE_READ,
     USE_COUNT
@@ -65,6 +67,8 @@ static const uint8_t uses[USE_COUNT][PART_COUNT] = {
     [USE_SNAPSHOT] = {[PART_LOG] = 2, [PART_MEMBERS] = 1},
     [USE_SEND_ENTRIES] = {[PART_ROLE] = 2, [PART_LOG] = 2},
     [USE_SEND_SNAPSHOT] = {[PART_SNAPSHOT] = 1},
+    [USE_REFUSE_VOTE] = {[PART_VOTE] = 3, [PART_LOG] = 3},
+    [USE_REFUSE_ENTRIES] = {[PART_LOG] = 3},
     [USE_RESTART] = {[PART_LIFECYCLE] = 1,
                      [PART_TERM] = 2,
                      [PART_VOTE] = 2,
@@ -77,8 +81,14 @@ static const uint8_t uses[USE_COUNT][PART_COUNT] = {
 static state_use use_of_send(const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    if (m->reply || e->as->message.forged)
+    if (e->as->message.forged || (m->reply && m->answer != TRACE_NO))
         return USE_NONE;
+    /* A refusal changes nothing, so no other event of its step shows what it rests on. */
+    if (m->reply && m->rpc == TRACE_RPC_APPEND)
+        return USE_REFUSE_ENTRIES;
+    if (m->reply)
+        return m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE ? USE_REFUSE_VOTE
+                                                                        : USE_NONE;
     if (m->rpc == TRACE_RPC_SNAPSHOT)
         return USE_SEND_SNAPSHOT;
     return m->rpc == TRACE_RPC_APPEND ? USE_SEND_ENTRIES : USE_NONE;
@@ -245,6 +255,23 @@ static void read_facts(const trace_event *violation, trace_dependencies *d)
         d->evidence[1] = 0;
 }
 
+/* The loss of an acknowledged entry is a violation only if that entry is committed.  So its
+ * first commit led to the violation, although it is neither of the two facts. */
+static void start_at_lost_commit(const trace *t, const trace_event *violation,
+                                 trace_dependencies *d)
+{
+    const uint64_t restart = violation->as->violation.other_seq;
+    const uint64_t kept = trace_violation_index(violation, 1);
+    if (!restart || t->events[restart - 1].kind != SIM_EVENT_RESTART ||
+        trace_violation_index(violation, 0) <= kept)
+        return;
+    for (const trace_event *e = t->events; e < violation; e++)
+        if (e->kind == SIM_EVENT_COMMIT && e->as->range.to > kept) {
+            distance_lower(d, e->seq, 1);
+            return;
+        }
+}
+
 /* Returns false if no event explains the failure. */
 static bool start_at_failure(const trace *t, const trace_event *e, const trace_waiting *why,
                              trace_dependencies *d)
@@ -255,6 +282,8 @@ static bool start_at_failure(const trace *t, const trace_event *e, const trace_w
                                 violates ? e->as->violation.other_seq : 0};
     distance_lower(d, reasons[0], 0);
     distance_lower(d, reasons[1], 0);
+    if (violates)
+        start_at_lost_commit(t, e, d);
     return reasons[0] || reasons[1];
 }
 
@@ -316,6 +345,13 @@ static bool start_at_waiting(const trace *t, trace_dependencies *d)
     return any;
 }
 
+/* A failed `elect` has waited for its own server, and not for any leader. */
+static bool explain_stop(const trace *t, trace_waiting *why)
+{
+    return (trace_why_command_waits(t, SIM_VERB_ELECT, why) && !why->unknown) ||
+           trace_why_waiting(t, t->events_n, why);
+}
+
 static void find_end(const trace *t, trace_dependencies *d)
 {
     d->end = t->first_failure;
@@ -323,10 +359,9 @@ static void find_end(const trace *t, trace_dependencies *d)
                              : trace_ends_stuck(t, &d->waiting);
     const bool stopped = t->complete && *trace_or_empty(t->footer.why);
     if (!d->end && !trace_is_recording(t))
-        stuck = stopped
-                    ? !trace_engine_failure(t) && trace_why_waiting(t, t->events_n, &d->waiting)
-                    : t->complete && t->header.bugs_n &&
-                          trace_why_command_waits(t, SIM_VERB_NEVER, &d->waiting);
+        stuck = stopped ? !trace_engine_failure(t) && explain_stop(t, &d->waiting)
+                        : t->complete && t->header.bugs_n &&
+                              trace_why_command_waits(t, SIM_VERB_NEVER, &d->waiting);
     if (!stuck)
         d->waiting.lines_n = 0;
     if (!d->end && (stuck || stopped))

@@ -163,6 +163,20 @@ static bool is_delivery_printed(const step_printer *p, const trace_event *send)
     return false;
 }
 
+/* A step that only sends, such as a heartbeat, must not look like one in which nothing happens.
+ * It shows the messages whose deliveries are printed, or else all of them. */
+static bool stands_for_step(const step_printer *p, const trace_event *send)
+{
+    bool has_printed_delivery = false;
+    for (uint64_t at = p->d->next[p->d->step[send->seq]]; at; at = p->d->next[at]) {
+        const trace_event *e = &p->t->events[at - 1];
+        if (e->kind != SIM_EVENT_SEND)
+            return false;
+        has_printed_delivery |= is_delivery_printed(p, e);
+    }
+    return !has_printed_delivery || is_delivery_printed(p, send);
+}
+
 /* Leaves out what the next effect or the delivery says anyway. A send that promises something
  * stays, because it matters whether the disk was done by then. */
 static bool is_printed(const step_printer *p, const trace_event *e)
@@ -177,7 +191,8 @@ static bool is_printed(const step_printer *p, const trace_event *e)
                p->t->events[e->cause - 1].kind != SIM_EVENT_COMMIT;
     if (e->kind == SIM_EVENT_SEND)
         return trace_envelope_of(e)->reply || trace_handles_request(p->d, p->d->step[e->seq]) ||
-               (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e));
+               (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e)) ||
+               stands_for_step(p, e);
     for (uint64_t at = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? next : 0; at;
          at = p->d->next[at])
         if (p->t->events[at - 1].kind == SIM_EVENT_DISK && p->t->events[at - 1].cause == e->seq)
