@@ -108,6 +108,15 @@ def test_a_lock_that_is_held_during_a_call_blocks_only_until_the_reply(t):
         if r.config.Call(peer, &args, &reply) != nil {""")), seeds=30)
 
 
+def test_a_leader_that_always_holds_its_lock_during_a_call_is_not_accused(t):
+    built = engine(t, (REPLICATION, "\tif r.config.Call(peer, args, reply) != nil {", """
+        r.mu.Lock()
+        err := r.config.Call(peer, args, reply)
+        r.mu.Unlock()
+        if err != nil {"""))
+    t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150").expect(0)
+
+
 def test_a_deadlock_on_a_mutex_is_reported_with_its_place(t):
     built = engine(t, (RAFT, "\t\tr.appendOwn(command)\n", "\t\tr.Status()\n"))
     t.wavetank("run", "--engine", built, FIRST).expect(

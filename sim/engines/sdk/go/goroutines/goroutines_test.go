@@ -149,6 +149,9 @@ func TestTheDiskFollowsWholeLogsAndSnapshots(t *testing.T) {
 
 	n.Append(4, log(3)...)
 	expectMistake(t, "writes index 4, but the first index is 1 and the next free one is 3")
+	n.Append(3, log(3)...)
+	n.late = []wavetank.EntryID{id(3, 3)}
+	equal(t, []any{n.SaveSnapshot(id(3, 3), nil, data), n.snapshot.Last}, []any{true, id(2, 3)})
 	n.requested, n.isRequestOpen = id(3, 3), true
 	n.SaveSnapshot(id(4, 3), nil, data)
 	expectMistake(t, "asked for one at 3@3, but SaveSnapshot gets one at 4@3")

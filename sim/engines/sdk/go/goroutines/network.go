@@ -32,9 +32,12 @@ type network struct {
 	roundTrip   map[string]time.Duration // of each peer's latest AppendEntries, even a late one
 	match       map[string]uint64        // each peer's latest acknowledgment
 	preVoteTerm uint64                   // of the latest PreVote that was sent
+	appendTerm  uint64                   // of the latest AppendEntries that was sent
+	sentCommit  uint64                   // its commit index
 	heard       leadership               // in this call of the simulator
 	hasVoted    bool                     // in this call, also for itself
 	votes       []string                 // the peers that have granted their vote in votesTerm
+	offered     []wavetank.EntryID       // the snapshots that leaders have sent
 	votesTerm   uint64
 	hasNewVote  bool
 }
@@ -136,6 +139,8 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 	switch {
 	case s.kind == preVote && !s.isReply:
 		n.preVoteTerm = s.term
+	case s.kind == appendEntries && !s.isReply:
+		n.appendTerm, n.sentCommit = s.term, s.commit
 	case s.kind == requestVote && (s.yes || !s.isReply):
 		n.hasVoted = true
 	}
@@ -237,6 +242,9 @@ func (n *Node) observe(from string, s *summary) {
 	switch {
 	case from == n.Name:
 	case !s.isReply && (s.kind == appendEntries || s.kind == installSnapshot):
+		if s.kind == installSnapshot && !slices.Contains(n.offered, s.at) {
+			n.offered = append(n.offered, s.at)
+		}
 		if s.term >= n.heard.term {
 			n.heard = leadership{from, s.term}
 		}

@@ -16,8 +16,9 @@ type disk struct {
 	snapshot wavetank.Snapshot // at 0@0 if there is none
 	log      []wavetank.Entry  // after the snapshot
 
-	requested     wavetank.EntryID // a snapshot that the library has been asked for, and has not saved
-	isRequestOpen bool             // it has asked in this call
+	isRequestOpen bool               // the simulator has asked for a snapshot in this call
+	requested     wavetank.EntryID   // its last entry
+	late          []wavetank.EntryID // the snapshots of earlier calls that the library had not saved in them
 }
 
 func newDisk(stored *wavetank.Disk) disk {
@@ -115,13 +116,14 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	if last == old {
 		return true
 	}
-	if n.isRequestOpen && last != n.requested {
+	isRequested := n.isRequestOpen && last == n.requested
+	if !isRequested && slices.Contains(n.late, last) && (keepsLog || last.Index < old.Index) {
+		return true // the simulator takes it only in the same call, so its disk keeps the entries
+	}
+	if n.isRequestOpen && !isRequested && !slices.Contains(n.offered, last) {
 		reportMistake("Snapshot was asked for one at %v, but SaveSnapshot gets one at %v; if the "+
 			"library cannot take it there, return an error", n.requested, last)
 		return keepsLog
-	}
-	if keepsLog && last == n.requested && !n.isRequestOpen {
-		return true // the simulator takes it only in the same call, so its disk keeps the entries
 	}
 	if members == nil {
 		members = &n.Members
@@ -133,7 +135,7 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 		n.log = nil
 		n.Answer.Install(&n.snapshot)
 		return false
-	case n.isRequestOpen:
+	case isRequested:
 		n.Answer.CompactExtra(last, n.snapshot.Extra)
 	default:
 		n.Answer.InstallKeepingLog(&n.snapshot)
