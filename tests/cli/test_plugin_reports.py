@@ -59,9 +59,15 @@ def test_unknown_supporters_are_left_out(t):
 
 
 def test_a_commit_without_a_majority_is_shown(t):
-    for name, edits in (("standard", []), ("own", OWN_NAMES)):
-        text = report(t, build(t, NO_CLAIMS, COMMITS_ALONE, *edits, name=name), WRITE, 1)
-        check(re.search(r"commits 1, quorum n1<br/>n1 breaks a rule here$", text, re.M), text)
+    """The step is marked only if the messages show that nobody has acknowledged the entry.  A
+    Ballot without a claim might be such an acknowledgment."""
+    marked = "<br/>n1 breaks a rule here"
+    for name, edits, mark in (
+        ("standard", [NO_CLAIMS], marked),
+        ("own", [NO_CLAIMS, *OWN_NAMES], ""),
+    ):
+        text = report(t, build(t, COMMITS_ALONE, *edits, name=name), WRITE, 1)
+        check(re.search(rf"commits 1, quorum n1{mark}$", text, re.M), text)
 
 
 def test_a_negative_count_is_the_engines_mistake(t):
