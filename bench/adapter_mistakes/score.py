@@ -25,7 +25,9 @@ from template_mutants import LANGUAGES, ROOT, all_mutants, build, draw, name_of
 from tools.testing.mutants import Mutant
 
 WAVETANK = os.environ.get("WAVETANK", str(ROOT / "build/wavetank"))
-DEVELOPMENT_SEEDS = (1, 2)  # the checks were written with these samples in view
+# The seeds and scales of the samples that the checks were written for.  These had no mutants of
+# the template with goroutines.
+DEVELOPMENT_SAMPLES = {1: 1.0, 2: 1.0, 3: 1.3, 4: 1.3}
 # How many lines of each file are mutated.  The languages that compile slowly have fewer.
 SIZES = {
     "adapter": {"c": 50, "python": 30, "go": 20, "goroutines": 30, "rust": 16, "java": 12},
@@ -92,10 +94,11 @@ def sample(name: str, part: str, seed: int, scale: float) -> list[Mutant]:
     if len(every := all_mutants(name, part)) <= 2 * size:
         return every
     seen: list[Mutant] = []
-    for earlier in DEVELOPMENT_SEEDS:
-        if earlier == seed:
+    for earlier, its_scale in DEVELOPMENT_SAMPLES.items():
+        if earlier == seed or name == "goroutines":
             break
-        seen += [mutant for mutant in draw(name, part, earlier) if mutant not in seen][:size]
+        new = [mutant for mutant in draw(name, part, earlier) if mutant not in seen]
+        seen += new[: int(size * its_scale)]
     return [mutant for mutant in draw(name, part, seed) if mutant not in seen][: int(size * scale)]
 
 
@@ -123,7 +126,7 @@ def report_rafts(results: list[Result]) -> bool:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--work", type=Path, required=True, help="the folder for the mutants")
-    parser.add_argument("--seed", type=int, default=3, help="of the sample")
+    parser.add_argument("--seed", type=int, default=5, help="of the sample")
     parser.add_argument("--scale", type=float, default=1.3, help="multiplies the sample's size")
     parser.add_argument("--languages", nargs="+", choices=LANGUAGES, default=list(LANGUAGES))
     parser.add_argument("--parts", nargs="+", choices=SIZES, default=list(SIZES))
