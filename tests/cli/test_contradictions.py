@@ -95,18 +95,6 @@ IN_C = {
         "n1 appends at index 2, but its log goes on at 1",
         "write-the-adapter",
     ),
-    "no append": (
-        "sim_outbox_append(&s->out, index, to_cluster(s, entries, n), n);",
-        "",
-        "n1 sends the entry 1@1, but by its appends its log ends at 0",
-        "write-the-adapter",
-    ),
-    "entries not copied": (
-        "    if (m->n)\n",
-        "    if (false)\n",
-        "the AppendEntries of n1 has an entry 1@0 that n1 has not appended",
-        "answers",
-    ),
     "accept": (
         "ticket, index, s->raft->term",
         "ticket, index - 1, s->raft->term",
@@ -185,6 +173,30 @@ IN_C = {
         "the engine declares `pre_vote`",
         "optional-capabilities",
     ),
+    "crash in the first boot": (
+        "if (details->snapshot_extra.n == sizeof s->stored)",
+        "if (true)",
+        "n1 is asked to boot from an empty disk, but crashes in the source file of the adapter",
+        "write-the-adapter",
+    ),
+    "extra without a write": (
+        "    sim_outbox_compact(&s->out, last, &s->config.first);\n",
+        "",
+        "died in snapshot(): Aborted",
+        "contradictions",
+    ),
+    "commit of minus one": (
+        "s->raft->leader, s->raft->commit);",
+        "s->raft->leader, s->raft->commit - 1);",
+        "n1 starts with an empty log, whose commit index is 0, but reports -1",
+        "values",
+    ),
+    "accepted by a follower": (
+        "    if (index)\n",
+        "    if (true)\n",
+        "n2 accepts a command at index 0, but does not append it",
+        "write-the-adapter",
+    ),
     "synchronous": (
         "    if (index)\n",
         "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
@@ -192,6 +204,13 @@ IN_C = {
         "synchronous-storage",
     ),
 }
+FAST_IN_C = [
+    *list(IN_C)[:10],
+    "crash in the first boot",
+    "extra without a write",
+    "commit of minus one",
+    "accepted by a follower",
+]
 IN_PYTHON = {
     "snapshot one entry late": (
         "raft.Snapshot(last.index, last.term, (data",
@@ -199,11 +218,11 @@ IN_PYTHON = {
         "n1 sends a snapshot at index 3, but none was asked for there",
         "snapshots",
     ),
-    "no install": (
-        "if ready.save_snapshot:",
-        "if False:",
-        "n3 restores a snapshot at index 2, but by its writes its log ends at 1",
-        "snapshots",
+    "append without its entries": (
+        "answer.append(ready.save_from,",
+        "(lambda index, entries: answer.append(index, []))(ready.save_from,",
+        "n1 sends the entry 1@1, but its write of the same call is empty",
+        "write-the-adapter",
     ),
     "append too high": (
         "answer.append(ready.save_from,",
@@ -263,6 +282,33 @@ IN_PYTHON = {
         "the sole voter n1 commits entry 1 in the call that appends it",
         "synchronous-storage",
     ),
+    "commit of minus one": (
+        "library.leader, library.commit)",
+        "library.leader, library.commit - 1)",
+        "answered with a 'commit' that is no whole number",
+        "values",
+    ),
+    "saves in every answer": (
+        "if ready.save_state:",
+        "if True:",
+        "n1 is told that its term 0 is durable, and reports no change, but saves it again",
+        "write-the-adapter",
+    ),
+    "no timers": (
+        "if ready.restart_timer:",
+        "if False:",
+        "starts the election timer of these roles in neither answer",
+        "write-the-adapter",
+    ),
+    "install at the start": (
+        "if ready.save_snapshot:",
+        (
+            'answer.fields["do"].append({"do": "install", "members": {}, "data": ""})\n'
+            "        if ready.save_snapshot:"
+        ),
+        "which nobody has taken (call 'start'",
+        "snapshots",
+    ),
     "real clock": (
         "pickle.dumps(message),",
         "pickle.dumps(message) + b'%d' % __import__('time').time_ns(),",
@@ -284,13 +330,14 @@ def expect_contradiction(t, engine, says, place):
     assert re.search(pattern, done.out), done.story()
 
 
-@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=list(IN_C)[:12]))
+@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
 def test_a_mistake_of_a_plugin(t, old, new, says, place):
     expect_contradiction(t, c_engine(t, (old, new)), says, place)
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "says", "place"), rows(IN_PYTHON, fast=["append too high", "described prev"])
+    ("old", "new", "says", "place"),
+    rows(IN_PYTHON, fast=["append too high", "described prev", "no timers", "saves in every answer"]),
 )
 def test_a_mistake_of_a_program(t, old, new, says, place):
     expect_contradiction(t, python_engine(t, (old, new)), says, place)
@@ -311,6 +358,22 @@ LIBRARY_BUGS = {
     "applies the entry before": (
         "r->applied, &r->log[r->applied])",
         "r->applied, &r->log[r->applied - (r->applied > 1)])",
+    ),
+    "crashes in the first boot": ("    r->io = io;\n", ""),
+    "calls the adapter with a bad pointer at once": (
+        "    r->term = term;\n    r->vote = vote;\n    if",
+        "    r->io->wait(NULL);\n    if",
+    ),
+    "sends an entry that it never had": (
+        ".entries = r->log + next,",
+        ".entries = r->last == 1 ? &(raft_entry){0} : r->log + next,",
+    ),
+    "misplaces the disk's entries": ("i + 1, &log[i]);", "i + 1, &log[n - 1]);"),
+    "never writes an entry": ("    r->io->append(r->program, index, &r->log[index], n);\n", ""),
+    "never writes a received snapshot": ("        r->io->install(r->program, s);\n", ""),
+    "writes an entry that it never had": (
+        "index, &r->log[index], n)",
+        "index, index == 1 ? &(raft_entry){0} : &r->log[index], n)",
     ),
     "asks for no timer": ("    r->durable = r->last;\n    r->io->wait(r->program);\n", ""),
 }
@@ -353,6 +416,15 @@ def test_a_clue_is_told_only_if_its_run_fails(t):
     t.wavetank(*words).expect(0, not_out="contradiction")
     t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")
     t.wavetank(*words).expect(1, out="with `match` 1, but its sender has appended up to 2")
+
+
+def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
+    blank = 'wavetank.Entry(0, b"", "noop") for e in message.entries'
+    engine = python_engine(t, ("entry_of(e) for e in message.entries", blank))
+    t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")
+    t.wavetank("run", "--engine", engine, "a.scenario").expect(
+        1, out="the AppendEntries of n1 has an entry 1@0 that n1 has not appended"
+    )
 
 
 def test_nothing_else_of_the_check_is_mentioned(t):

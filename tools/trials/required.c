@@ -3,20 +3,35 @@
 
 #include <inttypes.h>
 
+/* A library may fail to ask for its timer at the start.  If none runs in an election either,
+ * the adapter has left out the timers, which are its own duty.  Returns false. */
+static bool look_for_timers(trial *a, sim_id id)
+{
+    if (a->engine->campaign && !sim_violation(a->t) && sim_campaign(a->t, id, NULL) &&
+        trial_view(a, id)->role == SIM_CANDIDATE && !trial_is_armed(a, id, SIM_TIMER_ELECTION))
+        trial_refute(
+            a, CONTRADICTS_TIMER,
+            "a node reports the role follower, and after `campaign` the role candidate, "
+            "but starts the election timer of these roles in neither answer");
+    return false;
+}
+
 bool try_start(trial *a)
 {
     if (!trial_boot(a, NULL))
         return false;
-    for (sim_id id = 1; id <= 3; id++)
+    for (sim_id id = 1; id <= 3; id++) {
         if (!trial_expect(a, trial_view(a, id)->role == SIM_FOLLOWER,
                           "after `start` n%d is %s, not follower", id,
-                          sim_role_name(trial_view(a, id)->role)) ||
-            !trial_expect(
+                          sim_role_name(trial_view(a, id)->role)))
+            return false;
+        if (!trial_expect(
                 a, trial_is_armed(a, id, SIM_TIMER_ELECTION),
                 "after `start` n%d has not started its election timer: nobody would ever "
                 "stand for election",
                 id))
-            return false;
+            return look_for_timers(a, id);
+    }
     return true;
 }
 

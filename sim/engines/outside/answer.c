@@ -159,7 +159,8 @@ static void append(outside_node *n, const sim_json *a)
 {
     uint64_t index = outside_number(n->child, a, "index");
     uint32_t count;
-    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, NULL, &count);
+    const sim_entry *e =
+        outside_find_entries(n, sim_json_get(a, "entries"), index, NULL, &count);
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;
@@ -456,7 +457,10 @@ static void read_state(outside_node *n, const sim_json *a, sim_view *v)
     if (sim_json_get(a, "leader")->kind)
         v->leader = outside_name(n->child, sim_json_get(a, "leader"), n->cluster->names);
     if (sim_json_get(a, "commit")->kind)
-        v->commit = outside_number(n->child, a, "commit");
+        v->commit = outside_number_or(n->child, a, "commit",
+                                      !v->last.index && sim_json_same(n->call, "start")
+                                          ? CONTRADICTS_FIRST_COMMIT
+                                          : CONTRADICTS_NOTHING);
     if (sim_json_get(a, "transferring")->kind)
         v->transferring_to =
             outside_name(n->child, sim_json_get(a, "transferring"), n->cluster->names);

@@ -113,7 +113,12 @@ static void follow_call(void *self, audit_call call)
     for (const sim_action *action = call.actions; action != call.actions_end; action++) {
         if (action->kind != SIM_DO_FAILED)
             continue;
-        if (action->index > CONTRADICTS_NOTHING && action->index < CONTRADICTS_COUNT)
+        if (action->index == CONTRADICTS_BOOT)
+            audit_note(&running, n, CONTRADICTS_BOOT,
+                       "%s is asked to boot from an empty disk, but crashes in the source file "
+                       "of the adapter, with no function of another file on the stack",
+                       n->name);
+        else if (action->index > CONTRADICTS_NOTHING && action->index < CONTRADICTS_COUNT)
             audit_note(&running, n, (outside_contradiction)action->index, "%s", action->text);
         return;
     }
@@ -152,10 +157,11 @@ static void audited_start(void *self, sim_us now, const sim_durable *disk)
     audit_node *n = node_of(self);
     n->saved_term = disk->term;
     n->saved_vote = disk->vote;
+    n->has_loaded_entries = disk->n > 0;
     install(n, disk->snapshot.last.index, false);
     append(n, n->last + 1, disk->entries, disk->n);
     running.real.start(self, now, disk);
-    follow_call(self, (audit_call){0});
+    follow_call(self, (audit_call){.starts = true});
 }
 
 /* The digest of an entry without a command may be left out, and is then that of the one before.

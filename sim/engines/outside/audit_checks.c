@@ -136,6 +136,32 @@ static void check_save(audit *a, const audit_call *call)
     }
 }
 
+/* A library may go on asking for a write that it once needed.  But before its first term it has
+ * never needed one. */
+static void check_needless_save(audit *a, const audit_call *call)
+{
+    enum { ENDLESS = 100 };
+    audit_node *n = call->node;
+    const sim_action *save = next_action(call, NULL, SIM_DO_HARD_STATE);
+    if (call->confirms_write && save && !save->term && !save->vote && !save->n_bytes &&
+        !n->view.term && !n->last && ++n->empty_saves == ENDLESS)
+        audit_note(a, n, CONTRADICTS_NEEDLESS_SAVE,
+                   "%s is told that its term 0 is durable, and reports no change, but saves it "
+                   "again each time",
+                   n->name);
+}
+
+/* A library whose log begins at index 0 has the commit index -1 at first, and the adapter must
+ * convert that.  answer.c does the same check for a program. */
+static void check_first_commit(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    if (call->starts && !n->last && n->view.commit > INT64_MAX)
+        audit_note(a, n, CONTRADICTS_FIRST_COMMIT,
+                   "%s starts with an empty log, whose commit index is 0, but reports %" PRId64,
+                   n->name, (int64_t)n->view.commit);
+}
+
 /* A library may fail to ask for a timer, and then the call has no timer action.  An adapter
  * that sets the timers, but never the one of the role that it reports, has confused them. */
 static void check_timers(audit *a, const audit_call *call)
@@ -235,6 +261,10 @@ static void check_proposal(audit *a, const audit_call *call)
     const audit_node *n = call->node;
     const uint64_t index = index_in_log(n, call->proposal->checksum, n->view.term);
     if (index <= call->last_before) {
+        const sim_action *accept = next_action(call, NULL, SIM_DO_ACCEPT);
+        if (accept && accept->ticket == call->ticket && !accept->point.index)
+            audit_note(a, n, CONTRADICTS_ACCEPT,
+                       "%s accepts a command at index 0, but does not append it", n->name);
         check_refusal(a, call);
         return;
     }
@@ -337,7 +367,6 @@ static void check_snapshot_term(audit *a, const audit_node *n, const char *does,
 void audit_check_install(audit *a, const audit_node *n, const sim_action *install)
 {
     const uint64_t checksum = sim_entry_checksum(0, n->arriving.at, (uint32_t)n->arriving.len);
-    audit_withdraw(a, n, CONTRADICTS_NO_INSTALL);
     check_snapshot_term(a, n, "installs",
                         check_snapshot(a, n, "installs", install->point.index, &checksum),
                         install->point.term);
@@ -391,29 +420,37 @@ static void check_claim(audit *a, const audit_node *n, const sim_message *m,
                    d->type, n->name);
 }
 
-/* A library may send its entries with a wrong `prev`, or stamp them with its current term.  But
- * it takes them from its log. */
-static void check_sent_entries(audit *a, const audit_node *n, const description *d)
+/* A program's `append` without entries becomes a save that changes nothing (see answer.c). */
+static bool has_empty_write(const audit *a, const audit_call *call)
 {
+    const sim_view *now = &call->node->view;
+    return outside_is_process(&a->real) && next_action(call, NULL, SIM_DO_HARD_STATE) &&
+           call->before.term == now->term && call->before.vote == now->vote;
+}
+
+/* A library may fail to write its entries, and then the call has no write.  It may send them
+ * with a wrong `prev`, or stamp them with its current term.  But it takes them from its log,
+ * except that the library of a plug-in can hand over any memory. */
+static void check_sent_entries(audit *a, const audit_call *call, const description *d)
+{
+    const audit_node *n = call->node;
     const sim_entry *newest = &d->entries[d->entries_n - 1];
     const audit_entry *own = audit_entry_at(n, n->last);
-    if (newest->term == n->view.term && d->first + d->entries_n - 1 > n->last &&
-        (own ? own->term < n->view.term : !n->last) && !index_in_log(n, newest->checksum, 0))
+    if (has_empty_write(a, call) && newest->term == n->view.term &&
+        d->first + d->entries_n - 1 > n->last && (own ? own->term < n->view.term : !n->last) &&
+        !index_in_log(n, newest->checksum, 0))
         audit_note(a, n, CONTRADICTS_NO_APPEND,
                    "%s sends the entry " ENTRY_ID
-                   ", but by its appends its log ends at %" PRIu64,
+                   ", but its write of the same call is empty, and its log ends at %" PRIu64,
                    n->name, d->first + d->entries_n - 1, newest->term, n->last);
-    if (n->has_lost_entries || d->first + d->entries_n - 1 != n->last)
+    if (n->has_lost_entries || d->first + d->entries_n - 1 != n->last ||
+        !outside_is_process(&a->real))
         return;
     for (uint32_t i = 0; i < d->entries_n; i++) {
         const sim_entry *e = &d->entries[i];
         const audit_entry *logged = audit_entry_at(n, d->first + i);
-        if (logged && logged->term == e->term && logged->checksum == e->checksum) {
-            a->has_sent_command |= logged->is_command;
+        if (logged && logged->term == e->term && logged->checksum == e->checksum)
             continue;
-        }
-        if (a->has_sent_command && !outside_is_process(&a->real))
-            return; /* the library of a plug-in can damage its log in memory */
         const bool is_stamped = e->term == n->view.term && logged && e->term > logged->term;
         if (logged && !is_stamped && (logged->is_command || e->term != logged->term) &&
             !(e->term && index_in_log(n, e->checksum, e->term)))
@@ -439,7 +476,8 @@ static void keep_if_suspect(audit *a, const audit_call *call, const sim_message 
     if (d->entries_n && n->view.role == SIM_LEADER) {
         const sim_entry *newest = &d->entries[d->entries_n - 1];
         const audit_entry *said = audit_entry_at(n, s.said_index = d->first + d->entries_n - 1);
-        if (!said || said->checksum != newest->checksum || said->term != newest->term)
+        if (newest->term &&
+            (!said || said->checksum != newest->checksum || said->term != newest->term))
             s.last =
                 (sim_entry_id){index_in_log(n, newest->checksum, newest->term), newest->term};
     }
@@ -473,7 +511,7 @@ static void check_sent(audit *a, const audit_call *call, const sim_message *m)
                             d.last.term);
     if (d.entries_n && sim_is_request(d.kind, SIM_RPC_APPEND) && n->view.role == SIM_LEADER &&
         m->term == n->view.term)
-        check_sent_entries(a, n, &d);
+        check_sent_entries(a, call, &d);
     if (call->before.term == n->view.term ||
         !call->message) /* else it may be of the old term */
         keep_if_suspect(a, call, m, &d);
@@ -530,7 +568,7 @@ static bool brings(const description *d, const audit_entry *e)
 }
 
 /* A library may put a message's entries in the wrong places, or stamp them with its current
- * term. But it does not make up an entry. */
+ * term. But it does not make up an entry, except that of a plug-in from a bad pointer. */
 static void check_appended_entries(audit *a, const audit_call *call, const description *d)
 {
     const audit_node *n = call->node;
@@ -546,8 +584,9 @@ static void check_appended_entries(audit *a, const audit_call *call, const descr
         const bool loses_command = sent->kind != SIM_ENTRY_NOOP &&
                                    sent->kind != SIM_ENTRY_CONFIG && !e->is_command &&
                                    e->term == sent->term;
-        if (!brings(d, e) && (loses_command || (!call->last_before && e->term != sent->term &&
-                                                e->term != n->view.term)))
+        const bool changes_term = outside_is_process(&a->real) && !call->last_before &&
+                                  e->term != sent->term && e->term != n->view.term;
+        if (!brings(d, e) && (loses_command || changes_term))
             audit_note(a, n, CONTRADICTS_APPEND,
                        "%s gets the entry " ENTRY_ID " in a message, but appends %s " ENTRY_ID,
                        n->name, d->first + i, sent->term,
@@ -576,7 +615,8 @@ static void check_received(audit *a, const audit_call *call)
 
 /* A library may hand an earlier command to its state machine again, at an index that it has
  * committed, or apply an entry that it has replaced since.  That of a plug-in can also
- * hand over stale memory. */
+ * hand over stale memory.  And any library may misplace the entries of its disk at a restart.
+ */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);
@@ -589,7 +629,8 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports an entry as applied at index 0, but has appended its first at 1",
                    n->name);
-    if (n->has_lost_entries || (logged && logged->checksum == r->checksum) ||
+    if (n->has_lost_entries || n->has_loaded_entries ||
+        (logged && logged->checksum == r->checksum) ||
         !(is_command || (r->data == SIM_DATA_OTHER && logged && logged->is_command)))
         return;
     const uint64_t index = index_in_log(n, r->checksum, 0);
@@ -646,11 +687,6 @@ static void check_restored(audit *a, const audit_node *n, const sim_library_repo
     if (r->data == SIM_DATA_NONE)
         return;
     const audit_snapshot *given = check_snapshot(a, n, "restores", r->index, &r->checksum);
-    if (given && r->index > n->last)
-        audit_note(a, n, CONTRADICTS_NO_INSTALL,
-                   "%s restores a snapshot at index %" PRIu64
-                   ", but by its writes its log ends at %" PRIu64,
-                   n->name, r->index, n->last);
     if (given && given->has_digest && r->has_digest && given->digest != r->digest)
         audit_note(a, n, CONTRADICTS_DIGEST,
                    "%s restores the right snapshot at index %" PRIu64
@@ -684,6 +720,8 @@ void audit_check_call(audit *a, const audit_call *call)
     audit_withdraw(a, NULL, CONTRADICTS_NO_RESTORED);
     audit_withdraw(a, NULL, CONTRADICTS_SYNCHRONOUS);
     check_save(a, call);
+    check_needless_save(a, call);
+    check_first_commit(a, call);
     check_timers(a, call);
     check_sole_voter(a, call);
     check_own_entry(a, call);

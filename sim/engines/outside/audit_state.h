@@ -25,13 +25,15 @@ typedef struct audit_node {
     size_t log_capacity;
     uint64_t last, snapshot_index;
     bool has_lost_entries; /* by a truncation or a snapshot, so a late report may be of those */
-    bool is_given_up;      /* a write was impossible, so its log is unknown */
+    bool has_loaded_entries; /* from its disk, at its start */
+    bool is_given_up;        /* a write was impossible, so its log is unknown */
     bool owes_restored; /* it has a snapshot from its disk or its leader, and has not reported
                            `restored` */
     uint64_t durable;   /* as persisted() last said */
     uint64_t odd_index; /* of a command that it has appended, as leader, with another term */
     uint64_t saved_term;
     sim_id saved_vote;
+    uint32_t empty_saves;  /* of term 0, in answer to persisted() */
     uint64_t acknowledged; /* the highest `match` in the descriptions that it has got */
     bool runs[SIM_TIMER_COUNT];
     sim_text arriving; /* the chunks of a snapshot */
@@ -62,6 +64,7 @@ typedef struct audit_call {
     const sim_entry *proposal;  /* of propose(), with the ticket */
     uint64_t ticket;
     const audit_snapshot *snapshot; /* of snapshot() */
+    bool starts;                    /* it is start() */
     bool confirms_write;            /* it is persisted() */
     sim_view before;
     uint64_t last_before;
@@ -81,7 +84,7 @@ typedef struct audit {
     size_t suspects_n, suspects_capacity;
     /* An adapter makes its mistake every time.  So what has been right once in a run is a
      * matter of the library if it goes wrong later. */
-    bool has_saved_vote, has_accepted, has_sent_command, has_started[SIM_TIMER_COUNT];
+    bool has_saved_vote, has_accepted, has_started[SIM_TIMER_COUNT];
     sim_timer missing_timer; /* of CONTRADICTS_TIMER */
     struct {
         uint64_t order; /* 0: there is none of this kind */

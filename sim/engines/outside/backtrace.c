@@ -10,6 +10,15 @@
 
 enum { FRAMES_MAX = 32, FRAMES_SHOWN = 6, CACHED = 64, LINE_BYTES = 256 };
 
+/* The source of one address.  It has several functions if calls were inlined. */
+typedef struct source {
+    const char *address;
+    sim_text lines;
+    char file[LINE_BYTES]; /* of its functions outside sim/outbox.h; empty: it has none */
+    bool is_known, has_several_files;
+    bool is_in_outbox; /* its innermost function is */
+} source;
+
 static void *frames[FRAMES_MAX];
 static int frames_n;
 
@@ -25,9 +34,24 @@ static const char *file_name(const char *path)
     return slash ? slash + 1 : path;
 }
 
+/* place: as "raft.c:12". */
+static void add_function(source *s, const char *function, char *place)
+{
+    sim_text_format(&s->lines, "  at %.*s (%.*s)\n", (int)strcspn(function, "(\n"), function,
+                    (int)strcspn(place, " \n"), place);
+    place[strcspn(place, ":")] = '\0';
+    const bool is_outbox = strcmp(place, "outbox.h") == 0;
+    s->is_in_outbox |= is_outbox && !s->is_known;
+    s->is_known = true;
+    if (is_outbox)
+        return;
+    s->has_several_files |= *s->file && strcmp(s->file, place) != 0;
+    snprintf(s->file, sizeof s->file, "%s", place);
+}
+
 /* addr2line prints a function and a place for the address, and for each call that it inlined.
  */
-static void ask_addr2line(const char *library, const char *offset, sim_text *out)
+static void ask_addr2line(const char *library, const char *offset, source *out)
 {
     int ends[2];
     os_child child;
@@ -44,34 +68,32 @@ static void ask_addr2line(const char *library, const char *offset, sim_text *out
     char function[LINE_BYTES], place[LINE_BYTES];
     while (answer && fgets(function, sizeof function, answer) &&
            fgets(place, sizeof place, answer) && !strchr(place, '?'))
-        sim_text_format(out, "  at %.*s (%.*s)\n", (int)strcspn(function, "(\n"), function,
-                        (int)strcspn(place, " \n"), place);
+        add_function(out, function, place);
     if (answer)
         fclose(answer);
     os_child_end(&child);
 }
 
-/* A search meets the same crash many times. */
-static const char *describe_frame(const char *address, const Dl_info *info)
+/* A search meets the same crash many times.  The result is valid until the next call. */
+static const source *source_of(const char *address)
 {
-    static struct {
-        const char *address;
-        sim_text lines;
-    } cache[CACHED];
-    const size_t slot = (uintptr_t)address % CACHED;
-    sim_text *lines = &cache[slot].lines;
-    if (cache[slot].address == address)
-        return lines->at;
+    static source cache[CACHED];
+    source *s = &cache[(uintptr_t)address % CACHED];
+    if (s->address == address)
+        return s;
+    sim_text_free(&s->lines);
+    *s = (source){.address = address};
+    Dl_info info;
+    if (!dladdr(address, &info))
+        return s;
     char offset[32];
     snprintf(offset, sizeof offset, "0x%" PRIxPTR,
-             (uintptr_t)address - (uintptr_t)info->dli_fbase);
-    cache[slot].address = address;
-    sim_text_clear(lines);
-    ask_addr2line(info->dli_fname, offset, lines);
-    if (!lines->len)
-        sim_text_format(lines, "  at %s (%s+%s)\n", info->dli_sname ? info->dli_sname : "?",
-                        file_name(info->dli_fname), offset);
-    return lines->at;
+             (uintptr_t)address - (uintptr_t)info.dli_fbase);
+    ask_addr2line(info.dli_fname, offset, s);
+    if (!s->is_known)
+        sim_text_format(&s->lines, "  at %s (%s+%s)\n", info.dli_sname ? info.dli_sname : "?",
+                        file_name(info.dli_fname), offset);
+    return s;
 }
 
 static bool is_runtime(const char *library)
@@ -84,26 +106,51 @@ static bool is_runtime(const char *library)
     return false;
 }
 
-/* The stack has the signal handler, the kernel's trampoline, and the frame that was
+/* The addresses in the plug-in and its libraries, the innermost first.  Returns their count.
+ *
+ * The stack has the signal handler, the kernel's trampoline, and the frame that was
  * interrupted.  Only that one has its own address; the callers have those after their calls. */
-void outside_backtrace_describe(sim_text *out)
+static int plugin_frames(const char *out[FRAMES_MAX])
 {
     Dl_info program = {0}, info;
     dladdr(frames, &program);
-    int shown = 0, handlers = 0;
-    for (int i = 0; i < frames_n && shown < FRAMES_SHOWN; i++) {
+    int count = 0, handlers = 0;
+    for (int i = 0; i < frames_n; i++) {
         const char *address = (const char *)frames[i] - (i != handlers + 1);
         const bool known = dladdr(address, &info);
         const bool ours = known && info.dli_fbase == program.dli_fbase;
-        if (ours && shown)
+        if (ours && count)
             break;
-        if (i == handlers && (ours || (known && strstr(info.dli_fname, "libasan.")))) {
+        if (i == handlers && (ours || (known && strstr(info.dli_fname, "libasan."))))
             handlers++;
-        } else if (known && !ours && !is_runtime(info.dli_fname)) {
-            sim_text_put(out, shown++ ? "" : "\nBacktrace:\n");
-            sim_text_put(out, describe_frame(address, &info));
-        }
+        else if (known && !ours && !is_runtime(info.dli_fname))
+            out[count++] = address;
     }
+    return count;
+}
+
+void outside_backtrace_describe(sim_text *out)
+{
+    const char *addresses[FRAMES_MAX];
+    const int count = plugin_frames(addresses);
+    for (int i = 0; i < count && i < FRAMES_SHOWN; i++) {
+        sim_text_put(out, i ? "" : "\nBacktrace:\n");
+        sim_text_put(out, source_of(addresses[i])->lines.at);
+    }
+}
+
+bool outside_backtrace_stays_beside(const void *function)
+{
+    char file[LINE_BYTES];
+    memcpy(file, source_of(function)->file, sizeof file);
+    const char *addresses[FRAMES_MAX];
+    const int count = plugin_frames(addresses);
+    for (int i = 0; i < count; i++) {
+        const source *s = source_of(addresses[i]);
+        if (!s->is_known || s->has_several_files || (*s->file && strcmp(s->file, file) != 0))
+            return false;
+    }
+    return count && *file && frames_n < FRAMES_MAX;
 }
 
 /* The address after a call that never returns can belong to the next function. */
@@ -132,5 +179,15 @@ bool outside_backtrace_shows_own_abort(void)
             look_up_caller(i - 1, &callee) && callee.dli_sname &&
             (!strcmp(callee.dli_sname, "abort") || !strcmp(callee.dli_sname, "__assert_fail")))
             return true;
+    return false;
+}
+
+bool outside_backtrace_shows_outbox_assertion(void)
+{
+    Dl_info callee;
+    for (int i = 1; i < frames_n; i++)
+        if (look_up_caller(i - 1, &callee) && callee.dli_sname &&
+            !strcmp(callee.dli_sname, "__assert_fail"))
+            return source_of((const char *)frames[i] - 1)->is_in_outbox;
     return false;
 }

@@ -11,6 +11,11 @@ void outside_backtrace_capture(void);
  * parentheses hold a library and an offset.  Appends nothing where the C library has no
  * backtrace(). */
 void outside_backtrace_describe(sim_text *out);
+/* Whether the plug-in's frames are all in the source file of this function of it, apart from
+ * those of sim/outbox.h.  False without debug information. */
+bool outside_backtrace_stays_beside(const void *function);
+/* Whether the stack shows a failed assertion of sim/outbox.h. */
+bool outside_backtrace_shows_outbox_assertion(void);
 /* Whether the stack has a frame of the library that contains this address. */
 bool outside_backtrace_enters(const void *library);
 /* Whether the stack shows that this program has called abort(), or failed an assertion.  An

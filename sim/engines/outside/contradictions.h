@@ -22,6 +22,8 @@
     X(GREETING,    FAULT, "the message, or the greeting",      "docs/engine_protocol.md#the-greeting") \
     X(COMMAND,     FAULT, "the entry's kind or data",          "docs/engines.md#write-the-adapter") \
     X(BINDING,     FAULT, "what the adapter gives its binding", "docs/engines.md#contradictions") \
+    X(BOOT,        FAULT, "the missing answer to `start`",     "docs/engines.md#write-the-adapter") \
+    X(FIRST_COMMIT, FAULT, "the state's `commit`",             "docs/engine_protocol.md#values") \
     X(COMPACT,     FAULT, "`compact`",                         "docs/engines.md#snapshots") \
     X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/engines.md#make-the-library-deterministic") \
     X(RESET,       FAULT, "the declaration `reset`",           "docs/engine_protocol.md#the-greeting") \
@@ -31,8 +33,9 @@
     X(LEADER,      FAULT, "the state's `leader`",              "docs/engines.md#write-the-adapter") \
     X(COMMIT,      CLUE,  "the state's `commit`",              "docs/engines.md#the-apply-path") \
     X(SAVE,        CLUE,  "`save`, or the state",              "docs/engines.md#write-the-adapter") \
+    X(NEEDLESS_SAVE, CLUE, "`save`, which is for a change only", "docs/engines.md#write-the-adapter") \
     X(APPEND,      CLUE,  "`append`",                          "docs/engines.md#write-the-adapter") \
-    X(NO_APPEND,   CLUE,  "the log, for lack of an `append`",  "docs/engines.md#write-the-adapter") \
+    X(NO_APPEND,   CLUE,  "`append`, which lacks its entries", "docs/engines.md#write-the-adapter") \
     X(ACCEPT,      CLUE,  "the answer to the command",         "docs/engines.md#write-the-adapter") \
     X(REFUSAL,     CLUE,  "the refusal",                       "docs/engines.md#write-the-adapter") \
     X(TIMER,       CLUE,  "the timer, or the role",            "docs/engines.md#write-the-adapter") \
@@ -40,7 +43,6 @@
     X(MESSAGE,     CLUE,  "the description of the message",    "docs/engine_protocol.md#answers") \
     X(CLAIM,       CLUE,  "`message_claim`",                   "docs/engines.md#contradictions") \
     X(SNAPSHOT,    CLUE,  "the snapshot's entry or data",      "docs/engines.md#snapshots") \
-    X(NO_INSTALL,  CLUE,  "the log, for lack of an `install`", "docs/engines.md#snapshots") \
     X(APPLIED,     CLUE,  "`applied`, or the `append`",        "docs/engines.md#the-apply-path") \
     X(NO_RESTORED, CLUE,  "the apply path, for lack of a `restored`", "docs/engines.md#the-apply-path") \
     X(DIGEST,      CLUE,  "`digest`, or the state machine's snapshot", "docs/engines.md#the-apply-path") \

@@ -306,11 +306,13 @@ outside_snapshot *outside_find_snapshot(outside_node *n, const sim_json *action)
     const size_t skip = sizeof snapshot_word - 1;
     outside_snapshot *s =
         *place_of(n->cluster, len > skip ? strtoull(data + skip, NULL, 16) : 0);
-    /* A library may have an empty snapshot where it has failed to keep the one that it got. */
+    /* A library may have an empty snapshot where it has failed to keep the one that it got.
+     * At a start it has got none. */
+    const bool may_be_true = len <= strlen("\"\"") && !sim_json_same(n->call, "start");
     if (!s)
-        outside_child_contradict(
-            n->child, len > strlen("\"\"") ? CONTRADICTS_SNAPSHOT : CONTRADICTS_NOTHING,
-            "installs the snapshot '%s', which nobody has taken", data);
+        outside_child_contradict(n->child,
+                                 may_be_true ? CONTRADICTS_NOTHING : CONTRADICTS_SNAPSHOT,
+                                 "installs the snapshot '%s', which nobody has taken", data);
     return s;
 }
 

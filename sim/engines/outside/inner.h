@@ -78,8 +78,8 @@ typedef struct outside_cluster {
     outside_snapshot *snapshots[OUTSIDE_BUCKETS]; /* by hash */
     const char *kept[OUTSIDE_BUCKETS];            /* texts, by hash */
     sim_text line;                                /* the call that is written */
-    bool logs; /* the run keeps the program's standard error */
-    bool remembers;                               /* answers may come from remembered.c */
+    bool logs;         /* the run keeps the program's standard error */
+    bool remembers;    /* answers may come from remembered.c */
     bool is_in_engine; /* then: the engine has seen a call of this run */
 } outside_cluster;
 
@@ -147,6 +147,9 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
 
 /* what: for the blame, with the child.  An absent one is 0, "", nobody. */
 uint64_t outside_number(outside_child *c, const sim_json *object, const char *key);
+/* A negative number is usually what the library has.  Use this where it cannot be true. */
+uint64_t outside_number_or(outside_child *c, const sim_json *object, const char *key,
+                           outside_contradiction otherwise);
 bool outside_yes(outside_child *c, const sim_json *object, const char *key);
 const char *outside_text(outside_child *c, const sim_json *object, const char *key,
                          size_t *len);
