@@ -323,6 +323,8 @@ IN_PYTHON = {
     ),
 }
 
+FAST_IN_PYTHON = ["append too high", "described prev", "no timers", "saves in every answer"]
+
 
 def expect_contradiction(t, engine, says, place):
     done = t.wavetank("check", "--quiet", "--engine", engine).expect(1)
@@ -335,10 +337,7 @@ def test_a_mistake_of_a_plugin(t, old, new, says, place):
     expect_contradiction(t, c_engine(t, (old, new)), says, place)
 
 
-@pytest.mark.parametrize(
-    ("old", "new", "says", "place"),
-    rows(IN_PYTHON, fast=["append too high", "described prev", "no timers", "saves in every answer"]),
-)
+@pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_PYTHON, fast=FAST_IN_PYTHON))
 def test_a_mistake_of_a_program(t, old, new, says, place):
     expect_contradiction(t, python_engine(t, (old, new)), says, place)
 

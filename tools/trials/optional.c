@@ -105,6 +105,14 @@ bool try_joint(trial *a)
            has_members(a, wanted.voters, 0) && trial_shows(a, 4, "5");
 }
 
+/* A follower that lags needs more heartbeats than one that only lacks the newest entry. */
+static bool catch_up(trial *a, sim_id leader)
+{
+    if (!trial_heartbeat(a, leader))
+        return false;
+    return trial_heartbeat(a, leader);
+}
+
 bool try_snapshot(trial *a)
 {
     if (!trial_lead(a))
@@ -117,7 +125,7 @@ bool try_snapshot(trial *a)
         !trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)"))
         return false;
     sim_heal(a->t);
-    if (!trial_heartbeat(a, 1) || !trial_heartbeat(a, 1) ||
+    if (!catch_up(a, 1) ||
         !trial_expect(
             a, trial_view(a, 3)->last.index >= trial_view(a, 1)->snapshot.index,
             "n3 lacks what n1 has only in its snapshot, and does not get that: `install`") ||
@@ -161,7 +169,7 @@ bool try_late_snapshot(trial *a)
         return false;
     sim_crash(a->t, 2, false, NULL);
     sim_restart(a->t, 2, false, NULL);
-    return trial_heartbeat(a, 1) && trial_heartbeat(a, 1) && trial_shows(a, 2, "7");
+    return catch_up(a, 1) && trial_shows(a, 2, "7");
 }
 
 static bool has_got_all(void *self)
