@@ -87,13 +87,12 @@ static bool is_long_past(const import_summary *s, const trace_diagnosis *d)
 /* A cluster that is still without a leader matters most, and a planned change least. */
 static int urgency_of(const import_summary *s, const trace_diagnosis *d)
 {
-    const trace_period *end = trace_final_period(&s->history, d->evidence[0]->section);
     const trace_leadership *last =
         s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
     if (trace_is_misconfiguration(d->cause))
         return is_long_past(s, d) ? 1 : 4;
-    if (is_about_majority(d) && end &&
-        (!last || d->ended == last || d->evidence[0] > last->began))
+    if (is_about_majority(d) && (!last || d->ended == last || d->evidence[0] > last->began) &&
+        trace_final_period(&s->history, d->evidence[0]->section))
         return 3;
     return d->cause == TRACE_CAUSE_HANDOVER || is_aftermath(s, d) ? 1 : d->cause ? 2 : 0;
 }

@@ -2,9 +2,13 @@
 #include "sim/base/memory.h"
 #include "tools/import/import_answer.h"
 #include "traces/origin.h"
+#include "traces/out.h"
 
 #include <jansson.h>
+#include <stdio.h>
 #include <stdlib.h>
+
+enum { PART_BYTES = 64 << 10 };
 
 static json_t *plain(const char *text)
 {
@@ -110,6 +114,17 @@ static int append_bytes(const char *bytes, size_t n, void *out)
     return 0;
 }
 
+/* Keeps the last character, from which put_value() sees whether a comma is due. */
+static void print_finished_part(sim_text *out)
+{
+    if (out->len < PART_BYTES)
+        return;
+    const char last = out->at[out->len - 1];
+    (void)fwrite(out->at, 1, out->len - 1, stdout);
+    sim_text_clear(out);
+    sim_text_char(out, last);
+}
+
 /* Appends a value to the open list or object, and frees it. One tree of all leaderships and
  * periods would take more memory than the rest of the report. */
 static void put_value(json_t *value, size_t flags, sim_text *out)
@@ -118,6 +133,7 @@ static void put_value(json_t *value, size_t flags, sim_text *out)
         sim_text_put(out, ",");
     json_dump_callback(value, append_bytes, out, JSON_COMPACT | flags);
     json_decref(value);
+    print_finished_part(out);
 }
 
 static void put_leaderships(const import_summary *s, const char *const *groups, sim_text *out)
@@ -163,39 +179,94 @@ static void put_periods(const import_summary *s, bool proven, const char *const 
     sim_text_put(out, "]");
 }
 
-static json_t *evidence_of(const trace *t, const trace_diagnosis *d)
+/* Writes `before` and the text as a string, and empties the text. */
+static void put_text(trace_out *json, const char *before, sim_text *text)
 {
-    json_t *list = json_array();
-    for (size_t i = 0; i < TRACE_EVIDENCE_MAX && d->evidence[i]; i++) {
-        sim_text text = {0};
-        trace_put_evidence(t, d->evidence[i], &text);
-        json_array_append_new(
-            list, json_pack("{so so}", "text", take(&text), "at", moment(t, d->evidence[i])));
-    }
-    return list;
+    trace_out_put(json, before);
+    if (text->len)
+        trace_out_json_text(json, text->at);
+    else
+        trace_out_put(json, "null");
+    sim_text_clear(text);
 }
 
-static void put_diagnoses(const import_summary *s, const char *const *groups, sim_text *out)
+/* Its `at` has the keys of moment(). */
+static void put_evidence(const trace *t, const trace_event *e, sim_text *text, trace_out *json)
+{
+    trace_put_evidence(t, e, text);
+    put_text(json, "{\"text\":", text);
+    trace_put_printable(e->origin->source, text);
+    put_text(json, ",\"at\":{\"source\":", text);
+    if (e->origin->wall_us)
+        trace_wall_text(t, e->origin->wall_us, text);
+    put_text(json, ",\"time\":", text);
+    trace_out_put(json, ",\"wall_us\":");
+    if (t->header.date == TRACE_DATE_FULL && e->origin->wall_us)
+        trace_out_u64(json, e->origin->wall_us);
+    else
+        trace_out_put(json, "null");
+    trace_out_put(json, ",\"event\":");
+    trace_out_u64(json, e->seq);
+    trace_out_put(json, "}}");
+}
+
+static void put_diagnosis(const import_summary *s, const trace_diagnosis *d, sim_text *text,
+                          trace_out *json)
 {
     const trace *t = s->t;
-    sim_text_put(out, ",\"diagnoses\":[");
+    sim_text_put(text, trace_cause_name(d->cause));
+    put_text(json, "\"cause\":", text);
+    sim_text_put(text, t->names[d->server]);
+    put_text(json, d->proven ? ",\"proven\":true,\"server\":" : ",\"proven\":false,\"server\":",
+             text);
+    sim_text_put(text, t->names[d->peer]);
+    put_text(json, ",\"peer\":", text);
+    trace_out_put(json, ",\"servers\":[");
+    for (sim_id id = 0; (id = sim_next(d->servers, id));) {
+        trace_out_json_text(json, t->names[id]);
+        trace_out_put(json, sim_next(d->servers, id) ? "," : "");
+    }
+    trace_out_put(json, "],\"leadership\":");
+    if (d->ended)
+        trace_out_u64(json, (uint64_t)(d->ended - s->history.leaderships));
+    else
+        trace_out_put(json, "null");
+    trace_put_diagnosis(t, d, text);
+    put_text(json, ",\"text\":", text);
+    trace_put_reasoning(t, d, text);
+    put_text(json, ",\"reasoning\":", text);
+    for (size_t i = 0; i < TRACE_EVIDENCE_MAX && d->evidence[i]; i++) {
+        trace_out_put(json, i ? "," : ",\"evidence\":[");
+        put_evidence(t, d->evidence[i], text, json);
+    }
+    trace_out_put(json, "]");
+}
+
+/* Each leadership can have a diagnosis with several citations. Trees of jansson for them would
+ * take a fifth of the time of such an import, so they are written directly. */
+static void put_diagnoses(const import_summary *s, const char *const *groups, sim_text *out)
+{
+    trace_out *json = trace_out_new(trace_text_sink(out));
+    sim_text text = {0};
+    size_t written = 0;
+    trace_out_put(json, ",\"diagnoses\":[");
     for (size_t i = 0; i < s->diagnoses.n; i++) {
         const trace_diagnosis *d = &s->diagnoses.at[i];
-        sim_text text = {0}, reasoning = {0};
         if (!d->cause)
             continue;
-        trace_put_diagnosis(t, d, &text);
-        trace_put_reasoning(t, d, &reasoning);
-        json_t *item = json_pack(
-            "{ss sb ss so so so so so so}", "cause", trace_cause_name(d->cause), "proven",
-            d->proven, "server", t->names[d->server], "peer",
-            plain(d->peer ? t->names[d->peer] : NULL), "servers", names_of(t, d->servers),
-            "leadership",
-            d->ended ? json_integer(d->ended - s->history.leaderships) : json_null(), "text",
-            take(&text), "reasoning", take(&reasoning), "evidence", evidence_of(t, d));
-        put_value(with_group(groups, d->evidence[0], item), 0, out);
+        trace_out_put(json, written++ ? ",{" : "{");
+        put_diagnosis(s, d, &text, json);
+        if (groups) {
+            trace_put_printable(trace_or_empty(groups[d->evidence[0]->section]), &text);
+            put_text(json, ",\"group\":", &text);
+        }
+        trace_out_put(json, "}");
+        print_finished_part(out);
     }
-    sim_text_put(out, "]");
+    trace_out_put(json, "]");
+    trace_out_flush(json);
+    trace_out_free(json);
+    sim_text_free(&text);
 }
 
 static json_t *answer_of(const import_summary *s)
@@ -249,8 +320,9 @@ static json_t *samples_of(const log_tally *tally)
     return list;
 }
 
-void import_put_json(const import_summary *summary, sim_text *out)
+void import_print_json(const import_summary *summary)
 {
+    sim_text text = {0}, *out = &text;
     const log_result *r = summary->result;
     json_t *why = json_array();
     sim_text next = {0};
@@ -281,5 +353,7 @@ void import_put_json(const import_summary *summary, sim_text *out)
                         "next", take(&next)),
               JSON_EMBED, out);
     sim_text_put(out, "}\n");
+    (void)fputs(text.at, stdout);
+    sim_text_free(&text);
     free(groups);
 }

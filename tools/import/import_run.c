@@ -150,8 +150,7 @@ static void print_report(const cmd_args *args, log_import *import, trace *t, con
     warn_of_nonvoters(import, &summary);
     sim_text text = {0};
     if (args->value[IMPORT_JSON]) {
-        import_put_json(&summary, &text);
-        (void)fputs(text.at, stdout);
+        import_print_json(&summary);
     } else if (args->value[IMPORT_QUIET]) {
         import_put_warnings(result, false, &text);
         fit_print(trace_or_empty(text.at), stderr);

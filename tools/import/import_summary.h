@@ -63,6 +63,7 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
 /* Two paragraphs of the report. Each appends nothing if it would be empty. t may be NULL. */
 void import_put_samples(const log_result *result, const trace *t, bool colour, sim_text *out);
 void import_put_warnings(const log_result *result, bool colour, sim_text *out);
-void import_put_json(const import_summary *summary, sim_text *out);
+/* Prints to standard output, in parts. */
+void import_print_json(const import_summary *summary);
 
 #endif

@@ -52,6 +52,7 @@ typedef struct narrator {
     uint32_t retired;               /* the latest leader, if it resigned before the period */
     uint64_t leader_term;           /* 0: unknown */
     uint64_t quorum;                /* the latest that was told since a list of voters, or 0 */
+    bool has_bare_requests;         /* a line has shown an arrival without its term */
     const log_fact *listing;        /* the latest list of voters */
 } narrator;
 
@@ -268,8 +269,11 @@ static void answer(narrator *n, const log_fact *fact, message request)
     const message reply = reply_to(request, fact);
     const bool once = !fact->pre && fact->has_term;
     /* The voter may have logged the arrival in a line of its own, without the term. */
-    uint32_t *bare = latest(n, (message){request.from, request.to, request.type, .term = 0});
-    const bool has_arrived = fact->has_term && fact->kind != FACT_IGNORES && *bare % 2;
+    uint32_t *bare =
+        n->has_bare_requests
+            ? latest(n, (message){request.from, request.to, request.type, .term = 0})
+            : NULL;
+    const bool has_arrived = bare && fact->has_term && fact->kind != FACT_IGNORES && *bare % 2;
     if (has_arrived) {
         *bare = 0;
         *latest(n, request) |= 1;
@@ -304,6 +308,7 @@ static void tell_message(narrator *n, const log_fact *fact)
     const server *s = &n->servers[fact->server];
     const bool hands_over =
         sim_is_request(sim_message_classify(fact->text), SIM_RPC_TIMEOUT_NOW);
+    n->has_bare_requests |= fact->kind == FACT_RECEIVES && !fact->has_term;
     if (fact->kind == FACT_RECEIVES)
         arrive(n, (message){fact->peer, fact->server, fact->text, fact->term,
                             .term_known = fact->has_term});
