@@ -65,6 +65,14 @@ static bool skips(const char **text, const char *field)
     return found;
 }
 
+/* Appends the text up to its next field, and returns that length. */
+static size_t put_plain_part(const char *text, sim_text *out)
+{
+    const size_t len = 1 + strcspn(text + 1, "{");
+    sim_text_add(out, text, len);
+    return len;
+}
+
 static void put_filled(const trace *t, const trace_diagnosis *d, const char *text,
                        sim_text *out)
 {
@@ -78,7 +86,7 @@ static void put_filled(const trace *t, const trace_diagnosis *d, const char *tex
         else if (skips(&text, "{were}"))
             sim_text_put(out, sim_count(d->servers) > 1 ? "were" : "was");
         else
-            sim_text_char(out, *text++);
+            text += put_plain_part(text, out);
     }
 }
 

@@ -45,8 +45,11 @@ void trace_local_text(uint64_t local_us, trace_clock_part part, sim_text *out)
 void trace_put_printable(const char *text, sim_text *out)
 {
     for (size_t rest = strlen(text), bytes; rest; text += bytes, rest -= bytes) {
-        bool printable;
-        bytes = sim_text_next(text, rest, &printable);
+        bool printable = true;
+        for (bytes = 0; text[bytes] >= ' ' && text[bytes] <= '~';)
+            bytes++;
+        if (!bytes)
+            bytes = sim_text_next(text, rest, &printable);
         if (printable)
             sim_text_add(out, text, bytes);
         else
