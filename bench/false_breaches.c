@@ -19,12 +19,16 @@ typedef struct totals {
     uint64_t runs, events, accused_runs;
 } totals;
 
-static void judge_text(uint64_t seed, const sim_text *text, totals *sum)
+/* The beginning of a scenario may be invalid, if a line of it needs a later one. */
+static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, totals *sum)
 {
     scenario_diagnostics mistakes = {0};
     run ran;
     if (!run_text("random.scenario", text->at, text->len, &(run_options){.record = TRACE_WHOLE},
                   &mistakes, &ran)) {
+        scenario_diagnostics_free(&mistakes);
+        if (!is_whole)
+            return;
         fprintf(stderr, "seed %" PRIu64 " has no valid scenario\n", seed);
         exit(2);
     }
@@ -87,9 +91,9 @@ int main(int argc, char **argv)
             continue;
         sim_text text = {0};
         search_run_write(&space, &moves, &text);
-        judge_text(seed, &text, &sum);
+        judge_text(seed, &text, true, &sum);
         cut_text(seed, &text);
-        judge_text(seed, &text, &sum);
+        judge_text(seed, &text, false, &sum);
         sim_text_free(&text);
     }
     outside_reuse(false);
