@@ -224,7 +224,15 @@ size_t sim_text_columns(const char *s, size_t len)
 
 bool sim_text_utf8(const char *s, size_t len, size_t *bad)
 {
+    const uint64_t ones = 0x0101010101010101;
     for (size_t i = 0; i < len;) {
+        uint64_t bytes = 0;
+        if (len - i >= sizeof bytes)
+            memcpy(&bytes, s + i, sizeof bytes);
+        if (!((bytes | (bytes - ones)) & ones << 7)) { /* eight of ASCII, and no NUL */
+            i += sizeof bytes;
+            continue;
+        }
         size_t n = s[i] ? sim_text_point(s + i, len - i) : 0;
         if (!n) {
             if (bad)

@@ -91,6 +91,8 @@ static const struct {
     {"", 0, true, 0, 0},
     {"abc", 3, true, 0, 3},
     {"a\0b", 3, false, 1, 3},
+    {"eight ok and one\0 more", 22, false, 16, 22},
+    {"eight ok\xc3\xa9 and a \xff byte", 23, false, 17, 22},
     {"\xc3\xa9", 2, true, 0, 1},
     {"x\xc3", 2, false, 1, 2},        /* cut off */
     {"\xc0\xaf", 2, false, 0, 2},     /* overlong */
