@@ -374,6 +374,10 @@ LIBRARY_BUGS = {
         "index, &r->log[index], n)",
         "index, index == 1 ? &(raft_entry){0} : &r->log[index], n)",
     ),
+    "applies its newest entry": (
+        "r->applied, &r->log[r->applied])",
+        "r->applied, &r->log[r->applied == r->commit ? r->last : r->applied])",
+    ),
     "asks for no timer": ("    r->durable = r->last;\n    r->io->wait(r->program);\n", ""),
 }
 
@@ -382,6 +386,19 @@ LIBRARY_BUGS = {
 def test_a_bug_of_the_library_is_no_contradiction(t, old, new):
     engine = c_engine(t, (old, new))
     t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
+
+
+@pytest.mark.slow
+def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
+    """The library of a program may encode its messages itself."""
+    receive = "self.raft.receive(pickle.loads(message.raw))"
+    lossy = (
+        "got = pickle.loads(message.raw)\n"
+        "        got.__dict__['entries'] = [raft.Entry(e.term, b'') for e in got.entries]\n"
+        "        self.raft.receive(got)"
+    )
+    engine = python_engine(t, (receive, lossy))
+    t.wavetank("check", "--engine", engine).expect(1, out="Log Matching", not_out="contradiction")
 
 
 def test_a_contradiction_is_told_before_the_findings(t):

@@ -567,12 +567,13 @@ static bool brings(const description *d, const audit_entry *e)
     return false;
 }
 
-/* A library may put a message's entries in the wrong places, or stamp them with its current
- * term. But it does not make up an entry, except that of a plug-in from a bad pointer. */
+/* A library may put a message's entries in the wrong places, or give them another term.  That
+ * of a program may also lose a command when it encodes the message, but a plug-in's adapter
+ * hands over the entries itself. */
 static void check_appended_entries(audit *a, const audit_call *call, const description *d)
 {
     const audit_node *n = call->node;
-    if (n->has_lost_entries || n->view.role == SIM_LEADER ||
+    if (outside_is_process(&a->real) || n->has_lost_entries || n->view.role == SIM_LEADER ||
         call->message->term != n->view.term || call->before.term > n->view.term ||
         d->first + d->entries_n - 1 != n->last)
         return;
@@ -584,14 +585,11 @@ static void check_appended_entries(audit *a, const audit_call *call, const descr
         const bool loses_command = sent->kind != SIM_ENTRY_NOOP &&
                                    sent->kind != SIM_ENTRY_CONFIG && !e->is_command &&
                                    e->term == sent->term;
-        const bool changes_term = outside_is_process(&a->real) && !call->last_before &&
-                                  e->term != sent->term && e->term != n->view.term;
-        if (!brings(d, e) && (loses_command || changes_term))
+        if (loses_command && !brings(d, e))
             audit_note(a, n, CONTRADICTS_APPEND,
-                       "%s gets the entry " ENTRY_ID " in a message, but appends %s " ENTRY_ID,
-                       n->name, d->first + i, sent->term,
-                       loses_command ? "it without its command as" : "it as", d->first + i,
-                       e->term);
+                       "%s gets the entry " ENTRY_ID
+                       " in a message, but appends it without its command",
+                       n->name, d->first + i, sent->term);
     }
 }
 
@@ -614,8 +612,9 @@ static void check_received(audit *a, const audit_call *call)
 /* ---- the apply path ---------------------------------------------------------------------- */
 
 /* A library may hand an earlier command to its state machine again, at an index that it has
- * committed, or apply an entry that it has replaced since.  That of a plug-in can also
- * hand over stale memory.  And any library may misplace the entries of its disk at a restart.
+ * committed, or apply an entry that it has replaced since, or not committed yet.  That of a
+ * plug-in can also hand over stale memory.  And any library may misplace the entries of its
+ * disk at a restart.
  */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
@@ -634,7 +633,7 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
         !(is_command || (r->data == SIM_DATA_OTHER && logged && logged->is_command)))
         return;
     const uint64_t index = index_in_log(n, r->checksum, 0);
-    if (index && (index > r->index || r->index > n->view.commit))
+    if (index && index <= n->view.commit && (index > r->index || r->index > n->view.commit))
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports a command as applied at index %" PRIu64
                    ", but has appended it at %" PRIu64,
