@@ -176,6 +176,21 @@ bool trial_answered(trial *a, uint64_t id, const char *what)
                         known ? r.answer : a->error.text);
 }
 
+/* A leader with one event loop may be waiting for a stopped server until that call times out.
+ * It takes up the command only then, so time has to pass. */
+static bool await_append(trial *a, sim_id leader, uint64_t last, uint64_t request)
+{
+    enum { STEP_US = 10000, STEPS_MAX = 100 };
+    sim_request r;
+    for (int i = 0; i < STEPS_MAX && trial_view(a, leader)->last.index <= last; i++)
+        if (!sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_PENDING ||
+            !sim_advance(a->t, STEP_US, NULL))
+            break;
+    return trial_view(a, leader)->last.index > last ||
+           (sim_request_of(a->t, request, &r) && r.status != SIM_STATUS_PENDING &&
+            r.status != SIM_STATUS_TIMEOUT);
+}
+
 bool trial_propose(trial *a, sim_id to, const char *command)
 {
     const uint64_t last = trial_view(a, to)->last.index;
@@ -184,7 +199,7 @@ bool trial_propose(trial *a, sim_id to, const char *command)
     if (!trial_settle(a))
         return false;
     if (id && sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_PENDING &&
-        (!trial_expect(a, trial_view(a, to)->last.index > last,
+        (!trial_expect(a, await_append(a, to, last, id),
                        "n%d leads, and neither refuses a command nor appends it to its log",
                        to) ||
          !trial_heartbeat(a, to)))
