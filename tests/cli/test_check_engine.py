@@ -133,6 +133,32 @@ def test_entries_may_wait_for_the_next_heartbeat(t):
     t.wavetank("run", "--engine", built(MISTAKEN), first, env=waits).expect(0, out="1 passed")
 
 
+HELD_UP = """
+class HeldUp(Server):
+    def __init__(self, node):
+        super().__init__(node)
+        self.held = []
+    def propose(self, data):
+        if self.raft.role != "leader":
+            return super().propose(data)
+        self.held.append((wavetank.now() + 50000, data))
+    def wake(self):
+        super().propose(self.held.pop(0)[1])
+    def answer(self, answer):
+        super().answer(answer)
+        if self.held:
+            answer.wake_at(self.held[0][0])
+Server = HeldUp
+if __name__"""
+
+
+@pytest.mark.slow
+def test_a_leader_may_be_held_up_before_it_appends(t):
+    main = another(t, "if __name__ == \"__main__\":\n    # Remove", HELD_UP + " == '__main__':\n    # Remove")
+    out = t.wavetank("check", "--engine", f"{PYTHON} {main}").out
+    check("ok      propose" in out and "ok      stop, start" in out, out)
+
+
 @pytest.mark.slow
 def test_a_leader_may_append_nothing_by_itself(t):
     t.write("between.py", BETWEEN % (another(t, 'self.propose(b"")', "pass"),
