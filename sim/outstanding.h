@@ -15,8 +15,8 @@ bool sim_log_outgrows_disk(const sim *t, sim_id node);
 bool sim_change_is_open(const sim *t, sim_id node);
 /* Whether the node has committed a change that its library may still apply. */
 bool sim_members_are_late(const sim *t, sim_id node);
-/* Where changes count when they are applied: the result of the newest that any node has applied,
- * also one that has crashed since.  Else NULL. */
+/* Where changes count when they are applied: the result of the newest that any node has
+ * applied, also one that has crashed since.  Else NULL. */
 const sim_membership *sim_newest_applied_members(const sim *t);
 /* Whether the node was asked to transfer leadership, and has not reported the result. */
 bool sim_transfer_is_open(const sim *t, sim_id node);

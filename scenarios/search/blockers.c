@@ -149,7 +149,7 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
 /* It has nobody to ask, so no message shows its campaigns. */
 static bool has_sole_candidate(const sim *cluster)
 {
-    for (sim_id id = 1; id <= sim_nodes(cluster); id++) {
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(cluster); id++) {
         const sim_view *v = sim_view_of(cluster, id);
         if (sim_lifecycle_of(cluster, id) == SIM_UP && is_candidate(cluster, id) &&
             (v->voters | v->outgoing) == sim_one(id))

@@ -74,13 +74,14 @@ typedef struct crash_place {
 } crash_place;
 
 /* `path` is "PATH:LINE" and anything after that.  `frame` is as for only_reports(). */
-static void set_place(crash_place *place, const char *path, const char *frame)
+static void set_place(crash_place *place, const char *path, const char *function)
 {
-    frame += starts_with(frame, "at ") ? strlen("at ") : 0;
-    size_t name = strrchr(frame, '(') ? (size_t)(strrchr(frame, '(') - frame) : strlen(frame);
-    while (name && frame[name - 1] == ' ')
+    function += starts_with(function, "at ") ? strlen("at ") : 0;
+    size_t name =
+        strrchr(function, '(') ? (size_t)(strrchr(function, '(') - function) : strlen(function);
+    while (name && function[name - 1] == ' ')
         name--;
-    snprintf(place->function, PLACE_BYTES, "%.*s", *frame == '?' ? 0 : (int)name, frame);
+    snprintf(place->function, PLACE_BYTES, "%.*s", *function == '?' ? 0 : (int)name, function);
     size_t len = strcspn(path, ":)");
     if (path[len] == ':')
         len += 1 + strspn(path + len + 1, "0123456789");

@@ -103,8 +103,8 @@ void search_outline_end(search_outliner *outliner, const search_verdict *verdict
 /* Sets out->failure for a violation of `node`.  index: that of each fact. */
 void search_name_violation(search_outline *out, const sim *cluster, sim_id node,
                            const uint64_t index[2]);
-/* Sets out->deed, unless the failure names that server or none.  A title would else blame a server
- * that has done nothing wrong. */
+/* Sets out->deed, unless the failure names that server or none.  A title would else blame a
+ * server that has done nothing wrong. */
 void search_name_guilty_step(search_outline *out, const search_guilty_step *guilty);
 /* Sets out->failure to a text, or to its beginning if it is long. */
 void search_name_failure(search_outline *out, const char *text);

@@ -89,8 +89,8 @@ typedef struct search_verdict {
     char modes[SIM_MODES_BYTES]; /* of a failure: the engine's modes that were on */
     search_crash_site site;
     search_guilty_step guilty; /* only if the trial asks for it */
-    bool judges_apply_path; /* for `conformance`, when an engine has started */
-    bool may_wait_longer;   /* VERDICT_STUCK: its `await` allows less than a minute */
+    bool judges_apply_path;    /* for `conformance`, when an engine has started */
+    bool may_wait_longer;      /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
 } search_verdict;
 

@@ -71,7 +71,7 @@ def check_found(t, engine, adapter, crashes):
 
 
 def check_no_contradiction(t, engine, found):
-    """Only a run that fails is audited, so each copy ends at its violation or at a false expectation."""
+    """Only a run that fails is audited, so each copy ends at its violation or a false claim."""
     for path in found:
         text = re.sub(r"(?m)^ *expect violation.*\n", "", path.read_text(encoding="utf-8"))
         t.write(f"failing/{path.name}", f"{text}\nexpect n1 term 99999\n")

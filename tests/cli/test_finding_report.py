@@ -39,7 +39,8 @@ import json, os, sys
 for call in map(json.loads, sys.stdin):
     if call["call"] == "timer":
         sys.exit("ValueError: no room in " + os.environ["WHERE"])
-    print(json.dumps({"protocol": 1, "name": "full", "messages": {"Ask": {}}} if call["call"] == "hello"
+    hello = {"protocol": 1, "name": "full", "messages": {"Ask": {}}}
+    print(json.dumps(hello if call["call"] == "hello"
                      else {"do": [{"do": "timer", "timer": "election"}]}), flush=True)
 """
 

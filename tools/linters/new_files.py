@@ -40,4 +40,5 @@ def new_files() -> list[str]:
         if source in old:
             old.add(target)
     present = set(git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0"))
-    return sorted(p for p in present - old if Path(p).is_file() and not p.startswith(FROZEN))
+    files = (p for p in present - old if Path(p).is_file() and not Path(p).is_symlink())
+    return sorted(p for p in files if not p.startswith(FROZEN))

@@ -106,6 +106,8 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
         return [(verdict, f"lint: {tool} is not installed\n")] * len(checks)
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
+    if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
+        env["MYPYPATH"] = "sim/engines/sdk/python"
     done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
     failures = [re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode

@@ -89,9 +89,10 @@ void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d
     mark_breach(t, d, &all, first_suffices ? NULL : nearest);
     trace_mark *precedent = first ? add_mark(t, d, first->precedent) : NULL;
     if (precedent) {
-        (void)snprintf(precedent->deed, sizeof precedent->deed,
-                       "%s leaves out the same as below, but a later step makes up for it.",
-                       t->names[precedent->node]);
+        (void)snprintf(
+            precedent->deed, sizeof precedent->deed,
+            "%s makes the same omission as in the next marked step, here without harm.",
+            t->names[precedent->node]);
         distance_lower(d, precedent->step, 0);
     }
     trace_breaches_free(&all);
