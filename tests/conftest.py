@@ -79,3 +79,11 @@ def pytest_runtest_makereport(item):
         item.stash[FAILED] = True
         report.sections.append(("The folder of this test is kept", item.stash[FOLDER]))
         item.user_properties.append(("folder", item.stash[FOLDER]))  # for the JUnit file
+
+
+@pytest.fixture
+def plugin_crashes(monkeypatch):
+    """Leaves a plug-in's crash to Wavetank. ASan would take the signal itself, and would report
+    the memory of the dead plug-in as leaked."""
+    options = os.environ.get("ASAN_OPTIONS", "")
+    monkeypatch.setenv("ASAN_OPTIONS", f"{options}:handle_segv=0:detect_leaks=0")

@@ -92,6 +92,7 @@ class Bank:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_killed_servers_lose_no_money_and_their_recording_shows_it(t):
     with Bank(t) as bank:
         down, killed = None, 0
@@ -252,6 +253,7 @@ def refuses(t, journal, position, case):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_damaged_byte_anywhere_stops_the_server_and_the_journal_stays(t):
     start = 0
     for data, _, _ in RECORDS:

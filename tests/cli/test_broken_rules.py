@@ -495,7 +495,7 @@ def test_an_earlier_harmless_delay_is_marked_without_a_rule(t, engine):
     report = run(t, engine, "late_commit", ELECTED + 'propose n1 "add 1"\nsettle\nadvance 1s\n')
     remarks = re.findall(r"^ {8}! (.{25})", report, re.M)
     assert remarks == [
-        "n1 leaves out the same as",
+        "n1 makes the same omissio",
         "n1 knows that a majority ",
         "Raft's rule (Figure 2, Le",
     ], report

@@ -87,6 +87,7 @@ def causes(t, engine, script, *options, seeds="none"):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_circling_messages_are_a_shrunk_finding(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     engine = plugin(t, "echo", echo=echo)
@@ -221,6 +222,7 @@ def test_a_quoted_value_does_not_split_a_crash(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_progress_is_divided_by_what_blocks_it(t):
     bugs = {
         "has the entries, but does not answer": (ON_APPEND, "if (m->n && r->last >= 2) return;"),

@@ -209,6 +209,7 @@ def test_each_mistake_of_a_program_is_told(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_mistake_of_a_beginner_is_told(t):
     for was, becomes, trial, says in MISTAKES_OF_BEGINNERS:
         r = t.wavetank("check", "--engine", f"{PYTHON} {another(t, was, becomes)}")

@@ -111,7 +111,8 @@ def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     (alone,), page = judge(t, *options, "-j1"), t.read("out/conformance.html")
     check(judge(t, *options, "-j5") == [alone] and page == t.read("out/conformance.html"), alone)
     cause = alone["causes"][0]
-    check(list(cause) == ["class", "summary", "scenarios"] and cause["class"] == "safety", cause)
+    check(list(cause) == ["class", "summary", "scenarios", "guilty_step"], cause)
+    check(cause["class"] == "safety" and cause["guilty_step"]["rule"] == "vote_is_kept", cause)
     check(counts(alone) == (1, 1, 0) and len(commands(t.read(cause["scenarios"][0]))) < 7, alone)
     t.wavetank("run", "--bug", "vote_twice", cause["scenarios"][0]).expect(1, out="is violated")
     t.wavetank("run", cause["scenarios"][0]).expect(0)

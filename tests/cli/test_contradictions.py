@@ -333,6 +333,7 @@ def expect_contradiction(t, engine, says, place):
 
 
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
+@pytest.mark.usefixtures("plugin_crashes")
 def test_a_mistake_of_a_plugin(t, old, new, says, place):
     expect_contradiction(t, c_engine(t, (old, new)), says, place)
 
@@ -458,6 +459,7 @@ def test_a_crash_in_start_is_an_engine_failure(t):
     )
 
 
+@pytest.mark.usefixtures("plugin_crashes")
 def test_a_crash_in_a_random_run_fails_the_check(t):
     propose = "    const uint64_t index = raft_propose("
     engine = c_engine(t, (propose, f"    if (entry->bytes > 100)\n        abort();\n{propose}"))

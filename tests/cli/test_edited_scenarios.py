@@ -65,6 +65,7 @@ def beside(path, number=2):
     return path.replace(".scenario", f".{number}.scenario")
 
 
+@pytest.mark.slow
 def test_a_repetition_leaves_no_second_copy(t):
     for search, path, text in each_search(t):
         before = scenarios(t)

@@ -95,6 +95,7 @@ def test_half_of_four_voters_commit_only_if_that_is_declared(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_fuzz_finds_the_bug_of_a_busy_server(t):
     text = f"{ELECTED}{PROPOSE}{PROPOSE}settle\n"
     run(t, "busy saves_last_append_only", text).expect(0, out="1 passed")
@@ -121,6 +122,7 @@ def test_a_withheld_noop_follows_its_release(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_fuzz_finds_a_bug_that_the_substitute_noop_hides(t):
     findings = fuzz(t, "no_noop commits_old_terms", "31..60")
     check(any("hold noop" in f and "counting replicas" in f for f in findings), findings)

@@ -308,6 +308,7 @@ def check_all(t, folder, wanted, is_plain):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_in_the_catalogue(t):
     wanted = "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, time"
     check_all(t, os.path.join(ROOT, "scenarios"), wanted, is_plain=False)

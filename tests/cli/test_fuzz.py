@@ -73,6 +73,7 @@ def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_progress_is_a_finding(t):
     for bug in ("quorum_heard_once", "no_noop", "newcomer_counts_at_once", "transfer_to_lagging"):
         finding = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0][0]

@@ -236,6 +236,7 @@ def test_pale_commands_of_random_scenarios_can_be_deleted(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_explanations_meet_their_targets_on_a_sample(t):
     """tests/long/explanations has all bugs and libraries."""
     needs_bugs(t)

@@ -33,6 +33,7 @@ def test_the_packages_own_tests_pass(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_fault_of_the_apply_path_and_of_a_thread_is_reported(t):
     """A property selects the broken line, so that one compilation serves all."""
     new(t)

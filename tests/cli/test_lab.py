@@ -60,6 +60,7 @@ def check_faults_and_habits(t, engine):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_class_with_three_layouts_is_judged_unchanged(t):
     windows = {name: "\ufeff" + text.replace("\n", "\r\n") for name, text in layout(2024).items()}
     write(t, "class/anna's \"lab\"", windows)

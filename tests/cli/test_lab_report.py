@@ -54,6 +54,7 @@ def table(printed):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_fault_counts_against_the_part_that_it_needs(t):
     wanted = {
         "none": [P, P, P, P],
@@ -110,6 +111,7 @@ def test_random_runs_try_parts_too(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_part_passes_after_runs_were_left_out(t):
     stalls = {f"stall{i}": WRITE + "expect n1 commit 2\n" for i in range(10)}
     [result] = judge(t, student("a", "never_commits"), scenarios=stalls, seeds="1..2")

@@ -39,6 +39,7 @@ def only_cause(result):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_cause_has_the_settings_of_its_own_run(t):
     for option, library in {
         "": "variant 1 with Trailing=0, Beat=usual",
@@ -112,6 +113,7 @@ def test_a_plug_in_declares_settings_too(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_stale_lease_read_differs_only_if_the_library_documents_it(t):
     for option in ("", "option lease_reads on"):
         text = DEPOSED.format(option) + LEASE_READ
@@ -145,6 +147,7 @@ def test_a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_fuzz_counts_a_documented_read_and_reports_any_other(t):
     def fuzz(read, *words):
         start = t.scenario("start.scenario", DEPOSED.format("") + read)

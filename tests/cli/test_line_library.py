@@ -60,6 +60,7 @@ def test_a_search_calls_it_directly(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_failures_are_reported_as_for_a_program(t):
     build(t)
     for fault, words in (("panic", "index out of range"), ("garbage", "no object of JSON")):

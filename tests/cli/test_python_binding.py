@@ -123,6 +123,7 @@ def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, 
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_fault_of_the_apply_path_is_unsafe(t):
     new(t)
     engine = f"{PYTHON} -B mine/main.py"

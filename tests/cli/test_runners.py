@@ -232,6 +232,7 @@ def test_a_suggested_command_names_what_go_build_writes(project):
 
 
 @only_for(Java)
+@pytest.mark.long
 def test_a_search_ends_when_junits_timeout_interrupts_its_thread(t, project, finding):
     cut_a_search(t, project, finding, lambda pid: os.kill(pid, signal.SIGTERM), TIMES_OUT="1")
 

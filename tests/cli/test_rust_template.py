@@ -10,6 +10,7 @@ from rust_projects import shared_template
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_broken_apply_path_is_a_safety_cause(t):
     engine = str(shared_template(t)[1])
     t.scenario(

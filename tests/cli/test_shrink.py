@@ -66,6 +66,7 @@ def test_a_failed_expectation_keeps_its_actual_value(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_it_says_when_it_has_reached_its_limit(t):
     if sanitizers():
         pytest.skip("it takes a minute with sanitizers")

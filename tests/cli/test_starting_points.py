@@ -185,6 +185,7 @@ def test_go_from_nothing_to_an_election(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_java_from_nothing_to_an_election(t):
     engine = page(t, "java", "javac")
     live(t, engine, SCENARIOS[::6])  # each starts Java twice

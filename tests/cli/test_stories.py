@@ -80,6 +80,7 @@ def check_time(t, text, bug, cause):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_findings_of_all_planted_bugs_are_stories(t):
     needs_bugs(t)
     count, wasteful = 0, []

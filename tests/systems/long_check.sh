@@ -32,7 +32,7 @@ cached() {
 # run_pytest ARGUMENT… : runs Python tests against $WAVETANK.  A skipped case fails.
 run_pytest() {
     need python3-pytest
-    WAVETANK_NO_SKIPS=1 /usr/bin/python3 -m pytest --verbose --tb=short "$@"
+    WAVETANK_NO_SKIPS=1 /usr/bin/python3 -m pytest --verbose --tb=short -m "long or not long" "$@"
 }
 
 # What the adapters of all six libraries need.
