@@ -83,7 +83,6 @@ def pytest_runtest_makereport(item):
 
 @pytest.fixture
 def plugin_crashes(monkeypatch):
-    """Leaves a plug-in's crash to Wavetank. ASan would take the signal itself, and would report
-    the memory of the dead plug-in as leaked."""
+    """ASan would report the memory of a plug-in that has aborted as leaked."""
     options = os.environ.get("ASAN_OPTIONS", "")
-    monkeypatch.setenv("ASAN_OPTIONS", f"{options}:handle_segv=0:detect_leaks=0")
+    monkeypatch.setenv("ASAN_OPTIONS", f"{options}:detect_leaks=0")

@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
+from build_folder import sanitizers
 from harness import ROOT, check
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
@@ -67,7 +68,8 @@ def check_found(t, engine, adapter, crashes):
         result.expect(int(path.stem in crashes))
         check(re.search(crashes.get(path.stem, "1 passed"), result.out), result.story())
     check_no_contradiction(t, engine, found)
-    check_records(t, engine, adapter)
+    if not (sanitizers() and "AddressSanitizer" in str(crashes)):  # its report is another cause
+        check_records(t, engine, adapter)
 
 
 def check_no_contradiction(t, engine, found):

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from build_folder import sanitizers
 from harness import ROOT
 
 TEMPLATES = Path(ROOT, "sim/engines/new")
@@ -334,7 +335,9 @@ def expect_contradiction(t, engine, says, place):
 
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
 @pytest.mark.usefixtures("plugin_crashes")
-def test_a_mistake_of_a_plugin(t, old, new, says, place):
+def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
+    if sanitizers() and request.node.callspec.id == "crash in the first boot":
+        pytest.skip("a build with ASan leaves a segmentation fault to ASan")
     expect_contradiction(t, c_engine(t, (old, new)), says, place)
 
 

@@ -21,7 +21,6 @@ def test_it_passes_what_it_has_passed(t):
     craft(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
-@pytest.mark.usefixtures("plugin_crashes")
 def test_what_was_found_in_it_is_found_again(t):
     check_found(t, craft_plugin(), "craft", {
         "reply_without_a_leader": "a reply to an invalid server ID",
