@@ -146,7 +146,7 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     }
 }
 
-/* It has nobody to ask, so no message shows its campaigns. */
+/* A sole voter sends no RequestVote, so no message shows its campaigns. */
 static bool has_sole_candidate(const sim *cluster)
 {
     for (sim_id id = 1; id <= (sim_id)sim_nodes(cluster); id++) {

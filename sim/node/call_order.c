@@ -84,7 +84,7 @@ static uint32_t role_begins(const sim_call_order *o, const sim_action *role)
 {
     if (role->from == SIM_LEADER && role->to != SIM_LEADER && o->term_rose)
         return leadership_ends(o);
-    /* A candidate that wins has followed nobody during the call. */
+    /* A candidate that wins has followed no leader during the call. */
     if (role->to != SIM_LEADER || !o->term_rose)
         return 0;
     uint32_t at = o->todo->n;

@@ -10,7 +10,7 @@
  * that sends a wrong `prev`, may be described exactly as it is.  That is left to the checkers.
  *
  * A row is either a FAULT, which is wrong in itself, or a CLUE.  A clue is told only if its run
- * fails, because a legal style that nobody has thought of must not fail a correct engine. */
+ * fails, because an unforeseen but legal style must not fail a correct engine. */
 #ifndef SIM_ENGINES_OUTSIDE_CONTRADICTIONS_H
 #define SIM_ENGINES_OUTSIDE_CONTRADICTIONS_H
 
