@@ -1,8 +1,7 @@
 """Follows docs/first_adapter.md, and compares what it shows with what the commands print.
 
 A `python` block is the whole of main.py, or, if it is indented, members that are added to its class
-or replace those of the same name. A `diff` block edits raft.py. In a `console` block, "…" stands
-for any text within a line, and for any number of lines where it is alone on its line.
+or replace those of the same name. A `diff` block edits raft.py.
 """
 
 import os
@@ -13,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT
+from manual_blocks import matches
 
 PAGE = Path(ROOT, "docs/first_adapter.md")
 END = "\n\nobserved.run("
@@ -30,17 +30,6 @@ def apply_diff(source, block):
                 for other in "+-")
     assert source.count(old) == 1, old
     return source.replace(old, new)
-
-
-def matches(shown, printed):
-    lines = ["(?:.*\n)*?" if line.strip() == "…" else re.escape(line).replace("…", ".*") + "\n"
-             for line in shown.splitlines()]
-    return re.fullmatch("".join(lines), printed)
-
-
-def test_only_an_ellipsis_hides_a_difference():
-    assert matches("a … c\n…\nz\n", "a b c\nx\ny\nz\n")
-    assert not matches("a … c\nz\n", "a b c\nx\nz\n") and not matches("a\n", "a\nb\n")
 
 
 @pytest.mark.slow
