@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 import recipes
 
-FILES = {recipe.title: {step.path for step in recipe.steps} for recipe in recipes.read_page()}
-USED_HERE = """a command, a condition, a subcommand, an export, an invariant, a planted bug,
-    an event field, a trait, an optional engine call"""
+FILES = {name: recipes.changed_files(patch) for name, patch in recipes.read().items()}
+USED_HERE = """command condition subcommand export invariant planted_bug event_field trait
+    engine_call"""
 WRONG_VOTE = "cluster 3\nbug own_vote_for_n1\ntimeout n1\ndrop all\ntimeout n2\nsettle\n"
 
 
@@ -21,16 +21,16 @@ def in_tree(path):
 
 
 def test_every_recipe_is_used_here():
-    assert set(FILES) == {f"Add {name.strip()}" for name in USED_HERE.split(",")}
+    assert set(FILES) == set(USED_HERE.split())
 
 
-@pytest.mark.parametrize("title", ["Add a command", "Add an invariant", "Add a trait"])
-def test_it_touches_at_most_five_files_by_hand(title):
-    assert 1 <= len(FILES[title]) <= 5
+@pytest.mark.parametrize("name", ["command", "invariant", "trait"])
+def test_it_touches_at_most_five_files_by_hand(name):
+    assert 1 <= len(FILES[name]) <= 5
 
 
 def test_an_invariant_and_its_planted_bug_touch_at_most_five_files_besides_tests():
-    both = FILES["Add an invariant"] | FILES["Add a planted bug"]
+    both = FILES["invariant"] | FILES["planted_bug"]
     assert len({path for path in both if "/test/" not in path and ".scenario" not in path}) <= 5
 
 

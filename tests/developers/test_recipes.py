@@ -1,21 +1,44 @@
 """The recipes of docs/extending.md still fit the tree. `.ci/long extending` builds them."""
 
+import re
+import shutil
+
 import pytest
 import recipes
 
-RECIPES = list(recipes.read_page())
+RECIPES = recipes.read()
+pytestmark = pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
 
 
-@pytest.mark.parametrize("recipe", RECIPES, ids=lambda recipe: recipe.title)
-def test_a_recipe_applies_to_the_tree(recipe):
-    assert recipes.apply([recipe])
+@pytest.mark.parametrize("name", RECIPES)
+def test_a_recipe_applies_to_the_tree(name):
+    checked = recipes.git_apply(RECIPES[name], "--check")
+    assert checked.returncode == 0, checked.stderr
 
 
 def test_all_recipes_apply_to_one_tree():
-    assert len(recipes.apply(RECIPES)) > len(RECIPES)
+    checked = recipes.git_apply("".join(RECIPES.values()), "--check")
+    assert checked.returncode == 0, checked.stderr
+
+
+@pytest.mark.parametrize("name", RECIPES)
+def test_each_hunk_has_one_place_and_loses_no_line(name):
+    """git takes the nearest of several places, and ignores added lines beyond a hunk's count."""
+    for path, hunks in re.findall(r"^--- a/(.*)\n.*\n((?:[@ +-].*\n)+)", RECIPES[name], re.M):
+        for hunk in re.split(r"(?m)^@@.*\n", hunks)[1:]:
+            old = "".join(line[1:] for line in hunk.splitlines(keepends=True) if line[0] != "+")
+            assert (recipes.ROOT / path).read_text("utf-8").count(f"\n{old}") == 1, f"{path}: {old}"
+    counted = recipes.git_apply(RECIPES[name], "--numstat").stdout.splitlines()
+    added = re.findall(r"^\+(?!\+\+ b/)", RECIPES[name], re.M)
+    assert sum(int(line.split()[0]) for line in counted) == len(added)
 
 
 def test_a_recipe_whose_place_is_gone_does_not_apply():
-    step = recipes.Step("sim/sim.h", "diff", " bool sim_gone(void);\n+bool sim_new(void);\n")
-    with pytest.raises(AssertionError, match="does not have this exactly once"):
-        recipes.apply([recipes.Recipe("Add nothing", [step], [])])
+    hunk = "@@ -1,1 +1,2 @@\n bool sim_gone(void);\n+bool sim_new(void);\n"
+    checked = recipes.git_apply(f"--- a/sim/sim.h\n+++ b/sim/sim.h\n{hunk}", "--check")
+    assert "does not apply" in checked.stderr
+
+
+def test_the_page_links_to_every_recipe():
+    page = (recipes.ROOT / "docs/extending.md").read_text("utf-8")
+    assert set(re.findall(r"\(examples/recipes/(\w+)\.diff\)", page)) == set(RECIPES)

@@ -132,11 +132,7 @@ def unknown_names(paths):
              for n in re.findall(r"\w+", text)}
     for path, text in text_files(paths):
         if path.endswith(".md"):
-            # A recipe's diff adds names. tests/long/extending compiles them.
-            mentioned = name.findall(text)
-            added = name.findall(" ".join(re.findall(r"(?m)^\+.*", text)))
-            yield from (f"{path}: there is no {n}"
-                        for n in sorted(set(mentioned) - set(added) - known))
+            yield from (f"{path}: there is no {n}" for n in sorted(set(name.findall(text)) - known))
 
 
 def missing_events(paths):
