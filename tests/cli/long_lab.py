@@ -2,8 +2,13 @@
 import re
 from pathlib import Path
 
-from harness import ROOT, check
+from harness import PROGRAM, ROOT, check
 from lab_variants import FIRST, VOTE, build, judge, layout, new, paste, replaced, shell, write
+from manual_blocks import blocks_of, commands_of, matches
+
+
+def manual_blocks():
+    return list(blocks_of(Path(ROOT, "docs/lab.md").read_text(encoding="utf-8")))
 
 
 def judge_variant(t, files, *options):
@@ -23,9 +28,20 @@ def test_the_printed_commands_accuse_only_planted_faults(t):
         check(any(text in cause["summary"] for cause in result["causes"]), result)
 
 
+def test_the_manuals_example_leads_to_the_forgotten_vote(t):
+    session, excerpt = manual_blocks()[:2]
+    write(t, "6.5840", layout(2025))
+    commands, shown = zip(*commands_of(session))
+    printed = shell(t, ["export FAULT=forgets_vote", *commands]).stdout
+    printed = printed.replace(PROGRAM, "wavetank")
+    assert matches("".join(shown), printed), printed
+    pasted = re.findall(r"wavetank run .*", printed)
+    reports = shell(t, ["export FAULT=forgets_vote", "cd anna", *pasted]).stdout
+    assert excerpt.text in reports
+
+
 def test_the_manuals_script_lists_every_student_and_can_be_repeated(t):
-    manual = Path(ROOT, "docs/lab.md").read_text(encoding="utf-8")
-    script = re.search(r"    engines=.*(\n    .*)+", manual)[0] + " --scenarios a --seeds none"
+    script = manual_blocks()[-1].text.rstrip() + " --scenarios a --seeds none"
     t.scenario("a/a.scenario", "cluster 3\nelect n1\n")
     t.write("submissions/empty/README", "")
     for files, row in [(layout(2025), "Bo_Li +passed +not tried "),

@@ -74,7 +74,6 @@ docs/index.md
 
 docs/install.md
 
-docs/lab.md
 
 docs/libraries.md
 
