@@ -42,37 +42,27 @@ static int refuse_overwriting(const char *path)
 /* ---- a scenario ----------------------------------------------------------------------- */
 
 static const char template[] =
-    "# What the scenario shows, in one line: the title of its page and of its diagrams.\n"
+    "# `wavetank help WORD` explains each of these commands.\n"
     "scenario \"TITLE\"\n"
-    "about \"\"\"\n"
-    "Why it matters, in a few sentences for the reader of the page.\n"
-    "\"\"\"\n"
-    "cite \"Raft thesis 3.4\"\n"
-    "\n"
-    "# Three nodes: n1, n2, n3. Time stands still: nothing moves unless a line says so.\n"
-    "cluster 3\n"
-    "# option pre_vote on          # wavetank help language: every option and command\n"
+    "cluster 3                     # the nodes are n1, n2 and n3\n"
     "\n"
     "prepare \"n1 becomes leader\"\n"
-    "  uses leader_election.all_yes_votes.without_pre_vote\n"
-    "  timeout n1                  # its election timer fires\n"
-    "  settle                      # deliver until nothing moves\n"
-    "  expect n1 leader term 1 commit 1   # the no-op of its term\n"
+    "  timeout n1                  # n1's election timer fires\n"
+    "  settle                      # all pending messages are delivered\n"
+    "  expect n1 leader term 1\n"
     "\n"
-    "section \"A follower misses an entry\"\n"
-    "  tests network_partition.follower_isolation   # wavetank features: all names\n"
+    "section \"A write succeeds while n3 is cut off\"\n"
     "  isolate n3\n"
-    "  propose n1 \"add 1\" as first\n"
+    "  propose n1 \"add 1\" as first # a client asks n1 to add 1 to a counter\n"
     "  settle\n"
     "  expect first ok             # n1 and n2 are a majority\n"
-    "  expect n3 last 1\n"
+    "  expect n3 state \"0\"\n"
     "\n"
-    "section \"It catches up\"\n"
-    "  tests network_partition.post_partition_recovery\n"
+    "section \"n3 catches up when the network heals\"\n"
     "  heal\n"
-    "  heartbeat n1                # a heartbeat shows n1 what n3 lacks\n"
+    "  heartbeat n1                # n1's heartbeat timer fires\n"
     "  settle\n"
-    "  expect all log \"1@1 2@1\" commit 2\n";
+    "  expect n3 state \"1\"\n";
 
 /* The name as a title: the last part, with blanks for underscores. */
 static void title_of(const char *name, sim_text *out)

@@ -212,6 +212,8 @@ def test_the_core_explains_its_tables(t):
 def test_a_new_scenario_passes_and_is_not_overwritten(t):
     t.wavetank("new", "mine/first_try").expect(0, out="wrote mine/first_try.scenario")
     check("First try" in t.read("mine/first_try.scenario"), "the title comes from the name")
+    words = {line.split()[0] for line in t.lines("mine/first_try.scenario") if line.strip()}
+    check(not words & {"about", "cite", "uses", "tests"}, "only generated pages need these")
     t.wavetank("run", "mine/first_try.scenario").expect(0, out="1 passed, 0 failed")
     before = t.read("mine/first_try.scenario")
     t.wavetank("new", "mine/first_try.scenario").expect(2, err="exists and is not overwritten")
