@@ -73,7 +73,7 @@ def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosse
 
 def test_the_election_of_the_readme_is_not_split_in_a_reply(t):
     text = re.search(
-        r'^    scenario "A partitioned.*?\n\n',
+        r'^scenario "A partitioned.*?(?=^```)',
         Path(ROOT, "README.md").read_text("utf-8"),
         re.M | re.S,
     )

@@ -219,12 +219,6 @@ def test_the_manual_shows_the_example_and_its_report(t):
         check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
 
 
-def test_the_readme_shows_the_answer_for_its_logs(t):
-    out = t.wavetank("import", *map(str, Path(ROOT).glob("tests/logs/captured/etcd-3.6-*"))).out
-    answer = textwrap.indent(out[: out.index("\nRead ")], "    ")
-    check(answer in Path(ROOT, "README.md").read_text("utf-8"), answer)
-
-
 def test_the_reference_has_every_fact():
     header = Path(ROOT, "traces/import/log_format.h").read_text("utf-8")
     reference = (DOCS / "reference/log_formats.md").read_text("utf-8")

@@ -158,7 +158,7 @@ def missing_commands(_):
     with open(os.path.join(ROOT, "README.md"), encoding="utf-8") as f:
         shown = f.read().splitlines()
     for command in ("./tools/demo", "./tools/test"):
-        if not any(line.startswith("    " + command) for line in shown):
+        if command not in shown:
             yield f"README.md does not show {command}"
 
 

@@ -26,7 +26,7 @@ inside() {
     tests/systems/enter_system "$SYSTEM" "$CACHE/debs-$(basename "$0")" "$1"
 }
 
-# The README's first command in a clone, whose program an ordinary user then tries.
+# The first command of README.md in a clone, whose program an ordinary user then tries.
 run_demo() {
     need git
     git clone --quiet "file://$ROOT" "$SYSTEM/srv/wavetank"

@@ -24,8 +24,6 @@ from manual_blocks import (
 )
 
 NOT_YET = """
-README.md
-
 docs/bugs.md
 
 docs/compatibility.md
@@ -64,15 +62,9 @@ docs/from_c.md
 
 docs/fuzzing.md
 
-docs/glossary.md
-
 docs/goroutines.md
 
 docs/guide.md
-
-docs/index.md
-
-docs/install.md
 
 
 docs/libraries.md
@@ -105,11 +97,7 @@ docs/reference/recordings.md
 
 docs/reference/traces.md
 
-docs/reports.md
-
 docs/rules.md
-
-docs/tour.md
 
 docs/waiting.md
 
