@@ -1,7 +1,7 @@
 """Applies the recipes of docs/extending.md, which are the patches in docs/examples/recipes/.
 
-A hunk has only the few lines of context that mark its place, so that a change nearby does not break
-it. git needs --unidiff-zero for such hunks, and finds their place although the line numbers are old.
+A hunk has only the few lines of context that mark its place, so that a change nearby does not
+break it. git needs --unidiff-zero for such hunks. It finds their place also with old line numbers.
 """
 
 import os
