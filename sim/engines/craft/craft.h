@@ -6,6 +6,12 @@
  * of its commands are the simulator's own sim_entry.  Its state machine is a running hash of
  * them, which stands before the simulator's bytes in each snapshot.
  *
+ * The adapter supports pre-vote, snapshots, single membership changes, learners (stand-bys),
+ * transfer, and reads through raft_barrier().  The library always checks its quorum, and refuses
+ * votes while it knows a leader.  It appends no entry when it becomes leader, so Wavetank proposes
+ * one.  Adding a node takes two entries: raft_add(), then raft_assign().  set_term() and
+ * set_vote() are synchronous by contract, so messages and the election timer wait for them.
+ *
  *     entries.c    its heap, members and entries      storage.c    log and snapshots
  *     messages.c   messages, both ways                craft.c      one call to a server */
 #ifndef SIM_ENGINES_CRAFT_CRAFT_H

@@ -8,17 +8,37 @@ import (
 	"go.etcd.io/raft/v3"
 )
 
+// Each mode is another legal way to use the library, and random runs combine them.
+//
+// Without a mode, the adapter writes asynchronously and leaves StepDownOnRemoval off. A leader that
+// is removed or demoted then stays in office, so the adapter restarts it after an election timeout.
 const (
-	modeAdvance          = "advance"              // Ready and Advance, without AsyncStorageWrites
-	modeTicks            = "ticks"                // see ticks.go
-	modeStepDown         = "step_down_on_removal" // StepDownOnRemoval
-	modeAppliedOnDisk    = "applied_on_disk"      // see state_machine.go
-	modeTransportReports = "transport_reports"    // see transport_reports.go
-	modeQuotas           = "quotas"               // small limits on uncommitted and unapplied entries
-	modeChangeV2         = "conf_change_v2"       // ConfChangeV2 also for a single change
-	modeBackground       = "background"           // see background.go
-	modeForwarding       = "forwarding"           // see forwarding.go
-	modeUnchecked        = "unchecked"            // the library also gets requests that change nothing
+	// Uses the default interface, Ready and Advance. The library gets inputs while a write is under
+	// way, but its next Ready waits.
+	modeAdvance = "advance"
+	// Calls Tick at least 10 times per election timeout. The library then draws and counts its own
+	// timeouts, from the shortest `election_timeout` to twice that. See ticks.go.
+	modeTicks = "ticks"
+	// Sets StepDownOnRemoval.
+	modeStepDown = "step_down_on_removal"
+	// Stores the state machine with term and vote, and restarts with Config.Applied. A spare starts
+	// without a configuration. See state_machine.go.
+	modeAppliedOnDisk = "applied_on_disk"
+	// Calls ReportUnreachable for a silent follower, and ForgetLeader at an election timeout. It
+	// calls ReportSnapshot at the reply or after an election timeout. See transport_reports.go.
+	modeTransportReports = "transport_reports"
+	// Sets MaxUncommittedEntriesSize to 64 and MaxCommittedSizePerReady to 1.
+	modeQuotas = "quotas"
+	// Proposes a single change as ConfChangeV2, and demotes through a joint configuration.
+	modeChangeV2 = "conf_change_v2"
+	// Applies entries later, and collects a leader's proposals into one MsgProp. It compacts the log
+	// only while the library reads those entries. See background.go.
+	modeBackground = "background"
+	// Lets followers forward commands. See forwarding.go.
+	modeForwarding = "forwarding"
+	// Also passes on requests that change nothing, such as adding a member again, leaving a
+	// configuration that is not joint, a transfer to a learner, or Campaign on a leader.
+	modeUnchecked = "unchecked"
 )
 
 var modes = []string{modeAdvance, modeTicks, modeStepDown, modeAppliedOnDisk, modeTransportReports,

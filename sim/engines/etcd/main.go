@@ -1,6 +1,20 @@
 // Command etcd runs go.etcd.io/raft, unmodified, in Wavetank's simulator.
 //
 // Each node is a RawNode. The modes in config.go select among the legal ways to use one.
+//
+// The adapter supports pre-vote, check-quorum, snapshots, single and joint membership changes,
+// learners, transfer, reads, busy nodes and clean shutdown. It lacks `step_down`, and never calls
+// TransferLeader on a follower. promises.go asserts what the library promises beyond Raft.
+//
+//   - The library's Storage shows a write only when it is durable.
+//   - A membership change counts when it is applied. Random runs may add a removed node again,
+//     which the library's contract forbids. No documented finding depends on that.
+//   - With `lease_reads`, all reads use the lease. The library leaves retries to its caller, so an
+//     open read is repeated in each new term and after each election timeout.
+//   - A node discards a snapshot that does not list it. A member that joins after a compaction
+//     therefore waits for the leader's next snapshot, and other lagging members wait too.
+//   - A heartbeat is shown as an AppendEntries without `prev`. The library answers it before a new
+//     term is durable, which is no fault, because that answer acknowledges nothing.
 package main
 
 import (

@@ -2,6 +2,14 @@
 //
 // The library keeps its goroutines and timers, which package goroutines of the binding hosts. The
 // adapter uses only the library's public interface.
+//
+// It supports pre-vote, pipelining, snapshots, single membership changes, learners (nonvoters),
+// transfer, clean shutdown, and reads through CommitIndex and VerifyLeader. The library has no lease
+// reads, `campaign` or `step_down`. Writes are synchronous and links are ordered.
+//
+// A call fails at the first timer after two round trips and at least one heartbeat interval, so a
+// slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
+// timeouts.go). That hides its retry backoff, and stretches the durations inside its log lines.
 package main
 
 import (

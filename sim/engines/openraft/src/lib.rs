@@ -1,6 +1,11 @@
 //! openraft as a Wavetank engine, with its default leader IDs and its tokio runtime.
 //!
 //! Wavetank's timers trigger elections and heartbeats. In the mode `ticks`, openraft's own do.
+//!
+//! The adapter supports pre-vote, snapshots, joint membership changes, learners, transfer and
+//! reads, also by lease. Messages never wait for the disk, so the library's own waiting is under
+//! test. openraft leaves a joint configuration in place if its leader changes. The adapter then
+//! ends it at the new leader, and keeps the outgoing voters as learners.
 mod network;
 mod store;
 

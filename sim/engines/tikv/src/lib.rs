@@ -2,6 +2,19 @@
 //!
 //! An example of glue for a library with ticks and a `Ready`; docs/engines.md begins at the
 //! beginning.
+//!
+//! The adapter writes with `advance_append_async`, unless a mode of modes.rs says otherwise. It
+//! supports pre-vote, check-quorum, snapshots, single and joint membership changes, learners,
+//! transfer, reads, busy nodes and clean shutdown. It lacks `step_down`, and never sets a
+//! `priority`, forwards a proposal or calls `request_snapshot`.
+//!
+//! - A membership change counts when it is applied, and a removed leader is made to step down.
+//! - With `lease_reads`, all reads use the lease. `conformance` excuses the catalogue's scenario of
+//!   the lease that is lost in a restart, because its `heartbeat` skips the leader's quorum check.
+//!   The scenario in found/ skips no timer.
+//! - A node discards a snapshot that does not list it. A member that joins after a compaction
+//!   therefore waits for the leader's next snapshot.
+//! - A scenario can select heartbeats alone as `Heartbeat` and `HeartbeatReply`.
 mod clock;
 mod disk;
 mod library_log;

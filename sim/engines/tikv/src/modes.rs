@@ -21,15 +21,19 @@ macro_rules! modes {
 }
 
 modes! {
-    /// The library counts ticks, which decides its timeouts.
+    /// The library counts ticks, which decides its timeouts. There are two in a heartbeat
+    /// interval, and the adapter replaces only the random draw.
     ticks,
-    /// A `Ready` stays open until its write is durable, and ends with `advance`.
+    /// A `Ready` stays open until its write is durable, and ends with `advance`. If an input
+    /// arrives first, the adapter goes on asynchronously.
     advance,
     /// The state machine is durable, so a restart sets `Config::applied` beyond the snapshot.
     durable_state,
     /// Entries are applied, and older ones are read from storage, in a later call.
     background,
+    /// Sets the library's option of this name.
     batch_append,
+    /// Sets the library's option of this name.
     skip_bcast_commit,
     /// One entry in each message and each `Ready`, and few uncommitted bytes.
     small_limits,
