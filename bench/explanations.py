@@ -6,7 +6,11 @@ Guilty steps: a run is repeated without its planted bug. The step in which the t
 differ must be among the causes in the report and in :why.
 
 The runs are the shrunk findings of planted bugs, the stored findings of libraries, and scenarios
-of the catalogue that fail with a planted bug. The program is $WAVETANK, or build/wavetank."""
+of the catalogue that fail with a planted bug. The program is $WAVETANK, or build/wavetank.
+
+A guilty step is missed when the bug's first effect was harmless, or when more than 14 steps are
+nearer to the violation. Nearly all pale lines of these runs are expectations, so
+tests/cli/test_guilty_steps.py tests pale commands in random scenarios."""
 
 import argparse
 import json

@@ -8,6 +8,9 @@
 
 The program is $WAVETANK, by default build-release/wavetank.  `known` needs the adapters that
 tools/engines builds, in $ENGINES, by default build/engines.
+
+`bugs` gives each bug a minute.  It misses match_regresses, which only delays a commit, and
+rolls_back_committed, which needs a forged message.
 """
 
 import json

@@ -4,6 +4,14 @@
 A mutant that does not compile is skipped.  Each other one counts as harmful, unless labels.toml
 says why it is not.  A second call continues the first.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
+
+Only the harmful mutants are run.  One is found if `conformance` or 20 s of `fuzz` has a finding
+that passes without it.  The labels are strict: a limit that is not enforced is harmful, and so is a
+fault in a function that the adapter does not call.  Two of seed 5 are missed:
+
+    log.go-344-a7f0     The entries that wait for the apply thread must reach
+                        MaxCommittedSizePerReady exactly, between two of its responses.
+    raft.go-1798-0000   The log must be compacted in the middle of a follower's comparison.
 """
 
 import functools

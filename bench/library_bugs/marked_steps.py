@@ -7,6 +7,9 @@ a step in which the unchanged library, given the same calls, does the same.
 
 A second call uses the mutants and findings of the first, and takes a few seconds.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
+
+The mutants are in the Go template's Raft, and in the election, replication and commit functions of
+hashicorp/raft.  One is kept if a search of one CPU second has a finding for it.
 """
 
 import base64

@@ -4,6 +4,9 @@
 Each bug of bugs.toml is put back into the current release.  Its own scenario must fail with it and
 pass without it.  The search does not see that scenario.  A second call continues the first.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux, Go and Cargo.
+
+A bug is found if a finding fails with it and passes without it, within 60 s of CPU time for one
+job, with the engine and shrinking.  The search was developed on these bugs.
 """
 
 import functools

@@ -3,6 +3,11 @@
 
 Each commits commands one at a time on three nodes. The programs run in turn, and each measures
 its own CPU time after the election. A library whose toolchain is missing is left out.
+
+Wavetank has random network and disk latency, all invariants and the digest, but no trace and no
+snapshots. C-Raft's fixture has fixed latencies and its own checks, with a snapshot threshold of 64
+and 16 trailing entries. The RawNode loop has no clock and no checks, compacts its MemoryStorage
+likewise, and runs with GOMAXPROCS=1 and GOGC=400.
 """
 
 import argparse

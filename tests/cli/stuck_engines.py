@@ -1,5 +1,10 @@
 #!/usr/bin/env python3
-"""Judges "Why it waits" on runs that an engine's known bug leaves stuck."""
+"""Judges "Why it waits" on runs that an engine's known bug leaves stuck.
+
+The engines are the C template with a dropped message type or a dead timer, the planted bugs, and
+the libraries with their findings. A run counts if one clause has the guilty node as its subject,
+and names the message type or timer. Where no message is involved, it must name the broken rule.
+Each "since event" statement is also recounted from the trace, and must be true."""
 
 import argparse
 import json

@@ -1,6 +1,9 @@
 """Imports the logs that a hosted library writes in random runs, and compares them with the traces.
 
 Usage: simulated_logs.py WAVETANK FOLDER ENGINE RUNS
+
+It imports all logs, each one, each pair and windows of 5 to 30 lines, and checks leaderships,
+outages, quorums, endings and observations. The runs have no clock faults or membership changes.
 """
 
 import json

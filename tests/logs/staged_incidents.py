@@ -4,6 +4,10 @@ Usage: staged_incidents.py WAVETANK FOLDER ENGINE FIRST_SEED RUNS
 
 Each run has one fault, or none, amid harmless noise. With all logs, the answer must name that
 fault and its server. With each subset of the logs, every diagnosis is compared with the trace.
+
+Clusters have 3 to 7 servers. Of more than four, 14 random subsets are tried. A fault about which
+the library logs nothing is no incident. A stalled disk is staged only on etcd raft, because it
+costs the other libraries no leader in the simulator.
 """
 
 import json
