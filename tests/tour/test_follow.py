@@ -26,8 +26,6 @@ from manual_blocks import (
 NOT_YET = """
 docs/bugs.md
 
-docs/compatibility.md
-
 docs/conformance.md
 
 docs/core.md
@@ -50,8 +48,6 @@ docs/exercises/solutions.md
 
 docs/explanations.md
 
-docs/extending.md
-
 docs/files.md
 
 docs/first_adapter.md
@@ -67,8 +63,6 @@ docs/goroutines.md
 docs/guide.md
 
 
-docs/libraries.md
-
 docs/limits.md
 
 docs/logs.md
@@ -76,8 +70,6 @@ docs/logs.md
 docs/many_machines.md
 
 docs/own_repository.md
-
-docs/performance.md
 
 docs/portable_scenarios.md
 
@@ -107,6 +99,8 @@ docs/web_page.md
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
+    "docs/extending.md": "git",
+    "docs/libraries.md": "build/engines/etcd",
     "docs/guide.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }
