@@ -370,9 +370,9 @@ def engine(tmp_path_factory):
 
 
 def statements():
-    """The table of the manual: the name of each rule, and its statement."""
-    manual = Path(ROOT, "docs/rules.md").read_text("utf-8")
-    return dict(re.findall(r"^\| `(\w+)` \| [^|]+ \| (.*) \|$", manual, re.M))
+    """The name of each rule, and its statement."""
+    table = Path(ROOT, "traces/conduct/figure_2.h").read_text("utf-8")
+    return dict(re.findall(r'X\((\w+), "[^"]+", \w+,[\s\\]+"(.*?)"\)', table))
 
 
 def run(t, engine, mistake, scenario, *options):
@@ -383,10 +383,9 @@ def run(t, engine, mistake, scenario, *options):
 
 
 def test_the_manual_and_these_tests_have_every_rule():
-    table = Path(ROOT, "traces/conduct/figure_2.h").read_text("utf-8")
-    rules = dict(re.findall(r'X\((\w+), "[^"]+", \w+,[\s\\]+"(.*?)"\)', table))
-    assert statements() == rules
-    assert set(MISTAKES) == set(rules)
+    manual = Path(ROOT, "docs/rules.md").read_text("utf-8")
+    listed = re.findall(r"`(\w+)`", manual[manual.index("\n- ") :])
+    assert set(listed) == set(MISTAKES) == set(statements())
 
 
 @pytest.mark.parametrize("rule", MISTAKES)

@@ -4,6 +4,7 @@ import os
 import re
 
 from harness import ROOT, bugs_that_can_be, check, needs_bugs
+from manual_blocks import blocks_of
 
 FOLDER = os.path.join(ROOT, "docs", "exercises")
 GAP = re.compile(r"(?<=^# your lines\n).*?(?=^# end of your lines$)", re.M | re.S)
@@ -12,8 +13,7 @@ GAP = re.compile(r"(?<=^# your lines\n).*?(?=^# end of your lines$)", re.M | re.
 def solutions():
     with open(os.path.join(FOLDER, "solutions.md"), encoding="utf-8") as f:
         parts = re.split(r"^## (.*)$", f.read(), flags=re.M)[1:]
-    return {title: "\n".join(re.findall(r"^    (.*)$", text, re.M)) + "\n"
-            for title, text in zip(parts[::2], parts[1::2])}
+    return {title: next(blocks_of(text)).text for title, text in zip(parts[::2], parts[1::2])}
 
 
 def test_each_exercise_is_solved_by_its_solution_and_not_without(t):

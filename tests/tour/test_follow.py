@@ -24,7 +24,6 @@ from manual_blocks import (
 )
 
 NOT_YET = """
-docs/bugs.md
 
 docs/conformance.md
 
@@ -40,15 +39,10 @@ docs/engine_protocol.md
 
 docs/engines.md
 
-docs/every_order.md
 
-docs/exercises/README.md
 
-docs/exercises/solutions.md
 
-docs/explanations.md
 
-docs/files.md
 
 docs/first_adapter.md
 
@@ -60,7 +54,6 @@ docs/fuzzing.md
 
 docs/goroutines.md
 
-docs/guide.md
 
 
 docs/limits.md
@@ -75,11 +68,9 @@ docs/portable_scenarios.md
 
 docs/python.md
 
-docs/raft.md
 
 docs/reference/diagrams.md
 
-docs/reference/equivalents.md
 
 docs/reference/log_formats.md
 
@@ -89,9 +80,7 @@ docs/reference/recordings.md
 
 docs/reference/traces.md
 
-docs/rules.md
 
-docs/waiting.md
 
 docs/web_page.md
 """.split()
