@@ -1,10 +1,12 @@
 """What the headers and docs/from_c.md show in C compiles as it stands."""
 import os
 import re
+import shlex
 import subprocess
 
 import pytest
-from build_folder import ROOT, compiler
+from build_folder import BUILD, ROOT, built, compiler, option, sanitizers
+from manual_blocks import blocks_of, commands_of
 
 # A header whose first comment shows its smallest use, and what that use takes for granted.
 HEADERS = {
@@ -72,3 +74,20 @@ def test_it_compiles(t, headers, taken, body):
                            "-Werror=incompatible-pointer-types", "-I", ROOT, path],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0 and body.strip(), done.stderr + body
+
+
+def test_the_first_example_prints_what_the_page_shows(t):
+    """Its `cc` is the build's compiler, with what the build's libraries need for linking."""
+    source, session = list(blocks_of(read("docs/from_c.md")))[:2]
+    ((command, shown),) = commands_of(session)
+    t.write(source.file, source.text)
+    built("libsim.a")
+    built("libraft.a")
+    os.symlink(BUILD, t.path("build"))
+    os.symlink(os.path.join(ROOT, "sim"), t.path("sim"))
+    cc = [*compiler(), *option("c_args"), *option("c_link_args")]
+    cc += [f"-fsanitize={sanitizers()}"] if sanitizers() else []
+    cc += ["--coverage"] if option("b_coverage") else []
+    done = subprocess.run(["bash", "-c", f'cc() {{ command {shlex.join(cc)} "$@"; }}; {command}'],
+                          cwd=t.folder, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout) == (0, shown), done.stderr

@@ -1,5 +1,17 @@
 """What the sources say of the thesis: comments of the core and the simulator, scenarios, features
-and planted bugs.  Knows nothing of the rules; test_thesis.py brings the two together."""
+and planted bugs.  Knows nothing of the rules; test_thesis.py brings the two together.
+
+A citation has one of these forms:
+
+    a function's comment in raft/ or sim/   Thesis 4.2.1: why   (3.7)   Practice: learners
+                                            Scenario: membership/two_rounds
+    a scenario                              cite "Raft thesis 3.5, 3.7"
+                                            cite "Raft practice: learners"
+                                            cite "Wavetank design: disks"
+    a feature                               cite: Raft thesis 4.2.1
+
+Every scenario must cite an existing section.  A comment or a planted bug must cite the same section
+as its scenario.  Every rule needs code, a scenario, and a planted bug or a reason for having none."""
 import os
 import re
 import subprocess

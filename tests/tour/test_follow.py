@@ -27,11 +27,7 @@ NOT_YET = """
 
 docs/conformance.md
 
-docs/core.md
-
 docs/debugger.md
-
-docs/developers.md
 
 docs/editors.md
 
@@ -47,8 +43,6 @@ docs/engines.md
 docs/first_adapter.md
 
 docs/flaky_tests.md
-
-docs/from_c.md
 
 docs/fuzzing.md
 
@@ -88,13 +82,14 @@ docs/web_page.md
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
+    "docs/core.md": "slow cc",
     "docs/extending.md": "git",
     "docs/libraries.md": "build/engines/etcd",
     "docs/guide.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }
 
-LINKED = ("scenarios", "features", "docs", "tests", "sim", "bench", "build/engines")
+LINKED = ("scenarios", "features", "docs", "tests", "raft", "sim", "bench", "build/engines")
 # Only a command whose output shows one of these may exit with another code than 0.
 FAILURE = re.compile(r"failed|found |safety |crash |stuck |error|wrong|differ|stale|violat|FAIL")
 END = "=== exit code "

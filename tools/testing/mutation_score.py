@@ -2,6 +2,8 @@
 
 A mutant is one object file that is linked ahead of the libraries of an existing build.  The quick
 tests of its part run first, then the workload.  The slow tests run only if the workload differs.
+
+PARTS names the tests of each part, so a new test file for one of them belongs there.
 """
 
 import argparse

@@ -24,7 +24,9 @@ typedef struct kept {
     uint64_t n;
 } kept;
 
-/* Removes a torn last record.  Any other damage ends the program and leaves the file as it is. */
+/* Removes a torn last record: one that ends early, or in the zeros that a power loss leaves.  Any
+ * other damage ends the program and leaves the file as it is, because the damaged record may have
+ * been acknowledged.  It cannot detect that a disk has lost whole records at the end. */
 kept journal_open(journal *j, const char *path);
 void journal_hard_state(journal *j, raft_term term, raft_id vote);
 void journal_truncate(journal *j, raft_index from);

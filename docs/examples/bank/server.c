@@ -13,6 +13,17 @@
  *     bank       the application             datagram     a message for another process
  *     journal    the disk                    recording    what the server tells of itself
  *
+ * To try it, run this in the checkout.  The client makes transfers and prints the total balance,
+ * which must stay 800.
+ *
+ *     mkdir -p out/bank
+ *     ninja -C build docs/bank-server docs/bank-client
+ *     for i in 1 2 3; do build/docs/bank-server $i out/bank 7001 7002 7003 & done
+ *     build/docs/bank-client 1000 7001 7002 7003
+ *     kill %1 %2 %3
+ *     build/wavetank merge out/bank/n?.jsonl
+ *     build/wavetank check out/merged.trace.jsonl
+ *
  * Left out, and never asked of the core: snapshots, changes of members, sessions of clients. */
 #define _DEFAULT_SOURCE
 #include "bank.h"

@@ -12,6 +12,9 @@
  * own seed, so one cluster mixes them.  A style is reported with `sometimes` when it makes a
  * difference, so a search lists those that never did.
  *
+ * The engine lacks the other designs of elections that need another Raft, `commits_with_half`,
+ * `stops_when_removed` and weaker lease reads.
+ *
  * To study one of them, $STYLES lists the IDs that every boot has: STYLES="LATE_COMMIT SPARSE".
  */
 #ifndef STYLES_STYLE_H
