@@ -791,7 +791,7 @@ def downloaded(t, b, label, ending):
 @pytest.mark.slow
 def test_clicks_in_the_ring_build_a_partition_scenario_for_the_command_line(t):
     b = ring(t, ELECTS)
-    act(b, "#new", "5 servers")
+    act(b, "#new", "5 nodes")
     b.wait("shown?.nodes.length == 5")
     act(b, "server 0", "timeout")
     check(labels(b, ".message") == [f"#{i} RequestVote n1 -> n{i + 1}" for i in range(1, 5)],

@@ -45,7 +45,7 @@ function serverMenu(stage, position) {
         running && role !== 'leader' && [`timeout ${name}`, 'fire its election timer'],
         role === 'leader' && [`heartbeat ${name}`, 'contact the followers'],
         running && !!command && [`propose ${name} "${command}"`, 'send it a command'],
-        up ? [`crash ${name}`, 'lose all but its disk'] : [`restart ${name}`, 'start from its disk'],
+        up ? [`crash ${name}`, 'stop it; only its disk survives'] : [`restart ${name}`, 'start it from its disk'],
         up && (running ? [`pause ${name}`, 'freeze it'] : [`resume ${name}`, 'let it continue']),
         stage.servers.length > 1 && [`isolate ${name}`, 'cut all its links'],
         [`expect ${name} ${role}${running ? ` term ${term} commit ${commit}` : ''}`, 'assert its state'],
@@ -54,7 +54,7 @@ function serverMenu(stage, position) {
         .map((other, i) => ({ label: other.name, submenu: () => linkMenu(stage, position, i) }))
         .filter((_, i) => i !== position);
     const network = [
-        { label: 'partition…', hint: 'choose its side', submenu: () => partitionMenu(stage, [name]) },
+        { label: 'partition…', hint: 'choose the nodes on its side', submenu: () => partitionMenu(stage, [name]) },
         { label: 'link to…', submenu: () => ({ title: `Links of ${name}`, items: links }) },
     ];
     return { title: `${name}: ${role}, term ${term}`, items: [...items, ...(links.length ? network : [])] };
@@ -73,7 +73,7 @@ function linkMenu(stage, one, other) {
         [`${forth ? 'heal' : 'cut'} ${a} -> ${b}`, 'one direction'],
         [`${back ? 'heal' : 'cut'} ${b} -> ${a}`, 'one direction'],
         stage.text.lastIndexOf(`hold ${a} <-> ${b}\n`) > stage.text.lastIndexOf(`release ${a} <-> ${b}\n`)
-            ? [`release ${a} <-> ${b}`, 'let its messages move']
+            ? [`release ${a} <-> ${b}`, 'let the held messages continue']
             : [`hold ${a} <-> ${b}`, 'make its messages wait'],
     ]);
     const messages = stage.traffic
@@ -105,14 +105,14 @@ function messageMenu(stage, message) {
     const { id, type, sent, end } = message;
     const title = `#${id} ${type} ${routeOf(stage, message)}`;
     const place = sent <= stage.at && stage.at < end ? stage : stageBeforeArrival(stage, message);
-    const origin = { label: 'Go to its sending', act: () => stage.go(sent) };
+    const origin = { label: 'Go to where it was sent', act: () => stage.go(sent) };
     if (!place) return { title, note: 'No new line can intercept this message.', items: [origin] };
     const held = isHeld(message, place.at);
     const items = offer(place, [
         !held && place.servers[message.to].role !== 'paused' && [`deliver #${id}`, 'let it arrive'],
         [`drop #${id}`, 'lose it'],
         [`duplicate #${id}`, 'send a copy'],
-        held ? [`release #${id}`, 'let it move'] : [`hold #${id}`, 'make it wait'],
+        held ? [`release #${id}`, 'stop holding it'] : [`hold #${id}`, 'make it wait'],
     ]);
     return { title, note: place === stage ? '' : `The action goes before line ${place.line}.`, items: [...items, origin] };
 }

@@ -138,8 +138,8 @@ const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m =
 // ---- help ---------------------------------------------------------------------------------------
 
 const ONLY_SHOWS =
-    'This page only shows the run. To edit and debug it, use `wavetank page` after ./tools/page ' +
-    'has built the WebAssembly.';
+    'This page is read-only. To edit and debug the run, build the playground with ./tools/page, ' +
+    'and then open the run with `wavetank page`.';
 let helped = null;
 function help() {
     if (!module) {

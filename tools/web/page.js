@@ -404,7 +404,7 @@ function offerClusters() {
         open({ text: `scenario "My scenario"\ncluster ${size}\n` });
         keep();
     };
-    const items = [3, 4, 5, 7].map(size => ({ label: `${size} servers`, act: () => start(size) }));
+    const items = [3, 4, 5, 7].map(size => ({ label: `${size} nodes`, act: () => start(size) }));
     showMenu($('new'), { title: 'New scenario', items });
 }
 function offerExports() {
@@ -650,4 +650,4 @@ function fillDocuments() {
     listen();
     chooseTab(view);
     await openAddress();
-})().catch(problem => say('cannot start', `this browser lacks something: ${problem}`, 'bad'));
+})().catch(problem => say('cannot start', `this browser lacks a feature that the playground needs: ${problem}`, 'bad'));

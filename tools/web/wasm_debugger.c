@@ -95,7 +95,7 @@ void wasm_debugger_take(run *r, const char *combination)
 const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)
 {
     if (!last_run.trace || !*seq || *seq > last_run.trace->events_n)
-        return "there is no run to look at; change the scenario to run it again";
+        return "there is no run to debug; change the scenario to run it again";
     /* Commands run the scenario again, and would do so without the page's limit of events. */
     if (last_run.outcome.result == SCENARIO_STOPPED)
         return "this run was stopped before its end; shorten the scenario to use commands";
