@@ -55,21 +55,11 @@ def test_a_disk_that_does_not_report_is_not_one_that_is_held(t):
         check(words in drawn, f"no picture says '{words}'")
 
 
-def test_the_readme_opens_with_what_is_drawn_now(t):
-    title = "A leader is cut off, and the other servers elect a new one"
-    words, picture = drawn(t, f"""scenario "{title}"
-cluster 3
-preset elected n3
-section "n3 still accepts a command, but only n1 can commit"
-  partition n1 n2 | n3
-  propose n3 "add 1"
-  timeout n1
-  settle
-  expect n1 leader term 2
-  expect n3 commit 1
-""")
+def test_the_readme_opens_with_a_partition_and_an_election(t):
+    path = os.path.join(ROOT, "docs/partition.svg")  # tests/tour/test_images.py keeps it current
+    look_at([path])
+    words = words_of(path)
     check("cut n1 n2 | n3" in words and "elected by n1 n2" in words, words)
-    golden("../../docs/partition.svg", picture)
 
 
 # What repeats itself is told in one line, and what does not is drawn.

@@ -39,6 +39,7 @@ default-jre-headless   command:java              java-headless       java-jre-he
 fontconfig             command:fc-list           fontconfig          fontconfig        fontconfig           fontconfig
 fonts-dejavu-core      font:DejaVu               dejavu-fonts-all    font-dejavu       ttf-dejavu           font-dejavu
 nodejs                 command:node              nodejs              nodejs            nodejs               node
+tmux                   command:tmux              tmux                tmux              tmux                 tmux
 '
 INSTALL_COMMANDS=('dnf install' 'apk add' 'pacman -S --needed' 'brew install')
 

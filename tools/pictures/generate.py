@@ -1,0 +1,202 @@
+"""Regenerates the images of the manual from the product: docs/pictures/ and docs/partition.svg.
+
+It uses $WAVETANK, or else the newest build*/wavetank. An image that needs a missing program is
+left as it is, and the output says so. ./tools/page builds what the playground needs, and
+`.ci/long editors` fetches Neovim."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import sys
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from importlib import import_module
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+import legend  # noqa: E402
+import terminal  # noqa: E402
+from workshop import ROOT, Missing, Workshop, require  # noqa: E402
+
+sys.path.insert(0, str(ROOT / "tests/cli"))  # for browser.py and build_folder.py
+
+PARTITION = """scenario "A leader is cut off, and the other nodes elect a new one"
+cluster 3
+preset elected n3
+section "n3 still accepts a command, but only n1 can commit"
+  partition n1 n2 | n3
+  propose n3 "add 1"
+  timeout n1
+  settle
+  expect n1 leader term 2
+  expect n3 commit 1
+"""
+DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (90, 19)
+
+
+def example(name: str) -> str:
+    return (ROOT / f"docs/examples/{name}.scenario").read_text("utf-8")
+
+
+def failing_split() -> str:
+    return example("split").replace("expect lost failed", "expect lost ok")
+
+
+def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
+    """A file that `run` writes for this scenario, whose name is x."""
+    shop.write("x.scenario", scenario)
+    shop.wavetank("run", *options, "x.scenario")
+    return shop.read("out/" + output)
+
+
+def violation(shop: Workshop) -> str:
+    shop.wavetank("run", "--svg", str(ROOT / "scenarios/bugs/vote_twice.scenario"))
+    return shop.read("out/svg/bugs/vote_twice_1.svg")
+
+
+def imported_timeline(shop: Workshop) -> str:
+    shop.wavetank("import", *map(str, sorted(ROOT.glob("tests/logs/captured/etcd-3.6-*.log"))))
+    shop.wavetank("render", "--timeline", "out/imported.trace.jsonl")
+    return shop.read("out/timeline/imported.svg")
+
+
+def plantuml(shop: Workshop) -> str:
+    require("java")
+    require("plantuml")
+    picture = drawn(shop, example("split"), "plantuml/x_2.svg", "--plantuml-svg")
+    picture = re.sub(r"<!--.*?-->", "", picture, flags=re.S)  # comments describe the machine
+    # PlantUML's black text has no background, so it would vanish on a dark page.
+    return picture.replace("<g>", '<rect width="100%" height="100%" fill="#fff"/><g>', 1)
+
+
+def debugger(shop: Workshop, scenario: str, title: str, *steps: tuple[str, str]) -> str:
+    shop.write("x.scenario", scenario)
+    shop.wavetank("run", "x.scenario", exit_code=1)
+    command = [str(shop.program), "replay", "--step", "out/json/x.trace.jsonl"]
+    screen = terminal.capture(shop, command, DEBUGGER_SIZE, [("", "q quit"), *steps])
+    return terminal.as_svg(screen, DEBUGGER_SIZE[0], title)
+
+
+def debugger_cause(shop: Workshop) -> str:
+    title = "The debugger, six causes before the failure"
+    return debugger(shop, failing_split(), title, ("cccccc", r"\n> E\d+ [^\n]*> heartbeat.*q quit"))
+
+
+def debugger_branch(shop: Workshop) -> str:
+    prompt = (":", r"\n:\s*$")
+    return debugger(
+        shop,
+        example("stuck"),
+        "The debugger on a branch in which n2 restarts",
+        prompt,
+        ("back write pending\r", r"\n> E\d+ [^\n]*request.*q quit"),
+        prompt,
+        ("do restart n2\r", "branch.*q quit"),
+    )
+
+
+def editor_hints(shop: Workshop) -> str:
+    """Neovim with the set-up that the manual gives, and with hints in the color of comments."""
+    cache = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
+    nvim = require(
+        "nvim", Path(os.environ.get("WAVETANK_CACHE") or f"{cache}/wavetank", "neovim/bin")
+    )
+    manual = (ROOT / "docs/editors.md").read_text("utf-8")
+    shop.write("init.lua", manual.split("```lua\n")[1].split("```")[0])
+    lines = example("split").replace("expect n2 leader term 2", "expect n2 term 3")
+    shop.write("split.scenario", lines)
+    looks = "set termguicolors background=dark number laststatus=0 noruler shortmess+=F"
+    command = [nvim, "-n", "-u", "init.lua", "--cmd", looks, "+hi! link LspInlayHint Comment"]
+    steps = [("", "# n1 leader.*ends here.*found")]
+    screen = terminal.capture(shop, [*command, "split.scenario"], EDITOR_SIZE, steps)
+    return terminal.as_svg(screen.rstrip(), EDITOR_SIZE[0], "A scenario in Neovim")
+
+
+def playground(shop: Workshop) -> bytes:
+    browser = import_module("browser")
+    if not browser.find():
+        raise Missing("Chromium is not installed")
+    if not (shop.program.parent / "tools/web/wavetank.wasm").exists():
+        raise Missing("this build has no WebAssembly module; ./tools/page builds it")
+    shop.wavetank("page", "--out", "playground.html")
+    with browser.Browser(shop.folder / "profile") as window:
+        window.size(1280, 800)
+        window.prefers("light")
+        window.open(str(shop.folder / "playground.html"))
+        window.wait("document.getElementById('result').textContent == 'passed'")
+        window.wait("!!document.querySelector('#pictures svg')")
+        window.screenshot(shop.folder / "playground.png")
+    return (shop.folder / "playground.png").read_bytes()
+
+
+@dataclass(frozen=True)
+class Image:
+    path: str  # below docs/
+    make: Callable[[Workshop], str | bytes]
+    deterministic: bool = (
+        True  # otherwise it depends on the version of another program, or on fonts
+    )
+
+    def content(self, program: Path) -> bytes:
+        with tempfile.TemporaryDirectory(prefix="wavetank-pictures-") as folder:
+            made = self.make(Workshop(program, Path(folder)))
+        return made.encode() if isinstance(made, str) else made
+
+
+IMAGES = [
+    Image("partition.svg", lambda shop: drawn(shop, PARTITION, "svg/x_1.svg", "--svg")),
+    Image("pictures/legend.svg", legend.draw),
+    Image(
+        "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
+    ),
+    Image("pictures/logs.svg", lambda shop: drawn(shop, example("split"), "logs/x.svg", "--logs")),
+    Image(
+        "pictures/timeline.svg",
+        lambda shop: drawn(shop, example("roles"), "timeline/x.svg", "--timeline"),
+    ),
+    Image(
+        "pictures/slide.svg",
+        lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
+    ),
+    Image("pictures/violation.svg", violation),
+    Image("pictures/imported_timeline.svg", imported_timeline),
+    Image(
+        "pictures/debugger_failure.svg",
+        lambda shop: debugger(shop, failing_split(), "The debugger at a failed expectation"),
+    ),
+    Image("pictures/debugger_cause.svg", debugger_cause),
+    Image("pictures/debugger_branch.svg", debugger_branch),
+    Image("pictures/plantuml.svg", plantuml, deterministic=False),
+    Image("pictures/editor_hints.svg", editor_hints, deterministic=False),
+    Image("pictures/playground.png", playground, deterministic=False),
+]
+
+
+def main() -> None:
+    by_name = {Path(image.path).stem: image for image in IMAGES}
+    parser = argparse.ArgumentParser(description=__doc__, epilog="Images: " + ", ".join(by_name))
+    parser.add_argument("names", nargs="*", metavar="IMAGE", help="make only these (default: all)")
+    names = parser.parse_args().names or list(by_name)
+    program = Path(import_module("build_folder").PROGRAM)
+    if unknown := [name for name in names if name not in by_name]:
+        parser.error(f"there is no image '{unknown[0]}'")
+    if not program.is_file():
+        parser.error(f"there is no program {program}; ./tools/page builds it")
+    for image in (by_name[name] for name in names):
+        path = ROOT / "docs" / image.path
+        try:
+            content = image.content(program)
+        except Missing as reason:
+            print(f"skipped    docs/{image.path}: {reason}")
+            continue
+        same = path.exists() and path.read_bytes() == content
+        path.write_bytes(content)
+        print(f"{'unchanged' if same else 'wrote':<10} docs/{image.path}")
+
+
+if __name__ == "__main__":
+    main()
