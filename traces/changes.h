@@ -4,8 +4,12 @@
  *     n1 last 2@1; 1 lost, 1 in flight
  *
  * A value is the one after the range's last event, and a count is about the range.  The text is
- * one printable line.  docs/editors.md explains the words, and annotation_syntax.c in
- * scenarios/lang/ lists them, so that it recognizes them in a comment. */
+ * one printable line.  docs/editors.md has an example, and annotation_syntax.c in
+ * scenarios/lang/ lists the words, so that it recognizes them in a comment.
+ *
+ * Two usual changes are left out: followers that reach the term and last entry of a leader that
+ * the range has elected, and a follower's commit index while it trails the entries that have just
+ * arrived. */
 #ifndef TRACES_CHANGES_H
 #define TRACES_CHANGES_H
 #include "traces/trace.h"

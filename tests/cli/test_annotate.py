@@ -67,11 +67,6 @@ def test_overwritten_entries_are_named(t, old, loss):
     assert annotate(t, once) == once
 
 
-def test_the_manual_shows_real_output(t):
-    manual = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
-    expect_annotated(t, manual.split("```scenario\n")[1].split("```")[0])
-
-
 def test_it_ends_at_the_failure(t):
     failing = EXAMPLE + "expect n3 commit 2    # FAILED: found n3 commit 0\n"
     expect_annotated(t, failing + "crash n1\n", code=1)

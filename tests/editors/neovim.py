@@ -1,4 +1,4 @@
-"""The language server in Neovim, with the manual's set-up."""
+"""The language server in Neovim, with the set-up of docs/editors.md."""
 
 import subprocess
 from pathlib import Path

@@ -27,9 +27,7 @@ NOT_YET = """
 
 docs/conformance.md
 
-docs/debugger.md
 
-docs/editors.md
 
 docs/engine_protocol.md
 
@@ -63,12 +61,10 @@ docs/portable_scenarios.md
 docs/python.md
 
 
-docs/reference/diagrams.md
 
 
 docs/reference/log_formats.md
 
-docs/reference/pictures.md
 
 docs/reference/recordings.md
 
@@ -76,7 +72,6 @@ docs/reference/traces.md
 
 
 
-docs/web_page.md
 """.split()
 
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
