@@ -5,7 +5,6 @@ import pty
 import re
 import shlex
 import subprocess
-import textwrap
 from datetime import timedelta
 from pathlib import Path
 
@@ -195,28 +194,6 @@ def test_a_repeated_complaint_keeps_its_first_and_last_line(t):
     t.write("a.log", text_of([Line(START, 0, "a no leader at term 3; dropping proposal")] * 500))
     check(imported(t, "a.log")["lines"]["used"] == 500, "not all are counted")
     check(set(re.findall(r"a\.log:(\d+)", t.read(OUT))) == {"1", "500"}, t.read(OUT))
-
-
-def test_the_manual_shows_the_example_and_its_report(t):
-    manual = (DOCS / "logs.md").read_text("utf-8")
-    example = DOCS / "examples/logs"
-    out = (
-        t.wavetank("import", "--format", "mine.format", "mine.txt", "-o", t.path(OUT), cwd=example)
-        .expect(0)
-        .out
-    )
-    check("elm became leader of term 9" in out, out)
-    one, three = (
-        t.wavetank("import", name, "-o", t.path(OUT), cwd=example).expect(0).out
-        for name in ("one_server.txt", "three_servers.txt")
-    )
-    for text in (
-        (example / "mine.format").read_text("utf-8"),
-        one[one.index("Why it waits") : one.index("\nWhat next")],
-        three[: three.index("\nRead ")],
-        three[three.index("Who led") : three.index("\nTime with")],
-    ):
-        check(textwrap.indent(text, "    ") in manual, f"docs/logs.md lacks\n{text}")
 
 
 def test_the_reference_has_every_fact():

@@ -269,7 +269,7 @@ def score(program: str, folder: Path, incident: Incident, counts: Counter[str]) 
 
 
 def print_scores(counts: Counter[str]) -> None:
-    """Prints the figures of docs/logs.md."""
+    """Prints the figures of docs/performance.md."""
     for name in (*KINDS, "all"):
         print(
             f"{name}: {counts[f'{name} right']} of {counts[f'{name} incidents']} right, "

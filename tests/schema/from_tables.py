@@ -119,26 +119,13 @@ def usual(rows):
 
 def markdown(tables, name):
     kinds = tables["kinds"].items()
-    if name == "kinds":
-        rows = [("kind", "fields", "meaning")]
-        rows += [(f"`{kind}`", " ".join(map(label, usual(it["rows"]))), it["meaning"])
-                 for kind, it in kinds]
-    elif name == "recorded":
-        rows = [("kind", "required fields", "derived if omitted")]
-        rows += [(f"`{kind}`", " ".join(r["name"] for r in it["rows"] if is_required(r, True)),
-                  " ".join(r["name"] for r in it["rows"] if r["implied"])) for kind, it in kinds]
-    elif name == "logged":
-        places = {"header": tables["header"], "any event": tables["common"],
-                  "`note`": tables["kinds"]["note"]["rows"]}
-        rows = [("in", "field", "meaning")]
-        rows += [(place, f"`{row['name']}`", meaning(row))
-                 for place, fields in places.items() for row in fields if row["logged"]]
-    elif name == "wording":
+    if name == "wording":
         return ", ".join(f"`{kind}.{row['name']}`" for kind, it in kinds
                          for row in it["rows"] if row["explains"]) + ".\n"
-    else:
-        rows = [("field", "meaning"), *((label(row), meaning(row)) for row in usual(tables[name]))]
-    rows.insert(1, ["---"] * len(rows[0]))
+    assert name == "kinds", name
+    rows = [("kind", "fields", "meaning"), ["---"] * 3]
+    rows += [(f"`{kind}`", " ".join(map(label, usual(it["rows"]))), it["meaning"])
+             for kind, it in kinds]
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 
 
@@ -146,10 +133,9 @@ def generated_files(tables):
     """The content that each file of REFERENCE should have, given the output of print_tables."""
     wanted = {f"{name}.schema.json": layout(schema(tables, name == "recording")) + "\n"
               for name in ("trace", "recording")}
-    for page in ("traces.md", "recordings.md"):
-        wanted[page], found = re.subn(
-            r"(<!-- generated: (\w+) -->\n).*?(<!-- end -->)",
-            lambda m: f"{m[1]}\n{markdown(tables, m[2])}\n{m[3]}",
-            (REFERENCE / page).read_text("utf-8"), flags=re.S)
-        assert found, f"{page} has no generated table"
+    wanted["traces.md"], found = re.subn(
+        r"(<!-- generated: (\w+) -->\n).*?(<!-- end -->)",
+        lambda m: f"{m[1]}\n{markdown(tables, m[2])}\n{m[3]}",
+        (REFERENCE / "traces.md").read_text("utf-8"), flags=re.S)
+    assert found, "traces.md has no generated table"
     return wanted

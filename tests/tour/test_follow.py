@@ -48,9 +48,7 @@ docs/goroutines.md
 
 
 
-docs/limits.md
 
-docs/logs.md
 
 docs/many_machines.md
 
@@ -63,12 +61,9 @@ docs/python.md
 
 
 
-docs/reference/log_formats.md
 
 
-docs/reference/recordings.md
 
-docs/reference/traces.md
 
 
 
