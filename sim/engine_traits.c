@@ -12,43 +12,39 @@
 
 const sim_trait sim_traits[] = {
     {"no_op", SIM_TRAIT_DEVIATION, LACKS(SIM_LACKS_NO_OP), .negated = true,
-     .meaning = "A new leader appends no entry (3.6.2), so Wavetank proposes one."},
+     .meaning = "A new leader appends no entry (thesis 3.6.2), so Wavetank proposes one."},
     {"always_guards_leader", SIM_TRAIT_DEVIATION, FLAG(always_guards_leader),
-     .meaning = "Servers always refuse votes while they hear a leader (4.2.3)."},
+     .meaning = "A node always refuses votes while it hears a leader (thesis 4.2.3)."},
     {"always_checks_quorum", SIM_TRAIT_DEVIATION, FLAG(always_checks_quorum),
-     .meaning = "A leader always steps down without a quorum (6.2)."},
+     .meaning = "A leader always steps down when it hears no quorum (thesis 6.2)."},
     {"always_pre_vote", SIM_TRAIT_DEVIATION, FLAG(always_pre_vote),
-     .meaning = "Servers always use pre-vote (9.6). Not applicable: `option pre_vote off`."},
+     .meaning = "Elections always begin with a pre-vote (thesis 9.6)."},
     {"synchronous_writes", SIM_TRAIT_DEVIATION, FLAG(synchronous_writes),
-     .meaning = "Each write is durable before the next action of the same call. Not "
-                "applicable: `hold disk`, `hold persisted` and `disk slow`."},
+     .meaning = "Each write is durable before the next action of the same call."},
     {"ordered_links", SIM_TRAIT_DEVIATION, FLAG(ordered_links),
-     .meaning = "A link keeps order as TCP does. It can lose messages, and a delayed one holds "
-                "up the later ones. Not applicable: `reorder`, `duplicate`, holding a type or "
-                "one message, and a `deliver` that overtakes."},
+     .meaning = "The library needs links that may lose messages, but never reorder or "
+                "duplicate them."},
     {"commits_with_half", SIM_TRAIT_DEVIATION, FLAG(commits_with_half),
-     .meaning = "Half of an even number of voters can commit. Elections still need a majority. "
-                "This can be unsafe during membership changes, and the checkers report that."},
+     .meaning = "Half of an even number of voters can commit. This can be unsafe during "
+                "membership changes, which Wavetank still reports."},
     {"stops_when_removed", SIM_TRAIT_DEVIATION, FLAG(stops_when_removed),
-     .meaning = "A server shuts down when it learns of its removal, so random runs never add "
-                "it again. Not applicable: a change that does."},
+     .meaning = "A node shuts down when it learns of its removal, so it cannot be added "
+                "again."},
     {"stale_lease_reads", SIM_TRAIT_DEVIATION, FLAG(stale_lease_reads),
-     .meaning = "The library documents its lease reads as not linearizable. A stale `read … "
-                "lease` is then `differs` in `conformance`, and no finding of `fuzz`."},
+     .meaning = "The library documents that its lease reads can be stale, so such a read is "
+                "no finding."},
     {"leases_all_reads", SIM_TRAIT_DEVIATION, FLAG(leases_all_reads),
-     .meaning =
-         "With `lease_reads`, the library uses its lease for every read, so a clock fault "
-         "excuses any stale read."},
+     .meaning = "With `lease_reads`, every read uses the lease, so a clock fault excuses any "
+                "stale read."},
     {"leaders_ordered_by_node", SIM_TRAIT_DEVIATION, FLAG(leaders_ordered_by_node),
-     .meaning =
-         "Within a term, a later one of the cluster's nodes displaces an earlier one. See "
-         "[other designs](engines.md#other-designs-of-elections)."},
+     .meaning = "Within a term, a node may vote again for a node that is later in the "
+                "cluster's list."},
     {"stores_leader_as_vote", SIM_TRAIT_DEVIATION, FLAG(stores_leader_as_vote),
      .meaning = "A follower saves the leader of its term in place of its vote."},
     {"leader_resumes", SIM_TRAIT_DEVIATION, FLAG(leader_resumes),
      .meaning = "A leader that restarts may lead the same term again without an election."},
     {"deterministic", SIM_TRAIT_DEVIATION, FLAG(unrepeatable), .negated = true,
-     .meaning = "Runs may differ, and are not compared."},
+     .meaning = "Runs may differ, so Wavetank does not compare them."},
 
     {"reset", SIM_TRAIT_PROCESS,
      .meaning = "All state is in the servers, so one process can serve many runs of a search."},

@@ -127,14 +127,14 @@ def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert greeting["sleeps_lightly"] == {"type": "boolean", "description": "true: It wakes early."}
     assert "take_nap" in greeting["can"]["items"]["enum"]
     assert {"$ref": "#/$defs/call_take_nap"} in schema["$defs"]["call"]["oneOf"]
-    assert '| `late` | `"punctual": false` |' in (extended / "docs/engines.md").read_text("utf-8")
-    assert "| `take_nap` | | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
+    assert "| `punctual: false` (in C, `late`) |" in (extended / "docs/engines.md").read_text("utf-8")
+    assert "| `take_nap` | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
 
 
 def test_a_meaning_is_escaped_for_its_place(extended):
     for name, text in {
         "docs/engines.md": r"| Late if a < b & `c \| d<e` */ @f. |",
-        "docs/engine_protocol.md": r"| | Rest \| doze. |",
+        "docs/engine_protocol.md": r"| Rest \| doze. |",
         "sim/engines/sdk/java/src/main/java/wavetank/About.java": (
             "/** Late if a &lt; b &amp; <code>c | d&lt;e</code> *&#47; &#64;f. */"
         ),
@@ -200,7 +200,7 @@ def in_java(t, sdk):
     [in_python, *(pytest.param(it, marks=pytest.mark.slow) for it in (in_go, in_rust, in_java))],
 )
 def test_a_binding_greets_with_a_new_flag_and_takes_a_new_call(t, extended, build):
-    example = Path(ROOT, "docs/engine_protocol.md").read_text("utf-8")
+    example = Path(ROOT, "docs/examples/exchange.txt").read_text("utf-8")
     hello, start = re.findall(r"^> (.*)", example, re.M)[:2]
     calls = f'{hello}\n{start}\n{{"call":"take_nap","node":"n1","now":5}}\n'
     command = build(t, extended / "sim/engines/sdk")

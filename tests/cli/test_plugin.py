@@ -36,14 +36,11 @@ def build(t, name, old="", new=""):
 
 
 def test_from_nothing_to_a_picture_of_an_election(t):
-    """What docs/engines.md tells to type."""
+    """What `new` tells to type."""
     needs_compiler()
-    with open(os.path.join(ROOT, "docs/engines.md"), encoding="utf-8") as f:
-        section = f.read().split("\n## The first election, in C\n")[1].split("\n## ")[0]
-    typed = re.findall(r"^    (.*)$", section, re.M)
+    typed = re.findall(r"^    (.*)$", t.wavetank("new", "--engine", "c", "mine").expect(0).out, re.M)
     out = run(t, ".", f"set -e; wavetank() {{ {shlex.quote(PROGRAM)} \"$@\"; }}\n" + "\n".join(typed))
     check("1 passed, 0 failed" in out, out)
-    check(all(command in out for command in typed[2:4]), f"`new` does not say what comes next: {out}")
     check("n1 is elected" in t.read("mine/out/svg/first_1.svg"), "the election has no picture")
 
 

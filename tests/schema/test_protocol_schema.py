@@ -1,7 +1,7 @@
 """What is said with an engine fits sim/engines/protocol/protocol.schema.json, and
-docs/engine_protocol.md shows a real exchange.
+docs/examples/exchange.txt is a real exchange.
 
-BLESS=1 in the environment writes the exchange into the page."""
+BLESS=1 in the environment writes the exchange into that file."""
 import functools
 import json
 import os
@@ -15,7 +15,7 @@ from harness import PROGRAM, ROOT, check_none
 from validate import Validator
 
 ENGINE = f"{sys.executable} {ROOT}/sim/engines/examples/python/main.py"
-PAGE = os.path.join(ROOT, "docs/engine_protocol.md")
+EXAMPLE = os.path.join(ROOT, "docs/examples/exchange.txt")
 SHOWN = 'scenario "shown"\ncluster 2\nelect n1\npropose n1 "add 5"\nsettle\n'
 MORE = """scenario "more"
 cluster 3
@@ -93,15 +93,12 @@ def test_what_is_broken_does_not_fit(schema):
     check_none(line for line in broken if not list(misfits(schema, [line])))
 
 
-def test_the_page_shows_a_real_exchange(schema):
+def test_the_manual_shows_a_real_exchange(schema):
     shown = exchange(SHOWN)
     lines = [re.sub(r'("raw":"[^"]{4})[^"]+"', r'\1…"', line) for line in shown]
-    with open(PAGE, encoding="utf-8") as f:
-        page = f.read()
     if os.environ.get("BLESS"):
-        text = "```text\n" + "".join(line + "\n" for line in lines) + "```"
-        page = re.sub(r"```text\n.*?```", lambda _: text, page, count=1, flags=re.S)
-        with open(PAGE, "w", encoding="utf-8") as f:
-            f.write(page)
-    there = re.search(r"```text\n(.*?)```", page, re.S).group(1).splitlines()
+        with open(EXAMPLE, "w", encoding="utf-8") as f:
+            f.writelines(line + "\n" for line in lines)
+    with open(EXAMPLE, encoding="utf-8") as f:
+        there = f.read().splitlines()
     check_none(differences(there, lines) + list(misfits(schema, there)))

@@ -29,9 +29,7 @@ docs/conformance.md
 
 
 
-docs/engine_protocol.md
 
-docs/engines.md
 
 
 
@@ -75,6 +73,7 @@ NEEDS = {
     "docs/core.md": "slow cc",
     "docs/extending.md": "git",
     "docs/libraries.md": "build/engines/etcd",
+    "docs/engines.md": "slow go",
     "docs/guide.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }

@@ -54,13 +54,14 @@ def with_table(page: str, marker: str, heading: list[str], rows: list[list[str]]
     return before + head + "\n".join(lines) + rest[rest.index("\n\n") :]
 
 
+def declaration(trait: Trait) -> str:
+    text = f"`{trait.key}: false`" if trait.negated else f"`{trait.key}`"
+    return text if trait.member == trait.key else f"{text} (in C, `{trait.member}`)"
+
+
 def engines_page(page: str, traits: list[Trait]) -> str:
-    rows = [
-        [f"`{x.member}`", f'`"{x.key}": {x.declared_by}`', x.meaning]
-        for x in traits
-        if x.kind == "deviation"
-    ]
-    return with_table(page, "deviations", ["Plug-in", "Program", "Meaning"], rows)
+    rows = [[declaration(x), x.meaning] for x in traits if x.kind == "deviation"]
+    return with_table(page, "deviations", ["Declaration", "Meaning"], rows)
 
 
 def protocol_page(page: str, traits: list[Trait]) -> str:
@@ -71,7 +72,7 @@ def protocol_page(page: str, traits: list[Trait]) -> str:
     page = with_table(page, "can", ["Kind", "Words"], rows)
     # A comment would end the table of calls, so two of its rows enclose the generated ones.
     plain = [x for x in traits if x.call == "plain"]
-    calls = "".join(table_row([f"`{x.key}`", "", x.meaning]) + "\n" for x in plain)
+    calls = "".join(table_row([f"`{x.key}`", x.meaning]) + "\n" for x in plain)
     found = re.search(r"^\| `propose` \|.*\n((?:.*\n)*?)\| `transfer` \|", page, re.M)
     if not found:
         raise SystemExit("the table of calls lacks the row of `propose` or `transfer`")

@@ -39,35 +39,32 @@ pub struct About {
     // generated:fields
     /// If false, a new leader appends no entry (thesis 3.6.2), so Wavetank proposes one.
     pub no_op: bool,
-    /// Servers always refuse votes while they hear a leader (thesis 4.2.3).
+    /// A node always refuses votes while it hears a leader (thesis 4.2.3).
     pub always_guards_leader: bool,
-    /// A leader always steps down without a quorum (thesis 6.2).
+    /// A leader always steps down when it hears no quorum (thesis 6.2).
     pub always_checks_quorum: bool,
-    /// Servers always use pre-vote (thesis 9.6).
+    /// Elections always begin with a pre-vote (thesis 9.6).
     pub always_pre_vote: bool,
     /// Each write is durable before the next action of the same call.
     pub synchronous_writes: bool,
-    /// A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
-    /// ones.
+    /// The library needs links that may lose messages, but never reorder or duplicate them.
     pub ordered_links: bool,
-    /// Half of an even number of voters can commit. Elections still need a majority. This can be
-    /// unsafe during membership changes, and the checkers report that.
+    /// Half of an even number of voters can commit. This can be unsafe during membership changes,
+    /// which Wavetank still reports.
     pub commits_with_half: bool,
-    /// A server shuts down when it learns of its removal, so random runs never add it again.
+    /// A node shuts down when it learns of its removal, so it cannot be added again.
     pub stops_when_removed: bool,
-    /// The library documents its lease reads as not linearizable. A stale `read … lease` is then
-    /// `differs` in `conformance`, and no finding of `fuzz`.
+    /// The library documents that its lease reads can be stale, so such a read is no finding.
     pub stale_lease_reads: bool,
-    /// With `lease_reads`, the library uses its lease for every read, so a clock fault excuses any
-    /// stale read.
+    /// With `lease_reads`, every read uses the lease, so a clock fault excuses any stale read.
     pub leases_all_reads: bool,
-    /// Within a term, a later one of the cluster's nodes displaces an earlier one.
+    /// Within a term, a node may vote again for a node that is later in the cluster's list.
     pub leaders_ordered_by_node: bool,
     /// A follower saves the leader of its term in place of its vote.
     pub stores_leader_as_vote: bool,
     /// A leader that restarts may lead the same term again without an election.
     pub leader_resumes: bool,
-    /// If false, runs may differ, and are not compared.
+    /// If false, runs may differ, so Wavetank does not compare them.
     pub deterministic: bool,
     /// All state is in the servers, so one process can serve many runs of a search.
     pub reset: bool,

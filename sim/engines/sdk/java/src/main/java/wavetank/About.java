@@ -96,19 +96,19 @@ public final class About {
         return this;
     }
 
-    /** Servers always refuse votes while they hear a leader (thesis 4.2.3). */
+    /** A node always refuses votes while it hears a leader (thesis 4.2.3). */
     public About alwaysGuardsLeader() {
         fields.put("always_guards_leader", true);
         return this;
     }
 
-    /** A leader always steps down without a quorum (thesis 6.2). */
+    /** A leader always steps down when it hears no quorum (thesis 6.2). */
     public About alwaysChecksQuorum() {
         fields.put("always_checks_quorum", true);
         return this;
     }
 
-    /** Servers always use pre-vote (thesis 9.6). */
+    /** Elections always begin with a pre-vote (thesis 9.6). */
     public About alwaysPreVote() {
         fields.put("always_pre_vote", true);
         return this;
@@ -120,49 +120,42 @@ public final class About {
         return this;
     }
 
-    /**
-     * A link keeps order as TCP does. It can lose messages, and a delayed one holds up the later
-     * ones.
-     */
+    /** The library needs links that may lose messages, but never reorder or duplicate them. */
     public About orderedLinks() {
         fields.put("ordered_links", true);
         return this;
     }
 
     /**
-     * Half of an even number of voters can commit. Elections still need a majority. This can be
-     * unsafe during membership changes, and the checkers report that.
+     * Half of an even number of voters can commit. This can be unsafe during membership changes,
+     * which Wavetank still reports.
      */
     public About commitsWithHalf() {
         fields.put("commits_with_half", true);
         return this;
     }
 
-    /** A server shuts down when it learns of its removal, so random runs never add it again. */
+    /** A node shuts down when it learns of its removal, so it cannot be added again. */
     public About stopsWhenRemoved() {
         fields.put("stops_when_removed", true);
         return this;
     }
 
-    /**
-     * The library documents its lease reads as not linearizable. A stale {@code read ... lease} is
-     * then {@code differs} in {@code conformance}, and no finding of {@code fuzz}.
-     */
+    /** The library documents that its lease reads can be stale, so such a read is no finding. */
     public About staleLeaseReads() {
         fields.put("stale_lease_reads", true);
         return this;
     }
 
     /**
-     * With {@code lease_reads}, the library uses its lease for every read, so a clock fault excuses
-     * any stale read.
+     * With {@code lease_reads}, every read uses the lease, so a clock fault excuses any stale read.
      */
     public About leasesAllReads() {
         fields.put("leases_all_reads", true);
         return this;
     }
 
-    /** Within a term, a later one of the cluster's nodes displaces an earlier one. */
+    /** Within a term, a node may vote again for a node that is later in the cluster's list. */
     public About leadersOrderedByNode() {
         fields.put("leaders_ordered_by_node", true);
         return this;
@@ -180,7 +173,7 @@ public final class About {
         return this;
     }
 
-    /** Runs may differ, and are not compared. */
+    /** Runs may differ, so Wavetank does not compare them. */
     public About isUnrepeatable() {
         fields.put("deterministic", false);
         return this;
