@@ -5,7 +5,7 @@
 #include <assert.h>
 #include <string.h>
 
-/* docs/fuzzing.md states these bounds. */
+/* docs/reference/search.md states these bounds. */
 enum {
     LEADER_TIMEOUTS = 10,
     ELECTION_TIMEOUTS = 50,

@@ -13,7 +13,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import PROGRAM, ROOT, check, needs_bugs
+from harness import PROGRAM, check, needs_bugs
 from stories import commands
 
 ELECTION = "cluster 3\nelect n1\n"
@@ -344,17 +344,6 @@ def test_an_installed_program_finds_its_catalogue(t):
     t.scenario("scenarios/x/a.scenario", ELECTION)
     out = subprocess.check_output(command, cwd=t.folder, text=True)
     check("/share/wavetank/scenarios/x/a.scenario\n" in out, out)
-
-
-def test_the_example_of_the_manual_is_true(t):
-    needs_bugs(t)
-    manual = Path(ROOT, "docs/conformance.md").read_text(encoding="utf-8")
-    command, printed = re.search(r"    \$ wavetank (.*)\n((?:    .*\n|\n)+)", manual).groups()
-    out = t.wavetank(*command.split()).expect(1).out
-    lines = [" ".join(line.split()) for line in out.splitlines()]
-    for shown in printed.splitlines():
-        pattern = ".*".join(map(re.escape, " ".join(shown.split()).split("…")))
-        check(any(re.fullmatch(pattern, line) for line in lines), f"{shown}\nis not in\n{out}")
 
 
 def test_mistakes_are_refused(t):

@@ -172,16 +172,6 @@ def test_conformance_reports_a_known_file_that_fails_in_another_way(t):
     t.wavetank("conformance", "native", *options).expect(2, err="broken.scenario:2")
 
 
-def test_the_example_of_the_manual_is_true(t):
-    needs_bugs(t)
-    manual = Path(ROOT, "docs/conformance.md").read_text("utf-8")
-    t.scenario("mine/votes.scenario", "cluster 3\ntimeout n1\ntimeout n2\nsettle\n")
-    first, second = re.findall(r"\$ wavetank (.* accepted)\n", manual)
-    t.wavetank(*first.split()).expect(1)
-    shown = re.search(r"safety +known: [^(]*", manual)[0]
-    t.wavetank(*second.split()).expect(0, out=shown)
-
-
 def rebuilt(t, **changes):
     if not shutil.which("addr2line"):
         pytest.skip("addr2line is not installed")

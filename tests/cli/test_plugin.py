@@ -1,12 +1,11 @@
 """Plug-ins: --engine ./mine.so, and the starting point in C."""
-import os
 import re
 import shlex
 import shutil
 import subprocess
 
 import pytest
-from harness import PROGRAM, ROOT, ROUGH, check
+from harness import PROGRAM, ROUGH, check
 
 
 def run(t, folder, command):

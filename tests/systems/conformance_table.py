@@ -1,4 +1,4 @@
-"""Prints the manual's page with new tables: conformance_table.py RESULTS.json PAGE.md"""
+"""Prints the manual's page with a new table: conformance_table.py RESULTS.json PAGE.md"""
 
 import json
 import re
@@ -35,11 +35,6 @@ def totals(engine):
     return [engine[key] for key in ("name", "version", *COUNTS)] + list(map(classes.count, CLASSES))
 
 
-def brief(summary):
-    """Without event numbers, paths, addresses and the host's own words."""
-    return re.sub(r" \(event \d+\)| at event \d+|\S+/|\+0x\w+|the engine '\w+' ", "", summary)
-
-
 def main():
     results, page = (Path(path).read_text(encoding="utf-8") for path in sys.argv[1:])
     engines = json.loads(results)["engines"]
@@ -47,13 +42,6 @@ def main():
     print(page[: page.index(MARK)] + MARK, end="")
     headings = ["Engine", "Version", "Safe", "As expected", "Not applicable"]
     print_table(headings + [f"Causes: {CLASSES[0]}", *CLASSES[1:]], map(totals, engines))
-    serious = [
-        (engine["name"], cause["class"], brief(cause["summary"]))
-        for engine in engines
-        for cause in engine["causes"]
-        if cause["class"] != "differs"
-    ]
-    print_table(["Engine", "Class", "Cause"], serious)
 
 
 if __name__ == "__main__":

@@ -55,5 +55,5 @@ def test_the_tutorial_leads_to_a_finding_and_its_fix(t, monkeypatch):
                 done = t.wavetank(*words, cwd=str(folder))
                 codes.append((words[0], done.code))
                 assert matches(shown, done.out), done.story()
-    assert codes == [("new", 0), *[("check", 1)] * 4, ("check", 0), ("fuzz", 1), ("run", 1),
+    assert codes == [("new", 0), *[("check", 1)] * 3, ("check", 0), ("fuzz", 1), ("run", 1),
                      ("run", 0), ("fuzz", 0)]

@@ -25,7 +25,6 @@ from manual_blocks import (
 
 NOT_YET = """
 
-docs/conformance.md
 
 
 
@@ -36,25 +35,17 @@ docs/conformance.md
 
 
 
-docs/first_adapter.md
-
-docs/flaky_tests.md
-
-docs/fuzzing.md
-
-docs/goroutines.md
 
 
 
 
 
-docs/many_machines.md
 
-docs/own_repository.md
 
-docs/portable_scenarios.md
 
-docs/python.md
+
+
+
 
 
 
@@ -74,6 +65,11 @@ NEEDS = {
     "docs/extending.md": "git",
     "docs/libraries.md": "build/engines/etcd",
     "docs/engines.md": "slow go",
+    "docs/conformance.md": "slow",
+    "docs/fuzzing.md": "long",
+    "docs/goroutines.md": "long go",
+    "docs/own_repository.md": "long python3:pytest",
+    "docs/python.md": "slow",
     "docs/guide.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }
