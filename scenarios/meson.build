@@ -18,6 +18,7 @@ scenario_files = files(
   'lang/commands/repeat.c',
   'lang/commands/setup.c',
   'lang/commands/show_state.c',
+  'lang/commands/threads.c',
   'lang/commands/time.c',
   'lang/commands/timers.c',
   'lang/commands/with.c',

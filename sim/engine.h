@@ -125,6 +125,23 @@ typedef enum sim_change {
     SIM_CHANGE_DEMOTE,      /* a voter becomes a learner; only with SIM_CAN_DEMOTE */
 } sim_change;
 
+/* Where a thread of the library is to stop.  Only the engine understands these texts. */
+typedef struct sim_place {
+    const char *place; /* "raft.go:383"; NULL: any of the places that `pick` stands for */
+    /* Both or neither.  They say which statement is meant, and the line is then only a hint. */
+    const char *function, *statement;
+    uint64_t pick; /* about one place in 2^(pick % 16) is in its set, by a hash of both */
+} sim_place;
+
+/* A thread that has stopped.  Its texts must be the same in every run, without addresses. */
+typedef struct sim_thread_stop {
+    uint64_t request;   /* the call of preempt() that it answers: 1, 2, … in this boot */
+    const char *thread; /* "goroutine started by Raft.run (raft.go:135)" */
+    sim_place at;       /* the real place, also for a pick */
+    const char *const *stack; /* lines, innermost first */
+    uint32_t stack_n;
+} sim_thread_stop;
+
 typedef enum sim_action_kind {
     SIM_DO_HARD_STATE, /* write term and vote; index: what is committed, to have it again */
     SIM_DO_TRUNCATE,   /* write: drop index and above */
@@ -149,10 +166,13 @@ typedef enum sim_action_kind {
     SIM_DO_WAKE,       /* call wake() when the node's clock shows min, in place of the earlier
                         * request;       SIM_US_MAX: never */
     SIM_DO_REPLACE_EXTRAS, /* of n entries from index on, as part of the write before it */
+    SIM_DO_PREEMPTED,      /* observation: a thread has stopped, as `stop` says */
+    SIM_DO_NO_PLACE,       /* in preempt(): text says why there is no such place */
 } sim_action_kind;
 
-/* The `n` of a SIM_DO_FAILED, if the engine did not answer in time. */
-enum { SIM_FAILED_HUNG = 1 };
+/* The `n` of a SIM_DO_FAILED, if the engine did not answer in time, or if its threads wait for
+ * each other forever.  The text of a deadlock has their stacks. */
+enum { SIM_FAILED_HUNG = 1, SIM_FAILED_DEADLOCK = 2 };
 
 /* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
  * the library does not support, and ends as not applicable. */
@@ -178,6 +198,7 @@ typedef struct sim_action {
     union {
         const uint8_t *bytes;    /* HARD_STATE, SNAPSHOT_INSTALL, COMPACT: its extra */
         const sim_extra *extras; /* APPEND, REPLACE_EXTRAS: one for each entry, or NULL */
+        const sim_thread_stop *stop; /* PREEMPTED */
     };
     uint32_t n_bytes;
     sim_membership membership;
@@ -436,6 +457,12 @@ typedef struct sim_engine {
     bool leader_resumes;
     /* The SIM_DO_FAILED of the last free(), or NULL.  Wavetank provides it for a plug-in. */
     const sim_action *(*failure_of_free)(void);
+    /* The next thread that reaches the place stops there, in this call or in a later one, and
+     * the other threads go on.  An engine has both of these functions, or neither. */
+    void (*preempt)(void *self, sim_us now, const sim_place *at);
+    /* All stopped threads go on, the oldest first.  Places that none has reached are dropped.
+     */
+    void (*proceed)(void *self, sim_us now);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;
@@ -477,7 +504,8 @@ const sim_engine *sim_engine_used(void);
     X(MATCH, "expose a leader's view of its followers")                                        \
     X(NO_PRE_VOTE, "start an election without pre-vote")                                       \
     X(ASYNC_WRITES, "go on while a write is pending")                                          \
-    X(UNORDERED, "take messages out of order or twice")
+    X(UNORDERED, "take messages out of order or twice")                                        \
+    X(PREEMPT, "stop one of its threads")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

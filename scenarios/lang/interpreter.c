@@ -1,5 +1,5 @@
 /* interpreter.c - carries a scenario out, step by step, to its end or its first failure. */
-#include "scenarios/lang/conditions/conditions.h"
+#include "scenarios/lang/commands/commands.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -219,9 +219,20 @@ static void emit_node_options(lang_run *r)
     }
 }
 
+static bool is_applicable(lang_run *r)
+{
+    const sim_engine *engine = sim_engine_of(r->t);
+    const char *what = sim_engine_cannot(engine, SIM_NEEDS_PREEMPT);
+    r->step = what ? lang_first_thread_step(r->s) : NULL;
+    r->out->not_applicable = r->step != NULL;
+    return !r->step ||
+           fail(r, SCENARIO_FAILED, NULL,
+                lang_format(&r->out->arena, "the engine '%s' cannot %s", engine->name, what));
+}
+
 bool lang_run_setup(lang_run *r)
 {
-    if (!goes_on(r, true) || !elect_first(r))
+    if (!goes_on(r, true) || !is_applicable(r) || !elect_first(r))
         return false;
     emit_node_options(r); /* only now, because a command is the cause of all that follows it */
     return true;
@@ -403,6 +414,7 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
             lang_step_run(r, &s->steps[i]) || (o && o->keep_going && lang_set_failure_aside(r));
     if (passed)
         start_sections(r, (uint32_t)s->sections_n);
+    lang_warn_of_places(r);
     combine_verdicts(out);
     r->out = NULL;
     sim_stop_on(t, NULL);
@@ -416,6 +428,7 @@ void scenario_run(const scenario *s, sim *t, const volatile bool *stop, scenario
 void scenario_outcome_free(scenario_outcome *out)
 {
     free(out->failures);
+    scenario_diagnostics_free(&out->warnings);
     sim_text_free(&out->shown);
     sim_arena_free(&out->arena);
     *out = (scenario_outcome){0};

@@ -15,6 +15,13 @@ typedef struct lang_commit {
     sim_entry_id entry;
 } lang_commit;
 
+/* A `preempt` with a place that was carried out. */
+typedef struct lang_preemption {
+    const lang_step *step;
+    size_t at; /* in sim_preemptions() */
+    struct lang_preemption *next;
+} lang_preemption;
+
 struct lang_run {
     const scenario *s;
     sim *t;                        /* for commands; NULL in a scenario_query */
@@ -48,6 +55,7 @@ struct lang_run {
     sim_text targets; /* of the command that is being emitted */
     sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */
     uint64_t **counts_by_node; /* by counter; NULL if its match has no `lets` (history.c) */
+    lang_preemption *preemptions, *last_preemption;
 };
 
 extern const scenario_source lang_simulated_source; /* its self is a sim */

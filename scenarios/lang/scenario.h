@@ -192,6 +192,7 @@ typedef struct scenario_outcome {
     bool engine_failed;  /* the engine broke, or refused a call that it does not support */
     const char *violated; /* the invariant, if the result is SCENARIO_VIOLATION */
     const char *headline; /* then also "Election Safety is violated", without the facts */
+    scenario_diagnostics warnings; /* that only the run shows: a place that was not reached */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between

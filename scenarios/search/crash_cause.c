@@ -152,10 +152,30 @@ static void append_failure(char *cause, const char *text, const sim *cluster)
     search_append_wording(cause, is_refused ? line : text, "{\n", cluster);
 }
 
+/* The stacks of a deadlock show several threads, none of which has failed.  So only the
+ * engine's sentence tells two deadlocks apart. */
+static void describe_deadlock(const sim *cluster, search_verdict *verdict)
+{
+    static const char opening[] = "' has a deadlock: ";
+    char line[SEARCH_CAUSE_BYTES] = "";
+    search_append_line(line, sim_failure(cluster));
+    char *sentence = strstr(line, opening), *call = strstr(line, " (call '");
+    search_begin_verdict(verdict, VERDICT_CRASH, "deadlock", "");
+    search_append_line(verdict->message, line);
+    if (call)
+        *call = '\0';
+    search_append_wording(verdict->cause, sentence ? sentence + strlen(opening) : line, "{\n",
+                          cluster);
+}
+
 void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *verdict)
 {
     const char *text = sim_failure(cluster), *rest = text + strcspn(text, "\n");
     crash_place place = {0};
+    if (sim_engine_deadlocked(cluster)) {
+        describe_deadlock(cluster, verdict);
+        return;
+    }
     verdict->hung = sim_engine_hung(cluster);
     search_begin_verdict(verdict, VERDICT_CRASH,
                          verdict->hung ? "engine hang" : "engine failure", "");

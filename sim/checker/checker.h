@@ -83,6 +83,10 @@ uint64_t sim_check_committed(const sim_check *c);
 /* The highest index up to `to` that the node can commit now, by the membership that it has
  * reported so far.  At least its commit index, unless `to` is lower. */
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);
+/* The membership that the node must use by its log, and the index of its entry or 0.  False: it
+ * is unknown, or the engine does not promise to follow its log at once. */
+bool sim_check_logged_members(const sim_check *c, sim_id node, sim_membership *out,
+                              uint64_t *index);
 
 typedef enum sim_entry_fate {
     SIM_ENTRY_OPEN,
@@ -188,6 +192,8 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_HEAL:
     case SIM_EVENT_EXPECT:
     case SIM_EVENT_VIOLATION:
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
     case SIM_EVENT_COUNT:
         return true; /* nothing that an invariant speaks of */
     }

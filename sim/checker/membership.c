@@ -182,6 +182,15 @@ static void put_for_contrast(const sim_check *c, const sim_membership *m,
                     sim_has(m->learners, id) ? ", a learner" : "");
 }
 
+bool sim_check_logged_members(const sim_check *c, sim_id node, sim_membership *out,
+                              uint64_t *index)
+{
+    const check_node *n = &c->at[node];
+    *out = n->config.members;
+    *index = n->config.index > n->base ? n->config.index : 0;
+    return !c->members_from_events && !n->config.forgotten;
+}
+
 bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
 {
     check_node *n = &c->at[node];

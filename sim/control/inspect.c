@@ -142,6 +142,27 @@ uint64_t sim_bytes(const sim *t)
     return sim_pool_bytes(t->pool);
 }
 
+const sim_preemption *sim_preemptions(const sim *t, size_t *n)
+{
+    *n = t->preemptions_n;
+    return t->preemptions;
+}
+
+uint32_t sim_stopped_threads(const sim *t, sim_id node)
+{
+    return sim_node_at(t, node)->threads.stopped_n;
+}
+
+bool sim_is_preempted(const sim *t, sim_id node)
+{
+    return sim_node_at(t, node)->threads.armed_n || sim_stopped_threads(t, node);
+}
+
+bool sim_engine_deadlocked(const sim *t)
+{
+    return t->deadlocked;
+}
+
 bool sim_engine_hung(const sim *t)
 {
     return t->hung;

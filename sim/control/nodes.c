@@ -128,6 +128,28 @@ bool sim_step_down(sim *t, sim_id node, sim_error *error)
     return sim_finish(t, error);
 }
 
+bool sim_preempt(sim *t, sim_id node, const sim_place *at, sim_error *error)
+{
+    assert(!at->function == !at->statement && (at->place || !at->function));
+    sim_node *n = running(t, node, error);
+    if (!n || !sim_can(t, SIM_NEEDS_PREEMPT, error))
+        return false;
+    sim_input_preempt(t, n, at, t->command);
+    return sim_finish(t, error);
+}
+
+bool sim_proceed(sim *t, sim_id node, sim_error *error)
+{
+    if (!movable(t, node, error) || !sim_can(t, SIM_NEEDS_PREEMPT, error))
+        return false;
+    if (!sim_is_preempted(t, node))
+        return true;
+    sim_node *n = running(t, node, error);
+    if (n)
+        sim_input_proceed(t, n, t->command);
+    return n && sim_finish(t, error);
+}
+
 static bool has_vote(const sim_view *v, sim_id id)
 {
     return sim_has(v->voters | v->outgoing, id);

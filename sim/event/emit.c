@@ -64,6 +64,10 @@ uint64_t sim_rare_value(const sim_event *n)
                      sim_pair(n->as.snapshot.hash, sim_text_value(n->as.snapshot.wrong))));
     case SIM_EVENT_CONFIG:
         return sim_pair(n->as.config.index, sim_text_value(n->as.config.why));
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
+        return sim_pair(sim_text_value(n->as.thread.thread),
+                        sim_text_value(n->as.thread.place));
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:

@@ -73,6 +73,11 @@ static const char *const section_roles[] = {"section", "prepare", NULL};
 #define PARTS(member, meaning) VALUE(#member, TEXTS, expect.member, meaning, \
     COUNT(expect.member##_n), IF(expect.member##_n), EXTRA)
 #define LINKS VALUE("links", TEXT, links.text, "n1 n2 | n3, n1 -> n2, n1 <-> n2, or all")
+#define THREAD \
+    VALUE("thread", TEXT, thread.thread, "the engine's name for the thread"), \
+    VALUE("place", TEXT, thread.place, "the file and line of its next statement"), \
+    MAY("function", TEXT, thread.function, "the function of that statement"), \
+    MAY("statement", TEXT, thread.statement, "the text of that statement")
 
 const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
     KIND(SECTION, section, "A section of the scenario begins.",
@@ -236,6 +241,14 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("one_index", NUMBER, violation.one_index, "the log index of the first fact", EXTRA),
         MAY("other_index", NUMBER, violation.other_index, "that of the second fact", EXTRA),
         MAY("indirect", YESNO, violation.indirect, "a fact is from another node's log", LOGGED)),
+    KIND(PREEMPT, thread, "One thread of the node stops, and its other threads go on.",
+        THREAD,
+        VALUE("stack", TEXTS, thread.stack, "its calls, innermost first", COUNT(thread.stack_n),
+              IF(thread.stack_n), EXTRA),
+        MAY("asked", NUMBER, thread.asked, "the event of the command that asked for it", EXTRA)),
+    KIND(PROCEED, thread, "A stopped thread of the node goes on.",
+        THREAD,
+        VALUE("stopped", NUMBER, thread.stopped, "the event of its stop")),
 };
 
 /* In the order of the SIM_STATE_ bits. */

@@ -46,7 +46,9 @@ extern "C" {
     X(REQUEST, "request")                                                                      \
     X(RESPONSE, "response")                                                                    \
     X(EXPECT, "expect")                                                                        \
-    X(VIOLATION, "violation")
+    X(VIOLATION, "violation")                                                                  \
+    X(PREEMPT, "preempt")                                                                      \
+    X(PROCEED, "proceed")
 #define SIM_NAME(name, text) SIM_EVENT_##name,
 typedef enum sim_event_kind { SIM_EVENTS(SIM_NAME) SIM_EVENT_COUNT } sim_event_kind;
 #undef SIM_NAME
@@ -325,6 +327,14 @@ typedef union sim_event_data {
         sim_verb verb_id;           /* of `verb`, or else of the first word of the text */
         sim_command_op op_id;       /* of head.op */
     } command;
+    struct { /* PREEMPT, PROCEED; see sim_thread_stop */
+        const char *thread, *place;
+        const char *function, *statement; /* or NULL */
+        const char *const *stack;         /* PREEMPT */
+        uint32_t stack_n;
+        uint64_t asked;   /* PREEMPT: the event of the command, or 0 */
+        uint64_t stopped; /* PROCEED: the event of the stop */
+    } thread;
 } sim_event_data;
 
 typedef struct sim_event {

@@ -97,6 +97,8 @@ typedef enum sim_snapshot_op {
     X(NEVER, "never")                                                                          \
     X(OPTION, "option")                                                                        \
     X(PARTITION, "partition")                                                                  \
+    X(PREEMPT, "preempt")                                                                      \
+    X(PROCEED, "proceed")                                                                      \
     X(PROMOTE, "promote")                                                                      \
     X(PROPOSE, "propose")                                                                      \
     X(READ, "read")                                                                            \

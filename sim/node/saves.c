@@ -60,6 +60,18 @@ static bool term_is_sent(const sim_actions *todo, uint32_t at)
     return false;
 }
 
+/* A thread that stops between the two saves leaves the first one as the last of its call. */
+static bool may_be_half_written(const sim_node *n, const sim_action *save)
+{
+    if (!n->threads.stopped_n || !save->vote)
+        return false;
+    if (save->term == n->reported_term)
+        return save->vote == n->threads.hidden_vote ||
+               (n->reported_vote && save->vote != n->reported_vote);
+    const bool campaigns = save->vote == n->id && n->view.role == SIM_CANDIDATE;
+    return save->term > n->reported_term && save->vote == n->reported_vote && !campaigns;
+}
+
 sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
                                            const sim_actions *todo, uint32_t at)
 {
@@ -67,7 +79,9 @@ sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
     assert(save->kind == SIM_DO_HARD_STATE);
     const sim_action *last = &todo->at[last_atomic_save(t->engine, todo, at)];
     if (save->term == last->term && save->vote == last->vote)
-        return SIM_SAVE_VISIBLE;
+        return may_be_half_written(n, save) && !vote_is_sent(t->engine, todo, at)
+                   ? SIM_SAVE_TERM_ONLY
+                   : SIM_SAVE_VISIBLE;
     /* The last save reports a term that falls for good. */
     if (save->term < n->reported_term || (save->term > last->term && !term_is_sent(todo, at)))
         return SIM_SAVE_HIDDEN;

@@ -12,6 +12,7 @@ import tempfile
 
 import pytest
 from harness import PROGRAM, ROOT, check_none
+from threaded import RACE, run_race
 from validate import Validator
 
 ENGINE = f"{sys.executable} {ROOT}/sim/engines/examples/python/main.py"
@@ -78,6 +79,13 @@ def schema():
 
 def test_a_real_exchange_fits_the_schema(schema):
     check_none(misfits(schema, exchange(SHOWN) + exchange(MORE)))
+
+
+def test_an_exchange_about_threads_fits_the_schema(t, schema):
+    text = RACE + 'preempt n2 pick 7\npreempt n3 at "a:1" in "f" before "g()"\n'
+    run_race(t, options=("--engine-log", "log"), text=text).expect(0)
+    assert all(word in t.read("log") for word in ('"preempted"', '"no_place"', '"proceed"'))
+    check_none(misfits(schema, t.lines("log")))
 
 
 def test_it_has_all_that_a_small_engine_is_asked():

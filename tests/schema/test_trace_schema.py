@@ -1,6 +1,6 @@
 """Traces fit docs/reference/trace.schema.json, and what is broken does not.
 
-The story is a short trace with every kind of event."""
+The story is a short trace with every kind of event that needs no threads."""
 import copy
 import glob
 import json
@@ -12,6 +12,7 @@ import pytest
 from build_folder import built
 from from_tables import REFERENCE, generated_files
 from harness import PROGRAM, ROOT, check, check_none
+from threaded import run_race
 from validate import Validator
 
 
@@ -121,9 +122,12 @@ def test_the_schema_has_every_kind_of_event_and_no_other():
     assert kinds_of_the_schema(schema) == set(kinds_of_the_tank()) == named
 
 
-def test_the_story_has_every_kind_of_event(story):
+def test_the_story_and_a_race_have_every_kind_of_event(t, validator, story):
+    run_race(t).expect(0)
+    race = t.read("out/json/race.trace.jsonl")
     known = kinds_of_the_schema(schema_file("trace.schema.json"))
-    check_none(known - {line.get("kind") for line in lines_of(story)})
+    check_none(known - {line.get("kind") for line in lines_of(story + race)})
+    check_none(misfits(validator, race, "race", set()))
 
 
 def test_every_line_of_the_story_fits(validator, story):

@@ -194,6 +194,8 @@ static void say_outcome(const run *ran, run_result *out)
     run_why(&brief, &out->why);
     if (ran->outcome.shown.len)
         sim_text_put(&out->report, ran->outcome.shown.at);
+    for (uint32_t i = 0; i < ran->outcome.warnings.n; i++)
+        scenario_diagnostic_show(&ran->outcome.warnings.at[i], false, &out->mistakes);
 }
 
 /* The same run took another course: it has failed, and the report says where. */

@@ -78,6 +78,11 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
     ROW(VIOLATION, "VIOLATION of {invariant}[ ({cite})][: {one}][; {other}]",
         "an invariant is broken", AS(violation.invariant), AS(violation.cite),
         AS(violation.one), AS(violation.other)),
+    ROW(PREEMPT, "preempt at {place}[ in {function}][, before {statement}]: {thread}",
+        "one thread of the node stops", AS(thread.place), AS(thread.function),
+        AS(thread.statement), AS(thread.thread)),
+    ROW(PROCEED, "proceed from {place}[ in {function}]: {thread}", "a stopped thread goes on",
+        AS(thread.place), AS(thread.function), AS(thread.thread)),
 };
 
 /* ---- values ---------------------------------------------------------------------------- */

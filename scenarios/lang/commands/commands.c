@@ -4,23 +4,15 @@
 #include <string.h>
 
 const scenario_group scenario_commands[] = {
-    {"Describe", lang_describe_commands},
-    {"Set up", lang_setup_commands},
-    {"Set up", lang_preset_commands},
-    {"Set up", lang_with_commands},
-    {"Messages", lang_message_commands},
-    {"Messages", lang_converge_commands},
-    {"Links and nodes", lang_let_commands},
-    {"Links and nodes", lang_link_quality_commands},
-    {"Links and nodes", lang_link_commands},
-    {"Timers", lang_timer_commands},
-    {"Raft administration", lang_admin_commands},
-    {"Clients", lang_client_commands},
-    {"Time", lang_time_commands},
-    {"Expectations", lang_expect_commands},
-    {"Inspection", lang_show_commands},
-    {"Repeat", lang_block_commands},
-    {NULL, NULL},
+    {"Describe", lang_describe_commands},    {"Set up", lang_setup_commands},
+    {"Set up", lang_preset_commands},        {"Set up", lang_with_commands},
+    {"Messages", lang_message_commands},     {"Messages", lang_converge_commands},
+    {"Links and nodes", lang_let_commands},  {"Links and nodes", lang_link_quality_commands},
+    {"Links and nodes", lang_link_commands}, {"Timers", lang_timer_commands},
+    {"Threads", lang_thread_commands},       {"Raft administration", lang_admin_commands},
+    {"Clients", lang_client_commands},       {"Time", lang_time_commands},
+    {"Expectations", lang_expect_commands},  {"Inspection", lang_show_commands},
+    {"Repeat", lang_block_commands},         {NULL, NULL},
 };
 
 const scenario_command_info *lang_command_named(const char *name, size_t len)

@@ -167,7 +167,8 @@ END_TEST
 START_TEST(each_command_has_an_example_that_passes)
 {
     const scenario_command_info *c = scenario_row(scenario_commands, (uint32_t)_i, NULL);
-    if (lang_test_can_run(c->example))
+    /* The built-in core has no threads, so tests/cli/test_threads.py runs these examples. */
+    if (lang_test_can_run(c->example) && !strstr(c->example, "\npreempt "))
         passes(c->name, c->example, 0);
     ck_assert_msg(strstr(c->example, c->name) != NULL, "%s is not in its example", c->name);
     ck_assert_msg(*c->summary && *c->text && *c->forms, "%s is not documented", c->name);

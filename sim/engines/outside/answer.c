@@ -406,6 +406,38 @@ static void done(outside_node *n, const sim_json *a)
     sim_outbox_add(&n->out, SIM_DO_DONE)->ticket = outside_number(n->child, a, "ticket");
 }
 
+static void preempted(outside_node *n, const sim_json *a)
+{
+    const sim_json *lines = sim_json_get(a, "stack");
+    if (!n->config.engine->preempt)
+        outside_child_contradict(
+            n->child, CONTRADICTS_DECLARATION,
+            "stops a thread, but has no 'preempt' in the greeting's 'can'");
+    const char **stack = sim_arena_take(&n->step, (lines->n + 1) * sizeof *stack);
+    sim_thread_stop *stop = sim_arena_take(&n->step, sizeof *stop);
+    *stop =
+        (sim_thread_stop){.request = outside_number(n->child, a, "request"), .stack = stack};
+    stop->thread = outside_text(n->child, a, "thread", NULL);
+    stop->at.place = outside_text(n->child, a, "place", NULL);
+    stop->at.function = outside_text(n->child, a, "function", NULL);
+    stop->at.statement = outside_text(n->child, a, "statement", NULL);
+    for (const sim_json *line = lines->first; line && line->kind == SIM_JSON_TEXT;
+         line = line->next)
+        stack[stop->stack_n++] = line->text;
+    if (lines->kind && (lines->kind != SIM_JSON_LIST || stop->stack_n != lines->n))
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "answered with a 'stack' that is no list of strings");
+    sim_outbox_add(&n->out, SIM_DO_PREEMPTED)->stop = stop;
+}
+
+static void no_place(outside_node *n, const sim_json *a)
+{
+    if (!sim_json_same(n->call, "preempt"))
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "says 'no_place', but was not asked for 'preempt'");
+    sim_outbox_add(&n->out, SIM_DO_NO_PLACE)->text = outside_text(n->child, a, "why", NULL);
+}
+
 static const struct {
     const char *name;
     void (*fn)(outside_node *n, const sim_json *a);
@@ -426,6 +458,8 @@ static const struct {
     {"restored", outside_read_restored, false, {"index"}},
     {"always", outside_read_always, false, {"name", "holds"}},
     {"sometimes", outside_read_sometimes, false, {"name"}},
+    {"preempted", preempted, false, {"request", "place"}},
+    {"no_place", no_place, false, {"why"}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 
@@ -609,7 +643,7 @@ static void read_answer(outside_node *n, const sim_json *a)
 }
 
 /* The child is to blame: that is all there is to do, and the node is as it was before. */
-static void give_up(outside_node *n, const sim_view *before)
+static void give_up(outside_node *n, const sim_view *before, bool is_deadlock)
 {
     n->out.view = *before;
     n->out.todo = (sim_actions){0};
@@ -623,6 +657,8 @@ static void give_up(outside_node *n, const sim_view *before)
     sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
     failed->text = sim_arena_text(&n->step, text.at, text.len);
     failed->n = outside_child_hung(n->child) ? SIM_FAILED_HUNG : 0;
+    if (is_deadlock)
+        failed->n = SIM_FAILED_DEADLOCK;
     failed->index = outside_child_contradiction(n->child);
     sim_text_free(&text);
 }
@@ -651,6 +687,11 @@ const sim_json *outside_read_line(outside_child *c, char *said, size_t len, sim_
     return NULL;
 }
 
+static bool reports_deadlock(outside_node *n, const sim_json *a)
+{
+    return *outside_text(n->child, a, "failed", NULL) && outside_yes(n->child, a, "deadlock");
+}
+
 /* Whether it is one to what was asked. */
 static void check_answer(outside_node *n, const sim_json *a)
 {
@@ -661,6 +702,8 @@ static void check_answer(outside_node *n, const sim_json *a)
     if (*failed && outside_yes(n->child, a, "mistake"))
         outside_child_contradict(n->child, CONTRADICTS_BINDING,
                                  "has a mistake in its adapter: %s", failed);
+    else if (reports_deadlock(n, a))
+        outside_child_blame(n->child, "has a deadlock: %s", failed);
     else if (*failed)
         outside_child_blame(n->child, "says: %s", failed);
     if (sim_json_get(a, "protocol")->kind)
@@ -697,5 +740,5 @@ void outside_ask(outside_node *n)
         read_answer(n, answer);
     }
     if (!outside_child_is_well(n->child))
-        give_up(n, &before);
+        give_up(n, &before, answer && reports_deadlock(n, answer));
 }

@@ -111,6 +111,7 @@ static void follow_call(void *self, audit_call call)
     call.actions = todo->at;
     call.actions_end = todo->n ? todo->at + todo->n : todo->at;
     for (const sim_action *action = call.actions; action != call.actions_end; action++) {
+        running.has_stopped_thread |= action->kind == SIM_DO_PREEMPTED;
         if (action->kind != SIM_DO_FAILED)
             continue;
         if (action->index == CONTRADICTS_BOOT)
@@ -122,6 +123,8 @@ static void follow_call(void *self, audit_call call)
             audit_note(&running, n, (outside_contradiction)action->index, "%s", action->text);
         return;
     }
+    if (running.has_stopped_thread)
+        return;
     running.real.inspect(self, &n->view);
     if (call.message)
         audit_check_forgery(&running, call.message);
@@ -229,6 +232,8 @@ AUDITED(app_failed, (void *self, sim_us now), NULL, now)
 AUDITED(app_mended, (void *self, sim_us now), NULL, now)
 AUDITED(shutdown, (void *self, sim_us now), NULL, now)
 AUDITED(wake, (void *self, sim_us now), NULL, now)
+AUDITED(preempt, (void *self, sim_us now, const sim_place *at), NULL, now, at)
+AUDITED(proceed, (void *self, sim_us now), NULL, now)
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
@@ -260,6 +265,8 @@ void outside_audit_begin(const sim_engine *engine)
     REPLACE(app_mended);
     REPLACE(shutdown);
     REPLACE(wake);
+    REPLACE(preempt);
+    REPLACE(proceed);
 #undef REPLACE
 }
 
@@ -270,7 +277,8 @@ bool outside_audit_end(bool has_failed, sim_text *out)
         return false;
     outside_contradiction first = CONTRADICTS_NOTHING;
     for (outside_contradiction kind = first + 1; kind < CONTRADICTS_COUNT; kind++)
-        if (a->found[kind].order && (has_failed || rows[kind].is_fault) &&
+        if (a->found[kind].order &&
+            ((has_failed && !a->has_stopped_thread) || rows[kind].is_fault) &&
             (!first || a->found[kind].order < a->found[first].order))
             first = kind;
     if (first)

@@ -92,6 +92,11 @@ typedef struct audit {
         sim_text facts;
     } found[CONTRADICTS_COUNT];
     uint64_t found_n;
+    /* The checks compare each call's input with its answer and with the state at its end.  A
+     * stopped thread answers in a later call, and leaves a half-finished state meanwhile, which
+     * also misleads the checks of its messages on other nodes.  So they end at the first stop.
+     */
+    bool has_stopped_thread;
 } audit;
 
 /* Records a contradiction, unless there is one of its kind. */

@@ -166,6 +166,14 @@ static bool check_refusal(outside_call *c, const sim_action *a)
            refuse_node(c, "redirects a request to", a->leader);
 }
 
+static bool check_stop(outside_call *c, const sim_thread_stop *stop)
+{
+    if (!c->engine->preempt)
+        return refuse(c, ", but has no preempt()", "stops a thread");
+    return (stop && (stop->stack || !stop->stack_n)) ||
+           refuse(c, "", "stops a thread, and its description or its stack is NULL");
+}
+
 static bool check_action(outside_call *c, const sim_action *a)
 {
     switch (a->kind) {
@@ -190,6 +198,10 @@ static bool check_action(outside_call *c, const sim_action *a)
         return check_refusal(c, a);
     case SIM_DO_FAILED:
         return a->text || refuse(c, "", "reports a failure with the text NULL");
+    case SIM_DO_PREEMPTED:
+        return check_stop(c, a->stop);
+    case SIM_DO_NO_PLACE:
+        return c->engine->preempt || refuse(c, ", but has no preempt()", "finds no place");
     case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
     case SIM_DO_COMMIT:
     case SIM_DO_ACCEPT:

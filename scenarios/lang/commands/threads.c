@@ -1,0 +1,124 @@
+/* threads.c - the commands that stop a thread of a library, and let it go on.
+ *
+ * Other commands that an engine cannot do are refused by the parser.  These are not, because
+ * the built-in core has no threads either: `check` and an editor would call every such scenario
+ * a mistake.  Instead, a run ends as not applicable before its first command. */
+#include "scenarios/lang/commands/commands.h"
+
+/* A pick goes to the engine as a JSON number, which is exact up to here in every language. */
+#define PICK_MAX ((UINT64_C(1) << 53) - 1)
+
+static bool parse_part(lang_parser *p, const char *word, const char *what, const char **out)
+{
+    if (!lang_need_word(p, word))
+        return false;
+    const lang_token *token = lang_peek(p);
+    return lang_parse_text(p, what, out, NULL) &&
+           (**out || lang_mistake(p, token, lang_hint_forms(p), "%s is empty", what));
+}
+
+static bool parse_place(lang_parser *p, sim_place *at)
+{
+    if (lang_take_if(p, "pick"))
+        return lang_parse_number(p, "a number", 0, PICK_MAX, &at->pick);
+    if (!parse_part(p, "at", "the place", &at->place))
+        return false;
+    return !lang_peek(p) || (parse_part(p, "in", "the function", &at->function) &&
+                             parse_part(p, "before", "the statement", &at->statement));
+}
+
+static bool parse_preempt(lang_parser *p, lang_args *out)
+{
+    sim_place *at = sim_arena_take(p->arena, sizeof *at);
+    out->own = at;
+    return lang_parse_node(p, &out->nodes) && parse_place(p, at) && lang_parse_done(p);
+}
+
+static bool run_preempt(lang_run *r, const lang_args *a)
+{
+    const sim_place *at = a->own;
+    size_t before, after;
+    sim_preemptions(r->t, &before);
+    const bool done = sim_preempt(r->t, r->node, at, &r->error);
+    sim_preemptions(r->t, &after);
+    if (after > before && at->place) { /* most picks of a random run are never reached */
+        lang_preemption *asked = sim_arena_take(sim_memory(r->t), sizeof *asked);
+        *asked = (lang_preemption){.step = r->step, .at = before};
+        *(r->last_preemption ? &r->last_preemption->next : &r->preemptions) = asked;
+        r->last_preemption = asked;
+    }
+    return done;
+}
+
+const lang_step *lang_first_thread_step(const scenario *s)
+{
+    for (const lang_step *step = s->steps; step && step < s->steps + s->steps_n; step++)
+        if (step->what->ops->run == run_preempt || step->args->each == sim_proceed)
+            return step;
+    return NULL;
+}
+
+/* ---- warnings ---------------------------------------------------------------------- */
+
+static void warn(lang_run *r, const lang_step *step, const char *hint, const char *text)
+{
+    lang_warn_in_runs(&r->out->warnings, lang_place_of(step->line, step->frame), hint, text);
+}
+
+void lang_warn_of_places(lang_run *r)
+{
+    size_t n;
+    const sim_preemption *all = sim_preemptions(r->t, &n);
+    for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next) {
+        const sim_preemption *p = &all[asked->at];
+        const sim_place *at = asked->step->args->own;
+        if (p->state == SIM_PREEMPTION_NO_PLACE)
+            warn(r, asked->step,
+                 at->statement ? "nothing is stopped; a fix may have removed that statement"
+                               : "nothing is stopped",
+                 lang_format(&r->out->arena, "there is no such place: %s", p->why));
+        else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED)
+            warn(r, asked->step, "a thread does not stop while it holds a lock",
+                 lang_format(&r->out->arena,
+                             "no thread of %s stopped here: it never reached %s",
+                             lang_name(r, p->node), at->place));
+    }
+}
+
+/* ---- the table --------------------------------------------------------------------- */
+
+const scenario_command_info lang_thread_commands[] = {
+    {.name = "preempt",
+     .forms = "preempt NODE at \"PLACE\"\n"
+              "preempt NODE at \"PLACE\" in \"FUNCTION\" before \"STATEMENT\"\n"
+              "preempt NODE pick N",
+     .summary = "Stops the next thread of a node that reaches a place in its library.",
+     .text =
+         "A place is a file and a line, such as \"raft.go:383\". The node's other threads go "
+         "on, so it still handles messages and timers. Findings also name the function and "
+         "the statement. The line is then only a hint, so the scenario outlives edits of "
+         "the file. A place that does not exist or is never reached gets a warning. `pick` "
+         "is what a random run has before it is shrunk: the engine derives a set of places "
+         "from the number. Only an engine with threads can do this, such as a Go library "
+         "on the goroutines package. On others, the scenario is not applicable.",
+     .example = "cluster 3\n"
+                "preempt n1 at \"raft.go:383\"\n"
+                "timeout n1\n"
+                "settle\n"
+                "proceed n1\n",
+     .ops = &(const lang_ops){.parse = parse_preempt, .run = run_preempt}},
+    {.name = "proceed",
+     .forms = "proceed NODE",
+     .summary = "Lets the stopped threads of a node go on, the oldest first.",
+     .text = "It also cancels each `preempt` of the node whose place was not reached. It is no "
+             "error if no thread is stopped. A crash ends a node's stopped threads, and "
+             "`shutdown` lets them go on first.",
+     .example = "cluster 3\n"
+                "preempt n1 at \"raft.go:383\"\n"
+                "timeout n1\n"
+                "settle\n"
+                "proceed n1\n"
+                "expect n1 leader\n",
+     .ops = &(const lang_ops){.parse = lang_parse_one, .each = sim_proceed}},
+    {0},
+};

@@ -1,0 +1,191 @@
+"""`preempt` and `proceed`: events, warnings, other engines, and half-finished state."""
+
+import json
+import re
+import sys
+
+import pytest
+from harness import ROOT
+from threaded import PLACE, RACE, STATEMENT, engine, run_race
+
+TRACE = "out/json/race.trace.jsonl"
+
+
+def events(t, *kinds):
+    return [e for e in map(json.loads, t.lines(TRACE)) if e.get("kind") in kinds]
+
+
+def test_a_stop_and_its_end_are_events(t):
+    run_race(t).expect(0, not_err="warning")
+    command, stop, end = events(t, "command")[0], *events(t, "preempt", "proceed")
+    assert stop["stack"][0] == f"count_vote ({PLACE})" and len(stop["stack"]) == 2
+    assert (stop["asked"], end["stopped"]) == (command["seq"], stop["seq"])
+    for e in (stop, end):
+        assert (e["node"], e["thread"], e["place"]) == ("n1", "thread of receive", PLACE)
+        assert (e["function"], e["statement"]) == ("count_vote", STATEMENT)
+
+
+def test_a_race_is_a_violation_and_replays_exactly(t):
+    run_race(t, "office").expect(1, out="n1 became leader of term 2")
+    t.wavetank("replay", "--engine", engine("office"), TRACE).expect(0, out="the same again")
+    t.wavetank("check", TRACE).expect(1, err="Election Safety")
+
+
+def test_the_statement_decides_and_not_the_line(t):
+    text = RACE.replace(f'"{PLACE}"', f'"elsewhere:1" in "count_vote" before "{STATEMENT}"')
+    run_race(t, "office", text=text).expect(1, out="Election Safety", not_err="warning")
+
+
+def test_a_place_that_stops_nothing_gets_one_warning(t):
+    text = f"""cluster 3
+preempt n1 at "nowhere:1"
+repeat 2
+  preempt n2 at "{PLACE}"
+  proceed n2
+end
+preempt n3 at "{PLACE}"
+crash n3
+proceed n3
+preempt n2 pick 15
+preempt n1 at "{PLACE}"
+"""
+    err = run_race(t, text=text).expect(0).err
+    assert re.findall(r"race.scenario:(\d+):\d+: warning: (.*)", err) == [
+        ("2", "there is no such place: no thread can stop at nowhere:1"),
+        *((line, f"no thread of {node} stopped here: it never reached {PLACE}")
+          for line, node in (("4", "n2"), ("7", "n3"), ("11", "n1"))),
+    ]  # fmt: skip
+
+
+def test_a_crash_ends_a_stopped_thread_and_a_shutdown_lets_it_go_on(t):
+    stop = f'preempt n1 at "{PLACE}"\ntimeout n1\nsettle\n'
+    text = f"cluster 3\n{stop}crash n1\nrestart n1\nproceed n1\n{stop}shutdown n1\n"
+    run_race(t, text=text).expect(0, not_err="warning")
+    kinds = [e["kind"] for e in events(t, "preempt", "proceed", "crash")]
+    assert kinds == ["preempt", "crash", "preempt", "proceed", "crash"]
+
+
+def test_other_engines_find_it_not_applicable(t):
+    t.write("race.scenario", RACE.replace("cluster 3", "cluster 3\ntolerant"))
+    t.wavetank("run", "race.scenario").expect(
+        0, out="not applicable  race  line 4: the engine 'native' cannot stop one of its threads"
+    )
+    t.wavetank("check", "race.scenario").expect(0)
+
+
+@pytest.mark.parametrize("command", ["preempt", "proceed"])
+def test_the_example_of_the_help_passes(t, command):
+    reference = t.wavetank("help", "--reference").expect(0).out
+    example = re.search(rf"^#+ `{command}`.*?```scenario\n(.*?)```", reference, re.M | re.S)[1]
+    run_race(t, text=example.replace("raft.go:383", PLACE)).expect(0, not_err="warning")
+
+
+@pytest.mark.parametrize(
+    ("line", "error"),
+    [
+        ("preempt n1 at raft.go:3", 'the place must stand in "quotes"'),
+        ('preempt n1 at ""', "the place is empty"),
+        ('preempt n1 at "a:1" in "f"', "'before'"),
+        ("preempt n1 pick x", "a number"),
+    ],
+)
+def test_a_wrong_place_is_a_mistake(t, line, error):
+    t.wavetank("check", t.scenario("x.scenario", f"cluster 3\n{line}\n")).expect(2, err=error)
+
+
+# ---- half-finished state, from scripted answers ---------------------------------------------
+
+STOP = {"do": "preempted", "request": 1, "thread": "worker", "place": "a:1"}
+TWO = {"voters": ["n1", "n2"]}
+
+
+def save(term, vote):
+    return {"do": "save", "term": term, "vote": vote}
+
+
+def append(index, **entry):
+    return {"do": "append", "index": index, "entries": [{"term": 1, "kind": "noop", **entry}]}
+
+
+def leads(*actions, **state):
+    own = {"role": "leader", "term": 1, "vote": "n1", "leader": "n1"}
+    return own | {"do": [save(1, "n1"), *actions]} | state
+
+
+# The answer of n2 before, the half-finished answer of n1, what finishes it, and the violation.
+HALF_DONE = {
+    "the term is saved before it is in memory": (
+        None, {"term": 1, "do": [save(2, "")]}, {"term": 2, "do": []}, "monotonic term"),
+    "the role is not given up yet": (
+        leads(vote="n2", leader="n2", do=[save(1, "n2")]),
+        {"role": "leader", "term": 1, "do": [save(1, "")]}, {"role": "follower", "do": []},
+        "Election Safety"),
+    "the commit index is ahead of the log": (
+        None, {"commit": 1, "do": []}, {"commit": 0, "do": []}, "monotonic commit"),
+    "the members lag behind the log": (
+        None, {"term": 1, "do": [save(1, ""), append(1, kind="config", data="x", members=TWO)]},
+        {"members": TWO, "do": [append(2)]}, "Election Safety"),
+}  # fmt: skip
+
+
+def run_answers(t, answers, lines):
+    greeting = {"can": ["preempt", "change"], "synchronous_writes": True}
+    t.write("script.json", json.dumps({"greeting": greeting, "answers": answers}))
+    t.scenario("race.scenario", "cluster 3\n" + "".join(f"{line}\n" for line in lines))
+    scripted = f"{sys.executable} -S {ROOT}/tests/engines/scripted_engine.py script.json"
+    return t.wavetank("run", "--engine", scripted, "race.scenario")
+
+
+def stopping(answer):
+    return answer | {"do": [*answer["do"], STOP]}
+
+
+@pytest.mark.parametrize("case", HALF_DONE)
+def test_half_finished_state_is_judged_only_if_it_stays(t, case):
+    first, half, finished, invariant = HALF_DONE[case]
+    lines = ["timeout n2"] * bool(first) + ['preempt n1 at "a:1"', "timeout n1", "proceed n1"]
+    answers = [first] * bool(first) + [stopping(half)]
+    run_answers(t, [*answers, finished | {"call": "proceed"}], lines).expect(0)
+    t.wavetank("check", TRACE).expect(0)
+    stays = {"call": "proceed", "do": finished["do"]}
+    run_answers(t, [*answers, stays], lines).expect(1, out=[invariant, "| proceed n1"])
+
+
+def test_a_half_written_vote_counts_only_if_it_stays(t):
+    voted = {"term": 1, "vote": "n2", "do": [save(1, "n2")]}
+    half = stopping({"term": 2, "do": [save(2, "n2")]})
+    lines = ["timeout n1", 'preempt n1 at "a:1"', "timeout n1", "proceed n1"]
+    for actions, vote in (([save(2, "n3")], "n3"), ([], "n2")):
+        end = {"call": "proceed", "vote": vote, "do": actions}
+        run_answers(t, [voted, half, end], lines).expect(0)
+        assert [(e["term"], e["candidate"]) for e in events(t, "vote")] == [(1, "n2"), (2, vote)]
+
+
+def test_what_leaves_a_preempted_node_is_judged_at_once(t):
+    def grants(to):
+        reply = {"do": "send", "to": to, "type": "RequestVoteReply", "term": 1, "granted": True}
+        return {"term": 1, "vote": to, "do": [save(1, to), reply]}
+
+    lines = ['preempt n1 at "a:1"', "timeout n1", "timeout n1"]
+    run_answers(t, [stopping(grants("n2")), grants("n3")], lines).expect(1, out="votes twice")
+
+
+@pytest.mark.parametrize(
+    ("action", "complaint"),
+    [
+        (STOP | {"request": 2}, "stops a thread for a request that is not open"),
+        (STOP | {"thread": ""}, "names no thread or no place"),
+        (STOP | {"stack": [1]}, "a 'stack' that is no list of strings"),
+        ({"do": "no_place", "why": "x"}, "says 'no_place', but was not asked for 'preempt'"),
+    ],
+)
+def test_a_wrong_report_of_a_stop_is_the_engines_failure(t, action, complaint):
+    lines = ['preempt n1 at "a:1"', "timeout n1"]
+    run_answers(t, [{"do": [action]}], lines).expect(1, out=complaint)
+
+
+def test_a_deadlock_is_reported_with_its_stacks(t):
+    text = f'cluster 3\npreempt n1 at "{PLACE}"\ntimeout n1\nsettle\npropose n1 "add 1"\n'
+    run_race(t, "deadlock", text=text).expect(
+        1, out=["has a deadlock: 2 threads wait for each other", "thread of timer waits in"]
+    )
