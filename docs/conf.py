@@ -59,12 +59,13 @@ class ScenarioLexer(RegexLexer):
 
 
 def include_readme(app, docname, source):
-    """The first page is the README, without the table of pages that the sidebar replaces."""
+    """The first page is the README. Its table of pages is the way onward on a phone, which
+    hides the sidebar."""
     if docname == "index":
         path = os.path.join(TREE, "README.md")
         app.env.note_dependency(path)
         with open(path, encoding="utf-8") as readme:
-            start = readme.read().split("\n## Documentation")[0]
+            start = readme.read().replace("[Apache License 2.0](LICENSE)", "Apache License 2.0")
         source[0] = start.replace("](docs/", "](") + "\n" + source[0]
 
 

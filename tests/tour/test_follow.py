@@ -23,41 +23,6 @@ from manual_blocks import (
     matches,
 )
 
-NOT_YET = """
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-""".split()
-
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
@@ -145,12 +110,11 @@ def with_marks(page):
     return pytest.param(page, marks=marks + ([pytest.mark.long] if "long" in needs else []))
 
 
-PAGES = [page for page in handwritten_pages() if page not in NOT_YET]
-# These have a test of their own, which edits files as the page says.
-OWN_TEST = {"docs/first_adapter.md"}
+# test_first_adapter.py follows that page, because it has to edit files as the page says.
+PAGES = [page for page in handwritten_pages() if page != "docs/first_adapter.md"]
 
 
-@pytest.mark.parametrize("page", [with_marks(page) for page in PAGES if page not in OWN_TEST])
+@pytest.mark.parametrize("page", [with_marks(page) for page in PAGES])
 def test_the_page_can_be_followed(t, page):
     text = Path(ROOT, page).read_text("utf-8")
     if "--bug" in text or "\nbug " in text:
@@ -183,7 +147,6 @@ def test_every_block_is_tested():
     check_none(
         problem
         for page in PAGES
-        if page not in OWN_TEST
         for problem in untested_blocks(page, Path(ROOT, page).read_text("utf-8"))
     )
 

@@ -391,7 +391,7 @@ static const struct command {
     {"frame", "", "show the current event", command_frame, 0, "f when"},
     {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, 0, "l"},
     {"info", "[break]", "show all nodes, or the stops", command_info, 0, "i"},
-    {"log", "NODE", "show a server's log", command_log, 0, ""},
+    {"log", "NODE", "show a node's log", command_log, 0, ""},
     {"queue", "", "show all messages in flight", command_queue, 0, ""},
     {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, 0,
      "bt backtrace where"},

@@ -320,7 +320,7 @@ const scenario_command_info lang_message_commands[] = {
              "for a candidate that lacks a committed entry. With a damaged snapshot or vote, "
              "the node refuses to start and stays crashed, which does not fail `restart`; "
              "`restart NODE wiped` brings it back. Some libraries, such as etcd and raft-rs, "
-             "panic when a wiped server then meets the same leader, so elect another one "
+             "panic when a wiped node then meets the same leader, so elect another one "
              "first. A running node that writes a new snapshot, "
              "or its term and vote, replaces the damaged record.",
      .example = "cluster 3\n"

@@ -11,10 +11,10 @@ const lang_refusal lang_refusals[] = {
     {"no_leader_yet", "no leader is known (`retry`)"},
     {"change_in_progress",
      "the membership cannot change yet: the previous change is not committed, the leader has "
-     "not yet committed an entry of its own term, a new server is catching up, or the "
+     "not yet committed an entry of its own term, a new node is catching up, or the "
      "configuration is still joint"},
     {"not_caught_up",
-     "a new server's catch-up rounds were too many (`catch_up_rounds`) or too slow, or a "
+     "a new node's catch-up rounds were too many (`catch_up_rounds`) or too slow, or a "
      "learner is too far behind to be promoted"},
     {"transferring", "the leader is transferring leadership, and accepts no commands or "
                      "membership changes meanwhile"},
@@ -31,7 +31,7 @@ const lang_refusal lang_refusals[] = {
     {"no_lease",
      "the leader has no lease: it has expired, has not yet been established by a heartbeat, "
      "was given up for a transfer, or `lease_reads` is off"},
-    {"timeout", "the node crashed, left the cluster or cannot learn the outcome, a new server "
+    {"timeout", "the node crashed, left the cluster or cannot learn the outcome, a new node "
                 "did not respond, or a transfer did not complete; a command may or may not "
                 "have been applied"},
     {"nothing_to_snapshot", "the node has applied nothing since its last snapshot, or its "
