@@ -15,7 +15,8 @@ TOP = {
     "LICENSE", "README.md", "bench", "docs", "features", "meson.build",
     "raft", "scenarios", "sim", "tests", "tools", "traces",
 }
-TEXT = (".c", ".h", ".py", ".md", ".build", ".txt", ".scenario", ".cfg", ".ini", ".sh", ".json")
+TEXT = (".c", ".h", ".py", ".md", ".build", ".txt", ".scenario", ".cfg", ".ini", ".sh", ".json",
+        ".svg")
 LINES_MAX = 800
 
 

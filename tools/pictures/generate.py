@@ -59,7 +59,11 @@ def violation(shop: Workshop) -> str:
 
 
 def imported_timeline(shop: Workshop) -> str:
-    shop.wavetank("import", *map(str, sorted(ROOT.glob("tests/logs/captured/etcd-3.6-*.log"))))
+    # The picture cites the logs by their paths, so they are copied.
+    logs = sorted(ROOT.glob("tests/logs/captured/etcd-3.6-*.log"))
+    for log in logs:
+        shop.write(log.name, log.read_text("utf-8"))
+    shop.wavetank("import", *(log.name for log in logs))
     shop.wavetank("render", "--timeline", "out/imported.trace.jsonl")
     return shop.read("out/timeline/imported.svg")
 
@@ -70,7 +74,7 @@ def plantuml(shop: Workshop) -> str:
     picture = drawn(shop, example("split"), "plantuml/x_2.svg", "--plantuml-svg")
     picture = re.sub(r"<!--.*?-->", "", picture, flags=re.S)  # comments describe the machine
     # PlantUML's black text has no background, so it would vanish on a dark page.
-    return picture.replace("<g>", '<rect width="100%" height="100%" fill="#fff"/><g>', 1)
+    return picture.replace("<g>", '<rect width="100%" height="100%" fill="#fff"/><g>', 1) + "\n"
 
 
 def debugger(shop: Workshop, scenario: str, title: str, *steps: tuple[str, str]) -> str:
