@@ -15,6 +15,7 @@ type call struct {
 	last                 EntryID
 	members              Members
 	lease, more          bool
+	preemption           Preemption
 	settings             *Node // the fields that only `start` has
 }
 
@@ -71,6 +72,14 @@ func (c *call) readArgument(r *reader, key []byte) {
 		c.who = r.word()
 	case "members":
 		c.members = r.members()
+	case "place":
+		c.preemption.Line = string(r.text())
+	case "function":
+		c.preemption.Function = string(r.text())
+	case "statement":
+		c.preemption.Statement = string(r.text())
+	case "pick":
+		c.preemption.Pick = r.number()
 	default:
 		if c.settings == nil {
 			c.settings = &Node{}

@@ -242,6 +242,10 @@ func (r *runner[S]) deliver(s Server, line []byte) error {
 	case "shutdown":
 		return s.(Shutdowner).Shutdown()
 	//generated:end
+	case "preempt":
+		return s.(Preempter).Preempt(c.preemption)
+	case "proceed":
+		return s.(Preempter).Proceed()
 	case "transfer":
 		return s.(Transferrer).Transfer(c.to)
 	case "read":

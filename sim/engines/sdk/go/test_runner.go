@@ -36,18 +36,19 @@ const (
 // engine, so -race, -cover and -coverpkg apply to the library.
 func Test(t *testing.T, main func()) {
 	t.Helper()
-	TestBinary(t, main, func() string { return os.Args[0] })
+	TestBinary(t, main, func() (judged, covered string) { return os.Args[0], os.Args[0] })
 }
 
-// TestBinary is [Test] with another build of this package's tests as the engine. build returns its
-// path.
-func TestBinary(t *testing.T, main func(), build func() string) {
+// TestBinary is [Test] with other builds of this package's tests as the engine. build returns the
+// path of the one that is judged, and of the one that counts for -cover, which may be the same or "".
+func TestBinary(t *testing.T, main func(), build func() (judged, covered string)) {
 	t.Helper()
 	if os.Getenv(engineVariable) != "" {
 		main()
 		return
 	}
-	engine := engineCommand(build(), t.Name())
+	judged, covered := build()
+	engine := engineCommand(judged, t.Name(), judged == covered)
 	files, err := findScenarios()
 	if err != nil {
 		t.Fatal(err)
@@ -63,17 +64,30 @@ func TestBinary(t *testing.T, main func(), build func() string) {
 		t.Run(name, func(t *testing.T) { runScenario(t, engine, file) })
 	}
 	t.Run(searchName, func(t *testing.T) { search(t, engine) })
+	if covered != "" && covered != judged {
+		countCoverage(t, engineCommand(covered, t.Name(), true), files)
+	}
 }
 
+// countCoverage repeats the runs. Their verdicts are known from the other engine.
+func countCoverage(t *testing.T, engine string, files []string) {
+	for _, file := range files {
+		simulate(t, "run", engine, "--no-trace", "./"+file)
+	}
+	simulate(t, "fuzz", engine, "--seeds", "1.."+seedCount(), "--found", t.TempDir())
+}
+
+func seedCount() string { return cmp.Or(os.Getenv("WAVETANK_SEEDS"), defaultSeeds) }
+
 // engineCommand runs only the named test of a test binary.
-func engineCommand(binary, test string) string {
+func engineCommand(binary, test string, isCovered bool) string {
 	levels := strings.Split(test, "/")
 	for i, name := range levels {
 		levels[i] = "^" + regexp.QuoteMeta(name) + "$"
 	}
 	words := []string{binary, "-test.run=" + strings.Join(levels, "/")}
 	// When the test ends, package testing adds up the counters of all processes in this folder.
-	if folder := flag.Lookup("test.gocoverdir"); folder != nil && folder.Value.String() != "" {
+	if folder := flag.Lookup("test.gocoverdir"); isCovered && folder != nil && folder.Value.String() != "" {
 		words = append(words, "-test.gocoverdir="+folder.Value.String())
 	}
 	for i, word := range words {
@@ -184,7 +198,7 @@ func runScenario(t *testing.T, engine, file string) {
 }
 
 func search(t *testing.T, engine string) {
-	seeds := cmp.Or(os.Getenv("WAVETANK_SEEDS"), defaultSeeds)
+	seeds := seedCount()
 	if n, err := strconv.ParseUint(seeds, 10, 64); err != nil || n == 0 {
 		t.Fatalf("WAVETANK_SEEDS is %q, but must be a number of seeds, such as 10000", seeds)
 	}

@@ -12,18 +12,19 @@ import (
 //
 //	sync.Mutex.Lock blocks persist (raft.go:88), called by Start (raft.go:130)
 //
-// It shows only functions whose full name, such as "engine/raft.(*Raft).Start", isShown accepts.
+// It leaves out the goroutines of other nodes, if each has a [Scheduler]. It shows only
+// functions whose full name, such as "engine/raft.(*Raft).Start", isShown accepts.
 func Blocked(isShown func(function string) bool) string {
 	const callsMax, stackBytesMax = 4, 4 << 20
 	waits := regexp.MustCompile(
-		`^goroutine \d+ \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send)`)
+		`^goroutine (\d+) \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send)`)
 	frame := regexp.MustCompile(
 		`(?m)^((?:\S*/)?[^\s./]+\.(?:\(.*?\)\.)?([\w.]+))\(.*\n\t.*/(.*\.go:\d+)`)
 	stacks := make([]byte, stackBytesMax)
 	var lines []string
 	for _, stack := range strings.Split(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
 		wait := waits.FindStringSubmatch(stack)
-		if wait == nil {
+		if wait == nil || !belongsToNode(wait[1]) {
 			continue
 		}
 		var calls []string
@@ -33,7 +34,7 @@ func Blocked(isShown func(function string) bool) string {
 			}
 		}
 		if calls != nil {
-			lines = append(lines, wait[1]+" blocks "+strings.Join(calls, ", called by "))
+			lines = append(lines, wait[2]+" blocks "+strings.Join(calls, ", called by "))
 		}
 	}
 	slices.Sort(lines)

@@ -17,7 +17,8 @@
 // and messages are the answer to the simulator. That needs a changed runtime, so build the adapter
 // with `go run wavetank/goroutines/builder`. [Test] does that by itself.
 //
-// Every method of the adapter runs in a goroutine of its own, and may block.
+// Every method of the adapter runs in a goroutine of its own, and may block. A scenario can stop a
+// goroutine inside the library (see [Scheduler]), but never inside a call from there to the adapter.
 package goroutines
 
 import (
@@ -90,6 +91,7 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 	if !slices.Contains(about.Can, "applied") {
 		about.Can = append(slices.Clip(about.Can), "applied")
 	}
+	OfferRaces(&about)
 	names := newVocabulary(options)
 	wavetank.Run(about, func(n *wavetank.Node) serverOf[L] {
 		return serverOf[L]{boot(n, names, func(n *Node) Library { return start(n) })}
@@ -121,11 +123,18 @@ type Node struct {
 	// Clock is what package time shows. Only a [Pacer] needs it.
 	Clock Clock
 
+	scheduler *Scheduler
 	network
 	disk
 	machine
 	waiters []chan struct{} // of WaitUntil
 	crashed bool
+}
+
+// enter precedes each input to the node.
+func (n *Node) enter() {
+	n.Clock.Enter()
+	n.scheduler.Enter()
 }
 
 // Crashed reports whether the node is gone, and its goroutines run only to end.
@@ -134,7 +143,10 @@ func (n *Node) Crashed() bool { return n.crashed }
 // WaitUntil blocks until holds is true, for a state that the library has no notification for. It
 // tests that after each input. It returns false if the node crashes first.
 func (n *Node) WaitUntil(holds func() bool) bool {
-	for !n.crashed && !holds() {
+	for held := false; !n.crashed; {
+		if WithoutStops(func() { held = holds() }); held {
+			break
+		}
 		next := make(chan struct{})
 		n.waiters = append(n.waiters, next)
 		<-next

@@ -19,6 +19,7 @@ type disk struct {
 	isRequestOpen bool               // the simulator has asked for a snapshot in this call
 	requested     wavetank.EntryID   // its last entry
 	late          []wavetank.EntryID // the snapshots of earlier calls that the library had not saved in them
+	delayedData   [][]byte           // the data of those that a stopped goroutine has delayed
 }
 
 func newDisk(stored *wavetank.Disk) disk {
@@ -119,6 +120,12 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	isRequested := n.isRequestOpen && last == n.requested
 	if !isRequested && slices.Contains(n.late, last) && (keepsLog || last.Index < old.Index) {
 		return true // the simulator takes it only in the same call, so its disk keeps the entries
+	}
+	isDelayed := func(delayed []byte) bool { return bytes.Equal(delayed, data) }
+	if !isRequested && !slices.Contains(n.offered, last) && slices.ContainsFunc(n.delayedData, isDelayed) {
+		// The library has applied more in the meantime, so the simulator's data does not fit.
+		n.Answer.Unsupported("take a snapshot while a goroutine is preempted")
+		return keepsLog
 	}
 	if n.isRequestOpen && !isRequested && !slices.Contains(n.offered, last) {
 		reportMistake("Snapshot was asked for one at %v, but SaveSnapshot gets one at %v; if the "+

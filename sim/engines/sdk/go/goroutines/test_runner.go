@@ -20,12 +20,21 @@ import (
 //
 // A plain `go test` lacks the changed runtime, so Test compiles the package's tests once more with
 // it, and uses that binary as the engine. -tags, -cover and -coverpkg apply to it; -race does not.
+//
+// Go measures coverage only in unchanged files, which have no points at which a goroutine can stop.
+// So with -cover, everything runs once more on a second engine, without preemption.
 func Test(t *testing.T, main func()) {
 	t.Helper()
-	wavetank.TestBinary(t, main, func() string { return buildEngine(t) })
+	wavetank.TestBinary(t, main, func() (judged, covered string) {
+		if testing.CoverMode() != "" {
+			covered = buildEngine(t, coverageFlags(t))
+		}
+		return buildEngine(t, nil), covered
+	})
 }
 
-func buildEngine(t *testing.T) string {
+// buildEngine adds points unless there are flags for coverage.
+func buildEngine(t *testing.T, coverage []string) string {
 	t.Helper()
 	files, err := overlay.New()
 	if err != nil {
@@ -33,10 +42,16 @@ func buildEngine(t *testing.T) string {
 	}
 	defer files.Remove()
 	engine := filepath.Join(t.TempDir(), "engine.test")
-	args := append(coverageFlags(t), "-c", "-vet=off", "-ldflags=-w", "-o", engine)
-	if tags := buildSetting("-tags"); tags != "" {
-		args = append(args, "-tags="+tags)
+	var tags []string
+	if value := buildSetting("-tags"); value != "" {
+		tags = []string{"-tags=" + value}
 	}
+	if coverage == nil {
+		if err := files.AddPoints(append(tags, "-test")...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	args := slices.Concat(tags, coverage, []string{"-c", "-vet=off", "-ldflags=-w", "-o", engine})
 	command, err := files.Command("test", args...)
 	if err != nil {
 		t.Fatal(err)
@@ -55,9 +70,6 @@ func buildEngine(t *testing.T) string {
 // test names their files.
 func coverageFlags(t *testing.T) []string {
 	t.Helper()
-	if testing.CoverMode() == "" {
-		return nil
-	}
 	folder := t.TempDir()
 	path := filepath.Join(folder, "profile")
 	runErr := exec.Command(os.Args[0], "-test.run=^$", "-test.gocoverdir="+folder,

@@ -38,7 +38,7 @@ type timing struct {
 
 // Pass precedes every call.
 func (s *server) Pass(now time.Duration) {
-	s.n.Clock.Enter()
+	s.n.enter()
 	if s.pacer == nil {
 		s.n.Clock.Elapsed += max(now-s.simulated, 0)
 	}
@@ -47,12 +47,19 @@ func (s *server) Pass(now time.Duration) {
 
 func (s *server) hasSent() bool { return len(s.n.outbox) > 0 }
 
+// runUntil runs the clock for something that the library should do, and reports whether it has. It
+// gives up when a goroutine is stopped, because that may be the one which has to do it.
+func (s *server) runUntil(limit time.Duration, done func() bool) bool {
+	s.n.Clock.RunUntil(limit, func() bool { return done() || s.isPreempted() })
+	return done()
+}
+
 // awaitMessage runs the clock until the library sends. A sole voter has nobody to send to.
 func (s *server) awaitMessage(limit time.Duration) (hasRun bool) {
 	if s.pacer != nil || s.hasSent() || len(s.otherVoters()) == 0 {
 		return false
 	}
-	s.n.Clock.RunUntil(limit, s.hasSent)
+	s.runUntil(limit, s.hasSent)
 	return true
 }
 
@@ -76,10 +83,10 @@ func (s *server) hurry(done func() bool) {
 	if s.pacer != nil || done() {
 		return
 	} else if s.leads() {
-		n.Clock.RunUntil(n.ElectionMin, done)
+		s.runUntil(n.ElectionMin, done)
 		return
 	}
-	for end := n.Clock.Elapsed + n.ElectionMin; !n.LeaseReads && !done(); {
+	for end := n.Clock.Elapsed + n.ElectionMin; !n.LeaseReads && !done() && !s.isPreempted(); {
 		t := n.Clock.first(s.runsByItself)
 		if t == nil || t.due > end {
 			return
@@ -115,7 +122,7 @@ func (s *server) Timer(timer wavetank.Timer) error {
 	}
 	n.failOverdueCalls(func(peer string) bool { return !n.isInOutbox(peer) })
 	if len(n.calls) > 0 || timer == wavetank.Heartbeat && isAlone ||
-		n.Clock.RunUntil(max(patience, limit), hasActed) {
+		s.runUntil(max(patience, limit), hasActed) {
 		return nil
 	}
 	return errors.New("the library sent nothing")

@@ -25,6 +25,9 @@ func build(args []string) error {
 		return err
 	}
 	defer files.Remove()
+	if err := files.AddPoints(args...); err != nil {
+		return err
+	}
 	command, err := files.Command("build", append([]string{"-o", "engine"}, args...)...)
 	if err != nil {
 		return err

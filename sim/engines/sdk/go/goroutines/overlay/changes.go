@@ -51,3 +51,23 @@ var orderChanges = []change{
 	{"math/rand/v2/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.WavetankRandom"},
 	{"crypto/rand/wavetank.go", "", cryptoRandSource},
 }
+
+// raceChanges let the binding stop and reorder goroutines. They need the orderChanges.
+var raceChanges = []change{
+	{"runtime/wavetank_races.go", "", racesSource},
+	{"runtime/runtime2.go", "gcAssistBytes int64", "gcAssistBytes int64; wavetank WavetankGoroutine"},
+	{"runtime/proc.go", "newg.gopc = callerpc", "newg.gopc = callerpc; wavetankBegin(newg)"},
+	after("runtime/proc.go", "func runqget(pp *p) (gp *g, inheritTime bool) {", "wavetankShuffle(pp)"),
+	{"runtime/panic.go", "preprintpanics(&p)", "wavetankForgive(); preprintpanics(&p)"},
+
+	// Package sync counts the locks that each goroutine holds, so the library keeps its types. The
+	// writer of an RWMutex holds a Mutex inside it.
+	{"sync/wavetank.go", "", syncSource},
+	{"sync/mutex.go", "func (m *Mutex) Lock() {", "func (m *Mutex) wavetankLock() {"},
+	{"sync/mutex.go", "func (m *Mutex) TryLock() bool {", "func (m *Mutex) wavetankTryLock() bool {"},
+	after("sync/mutex.go", "func (m *Mutex) Unlock() {", "wavetankUnlock()"),
+	{"sync/rwmutex.go", "RWMutex) RLock() {", "RWMutex) wavetankRLock() {"},
+	{"sync/rwmutex.go", "RWMutex) TryRLock() bool {", "RWMutex) wavetankTryRLock() bool {"},
+	after("sync/rwmutex.go", "func (rw *RWMutex) RUnlock() {", "wavetankUnlock()"),
+	{"sync/rwmutex.go", "runtime_SemacquireRWMutex(&rw.writerSem, false, 0)", "rw.wavetankAwaitReaders()"},
+}

@@ -6,6 +6,7 @@
 //
 //	o, err := overlay.New()
 //	defer o.Remove()
+//	err = o.AddPoints(".")
 //	command, err := o.Command("build", "-o", "engine", ".")
 //
 // changes.go has the table of changes.
@@ -18,6 +19,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -29,6 +31,9 @@ type Overlay struct {
 	folder  string
 	root    string // GOROOT, or a link to it
 	replace map[string]string
+
+	moduleCache string // GOMODCACHE
+	hasOwnCache bool   // the build uses the module cache of module_cache.go
 }
 
 // New returns the overlay for the Go on the PATH. The caller must call [Overlay.Remove].
@@ -40,20 +45,20 @@ func New() (*Overlay, error) {
 		return nil, fmt.Errorf("go env: %w", err)
 	}
 	values := append(strings.Split(string(output), "\n"), "", "")
-	o := &Overlay{root: values[1], replace: map[string]string{}}
+	o := &Overlay{root: values[1], moduleCache: filepath.Clean(values[2]), replace: map[string]string{}}
 	if o.folder, err = os.MkdirTemp("", "wavetank-overlay"); err != nil {
 		return nil, err
 	}
-	if err = o.prepare(values[0], values[2]); err != nil {
+	if err = o.prepare(values[0]); err != nil {
 		o.Remove()
 		return nil, err
 	}
 	return o, nil
 }
 
-func (o *Overlay) prepare(version, moduleCache string) error {
+func (o *Overlay) prepare(version string) error {
 	// Go allows no overlay in the module cache, where it keeps the toolchains that it downloads.
-	if moduleCache != "" && strings.HasPrefix(o.root, filepath.Clean(moduleCache)+"/") {
+	if o.isInModuleCache(o.root) {
 		link := filepath.Join(o.folder, "go")
 		if err := os.Symlink(o.root, link); err != nil {
 			return err
@@ -76,7 +81,7 @@ func filesFor(version, sources string, warning *string) (map[string]string, erro
 	}
 	var minor int
 	_, _ = fmt.Sscanf(version, "go1.%d", &minor) // a development version has no number here
-	ordered, err := changed(sources, orderChanges)
+	ordered, err := changed(sources, slices.Concat(orderChanges, raceChanges))
 	if minor < oldestKnown || minor > newestKnown {
 		err = fmt.Errorf("the binding knows Go 1.%d to 1.%d", oldestKnown, newestKnown)
 	}
@@ -124,7 +129,9 @@ func (o *Overlay) Write(name, text string) (string, error) {
 // Add makes the compiler read text in place of the file at path, which need not exist.
 func (o *Overlay) Add(path, text string) error {
 	absolute, err := filepath.Abs(path)
-	if err == nil {
+	if err == nil && o.isInModuleCache(absolute) {
+		return o.addToOwnCache(absolute, text)
+	} else if err == nil {
 		o.replace[absolute], err = o.Write(fmt.Sprint(len(o.replace), ".go"), text)
 	}
 	return err
@@ -145,6 +152,10 @@ func (o *Overlay) Command(verb string, args ...string) (*exec.Cmd, error) {
 	flags := []string{verb, "-overlay=" + path, "-tags=" + tags, "-buildvcs=false", "-trimpath"}
 	command := exec.Command(filepath.Join(o.root, "bin", "go"), append(flags, args...)...)
 	command.Env = append(os.Environ(), "CGO_ENABLED="+cgo, "GOROOT="+o.root, "GOTOOLCHAIN=local")
+	if o.hasOwnCache {
+		// Go would store an index of each module for this temporary path.
+		command.Env = append(command.Env, "GOMODCACHE="+o.ownCache(), "GODEBUG=goindex=0")
+	}
 	return command, err
 }
 

@@ -11,7 +11,7 @@ import (
 // fittingSources writes a standard library that has just the lines which the tables replace.
 func fittingSources(t *testing.T, without string) string {
 	texts := map[string]string{}
-	for _, c := range slices.Concat(clockChanges, orderChanges) {
+	for _, c := range slices.Concat(clockChanges, orderChanges, raceChanges) {
 		if c.old != without {
 			texts[c.file] += c.old + "\n"
 		}

@@ -129,8 +129,12 @@ func WavetankRandom() uint64 {
 	if WavetankState == nil {
 		return 0
 	}
-	*WavetankState += 0x9e3779b97f4a7c15
-	x := *WavetankState
+	return wavetankNext(WavetankState)
+}
+
+func wavetankNext(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	x := *state
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return x ^ x>>31
@@ -138,7 +142,9 @@ func WavetankRandom() uint64 {
 
 // wavetankChoose returns a number below n. A select shuffles its cases with it.
 func wavetankChoose(n uint32) uint32 {
-	if WavetankState == nil {
+	if wavetankNode.Shuffles {
+		return wavetankDraw(n)
+	} else if WavetankState == nil {
 		return n - 1
 	}
 	return uint32(WavetankRandom() >> 32 * uint64(n) >> 32)
