@@ -28,10 +28,11 @@ type snapshotRequest struct {
 type transport struct {
 	node     *goroutines.Node
 	incoming chan raft.RPC
+	fastPath func(raft.RPC) // handles a heartbeat beside the library's main goroutine
 }
 
 func newTransport(n *goroutines.Node) *transport {
-	t := &transport{n, make(chan raft.RPC)}
+	t := &transport{node: n, incoming: make(chan raft.RPC)}
 	handle[raft.AppendEntriesRequest, raft.AppendEntriesResponse](t)
 	handle[raft.RequestVoteRequest, raft.RequestVoteResponse](t)
 	handle[raft.RequestPreVoteRequest, raft.RequestPreVoteResponse](t)
@@ -48,12 +49,21 @@ func handle[Request, Reply any](t *transport) {
 
 func serve[Reply any](t *transport, request any, data io.Reader, reply *Reply) error {
 	responses := make(chan raft.RPCResponse, 1)
-	t.incoming <- raft.RPC{Command: request, Reader: data, RespChan: responses}
+	if rpc := (raft.RPC{Command: request, Reader: data, RespChan: responses}); isHeartbeat(request) {
+		t.fastPath(rpc)
+	} else {
+		t.incoming <- rpc
+	}
 	response := <-responses
 	if typed, ok := response.Response.(*Reply); ok {
 		*reply = *typed
 	}
 	return response.Error
+}
+
+func isHeartbeat(request any) bool {
+	r, appends := request.(*raft.AppendEntriesRequest)
+	return appends && r.PrevLogEntry == 0 && len(r.Entries) == 0 && r.LeaderCommitIndex == 0
 }
 
 func (t *transport) Consumer() <-chan raft.RPC     { return t.incoming }
@@ -63,8 +73,8 @@ func (t *transport) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { r
 
 func (t *transport) DecodePeer(b []byte) raft.ServerAddress { return raft.ServerAddress(b) }
 
-// SetHeartbeatHandler declines the optional fast path, which bypasses a busy main goroutine.
-func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
+// SetHeartbeatHandler takes the fast path, as the library's TCP transport always does.
+func (t *transport) SetHeartbeatHandler(handler func(raft.RPC)) { t.fastPath = handler }
 
 func (t *transport) AppendEntries(to raft.ServerID, _ raft.ServerAddress,
 	request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse) error {

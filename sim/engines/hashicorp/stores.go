@@ -75,9 +75,12 @@ func (s *store) SetUint64(key []byte, value uint64) error {
 	return s.InmemStore.SetUint64(key, value)
 }
 
-// Set completes a vote, whose term the library has just written.
+// Set completes a vote, whose term the library has just written. If a heartbeat has saved another
+// term in between, that stays, and has no vote.
 func (s *store) Set(key, candidate []byte) error {
-	s.node.SaveVote(s.number(voteTermKey), string(candidate))
+	if term := s.number(termKey); term == s.number(voteTermKey) {
+		s.node.SaveVote(term, string(candidate))
+	}
 	return s.InmemStore.Set(key, candidate)
 }
 

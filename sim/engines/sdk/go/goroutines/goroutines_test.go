@@ -30,7 +30,8 @@ func expectMistake(t *testing.T, words string) {
 
 func newNode(name string, options ...Option) *Node {
 	w := &wavetank.Node{Name: name, Answer: &wavetank.Answer{}}
-	return &Node{Node: w, network: newNetwork(w, newVocabulary(options)), machine: newMachine()}
+	return &Node{Node: w, scheduler: NewScheduler(w),
+		network: newNetwork(w, newVocabulary(options)), machine: newMachine()}
 }
 
 func id(index, term uint64) wavetank.EntryID { return wavetank.EntryID{Index: index, Term: term} }

@@ -168,6 +168,11 @@ func Handle[Request, Reply any](n *Node, handler func(Request, *Reply) error) {
 		body := reflect.ValueOf(reply).Elem()
 		s := n.names.summarizeReply(body, &asked)
 		h.typeID, h.isReply = infoOf(body.Type()).id, true
+		if s.yes && s.kind != preVote && n.scheduler.Stops() > 0 {
+			// The handler may have read its term before a stop, during which another goroutine
+			// adopted the request's. A vote or an acknowledgment counts for the latter.
+			s.term = max(s.term, asked.term)
+		}
 		if err != nil {
 			h.problem = cmp.Or(err.Error(), "the handler failed")
 		}
