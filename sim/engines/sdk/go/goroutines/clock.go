@@ -30,7 +30,7 @@ type Clock struct {
 	Late time.Duration
 	// time.Now never returns the same time twice, for a library that orders events by their times.
 	Distinct bool
-	// Random numbers are 0, and a select takes the first case that is ready. It counts from the
+	// Random numbers are 0, and a select tries its cases in a fixed order. It counts from the
 	// next call of Enter on.
 	NoRandomness bool
 

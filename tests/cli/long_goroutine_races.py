@@ -1,0 +1,181 @@
+"""Preemption in package goroutines, on edits of the template. tests/long/goroutines runs this file.
+
+docs/races.md, which is tested too, follows a race from the search to its fix."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+from go_projects import go, replace
+from long_goroutines import BUILD, ELECTION, MAIN, RAFT, REPLICATION, engine, template
+
+ENGINE = "mine/engine"
+# Propose checks the role before it takes the lock.
+RACE = (RAFT, """bool {
+\tr.mu.Lock()
+\tdefer r.mu.Unlock()
+\tif r.role == "leader" {""", """bool {
+\tleads := r.Status().Role == "leader"
+\tr.mu.Lock()
+\tdefer r.mu.Unlock()
+\tif leads {""")
+STOP_PROPOSE = 'preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"'
+STOP_APPLY = 'preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.config.Applied <- next"'
+LATE_PROPOSAL = f"""cluster 3; elect n1; {STOP_PROPOSE}; propose n1 "add 1"; elect n2; proceed n1
+    settle"""
+
+
+def run(t, commands, *options):
+    scenario = t.scenario("case.scenario", commands.replace(";", "\n"))
+    return t.wavetank("run", "--engine", ENGINE, *options, scenario)
+
+
+def stops(t):
+    """Returns the actions `preempted` in the file of --engine-log."""
+    answers = [json.loads(line[2:]) for line in t.read("calls").splitlines() if line[0] == "<"]
+    return [x for answer in answers for x in answer.get("do", []) if x["do"] == "preempted"]
+
+
+def test_a_finding_outlives_edits_and_passes_after_the_fix(t):
+    engine(t, RACE)
+    t.wavetank("fuzz", "--jobs", "1", "--engine", ENGINE, "--found", "found").expect(1)
+    findings = [str(path) for path in Path(t.path("found")).glob("*.scenario")]
+    assert all('in "Raft.Propose" before "r.mu.Lock()"' in t.read(path) for path in findings)
+    replace(t, RAFT, "// Entry is", "\n\n\n// Entry is")
+    replace(t, RAFT, "\tleads :=", "\t_ = len(command)\n\n\tleads :=")
+    go(t, "mine", *BUILD)
+    t.wavetank("run", "--engine", ENGINE, *findings).expect(1, out="0 passed")
+    replace(t, RAFT, "if leads {", 'if leads && r.role == "leader" {')
+    go(t, "mine", *BUILD)
+    t.wavetank("run", "--engine", ENGINE, *findings).expect(0)
+
+
+def test_a_stop_names_its_goroutine_and_none_happens_inside_a_lock(t):
+    engine(t)
+    run(t, f"""cluster 3
+        preempt n1 at "election.go:1" in "Raft.campaign" before "r.mu.Lock()"
+        preempt n1 at "election.go:1" in "Raft.campaign" before "r.sees(reply.Term)"
+        elect n1; {STOP_PROPOSE}; propose n1 "add 1" as write; advance 1s; expect n1 last 1
+        proceed n1; await write ok within 1s""", "--engine-log", "calls").expect(0)
+    voter, proposer = stops(t)
+    assert (voter["request"], proposer["request"]) == (1, 3)
+    assert re.fullmatch(r"goroutine started by Raft.campaign \(election.go:\d+\)", voter["thread"])
+    assert proposer["thread"] == "goroutine that runs Raft.Propose"
+    assert proposer["stack"] == [f"Raft.Propose ({proposer['place']})"]
+    line = int(proposer["place"].split(":")[1])
+    assert "Propose(" in t.read(RAFT).splitlines()[line - 2]
+
+
+def test_neither_status_nor_a_callback_of_the_adapter_stops(t):
+    engine(t, (RAFT, "// Stop ends", "func Peer(name string) string { return name }\n// Stop ends"),
+           (MAIN, "Call: n.Call,", "Call: func(to string, request, reply any) error {\n"
+            "return n.Call(raft.Peer(to), request, reply) },\n"))
+    run(t, """cluster 3; preempt n1 at "raft.go:1" in "Raft.Status" before "r.mu.Lock()"
+        preempt n1 at "raft.go:1" in "Peer" before "return name"; elect n1""",
+        "--engine-log", "calls").expect(0)
+    assert not stops(t) and "no_place" not in t.read("calls")
+
+
+def test_waiting_for_a_stopped_goroutine_is_no_deadlock(t):
+    """Each commit hands a token to the apply loop, with the lock held."""
+    engine(t, (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\ttokens chan int\n"),
+           (RAFT, "\tgo r.timerLoop()\n", "\tr.tokens = make(chan int)\n\tgo r.timerLoop()\n"
+            "\tgo func() {\nfor range r.tokens {\n_ = r.peers\n}\n}()\n"),
+           (REPLICATION, "\tr.advanceCommit()\n\tr.repl", "\tr.tokens <- 1\n\tr.advanceCommit()\n\tr.repl"))
+    run(t, """cluster 3; preempt n1 at "raft.go:1" in "Start" before "_ = r.peers"; elect n1
+        propose n1 "add 1" as write; heartbeat n1; settle; expect write pending
+        proceed n1; await write ok within 1s""").expect(0)
+
+
+def test_a_lock_cycle_that_spares_status_is_a_deadlock_with_both_stacks(t):
+    engine(t, (RAFT, "// Stop ends", """func take(first, second *sync.Mutex) {
+            first.Lock()
+            time.Sleep(time.Millisecond)
+            second.Lock()
+        }
+        func forward(a, b *sync.Mutex) { take(a, b) }
+        func backward(a, b *sync.Mutex) { take(b, a) }
+        // Stop ends"""),
+        (ELECTION, "\tr.appendOwn(nil)", "\tgo forward(&r.a, &r.b)\n\tgo backward(&r.a, &r.b)"),
+        (RAFT, "\tmu          sync.Mutex", "\tmu, a, b sync.Mutex"))
+    run(t, "cluster 3; elect n1; advance 100ms").expect(
+        1, out=["deadlock", "called by forward (raft.go:", "called by backward (raft.go:"])
+
+
+def test_a_goroutine_that_was_stopped_at_a_crash_cannot_fail_the_run(t):
+    engine(t, (RAFT, "\t\t\tapplied = next.Index\n", '\t\t\tpanic("after the stop")\n'))
+    stopped = f"cluster 1; {STOP_APPLY}; timeout n1"
+    run(t, f"{stopped}; crash n1").expect(0)
+    run(t, f"{stopped}; proceed n1").expect(1, out="after the stop")
+
+
+def test_a_snapshot_that_a_stop_delays_is_no_fault(t):
+    stopped = """cluster 3; elect n1; propose n1 "add 1"; settle
+        preempt n1 at "raft.go:1" in "Raft.Compact" before "r.mu.Lock()"; snapshot n1
+        propose n1 "add 2"; settle; proceed n1; crash n1; restart n1; advance 2s
+        expect all state "3" """
+    engine(t)
+    run(t, stopped).expect(0, out="1 passed")
+    replace(t, RAFT, "Snapshot{index, r.termAt(index), data}", "Snapshot{r.commit, r.termAt(r.commit), data}")
+    go(t, "mine", *BUILD)
+    run(t, stopped).expect(0, out=["not applicable", "while a goroutine is preempted"])
+
+
+def test_the_seed_orders_goroutines_only_in_the_mode_shuffle(t):
+    engine(t, (RAFT, "\tgo r.timerLoop()\n", '\tfor _, x := range "abcd" {\n\t\tgo print(string(x))\n\t}\n'
+               "\tgo r.timerLoop()\n"))
+
+    def orders(option):
+        found = []
+        for seed in range(1, 7):
+            run(t, f"cluster 1; seed {seed}; {option}; expect n1 term 9").expect(1)
+            found += re.findall(r'"library_output":"([a-d]{4})', t.read("out/json/case.trace.jsonl"))
+        return found
+
+    shuffled = orders('option modes "shuffle"')
+    assert len(set(orders(""))) == 1 and len(set(shuffled)) > 3
+    assert shuffled == orders('option modes "shuffle"')
+
+
+@pytest.mark.parametrize("flags", [[], ["-coverpkg=./raft"]])
+def test_go_test_runs_a_stored_race(t, flags):
+    template(t, RACE)
+    t.write("mine/found/race.scenario", 'scenario "A race"\n' + LATE_PROPOSAL.replace(";", "\n"))
+    assert "--- FAIL: TestRaft/found/race" in go(t, "mine", "test", *flags, code=1, WAVETANK_SEEDS="1")
+
+
+@pytest.mark.parametrize("where", ["replace", "vendor", "workspace"])
+def test_a_library_in_a_module_of_its_own_gets_points(t, where):
+    """hashicorp/raft, in tests/cli/test_hashicorp.py, is one in the module cache."""
+    template(t, RACE, (MAIN, '"engine/raft"', '"example.com/raft"'))
+    Path(t.path("mine/raft")).rename(t.path("raft"))
+    t.write("raft/go.mod", "module example.com/raft\ngo 1.22\n")
+    if where == "workspace":
+        go(t, ".", "work", "init", "mine", "raft")
+    else:
+        go(t, "mine", "mod", "edit", "-require=example.com/raft@v1.0.0", "-replace=example.com/raft=../raft")
+    if where == "vendor":
+        t.write("mine/tools.go", '//go:build tools\n\npackage main\n\nimport _ "wavetank/goroutines/builder"\n')
+        go(t, "mine", "mod", "vendor")
+    go(t, "mine", *BUILD)
+    run(t, LATE_PROPOSAL).expect(1, out="Raft.Propose")
+
+
+def test_campaign_and_step_down_reach_the_library(t):
+    engine(t, (RAFT, "// Stop ends", """func (r *Raft) Campaign() {
+            r.mu.Lock()
+            defer r.mu.Unlock()
+            r.campaign()
+        }
+        func (r *Raft) StepDown() {
+            r.mu.Lock()
+            defer r.mu.Unlock()
+            r.follows(r.stored.Term)
+        }
+        // Stop ends"""), (MAIN, "func (s *server) Stop()", """
+        func (s *server) Campaign() error { s.raft.Campaign(); return nil }
+        func (s *server) StepDown() error { s.raft.StepDown(); return nil }
+        func (s *server) Stop()"""))
+    run(t, """cluster 3; campaign n2; expect n2 candidate term 1; settle; expect n2 leader
+        step down n2; expect n2 follower term 1; await one leader within 2s""").expect(0, out="1 passed")
