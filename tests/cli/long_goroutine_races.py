@@ -178,4 +178,4 @@ def test_campaign_and_step_down_reach_the_library(t):
         func (s *server) StepDown() error { s.raft.StepDown(); return nil }
         func (s *server) Stop()"""))
     run(t, """cluster 3; campaign n2; expect n2 candidate term 1; settle; expect n2 leader
-        step down n2; expect n2 follower term 1; await one leader within 2s""").expect(0, out="1 passed")
+        step_down n2; expect n2 follower term 1; await one leader within 2s""").expect(0, out="1 passed")

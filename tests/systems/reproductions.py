@@ -27,6 +27,9 @@ FINDINGS = {
         "TestVerifyLeaderIgnoresNonvoters/nonvoter": "VerifyLeader succeeded on n1",
         "TestVerifyLeaderIgnoresOldReplies/verify": "VerifyLeader succeeded on n1",
         "TestOneLostReplyAfterSnapshot/lost_reply": "went back from 10301",
+        "TestDeposedLeaderAppendsNothing/fast_path": "n1 created the entry 3 in that term",
+        "TestWinnerTakesOfficeInItsOwnTerm/fast_path": "and so does n1",
+        "TestTermNeverFalls/fast_path": "fell from 4 to 3",
     },
     "tikv": {
         "sole_voter_and_learner_agree": "applied different commands",

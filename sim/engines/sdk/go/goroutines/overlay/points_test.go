@@ -43,7 +43,7 @@ func TestPointsKeepLinesAndDescribeTheirStatements(t *testing.T) {
 7|-|Raft.run|again:
 9|-|Raft.run|select {
 10|+|Raft.run|return
-12|-|Raft.run|go func() { r.step(unset,
+12|+|Raft.run|go func() { r.step(unset,
 12|+|Raft.run|r.step(unset,
 `, "|", "\t")
 	if !strings.HasSuffix(text, "(7, "+strconv.Quote(table)+")\n") {
