@@ -23,7 +23,7 @@ RACE = (RAFT, """bool {
 STOP_PROPOSE = 'preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"'
 STOP_APPLY = 'preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.config.Applied <- next"'
 LATE_PROPOSAL = f"""cluster 3; elect n1; {STOP_PROPOSE}; propose n1 "add 1"; elect n2; proceed n1
-    settle"""
+    propose n2 "add 2"; settle"""
 
 
 def run(t, commands, *options):
@@ -32,8 +32,9 @@ def run(t, commands, *options):
 
 
 def stops(t):
-    """Returns the actions `preempted` in the file of --engine-log."""
-    answers = [json.loads(line[2:]) for line in t.read("calls").splitlines() if line[0] == "<"]
+    """Returns the actions `preempted` of the last run in the file of --engine-log."""
+    lines = t.read("calls").split('"call":"hello"')[-1].splitlines()
+    answers = [json.loads(line[2:]) for line in lines if line[0] == "<"]
     return [x for answer in answers for x in answer.get("do", []) if x["do"] == "preempted"]
 
 
@@ -123,13 +124,14 @@ def test_a_snapshot_that_a_stop_delays_is_no_fault(t):
 
 
 def test_the_seed_orders_goroutines_only_in_the_mode_shuffle(t):
-    engine(t, (RAFT, "\tgo r.timerLoop()\n", '\tfor _, x := range "abcd" {\n\t\tgo print(string(x))\n\t}\n'
-               "\tgo r.timerLoop()\n"))
+    engine(t, (ELECTION, "\tvotes := 0\n", """votes := 0
+        for _, x := range "abcd" { go print(string(x)) }
+        """))
 
     def orders(option):
         found = []
         for seed in range(1, 7):
-            run(t, f"cluster 1; seed {seed}; {option}; expect n1 term 9").expect(1)
+            run(t, f"cluster 3; seed {seed}; {option}; timeout n1").expect(0)
             found += re.findall(r'"library_output":"([a-d]{4})', t.read("out/json/case.trace.jsonl"))
         return found
 
@@ -178,4 +180,4 @@ def test_campaign_and_step_down_reach_the_library(t):
         func (s *server) StepDown() error { s.raft.StepDown(); return nil }
         func (s *server) Stop()"""))
     run(t, """cluster 3; campaign n2; expect n2 candidate term 1; settle; expect n2 leader
-        step_down n2; expect n2 follower term 1; await one leader within 2s""").expect(0, out="1 passed")
+        step_down n2; expect n2 follower term 1; await leader within 2s""").expect(0, out="1 passed")
