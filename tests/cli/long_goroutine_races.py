@@ -89,6 +89,16 @@ def test_waiting_for_a_stopped_goroutine_is_no_deadlock(t):
         proceed n1; await write ok within 1s""").expect(0)
 
 
+def test_spinning_for_a_stopped_goroutine_neither_hangs_nor_fails(t):
+    engine(t, (RAFT, '\t"sync"\n', '\t"sync"\n\t"sync/atomic"\n'),
+           (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\tbusy atomic.Bool\n"),
+           (RAFT, "Propose(command []byte) bool {", """Propose(command []byte) bool {
+            for r.busy.Swap(true) { _ = command }
+            defer r.busy.Store(false)"""))
+    run(t, f"""cluster 3; elect n1; {STOP_PROPOSE}; propose n1 "add 1"; propose n1 "add 2"
+        expect n1 last 1; proceed n1; expect n1 last 3""").expect(0, out="1 passed")
+
+
 def test_a_lock_cycle_that_spares_status_is_a_deadlock_with_both_stacks(t):
     engine(t, (RAFT, "// Stop ends", """func take(first, second *sync.Mutex) {
             first.Lock()

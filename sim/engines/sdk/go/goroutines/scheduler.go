@@ -23,6 +23,10 @@ type Scheduler struct {
 	stops    int
 	traps    []trap          // the requests that no goroutine has reached, oldest first
 	stopped  []chan struct{} // oldest first
+
+	server       any    // the goroutine that serves the simulator
+	turns        int    // the points that were passed while a goroutine was stopped,
+	turnsSettled uint64 // since Settled last had another value than this
 }
 
 // A trap is one request to stop a goroutine.
@@ -55,7 +59,7 @@ func NewScheduler(node *wavetank.Node) *Scheduler {
 // Enter makes s the scheduler of all goroutines. Call it after [Clock.Enter], from the goroutine
 // that serves the simulator. That one never stops.
 func (s *Scheduler) Enter() {
-	self().NeverStops = true
+	s.server, self().NeverStops = self(), true
 	enterNode(&s.runtime)
 }
 
@@ -84,8 +88,12 @@ func (s *Scheduler) Preempt(p wavetank.Preemption) error {
 	return nil
 }
 
-// reach runs before each statement of the library while there is a trap.
+// reach runs before each statement of the library from a Preempt to the next Proceed.
 func (s *Scheduler) reach(point int) {
+	if s.HasStopped() && s.spins() {
+		s.awaitProceed()
+		return
+	}
 	first := slices.IndexFunc(s.traps, func(t trap) bool { return t.covers[point] })
 	if goroutine := self(); first < 0 || goroutine.Locks > 0 || goroutine.NeverStops {
 		return
@@ -96,12 +104,24 @@ func (s *Scheduler) reach(point int) {
 	}
 	s.node.Answer.Preempted(s.traps[first].request, nameOfGoroutine(calls), allPoints()[point].Place,
 		describeCalls(calls))
-	if s.traps = slices.Delete(s.traps, first, first+1); len(s.traps) == 0 {
-		s.runtime.Reach = nil
-	}
+	s.traps, s.stops = slices.Delete(s.traps, first, first+1), s.stops+1
+	s.awaitProceed()
+}
+
+func (s *Scheduler) awaitProceed() {
 	proceed := make(chan struct{})
-	s.stopped, s.stops = append(s.stopped, proceed), s.stops+1
+	s.stopped = append(s.stopped, proceed)
 	<-proceed
+}
+
+// spins notices a goroutine that waits for a stopped one without blocking, as at a spin lock. The
+// call of the simulator would never end, so it has to wait for Proceed too.
+func (s *Scheduler) spins() bool {
+	const turnsMax = 50_000
+	if s.turns++; s.turnsSettled != Settled() {
+		s.turns, s.turnsSettled = 0, Settled()
+	}
+	return s.turns%turnsMax == turnsMax-1 && s.server != any(self())
 }
 
 // Proceed is that of [wavetank.Preempter]. It returns when all goroutines are blocked.
