@@ -64,6 +64,10 @@ installed() {
 
 is_debian() { command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; }
 
+# with_apt COMMAND… : runs the command when no other script is using apt.  apt's own lock would end
+# a second `apt-get update` instead of making it wait.
+with_apt() { (flock 9 && "$@" 9<&-) 9<"$(command -v apt-get)"; }
+
 # Installs those of the packages that are missing; nothing is done when none is.
 need() {
     local missing=() package
@@ -80,9 +84,9 @@ need() {
     # One list that its mirror lacks is no reason to stop: the others may have it all.
     # Asks for a password, or explains, while the output is still visible.
     as_root true || die "could not become root to install ${missing[*]}"
-    again quietly as_root apt-get update -q ||
+    again with_apt quietly as_root apt-get update -q ||
         say "Not every list could be fetched; trying all the same"
-    again quietly as_root apt-get install -q -y --no-install-recommends \
+    again with_apt quietly as_root apt-get install -q -y --no-install-recommends \
         -o DPkg::Lock::Timeout=600 "${missing[@]}" || die "could not install ${missing[*]}"
     touch -c "$ROOT/meson.build" # existing build folders look for their dependencies again
 }
