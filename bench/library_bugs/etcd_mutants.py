@@ -76,7 +76,12 @@ def main() -> bool:
     detector = Detector(options.program, ["--engine", str(library.build())], library.work)
     results = Results(options.work / f"mutants-{options.seconds:g}s.json")
     sample: dict[str, Result] = {}
+    harmless = 0  # those that are not run
     for name in options.names or list(drawn)[: options.count]:
+        if not options.names and name in labels and not labels[name]["harmful"]:
+            print(f"{name:36}harmless: {labels[name]['why']}")
+            harmless += 1
+            continue
         edit = go_mutants.edit_of(drawn[name])
         work = functools.partial(measure, name, edit, library, detector, options.seconds)
         result = results.get(name, bool(options.names), work)
@@ -92,7 +97,8 @@ def main() -> bool:
             print(f"    it has no label in labels.toml: {drawn[name]}")
         print(end="", flush=True)
     found, harmful = score(sample, labels)
-    print(f"{len(sample)} mutants compile, and {len(sample) - harmful} of them are harmless")
+    compiled = len(sample) + harmless
+    print(f"{compiled} mutants compile, and {compiled - harmful} of them are harmless")
     return target(found, harmful, REQUIRED_PERCENT, "harmful mutants")
 
 
