@@ -1,4 +1,4 @@
-"""The scripts of tools/ and .ci/long, on simulated systems: PATH holds only basic tools and stubs.
+"""The scripts of tools/, on simulated systems: PATH holds only basic tools and stubs.
 
 $TEST_BASH names the shell, for example a bash 3.2."""
 
@@ -29,7 +29,7 @@ def stub(t, path, text):
 
 def prepare(t, **commands):
     """A checkout on a system without apt. A command that is None is missing."""
-    for path in ("tools/demo", "tools/common.sh", "tools/install/other_systems.sh", ".ci/long"):
+    for path in ("tools/demo", "tools/common.sh", "tools/install/other_systems.sh"):
         t.write(path, t.read(os.path.join(ROOT, path)))
     t.write(f"scenarios/{SCENARIO}.scenario", t.read(f"{ROOT}/scenarios/{SCENARIO}.scenario"))
     for name, text in {**STUBS, **commands}.items():
@@ -97,18 +97,6 @@ def test_the_demo_survives_java_without_plantuml(t):
 def test_a_compiler_error_is_shown_and_ends_the_demo(t):
     prepare(t, ninja="echo '[ 50%] Compiling'; echo 'x.c:1: error: no'; exit 1")
     script(t, "tools/demo").expect(1, out=" 50%\nx.c:1: error: no\n", not_out="Running")
-
-
-def test_long_checks_are_found_and_summarized(t):
-    prepare(t)
-    for name, code in (("bad", 255), ("good", 0), ("unable", 77)):
-        stub(t, f"tests/long/{name}", f"echo log of {name}; exit {code}")
-    t.write("tests/long/data.txt", "")
-    script(t, ".ci/long").expect(
-        1, out=["log of bad", "\n1 passed, 1 failed, 1 skipped\n"], not_out="log of good"
-    )
-    script(t, ".ci/long", "good").expect(0, out="\n1 passed, 0 failed, 0 skipped\n")
-    script(t, ".ci/long", "data.txt").expect(2, err=".ci/long --help")
 
 
 def test_no_script_uses_syntax_of_bash_4(t):

@@ -1,0 +1,262 @@
+"""Runs the scripts of tests/long/ side by side, for .ci/long, whose help explains the commands.
+
+A check starts builds, test runners and servers, and some of those leave its process group or
+outlive their parent. A signal to the group would miss them. So this process adopts all orphans
+below it, and when it ends, it stops every process that descends from it.
+"""
+
+import contextlib
+import ctypes
+import fcntl
+import os
+import re
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import NoReturn
+
+from long_results import (
+    FOLDER,
+    ROOT,
+    Result,
+    Status,
+    Tree,
+    joined,
+    print_status,
+    status_of,
+    store,
+    stored,
+    variables_objection,
+)
+
+SKIPPED_CODE = 77
+DEFAULT_MINUTES = 10
+LOG_LINES = 30
+CLEAN_UP_S = 10  # between SIGTERM and SIGKILL
+POLL_S = 0.05
+PR_SET_CHILD_SUBREAPER = 36
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+
+@dataclass(frozen=True)
+class Check:
+    name: str
+    script: str
+
+    def field(self, key: str) -> str:
+        """The value of a line such as "# minutes: 20". tests/systems/long_check.sh lists them."""
+        found = re.search(rf"^# {key}: (.*)", self.script, re.MULTILINE)
+        return found[1] if found else ""
+
+    @property
+    def log(self) -> Path:
+        return FOLDER / f"{self.name}.log"
+
+    def last_lines(self) -> list[str]:
+        return self.log.read_text("utf-8", "replace").rstrip().splitlines()[-LOG_LINES:]
+
+
+def find_checks() -> list[Check]:
+    paths = sorted(ROOT.glob("tests/long/*"))
+    scripts = [path for path in paths if path.is_file() and os.access(path, os.X_OK)]
+    return [Check(path.name, path.read_text("utf-8")) for path in scripts]
+
+
+def in_order(checks: Sequence[Check], results: Sequence[Result]) -> list[Check]:
+    """The longest come first, so that none is left to run alone at the end. Those that must run
+    alone come last, when the shared builds are done."""
+    measured = {r.name: r.seconds for r in results if r.verdict == "passed" and not r.objection}
+
+    def seconds(check: Check) -> float:
+        return measured.get(check.name, 60 * int(check.field("minutes") or DEFAULT_MINUTES))
+
+    return sorted(checks, key=lambda check: (bool(check.field("alone")), -seconds(check)))
+
+
+class Running:
+    """A check that has started. Until it ends, its stored result says that it is unfinished."""
+
+    def __init__(self, check: Check, run: str) -> None:
+        self.check, self.tree, self.start = check, Tree.now(), time.monotonic()
+        objection = self.tree.objection() or variables_objection(check.script)
+        self.result = Result(check.name, self.tree.commit, time.time(), objection=objection)
+        store(self.result)
+        with check.log.open("wb") as log:
+            self.process = subprocess.Popen(
+                ["env", f"tests/long/{check.name}"],
+                cwd=ROOT,
+                # Checks with the same value share their builds, so it changes with the tree.
+                env={**os.environ, "WAVETANK_LONG_RUN": f"{run}:{hash(self.tree)}"},
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
+
+    def finish(self, code: int, cpu_seconds: float) -> Result:
+        self.process.returncode = code
+        verdict = {0: "passed", SKIPPED_CODE: "skipped"}.get(code, "failed")
+        last_line = "".join(self.check.last_lines()[-1:]).strip()[:200]
+        reasons = {
+            "skipped": last_line.removeprefix("skipped: "),
+            "failed": f"exit code {code}" + (f" after: {last_line}" if last_line else ""),
+        }
+        result = replace(
+            self.result,
+            verdict=verdict,
+            seconds=time.monotonic() - self.start,
+            cpu_seconds=cpu_seconds,
+            reason=reasons.get(verdict, ""),
+            objection=self.result.objection or Tree.now().change_since(self.tree),
+        )
+        store(result)
+        return result
+
+
+def run_checks(waiting: list[Check], jobs: int) -> Iterator[Result]:
+    """Starts the checks in this order, and yields each result when it is there."""
+    running: dict[int, Running] = {}
+    run = str(time.time_ns())
+
+    def may_start(check: Check) -> bool:
+        together = [check, *(other.check for other in running.values())]
+        return len(together) <= (1 if any(c.field("alone") for c in together) else jobs)
+
+    while waiting or running:
+        while waiting and may_start(waiting[0]):
+            started = Running(waiting.pop(0), run)
+            running[started.process.pid] = started
+        pid, status, usage = os.wait4(-1, 0)
+        if ended := running.pop(pid, None):  # any other process is an adopted orphan
+            yield ended.finish(os.waitstatus_to_exitcode(status), usage.ru_utime + usage.ru_stime)
+
+
+def descendants() -> list[int]:
+    """The processes below this one that have not ended."""
+    children: dict[int, list[int]] = {}
+    for path in Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError, ValueError):  # the process has ended
+            state, parent = path.read_bytes().rpartition(b")")[2].split()[:2]
+            if state != b"Z":
+                children.setdefault(int(parent), []).append(int(path.parent.name))
+    found = [os.getpid()]
+    for pid in found:
+        found += children.pop(pid, [])
+    return found[1:]
+
+
+def stop_descendants() -> None:
+    """Gives each process time to clean up, and then kills those that are left."""
+
+    def send(number: int) -> bool:
+        pids = descendants()
+        for pid in pids:
+            with contextlib.suppress(OSError):
+                os.kill(pid, number)
+        return bool(pids)
+
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    start = time.monotonic()
+    send(signal.SIGTERM)
+    while descendants() and time.monotonic() < start + CLEAN_UP_S:
+        time.sleep(POLL_S)
+    while send(signal.SIGKILL) and time.monotonic() < start + 2 * CLEAN_UP_S:
+        time.sleep(POLL_S)
+
+
+def interrupt(number: int, _: object) -> NoReturn:
+    with contextlib.suppress(OSError):  # the terminal may be gone
+        os.write(2, b"long: stopping the checks. To continue, run .ci/long again.\n")
+    sys.exit(128 + number)
+
+
+@contextlib.contextmanager
+def only_run() -> Iterator[None]:
+    """Keeps a second run out of the folder, and leaves no process behind."""
+    FOLDER.mkdir(exist_ok=True)
+    with (FOLDER / "run.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            fail(4, "another .ci/long is running in this checkout")
+        if sys.platform == "linux":
+            ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+        for number in STOP_SIGNALS:
+            if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # for nohup
+                signal.signal(number, interrupt)
+        try:
+            yield
+        finally:
+            stop_descendants()
+
+
+def line_of(result: Result) -> Status:
+    objection = result.objection and f"it does not count, because {result.objection}"
+    return Status(result.name, result.verdict, result, joined(result.reason, objection))
+
+
+def run_and_report(checks: Sequence[Check], repeat: bool, jobs: int) -> bool:
+    """Returns whether no check failed. With `repeat`, those that have passed run as well."""
+    tree, results = Tree.now(), stored()
+    lines: dict[str, Status] = {}
+    if objection := tree.objection() or variables_objection(""):
+        print(f"These results will not count, because {objection}.")
+    elif not repeat:
+        statuses = [status_of(check.name, tree.commit, results) for check in checks]
+        lines = {status.name: status for status in statuses if status.state == "passed"}
+    waiting = in_order([check for check in checks if check.name not in lines], results)
+    if lines:
+        print(f"Checks that have passed before and do not run again: {len(lines)}")
+    print("\n== Running (logs are in build-long/)", flush=True)
+    for result in run_checks(waiting, jobs):
+        lines[result.name] = line_of(result)
+        print(lines[result.name], flush=True)
+    for check in checks:
+        if lines[check.name].state == "failed":
+            print(f"\n== The end of build-long/{check.name}.log", *check.last_lines(), sep="\n")
+    print("\n== Summary", *(lines[check.name] for check in checks), sep="\n")
+    states = [line.state for line in lines.values()]
+    print(", ".join(f"{states.count(state)} {state}" for state in ("passed", "failed", "skipped")))
+    return "failed" not in states
+
+
+def fail(code: int, message: str) -> NoReturn:
+    print(f"long: {message}\n          = see: .ci/long --help", file=sys.stderr)
+    sys.exit(code)
+
+
+def named(checks: Sequence[Check], words: Sequence[str]) -> list[Check]:
+    """A check that was merged into another is found by its former name."""
+    by_name = {n: check for check in checks for n in [check.name, *check.field("includes").split()]}
+    for word in words:
+        if word not in by_name:
+            fail(2, f"there is no {'option' if word.startswith('-') else 'check'} '{word}'")
+        if by_name[word].name != word:
+            print(f"{word} is a part of {by_name[word].name}.")
+    return list(dict.fromkeys(by_name[word] for word in words))
+
+
+def main() -> bool:
+    checks, words = find_checks(), sys.argv[1:]
+    if words == ["--list"]:
+        print(*(check.name for check in checks), sep="\n")
+        return True
+    if words == ["--status"]:
+        return print_status([check.name for check in checks])
+    if {"--list", "--status"} & set(words):
+        fail(2, "--list and --status take no other argument")
+    jobs = os.environ.get("WAVETANK_LONG_JOBS") or "2"
+    if not jobs.isdecimal() or int(jobs) < 1:
+        fail(2, f"WAVETANK_LONG_JOBS must be a positive number, not '{jobs}'")
+    chosen = named(checks, words) or checks
+    with only_run():
+        return run_and_report(chosen, bool(words), int(jobs))
+
+
+if __name__ == "__main__":
+    sys.exit(not main())
