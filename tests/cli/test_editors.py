@@ -1,4 +1,4 @@
-"""Highlighting and diagnostics, in Vim and with VS Code's tokenizer (see tests/long/editors)."""
+"""Highlighting and diagnostics, in Vim and with VS Code's tokenizer."""
 
 import json
 import os

@@ -166,7 +166,7 @@ def test_a_cancelled_ci_names_the_stage(t):
     check(stages(r) == ["Linters (failed)", "in total"], r.story())
 
 
-def every_case(t, tests):
+def every_case(t, tests, coverage_code=0):
     """The case test_plant runs only in the second build."""
     plant = """import os, pytest
 def test_plant():
@@ -176,6 +176,11 @@ def test_plant():
     for tool in ("go", "cargo", "javac", "mvn", "vim", "npm"):
         stub(t, f"bin/{tool}")
     stub(t, "tools/engines", 'mkdir -p build/engines && cd build/engines && touch "$@"')
+    t.write("tests/cli/test_covered.py", "def test_it_is_not_run_again(): assert False\n")
+    case = '<a><testcase classname="tests.cli.test_{}" name="test_x">{}</testcase></a>'
+    t.write("build-coverage/coverage/fast.junit.xml", case.format("covered", ""))
+    t.write("build-coverage/coverage/slow.junit.xml", case.format("plant", "<skipped/>"))
+    stub(t, "tools/coverage", f"exit {coverage_code}")
     return run(t, "tests/long/every-case")
 
 
@@ -198,6 +203,12 @@ def test_the_long_check_fails_for_any_case_that_never_runs(t):
 @pytest.mark.slow
 def test_the_long_check_fails_for_a_failed_case(t):
     every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_the_long_check_fails_if_the_run_with_coverage_fails(t):
+    every_case(t, GOOD, coverage_code=1).expect(1, out=["0 failed", ", 0 never ran"])
 
 
 CASES = """

@@ -119,6 +119,24 @@ def test_equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(t):
         assert calls.read().splitlines()[-1] == "configure x -Da=b"
 
 
+def test_a_release_build_that_exists_is_compared_instead_of_a_new_one(t):
+    stage = Stage(t.folder, ("gcc",))
+    t.write("mine/ninja.log", "")
+    subprocess.run([t.path("bin/ninja"), "-C", "mine"], cwd=t.folder, env={"DIFFERS": "mine"},
+                   check=True)
+    code, out = stage.run("--quick", WAVETANK_RELEASE_BUILD="mine")
+    expect(code, out, 1, "DIFFERS   gcc-O3")
+    assert "gcc-O3" not in t.read("meson.calls")
+
+
+def test_apt_is_locked_while_it_runs(t):
+    stage = Stage(t.folder, ("gcc",))
+    stage.play("dpkg-query", "#!/bin/sh\n")  # nothing is installed
+    stage.play("apt-get", '#!/bin/sh\nflock --nonblock "$0" echo free >>lock || echo held >>lock\n')
+    stage.run("--quick")
+    assert set(t.lines("lock")) == {"held"}
+
+
 def test_what_can_be_had_is_installed(t):
     stage = Stage(t.folder, ("gcc", "clang"))
     stage.play("dpkg-query", "#!/bin/sh\n")  # nothing is installed

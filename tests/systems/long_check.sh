@@ -1,11 +1,22 @@
 # shellcheck shell=bash
-# long_check.sh - gives a script of tests/long/ an empty folder, $WORK, and a cache of downloads.
+# long_check.sh - gives a script of tests/long/ an empty folder, $WORK, a cache of downloads, and
+# the builds that several checks share.
+#
+# A check exits with 0 if it passes, and with 77 if it is skipped.  Another check runs beside it, so
+# it writes only to $WORK and to folders that no other check uses.  .ci/long reads these lines in a
+# check's opening comment:
+#
+#   # minutes: 20        an estimate of its time, for the order of the first run
+#   # alone: REASON      no other check may run beside it
+#   # includes: NAME…    former checks that it now contains, and whose names still run it
 source "$(dirname "${BASH_SOURCE[0]}")/../../tools/common.sh"
 
 CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
 WORK=$ROOT/build-long/$(basename "$0")
 rm -rf --one-file-system "$WORK"
-mkdir -p "$CACHE" "$WORK"
+SHARED=$ROOT/build-long/shared
+RUN=${WAVETANK_LONG_RUN:-$$:$(date +%s)} # a check that is started by hand is a run of its own
+mkdir -p "$CACHE" "$WORK" "$SHARED"
 export CFLAGS=-g0 # debug information costs compile time and changes no code
 
 skip() {
@@ -27,6 +38,64 @@ cached() {
             touch "$folder.complete"
         fi
     ) 9>"$folder.lock"
+}
+
+# once NAME COMMAND… : runs the command, unless a check of this run has done so.  A second check
+# waits for the first.  A lock alone would not do, because building again replaces files that the
+# first check is using: tools/engines, for example, deletes MicroRaft's jars.
+once() {
+    local stamp=$SHARED/$1.built
+    shift
+    (
+        flock 9
+        if [ "$(cat "$stamp" 2>/dev/null)" != "$RUN" ]; then
+            rm -f "$stamp"
+            "$@"
+            echo "$RUN" >"$stamp"
+        fi
+    ) 9>"$stamp.lock"
+}
+
+build_release() {
+    unset CFLAGS # the manual's figures are measured with this folder
+    need "${BUILD_PACKAGES[@]}"
+    configure build-release --buildtype=release
+    compile build-release wavetank bench/false_breaches tests/text_widths \
+        tests/engines/styles/styled_{plugin,old_plugin,program}.so
+}
+
+# Sets $WAVETANK to the release build.  build-release also has the helpers that are named above.
+need_release() {
+    once release build_release
+    export WAVETANK=$ROOT/build-release/wavetank
+}
+
+# The same, unless $WAVETANK already names a program.
+need_program() {
+    [ -n "${WAVETANK-}" ] || need_release
+    WAVETANK=$(realpath "$WAVETANK")
+    export WAVETANK
+}
+
+# need_engines NAME… : builds these adapters in build/engines/.
+need_engines() {
+    local name
+    for name; do once "engine-$name" tools/engines "$name"; done
+}
+
+# The packages are built from their own source archive, which is also in out/packages/.
+build_package() {
+    rm -rf "$PACKAGE" "$SHARED/unpacked"
+    mkdir "$PACKAGE"
+    tar -xzf "$(tools/package --source | tail -n 1)" -C "$PACKAGE" --strip-components=1
+    "$PACKAGE/tools/package"
+    dpkg-deb -x "$PACKAGE"/out/packages/*.deb "$SHARED/unpacked"
+}
+
+# Builds the packages in $PACKAGE/out/packages/, and unpacks the .deb into $SHARED/unpacked.
+need_package() {
+    PACKAGE=$SHARED/package
+    once package build_package
 }
 
 # run_pytest ARGUMENT… : runs Python tests against $WAVETANK.  A skipped case fails.
@@ -64,6 +133,6 @@ from_pypi() { # PACKAGE FOLDER
 debian_mirror() {
     # shellcheck disable=SC2016 # apt expands this
     local query=(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian')
-    [ -n "$("${query[@]}")" ] || quietly as_root apt-get update
+    [ -n "$("${query[@]}")" ] || with_apt quietly as_root apt-get update
     "${query[@]}" | sed -n 1p
 }

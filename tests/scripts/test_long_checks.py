@@ -1,0 +1,254 @@
+""".ci/long and what the long checks share, with stand-ins for the checks in a small repository."""
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from harness import ROOT, Result, check_none
+
+pytestmark = [pytest.mark.slow,
+              pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")]
+
+SCRIPTS = (".ci/long", "tools/testing/long_checks.py", "tools/testing/long_results.py",
+           "tests/systems/long_check.sh")
+SHARED = 'source "$(dirname "$0")/../systems/long_check.sh"\n'
+CHECKED = "Every long check has passed.\n"
+
+
+class Checkout:
+    """Each check notes its start in the ignored file build-long/started."""
+
+    def __init__(self, t, **checks):
+        self.t = t
+        self.env = {"PATH": os.environ["PATH"], "HOME": t.folder, "WAVETANK_LONG_JOBS": "1",
+                    "WAVETANK_CACHE": t.path("build-cache")}
+        for path in SCRIPTS:
+            shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
+        t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() + b"need() { :; }\n")
+        t.write(".gitignore", "/build*/\n")
+        t.write(".gitconfig", "[user]\nname = test\nemail = test@wavetank.invalid\n")
+        for path in ("docs/page.md", "docs/examples/a.scenario", "meson.build", "tests/long/data"):
+            t.write(path, f"{path}\n")
+        for name, text in checks.items():
+            script = f"#!/bin/bash\necho {name} >>build-long/started\n{text}\n"
+            os.chmod(t.path(t.write(f"tests/long/{name}", script)), 0o755)
+        self.shell("git init -q")
+        self.first = self.commit("true")
+
+    def shell(self, command):
+        return subprocess.check_output(["sh", "-ec", command], cwd=self.t.folder, env=self.env,
+                                       text=True)
+
+    def commit(self, edit):
+        commit = "git add -A; git commit -q --allow-empty -m change; git rev-parse HEAD"
+        return self.shell(f"{edit}; {commit}")[:8]
+
+    def long(self, *words, **variables):
+        done = subprocess.run([self.t.path(".ci/long"), *words], env={**self.env, **variables},
+                              capture_output=True, text=True, check=False)
+        return Result(words, done.returncode, done.stdout, done.stderr, 0)
+
+    def started(self):
+        """The checks that have started since the last call."""
+        names = self.t.lines("build-long/started")
+        self.t.write("build-long/started", "")
+        return names
+
+    def status(self, code):
+        """The state and the remarks of each check."""
+        out = self.long("--status").expect(code).out
+        assert out.endswith(CHECKED) == (code == 0), out
+        rows = out.partition("\n\n")[0].splitlines()[1:]
+        return {row[12:32].strip(): (row[:12].strip(), row[42:]) for row in rows}
+
+
+def test_a_run_is_summarized_and_the_next_repeats_only_what_has_not_passed(t):
+    c = Checkout(t, bad="echo log of bad; exit 3", good="echo log of good",
+                 unable="echo skipped: no Go; exit 77")
+    assert set(c.status(1).values()) == {("never run", "")}
+    for started in (["bad", "good", "unable"], ["bad", "unable"]):
+        c.long().expect(1, out=["bad.log\nlog of bad\n", "\n1 passed, 1 failed, 1 skipped\n"],
+                        not_out="log of good")
+        assert sorted(c.started()) == started
+    assert c.status(1) == {"good": ("passed", ""), "unable": ("skipped", "no Go"),
+                           "bad": ("failed", "exit code 3 after: log of bad")}
+    c.long("good").expect(0, out="\n1 passed, 0 failed, 0 skipped\n")
+    assert c.started() == ["good"]
+
+
+def test_a_skipped_check_fails_no_run_but_leaves_the_release_unchecked(t):
+    c = Checkout(t, unable="exit 77")
+    c.long().expect(0)
+    c.long("--status").expect(1, out="The release is not checked: 1 of 1 have not passed.")
+
+
+def test_the_last_result_on_a_commit_decides_and_earlier_failures_are_told(t):
+    c = Checkout(t, flaky='exit "$CODE"')
+    for code, status in (0, ("passed", "")), (1, ("failed", "exit code 1")), (
+            0, ("passed", "failures on this commit before: 1")):
+        c.long("flaky", CODE=str(code))
+        assert c.status(code) == {"flaky": status}
+
+
+def test_a_result_outlasts_only_changes_to_the_manuals_text(t):
+    c = Checkout(t, a="")
+    c.long().expect(0)
+    c.commit("echo more >>docs/page.md; echo new >README.md")
+    assert c.status(0) == {
+        "a": ("passed", f"on {c.first}; only the manual's text has changed since")}
+    c.long().expect(0, out="\n1 passed")
+    assert c.started() == ["a"]
+    c.commit("git mv docs/examples/a.scenario docs/a.md")
+    assert c.status(1) == {
+        "a": ("stale", f"passed on {c.first}; docs/examples/a.scenario changed since")}
+    c.long().expect(0)
+    assert c.started() == ["a"]
+
+
+def test_a_variable_that_changes_a_check_keeps_it_from_counting(t):
+    c = Checkout(t, a='echo "${OWN_SIZE:-9}"')
+    names = "BLESS, FIRST_SEED, OWN_SIZE, PYTEST_ADDOPTS, RUNS, SEEDS, WAVETANK, WAVETANK_PREFIX"
+    objection = f"the environment sets {names}"
+    c.long(**dict.fromkeys(names.split(", "), "1")).expect(0, out=f"not count, because {objection}")
+    assert c.status(1) == {"a": ("not counted", f"passed on {c.first}, but {objection}")}
+
+
+@pytest.mark.parametrize("path", ["docs/page.md", "new.c"])
+def test_uncommitted_changes_do_not_count_and_hide_no_result(t, path):
+    c = Checkout(t, a=f"! grep -q edit {path}", b="")
+    c.long("a").expect(0)
+    t.write(path, "edit")
+    objection = f"the tree has uncommitted changes ({path})"
+    c.long().expect(1, out=[f"will not count, because {objection}", "\n1 passed, 1 failed"])
+    c.shell("git stash -qu")
+    assert c.status(1) == {"a": ("passed", ""),
+                           "b": ("not counted", f"passed on {c.first}, but {objection}")}
+    c.long().expect(0)
+    c.shell("git stash pop -q")
+    c.long("--status").expect(1, out=f"The release is not checked: {objection}.")
+
+
+@pytest.mark.parametrize(("edit", "what"), [
+    ("git commit -q --allow-empty -m change", "the commit"),
+    ("echo edit >>docs/page.md; git checkout -q .; touch -d 2001-01-01 docs/page.md",
+     "docs/page.md"),
+    ("echo edit >>meson.build", "meson.build"),
+])
+def test_a_change_during_a_check_keeps_it_from_counting(t, edit, what):
+    c = Checkout(t, a=edit)
+    c.long().expect(0)
+    assert c.status(1) == {
+        "a": ("not counted", f"passed on {c.first}, but {what} changed during the check")}
+
+
+def test_installing_a_package_is_no_change(t):
+    c = Checkout(t, a="touch -d 2001-01-01 meson.build")
+    c.long().expect(0)
+    c.status(0)
+
+
+def test_nothing_counts_without_git(t):
+    c = Checkout(t, a="")
+    shutil.rmtree(t.path(".git"))
+    c.long().expect(0)
+    assert c.status(1) == {"a": ("not counted", "passed, but git knows no commit here")}
+
+
+def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
+    c = Checkout(t, a="", b="", c="")
+    c.long().expect(0)
+    rows = [row for row in map(json.loads, t.read("build-long/results.jsonl").strip().split("\n"))
+            if row["verdict"] == "passed"]
+    for row, (started, seconds) in zip(rows, ((0, 3600), (3000, 900), (9000, 61)), strict=True):
+        row.update(started=started, seconds=seconds, cpu_seconds=20)
+    t.write("build-long/results.jsonl", "\n".join(map(json.dumps, rows)) + '\n{"name": "a", "com')
+    c.long("--status").expect(0, out=[" 1:00:00\n", "add up to 1:16:01.", "they took 1:06:01,",
+                                      "0:01:00 of CPU time"])
+
+
+def test_the_longest_start_first_and_a_former_name_still_works(t):
+    c = Checkout(t, a="# minutes: 1\n# includes: old older",
+                 b="# minutes: 30\n# alone: it is timed", c="# minutes: 20", d="")
+    c.long().expect(0)
+    assert c.started() == ["c", "d", "a", "b"]
+    c.long("older", "a").expect(0, out=["older is a part of a.", "\n1 passed"])
+    assert c.started() == ["a"]
+    assert c.long("--list").expect(0).out == "a\nb\nc\nd\n"
+    for words in (["data"], ["--quick"], ["--status", "a"]):
+        c.long(*words).expect(2, err=".ci/long --help")
+    c.long(WAVETANK_LONG_JOBS="0").expect(2, err="positive number")
+
+
+def test_checks_run_side_by_side_except_those_that_must_be_alone(t):
+    meet = "timeout 60 sh -c '{} build-long/pipe'"
+    alone = "# alone: it is timed\n"
+    c = Checkout(t, a=meet.format("echo >"), b=meet.format("cat"), c=alone, d=alone)
+    c.shell("mkdir build-long; mkfifo build-long/pipe")
+    c.long(WAVETANK_LONG_JOBS="4").expect(0)
+    rows = map(json.loads, t.read("build-long/results.jsonl").strip().split("\n"))
+    starts = [row["verdict"] == "unfinished" for row in rows]
+    assert starts == [True, True, False, False, True, False, True, False]
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="there is no /proc")
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_an_interrupt_stops_every_child_and_the_next_run_continues(t, number):
+    c = Checkout(t, a="# minutes: 99", c="# minutes: 1", b="""
+        [ ! -e build-long/cleaned ] || exit 0
+        trap 'echo >build-long/cleaned' EXIT
+        (setsid sh -c 'exec sleep 600 3>build-long/pipe' &)
+        read -r <build-long/never""")
+    c.shell("mkdir build-long; mkfifo build-long/pipe build-long/never")
+    with (subprocess.Popen([t.path(".ci/long")], env=c.env, stdout=subprocess.DEVNULL) as run,
+          open(t.path("build-long/pipe"), "rb", buffering=0) as orphan):
+        c.long().expect(4, err="another .ci/long is running")
+        run.send_signal(number)
+        assert run.wait() == 128 + number
+        os.set_blocking(orphan.fileno(), False)
+        assert orphan.read() == b"", "the orphan still holds the pipe"
+    assert t.exists("build-long/cleaned") and c.started() == ["a", "b"]
+    assert [state for state, _ in c.status(1).values()] == ["passed", "unfinished", "never run"]
+    c.long().expect(0, out="\n3 passed")
+    assert c.started() == ["b", "c"]
+
+
+def test_a_shared_build_is_made_once_in_a_run_and_again_after_a_change(t):
+    build = f"{SHARED}build() {{ echo built >>build-long/builds; }}\nonce thing build\n"
+    c = Checkout(t, a=build, b=build, c=f"{build}git commit -q --allow-empty -m change",
+                 d=f"# minutes: 0\n{build}")
+    c.long("a", "b", WAVETANK_LONG_JOBS="2").expect(0)
+    assert len(t.lines("build-long/builds")) == 1
+    c.long("c", "d").expect(0)
+    assert len(t.lines("build-long/builds")) == 3
+
+
+def test_a_shared_build_that_fails_halfway_fails_every_check_that_needs_it(t):
+    build = f"{SHARED}build() {{ false; true; }}\nonce thing build\n"
+    Checkout(t, a=build, b=build).long().expect(1, out="\n0 passed, 2 failed")
+
+
+def test_no_check_writes_to_a_shared_build_without_the_lock():
+    unlocked = re.compile(r"^((configure|compile) build-release|tools/engines).*", re.M)
+    check_none(f"{path.name}: use need_release or need_engines for: {found[0]}"
+               for path in Path(ROOT, "tests/long").iterdir()
+               if (found := unlocked.search(path.read_text("utf-8"))))
+
+
+def test_every_name_that_a_release_or_the_manual_had_is_known():
+    released = """analyzer bare-debian-12 bare-debian-13 clang conformance coverage determinism
+        diagrams editors engine-logs engine-speed etcd-logs etcd-mutants every-case explanations
+        go-engines hashicorp-raft lab macos many-machines musl mutants newest-gcc own-repository
+        package real-bugs reproductions rust-logging sanitizers search-targets slowest-cases
+        stuck-runs subproject"""
+    pages = "".join(path.read_text("utf-8") for path in Path(ROOT, "docs").rglob("*.md"))
+    known = set()
+    for path in Path(ROOT, "tests/long").iterdir():
+        included = re.findall(r"^# includes: (.*)", path.read_text("utf-8"), re.M)
+        known |= {path.name, *" ".join(included).split()}
+    assert not {*released.split(), *re.findall(r"\.ci/long ([a-z][\w-]+)", pages)} - known
