@@ -118,7 +118,9 @@ const cmd cmd_diff = {
     .text =
         "Compares two traces or recordings event by event, as replay does. The exit code is 0 "
         "if their events and results are the same, and 1 if they differ. Headers are not "
-        "compared.",
+        "compared.\n\n"
+        "--json has the keys same and common_events, and an object for each of a and b with "
+        "its result, the seq and event at which it differs, and the state of its nodes.",
     .examples = "wavetank diff good.trace.jsonl bad.trace.jsonl\tfind where two runs diverge\n"
                 "wavetank diff --ignore-script a.trace.jsonl b.trace.jsonl\tcompare runs of "
                 "different scenarios\n",

@@ -120,7 +120,9 @@ const cmd cmd_fuzz = {
     .usage = "[OPTIONS] [SCENARIO…]",
     .text = "Makes random runs with partitions, crashes, disk and clock faults, client "
             "requests, snapshots and membership changes, as far as the engine supports them. "
-            "Given scenarios are starting points.\n\n"
+            "Given scenarios are starting points: a run plays one of them up to a random line, "
+            "without its expectations, and continues at random. It does not continue after a "
+            "fault that Raft need not survive, such as a wiped disk.\n\n"
             "A finding is a violated invariant, a crash or hang of the engine, or no progress "
             "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
             "written below --found as a scenario that fails until the bug is fixed.\n\n"
@@ -128,6 +130,8 @@ const cmd cmd_fuzz = {
             "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
             "shard that is absent or did not finish. A shard records each finding at once, so "
             "the merge also has those of a killed shard.\n\n"
+            "--junit writes a failed test for each new finding, and a skipped test for each "
+            "known one and each missing shard.\n\n"
             "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
             "keep all findings and exit with 130.",
     .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"

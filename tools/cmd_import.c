@@ -39,6 +39,9 @@ const cmd cmd_import = {
         "A LOG is a file, a gzipped file, a folder of logs, or - for standard input. It may "
         "hold "
         "one server or several, and unrelated lines.\n\n"
+        "--since and --until are inclusive, so --until 02:30 includes 02:30:59. The period "
+        "begins with the state that the earlier lines show. In a log with Raft groups, lines "
+        "that name no group, such as a shutdown, count only with --group.\n\n"
         "The exit code is 0 if a recording was written, even if it shows a violation. "
         "It is 2 if the input has no Raft line.",
     .examples = "wavetank import s1.log s2.log s3.log\twho led when\n"

@@ -4,6 +4,8 @@
 #   sbatch --array=1-8 fuzz_array.sh 8 --seeds 1..80000000
 #
 # The first argument is the number of shards.  The others go to `wavetank fuzz`.
+# To repeat shard 7, submit the same line with --array=7.  The program is $WAVETANK, or `wavetank`
+# on the PATH.
 #SBATCH --job-name=wavetank
 #SBATCH --requeue
 #SBATCH --open-mode=append

@@ -5,6 +5,8 @@
 #
 # The first argument is the number of shards.  The others go to `wavetank fuzz`.  If the file
 # `hosts` exists, it lists the SSH logins to use.  A second call repeats only unfinished shards.
+# In `hosts`, the line 8/alpha runs eight shards at a time on alpha.  The exit code is 0 when all
+# shards have finished.  The program is $WAVETANK, or `wavetank` on the PATH.
 set -eu
 shards=$1
 shift

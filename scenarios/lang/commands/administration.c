@@ -156,7 +156,10 @@ const scenario_command_info lang_admin_commands[] = {
      .forms = "elect NODE",
      .summary = "Runs `timeout` and `settle`, and fails unless the node becomes leader.",
      .text = "Most scenarios begin with it. Afterwards the followers have the leader's first "
-             "entry, and learn from its next message that the entry is committed.",
+             "entry, and learn from its next message that the entry is committed. If the "
+             "engine declares `always_guards_leader`, one timeout cannot depose a live leader, "
+             "so `elect` transfers the leadership instead. If that is impossible, it also "
+             "fires the other followers' timers, which costs one more term.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader term 1 commit 1\n"

@@ -84,6 +84,10 @@ type Option func(*vocabulary)
 // LeaderCommit, Success, LastIncludedIndex, LastIncludedTerm, MatchIndex, IsPreVote,
 // LeadershipTransfer, and an entry's Command. The messages are RequestVote, PreVote, AppendEntries,
 // InstallSnapshot, TimeoutNow and Other. Letter case does not matter.
+//
+// The fields decide which message a type is. A type whose name contains PreVote or TimeoutNow is
+// that message, and an unknown one appears as Other. A message of [Node.Send] is a reply if it has
+// VoteGranted or Success, or if its name ends in Reply, Response or Resp.
 func Name(thesis, own string) Option {
 	isThesis := func(name string) bool { return strings.EqualFold(name, thesis) }
 	return func(v *vocabulary) {

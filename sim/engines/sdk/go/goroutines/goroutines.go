@@ -16,6 +16,9 @@
 // For each input, this package lets the node's goroutines run until all are blocked. Their writes
 // and messages are the answer to the simulator. That needs a changed runtime, so build the adapter
 // with `go run wavetank/goroutines/builder`. [Test] does that by itself.
+// In that runtime, select, math/rand and crypto/rand draw from the node's seed, and rand.Seed does
+// nothing. A timer of less than a millisecond takes one. `go test -race` does not apply to the
+// engine.
 //
 // Every method of the adapter runs in a goroutine of its own, and may block. A scenario can stop a
 // goroutine inside the library (see [Scheduler]), but never inside a call from there to the adapter.

@@ -87,6 +87,12 @@ func (c *Call) end(err error) {
 
 // Call sends a request to the node named to, and blocks until *reply has the reply of its handler.
 // Both are copied, with their exported fields. The errors are those of [Call.Wait].
+//
+// A call without a reply fails when one of the simulator's two timers expires. If the library has
+// not called that node again, the call fails after two round trips and at least one heartbeat
+// interval. Otherwise it stays open for 20 election timeouts, so a late reply can still arrive.
+// If the library holds its lock during a call, the call also fails when a client waits for
+// that lock.
 func (n *Node) Call(to string, request, reply any) error { return n.Begin(to, request, reply).Wait() }
 
 // CallContext is [Node.Call], but also ends with ctx.

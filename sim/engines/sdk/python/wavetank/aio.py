@@ -18,6 +18,9 @@
 
 Each node has its own event loop, which follows the node's clock. It is the running loop during
 every call to the node, and runs until all tasks wait before Wavetank gets the answer.
+
+There are no sockets or subprocesses, and run_in_executor() runs its function in the loop. If the
+library reads time.monotonic(), call wavetank.use_virtual_clock() before you import it.
 """
 
 from __future__ import annotations

@@ -17,7 +17,14 @@ passes inputs on, and shows what the library has in memory and in its storage:
 
 The binding looks at the storage before each message and after each input, and derives the writes
 and their order. It also derives timers, refusals, digests, snapshots and what pictures show of a
-message. If the adapter breaks one of its rules, the run ends with a mistake of the adapter.
+message.
+
+If the adapter breaks one of the binding's rules, the run ends with a mistake of the adapter, and
+the library is not accused. The binding notices a missing function, an impossible role, node, term
+or index, a log with a gap, a message that lacks a field, and a snapshot at another entry than the
+requested one. It cannot tell who has changed the storage, so a library that leaves a gap in its log
+or stores a snapshot under a wrong index gets the same message.
+
 Wavetank's docs/python.md is the guide.
 """
 
@@ -48,7 +55,8 @@ class Memory(NamedTuple):
 
     role: follower, pre_candidate, candidate, leader or learner, in any spelling. It may also be a
         member of an enumeration, or a class, with such a name.
-    vote, leader, transferring: a node's name, or None.
+    vote, leader, transferring: a node's name, or None. If the library does not remember its
+        leader, give the sender of the last AppendEntries of the current term.
     members: those in force, if they can change. A list stands for the voters.
     match: a leader's match index for each other node. Add "match" to `can`.
     deadline: any value that changes whenever the library restarts its election timer. Without it,
@@ -109,6 +117,17 @@ class Adapter:
                                 state machine has every command up to it.
         campaign, step_down, shutdown, transfer, read, change, wake, on_stop
                                 As in wavetank.Server. Their results go to `answer`.
+
+    The class can also set these attributes:
+
+        names           The library's names for types and fields, where they are not those of the
+                        thesis. A type that the thesis lacks gets an item too, such as
+                        "Forward": "client_command". A true field preVote makes a vote a pre-vote.
+        first_index     The library's index of the first entry that a leader appends.
+        state_machine   The class of your StateMachine. The default is a hash of the commands.
+        forwards        The requests that a follower's library gets too, such as ("propose",).
+
+    The module `random` is seeded before each input. Seed any other generator with node.seed.
     """
 
     names: ClassVar[Mapping[str, Any]] = {}

@@ -76,6 +76,7 @@ impl Tasks {
 
     /// Asks to be woken this often while time flows, because tokio does not tell when its next
     /// timer expires. Without this, a timer acts at the node's first call after it has expired.
+    /// tokio rounds its timers up to a millisecond.
     pub fn with_wake_ups(self, period: Duration) -> Tasks {
         Tasks { wake_period: Some(period.as_micros() as u64), ..self }
     }
