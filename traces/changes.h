@@ -7,9 +7,12 @@
  * one printable line.  docs/editors.md has an example, and annotation_syntax.c in
  * scenarios/lang/ lists the words, so that it recognizes them in a comment.
  *
+ * `durable` and `applied` appear only where they do not simply follow `last` and `commit`.
+ * `cut n3 | n1 n2` lists all cuts that exist now, and `cut n1 <-> n2` only the new ones.
+ *
  * Two usual changes are left out: followers that reach the term and last entry of a leader that
- * the range has elected, and a follower's commit index while it trails the entries that have just
- * arrived. */
+ * the range has elected, and a follower's commit index while it trails the entries that have
+ * just arrived. */
 #ifndef TRACES_CHANGES_H
 #define TRACES_CHANGES_H
 #include "traces/trace.h"

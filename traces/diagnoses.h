@@ -8,7 +8,26 @@
  * Different faults often leave the same lines. A leader that reads a request for a vote may
  * have been paused, or the candidate may have been cut off from it. A diagnosis is therefore
  * `proven` only if its lines exclude the other causes of this list. It is suggested if they
- * merely fit it best, and otherwise the cause is unknown. */
+ * merely fit it best, and otherwise the cause is unknown.
+ *
+ * A cause is proven if its lines show this:
+ *
+ *   disruptive_follower  Its first request reached none of a majority that stayed with the
+ *                        leader.
+ *   no_majority          An election fails while those servers are down, or a running leader
+ *                        fails to reach them.
+ *   broken_link          A follower keeps timing out, although its requests arrive and the
+ *                        leader is running.
+ *   leader_stalled       The leader is silent while its followers leave, and then reads their
+ *                        requests late or reports the delay.
+ *   leader_stopped       It logs its shutdown, or it refuses connections and starts again.
+ *   handover             A logged transfer takes effect.
+ *   wrong_address        A server gets its own or another's requests.
+ *   wrong_cluster_id     A server logs another cluster ID.
+ *   nonvoter_leads       A server times out and wins, although it lists itself as a nonvoter.
+ *
+ * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
+ * disk at about that time only suggests leader_stalled. */
 #ifndef TRACES_DIAGNOSES_H
 #define TRACES_DIAGNOSES_H
 #include "traces/leader_history.h"

@@ -36,6 +36,31 @@ bool search_timing_is_equal(const sim *t)
 
 /* ---- probes ------------------------------------------------------------------------------ */
 
+/* A random run demands a goal only where a correct Raft must reach it.  Each goal needs options
+ * that allow progress, and all but the last need a healthy majority (majority.h).  Besides:
+ *
+ *   a joint configuration ends    it is committed, and the run has had no `by hand`
+ *   all apply all entries         all members are present
+ *   a write succeeds              sessions do not expire
+ *   a write needs no further one  it is in the log of a leader that stays, and stays a voter
+ *   each member answers a write   the leader is idle, and `snapshot_every` is off
+ *   each member answers a read    the leader is idle.  Without `follower_reads`, a follower may
+ *                                 redirect.  On a slow network, a read may time out.
+ *   a membership change succeeds  the leader is idle and stays a voter.  A new voter is present
+ *                                 and gets 10 `catch_up_rounds`.
+ *   the membership then differs   a single node was added, removed, promoted or demoted
+ *   a transfer succeeds           the leader is idle, no client will retry a write, the network
+ *                                 is fast, and no message is lost
+ *   a transfer under load ends    the target lacks at most one entry
+ *   adding an absent node ends    the engine supports `catch_up_rounds`
+ *   a leader stays in office      it is idle, and the network is fast
+ *   a leader steps down           it hears no quorum, and has `check_quorum`
+ *
+ * A leader is idle if all present members follow it and have its whole log, it has applied that
+ * log, and no message, write, change or transfer is pending.  The network is fast if a
+ * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
+ * sum of the highest `latency`, `disk_latency` and `persisted_latency`. */
+
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */
 static bool options_allow_progress(const sim_options *o)

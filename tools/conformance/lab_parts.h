@@ -1,6 +1,11 @@
 /* lab_parts.h - a verdict for each part of a solution of the 6.5840 Raft lab (docs/lab.md).
  *
- * A lab engine is one whose version lists its started parts, such as "3A 3B". */
+ * A lab engine is one whose version lists its started parts, such as "3A 3B".
+ *
+ * A failed run belongs to the last started part that it needs: 3B if it appends an entry, 3C if
+ * it restarts a node or has a prepared disk, and 3D if it uses a snapshot.  A cause belongs to
+ * the earliest part of any of its runs.  In JUnit, `not judged` is an error, and `undecided`,
+ * `not tried` and `not started` are skipped. */
 #ifndef TOOLS_CONFORMANCE_LAB_PARTS_H
 #define TOOLS_CONFORMANCE_LAB_PARTS_H
 #include "scenarios/search/verdict.h"

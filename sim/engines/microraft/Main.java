@@ -47,8 +47,9 @@ import wavetank.Wavetank;
  *
  * <p>A leader replicates while it writes, and its flush task waits for the disk. Other messages wait for all
  * writes, so a follower's missing flush would go unnoticed. Lease reads use LEADER_LEASE, which is documented
- * not to guarantee linearizability. A node terminates when it applies its own removal. A run that reaches the
- * library's periodic snapshot at index 50,000 is not applicable.
+ * not to guarantee linearizability: queryWithLeaderLease checks only the age of the quorum's replies. A node
+ * terminates when it applies its own removal. A run that reaches the library's periodic snapshot at index
+ * 50,000 is not applicable.
  */
 final class Main implements Server, Transport {
     public static void main(String[] args) {

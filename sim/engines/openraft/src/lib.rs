@@ -6,6 +6,9 @@
 //! reads, also by lease. Messages never wait for the disk, so the library's own waiting is under
 //! test. openraft leaves a joint configuration in place if its leader changes. The adapter then
 //! ends it at the new leader, and keeps the outgoing voters as learners.
+//!
+//! The state machine is not durable, so a leader saves its commit index, as the library's default
+//! `enable_leader_restore` requires.
 mod network;
 mod store;
 
