@@ -31,7 +31,8 @@ def test_the_extension_shows_what_the_server_finds(t):
         check(shown["diagnostics"] == [["expected n1 term 2, found n1 term 1"], []], shown)
         wanted = ["# n1 leader T1 last 1@1 commit 1", "# old = n1", "# holds"]
         check(shown["hints"] == wanted, shown)
-        check("old = n1" in shown["hover"] and "old" in shown["completions"], shown)
+        completion = {"label": "old", "description": "line 4: let old = leader"}
+        check("old = n1" in shown["hover"] and completion in shown["completions"], shown)
         check(shown["symbols"] == ["Élection 😀"], shown)
 
 
