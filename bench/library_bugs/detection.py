@@ -115,6 +115,7 @@ def run(
                     process.wait(POLL_S)
                 used = max(used, sum(session(process.pid).values()))
         finally:
+            process.kill()  # first, or it may report the death of a worker and exit by itself
             for pid in session(process.pid):
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
