@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,7 @@ const blockedMax = time.Minute
 // trouble ends the run at the next answer.
 type trouble struct {
 	failure     string // a fault of the solution
+	isDeadlock  bool   // of failure
 	unsupported string // completes "the engine cannot ..."; the run is not applicable
 }
 
@@ -28,7 +30,9 @@ func (t *trouble) fail(format string, values ...any) {
 }
 
 func (t *trouble) reportTrouble(a *wavetank.Answer) bool {
-	if t.failure != "" {
+	if t.isDeadlock {
+		a.Deadlock(t.failure)
+	} else if t.failure != "" {
 		a.Failed(t.failure)
 	} else if t.unsupported != "" {
 		a.Unsupported(t.unsupported)
@@ -54,10 +58,17 @@ func spawn(name string, call func()) *task {
 	return t
 }
 
-// finish runs the clock until a task returns, or explains why it never does.
+// finish runs the clock until a task returns, or explains why it never does. While a goroutine is
+// stopped, the task may be waiting for that one, and Proceed finishes it.
 func (s *server) finish(t *task) {
 	hooks.Spins = ""
-	if s.hasTrouble() || s.clock.RunUntil(blockedMax, func() bool { return t.done }) {
+	if s.hasTrouble() || s.clock.RunUntil(blockedMax, func() bool { return t.done || s.scheduler.HasStopped() }) {
+		if !t.done && !slices.Contains(s.unfinished, t) {
+			s.unfinished = append(s.unfinished, t)
+		}
+		return
+	}
+	if s.hasTrouble() {
 		return
 	}
 	cause := "deadlock"
@@ -66,4 +77,5 @@ func (s *server) finish(t *task) {
 	}
 	isSolution := func(function string) bool { return strings.HasPrefix(function, "lab/solution/") }
 	s.fail("%s: %s never returns\n%s", cause, t.name, goroutines.Blocked(isSolution))
+	s.isDeadlock = hooks.Spins == ""
 }

@@ -20,6 +20,10 @@ type service struct {
 	snapshot  *wavetank.Snapshot // where the solution's log starts
 	saved     *wavetank.Snapshot // in the persister, at the last answer
 	offered   *wavetank.Snapshot // given to Snapshot in this call
+
+	compacting *wavetank.Snapshot // given to Snapshot, which a stopped goroutine has delayed
+	// A service has one goroutine that applies messages and calls Snapshot, so it does one at a time.
+	turn chan struct{}
 }
 
 // application is one ApplyMsg.
@@ -39,8 +43,12 @@ func (s *server) savedSnapshot() *wavetank.Snapshot {
 	return nil
 }
 
+// readApplyChannel calls GetState after each message. A real service also calls Raft before it reads
+// the next message: GetState to answer its clients, and Snapshot. So a solution that holds its lock
+// while it sends on applyCh has a deadlock, which a reader that only reads would hide.
 func (s *server) readApplyChannel(channel reflect.Value) {
 	for message, open := channel.Recv(); open; message, open = channel.Recv() {
+		s.turn <- struct{}{}
 		field := reflect.Indirect(message).FieldByName
 		if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
 			s.applySnapshot(int(integer(field("SnapshotTerm"))), int(integer(field("SnapshotIndex"))),
@@ -51,6 +59,10 @@ func (s *server) readApplyChannel(channel reflect.Value) {
 				index = integer(field("Index"))
 			}
 			s.applied = append(s.applied, application{index: int(index), command: commandIn(field("Command"))})
+		}
+		<-s.turn
+		if s.raft.IsValid() { // Make has returned
+			s.getState()
 		}
 	}
 }
@@ -131,9 +143,21 @@ func (s *server) checkCommandIndex(next application) {
 	wavetank.Always("CommandIndex on applyCh counts up by one", next.index == s.lastIndex+1,
 		"index ", next.index, " follows ", s.lastIndex)
 	if next.command != nil {
-		wavetank.Always("CommandIndex on applyCh is the index that Start returned",
-			next.index == next.command.promised,
-			"CommandIndex is ", next.index, ", and Start returned ", next.command.promised)
+		next.command.applied = next.index
+		next.command.checkPromise()
+	}
+}
+
+// checkPromise waits until the command is applied and Start has returned, in either order.
+func (c *command) checkPromise() {
+	if c.applied == 0 || c.promise == nil {
+		return
+	}
+	wavetank.Always("CommandIndex on applyCh is the index that Start returned", c.applied == c.promise.index,
+		"CommandIndex is ", c.applied, ", and Start returned ", c.promise.index)
+	if c.term > 0 {
+		wavetank.Always("Start returns no later term than that of its entry", c.promise.term <= c.term,
+			"the entry has term ", c.term, ", and Start returned ", c.promise.term)
 	}
 }
 
@@ -143,6 +167,9 @@ type snapshotter struct{ *server }
 func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 	if taken.Last.Index > s.delivered || taken.Last.Index <= s.snapshot.Last.Index {
 		return fmt.Errorf("index %d has not been applied since the last snapshot", taken.Last.Index)
+	}
+	if len(s.turn) > 0 || s.compacting != nil && s.scheduler.HasStopped() {
+		return errors.New("the service is waiting for its last call to the solution")
 	}
 	if uint64(s.lastIndex) != s.delivered {
 		return errors.New("the solution's CommandIndex differs from its log index")
@@ -156,12 +183,19 @@ func (s snapshotter) Snapshot(taken *wavetank.Snapshot) error {
 	}
 	snapshots[data], s.offered = taken, taken
 	before := len(readEntries(s.raft, solution.Log))
-	s.finish(spawn("Snapshot", func() { invoke(s.raft, "Snapshot", taken.Last.Index, []byte(data)) }))
+	s.finish(spawn("Snapshot", func() {
+		s.turn <- struct{}{}
+		invoke(s.raft, "Snapshot", taken.Last.Index, []byte(data))
+		<-s.turn
+	}))
 	// A solution may shorten its log now and save the snapshot with its next write.
-	if s.clock.RunUntil(pollMax, func() bool {
+	isTaken := func() bool {
 		return s.savedSnapshot() == taken || len(readEntries(s.raft, solution.Log)) < before
-	}) {
+	}
+	if s.runUntil(pollMax, isTaken); isTaken() {
 		s.snapshot = taken
+	} else if s.scheduler.HasStopped() {
+		s.compacting = taken
 	}
 	return nil
 }

@@ -24,6 +24,8 @@ type disk struct {
 	followed      leadership // the last leader that it heard
 	leads         bool       // at its last answer
 	hasDummy      bool       // its log starts with a dummy entry
+
+	votesGot map[uint64]int // from other servers, by term; it may count too many
 }
 
 type leadership struct {
@@ -74,8 +76,8 @@ func (s *server) reportTermAndVote(a *wavetank.Answer) {
 	d.votedFor, d.leads = s.votedFor(), s.leads
 }
 
-// readLog returns the solution's entries after its snapshot.
-func (s *server) readLog(base wavetank.EntryID) []entry {
+// entriesAfter returns the solution's entries after its snapshot.
+func (s *server) entriesAfter(base wavetank.EntryID) []entry {
 	log := readEntries(s.raft, solution.Log)
 	first := 0
 	if len(log) > 0 && log[0].command == nil && (log[0].term <= base.Term || s.disk.hasDummy) {
@@ -86,10 +88,15 @@ func (s *server) readLog(base wavetank.EntryID) []entry {
 			first = i + 1
 		}
 	}
-	log = slices.DeleteFunc(log[first:], isDummy)
+	return slices.DeleteFunc(log[first:], isDummy)
+}
+
+// readLog is entriesAfter. It also records where new commands stand, and checks the known ones.
+func (s *server) readLog(base wavetank.EntryID) []entry {
+	log := s.entriesAfter(base)
 	for i, e := range log {
 		if index := base.Index + uint64(i) + 1; e.command != nil && e.command.index == 0 {
-			e.command.index = index
+			e.command.index, e.command.term = index, e.term
 		} else if e.command != nil && e.command.index != index {
 			s.fail("an entry has moved in the log, or the saved snapshot does not fit the log\n"+
 				"entry %d is now at index %d, counted from the saved snapshot's index %d",
@@ -99,13 +106,31 @@ func (s *server) readLog(base wavetank.EntryID) []entry {
 	return log
 }
 
+// findSnapshot finds out where the solution's log starts.
+func (s *server) findSnapshot() {
+	if saved := s.savedSnapshot(); saved != nil && saved != s.saved {
+		s.snapshot, s.saved = saved, saved
+	}
+	if s.compacting == nil {
+		return
+	}
+	// The first entry is committed, so only a compaction removes it.
+	base := s.snapshot.Last
+	if s.compacting.Last.Index <= base.Index {
+		s.compacting = nil
+	} else if log := s.entriesAfter(base); len(log) == 0 || log[0] != s.disk.entryAt(base.Index+1) {
+		s.snapshot, s.compacting = s.compacting, nil
+	}
+}
+
+func (s *server) hasLostSnapshot() bool {
+	return s.savedSnapshot() == nil && (s.saved != nil || s.snapshot.Last.Index < s.disk.base.Index)
+}
+
 func (s *server) reportLog(a *wavetank.Answer) {
 	d := s.disk
-	saved := s.savedSnapshot()
-	if saved == nil && (s.saved != nil || s.snapshot.Last.Index < d.base.Index) {
+	if s.hasLostSnapshot() {
 		s.fail("the persister has lost its snapshot\neach Save must pass the current snapshot again")
-	} else if saved != s.saved {
-		s.snapshot, s.saved = saved, saved
 	}
 	base := s.snapshot.Last
 	log := s.readLog(base)
@@ -113,7 +138,7 @@ func (s *server) reportLog(a *wavetank.Answer) {
 		return
 	}
 	if base.Index > d.base.Index {
-		if s.snapshot == s.offered && s.offered == saved {
+		if s.snapshot == s.offered && s.offered == s.saved {
 			a.Compact(base)
 			d.log, d.base = d.log[base.Index-d.base.Index:], base
 		} else if d.entryAt(base.Index).term != base.Term ||
@@ -125,7 +150,6 @@ func (s *server) reportLog(a *wavetank.Answer) {
 		// after the snapshot, or roll the application back.
 		s.commit = max(s.commit, base.Index)
 	}
-	s.offered = nil
 	if base.Index+uint64(len(log)) < d.base.Index {
 		s.fail("a snapshot was replaced by an older one\n"+
 			"it covered index %d, and the log now ends at %d", d.base.Index, base.Index+uint64(len(log)))

@@ -26,7 +26,8 @@ func prepareDisk(node *wavetank.Node) *disk {
 	for i, e := range wanted.Entries {
 		text := cmp.Or(string(e.Data), fmt.Sprintf("no-op %d@%d", i+1, e.Term))
 		if commands[text] == nil {
-			commands[text] = &command{text, uint64(i + 1), i + 1, e.Kind == wavetank.Noop}
+			commands[text] = &command{text: text, index: uint64(i + 1), term: e.Term,
+				promise: &promise{index: i + 1}, isFiller: e.Kind == wavetank.Noop}
 		}
 		log = append(log, entry{e.Term, commands[text]})
 	}

@@ -62,8 +62,16 @@ type entry struct {
 type command struct {
 	text     string
 	index    uint64 // in the first log that held it; 0 until then
-	promised int    // the index that Start returned
-	isFiller bool   // stands for a no-op on a prepared disk, because the lab has no empty entries
+	term     uint64 // of that entry
+	applied  int    // its last CommandIndex; 0 until then
+	promise  *promise
+	isFiller bool // stands for a no-op on a prepared disk, because the lab has no empty entries
+}
+
+// promise is what Start has returned for an accepted command.
+type promise struct {
+	index int
+	term  uint64
 }
 
 // isProposal reports whether the simulator knows the entry as a command. c may be nil.

@@ -105,7 +105,7 @@ func build(chosen settings) {
 	solution.Name = regexp.MustCompile(`[^\pL\pM\pN_.-]`).ReplaceAllString(chosen.Name, "_")
 	for _, file := range source.used {
 		folder := strings.TrimPrefix(file.owner.importPath, "lab/")
-		check(files.Add(filepath.Join(folder, filepath.Base(file.path)), source.rewrite(file)))
+		check(files.Add(filepath.Join(folder, filepath.Base(file.path)), source.rewrite(file, files)))
 	}
 	check(files.Add("program/program.go", mainFile(source, solution)))
 	compile := must(files.Command("build", "-ldflags=-w", "-mod=mod",

@@ -212,6 +212,7 @@ func (f *finder) describeRPC(method string, args, reply types.Type, replicates b
 		useful = &f.notes
 	}
 	rpc.Term = f.find(args, "Term", required).path
+	rpc.ReplyTerm = f.find(reply, "Term", nil).path
 	switch rpc.Kind {
 	case shape.Vote, shape.PreVote:
 		rpc.Sender = f.find(args, "CandidateId", useful).path

@@ -28,8 +28,8 @@ type RPC struct {
 	Term, Sender, Index, IndexTerm, Commit, IsPreVote Path
 	Log                                               Log
 	// In the reply.
-	Accepted Path
-	Progress []Path // numbers that may say how much of the request was stored
+	Accepted, ReplyTerm Path
+	Progress            []Path // numbers that may say how much of the request was stored
 }
 
 // Solution describes the struct Raft and its handlers.
