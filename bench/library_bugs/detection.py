@@ -249,12 +249,14 @@ def accusing_scenarios(report: dict[str, Any]) -> Iterator[Path]:
             yield from map(Path, cause["scenarios"][:SCENARIOS_OF_A_CAUSE])
 
 
-def argument_parser(description: Optional[str], seconds: int) -> argparse.ArgumentParser:
-    """The options that both benchmarks have."""
+def argument_parser(
+    description: Optional[str], seconds: int, names: str = "measure only these, and anew"
+) -> argparse.ArgumentParser:
+    """The options that the benchmarks share."""
     parser = argparse.ArgumentParser(
         description=description, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("names", nargs="*", metavar="NAME", help="measure only these, and anew")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=names)
     parser.add_argument(
         "--seconds", type=float, default=seconds, help="CPU time of a search (default: %(default)s)"
     )

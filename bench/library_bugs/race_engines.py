@@ -1,0 +1,94 @@
+"""Builds the engines of races.py from a scratch copy of sim/engines, and keeps them."""
+
+import hashlib
+import json
+import shutil
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+import tomllib
+from edited_library import ENGINES, BenchmarkError, Files, digest, read_files, tool, write_files
+
+# The folders of the correct engines, below sim/engines.
+CORRECT = {"lab": "lab", "template": "new/goroutines", "hashicorp": "hashicorp"}
+
+
+@dataclass(frozen=True)
+class Replacement:
+    """Puts `new` in the place of the only occurrence of `old` in a file."""
+
+    file: str
+    old: str
+    new: str
+
+
+# Without points, an engine does not offer preemption.
+NO_POINTS = Replacement("sdk/go/goroutines/overlay/points.go", "len(points) == 0", "true")
+
+
+@dataclass(frozen=True)
+class Mistake:
+    name: str
+    summary: str
+    edits: tuple[Replacement, ...]
+
+
+def read_mistakes(folder: Path) -> dict[str, Mistake]:
+    mistakes = {}
+    for path in sorted(folder.glob("*.toml")):
+        try:
+            table = tomllib.loads(path.read_text("utf-8"))
+            edits = tuple(Replacement(**edit) for edit in table["edits"])
+            mistakes[path.stem] = Mistake(path.stem, table["summary"], edits)
+        except (tomllib.TOMLDecodeError, KeyError, TypeError) as error:
+            raise BenchmarkError(
+                f"{path} needs `summary`, and [[edits]] with `file`, `old` and `new`: {error}"
+            ) from error
+    if not mistakes:
+        raise BenchmarkError(f"{folder} has no file NAME.toml")
+    return mistakes
+
+
+def replaced(files: Files, edits: Sequence[Replacement]) -> Files:
+    result = dict(files)
+    for edit in edits:
+        text = result.get(edit.file, b"")
+        if (count := text.count(edit.old.encode())) != 1:
+            raise BenchmarkError(f"{edit.file} has this text {count} times, not once:\n{edit.old}")
+        result[edit.file] = text.replace(edit.old.encode(), edit.new.encode())
+    return result
+
+
+class Builder:
+    """`build` names the program, the adapters and the lab's solution."""
+
+    def __init__(self, program: Path, solution: Path, work: Path) -> None:
+        self.work, self.solution = work, read_files(solution)
+        used = tuple(f"{folder}/" for folder in ("sdk/go", *CORRECT.values()))
+        self.engines = {
+            name: text
+            for name, text in read_files(ENGINES).items()
+            if name.startswith(used) and "/found/" not in name
+        }
+        program_hash = hashlib.sha256(program.read_bytes()).hexdigest()
+        self.build = digest(program_hash, self.engines, self.solution)
+
+    def engine(self, name: str, edits: Sequence[Replacement] = (), stops: bool = True) -> Path:
+        """One of CORRECT, for `--engine`. The edits are those of the lab's solution."""
+        engines = replaced(self.engines, [] if stops else [NO_POINTS])
+        solution = replaced(self.solution, edits) if name == "lab" else {}
+        engine = self.work / "built" / f"{name}-{digest(engines, solution)}" / "engine"
+        if engine.exists():
+            return engine
+        write_files(self.work / "engines", engines)
+        folder, builder = self.work / "engines" / CORRECT[name], "wavetank/goroutines/builder"
+        if name == "lab":
+            write_files(self.work / "solution", solution)
+            settings = {"name": "lab", "from": str(self.work / "solution")}
+            (folder / "lab.json").write_text(json.dumps(settings))
+            builder = "./builder"
+        tool(folder, "go", "run", builder)
+        engine.parent.mkdir(parents=True, exist_ok=True)
+        shutil.move(folder / "engine", engine)
+        return engine
