@@ -161,14 +161,34 @@ def test_a_measurement_is_resumed_and_a_name_is_measured_anew(t):
 
 def test_a_mutant_is_harmful_unless_its_label_says_otherwise(t):
     needs_tomllib()
-    from etcd_mutants import read_labels, score
+    from mutant_score import score
 
     missed, found = Result("fuzz", 20, ""), Result("fuzz", 1, "", "cause.scenario")
     results = {"a": found, "b": missed, "c": missed, "d": found, "unlabelled": missed}
     labels = {"b": {"harmful": False}, "c": {"harmful": True}, "d": {"harmful": False}}
     check(score(results, labels) == (1, 3), score(results, labels))
-    for name, label in read_labels().items():
-        check(label.keys() == {"harmful", "why"} and isinstance(label["harmful"], bool), name)
+
+
+def test_a_new_sample_leaves_out_the_mutants_of_earlier_ones(t):
+    needs_tomllib()
+    from mutant_score import unused
+
+    labels = {"old": {}, "sixth": {"seed": 6}}
+    names = ["new", "sixth", "old"]
+    assert [unused(names, labels, seed) for seed in (5, 6, 7)] == [names, names[:2], names[:1]]
+
+
+def test_each_mutant_of_the_current_samples_has_a_label(t):
+    needs_tomllib()
+    from etcd_mutants import ETCD
+    from hashicorp_mutants import HASHICORP
+
+    for subject in ETCD, HASHICORP:
+        labels = subject.read_labels()
+        assert sum(label.get("seed") == subject.seed for label in labels.values()) == subject.count
+        for name, label in labels.items():
+            assert label.keys() - {"seed"} == {"harmful", "why"}, name
+            assert isinstance(label["harmful"], bool), name
 
 
 def test_each_bug_has_its_fix_and_a_valid_scenario(t):
