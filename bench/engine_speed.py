@@ -18,23 +18,25 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
+from figure_record import record, rounded
+
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.path.abspath(os.environ.get("WAVETANK", ROOT / "build/wavetank"))
 PAIRS = 3
 PYTHON = "python3 -B sim/engines/examples/python/main.py"
 RELEASED_PYTHON = "python3 -B sim/engines/new/python/main.py"  # the same adapter in that checkout
-# Name, the value of --engine, and a number of seeds that takes a few seconds.
+# The figure's name, the value of --engine, and a number of seeds that takes a few seconds.
 ENGINES = [
-    ("built-in core", "native", 20000),
-    ("C-Raft, plug-in", "build/engines/craft.so", 3000),
-    ("etcd, in process", "build/engines/etcd.so", 1500),
-    ("etcd, program", "build/engines/etcd", 400),
-    ("raft-rs, in process", "build/engines/tikv.so", 2000),
-    ("raft-rs, program", "build/engines/rust/release/tikv", 400),
-    ("openraft, in process", "build/engines/openraft.so", 300),
-    ("hashicorp/raft, program", "build/engines/hashicorp", 150),
-    ("MicroRaft, program", "java @build/engines/microraft/engine", 300),
-    ("Python example, program", PYTHON, 100),
+    ("native", "native", 20000),
+    ("craft", "build/engines/craft.so", 3000),
+    ("etcd", "build/engines/etcd.so", 1500),
+    ("etcd-program", "build/engines/etcd", 400),
+    ("tikv", "build/engines/tikv.so", 2000),
+    ("tikv-program", "build/engines/rust/release/tikv", 400),
+    ("openraft", "build/engines/openraft.so", 300),
+    ("hashicorp", "build/engines/hashicorp", 150),
+    ("microraft", "java @build/engines/microraft/engine", 300),
+    ("python", PYTHON, 100),
 ]
 RACE = 'scenario "Two candidates"\ncluster 3\ntimeout n1\ntimeout n2\nsettle\n'
 
@@ -69,10 +71,11 @@ def searcher(
 def rates(folder: str) -> None:
     for name, engine, seeds in ENGINES:
         if engine != "native" and not (ROOT / engine.split()[-1].lstrip("@")).exists():
-            print(f"{name:26} is not built")
+            print(f"{name:14} is not built")
             continue
         runs, events = searcher(PROGRAM, ROOT, engine, seeds, folder)()
-        print(f"{name:26} {runs:7,.0f} runs {events:10,.0f} events per CPU second", flush=True)
+        print(f"{name:14} {runs:7,.0f} runs {events:10,.0f} events per CPU second", flush=True)
+        record(f"search-speed.{name}", rounded(runs))
 
 
 def judge(work: str, ratios: list[float], required: float) -> bool:

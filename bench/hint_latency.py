@@ -16,6 +16,8 @@ import time
 from pathlib import Path
 from typing import Any
 
+from figure_record import record, rounded
+
 TARGET_MS = 50
 CATALOGUE = Path(__file__).resolve().parent.parent / "scenarios"
 Json = dict[str, Any]
@@ -90,7 +92,7 @@ def main() -> int:
         client.request("initialize", {"capabilities": {}})
         rounds = [{path: measure(client, path) for path in paths} for _ in range(args.rounds)]
         client.request("shutdown", {})
-    met = True
+    longest = 0.0
     for column, action in enumerate(("open", "change")):
         times = {path: statistics.median(r[path][column] for r in rounds) for path in paths}
         slowest = max(times, key=times.__getitem__)
@@ -98,8 +100,9 @@ def main() -> int:
             f"{action}: {len(paths)} scenarios, median {statistics.median(times.values()):.1f} ms, "
             f"slowest {times[slowest]:.1f} ms ({slowest.relative_to(folder)})"
         )
-        met &= times[slowest] <= TARGET_MS
-    return 0 if met else 1
+        longest = max(longest, times[slowest])
+    record("speeds.hints", f"{rounded(longest)} ms")
+    return 0 if longest <= TARGET_MS else 1
 
 
 if __name__ == "__main__":

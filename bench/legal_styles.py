@@ -13,6 +13,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from figure_record import record
+
 # The share of the random runs, in tenths.
 FACES = {"plugin": 8, "old_plugin": 1, "program": 1}
 
@@ -80,7 +82,7 @@ def main() -> int:
     jobs = ["--jobs", options.jobs] if options.jobs else []
     styles = range(options.first_style, options.first_style + options.styles)
     problems: list[str] = []
-    seed = options.first_seed
+    seed, findings = options.first_seed, 0
     for face, tenths in FACES.items():
         runs = -(-options.runs * tenths // 10 // len(styles))
         missed: list[set[str]] = []
@@ -89,6 +91,7 @@ def main() -> int:
             found, never_reached = search(engine, range(seed, seed + runs), jobs)
             seed += runs
             problems += found
+            findings += len(found)
             missed.append(never_reached)
             if not options.only_search:
                 problems += objections(engine, "check", "--engine", "ENGINE")
@@ -98,6 +101,7 @@ def main() -> int:
         print(f"{face}: {runs * len(styles)} random runs in {len(styles)} styles", flush=True)
         if face != "old_plugin":
             problems += [f"{face}: never {name!r}" for name in sorted(set.intersection(*missed))]
+    record("false-findings.styles", f"{findings} in {seed - options.first_seed:,} runs")
     print(*problems, f"{len(problems)} problems", sep="\n")
     return 1 if problems else 0
 

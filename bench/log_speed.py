@@ -17,6 +17,8 @@ import tempfile
 from datetime import datetime, timedelta
 from pathlib import Path
 
+from figure_record import record, rounded
+
 RATIO_MAX = 5
 LINES_PER_ELECTION = 10_000
 UNRELATED = {  # with their shares in percent
@@ -82,6 +84,8 @@ def compare(program: str, folder: Path, style: str, size: int, rounds: int) -> b
         f"grep {in_c:.2f} s in C ({seconds / in_c:.1f}x), "
         f"{in_utf8:.2f} s in C.UTF-8 ({seconds / in_utf8:.1f}x)"
     )
+    if style == "json":
+        record("speeds.import", f"{rounded(seconds)} s")
     return found == elections and seconds <= RATIO_MAX * min(in_c, in_utf8)
 
 

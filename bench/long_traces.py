@@ -17,6 +17,8 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import NamedTuple
 
+from figure_record import record, rounded
+
 ROOT = Path(__file__).resolve().parents[1]
 SEARCHES = 5
 SERVERS = ["n1", "n2", "n3"]
@@ -154,6 +156,12 @@ def main() -> None:
                 results.setdefault(row[0][0], []).append([figure for _, figure in row])
     for label, rounds in results.items():
         print(f"{label:50}", *(f"{statistics.median(column):10.2f}" for column in zip(*rounds)))
+    # Microseconds and bytes for one event are seconds and megabytes for a million.
+    seconds, megabytes = (
+        rounded(statistics.median(row[0] for row in results[label]))
+        for label in (f"open {events['long']} events: µs per event", "open: bytes per event")
+    )
+    record("speeds.long-trace", f"{seconds} s and {megabytes} MB")
 
 
 if __name__ == "__main__":

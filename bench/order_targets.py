@@ -15,6 +15,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from figure_record import record, rounded
+
 CATALOGUE = Path(__file__).resolve().parent.parent / "scenarios"
 
 
@@ -44,6 +46,7 @@ def main() -> int:
     print(f"states: {sum(states)}, median {statistics.median(states or [0]):.0f}")
     if options:
         return 0
+    record("speeds.every-order", f"{rounded(seconds)} s, and {len(incomplete)} reach a limit")
     met = len(states) * 226 >= max(runs, len(paths)) * 205 and seconds <= 60
     print("the target is met" if met else "the target is MISSED")
     return 0 if met else 1

@@ -4,10 +4,11 @@
     bench/search_targets.py bugs [NAME...]   time to find each planted bug, length after shrinking
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
+    bench/search_targets.py documented [RUNS]  no new cause on etcd raft and raft-rs
     bench/search_targets.py speed            runs per second with one job and with two
 
-The program is $WAVETANK, by default build-release/wavetank.  `known` needs the adapters that
-tools/engines builds, in $ENGINES, by default build/engines.
+The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the
+adapters that tools/engines builds, in $ENGINES, by default build/engines.
 
 `bugs` gives each bug a minute.  It misses match_regresses, which only delays a commit, and
 rolls_back_committed, which needs a forged message.
@@ -22,8 +23,12 @@ import sys
 import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
+from figure_record import record
+
+ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
 ENGINES = os.environ.get("ENGINES", "build/engines")
 Json = dict[str, Any]
@@ -158,6 +163,9 @@ def bugs(folder: str, *names: str) -> list[bool]:
     minute, quick = (sum(seconds <= limit for seconds in times) for limit in (60, 5))
     total, median = len(names or planted), statistics.median(lengths or [0])
     short = sum(length <= 12 for length in lengths)
+    if not names:
+        record("bugs.planted", f"{minute} of {total}")
+        record("bugs.planted-quickly", f"{quick} of {total}")
     return [
         target(minute >= total * 62 / 64, f"{minute} of {total} bugs found within a minute"),
         target(quick >= total * 50 / 64, f"{quick} of {total} bugs found within 5 s"),
@@ -197,6 +205,8 @@ def known(folder: str, *libraries: str) -> list[bool]:
     print(f"{'bug':48}{'CPU s':>6}{'first seed':>12}")
     missed = sum(find_known(folder, library) for library in libraries or KNOWN)
     total = sum(len(KNOWN[library][2]) for library in libraries or KNOWN)
+    if not libraries:
+        record("bugs.known", f"{total - missed} of {total}")
     return [target(missed <= KNOWN_MISSES, f"{total - missed} of {total} known bugs found")]
 
 
@@ -211,10 +221,26 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     for finding in search.findings:
         print(f"seed {finding['first_seed']}: {finding['message']}")
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
+    record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
     return [
         target(not search.findings, f"{len(search.findings)} findings in {runs} runs"),
         target(peaks[1] <= peaks[0] + 2048, f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"),
     ]
+
+
+def documented(folder: str, runs: str = "30000") -> list[bool]:
+    """A cause that sim/engines/*/found does not have is a false finding, or a new bug."""
+    met = []
+    for library in ("etcd", "tikv"):
+        options = ["--engine", f"{ENGINES}/{library}.so", "--seeds", f"1..{runs}"]
+        options += ["--known", str(ROOT / "sim/engines" / library / "found")]
+        search = fuzz(os.path.join(folder, library), *options)
+        new = [finding for finding in search.findings if not finding["known"]]
+        for finding in new:
+            print(f"{library}, seed {finding['first_seed']}: {finding['message']}")
+        record(f"false-findings.{library}", f"{len(new)} in {search.summary['runs']:,} runs")
+        met.append(target(not new, f"{len(new)} new causes in {runs} runs of {library}"))
+    return met
 
 
 def speed(folder: str) -> list[bool]:
@@ -233,7 +259,7 @@ def speed(folder: str) -> list[bool]:
 
 def main() -> int:
     """Runs the part that the command line names."""
-    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, speed]
+    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, speed]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:

@@ -11,6 +11,7 @@ from harness import Case
 
 # Set by a long check that has provided all that its tests need.
 NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
+os.environ.pop("WAVETANK_LONG_FIGURES", "")  # a test's short run of a benchmark gives no figure
 FOLDER = pytest.StashKey[str]()
 FAILED = pytest.StashKey[bool]()
 

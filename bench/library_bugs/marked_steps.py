@@ -26,6 +26,7 @@ from detection import argument_parser, exit_with
 from edited_library import BenchmarkError
 from first_difference import Call, compare
 
+from bench.figure_record import record
 from tools.testing.mutants import Mutant
 
 MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
@@ -123,6 +124,8 @@ def print_figures(outcomes: list[Outcome]) -> bool:
     print(f"  the true step is pale                {pale} (at most {PALE_PERCENT}%)")
     print(f"    other steps are pale               {sum(o.has_pale_steps for o in outcomes)}")
     print(f"  rules that the original breaks, too  {wrong} (none)")
+    record("explanations.marked", f"{marked} of {total}")
+    record("explanations.pale", f"{pale} of {total}")
     are_marked = 100 * marked >= MARKED_PERCENT * total > 0
     return are_marked and 100 * pale <= PALE_PERCENT * total and not wrong
 

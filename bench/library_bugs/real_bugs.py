@@ -17,6 +17,8 @@ import tomllib
 from detection import Detector, Result, Results, argument_parser, exit_with, target
 from edited_library import BenchmarkError, Edit, Library
 
+from bench.figure_record import record
+
 HERE = Path(__file__).resolve().parent
 REQUIRED_PERCENT = 85
 
@@ -84,6 +86,8 @@ def main() -> bool:
         print(f"{bug.name:38}{bug.harm:10}{result.describe(detector.build)}", flush=True)
         found += bool(result.finding)
     total = len(options.names or bugs)
+    if not options.no_search:
+        record("bugs.historical", f"{found} of {total}")
     return bool(options.no_search) or target(found, total, REQUIRED_PERCENT, "bugs")
 
 

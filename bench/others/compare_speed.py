@@ -20,9 +20,13 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from bench.figure_record import record, rounded
+
 HERE = Path(__file__).resolve().parent
 COMMANDS = "100000"  # as in the case flow-3
 WAVETANK = "Wavetank"
+FIGURES = {"C-Raft fixture": "speeds.craft-fixture", "etcd RawNode": "speeds.raw-node"}
 
 
 def build_others(folder: str) -> dict[str, list[str]]:
@@ -72,6 +76,10 @@ def main() -> None:
         ratios = sorted(rates[WAVETANK] / rates[name] for rates in rounds)
         print(f"{name:16}{rate:15,.0f}   {statistics.median(ratios):.2f}"
               f" ({ratios[0]:.2f} to {ratios[-1]:.2f})")
+        if name == WAVETANK:
+            record("speeds.commands", f"{rounded(rate)} per second")
+        else:
+            record(FIGURES[name], f"{rounded(statistics.median(ratios))} times")
 
 
 if __name__ == "__main__":

@@ -14,6 +14,9 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from bench.figure_record import record
+
 FAULTS = [
     "cut {} -> {}",
     "cut {} <-> {}",
@@ -124,6 +127,8 @@ def verify(command: list[str], count: int, seed: int, seconds: int) -> tuple[boo
         f"{len(stuck) - len(wrong)} stay stuck with the named lines alone\n"
         f"{len(stuck) - len(without)} go on without the named lines"
     )
+    record("explanations.stays-stuck", f"{len(stuck) - len(wrong)} of {len(stuck)}")
+    record("explanations.goes-on", f"{len(stuck) - len(without)} of {len(stuck)}")
     sufficient = 100 * (len(stuck) - len(wrong)) >= REQUIRED_PERCENT * len(stuck)
     selective = named_count < 0.8 * fault_count  # naming every fault would always suffice
     return sufficient and selective and all(

@@ -1,12 +1,21 @@
-"""figures.py - each measured figure of the manual stands beside the command that repeats it, and
+"""figures.py - each measured figure of the manual is generated from bench/manual_figures.json, and
 no example output has a count that grows with the catalogue.
 
-A figure is recognized by its wording. Whether it is still right needs a quiet machine."""
+A figure outside the generated tables and paragraphs is recognized by its wording."""
 
+import os
 import re
+import sys
 from pathlib import Path
 
-from harness import ROOT, check
+import pytest
+from harness import ROOT, check, check_none
+
+if sys.version_info < (3, 10):  # noqa: UP036
+    pytest.skip("the long checks need Python 3.10", allow_module_level=True)
+sys.path.append(ROOT)
+from bench import manual_figures
+from bench.manual_figures import GENERATED, read_figures, with_figures
 
 PAGES = [Path(ROOT, "README.md"), *sorted(Path(ROOT, "docs").rglob("*.md"))]
 NUMBER = r"\d(?:[\d,.]*\d)?"
@@ -19,14 +28,12 @@ FIGURE = re.compile(
             rf"{NUMBER}(?: ?%| times) (?:more|less|fewer|faster|slower|as|that of)\b",
             rf"(?:about|roughly|some|takes?|took) {NUMBER} (?:m?s|seconds|min|[KMG]i?B|states)",
             rf"[Pp]eak (?:\w+ ){{1,2}}{NUMBER}",
-            rf"{NUMBER} of (?:the )?{NUMBER} (?:\w+ )?(?:bugs|scenarios|runs)\b",
+            rf"(?<!quorum is )\b{NUMBER} of (?:the )?{NUMBER}",
             r"factor of \w+",
         ]
     )
 )
-COMMAND = re.compile(
-    r"(?:`|^    )(?:\S+/(?=bench/wavetank-bench))?(bench/[\w./-]+|tests/[\w/]+\.py)", re.MULTILINE
-)
+COMMAND = re.compile(r"`(bench/[\w./-]+|tests/[\w/]+\.py)")
 CATALOGUE_COUNT = re.compile(
     r"\d\d+ (?:passed|scenarios|traps|features|files checked|pages)\b"
     r"|\(\d+ scenarios?\b"
@@ -39,24 +46,12 @@ def is_code(block):
 
 
 def blocks_of(text):
-    return re.findall(r"^```.*?^```$|^(?:[^\n]+\n?)+", text, re.MULTILINE | re.DOTALL)
+    return re.findall(r"^```.*?^```$|^(?:(?!```)[^\n]+\n?)+", text, re.MULTILINE | re.DOTALL)
 
 
-def figures_without_command(text):
-    """A sentence needs the command in its own paragraph. A table's row may also use one from
-    earlier in its section."""
-    section = ""
-    for block in blocks_of(text):
-        section = "" if block.startswith("#") else section
-        if block.startswith("|"):
-            units = [(row, section + row) for row in block.splitlines()]
-        else:
-            units = [] if is_code(block) else [(block, block)]
-            section += block
-        for unit, context in units:
-            figure = FIGURE.search(" ".join(unit.split()))
-            if figure and not COMMAND.search(context):
-                yield figure[0]
+def handwritten_figures(text):
+    prose = [block for block in blocks_of(GENERATED.sub("", text)) if not is_code(block)]
+    return FIGURE.findall(" ".join(" ".join(prose).split()))
 
 
 def catalogue_counts(text):
@@ -69,23 +64,40 @@ def in_all_pages(find):
     return [f"{page.name}: {x}" for page in PAGES for x in find(page.read_text("utf-8"))]
 
 
-def test_every_measured_figure_has_its_command(t):
-    found = in_all_pages(figures_without_command)
-    check(not found, "name the script that prints these, or remove them:\n" + "\n".join(found))
+def test_the_pages_have_the_figures_of_the_data_file(t):
+    for page in PAGES:
+        text = page.read_text("utf-8")
+        assert text == with_figures(text, read_figures()), f"{page}: run bench/manual_figures.py"
+        assert bool(GENERATED.search(text)) == (os.path.relpath(page, ROOT) in manual_figures.PAGES)
+
+
+def test_every_measured_figure_is_generated(t):
+    found = in_all_pages(handwritten_figures)
+    check(not found, "see bench/manual_figures.py --help for these:\n" + "\n".join(found))
+    rest = GENERATED.sub("", Path(ROOT, "docs/performance.md").read_text("utf-8"))
+    check_none(re.findall(r"^\|.*|.*\d%.*", rest, re.MULTILINE))
+
+
+def test_each_figure_stands_beside_the_long_check_that_measures_it(t):
+    figures, shown = read_figures(), set()
+    for page in manual_figures.PAGES:
+        for section in re.split(r"(?m)^#+ ", Path(ROOT, page).read_text("utf-8")):
+            marked = " ".join(found[2] for found in GENERATED.finditer(section)).split()
+            for name in (x for x in figures if {x, x.split(".")[0]} & {*marked}):
+                assert f"`{figures[name]['command']}`" in section, name
+                shown.add(name)
+    assert shown == figures.keys()
+    for name, figure in figures.items():
+        script = Path(ROOT, figure["command"].replace(".ci/long ", "tests/long/"))
+        assert os.access(script, os.X_OK), name
+        is_measured = bool(figure["value"] and not figure.get("copied_by_hand"))
+        assert is_measured == bool(figure["commit"]) == bool(figure["date"]), name
 
 
 def test_the_commands_exist(t):
     named = {x for page in PAGES for x in COMMAND.findall(page.read_text("utf-8"))}
-    check(len(named) > 5, named)
-    missing = [x for x in named - {"bench/wavetank-bench"} if not Path(ROOT, x).exists()]
-    check(not missing, missing)
-
-
-def test_the_speeds_of_the_readme_are_those_of_the_manual(t):
-    speed = PAGES[0].read_text("utf-8").split("## Speed")[1].split("##")[0]
-    measured = re.findall(NUMBER, Path(ROOT, "docs/performance.md").read_text("utf-8"))
-    quoted = re.findall(NUMBER, speed)
-    check(quoted and set(quoted) <= set(measured), set(quoted) - set(measured))
+    check(len(named) > 1, named)
+    check_none(x for x in named if not Path(ROOT, x).exists())
 
 
 def test_no_example_output_counts_the_catalogue(t):
@@ -94,12 +106,12 @@ def test_no_example_output_counts_the_catalogue(t):
 
 
 def test_the_checks_find_what_they_look_for(t):
-    command = "# Speed\n\nRun `bench/log_speed.py`.\n\n"
-    for figure in ("9,000 runs per second", "2.5 µs", "3% more", "Peak memory is 14", "takes 2 s"):
+    for figure in ("9,000 runs per second", "2.5 µs", "3% more", "Peak memory is 14", "takes 2 s",
+                   "14 of 18"):
         row = f"| Case |\n|---|\n| {figure} |\n"
-        check(list(figures_without_command(f"{command}A run: {figure}.\n")), figure)
-        check(list(figures_without_command(f"{command}# Other\n\n{row}")), figure)
-        check(not list(figures_without_command(command + row)), figure)
+        check(handwritten_figures(f"Run `bench/log_speed.py`: {figure}.\n"), figure)
+        check(handwritten_figures(row), figure)
+        check(not handwritten_figures(f"<!-- figures: speeds -->\n{row}"), figure)
     for line in ("242 passed, 0 failed", "safety (9 scenarios, 1 trap)", "native 239 227 227 0"):
         check(catalogue_counts(f"It prints:\n\n    {line}\n"), line)
         check(catalogue_counts(f"```text\nfirst\n\n{line}\n```\n"), line)

@@ -18,6 +18,9 @@ from pathlib import Path
 from compare_leaders import Leaders, differences, show_that_it_can_fail
 from compare_truth import Tally, Truth, check_excerpts
 
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from bench.figure_record import record
+
 FAULTS_PER_RUN = 12
 FAULTS = (
     "crash leader",
@@ -102,6 +105,7 @@ def main() -> None:
         shutil.rmtree(folder)
     print(f"{runs} runs with {leaderships} leaderships: {failures} differ")
     print(tally)
+    record(f"outages.{Path(engine).name}", f"{100 * tally.proven_with_all / tally.true_us:.0f}")
     if not forged:
         raise SystemExit("no run with a change of leader has passed")
     sys.exit(failures > 0)

@@ -172,7 +172,7 @@ def main() -> None:
             process.wait()
     counts = score(program, cluster, incidents)
     counts.update({"healthy imports": 1, "healthy with a diagnosis": bool(healthy)})
-    print_scores(counts)
+    print_scores(counts, "etcd-servers")
     sys.exit(not meets_targets(counts))
 
 

@@ -24,6 +24,9 @@ from pathlib import Path
 
 from compare_truth import Json, Truth, node_of, time_of
 
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from bench.figure_record import record
+
 KINDS = ("disruptive_follower", "no_majority", "broken_link", "leader_stalled", "leader_stopped")
 RIGHT_MIN, PROVEN_MIN, WRONG_SUGGESTIONS_MAX = 0.8, 0.5, 0.1
 SUBSETS_MAX = 14  # of one run; a cluster of four has that many
@@ -268,8 +271,13 @@ def score(program: str, folder: Path, incident: Incident, counts: Counter[str]) 
     return mistakes
 
 
-def print_scores(counts: Counter[str]) -> None:
-    """Prints the figures of docs/performance.md."""
+def print_scores(counts: Counter[str], source: str) -> None:
+    """Also records the figures of docs/performance.md, for this source of logs."""
+    record(
+        f"diagnoses.{source}",
+        f"{counts['all right']} of {counts['all incidents']}",
+        *(f"{counts[f'wrong {kind}']} of {counts[kind]}" for kind in ("proven", "suggested")),
+    )
     for name in (*KINDS, "all"):
         print(
             f"{name}: {counts[f'{name} right']} of {counts[f'{name} incidents']} right, "
@@ -306,7 +314,7 @@ def main() -> None:
             print(f"{folder}: {len(mistakes)} mistakes, such as: {mistakes[0]}")
         else:
             shutil.rmtree(folder)
-    print_scores(counts)
+    print_scores(counts, Path(engine).name)
     sys.exit(not meets_targets(counts))
 
 

@@ -60,7 +60,7 @@ build_release() {
     unset CFLAGS # the manual's figures are measured with this folder
     need "${BUILD_PACKAGES[@]}"
     configure build-release --buildtype=release
-    compile build-release wavetank bench/false_breaches tests/text_widths \
+    compile build-release wavetank bench/{false_breaches,wavetank-bench} tests/text_widths \
         tests/engines/styles/styled_{plugin,old_plugin,program}.so
 }
 

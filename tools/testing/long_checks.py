@@ -8,6 +8,7 @@ below it, and when it ends, it stops every process that descends from it.
 import contextlib
 import ctypes
 import fcntl
+import json
 import os
 import re
 import signal
@@ -56,6 +57,11 @@ class Check:
     def log(self) -> Path:
         return FOLDER / f"{self.name}.log"
 
+    @property
+    def figures(self) -> Path:
+        """bench/figure_record.py adds a line for each figure that the check measures."""
+        return FOLDER / f"{self.name}.figures"
+
     def last_lines(self) -> list[str]:
         return self.log.read_text("utf-8", "replace").rstrip().splitlines()[-LOG_LINES:]
 
@@ -85,12 +91,17 @@ class Running:
         objection = self.tree.objection() or variables_objection(check.script)
         self.result = Result(check.name, self.tree.commit, time.time(), objection=objection)
         store(self.result)
+        check.figures.write_bytes(b"")
         with check.log.open("wb") as log:
             self.process = subprocess.Popen(
                 ["env", f"tests/long/{check.name}"],
                 cwd=ROOT,
-                # Checks with the same value share their builds, so it changes with the tree.
-                env={**os.environ, "WAVETANK_LONG_RUN": f"{run}:{hash(self.tree)}"},
+                env={
+                    **os.environ,
+                    # Checks with the same value share their builds, so it changes with the tree.
+                    "WAVETANK_LONG_RUN": f"{run}:{hash(self.tree)}",
+                    "WAVETANK_LONG_FIGURES": str(check.figures),
+                },
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -111,6 +122,7 @@ class Running:
             seconds=time.monotonic() - self.start,
             cpu_seconds=cpu_seconds,
             reason=reasons.get(verdict, ""),
+            figures=list(map(json.loads, self.check.figures.read_bytes().splitlines())),
             objection=self.result.objection or Tree.now().change_since(self.tree),
         )
         store(result)

@@ -13,14 +13,14 @@ import os
 import re
 import subprocess
 from collections.abc import Iterable, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "build-long"
 RESULTS = FOLDER / "results.jsonl"
 
-MANUAL = re.compile(r"README\.md|docs/.*\.md")
+MANUAL = re.compile(r"README\.md|docs/.*\.md|bench/manual_figures\.json")
 # These variables change what a check builds, runs or demands.
 VARIABLES = re.compile(
     r"WAVETANK(?!_CACHE$|_LONG_).*|(PYTEST|CK)_.*|(.*_)?(SEEDS?|RUNS)|BLESS|ROOT|ENGINES|POINTS"
@@ -94,6 +94,7 @@ class Result:
     seconds: float = 0
     cpu_seconds: float = 0
     reason: str = ""  # why it failed or was skipped
+    figures: list[dict[str, str]] = field(default_factory=list)  # for bench/manual_figures.py
     objection: str = ""  # why it does not count
 
 

@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+"""Writes the measured figures of the manual and the README.
+
+    .ci/long real-bugs        a long check measures, and its figures are stored with its result
+    bench/manual_figures.py   takes them into manual_figures.json, and writes the pages from that
+
+The second command also lists the figures that were not measured on the current code.  It is a
+separate step because a release is checked on a clean tree, which no check may change.  It takes
+only results that count for .ci/long, so none from a shorter run or from an edited tree.  It does
+take those of a failed check, because a score below its target is still the score.
+
+A figure has a name such as `search-speed.native`, which a benchmark passes to `record` of
+figure_record.py.  In a page, the line `<!-- figures: search-speed -->` stands before a table, and
+each figure of that group becomes a row.  A line with whole names stands before a paragraph, whose
+numbers they replace in order.  To add a figure, give it an entry with the value null.
+"""
+
+import argparse
+import json
+import re
+import sys
+from collections.abc import Iterable, Iterator
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[1]
+sys.path.append(str(ROOT))
+from tools.testing.long_results import Result, difference, git, stored  # noqa: E402
+
+DATA = "bench/manual_figures.json"
+PAGES = ("README.md", "docs/performance.md")
+GENERATED = re.compile(r"^(<!-- figures: (.+) -->\n)((?:.+\n)+)", re.MULTILINE)
+NUMBER = re.compile(r"\b\d(?:[\d,.]*\d)?(?: of \d+)?\b")
+# What decides whether a mutant is found.
+SEARCH = ("scenarios/search", "tools/search", "sim/checker", "sim/engines/etcd/*.go",
+          "sim/engines/hashicorp/*.go")  # fmt: skip
+Figure = dict[str, Any]
+Figures = dict[str, Figure]
+
+
+def read_figures() -> Figures:
+    figures: Figures = json.loads((ROOT / DATA).read_text("utf-8"))
+    return figures
+
+
+def has_been_seen(sample: str, figure: Figure, commit: str) -> bool:
+    """Whether the search has changed since the sample was run, and so may be adapted to it."""
+    if not sample or sample != figure.get("sample"):
+        return False
+    return git("diff", "--quiet", figure["commit"], commit, "--", *SEARCH) is None
+
+
+def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
+    """Replaces each value for which there is a newer one, and yields what it has done."""
+    for result in (result for result in results if not result.objection):
+        date = f"{datetime.fromtimestamp(result.started, timezone.utc):%Y-%m-%d %H:%M:%S.%f} UTC"
+        for new in result.figures:
+            name, value, sample = new["name"], new["value"], new["sample"]
+            old, left_out = figures.get(name), f"{name}: {value} is left out, because"
+            if not old or old["command"] != f".ci/long {result.name}":
+                yield f"{left_out} {DATA} has no such entry for {result.name}"
+            elif date <= (old["date"] or ""):
+                continue
+            elif has_been_seen(sample, old, result.commit):
+                yield f"{left_out} the search has changed since {sample} was run"
+            else:
+                yield f"{name}: {value} (was {old['value']})"
+                old.pop("copied_by_hand", None)
+                old.update(value=value, date=date, commit=result.commit[:12])
+                old.update({"sample": sample} if sample else {})
+
+
+def table(old: str, group: str, figures: Figures) -> str:
+    """The header is the page's own.  It has a column for the label, and may have one "Command"."""
+    header, rule, *_ = old.splitlines()
+    rows = []
+    for figure in (figures[name] for name in figures if name.startswith(f"{group}.")):
+        cells = [figure["label"], *([f"`{figure['command']}`"] if "| Command |" in header else [])]
+        rows.append(f"| {' | '.join(cells)} | {figure['value'] or 'not measured yet'} |")
+        if figure["value"] and rows[-1].count("|") != header.count("|"):
+            raise ValueError(f"this row does not fit its table:\n{header}\n{rows[-1]}")
+    if not rows:
+        raise ValueError(f"{DATA} has no group {group}")
+    return "\n".join([header, rule, *rows, ""])
+
+
+def paragraph(old: str, names: list[str], figures: Figures) -> str:
+    values = [figures[name]["value"] for name in names]
+    if len(NUMBER.findall(old)) != len(values) or not all(map(NUMBER.fullmatch, values)):
+        raise ValueError(f"the numbers of this paragraph cannot be {values}:\n{old}")
+    return NUMBER.sub(lambda _: values.pop(0), old)
+
+
+def with_figures(page: str, figures: Figures) -> str:
+    """The page's text with these values."""
+
+    def block(found: re.Match[str]) -> str:
+        marker, names, old = found.groups()
+        if old.startswith("|"):
+            return marker + table(old, names, figures)
+        return marker + paragraph(old, names.split(), figures)
+
+    return GENERATED.sub(block, page)
+
+
+def not_current(figures: Figures) -> Iterator[str]:
+    for name, figure in figures.items():
+        if figure["value"] is None:
+            state = "not measured yet"
+        elif figure.get("copied_by_hand"):
+            state = "copied by hand"
+        elif not difference(figure["commit"], "HEAD")[0]:
+            state = f"from {figure['commit']}"
+        else:
+            continue
+        yield f"{state:20}{name:30}{figure['command']}"
+
+
+def main() -> None:
+    formatter = argparse.RawDescriptionHelpFormatter
+    argparse.ArgumentParser(description=__doc__, formatter_class=formatter).parse_args()
+    figures = read_figures()
+    for line in take_results(figures, stored()):
+        print(line)
+    texts = {page: with_figures((ROOT / page).read_text("utf-8"), figures) for page in PAGES}
+    texts[DATA] = json.dumps(figures, indent=2, ensure_ascii=False) + "\n"
+    for name, text in texts.items():
+        # A running check would take even an unchanged text for an edit of the tree.
+        if text != (ROOT / name).read_text("utf-8"):
+            (ROOT / name).write_text(text, "utf-8")
+    old = list(not_current(figures))
+    print(*old, f"{len(figures) - len(old)} of {len(figures)} figures are current", sep="\n")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,104 @@
+"""The way of a figure from a long check into the manual, in a small repository."""
+
+import json
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from harness import ROOT
+from test_long_checks import Checkout, pytestmark  # noqa: F401
+
+sys.path.append(ROOT)
+from bench.figure_record import record, rounded
+
+TABLE = "<!-- figures: score -->\n| Bugs | Command | Found |\n|---|---|---|\n"
+SENTENCE = "<!-- figures: score.a -->\nIt finds {} bugs.\n"
+# The ignored file `next` has the arguments of `record`.
+CHECK = 'python3 -B -c "from bench.figure_record import record; record($(cat build-long/next))"'
+
+
+class Manual(Checkout):
+    def __init__(self, t):
+        super().__init__(t, measure=f"{CHECK}; exit 1", other=CHECK)
+        for name in ("manual_figures.py", "figure_record.py"):
+            shutil.copy(Path(ROOT, "bench", name), t.path(t.write(f"bench/{name}", "")))
+        figure = {"label": "all", "command": ".ci/long measure", "value": "1", "date": None,
+                  "commit": None, "copied_by_hand": True}
+        t.write("bench/manual_figures.json", json.dumps({"score.a": figure}))
+        t.write("docs/performance.md", TABLE)
+        t.write("README.md", SENTENCE.format(0))
+        assert self.write().startswith("copied by hand      score.a")
+        self.commit("true")
+
+    def measure(self, arguments, check="measure", **variables):
+        self.t.write("build-long/next", arguments)
+        self.long(check, **variables)
+
+    def write(self):
+        return self.shell(f"{sys.executable} -B bench/manual_figures.py")
+
+    def shows(self, value):
+        row = f"| all | `.ci/long measure` | {value} |\n"
+        pages = [Path(self.t.path(x)).read_text() for x in ("README.md", "docs/performance.md")]
+        return pages == [SENTENCE.format(value), TABLE + row]
+
+
+def test_a_check_changes_no_file_and_the_command_takes_its_figure(t):
+    m = Manual(t)
+    m.measure("'score.a', '7,900'")
+    assert m.shell("git status --porcelain") == ""
+    assert m.write() == "score.a: 7,900 (was 1)\n1 of 1 figures are current\n"
+    assert m.shows("7,900")
+    figure = json.loads(Path(t.path("bench/manual_figures.json")).read_text())["score.a"]
+    assert m.shell("git rev-parse HEAD").startswith(figure["commit"])
+    assert figure["date"] and "copied_by_hand" not in figure
+    m.commit("true")
+    assert m.write() == "1 of 1 figures are current\n"
+    m.commit("echo more >>meson.build")
+    assert m.write().startswith(f"from {figure['commit']}")
+
+
+def test_no_figure_comes_from_a_shorter_run_an_edited_tree_or_another_check(t):
+    m = Manual(t)
+    m.measure("'score.a', '2'", RUNS="10")
+    m.measure("'score.a', '3'", check="other")
+    t.write("meson.build", "edited\n")
+    m.measure("'score.a', '4'")
+    assert "3 is left out" in m.write()
+    assert m.shows("1")
+
+
+def test_a_sample_gives_no_new_score_once_the_search_has_changed(t):
+    m = Manual(t)
+    m.measure("'score.a', '5', sample='seed 1'")
+    m.commit("mkdir -p tools/search; echo better >tools/search/search.c")
+    m.measure("'score.a', '6', sample='seed 1'")
+    assert "6 is left out, because the search has changed since seed 1 was run" in m.write()
+    assert m.shows("5")
+    m.commit("true")
+    m.measure("'score.a', '4', sample='seed 2'")
+    m.write()
+    assert m.shows("4")
+
+
+@pytest.mark.parametrize(
+    "page, text",
+    [("README.md", SENTENCE.format("1 or 2")), ("docs/performance.md", TABLE.replace("score", "x")),
+     ("docs/performance.md", TABLE.replace("Found |", "Found | Missed |"))],
+)
+def test_a_page_that_does_not_fit_the_figures_is_refused(t, page, text):
+    m = Manual(t)
+    t.write(page, text)
+    with pytest.raises(subprocess.CalledProcessError):
+        m.write()
+    assert Path(t.path(page)).read_text() == text
+
+
+def test_a_rate_has_two_digits_and_a_benchmark_outside_a_check_records_nothing(t, monkeypatch):
+    assert list(map(rounded, (432100, 7949, 100, 19.4, 1.48, 2.0, 0.031))) == [
+        "430,000", "7,900", "100", "19", "1.5", "2", "0.031"]
+    monkeypatch.chdir(t.folder)
+    record("score.a", "1")
+    assert not list(Path(t.folder).iterdir())
