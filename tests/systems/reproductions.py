@@ -26,6 +26,10 @@ FINDINGS = {
     "hashicorp": {
         "TestVerifyLeaderIgnoresNonvoters/nonvoter": "VerifyLeader succeeded on n1",
         "TestVerifyLeaderIgnoresOldReplies/verify": "VerifyLeader succeeded on n1",
+        "TestLeavingLeaderAnswersNoRead/verify": "VerifyLeader succeeded on n1",
+        "TestSnapshotKeepsNewerMembership/lost_reply": "went back to 3",
+        "TestSnapshotReplacesConflictingEntries/after": "n1 keeps the entry",
+        "TestSnapshotReplacesConflictingEntries/at": "n1 has not caught up after 3 restores",
         "TestOneLostReplyAfterSnapshot/lost_reply": "went back from 10301",
         "TestDeposedLeaderAppendsNothing/fast_path": "n1 created the entry 3 in that term",
         "TestWinnerTakesOfficeInItsOwnTerm/fast_path": "and so does n1",
@@ -39,6 +43,12 @@ FINDINGS = {
         "lease_and_restart": ANSWERED,
         "lease_and_transfer": ANSWERED,
         "repeated_read_request": ANSWERED,
+        "batched_append": 'applied ["A", "B"], but its successor applied ["A", "C"]',
+    },
+    "openraft": {
+        "log_id_is_used_once": 'the nodes applied ["B"], ["A"] and ["B"]',
+        "leader_has_committed_entry": "a linearizable read on the leader lacks it",
+        "lease_and_restart": ANSWERED,
     },
     "craft": {"ack": "B was acknowledged", "vote": "both leaders"},
     "microraft": {
@@ -111,7 +121,8 @@ def problems(library, results):
 
 
 def main():
-    runners = {"etcd": go, "hashicorp": go, "tikv": cargo, "craft": fixture, "microraft": java}
+    runners = {"etcd": go, "hashicorp": go, "tikv": cargo, "openraft": cargo,
+               "craft": fixture, "microraft": java}
     failed = False
     for library, runner in runners.items():
         results = runner(library, Path(sys.argv[1]).resolve())

@@ -231,6 +231,44 @@ fn old_reply_and_new_read(repeated: bool) {
     assert_eq!(nodes[0].reads, [], "server 1 answered a read after its successor applied index 3");
 }
 
+/// The append of A to server 2 is overtaken by later messages. Server 1 then gets a heartbeat reply
+/// and a rejection before one `Ready`. No message carries B, and server 3 hears nothing meanwhile.
+fn overtaken_append(batch_append: bool) {
+    let mut nodes = elected(&[1, 2, 3], &Config { batch_append, ..Default::default() });
+    let sent = |node: &mut Node| {
+        let mut out = vec![];
+        while node.work(&mut out) {}
+        out.into_iter().filter(without(3)).collect::<Vec<_>>()
+    };
+    let answer = |node: &mut Node, messages: Vec<Message>| {
+        messages.into_iter().for_each(|m| node.raw.step(m).unwrap());
+        sent(node)
+    };
+    let heartbeat = |node: &mut Node| {
+        node.raw.ping();
+        sent(node)
+    };
+    let [one, two, _] = &mut nodes[..] else { unreachable!() };
+    one.propose("A");
+    let overtaken = sent(one);
+    let reply = answer(two, heartbeat(one));
+    let empty_append = answer(one, reply);
+    let reply_and_rejection = answer(two, [heartbeat(one), empty_append].concat());
+    let batch = answer(one, reply_and_rejection);
+    let acknowledgments = answer(two, [overtaken, batch].concat());
+    one.propose("B");
+    sent(one);
+    answer(one, acknowledgments);
+
+    nodes[1].raw.campaign().unwrap();
+    settle(&mut nodes, without(1));
+    nodes[1].propose("C");
+    settle(&mut nodes, without(1));
+    let (old, new) = (&nodes[0].applied, &nodes[1].applied);
+    assert_eq!(new, &["A", "C"], "setup");
+    assert!(new.starts_with(old), "server 1 applied {old:?}, but its successor applied {new:?}");
+}
+
 macro_rules! tests { ($($name:ident: $body:expr;)*) => { $(#[test] fn $name() { $body })* } }
 
 tests! {
@@ -242,6 +280,8 @@ tests! {
     control_sole_voter_elected_after_write: remove_leader(false);
     repeated_read_request: old_reply_and_new_read(true);
     control_single_read_request: old_reply_and_new_read(false);
+    batched_append: overtaken_append(true);
+    control_unbatched_append: overtaken_append(false);
     lease_and_partition: read_on_old_leader(ReadOnlyOption::LeaseBased, Lease::Partition);
     lease_and_restart: read_on_old_leader(ReadOnlyOption::LeaseBased, Lease::Restart);
     lease_and_transfer: read_on_old_leader(ReadOnlyOption::LeaseBased, Lease::Transfer);
