@@ -139,13 +139,14 @@ bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_sn
     return check_violated(c, rule);
 }
 
-/* The state in it is the one that the node has applied so far. */
-static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+/* The state in it is the one that the node has applied so far, or had at the index `earlier`.
+ */
+static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t earlier, uint64_t seq)
 {
     check_node *n = &c->at[node];
     if (!check_is_committed(c, p) || !check_agrees(c, n, p.index))
         return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_TAKEN, seq);
-    if (p.index != n->applied) {
+    if (p.index != n->applied && (p.index != earlier || earlier > n->applied)) {
         check_say_one(c, check_seq_of(n->applied_source), node, n->applied,
                       "%s has applied up to index %" PRIu64, check_name(c, node), n->applied);
         check_say_other(c, seq, p.index, "%s took a snapshot of this state but labeled it %s",
@@ -257,7 +258,7 @@ bool check_snapshot(sim_check *c, const sim_event *event)
     const sim_entry_id p =
         check_rank_committed(c, &c->at[event->node], event->as.snapshot.last);
     if (op == SIM_SNAPSHOT_OP_TAKEN)
-        return taken(c, event->node, p, event->seq);
+        return taken(c, event->node, p, event->as.snapshot.applied, event->seq);
     if (op == SIM_SNAPSHOT_OP_ARRIVED)
         return arrived(c, event->node, p, event->state.last, event->seq) &&
                (!event->as.snapshot.wrong || unreadable(c, event));

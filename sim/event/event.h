@@ -296,6 +296,7 @@ typedef union sim_event_data {
         uint64_t hash;     /* installed, restored: of the application's state, as in apply */
         const char *wrong; /* the same; arrived: why the application cannot read it */
         sim_snapshot_op op_id;
+        uint64_t applied; /* taken: the index of its state, if more is applied by now; else 0 */
     } snapshot;
     struct { /* CONFIG */
         sim_membership now;

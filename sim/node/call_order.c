@@ -257,3 +257,43 @@ void sim_call_drop_commit(sim_call_order *o)
     assert(o->commit);
     find_commit(o, position(o, o->commit) + 1);
 }
+
+/* ---- a snapshot and appends in one call ------------------------------------------------ */
+
+static bool changes_log(const sim_action *a)
+{
+    return a->kind == SIM_DO_APPEND || a->kind == SIM_DO_TRUNCATE ||
+           a->kind == SIM_DO_SNAPSHOT_INSTALL;
+}
+
+const sim_action *sim_next_log_change(const sim_actions *todo, const sim_action *a)
+{
+    while (++a < todo->at + todo->n)
+        if (changes_log(a))
+            return a;
+    return NULL;
+}
+
+/* An engine may keep the entries after a snapshot by appending them again.  That is part of the
+ * snapshot's write, so they never leave the disk. */
+bool sim_appends_log_again(const sim_call_order *o, const sim_action *install, uint64_t last)
+{
+    const sim_disk *disk = &o->node->disk;
+    uint64_t index = install->point.index;
+    const sim_entry *old = sim_disk_written(disk, index++);
+    if (!old || old->term != install->point.term || index > last ||
+        o->cluster->engine->leaders_ordered_by_node) /* only extras tell their entries apart */
+        return false;
+    for (const sim_action *a = install; index <= last;) {
+        a = sim_next_log_change(o->todo, a);
+        if (!a || a->kind != SIM_DO_APPEND || a->index != index)
+            return false;
+        for (uint32_t i = 0; i < a->n && index <= last; i++) {
+            const sim_entry *e = &a->entries[i];
+            old = sim_disk_written(disk, index++);
+            if (!old || old->term != e->term || old->checksum != e->checksum)
+                return false;
+        }
+    }
+    return true;
+}

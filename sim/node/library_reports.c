@@ -145,7 +145,7 @@ static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
 
 void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)
 {
-    if (n->taking && t->engine->can & SIM_CAN_APPLIED)
+    if (n->taking && n->taking_index == n->applied && t->engine->can & SIM_CAN_APPLIED)
         sim_check_library_snapshot(
             t->check, seq, n->id, n->applied,
             sim_entry_checksum(0, n->taking->bytes, (uint32_t)n->taking->n));

@@ -91,12 +91,14 @@ static void begin_event(sim_event *event, const sim_node *n, sim_snapshot_op op,
     event->as.snapshot.bytes = bytes;
     event->as.snapshot.offset = 0;
     event->as.snapshot.hash = 0;
+    event->as.snapshot.applied = 0;
     event->as.snapshot.wrong = NULL;
 }
 
 sim_snapshot_data *sim_snapshot_take(sim *t, sim_node *n)
 {
     plan_snapshot(n, n->applied);
+    n->taking_index = n->applied;
     return n->taking = pack(t, n);
 }
 
@@ -120,6 +122,7 @@ static void write_snapshot(sim *t, sim_node *n, sim_snapshot_data *snapshot_data
 
 void sim_snapshot_compact(sim *t, sim_node *n, const sim_action *a, uint64_t cause)
 {
+    const bool is_late = n->taking && n->taking_index != n->applied;
     if (!n->taking)
         n->taking = pack(t, n); /* the core compacts its log unasked */
     sim_snapshot_data_drop(n->snapshot_data);
@@ -128,6 +131,7 @@ void sim_snapshot_compact(sim *t, sim_node *n, const sim_action *a, uint64_t cau
     write_snapshot(t, n, sim_snapshot_data_hold(n->snapshot_data), a, false, cause);
     sim_event event;
     begin_event(&event, n, SIM_SNAPSHOT_OP_TAKEN, a->point, n->snapshot_data->n, cause);
+    event.as.snapshot.applied = is_late ? n->taking_index : 0;
     event.state.changed = SIM_STATE_SNAPSHOT;
     event.state.snapshot = a->point;
     sim_emit(t, &event);

@@ -132,7 +132,7 @@ static uint64_t emit_thread(sim *t, sim_event_kind kind, const sim_preemption *p
     return sim_emit(t, &event);
 }
 
-void sim_threads_emit(sim *t, sim_node *n, const sim_action *a, uint64_t cause)
+static void emit_report(sim *t, const sim_node *n, const sim_action *a, uint64_t cause)
 {
     const bool stops = a->kind == SIM_DO_PREEMPTED;
     sim_preemption *p = find_request(t, n, stops ? a->stop->request : n->threads.requests);
@@ -141,6 +141,14 @@ void sim_threads_emit(sim *t, sim_node *n, const sim_action *a, uint64_t cause)
         p->stopped = emit_thread(t, SIM_EVENT_PREEMPT, p, cause);
     else
         sim_remark_on(t, n->id, p->why, cause);
+}
+
+void sim_threads_emit(sim *t, sim_node *n, const sim_actions *todo, uint32_t *next,
+                      uint32_t end, uint64_t cause)
+{
+    for (; *next < end && !t->violation.invariant; ++*next)
+        if (todo->at[*next].kind == SIM_DO_PREEMPTED || todo->at[*next].kind == SIM_DO_NO_PLACE)
+            emit_report(t, n, &todo->at[*next], cause);
 }
 
 /* ---- the end of a stop ------------------------------------------------------------------- */

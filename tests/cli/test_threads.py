@@ -129,7 +129,7 @@ HALF_DONE = {
 
 
 def run_answers(t, answers, lines):
-    greeting = {"can": ["preempt", "change"], "synchronous_writes": True}
+    greeting = {"can": ["preempt", "change", "snapshot"], "synchronous_writes": True}
     t.write("script.json", json.dumps({"greeting": greeting, "answers": answers}))
     t.scenario("race.scenario", "cluster 3\n" + "".join(f"{line}\n" for line in lines))
     scripted = f"{sys.executable} -S {ROOT}/tests/engines/scripted_engine.py script.json"
@@ -159,6 +159,20 @@ def test_a_half_written_vote_counts_only_if_it_stays(t):
         end = {"call": "proceed", "vote": vote, "do": actions}
         run_answers(t, [voted, half, end], lines).expect(0)
         assert [(e["term"], e["candidate"]) for e in events(t, "vote")] == [(1, "n2"), (2, vote)]
+
+
+def test_a_stopped_thread_compacts_the_log_when_it_goes_on(t):
+    """The snapshot has the state of its own index, although more is applied by then."""
+    entry = {"do": "append", "entries": [{"term": 1, "data": "1 add 5"}], "index": 2}
+    answers = [
+        leads(append(1), commit=1, members={"voters": ["n1"]}),
+        {"call": "snapshot", "do": [STOP]},
+        {"commit": 2, "do": [entry]},
+        {"call": "proceed", "do": [{"do": "compact", "last": "1@1"}]},
+    ]
+    lines = ["spare n2 n3", "timeout n1", 'preempt n1 at "a:1"', "snapshot n1"]
+    lines += ['propose n1 "add 5"', "snapshot n1", "proceed n1", "crash n1", "restart n1"]
+    run_answers(t, answers, [*lines, 'expect n1 applied 1 state "0"']).expect(0)
 
 
 def test_what_leaves_a_preempted_node_is_judged_at_once(t):

@@ -2,7 +2,7 @@
 
 The file has additions to the `greeting`, and `answers`. Each timeout and request takes
 the next answer; a read does so only if that answer's `call` is "read".
-A snapshot is always compacted, and `install` gets the newest one's data.
+A snapshot is compacted unless it takes an answer in the same way, and `install` gets the newest one's data.
 A number as the data of `restored` is the position of a snapshot among all so far.
 An answer's `prints` is a list of texts and counts for standard error, in Latin-1.
 """
@@ -32,7 +32,7 @@ def serve(script: dict[str, Any]) -> None:
             answer = GREETING | script["greeting"]
         elif call["call"] == "start":
             answer = {"do": [TIMER]}
-        elif call["call"] == "snapshot":
+        elif call["call"] == "snapshot" and not (answers and answers[0].get("call") == "snapshot"):
             snapshots.append(call["data"])
             answer = {"do": [{"do": "compact", "last": call["last"], "extra": "compacted"}]}
         elif call["call"] in TAKE_AN_ANSWER or (answers and answers[0].get("call") == call["call"]):

@@ -300,6 +300,8 @@ static void compact(outside_node *n, const sim_json *a)
     set_extra(done, outside_extra(n->child, a));
     drop_log(n, last, &members);
     outside_stand_on(n, n->given);
+    if (n->has_stopped_thread)
+        n->snapshot = (sim_entry_id){0};
 }
 
 static void install(outside_node *n, const sim_json *a)
@@ -427,6 +429,7 @@ static void preempted(outside_node *n, const sim_json *a)
     if (lines->kind && (lines->kind != SIM_JSON_LIST || stop->stack_n != lines->n))
         outside_child_contradict(n->child, CONTRADICTS_ANSWER,
                                  "answered with a 'stack' that is no list of strings");
+    n->has_stopped_thread = true;
     sim_outbox_add(&n->out, SIM_DO_PREEMPTED)->stop = stop;
 }
 

@@ -131,6 +131,7 @@ typedef struct outside_node {
     uint64_t calls, calls_sent;
     sim_text skipped; /* the lines between the two */
     bool is_in_engine;
+    bool has_stopped_thread;
     uint64_t match[SIM_NODES_MAX + 1]; /* by id, as last reported */
 } outside_node;
 
