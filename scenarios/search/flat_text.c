@@ -1,8 +1,9 @@
 /* flat_text.c - splits, classifies and folds the lines of a flat scenario. */
 #include "scenarios/search/flat_text.h"
-#include "scenarios/lang/scenario.h"
+#include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -65,6 +66,58 @@ void search_drop_empty_sections(sim_text *text)
     text->at[kept] = '\0';
 }
 
+unsigned search_count_nodes(const char *text)
+{
+    const char *line = scenario_find_line(text, SCENARIO_NAMES_NODES);
+    return line ? (unsigned)strtoul(line + strlen("cluster "), NULL, 10) : 0;
+}
+
+bool search_line_has_title(const char *line)
+{
+    return search_line_is(line, "scenario section prepare");
+}
+
+unsigned long search_last_node_in_titles(const search_lines *lines)
+{
+    unsigned long last = 0;
+    for (size_t i = 0; i < lines->n; i++) {
+        const char *line = lines->at[i];
+        for (const char *at = line + 1; search_line_has_title(line) && *at != '\n'; at++) {
+            const bool is_name =
+                *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
+            const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
+            last = id > last && id <= search_count_nodes(lines->at[0]) ? id : last;
+        }
+    }
+    return last;
+}
+
+void search_renumber_line(const char *line, unsigned gone, sim_text *out)
+{
+    const size_t start = out->len;
+    const bool has_list =
+        search_line_is(line, "settle partition reconfigure link option await");
+    /* A statement of the library may have a variable `n2`. */
+    const char *names_end =
+        line + strcspn(line, search_line_is(line, "preempt") ? "\"\n" : "\n");
+    for (const char *at = line; *at != '\n';) {
+        char *end = NULL;
+        const unsigned long id =
+            at < names_end && strncmp(at, " n", 2) == 0 ? strtoul(at + 2, &end, 10) : 0;
+        if (id == gone && !has_list) {
+            out->len = start;
+            out->at[start] = '\0';
+            return;
+        }
+        if (!id)
+            sim_text_char(out, *at);
+        else if (id != gone)
+            sim_text_format(out, " n%lu", id - (id > gone));
+        at = id ? end : at + 1;
+    }
+    sim_text_char(out, '\n');
+}
+
 sim_us search_advance_of(const char *line)
 {
     if (!search_line_is(line, "advance"))
@@ -80,6 +133,17 @@ void search_write_advance(sim_us duration, sim_text *out)
     sim_text_put(out, "advance ");
     sim_text_us(out, duration);
     sim_text_char(out, '\n');
+}
+
+void search_write_quoted(const char *word, const char *text, sim_text *out)
+{
+    sim_text line = {0};
+    scenario_write_quoted(word, text, &line);
+    for (size_t i = 0; i + 1 < line.len; i++) {
+        sim_text_put(out, line.at[i] == '$' ? "\\" : "");
+        sim_text_char(out, line.at[i]);
+    }
+    sim_text_free(&line);
 }
 
 enum { RANKS_PER_DECADE = 90, MS = 1000 };

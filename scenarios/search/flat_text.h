@@ -37,5 +37,15 @@ sim_us search_round_duration(uint32_t rank);
 uint32_t search_count_commands(const char *text);
 /* Appends a text without blocks, with repeated stretches turned into `repeat` blocks. */
 void search_fold_repeats(const char *text, sim_text *out);
+/* The N of `cluster N`, or 0 if the nodes have names. */
+unsigned search_count_nodes(const char *text);
+bool search_line_has_title(const char *line);
+/* The highest node that a title names.  The title would be false if that got another name. */
+unsigned long search_last_node_in_titles(const search_lines *lines);
+/* Appends the line for a cluster without node `gone`, in which the later nodes move down.  A
+ * list of nodes loses the name, and any other line that has it is dropped. */
+void search_renumber_line(const char *line, unsigned gone, sim_text *out);
+/* Appends the word, a blank and the text in quotes, such that it has no variable. */
+void search_write_quoted(const char *word, const char *text, sim_text *out);
 
 #endif

@@ -24,6 +24,8 @@ void search_heal_all(search_generator *g)
             search_add_verb(g, MOVE_MEND_APP, id, 0);
         if (sim_lifecycle_of(t, id) != SIM_UP && !search_add_verb(g, MOVE_RESTART, id, 0))
             search_add_verb(g, MOVE_RESUME, id, 0);
+        if (sim_is_preempted(t, id))
+            search_add_verb(g, MOVE_PROCEED, id, 0);
         if (sim_disk_is_held(t, id))
             search_add_verb(g, MOVE_RELEASE_DISK, id, 0);
         if (sim_persisted_is_held(t, id))

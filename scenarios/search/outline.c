@@ -1,5 +1,6 @@
 /* outline.c - see outline.h. */
 #include "scenarios/search/outline.h"
+#include "scenarios/search/flat_text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -117,7 +118,8 @@ static void observe_command(search_outliner *w, const sim_event *e)
     w->flows = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
     w->has_delivered = false;
     w->has_events = w->flows || verb == SIM_VERB_SETTLE || verb == SIM_VERB_CONVERGE ||
-                    verb == SIM_VERB_LET;
+                    verb == SIM_VERB_LET || verb == SIM_VERB_PREEMPT ||
+                    verb == SIM_VERB_PROCEED;
     if (e->as.command.fault == SIM_FAULT_CLOCK) {
         add_fault(w, CONTEXT_CLOCK, 0,
                   PARTS("the clock of ", e->as.command.on ? e->as.command.on : "a server",
@@ -313,6 +315,53 @@ static void observe_snapshot(search_outliner *w, const sim_event *e)
     }
 }
 
+/* ---- threads ----------------------------------------------------------------------------- */
+
+/* A line number would be wrong after the next edit, so the function is named if there is one.
+ */
+static void observe_thread(search_outliner *w, const sim_event *e)
+{
+    const char *function = e->as.thread.function;
+    if (e->kind == SIM_EVENT_PROCEED)
+        add_phrase(w, true, 0, PARTS("the thread of ", name_of(w, e->node), " goes on"));
+    else
+        add_fault(w, CONTEXT_THREAD, 0,
+                  PARTS("a thread of ", name_of(w, e->node),
+                        function ? " stops in " : " stops at ",
+                        function ? function : e->as.thread.place));
+    if (e->kind == SIM_EVENT_PROCEED) /* the failure's part begins with it */
+        w->last_start = w->out->last_line;
+}
+
+static void write_stop(const search_outliner *w, const sim_preemption *p, sim_text *out)
+{
+    const sim_place *at = &p->stop.at;
+    sim_text_format(out, "preempt %s", name_of(w, p->node));
+    search_write_quoted(" at", at->place, out);
+    if (at->function && at->statement) {
+        search_write_quoted(" in", at->function, out);
+        search_write_quoted(" before", at->statement, out);
+    }
+}
+
+static void list_stops(const search_outliner *w)
+{
+    search_outline *out = w->out;
+    size_t n;
+    const sim_preemption *all = sim_preemptions(w->cluster, &n);
+    sim_text command = {0};
+    for (size_t i = 0; i < n && out->stops_n < OUTLINE_STOPS_MAX; i++) {
+        search_stop *stop = &out->stops[out->stops_n];
+        if (!all[i].stop.at.place)
+            continue;
+        sim_text_clear(&command);
+        write_stop(w, &all[i], &command);
+        stop->line = all[i].line;
+        out->stops_n += join(stop->command, sizeof stop->command, PARTS(command.at));
+    }
+    sim_text_free(&command);
+}
+
 /* ---- clients ----------------------------------------------------------------------------- */
 
 static void observe_request(search_outliner *w, const sim_event *e)
@@ -400,6 +449,8 @@ static void observe(void *self, const sim_event *e)
         note_context(w, CONTEXT_MEMBERSHIP, e->seq);
     else if (kind >= SIM_EVENT_CRASH && kind <= SIM_EVENT_RESUME)
         observe_lifecycle(w, e);
+    else if (kind == SIM_EVENT_PREEMPT || kind == SIM_EVENT_PROCEED)
+        observe_thread(w, e);
     else if (kind == SIM_EVENT_PARTITION || kind == SIM_EVENT_HEAL)
         observe_links(w, e);
     else if (kind == SIM_EVENT_VIOLATION || kind == SIM_EVENT_EXPECT ||
@@ -437,6 +488,7 @@ static void name_context(const search_outliner *w, uint64_t before)
         [CONTEXT_DELAY] = "a late message",
         [CONTEXT_INJECTION] = "an injected message",
         [CONTEXT_RIVAL] = "an election against the leader",
+        [CONTEXT_THREAD] = "a stopped thread",
         [CONTEXT_MEMBERSHIP] = "a membership change",
         [CONTEXT_SNAPSHOT] = "a snapshot",
         [CONTEXT_TRANSFER] = "a transfer request",
@@ -470,7 +522,9 @@ static void name_engine_failure(const search_outliner *w, bool hung)
 {
     sim_text text = {0};
     sim_text_format(&text, "the engine of %s %s", name_of(w, w->end.node),
-                    hung ? "hangs" : "fails");
+                    hung                                ? "hangs"
+                    : sim_engine_deadlocked(w->cluster) ? "deadlocks"
+                                                        : "fails");
     const sim_event_kind input = w->end.cause == w->input.seq ? w->input.kind : SIM_EVENT_NOTE;
     if (input == SIM_EVENT_DELIVER)
         sim_text_format(&text, " on %s from %s", w->input.name, name_of(w, w->input.from));
@@ -505,6 +559,7 @@ void search_outline_end(search_outliner *outliner, const search_verdict *verdict
         end_command(w);
     if (verdict->result == VERDICT_UNMET && verdict->line > out->last_line)
         out->last_line = verdict->line;
+    list_stops(w);
     divide(w, verdict->result == VERDICT_STUCK);
     name_context(w, is_violation && w->end.cause ? w->end.cause : UINT64_MAX);
     if (is_violation)

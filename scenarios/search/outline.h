@@ -6,7 +6,7 @@
 #define SCENARIOS_SEARCH_OUTLINE_H
 #include "scenarios/search/verdict.h"
 
-enum { OUTLINE_PHRASES_MAX = 48, OUTLINE_STEPS_MAX = 32 };
+enum { OUTLINE_PHRASES_MAX = 48, OUTLINE_STEPS_MAX = 32, OUTLINE_STOPS_MAX = 4 };
 
 typedef struct search_phrase {
     uint32_t line;       /* 0: a preset */
@@ -21,6 +21,12 @@ typedef struct search_manual_step {
     char text[60]; /* "timeout n2" */
 } search_manual_step;
 
+/* Where the `preempt` of a line has really stopped a thread. */
+typedef struct search_stop {
+    uint32_t line;
+    char command[500]; /* that stops it there: preempt n1 at "raft.go:383" in … before … */
+} search_stop;
+
 /* Plain data, so that processes can exchange it.  Lines count from 1. */
 typedef struct search_outline {
     char failure[200]; /* "n2 votes for two candidates in one term"; empty: it is unknown */
@@ -32,10 +38,11 @@ typedef struct search_outline {
     uint32_t failure_line; /* where the last part begins; 0: no command has run */
     uint32_t last_line;    /* of the last command that ran */
     sim_us last_us;        /* the time that had passed in that command at the failure */
-    uint32_t phrases_n, steps_n;
+    uint32_t phrases_n, steps_n, stops_n;
     uint32_t omitted_line; /* the first that had no room for a phrase, or 0 */
     search_phrase phrases[OUTLINE_PHRASES_MAX];
     search_manual_step steps[OUTLINE_STEPS_MAX];
+    search_stop stops[OUTLINE_STOPS_MAX]; /* the first ones */
 } search_outline;
 
 /* What a title mentions before the failure.  Faults come first. */
@@ -54,6 +61,7 @@ typedef enum search_context {
     CONTEXT_DELAY,
     CONTEXT_INJECTION,
     CONTEXT_RIVAL,
+    CONTEXT_THREAD,
     CONTEXT_MEMBERSHIP, /* the first that is no fault */
     CONTEXT_SNAPSHOT,
     CONTEXT_TRANSFER,

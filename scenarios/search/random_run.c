@@ -1,6 +1,6 @@
 /* random_run.c - sets up the cluster of a seed, from scratch or from a starting scenario. */
 #include "scenarios/lang/scenario.h"
-#include "scenarios/search/generator.h"
+#include "scenarios/search/race_tactics.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -88,6 +88,9 @@ static sim_config draw_config(search_generator *g)
     search_run *run = g->run;
     sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
     run->nodes = run->voters = sizes[search_below(g, sizeof sizes)];
+    /* A race needs a rival, and often a node that has heard nothing of that rival. */
+    if (search_has_races(config.engine, run->seed) && !search_one_in(g, 8))
+        run->nodes = run->voters = search_one_in(g, 3) ? 5 : 3;
     if (search_one_in(g, 32)) /* libraries often have a faster path for the usual sizes */
         run->nodes = run->voters = 6 + search_below(g, 4);
     if (run->voters < 5 && search_one_in(g, run->voters == 1 ? 2 : 3) &&

@@ -8,7 +8,6 @@
 #include "scenarios/search/story.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +15,8 @@
 enum {
     COST_COMMAND = 100,
     COST_WAIT = 200,
+    COST_STOP = 1000, /* a reader must understand the code around each one */
+    COST_PICK = 500,
     COST_HIDDEN_STEPS = 400, /* of an `advance` in a result */
     COST_HIDDEN_HARM = 400,  /* of a stale read that no client would notice */
     COST_SETUP = 30,
@@ -48,19 +49,18 @@ typedef struct shrinker {
 
 /* ---- trials ------------------------------------------------------------------------------ */
 
-/* The N of `cluster N`, or 0 if the nodes have names. */
-static unsigned count_nodes(const char *text)
-{
-    const char *line = scenario_find_line(text, SCENARIO_NAMES_NODES);
-    return line ? (unsigned)strtoul(line + strlen("cluster "), NULL, 10) : 0;
-}
-
 static uint64_t text_cost(const char *text)
 {
-    uint64_t cost = (uint64_t)COST_NODE * count_nodes(text);
+    uint64_t cost = (uint64_t)COST_NODE * search_count_nodes(text);
     for (; *text; text++) {
         if (search_line_is(text, "scenario")) {
             text = strchr(text, '\n');
+            continue;
+        }
+        if (search_line_is(text, "preempt")) { /* the length of a place does not count */
+            const size_t len = strcspn(text, "\n");
+            cost += memchr(text, '"', len) ? COST_STOP : COST_STOP + COST_PICK;
+            text += len;
             continue;
         }
         if (!search_line_is(text, "tolerant"))
@@ -145,7 +145,10 @@ static bool adopt_below(shrinker *s, uint64_t limit)
         return false;
     if (s->planted)
         judge(s, NULL, &fixed);
-    const uint64_t cost = text_cost(s->candidate.at) + (verdict.skipped_n ? COST_SKIPPED : 0) +
+    /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
+     * part. `timeout` and `settle` tell the reader the truth. */
+    const uint64_t skipping = outline.stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
+    const uint64_t cost = text_cost(s->candidate.at) + (verdict.skipped_n ? skipping : 0) +
                           (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
                           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
     if (cost >= limit)
@@ -271,7 +274,7 @@ static bool try_summary(shrinker *s, size_t from, size_t n)
         (!s->spells_out && try_replace(s, from, n, "advance 1s\n")))
         return true;
     for (size_t verb = from > s->setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
-        for (unsigned id = 1; id <= count_nodes(s->best.at); id++) {
+        for (unsigned id = 1; id <= search_count_nodes(s->best.at); id++) {
             char line[LINE_BYTES];
             snprintf(line, sizeof line, "%s n%u\n", verbs[verb], id);
             if (try_replace(s, from, n, line))
@@ -385,65 +388,69 @@ static void simplify_lines(shrinker *s)
     }
 }
 
+/* ---- threads ----------------------------------------------------------------------------- */
+
+static bool try_real_place(shrinker *s, const search_stop *stop)
+{
+    if (!stop->line || stop->line > s->lines.n)
+        return false;
+    const char *line = s->lines.at[stop->line - 1];
+    line += strspn(line, " ");
+    const char *end = line + strcspn(line, "\n");
+    splice(s, line, end, stop->command);
+    return search_line_is(line, "preempt") && strcmp(s->candidate.at, s->best.at) != 0 &&
+           adopt_below(s, s->cost + 1);
+}
+
+/* A pick may stop elsewhere once an earlier line is gone, while a real place stays the same.
+ * A place by its line alone gets its function and statement too, so that it outlives edits.
+ * A line that runs several times may stop at several places, so each line is tried once. */
+static void write_real_places(shrinker *s)
+{
+    uint32_t tried_line = 0;
+    for (uint32_t i = 0; i < s->outline.stops_n; i++) {
+        const search_stop stop = s->outline.stops[i];
+        if (stop.line > tried_line)
+            try_real_place(s, &stop);
+        tried_line = stop.line > tried_line ? stop.line : tried_line;
+    }
+}
+
+/* Tries to remove each line of this command, whatever is left of the budget. */
+static void remove_each(shrinker *s, const char *command)
+{
+    const uint64_t effort = s->effort;
+    s->effort = UINT64_MAX;
+    for (size_t i = s->lines.n; i-- > s->setup_n;)
+        if (search_line_is(s->lines.at[i], command))
+            try_replace(s, i, 1, "");
+    s->effort = effort;
+}
+
+/* A reader takes each stop of a finding for needed.  Without any, it should also apply to an
+ * engine that has no threads. */
+static void remove_needless_stops(shrinker *s)
+{
+    remove_each(s, "preempt");
+    write_real_places(s);
+    remove_each(s, "proceed");
+}
+
 /* ---- fewer nodes ------------------------------------------------------------------------- */
-
-/* Appends the line for a cluster without node `gone`, in which the later nodes move down.  A
- * list of nodes loses the name, and any other line that has it is dropped. */
-static void renumber_line(const char *line, unsigned gone, sim_text *out)
-{
-    const size_t start = out->len;
-    const bool has_list =
-        search_line_is(line, "settle partition reconfigure link option await");
-    for (const char *at = line; *at != '\n';) {
-        char *end = NULL;
-        const unsigned long id = strncmp(at, " n", 2) == 0 ? strtoul(at + 2, &end, 10) : 0;
-        if (id == gone && !has_list) {
-            out->len = start;
-            out->at[start] = '\0';
-            return;
-        }
-        if (!id)
-            sim_text_char(out, *at);
-        else if (id != gone)
-            sim_text_format(out, " n%lu", id - (id > gone));
-        at = id ? end : at + 1;
-    }
-    sim_text_char(out, '\n');
-}
-
-static bool has_title(const char *line)
-{
-    return search_line_is(line, "scenario section prepare");
-}
-
-/* The highest node that a title names.  The title would be false if that got another name. */
-static unsigned long last_node_in_titles(const shrinker *s)
-{
-    unsigned long last = 0;
-    for (size_t i = 0; i < s->lines.n; i++) {
-        const char *line = s->lines.at[i];
-        for (const char *at = line + 1; has_title(line) && *at != '\n'; at++) {
-            const bool is_name =
-                *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
-            const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
-            last = id > last && id <= count_nodes(s->best.at) ? id : last;
-        }
-    }
-    return last;
-}
 
 static void remove_nodes(shrinker *s)
 {
-    for (unsigned gone = count_nodes(s->best.at);
-         gone > last_node_in_titles(s) && has_budget(s); gone--) {
+    for (unsigned gone = search_count_nodes(s->best.at);
+         gone > search_last_node_in_titles(&s->lines) && has_budget(s); gone--) {
         sim_text_clear(&s->candidate);
         for (size_t i = 0; i < s->lines.n; i++) {
             if (search_line_is(s->lines.at[i], "cluster"))
-                sim_text_format(&s->candidate, "cluster %u\n", count_nodes(s->best.at) - 1);
-            else if (has_title(s->lines.at[i]))
+                sim_text_format(&s->candidate, "cluster %u\n",
+                                search_count_nodes(s->best.at) - 1);
+            else if (search_line_has_title(s->lines.at[i]))
                 search_lines_copy(&s->lines, i, i + 1, &s->candidate);
             else
-                renumber_line(s->lines.at[i], gone, &s->candidate);
+                search_renumber_line(s->lines.at[i], gone, &s->candidate);
         }
         try_candidate(s);
     }
@@ -641,7 +648,7 @@ static void add_missed_write(shrinker *s)
     s->shows_harm = true;
     for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {
         for (size_t at = s->lines.n; at-- > s->setup_n;) {
-            for (unsigned id = count_nodes(s->best.at); id; id--) {
+            for (unsigned id = search_count_nodes(s->best.at); id; id--) {
                 char lines[LINE_BYTES];
                 (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s", id,
                                waits[wait]);
@@ -745,8 +752,10 @@ search_shrink_end search_shrink(const search_shrink_job *job)
             splice(&s, s.lines.at[s.setup_n], s.lines.at[s.setup_n], tolerant + 1);
             adopt_below(&s, s.cost + 1);
         }
+        remove_needless_stops(&s);
         end = run_passes(&s);
         spend_less_time(&s);
+        remove_needless_stops(&s);
         s.effort = s.spent + job->effort / TIME_EFFORT_SHARE;
         simplify_load(&s);
         simplify_writes(&s);

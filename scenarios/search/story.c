@@ -17,13 +17,8 @@ enum { PHRASES_SHOWN = 5 };
 
 static void write_heading(const char *command, const char *title, sim_text *out)
 {
-    sim_text line = {0};
-    scenario_write_quoted(command, title, &line);
-    for (size_t i = 0; i < line.len; i++) {
-        sim_text_put(out, line.at[i] == '$' ? "\\" : "");
-        sim_text_char(out, line.at[i]);
-    }
-    sim_text_free(&line);
+    search_write_quoted(command, title, out);
+    sim_text_char(out, '\n');
 }
 
 void search_write_title(const search_outline *outline, sim_text *out)

@@ -1,0 +1,17 @@
+/* race_tactics.h - the part of a random run that looks for races between a node's threads. */
+#ifndef SCENARIOS_SEARCH_RACE_TACTICS_H
+#define SCENARIOS_SEARCH_RACE_TACTICS_H
+#include "scenarios/search/generator.h"
+
+/* The mode in which an engine with threads draws their order from its seed. */
+#define SEARCH_SHUFFLE_MODE "shuffle"
+
+/* Whether the run of this seed stops threads.  It draws no random number, so that an engine
+ * without threads keeps its runs. */
+bool search_has_races(const sim_engine *engine, uint64_t seed);
+/* Gives a node work and stops a thread in it, changes the node, and lets the thread go on. */
+void search_race(search_generator *g);
+/* The same, where the work is another tactic. */
+void search_race_during(search_generator *g, void (*tactic)(search_generator *g));
+
+#endif
