@@ -165,7 +165,6 @@ def bugs(folder: str, *names: str) -> list[bool]:
     short = sum(length <= 12 for length in lengths)
     if not names:
         record("bugs.planted", f"{minute} of {total}")
-        record("bugs.planted-quickly", f"{quick} of {total}")
     return [
         target(minute >= total * 62 / 64, f"{minute} of {total} bugs found within a minute"),
         target(quick >= total * 50 / 64, f"{quick} of {total} bugs found within 5 s"),

@@ -22,6 +22,7 @@ from pathlib import Path
 import tomllib
 from template_mutants import LANGUAGES, ROOT, all_mutants, build, draw, name_of
 
+from bench.figure_record import record
 from tools.testing.mutants import Mutant
 
 WAVETANK = os.environ.get("WAVETANK", str(ROOT / "build/wavetank"))
@@ -108,6 +109,10 @@ def report_adapters(results: list[Result]) -> bool:
         of = [result for result in results if result.mutant.path.startswith(name and f"{name}/")]
         fails, contradicts = sum(r.fails for r in of), sum(r.contradicts for r in of)
         print(f"{name or 'all':10}{len(of):16}{fails:13}{contradicts:15}")
+    record("mistakes.fails", f"{fails} of {len(results)}")
+    for figure, wanted in ("blamed", True), ("others-blamed", False):
+        of = [r for r in results if r.mutant.path.startswith(("python/", "goroutines/")) == wanted]
+        record(f"mistakes.{figure}", f"{sum(r.contradicts for r in of)} of {len(of)}")
     return fails >= FAILS_MIN * len(results) and contradicts >= CONTRADICTS_MIN * len(results)
 
 
@@ -120,6 +125,7 @@ def report_rafts(results: list[Result]) -> bool:
     print(f"{len(claimed)}, of which {len(claimed) - len(wrongly)} are labelled.")
     for mutant in wrongly:
         print(f"false claim, or a label is missing for {name_of(mutant)}: {mutant}")
+    record("mistakes.wrongly-blamed", f"{len(wrongly)} of {len(results)}")
     return not wrongly
 
 

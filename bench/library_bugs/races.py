@@ -34,6 +34,8 @@ from detection import Detector, Result, Results, argument_parser, exit_with
 from edited_library import ENGINES, ROOT, BenchmarkError, digest
 from race_engines import CORRECT, Builder, Mistake, read_mistakes
 
+from bench.figure_record import record
+
 HERE = Path(__file__).resolve().parent
 TRUE_CAUSES = ENGINES / "hashicorp/found"
 ISSUE_695 = TRUE_CAUSES / "deposed_leader_appends.scenario"
@@ -67,6 +69,7 @@ class Benchmark:
         self.options = options
         self.builder = Builder(options.program, options.solution, options.work)
         self.results = Results(options.work / "results.json")
+        self.false_causes: list[int] = []
 
     def stored(self, key: str, again: bool, measure: Callable[[], Result]) -> Result:
         """A result of another build is measured anew."""
@@ -92,6 +95,7 @@ class Benchmark:
                 raise BenchmarkError(f"{self.options.mistakes} has no {name}.toml")
             return self.mistake(mistakes[name], again=True)
         found = sum(self.mistake(mistake, again=False) for mistake in mistakes.values())
+        record("bugs.races", f"{found} of {len(mistakes)}")
         is_bundled = self.options.mistakes == HERE / "lab_mistakes"
         required = 6 if is_bundled else math.ceil(len(mistakes) * 7 / 10)
         return report(
@@ -157,6 +161,7 @@ class Benchmark:
             ).finding.splitlines():
                 causes.setdefault(Path(path).name, path)
         text = f"{self.options.runs} runs of {name} have {len(causes)} causes that are not known"
+        self.false_causes.append(len(causes))
         return report(not causes, "\n        ".join([text, *causes.values()]))
 
     def rate(self, name: str) -> bool:
@@ -212,6 +217,9 @@ def main() -> bool:
         "rate": benchmark.rate,
     }
     met = [kinds[kind](name) for kind, _, name in (r.partition(":") for r in options.names or rows)]
+    if not options.names:
+        runs = options.runs * len(CORRECT)
+        record("false-findings.races", f"{sum(benchmark.false_causes)} in {runs:,} runs")
     return all(met)
 
 
