@@ -90,6 +90,12 @@ UNFINISHED_CALLS = [
     ENTRIES_ARE_REPLACED,
     SNAPSHOT_IS_OVERTAKEN,
     START_RETURNS_LATE,
+    f"""{ELECTED}{stop("n3", "Snapshot", "rf.mu.Lock()")}
+    snapshot n3
+    propose n1 "add 1"
+    settle
+    proceed n3
+    expect n3 snapshot 1@1""",
     # A long wait is no deadlock, and Start may still succeed after it.
     f"""{ELECTED}{stop("n1", "Start", "rf.mu.Lock()")}
     {stop("n2", "AppendEntries", "rf.mu.Lock()")}

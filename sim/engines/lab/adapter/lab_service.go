@@ -19,7 +19,7 @@ type service struct {
 	digests   map[uint64]string  // by index in the log
 	snapshot  *wavetank.Snapshot // where the solution's log starts
 	saved     *wavetank.Snapshot // in the persister, at the last answer
-	offered   *wavetank.Snapshot // given to Snapshot in this call
+	offered   *wavetank.Snapshot // given to Snapshot in this call, or while a goroutine is stopped
 
 	compacting *wavetank.Snapshot // given to Snapshot, which a stopped goroutine has delayed
 	// A service has one goroutine that applies messages and calls Snapshot, so it does one at a time.

@@ -74,7 +74,7 @@ func (s *server) showsLog() bool {
 	state := s.savedState()
 	if s.scheduler.HasStopped() {
 		acts := len(s.outbox) > 0 || len(s.applied) > 0
-		if !acts && s.offered == nil && bytes.Equal(state, s.shownState) {
+		if !acts && bytes.Equal(state, s.shownState) {
 			return false
 		}
 		log, fits := s.logAfterSnapshot()
