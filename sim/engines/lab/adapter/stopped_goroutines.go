@@ -24,10 +24,20 @@ import (
 
 // stops is a server's record of its stopped goroutines.
 type stops struct {
-	stopsBefore int     // how many there were when the current call began
-	unfinished  []*task // calls that may be waiting for a stopped goroutine
-	mayStop     bool    // there was a `preempt` since the last `proceed`
-	shownState  []byte  // while mayStop: the persister's state when the log was last shown
+	stopsBefore int      // how many there were when the current call began
+	unreported  []func() // the stops of the current call
+	unfinished  []*task  // calls that may be waiting for a stopped goroutine
+	mayStop     bool     // there was a `preempt` since the last `proceed`
+	shownState  []byte   // while mayStop: the persister's state when the log was last shown
+}
+
+func (s *stops) noteStop(report func()) { s.unreported = append(s.unreported, report) }
+
+func (s *stops) reportStops() {
+	for _, report := range s.unreported {
+		report()
+	}
+	s.unreported = nil
 }
 
 func (s *server) Preempt(p wavetank.Preemption) error {

@@ -17,6 +17,10 @@ import (
 // guards, a stop inside shows no more than one before it, and Status could not answer. It also
 // passes while the library is calling the adapter, which therefore needs no locks.
 type Scheduler struct {
+	// Postpone is for an adapter that reports writes and messages only at the end of a call. It gets
+	// a function for each stop, and must call it after those, or they would seem to follow the stop.
+	Postpone func(report func())
+
 	node     *wavetank.Node
 	runtime  runtimeNode
 	requests uint64
@@ -102,8 +106,13 @@ func (s *Scheduler) reach(point int) {
 	if !mayStop {
 		return
 	}
-	s.node.Answer.Preempted(s.traps[first].request, nameOfGoroutine(calls), allPoints()[point].Place,
-		describeCalls(calls))
+	request, name := s.traps[first].request, nameOfGoroutine(calls)
+	report := func() { s.node.Answer.Preempted(request, name, allPoints()[point].Place, describeCalls(calls)) }
+	if s.Postpone != nil {
+		s.Postpone(report)
+	} else {
+		report()
+	}
 	s.traps, s.stops = slices.Delete(s.traps, first, first+1), s.stops+1
 	s.awaitProceed()
 }
