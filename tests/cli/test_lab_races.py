@@ -1,5 +1,6 @@
 """Races in a lab solution with locks. bench/library_bugs/races.py searches for them."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -7,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT, check
-from lab_variants import build, replaced, write
+from lab_variants import FIRST, build, judge, replaced, write
 
 SOLUTION = Path(ROOT, "tests/engines/lab_with_locks")
 GAP = "rf.mu.Unlock(); rf.mu.Lock()\n"
@@ -247,3 +248,15 @@ def test_a_solution_without_a_mutex_is_not_accused_of_half_finished_state(t):
         release n2 -> n1
         converge""")  # fmt: skip
     t.wavetank("fuzz", "-j1", "--engine", engine, "--seeds", "1..300").expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_conformance_finds_a_race_and_tells_it_as_the_manual_says(t):
+    engine = build(t, write(t, "lab", solution("start_without_rechecking")), "x")
+    [result] = judge(t, [engine], [FIRST], code=1, seeds="1..100")
+    shown = re.search(r"On n….*", Path(ROOT, "docs/lab.md").read_text("utf-8"))[0]
+    pattern = ".*".join(map(re.escape, shown.split("…")))
+    sentences = [line for cause in result["causes"] for line in cause.get("race", [])]
+    check(any(re.fullmatch(pattern, line) for line in sentences), result)
+    check(result["parts"][1]["verdict"] == "unsafe", result)

@@ -273,6 +273,7 @@ void conformance_engine_free(const conformance *c, conformance_engine *e)
     for (size_t i = 0; i < e->causes_n; i++) {
         sim_text_free(&e->causes[i].report);
         sim_text_free(&e->causes[i].pictures);
+        sim_text_free(&e->causes[i].race);
     }
     findings_free(&e->findings);
     sim_text_free(&e->contradiction);

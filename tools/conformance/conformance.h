@@ -39,6 +39,7 @@ typedef struct conformance_cause {
     uint32_t commands;    /* its length */
     const char *saved;    /* the file of the shortest generated scenario, or NULL */
     sim_text report, pictures;
+    sim_text race;     /* a line for each thread that stops in that scenario */
     const char *known; /* the file of --known that hides it, or NULL */
     bool is_copied;    /* its example is the copy of a scenario, which is not shrunk */
     bool unconfirmed;  /* its replay ended differently */
@@ -100,13 +101,13 @@ int conformance_dispatch(conformance *c, bool shows_progress);
 
 /* ---- worker.c ---------------------------------------------------------------------------- */
 
-/* A task comes with one text.  Its answer is a result and two texts. */
+/* A task comes with one text.  Its answer is a result and up to three texts. */
 typedef enum conformance_task_kind {
     TASK_START,  /* answers with the name and the version */
     TASK_KNOWN,  /* takes the path of a file of --known, and answers with its flat text */
     TASK_RUN,    /* answers with the script and the source of a conformance_run */
     TASK_SHRINK, /* takes a script, and answers with a shorter one */
-    TASK_REPLAY, /* takes a path, and answers with the report and the pictures */
+    TASK_REPLAY, /* takes a path, and answers with the report, the pictures and the race */
     TASK_KINDS
 } conformance_task_kind;
 

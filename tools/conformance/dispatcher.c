@@ -141,7 +141,7 @@ static void work(void *self, pool_message *task)
 
 typedef struct answer {
     search_verdict result;
-    sim_text *text, *extra;
+    sim_text *text, *extra, *race;
 } answer;
 
 /* An empty text leaves `to` as it is. */
@@ -212,6 +212,7 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
         cause->unconfirmed = got->result.result == VERDICT_PASSED;
         take_text(&cause->report, got->text);
         take_text(&cause->pictures, got->extra);
+        take_text(&cause->race, got->race);
     }
 }
 
@@ -219,7 +220,8 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     dispatcher *d = self;
     const job *j = &d->jobs[w->index];
-    answer got = {*(search_verdict *)reply->head, &reply->texts[0], &reply->texts[1]};
+    answer got = {*(search_verdict *)reply->head, &reply->texts[0], &reply->texts[1],
+                  &reply->texts[2]};
     /* A replay runs a plug-in in the worker's own process. */
     if ((j->queue->phase == TASK_REPLAY && outside_names_plugin(j->queue->engine->command)) ||
         strcmp(got.result.title, CONFORMANCE_NO_START) == 0)
@@ -240,7 +242,8 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         return;
     }
     worker_describe_loss(loss, &verdict);
-    record(d, j->queue, j->index, &(answer){conformance_classify(&verdict), &none, &none});
+    record(d, j->queue, j->index,
+           &(answer){conformance_classify(&verdict), &none, &none, &none});
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
 #include "tools/io/junit.h"
+#include "traces/trace.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -17,6 +18,19 @@ static json_t *json_text(const char *text)
     json_t *value = json_string(clean.len ? clean.at : "");
     sim_text_free(&clean);
     return value;
+}
+
+static json_t *json_lines(const char *text)
+{
+    json_t *lines = json_array();
+    for (size_t len; *text; text += len + (text[len] != '\0')) {
+        sim_text line = {0};
+        len = strcspn(text, "\n");
+        sim_text_add(&line, text, len);
+        json_array_append_new(lines, json_text(line.at));
+        sim_text_free(&line);
+    }
+    return lines;
 }
 
 static json_t *json_cause(const conformance *c, const conformance_engine *e,
@@ -41,6 +55,8 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
         json_object_set_new(object, "part", json_string(conformance_part_of(e, cause)));
     if (*cause->result.library)
         json_object_set_new(object, "library", json_text(cause->result.library));
+    if (cause->race.len)
+        json_object_set_new(object, "race", json_lines(cause->race.at));
     const finding *f = &e->findings.at[cause->finding];
     json_t *modes = finding_modes_as_json(f);
     if (modes)
@@ -120,6 +136,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
             test.outcome = is_known ? JUNIT_SKIPPED : JUNIT_FAILURE;
         else
             sim_text_format(&details, "%s: %s\n", test.type, message.at);
+        sim_text_put(&details, trace_or_empty(e->causes[i].race.at));
         conformance_circumstances(e, &e->causes[i], &details);
         sim_text_put(&details, "To replay this cause: ");
         conformance_replay_command(c, e, &e->causes[i], &details);
@@ -157,6 +174,7 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
             continue;
         has_new |= !cause->known;
         sim_text_format(&details, "%s: %s\n", cause->result.title, cause->result.message);
+        sim_text_put(&details, trace_or_empty(cause->race.at));
         conformance_replay_command(c, e, cause, &details);
         sim_text_char(&details, '\n');
     }

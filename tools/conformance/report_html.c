@@ -196,6 +196,8 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     put(out, "<span>", cause->result.message, "</span></summary>\n");
     if (*cause->result.library)
         put(out, "<p>", cause->result.library, "</p>\n");
+    if (cause->race.len)
+        put(out, "<p style=\"white-space:pre-line\">", cause->race.at, "</p>\n");
     sim_text circumstances = {0};
     conformance_circumstances(e, cause, &circumstances);
     if (circumstances.len)

@@ -195,6 +195,11 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         if (*result->library)
             sim_text_format(&text, "\n  %s", result->library);
         print_paragraph(&text);
+        if (cause->race.len) {
+            sim_text_lines(&text, cause->race.at, "  ");
+            fit_print(text.at, stdout);
+            sim_text_clear(&text);
+        }
         sim_text lines = {0};
         conformance_circumstances(e, cause, &lines);
         conformance_replay_command(c, e, cause, &lines);

@@ -11,6 +11,7 @@
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
 #include "traces/picture/picture.h"
+#include "traces/race_sentence.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +32,7 @@ typedef struct task_state {
     search_run *played; /* shared memory, which outlives a plug-in's process */
     /* The answer to the current task. */
     search_verdict result;
-    sim_text text, extra;
+    sim_text text, extra, race;
     sim_text story; /* of the shrinker's latest text */
 } task_state;
 
@@ -306,6 +307,7 @@ static void replay(task_state *x, const char *path)
         if (confirmed) {
             run_report_short(&ran, false, &x->text);
             draw_failure(&ran, &x->extra);
+            trace_race_sentences(ran.trace, &x->race);
         }
         run_free(&ran);
     }
@@ -404,7 +406,8 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
     if (x.played || start_engine(&x, c->engines[task->engine].command))
         carry_out(&x, task, text);
     pool_reply(&(pool_message){
-        .head = &x.result, .head_bytes = sizeof x.result, .texts = {x.text, x.extra}});
+        .head = &x.result, .head_bytes = sizeof x.result, .texts = {x.text, x.extra, x.race}});
     sim_text_free(&x.text);
     sim_text_free(&x.extra);
+    sim_text_free(&x.race);
 }
