@@ -11,6 +11,7 @@ type application struct {
 	store   *store
 	applied uint64 // the last command or configuration since the last Restore
 	state   []byte // the simulator's data for the snapshot that is being taken
+	stateAt uint64 // its last entry
 }
 
 func (a *application) Apply(entry *raft.Log) any {
@@ -29,11 +30,19 @@ func (a *application) Restore(snapshot io.ReadCloser) error {
 	return err
 }
 
-func (a *application) Snapshot() (raft.FSMSnapshot, error) { return a, nil }
-func (a *application) Release()                            {}
+// Snapshot fails if more was applied while a goroutine was stopped, because state is then too old.
+func (a *application) Snapshot() (raft.FSMSnapshot, error) {
+	if a.applied != a.stateAt {
+		return nil, errOtherEntry
+	}
+	return a, nil
+}
+
+func (a *application) Release() {}
 
 // Persist leaves the sink open, because the library closes it.
 func (a *application) Persist(sink raft.SnapshotSink) error {
+	sink.(*snapshot).isOwn = true
 	_, err := sink.Write(a.state)
 	return err
 }

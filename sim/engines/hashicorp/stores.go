@@ -103,6 +103,7 @@ type snapshot struct {
 	bytes.Buffer
 	meta  raft.SnapshotMeta
 	store *store
+	isOwn bool // it is not a leader's
 }
 
 func (s *store) newSnapshot(last wavetank.EntryID, c raft.Configuration, since uint64) *snapshot {
@@ -137,10 +138,15 @@ func (s *snapshot) Cancel() error { return nil }
 
 func (s *snapshot) Close() error {
 	previous := s.store.snapshot
+	if s.isOwn && previous != nil && previous.meta.Index > s.meta.Index {
+		return nil // the library's own store lists the newest one first
+	}
 	s.store.snapshot = s
 	last, members := entryID(s.meta.Index, s.meta.Term), toMembers(s.meta.Configuration)
 	if previous != nil && previous.meta.ID == s.meta.ID {
-		s.store.node.ReinstallSnapshot()
+		if !s.isOwn {
+			s.store.node.ReinstallSnapshot()
+		}
 		return nil
 	}
 	if s.store.node.SaveSnapshot(last, &members, s.Bytes()) {

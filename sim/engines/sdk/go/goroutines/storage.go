@@ -16,7 +16,7 @@ type disk struct {
 	snapshot wavetank.Snapshot // at 0@0 if there is none
 	log      []wavetank.Entry  // after the snapshot
 
-	isRequestOpen bool               // the simulator has asked for a snapshot in this call
+	isRequestOpen bool               // the simulator waits for a snapshot
 	requested     wavetank.EntryID   // its last entry
 	late          []wavetank.EntryID // the snapshots of earlier calls that the library had not saved in them
 	delayedData   [][]byte           // the data of those that a stopped goroutine has delayed
@@ -118,6 +118,9 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 		return true
 	}
 	isRequested := n.isRequestOpen && last == n.requested
+	if isRequested && last.Index < old.Index {
+		return true // the leader's snapshot has overtaken it while a goroutine was stopped
+	}
 	if !isRequested && slices.Contains(n.late, last) && (keepsLog || last.Index < old.Index) {
 		return true // the simulator takes it only in the same call, so its disk keeps the entries
 	}
@@ -153,11 +156,7 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 
 // ReinstallSnapshot says that the library has installed its current snapshot once more, because its
 // leader has sent that again. [Node.SaveSnapshot] cannot tell this from a repeated write.
-func (n *Node) ReinstallSnapshot() {
-	if !n.isRequestOpen {
-		n.Answer.InstallKeepingLog(&n.snapshot)
-	}
-}
+func (n *Node) ReinstallSnapshot() { n.Answer.InstallKeepingLog(&n.snapshot) }
 
 // StoredSnapshot returns the last entry and the data of the snapshot that the node started with.
 // Both are zero if it has none.
