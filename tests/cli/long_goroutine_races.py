@@ -150,6 +150,16 @@ def test_the_seed_orders_goroutines_only_in_the_mode_shuffle(t):
     assert shuffled == orders('option modes "shuffle"')
 
 
+def test_a_start_that_enters_its_clock_never_waits_for_the_garbage_collector(t):
+    engine(t, (MAIN, "\ts := &server{node: n}\n", """s := &server{node: n}
+        for range 2000 {
+            garbage = make([]byte, 1<<16)
+            n.Clock.Enter()
+        }
+        """), (MAIN, "// A server is", "var garbage []byte\n// A server is"))
+    run(t, 'cluster 3; option modes "shuffle"; elect n1').expect(0)
+
+
 @pytest.mark.parametrize("flags", [[], ["-coverpkg=./raft"]])
 def test_go_test_runs_a_stored_race(t, flags):
     template(t, RACE)

@@ -49,7 +49,9 @@ var (
 // Enter makes c the clock of all goroutines. Call it before each input to c's node, while all
 // other goroutines are blocked.
 func (c *Clock) Enter() {
-	collectGarbage()
+	if !isSettling { // a goroutine of the node would look blocked while it waits for the collector
+		collectGarbage()
+	}
 	current = c
 	if c.NoRandomness {
 		drawFrom(nil)
@@ -61,11 +63,15 @@ func (c *Clock) Enter() {
 // Settle returns when all other goroutines are blocked: on a channel, a mutex, a timer or anything
 // else. Only the goroutine that serves the simulator may call it.
 func Settle() {
+	isSettling = true
 	waitForOthers()
-	settled++
+	isSettling, settled = false, settled+1
 }
 
-var settled uint64
+var (
+	isSettling bool
+	settled    uint64
+)
 
 // Settled counts the calls of [Settle] that have returned. A loop that takes very many turns at one
 // count never blocks.
@@ -223,7 +229,9 @@ func collectGarbage() {
 		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}}
 	metrics.Read(heap)
 	if used, live := heap[0].Value.Uint64(), heap[1].Value.Uint64(); used > 2*live+garbageBytesMin {
-		runtime.GC()
-		Settle() // the runtime's own goroutines, such as the one for finalizers
+		withoutShuffling(func() {
+			runtime.GC()
+			Settle() // the runtime's own goroutines, such as the one for finalizers
+		})
 	}
 }

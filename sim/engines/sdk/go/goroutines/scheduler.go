@@ -64,7 +64,18 @@ func NewScheduler(node *wavetank.Node) *Scheduler {
 // that serves the simulator. That one never stops.
 func (s *Scheduler) Enter() {
 	s.server, self().NeverStops = self(), true
-	enterNode(&s.runtime)
+	entered = &s.runtime
+	enterNode(entered)
+}
+
+var entered = &runtimeNode{}
+
+// withoutShuffling keeps work that is no part of the run from using up the node's random numbers.
+func withoutShuffling(work func()) {
+	shuffles := entered.Shuffles
+	entered.Shuffles = false
+	work()
+	entered.Shuffles = shuffles
 }
 
 // WithoutStops runs a call into the library that the adapter needs at once, such as one for its state.
