@@ -27,8 +27,9 @@ typedef enum trace_fault_kind {
     TRACE_FAULT_PAUSED,
     TRACE_FAULT_APP_FAILS,
     TRACE_FAULT_NOOP_HELD,
-    TRACE_FAULT_CLOCK_SKEWED, /* amount: the sum of its jumps, in microseconds */
-    TRACE_FAULT_CLOCK_DRIFTS, /* amount: parts per million */
+    TRACE_FAULT_CLOCK_SKEWED,   /* amount: the sum of its jumps, in microseconds */
+    TRACE_FAULT_CLOCK_DRIFTS,   /* amount: parts per million */
+    TRACE_FAULT_THREAD_STOPPED, /* one for each thread; number: the lowest that was free */
     /* Of its disk. */
     TRACE_FAULT_DISK_HELD,
     TRACE_FAULT_REPORTS_HELD,

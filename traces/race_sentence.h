@@ -14,5 +14,11 @@
 
 /* Appends a line for each of the last few stops of a run, and nothing if it has none. */
 void trace_race_sentences(const trace *t, sim_text *out);
+/* The line for one `preempt` event. */
+void trace_race_sentence(const trace *t, const trace_event *stop, sim_text *out);
+/* Appends `before` and "meanwhile n1 became follower in term 2", for the events between the
+ * stop and seq `end`.  Nothing if the node has done nothing of note. */
+void trace_race_meanwhile(const trace *t, const trace_event *stop, uint64_t end,
+                          const char *before, sim_text *out);
 
 #endif

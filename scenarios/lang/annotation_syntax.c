@@ -22,6 +22,7 @@ static const char *const phrases[] = {
     "@ option O on/off",
     "@ option O V",
     "@ redirect @",
+    "@ preempted/proceeds Q",
     "@ pending/ok/failed/redirect/retry/timeout Q",
     "@ pending/ok/failed/redirect/retry/timeout",
     "nothing changes",

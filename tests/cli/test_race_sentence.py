@@ -5,7 +5,7 @@ import json
 from harness import check
 from threaded import PLACE, RACE, STATEMENT, engine
 
-STOP = f"On n1, the thread of receive stopped at {PLACE}, before `{STATEMENT}`"
+STOP = f"On n1, the thread of receive stopped at {PLACE} in count_vote, before `{STATEMENT}`"
 SENTENCE = (
     f"{STOP}; meanwhile n1 became follower in term 2, appended entry 1 and committed up to "
     "index 1; when it went on, n1 became leader in term 2."

@@ -4,6 +4,9 @@
 #include "traces/contacts.h"
 #include "traces/faults.h"
 #include "traces/notation.h"
+#include "traces/race_sentence.h"
+#include "traces/shorthand.h"
+#include "traces/stopped_threads.h"
 #include "traces/typed_fields.h"
 
 #include <inttypes.h>
@@ -233,6 +236,25 @@ static const char *lease_label(const details *x)
                : "lease";
 }
 
+/* ---- threads ----------------------------------------------------------------------------- */
+
+static void put_stopped_threads(const details *x)
+{
+    size_t n;
+    const trace_fault *all =
+        trace_model_faults(x->model, TRACE_FAULT_THREAD_STOPPED, x->node, 0, &n);
+    for (size_t i = 0; i < n; i++) {
+        if (all[i].ended)
+            continue;
+        begin_line(x, "thread");
+        trace_event_words(x->trace, all[i].set, x->out);
+        put_ago(x, ", ", all[i].set);
+        trace_race_meanwhile(x->trace, all[i].set, trace_model_seq(x->model) + 1, "; ", x->out);
+        sim_text_char(x->out, '\n');
+        trace_put_thread_stack(all[i].set, 4, x->out);
+    }
+}
+
 /* ---- the whole --------------------------------------------------------------------------- */
 
 void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *out)
@@ -244,6 +266,8 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
             sim_text_format(out, "%s is down\n", d->trace->names[node]);
         return;
     }
+    if (all)
+        put_stopped_threads(&x);
     if (all || which == DETAIL_TIMERS)
         put_timers(&x, samples_of(d, SAMPLE_DEADLINE));
     if (all || which == DETAIL_CONTACT) {

@@ -182,7 +182,7 @@ static void add_evidence(report *r)
 static bool is_fault(const trace_event *e)
 {
     return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE ||
-           e->kind == SIM_EVENT_PARTITION;
+           e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_PREEMPT;
 }
 
 /* Whether the section has a fact of the violation, or a loss, fault or breach that led to it.

@@ -66,7 +66,8 @@ static bool is_free(const review *r, const server *s)
 {
     const trace_node *n = review_node(r, s->id);
     return !n->crashed && !n->paused && !s->unconfirmed_write &&
-           !has_fault(r, s, TRACE_FAULT_APP_FAILS);
+           !has_fault(r, s, TRACE_FAULT_APP_FAILS) &&
+           !has_fault(r, s, TRACE_FAULT_THREAD_STOPPED);
 }
 
 static void follow_disk(const review *r, server *s, const trace_event *e)
@@ -147,7 +148,8 @@ static void begin_reaction(review *r, server *s, const trace_event *e, bool is_b
     *re = (reaction){.input = e,
                      .before = *review_node(r, s->id),
                      .effects = {re->effects.at, 0, re->effects.capacity},
-                     .is_prompt = !r->defers_inputs && !is_batched};
+                     .is_prompt = !r->defers_inputs && !is_batched &&
+                                  !has_fault(r, s, TRACE_FAULT_THREAD_STOPPED)};
     re->is_alone = re->is_prompt && is_free(r, s);
     const trace_event *send = e->kind == SIM_EVENT_DELIVER ? trace_send_of(r->t, e) : NULL;
     if (!send || send->as->message.forged)
@@ -190,6 +192,8 @@ static void take_event(review *r, const trace_event *e)
         end_reaction(r, s, false);
         begin_reaction(r, s, e, trace_verb(r->command) == SIM_VERB_BUSY);
     }
+    if (e->kind == SIM_EVENT_PREEMPT) /* the rest of this reaction comes at `proceed` */
+        re->is_alone = re->is_prompt = false;
     if (!is_call(e))
         event_list_add(&re->effects, e);
     if (e->kind == SIM_EVENT_SEND && re->is_alone && e == reaction_reply(re)) {

@@ -15,7 +15,9 @@
  *
  * By a duty.  A commit or an apply may be reported late, and a heartbeat is due only in time. A
  * duty remembers the step in which it arose.  That step is accused once the server has had
- * ample time: while timers run, and while it is up and has no write pending. */
+ * ample time: while timers run, and while it is up and has no write pending.
+ *
+ * A server with a stopped thread is judged only by history. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
 #include "sim/options.h"

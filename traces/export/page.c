@@ -131,10 +131,11 @@ enum weight { PLAIN, CHANGE, PASSED, FAILURE };
 static enum weight weight_of(const trace_event *e)
 {
     static const bool changes[SIM_EVENT_COUNT] = {
-        [SIM_EVENT_SECTION] = true, [SIM_EVENT_ROLE] = true,   [SIM_EVENT_TRUNCATE] = true,
-        [SIM_EVENT_COMMIT] = true,  [SIM_EVENT_CRASH] = true,  [SIM_EVENT_RESTART] = true,
-        [SIM_EVENT_PAUSE] = true,   [SIM_EVENT_RESUME] = true, [SIM_EVENT_PARTITION] = true,
-        [SIM_EVENT_HEAL] = true,    [SIM_EVENT_CONFIG] = true, [SIM_EVENT_REQUEST] = true,
+        [SIM_EVENT_SECTION] = true, [SIM_EVENT_ROLE] = true,    [SIM_EVENT_TRUNCATE] = true,
+        [SIM_EVENT_COMMIT] = true,  [SIM_EVENT_CRASH] = true,   [SIM_EVENT_RESTART] = true,
+        [SIM_EVENT_PAUSE] = true,   [SIM_EVENT_RESUME] = true,  [SIM_EVENT_PARTITION] = true,
+        [SIM_EVENT_HEAL] = true,    [SIM_EVENT_CONFIG] = true,  [SIM_EVENT_REQUEST] = true,
+        [SIM_EVENT_PREEMPT] = true, [SIM_EVENT_PROCEED] = true,
     };
     if (trace_is_failure(e))
         return FAILURE;

@@ -259,7 +259,8 @@ static void put_effects(builder *b, const moment *m, statement *note)
         put_pieces(b, &p, look_is_box(p.at[0].look), NOTE_COLUMNS);
         add_look(note, p.at[0].look);
         note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
-                       x->e->kind == SIM_EVENT_DISK;
+                       x->e->kind == SIM_EVENT_DISK || x->e->kind == SIM_EVENT_PREEMPT ||
+                       x->e->kind == SIM_EVENT_PROCEED;
     }
     put_appends(b, appends, UINT64_MAX);
     for (uint32_t i = 0; i < s->focus.losses_n; i++) {

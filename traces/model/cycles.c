@@ -288,6 +288,8 @@ static const char *turn_detail(const trace_event *e)
                    : as->disk.op;
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         return trace_or_empty(as->lifecycle.how);
+    if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
+        return as->thread.place;
     return e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_COMMIT ||
                    e->kind == SIM_EVENT_TRUNCATE || e->kind == SIM_EVENT_CONFIG
                ? ""

@@ -215,6 +215,10 @@ static void follow(const walk *w, const trace_event *e, uint32_t distance)
         follow_chunks(w, e, distance);
     if (e->kind == SIM_EVENT_CONFIG)
         follow_membership(w, e, distance);
+    if (e->kind == SIM_EVENT_PROCEED) /* it meets whatever has changed meanwhile */
+        follow_state(w, e, USE_FACT, distance);
+    if (e->kind == SIM_EVENT_PREEMPT && e->as->thread.asked < e->seq)
+        distance_lower(w->d, e->as->thread.asked, DISTANCE_FAR);
     if (e->kind == SIM_EVENT_RESPONSE)
         follow_request(w, e, distance);
 }
@@ -345,6 +349,20 @@ static bool start_at_waiting(const trace *t, trace_dependencies *d)
     return any;
 }
 
+/* What a stopped thread knows is in no event, so no chain of causes leads from the failure to
+ * it.  The last few stops are taken to matter, as the report's paragraph about them does. */
+static void start_at_stops(const trace *t, trace_dependencies *d)
+{
+    enum { STOPS_MAX = 3 };
+    uint32_t stops = 0;
+    for (uint64_t seq = d->failure; seq && stops < STOPS_MAX; seq--) {
+        const sim_event_kind kind = t->events[seq - 1].kind;
+        if (kind == SIM_EVENT_PREEMPT || kind == SIM_EVENT_PROCEED)
+            distance_lower(d, seq, 1);
+        stops += kind == SIM_EVENT_PREEMPT;
+    }
+}
+
 /* A failed `elect` has waited for its own server, and not for any leader. */
 static bool explain_stop(const trace *t, trace_waiting *why)
 {
@@ -388,6 +406,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
         request_steps_find(t, why, d);
     for (uint32_t i = 0; i < d->handling_n; i++)
         distance_lower(d, d->handling[i], 1);
+    start_at_stops(t, d);
     walk w = {.t = t, .d = d, .changes = state_changes_new(t)};
     for (int i = 0; i < 2; i++)
         if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
@@ -489,7 +508,8 @@ static bool shows_fault(const trace_event *e)
                trace_disk_op(e) != SIM_DISK_OP_DURABLE;
     return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_CRASH ||
            e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_PARTITION ||
-           e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DROP;
+           e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DROP ||
+           e->kind == SIM_EVENT_PREEMPT;
 }
 
 void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,

@@ -67,6 +67,8 @@ static void read_restart(fault_table *table, const trace_event *e)
 static void read_lifecycle(fault_table *table, const trace_event *e)
 {
     faults_end(table, TRACE_FAULT_PAUSED, e->node_id, 0, e);
+    if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART)
+        faults_end(table, TRACE_FAULT_THREAD_STOPPED, e->node_id, 0, e);
     if (e->kind == SIM_EVENT_RESTART) {
         read_restart(table, e);
     } else if (e->kind != SIM_EVENT_RESUME) {
@@ -75,6 +77,19 @@ static void read_lifecycle(fault_table *table, const trace_event *e)
         fault_begin(table, (trace_fault){kind, e->node_id, .set = e,
                                          .because = reason_to_stop(table, e)});
     }
+}
+
+/* `proceed` lets all threads of its server go on. */
+static void read_thread(fault_table *table, const trace_event *e)
+{
+    trace_fault stop = {TRACE_FAULT_THREAD_STOPPED, e->node_id, .set = e};
+    if (e->kind == SIM_EVENT_PROCEED) {
+        faults_end(table, stop.kind, e->node_id, 0, e);
+        return;
+    }
+    while (fault_find(table, &stop))
+        stop.number++;
+    fault_begin(table, stop);
 }
 
 /* ---- disks ---- */
@@ -358,6 +373,8 @@ void faults_step(fault_table *table, const trace *t, flight_list flights, const 
         read_disk(table, e);
     else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME && e->node_id)
         read_lifecycle(table, e);
+    else if ((e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) && e->node_id)
+        read_thread(table, e);
     else if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
         read_links(table, t, e);
     else if (e->kind == SIM_EVENT_COMMAND)

@@ -4,6 +4,8 @@
  * at once can be joined before. */
 #include "traces/origin.h"
 #include "traces/picture/entries.h"
+#include "traces/race_sentence.h"
+#include "traces/stopped_threads.h"
 #include <string.h>
 
 /* ---- disks: what is worth a word ------------------------------------------------------- */
@@ -56,6 +58,8 @@ bool effect_is_shown(const trace_event *e)
     case SIM_EVENT_PAUSE:
     case SIM_EVENT_RESUME:
     case SIM_EVENT_NOTE:
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
         return true;
     case SIM_EVENT_VOTE: /* a candidate's own vote goes without saying */
         return e->as->vote.candidate != e->node_id;
@@ -320,6 +324,24 @@ static void say_members(sim_arena *a, const effect *x, pieces *out)
     pieces_add(out, LOOK_STRONG, *members ? members : "nobody");
 }
 
+static void say_thread(excerpt *s, const trace_event *e, pieces *out)
+{
+    sim_arena *a = &s->arena;
+    const bool stops = e->kind == SIM_EVENT_PREEMPT;
+    sim_text text = {0};
+    pieces_add(out, LOOK_STRONG, stops ? "a thread stops" : "the thread goes on");
+    trace_put_thread_place(e, &text);
+    pieces_add(out, LOOK_PLAIN, words_join(a, stops ? "at " : "from ", text.at, NULL));
+    sim_text_clear(&text);
+    if (stops)
+        sim_text_put(&text, e->as->thread.thread);
+    else if (trace_stop_of(s->t, e))
+        trace_race_meanwhile(s->t, trace_stop_of(s->t, e), e->seq, "", &text);
+    if (text.len)
+        pieces_add(out, LOOK_DIM, words_join(a, text.at, NULL));
+    sim_text_free(&text);
+}
+
 const char *effect_detail(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_ROLE)
@@ -330,6 +352,8 @@ const char *effect_detail(const trace_event *e)
         return e->kind == SIM_EVENT_DISK ? e->as->disk.op : e->as->snapshot.op;
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         return trace_or_empty(e->as->lifecycle.how);
+    if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
+        return e->as->thread.place;
     if (e->kind == SIM_EVENT_NOTE)
         return e->as->text.text;
     return e->kind == SIM_EVENT_REQUEST ? e->node : "";
@@ -414,6 +438,10 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         pieces_add(out, LOOK_STRONG, e->kind == SIM_EVENT_PAUSE ? "paused" : "goes on");
         if (*how)
             pieces_add(out, LOOK_DIM, how);
+        break;
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
+        say_thread(s, e, out);
         break;
     case SIM_EVENT_SEND: /* that waited for the disk */
         pieces_add(out, LOOK_DIM, "write is on disk");

@@ -160,7 +160,7 @@ enum { COLUMNS = 9, COLUMN_MIN = 80 /* pixels; a wide page has room for more */ 
 static bool distinguishes_nodes(sim_event_kind kind)
 {
     return kind == SIM_EVENT_ROLE || kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
-           kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_REQUEST;
+           kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_REQUEST || kind == SIM_EVENT_PREEMPT;
 }
 
 /* Whom each node hears from now on; all that hear nobody share a history. */

@@ -42,16 +42,26 @@ static void add_message(layout *l, const moment *m, phrase_list *list)
         list->first->is_message = true;
 }
 
+/* A thread that goes on is the reason for the rest of its card, so it stands before a box. */
+enum { RANK_THREAD, RANK_BOX, RANK_OTHER, RANKS };
+
+static int rank_of(const effect *x, const piece *first)
+{
+    if (x->e->kind == SIM_EVENT_PROCEED)
+        return RANK_THREAD;
+    return look_is_box(first->look) ? RANK_BOX : RANK_OTHER;
+}
+
 /* First what has a box, and a phrase for each effect, but a vote follows the term that it is
  * for. */
 static void add_effects(layout *l, const moment *m, phrase_list *list)
 {
-    for (int boxes = 1; boxes >= 0; boxes--) {
+    for (int rank = 0; rank < RANKS; rank++) {
         pieces p = {0};
         for (const effect *x = m->effects; x; x = x->next) {
             const uint32_t before = p.n;
             effect_words(l->s, m, x, &p);
-            if (p.n == before || look_is_box(p.at[before].look) != (boxes != 0)) {
+            if (p.n == before || rank_of(x, &p.at[before]) != rank) {
                 p.n = before;
                 continue;
             }

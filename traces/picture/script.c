@@ -6,6 +6,9 @@
 const char *script_words(sim_arena *a, const trace_event *e)
 {
     const char *text = e->as->text.text, *nodes = trace_let_choice(e);
+    /* The margin is narrow, and the stop's own label names the place. */
+    if (trace_verb(e) == SIM_VERB_PREEMPT)
+        return words_join(a, "preempt ", trace_command_on(e), " …", NULL);
     return *nodes ? words_join(a, text, " (", nodes, ")", NULL) : text;
 }
 

@@ -4,6 +4,7 @@
 #include "traces/dependencies.h"
 #include "traces/faults.h"
 #include "traces/shorthand.h"
+#include "traces/stopped_threads.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -200,6 +201,13 @@ static bool is_printed(const step_printer *p, const trace_event *e)
     return true;
 }
 
+/* The rest has a paragraph of its own. */
+static void put_thread(const trace_event *e, sim_text *out)
+{
+    sim_text_put(out, e->kind == SIM_EVENT_PREEMPT ? "a thread stops at " : "goes on from ");
+    trace_put_thread_place(e, out);
+}
+
 static void put_effect(const step_printer *p, const trace_event *e, sim_text *out)
 {
     if (e->kind == SIM_EVENT_SEND && is_delivery_printed(p, e))
@@ -207,6 +215,8 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
                         p->t->names[trace_envelope_of(e)->head.to]);
     else if (trace_disk_op(e) == SIM_DISK_OP_DURABLE)
         sim_text_put(out, "durable");
+    else if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
+        put_thread(e, out);
     else
         trace_event_words(p->t, e, out);
     const sim_set quorum = trace_quorum(p->t, e);
@@ -306,7 +316,8 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
         put_wrapped(&words, "", &column, p->out);
     for (uint64_t seq = from; seq && seq <= p->d->failure; seq = p->d->next[seq]) {
         const trace_event *e = &p->t->events[seq - 1];
-        if (!is_printed(p, e) || (++count > EFFECTS_MAX + 1 && !is_named(p->d, seq)))
+        const bool is_kept = is_named(p->d, seq) || e->kind == SIM_EVENT_PREEMPT;
+        if (!is_printed(p, e) || (++count > EFFECTS_MAX + 1 && !is_kept))
             continue;
         sim_text_clear(&words);
         if (e->at_us != at_us) {
@@ -314,7 +325,7 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
             sim_text_us(&words, at_us = e->at_us);
             sim_text_char(&words, ' ');
         }
-        if (count == EFFECTS_MAX + 1 && !is_named(p->d, seq))
+        if (count == EFFECTS_MAX + 1 && !is_kept)
             sim_text_put(&words, "…");
         else
             put_effect(p, e, &words);

@@ -3,6 +3,8 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests.h"
+#include "traces/race_sentence.h"
+#include "traces/stopped_threads.h"
 #include "traces/text/link_words.h"
 #include "traces/text/node_changes.h"
 #include "traces/text/setting_changes.h"
@@ -15,6 +17,7 @@
 
 enum {
     REQUESTS_SHOWN_MAX = 4,
+    THREADS_SHOWN_MAX = 3,
     ANSWER_COLUMNS_MAX = 40,
     REASON_COLUMNS_MAX = 200,
 };
@@ -49,6 +52,8 @@ typedef struct tally {
     uint64_t requests_n;
     const trace_event *refusal, *answer; /* the last ones to requests without a name */
     uint64_t refusals, answers;
+    const trace_event *threads[THREADS_SHOWN_MAX]; /* the first stops and ends of stops */
+    size_t threads_n;
 } tally;
 
 /* ---- texts of others ------------------------------------------------------------------ */
@@ -192,6 +197,25 @@ static void put_requests(trace_change_reader *r, const tally *sum, sim_text *out
     put_unnamed(r->t, sum->refusal, sum->refusals, "refusals", out);
 }
 
+/* ---- threads -------------------------------------------------------------------------- */
+
+static void put_thread(const trace *t, const trace_event *e, sim_text *out)
+{
+    const bool stops = e->kind == SIM_EVENT_PREEMPT;
+    sim_text words = {0};
+    if (!trace_begin_clause(out))
+        return;
+    if (stops)
+        sim_text_format(&words, "%s, at ", e->as->thread.thread);
+    trace_put_thread_place(e, &words);
+    if (!stops && trace_stop_of(t, e))
+        trace_race_meanwhile(t, trace_stop_of(t, e), e->seq, "; ", &words);
+    sim_text_format(out, "%s %s \"", e->node, stops ? "preempted" : "proceeds");
+    put_plain(trace_or_empty(words.at), REASON_COLUMNS_MAX, true, out);
+    sim_text_char(out, '"');
+    sim_text_free(&words);
+}
+
 /* ---- messages and time ---------------------------------------------------------------- */
 
 static bool has_messages(const tally *sum)
@@ -313,6 +337,9 @@ static void add_event(trace_change_reader *r, tally *sum, const trace_event *e)
         sum->input = e;
     } else if (e->kind == SIM_EVENT_HOLD) {
         sum->delayed += e->as->message.due && !e->as->message.released;
+    } else if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) {
+        if (sum->threads_n < THREADS_SHOWN_MAX)
+            sum->threads[sum->threads_n++] = e;
     } else if (e->kind == SIM_EVENT_NOTE) {
         sum->skipped += e->as->text.skipped;
     } else if (e->kind == SIM_EVENT_VIOLATION && !sum->violation) {
@@ -361,6 +388,8 @@ static void describe(trace_change_reader *r, const tally *sum, uint32_t line, ui
         trace_put_link_changes(&r->nodes, text);
     else if (trace_begin_clause(text))
         sim_text_put(text, "healed");
+    for (size_t i = 0; i < sum->threads_n; i++)
+        put_thread(r->t, sum->threads[i], text);
     trace_put_node_changes(&r->nodes, text);
     put_requests(r, sum, text);
     put_ignored(sum, text);

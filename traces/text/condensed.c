@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/moments.h"
 #include "traces/notation.h"
+#include "traces/stopped_threads.h"
 #include "traces/text/cycle_label.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -212,6 +213,10 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
         what = e->kind == SIM_EVENT_DISK ? as->disk.op : as->snapshot.op;
     } else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME) {
         what = "";
+    } else if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) {
+        trace_put_thread_place(e, &c->text);
+        sim_text_format(&c->text, ": %s", as->thread.thread);
+        what = move_text(c);
     }
     if (what)
         new_operation(c, at, sim_event_kind_name(e->kind))->what = what;

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <string.h>
 
 enum { SENTENCES_MAX = 3, PHRASES_MAX = 8 };
 
@@ -165,15 +166,18 @@ static uint64_t end_of_step(const trace *t, uint64_t seq)
     return seq;
 }
 
-static void put_meanwhile(const trace *t, const trace_event *stop, uint64_t end, sim_text *out)
+void trace_race_meanwhile(const trace *t, const trace_event *stop, uint64_t end,
+                          const char *before, sim_text *out)
 {
+    assert(stop->kind == SIM_EVENT_PREEMPT);
+    end = end <= t->events_n ? end : t->events_n + 1;
     const deeds d = deeds_between(t, stop->node_id, stop->seq, end);
     phrases p = {0};
     name_changes(t, &d, &p);
     if (!p.n && (d.request || d.reply))
         name_message(t, d.reply ? d.reply : d.request, &p);
     if (p.n) {
-        sim_text_put(out, "; meanwhile ");
+        sim_text_format(out, "%smeanwhile ", before);
         put_phrases(&p, stop->node, out);
     }
 }
@@ -195,14 +199,17 @@ static void put_afterwards(const trace *t, const trace_event *proceed, sim_text 
     }
 }
 
-static void put_sentence(const trace *t, const trace_event *stop, sim_text *out)
+void trace_race_sentence(const trace *t, const trace_event *stop, sim_text *out)
 {
+    const char *function = stop->as->thread.function;
     sim_text_format(out, "On %s, the %s stopped at %s", stop->node, stop->as->thread.thread,
                     stop->as->thread.place);
+    if (function && !strstr(stop->as->thread.thread, function))
+        sim_text_format(out, " in %s", function);
     if (stop->as->thread.statement)
         sim_text_format(out, ", before `%s`", stop->as->thread.statement);
     const uint64_t end = end_of_stop(t, stop);
-    put_meanwhile(t, stop, end, out);
+    trace_race_meanwhile(t, stop, end, "; ", out);
     if (end > t->events_n)
         sim_text_put(out, "; the run ended before it went on");
     else if (t->events[end - 1].kind == SIM_EVENT_CRASH)
@@ -219,5 +226,5 @@ void trace_race_sentences(const trace *t, sim_text *out)
         left += t->events[i].kind == SIM_EVENT_PREEMPT;
     for (uint64_t i = 0; left; i++)
         if (t->events[i].kind == SIM_EVENT_PREEMPT && left-- <= SENTENCES_MAX)
-            put_sentence(t, &t->events[i], out);
+            trace_race_sentence(t, &t->events[i], out);
 }

@@ -3,7 +3,9 @@
 #include "traces/model/data.h"
 #include "traces/model/entry_members.h"
 #include "traces/notation.h"
+#include "traces/race_sentence.h"
 #include "traces/refusal.h"
+#include "traces/stopped_threads.h"
 #include "traces/typed_fields.h"
 
 #include <inttypes.h>
@@ -270,6 +272,8 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
         f.next = record_field;
     }
     (void)fill(&f, form, &whole);
+    if (e->kind == SIM_EVENT_PROCEED && trace_stop_of(t, e))
+        trace_race_meanwhile(t, trace_stop_of(t, e), e->seq, "; ", out);
     if (*trace_let_choice(e))
         sim_text_format(out, " (%s)", trace_let_choice(e));
     clean(out, start);

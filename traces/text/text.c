@@ -4,6 +4,7 @@
  * value has a star. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
+#include "traces/faults.h"
 #include "traces/model/data.h"
 #include "traces/notation.h"
 #include "traces/origin.h"
@@ -211,6 +212,15 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
         sim_text_char(out, '*');
 }
 
+static void put_stopped_thread(const trace_model *m, sim_id id, sim_text *out)
+{
+    const trace_event *stop = trace_model_fault(m, TRACE_FAULT_THREAD_STOPPED, id, 0);
+    if (!stop)
+        return;
+    sim_text_put(out, ", preempted at ");
+    sim_text_plain(out, stop->as->thread.place, strcspn(stop->as->thread.place, "\n"));
+}
+
 /* Whether each node has all nodes as members, as most have: then nothing is to be said. */
 static bool all_are_members(const trace_node *nodes, uint32_t n)
 {
@@ -251,6 +261,8 @@ void trace_model_table(const trace_model *m, bool colour, sim_text *out)
         for (uint32_t i = 0; i < n; i++) {
             sim_text_put(&cells[i][c], "");
             put_cell(trace_model_trace(m), &nodes[i], c, &cells[i][c]);
+            if (columns[c].form == LIFECYCLE)
+                put_stopped_thread(m, (sim_id)(i + 1), &cells[i][c]);
             const size_t used = sim_text_columns(cells[i][c].at, cells[i][c].len);
             width[c] = used > width[c] ? used : width[c];
         }

@@ -6,6 +6,7 @@
 #include "traces/origin.h"
 #include "traces/reason.h"
 #include "traces/short_report.h"
+#include "traces/stopped_threads.h"
 #include "traces/text/few_steps.h"
 #include "traces/waiting.h"
 
@@ -95,6 +96,7 @@ static void add_violation(const trace *t, const trace_event *violation, bool is_
     add_fact(t, violation, 0, is_short, colour, out);
     add_fact(t, violation, 1, is_short, colour, out);
     trace_harm_report(t, violation, colour, out);
+    trace_stops_report(t, violation->seq, !is_short, colour, out);
     trace_dependencies d;
     trace_dependencies_of(t, violation, &d);
     add_losses(t, &d, is_short, colour, out);
@@ -120,6 +122,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         trace_waiting_drop_doubt(&why);
     if (waits && why.lines_n)
         trace_waiting_print(&why, colour, out);
+    trace_stops_report(t, e->seq, !is_short, colour, out);
     if (!d.distance)
         return;
     add_losses(t, &d, is_short, colour, out);
@@ -157,6 +160,7 @@ void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *o
 {
     trace_dependencies d;
     trace_dependencies_find(t, &d);
+    trace_stops_report(t, t->events_n, !is_short, colour, out);
     if (d.marks_n) {
         add_heading("How it came to this", colour, out);
         add_steps(t, &d, is_short, colour, out);

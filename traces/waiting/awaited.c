@@ -442,8 +442,9 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_obstacles(q);
         if (out->unknown)
             wait_say(q, WAIT_CONTEXT, "%s",
-                     found ? "the condition may wait for something else"
-                           : "the cause is unknown");
+                     found || wait_has_stopped_thread(q)
+                         ? "the condition may wait for something else"
+                         : "the cause is unknown");
         wait_pack(q, out);
     }
     wait_close(q);

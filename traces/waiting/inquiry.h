@@ -259,6 +259,7 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults first..last of these servers. False: they have none. */
 bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last);
 void wait_say_obstacles(inquiry *q);
+bool wait_has_stopped_thread(const inquiry *q); /* on any server */
 
 /* ---- replies.c ---- */
 

@@ -1,5 +1,6 @@
 /* obstacles.c - names the faults in force that keep servers from answering, with their lines.
  */
+#include "traces/stopped_threads.h"
 #include "traces/waiting/inquiry.h"
 
 enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */
@@ -232,11 +233,40 @@ static void say_links(inquiry *q, wait_link_fault fault)
         wait_say(q, WAIT_OBSTACLE, "more links are %s (%s)", how, wait_places(q));
 }
 
+/* The trace does not say what such a thread was about to do, so each one is named. */
+static void say_stopped_threads(inquiry *q, sim_id id)
+{
+    size_t n;
+    const trace_fault *all =
+        trace_model_faults(q->model, TRACE_FAULT_THREAD_STOPPED, id, 0, &n);
+    sim_text place = {0};
+    for (size_t i = 0; i < n; i++) {
+        if (all[i].ended)
+            continue;
+        sim_text_clear(&place);
+        trace_put_thread_place(all[i].set, &place);
+        wait_say(q, WAIT_OBSTACLE, "on %s, the %s is stopped at %s (since %s)",
+                 wait_name(q, id), all[i].set->as->thread.thread, trace_or_empty(place.at),
+                 wait_place(q, all[i].set));
+    }
+    sim_text_free(&place);
+}
+
+bool wait_has_stopped_thread(const inquiry *q)
+{
+    sim_id id = sim_next(q->all, 0);
+    while (id && !trace_model_fault(q->model, TRACE_FAULT_THREAD_STOPPED, id, 0))
+        id = sim_next(q->all, id);
+    return id != 0;
+}
+
 void wait_say_obstacles(inquiry *q)
 {
     q->draft.events_n = 0;
     for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
         say_servers(q, fault);
+    for (sim_id id = 0; (id = sim_next(q->all, id));)
+        say_stopped_threads(q, id);
     say_links(q, WAIT_CUT);
     say_links(q, WAIT_HELD);
 }
