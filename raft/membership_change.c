@@ -60,7 +60,8 @@ static uint64_t side_reached(const raft *r, raft_set side, size_t field, uint64_
     }
     if (above < need)
         return floor;
-    if (RAFT_BUG(r, QUORUM_UNSORTED))
+    /* A leader's side has a voter, so need is at least 1. */
+    if (RAFT_BUG(r, QUORUM_UNSORTED)) /* NOLINTNEXTLINE(clang-analyzer-core.Undefined*) */
         return values[need - 1] > floor ? values[need - 1] : floor;
     raft_sort_down(values, n);
     return values[need - 1];

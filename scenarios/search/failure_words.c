@@ -53,6 +53,7 @@ void search_name_violation(search_outline *out, const sim *cluster, sim_id node,
     const check_rule rule = check_rule_named(violation->rule);
     assert(rule < RULE_COUNT);
     const char *title = check_rules[rule].title;
+    assert(*title);
     sim_text text = {0};
     for (const char *at = title; *at; at++) {
         if (*at != '%') {

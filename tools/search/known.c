@@ -7,6 +7,7 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -200,6 +201,7 @@ static bool is_among_surprises(const known_list *list, const search_verdict *fai
 static bool may_have_moved_to(const known_list *list, const known_cause *known,
                               const search_verdict *failure)
 {
+    assert(known);
     return !known->is_shown && *known->record.site.function && *failure->site.function &&
            search_differ_only_in_line(known->record.cause, failure->cause) &&
            !is_among_surprises(list, failure);

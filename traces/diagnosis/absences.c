@@ -29,7 +29,7 @@ static bool has_joined(const investigation *in, sim_id id)
 static void count_campaign(investigation *in, sim_id id, const trace_event *e)
 {
     absence *a = &in->servers[id].away;
-    if (a->campaigns && e->at_us - a->latest->at_us > RELATED_US)
+    if (a->latest && e->at_us - a->latest->at_us > RELATED_US)
         *a = (absence){0};
     a->first = a->first ? a->first : e;
     a->latest = e;
@@ -88,7 +88,7 @@ static void read_request(investigation *in, const trace_event *e)
     if (!sim_has(in->logged, candidate) &&
         (!a->latest || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US)))
         count_campaign(in, candidate, e);
-    if (!a->campaigns || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US) ||
+    if (!a->latest || diagnosis_is_after(e, a->latest, TRACE_PROMPT_US) ||
         !is_of_latest_campaign(in, e, a))
         return;
     const bool is_later = a->campaigns > 1;

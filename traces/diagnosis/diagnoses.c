@@ -12,6 +12,7 @@ static void judge_end(investigation *in, const trace_event *at)
     const trace_leadership *l = in->led;
     if (!in->in_office)
         return;
+    assert(l);
     in->in_office = false;
     if (l->ended && l->reason != TRACE_CLUSTER_ENDED) {
         trace_diagnosis d = diagnosis_of_change(in, at);

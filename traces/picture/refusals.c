@@ -98,6 +98,7 @@ void refusal_words(excerpt *s, const moment *m, pieces *out)
     bool has_more = false, needs_names = false;
     for (const message *x = m->received; x; x = x->next_received) {
         const char *words = reason_of(s, x);
+        assert(words);
         uint32_t i = 0;
         while (i < n && strcmp(reasons[i].words, words) != 0)
             i++;

@@ -259,6 +259,7 @@ static void put_ignored(const tally *sum, sim_text *out)
 {
     if (sum->kinds[SIM_EVENT_DELIVER] + sum->kinds[SIM_EVENT_TIMER] != 1)
         return;
+    assert(sum->input);
     const sim_event_data *as = sum->input->as;
     const bool is_timer = sum->input->kind == SIM_EVENT_TIMER;
     const char *why = is_timer ? as->timer.ignored : as->message.ignored;

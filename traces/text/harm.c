@@ -142,8 +142,10 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
 static void put_missing_writes(const harm *x, const history_entry entries[2],
                                const sim_id nodes[2], const char *fate)
 {
+    if (!entries[0].content || !entries[1].content)
+        return;
     for (int i = 0; i < (nodes[0] == nodes[1] ? 1 : 2); i++) { /* it has the later one */
-        if (entry_words_is_write(&entries[i]) && entries[!i].content &&
+        if (entry_words_is_write(&entries[i]) &&
             (entries[i].content->checksum != entries[!i].content->checksum ||
              entries[i].id.term != entries[!i].id.term) &&
             history_acknowledgment(&x->history, &entries[i])) {
