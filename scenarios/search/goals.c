@@ -218,6 +218,15 @@ static void demand_recovery_without_write(search_generator *g)
     step(g, MOVE_PROBE_CATCH_UP, 0, 0);
 }
 
+void search_demand_recovery(search_generator *g)
+{
+    const uint32_t noise = g->noise;
+    g->noise = 0;
+    search_heal_all(g);
+    demand_recovery_without_write(g);
+    g->noise = noise;
+}
+
 /* A write meets a membership change, lost messages or a failing server.  No later write helps
  * it along. */
 static void demand_last_write(search_generator *g)

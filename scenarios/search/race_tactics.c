@@ -7,7 +7,8 @@
  *   the work     something that a node does: it campaigns, votes, replicates or follows
  *   the stop     one of the threads that do this work stops
  *   meanwhile    the node's term, role, log, commit index or snapshot changes
- *   afterwards   the thread goes on, and what it sends or writes gets a chance to do harm
+ *   afterwards   the thread goes on, and what it sends or writes gets a chance to do harm;
+ *                or the node crashes, and comes back with what it had written
  *
  * Stops at random moments would hardly ever find such a race.  Most places of a library are not
  * reached in the next few steps, and most stopped threads would go on in an unchanged node.
@@ -92,24 +93,28 @@ static void leave_behind(search_generator *g, sim_id leader, sim_id id)
 
 /* ---- the work ---------------------------------------------------------------------------- */
 
+typedef void change(search_generator *g, sim_id id);
+static change hear_rival_of_same_term, depose, receive_snapshot;
+
 /* An input that makes a node work, now or when the messages of that input arrive. */
 typedef struct work {
     search_verb verb;
     sim_id at;     /* gets the input */
     sim_id worker; /* is to have a stopped thread */
+    change *rival; /* other work of the same kind, which uses the same state */
 } work;
 
 static work draw_election(search_generator *g)
 {
     sim_id candidate = search_any_node(g);
     candidate = leads(g, candidate) ? another_node(g, candidate) : candidate;
-    const sim_id worker = search_one_in(g, 3) ? another_node(g, candidate) : candidate;
+    const sim_id worker = search_one_in(g, 2) ? another_node(g, candidate) : candidate;
     const sim_id leader = search_newest_leader(g->player.cluster);
     if (leader && leader != worker && sim_engine_of(g->player.cluster)->always_guards_leader)
         for (sim_id id = 1; id <= g->nodes; id++)
             if (id != candidate && id != leader)
                 step(g, MOVE_TIMEOUT, id, 0);
-    return (work){MOVE_TIMEOUT, candidate, worker};
+    return (work){MOVE_TIMEOUT, candidate, worker, hear_rival_of_same_term};
 }
 
 static work draw_replication(search_generator *g)
@@ -117,20 +122,39 @@ static work draw_replication(search_generator *g)
     static const search_verb inputs[] = {MOVE_PROPOSE, MOVE_PROPOSE, MOVE_HEARTBEAT};
     const sim_id leader = find_leader(g);
     const sim_id follower = another_node(g, leader);
-    const sim_id worker = search_one_in(g, 3) ? follower : leader;
-    if (search_one_in(g, 4) && g->allowed[MOVE_SNAPSHOT]) {
-        leave_behind(g, leader, follower);
-        return (work){MOVE_HEARTBEAT, leader, search_one_in(g, 2) ? follower : leader};
-    }
+    const sim_id worker = search_one_in(g, 2) ? follower : leader;
     if (search_one_in(g, 2)) /* so that there is something to send, to commit and to apply */
         propose_several(g, leader, 3);
     if (search_one_in(g, 4))
         step(g, MOVE_SETTLE, 0, 0);
     if (search_one_in(g, 4) && g->allowed[g->favorite_work])
-        return (work){g->favorite_work, leader, worker};
+        return (work){g->favorite_work, leader, worker, depose};
     if (search_one_in(g, 8) && g->allowed[MOVE_TRANSFER])
-        return (work){MOVE_TRANSFER, leader, worker};
-    return (work){inputs[search_below(g, COUNT(inputs))], leader, worker};
+        return (work){MOVE_TRANSFER, leader, worker, depose};
+    return (work){inputs[search_below(g, COUNT(inputs))], leader, worker, depose};
+}
+
+/* A node takes a snapshot, or a leader sends one to a follower. */
+static work draw_snapshot(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id follower = another_node(g, leader);
+    const sim_id worker = search_one_in(g, 3) ? leader : follower;
+    if (search_one_in(g, 2)) {
+        leave_behind(g, leader, follower);
+        return (work){MOVE_HEARTBEAT, leader, worker, receive_snapshot};
+    }
+    propose_several(g, leader, 2);
+    commit_among(g, leader, all_nodes(g));
+    return (work){MOVE_SNAPSHOT, worker, worker, receive_snapshot};
+}
+
+static work draw_work(search_generator *g)
+{
+    if (search_one_in(g, 3))
+        return draw_election(g);
+    return g->allowed[MOVE_SNAPSHOT] && search_one_in(g, 3) ? draw_snapshot(g)
+                                                            : draw_replication(g);
 }
 
 /* Lets the worker exchange messages until one of its threads stops.  The request comes before
@@ -139,6 +163,8 @@ static void work_until_stop(search_generator *g, work w, uint32_t sparsity)
 {
     enum { ROUNDS_MAX = 4 };
     uint32_t arrivals_before = search_one_in(g, 2) ? 0 : 1 + search_below(g, g->nodes);
+    if (w.verb == MOVE_SNAPSHOT) /* no message follows */
+        arrivals_before = 0;
     if (!arrivals_before)
         arm(g, w.worker, sparsity);
     step(g, w.verb, w.at, 0);
@@ -191,6 +217,18 @@ static void hear_a_candidate(search_generator *g, sim_id id)
     deliver_on_link(g, rival, id, count_on_link(g, rival, id));
 }
 
+/* A node that has not heard of the term yet asks for the vote that this one may have given. */
+static void hear_rival_of_same_term(search_generator *g, sim_id id)
+{
+    sim_set unaware = 0;
+    for (sim_id other = 1; other <= g->nodes; other++)
+        if (view(g, other)->term + 1 == view(g, id)->term && !leads(g, other))
+            unaware |= sim_one(other);
+    const sim_id rival = unaware ? one_of(g, unaware) : another_node(g, id);
+    become_candidate(g, rival);
+    deliver_on_link(g, rival, id, count_on_link(g, rival, id));
+}
+
 static void campaign_again(search_generator *g, sim_id id)
 {
     if (leads(g, id))
@@ -206,7 +244,8 @@ static void commit_more(search_generator *g, sim_id id)
     const sim_id leader = find_leader(g);
     step(g, MOVE_PROPOSE, leader, 0);
     give_work(g, leader);
-    commit_among(g, leader, all_nodes(g));
+    commit_among(g, leader,
+                 search_one_in(g, 3) ? sim_one(leader) | sim_one(id) : all_nodes(g));
     maybe(g, 3, MOVE_SNAPSHOT, id, 0);
 }
 
@@ -237,7 +276,7 @@ static void drift_along(search_generator *g, sim_id id)
 
 static void change_node(search_generator *g, sim_id id)
 {
-    static void (*const changes[])(search_generator *, sim_id) = {
+    static change *const changes[] = {
         depose,      depose,      depose,      hear_a_candidate, campaign_again,
         commit_more, commit_more, drift_along, receive_snapshot,
     };
@@ -248,18 +287,37 @@ static void change_node(search_generator *g, sim_id id)
 
 /* ---- afterwards -------------------------------------------------------------------------- */
 
-/* The node's own messages go first, because those of a newer leader would repair the damage. */
+static void deliver_all_from(search_generator *g, sim_id id)
+{
+    for (sim_id other = 1; other <= g->nodes; other++)
+        deliver_on_link(g, id, other, count_on_link(g, id, other));
+}
+
+/* The node's own messages go first, because those of a newer leader would repair the damage.
+ * Likewise, its next write would repair a stale one, and the next command a lost wake-up. */
 static void let_go(search_generator *g, sim_id id)
 {
     maybe(g, 4, MOVE_PROPOSE, id, 0);
     step(g, MOVE_PROCEED, id, 0);
+    if (search_one_in(g, 5))
+        reboot(g, id);
+    else if (search_one_in(g, 5))
+        search_demand_recovery(g);
     maybe(g, 2, MOVE_PROPOSE, id, 0);
-    for (sim_id other = 1; other <= g->nodes; other++)
-        deliver_on_link(g, id, other, count_on_link(g, id, other));
+    deliver_all_from(g, id);
     step(g, MOVE_SETTLE, 0, 0);
     const sim_id leader = search_newest_leader(g->player.cluster);
     if (leader && maybe(g, 2, MOVE_PROPOSE, leader, 0))
         commit_among(g, leader, all_nodes(g));
+}
+
+/* The thread may have been about to write what the node has told others already. */
+static void die_with_thread(search_generator *g, work w)
+{
+    deliver_all_from(g, w.worker);
+    reboot(g, w.worker);
+    w.rival(g, w.worker);
+    step(g, MOVE_SETTLE, 0, 0);
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */
@@ -276,11 +334,15 @@ static void play_race(search_generator *g)
     for (int left = ATTEMPTS_MAX; left && !(w.worker && is_stopped(g, w.worker)); left--) {
         if (w.worker)
             step(g, MOVE_PROCEED, w.worker, 0); /* it drops the pick */
-        w = search_one_in(g, 3) ? draw_election(g) : draw_replication(g);
+        w = draw_work(g);
         work_until_stop(g, w, sparsity);
         sparsity -= sparsity > SPARSITY_MIN;
     }
-    change_node(g, w.worker);
+    if (search_one_in(g, 8)) {
+        die_with_thread(g, w);
+        return;
+    }
+    (search_one_in(g, 3) ? w.rival : change_node)(g, w.worker);
     let_go(g, w.worker);
 }
 

@@ -162,5 +162,7 @@ static inline search_verb change_for(search_generator *g, sim_id leader, sim_id 
 
 /* Undoes only the faults that are there (goals.c). */
 void search_heal_all(search_generator *g);
+/* Heals all, and demands that every node catches up without a further write (goals.c). */
+void search_demand_recovery(search_generator *g);
 
 #endif
