@@ -134,31 +134,31 @@ UNFINISHED_CALLS = [
 LAB_TESTS = """package raft
 
 import (
-	"testing"
+    "testing"
 
-	"6.5840/labrpc"
+    "6.5840/labrpc"
 )
 
 func newLeader() *Raft {
-	rf := Make(make([]*labrpc.ClientEnd, 1), 0, MakePersister(), make(chan ApplyMsg))
-	rf.role = leader
-	return rf
+    rf := Make(make([]*labrpc.ClientEnd, 1), 0, MakePersister(), make(chan ApplyMsg))
+    rf.role = leader
+    return rf
 }
 
 // Every test of the lab ends with Kill.
 func TestKill(t *testing.T) {
-	if _, exists := any(newLeader()).(interface{ Kill() }); !exists {
-		t.Error("there is no Kill")
-	}
+    if _, exists := any(newLeader()).(interface{ Kill() }); !exists {
+        t.Error("there is no Kill")
+    }
 }
 
 // Part 3D limits the saved state to 2,000 bytes, however large the snapshot is.
 func TestSizeOfState(t *testing.T) {
-	rf := newLeader()
-	rf.Start("one")
-	if rf.Snapshot(1, make([]byte, 2000)); len(rf.persister.ReadRaftState()) >= 2000 {
-		t.Error("the state is too large")
-	}
+    rf := newLeader()
+    rf.Start("one")
+    if rf.Snapshot(1, make([]byte, 2000)); len(rf.persister.ReadRaftState()) >= 2000 {
+        t.Error("the state is too large")
+    }
 }
 
 // The first command of part 3B is a number.

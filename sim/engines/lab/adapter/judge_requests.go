@@ -21,7 +21,9 @@ func (d *disk) countVote(term uint64) {
 }
 
 func (s *server) judgeRequest(r *request, to string) {
-	if r.kind != shape.Append && r.kind != shape.Install || r.term == 0 {
+	// The kind is guessed from the name, and a follower may have an RPC such as AppendEntriesAck.
+	isLeaders := r.rpc.Method == shape.Append || r.rpc.Method == shape.Install || r.rpc.Log.Entries != nil
+	if !isLeaders || r.term == 0 {
 		return
 	}
 	if s.disk.votesGot[r.term] < len(s.peers)/2 {
