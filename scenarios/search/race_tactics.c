@@ -94,7 +94,7 @@ static void leave_behind(search_generator *g, sim_id leader, sim_id id)
 /* ---- the work ---------------------------------------------------------------------------- */
 
 typedef void change(search_generator *g, sim_id id);
-static change hear_rival_of_same_term, depose, receive_snapshot;
+static change hear_a_candidate, hear_rival_of_same_term, depose, receive_snapshot;
 
 /* An input that makes a node work, now or when the messages of that input arrive. */
 typedef struct work {
@@ -114,7 +114,8 @@ static work draw_election(search_generator *g)
         for (sim_id id = 1; id <= g->nodes; id++)
             if (id != candidate && id != leader)
                 step(g, MOVE_TIMEOUT, id, 0);
-    return (work){MOVE_TIMEOUT, candidate, worker, hear_rival_of_same_term};
+    return (work){MOVE_TIMEOUT, candidate, worker,
+                  worker == candidate ? hear_a_candidate : hear_rival_of_same_term};
 }
 
 static work draw_replication(search_generator *g)
@@ -149,8 +150,23 @@ static work draw_snapshot(search_generator *g)
     return (work){MOVE_SNAPSHOT, worker, worker, receive_snapshot};
 }
 
+/* A leader or a candidate learns of a later term from a reply. */
+static work draw_refusal(search_generator *g)
+{
+    const sim_id leader = find_leader(g);
+    const sim_id asker = search_one_in(g, 2) ? leader : another_node(g, leader);
+    const sim_id ahead = another_node(g, asker);
+    step(g, MOVE_TIMEOUT, ahead, 0);
+    step(g, MOVE_TIMEOUT, ahead, 0);
+    step(g, MOVE_DROP_ALL, 0, 0);
+    return (work){asker == leader ? MOVE_HEARTBEAT : MOVE_TIMEOUT, asker, asker,
+                  hear_a_candidate};
+}
+
 static work draw_work(search_generator *g)
 {
+    if (search_one_in(g, 10))
+        return draw_refusal(g);
     if (search_one_in(g, 3))
         return draw_election(g);
     return g->allowed[MOVE_SNAPSHOT] && search_one_in(g, 3) ? draw_snapshot(g)
@@ -244,8 +260,7 @@ static void commit_more(search_generator *g, sim_id id)
     const sim_id leader = find_leader(g);
     step(g, MOVE_PROPOSE, leader, 0);
     give_work(g, leader);
-    commit_among(g, leader,
-                 search_one_in(g, 3) ? sim_one(leader) | sim_one(id) : all_nodes(g));
+    commit_among(g, leader, search_one_in(g, 3) ? sim_one(leader) | sim_one(id) : all_nodes(g));
     maybe(g, 3, MOVE_SNAPSHOT, id, 0);
 }
 
