@@ -33,6 +33,7 @@ NEEDS = {
     "docs/conformance.md": "slow",
     "docs/fuzzing.md": "long",
     "docs/goroutines.md": "long go",
+    "docs/races.md": "long go patch",
     "docs/own_repository.md": "long python3:pytest",
     "docs/python.md": "slow",
     "docs/guide.md": "slow sphinx-build",
