@@ -171,6 +171,19 @@ def test_each_known_release_is_repeatable(t, release):
     if subprocess.run(["go", "version"], env=t.environment(**env), check=False).returncode:
         pytest.skip(f"Go cannot fetch {release}")
     passes(t, engine(t, *[*STYLES.values()][-1], **env), seeds=30)
+    t.scenario("stop.scenario", """
+        cluster 3
+        option modes "shuffle"
+        elect n1
+        preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"
+        preempt n1 at "raft.go:1" in "Raft.Propose" before "r.appendOwn(command)"
+        propose n1 "add 1"
+        propose n1 "add 2"
+        expect n1 last 2
+        proceed n1
+        expect n1 last 3
+    """)
+    t.wavetank("run", "--engine", "mine/engine", "stop.scenario").expect(0, out="1 passed")
     new(t, write(t, "lab", layout(2025)), "x").expect(0)
     assert "may differ" not in go(t, "x", "run", "./builder", **env)
     t.scenario("chance.scenario", "cluster 5\nadvance 2s\n")

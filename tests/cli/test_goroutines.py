@@ -86,8 +86,19 @@ def test_go_test_at_the_root_of_an_old_module_runs_an_internal_library(t):
     t.wavetank("new", "--engine", "goroutines", "lib/sim").expect(0)
     shutil.move(t.path("lib/sim/raft"), t.path("lib/internal/raft"))
     replace(t, "lib/sim/main.go", "lib/sim/raft", "lib/internal/raft")
+    t.scenario("lib/sim/stop.scenario", """
+        cluster 3
+        option modes "shuffle"
+        elect n1
+        preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"
+        propose n1 "add 1"
+        expect n1 last 1
+        proceed n1
+        expect n1 last 2
+    """)
     out = go(t, "lib", "test", "-vet=off", "-ldflags=-w", "-v", "./...", WAVETANK_SEEDS="10")
     assert "--- PASS: TestRaft/first" in out and "--- PASS: TestRaft/search" in out
+    assert "--- PASS: TestRaft/stop" in out
     go(t, "lib/sim", "run", "./wavetank/goroutines/builder", "-ldflags=-w")
     t.wavetank("check", "--engine", "lib/sim/engine").expect(
         0, out=["ok      snapshot kept", "ok      deterministic", " 0 wrong"])
