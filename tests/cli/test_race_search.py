@@ -25,6 +25,17 @@ def pick_of(function):
     return next(p for p in picks if zlib.crc32(f"{p} {function}".encode()) % 65521 % 1024 == 0)
 
 
+def search_until_found(t, mistake):
+    """One seed in twenty finds it. Returns the arguments and the result of the search that did."""
+    for first in range(1, 300, 10):
+        seeds = f"{first}..{first + 9}"
+        search = ("fuzz", "--engine", engine(mistake, "dense"), "--seeds", seeds, "-j1")
+        done = t.wavetank(*search)
+        if done.code:
+            break
+    return search, done
+
+
 def test_shrinking_leaves_one_stop_at_its_real_place(t):
     lines = [f"preempt n1 pick {pick_of('count_vote')}", "timeout n1", "settle", "elect n2"]
     lines += ["preempt n2 pick 0", "proceed n2", "proceed n1"]
@@ -36,14 +47,14 @@ def test_shrinking_leaves_one_stop_at_its_real_place(t):
 
 
 def test_the_search_stops_threads_of_a_correct_engine(t):
-    search = ("fuzz", "--engine", engine(), "--engine-log", "log", "--seeds", "1..10", "-j1")
-    t.wavetank(*search).expect(0)
+    search = ("fuzz", "--engine", engine("dense"), "--seeds", "1..10", "-j1")
+    t.wavetank(*search, "--engine-log", "log").expect(0)
     assert t.read("log").count('"preempted"') >= 5
 
 
 @pytest.mark.slow
 def test_a_deadlock_is_a_cause_of_its_own(t):
-    done = t.wavetank("fuzz", "--engine", engine("deadlock"), "--seeds", "1..12", "-j1")
+    _, done = search_until_found(t, "deadlock")
     done.expect(1, out="found  deadlock: ", not_out="not repeatable")
     text = finding(t).read_text("utf-8")
     assert "# Cause for --known: deadlock: threads wait for each other\n" in text
@@ -52,8 +63,8 @@ def test_a_deadlock_is_a_cause_of_its_own(t):
 
 @pytest.mark.slow
 def test_a_race_is_found_known_and_outlives_edits_until_its_fix(t):
-    search = ("fuzz", "--engine", engine("office"), "--seeds", "1..40", "-j1")
-    t.wavetank(*search).expect(1, out="Election Safety")
+    search, done = search_until_found(t, "office")
+    done.expect(1, out="Election Safety")
     (stop,) = commands(finding(t), "preempt")
     assert stop.endswith(REAL_PLACE)
     t.wavetank(*search, "--known", "found", "--found", "new").expect(0)
@@ -66,4 +77,4 @@ def test_a_race_is_found_known_and_outlives_edits_until_its_fix(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_half_finished_state_gives_no_finding(t):
-    t.wavetank("fuzz", "--engine", engine(), "--seeds", "1..300").expect(0)
+    t.wavetank("fuzz", "--engine", engine("dense"), "--seeds", "1..300").expect(0)

@@ -7,6 +7,7 @@ is half finished at several places. Each argument plants a mistake:
     office    a candidate that has won does not check its term again before it takes office
     deadlock  a proposal during a stopped election leaves two threads waiting for each other
     markup    no mistake: its threads have names that look like markup
+    dense     no mistake: every pick has a third of its few places, so that a short search stops
 """
 
 import json
@@ -172,7 +173,8 @@ def lines_meant(call):
     if "pick" in call:
         pick = call["pick"]
         keys = {line: f"{pick} {PLACES[line]}".encode() for line in PLACES}
-        return {line for line in PLACES if zlib.crc32(keys[line]) % 65521 % 2 ** (pick % 16) == 0}
+        one_in = 3 if "dense" in MISTAKES else 2 ** (pick % 16)
+        return {line for line in PLACES if zlib.crc32(keys[line]) % 65521 % one_in == 0}
     if "function" in call:
         meant = call["function"], call["statement"]
         return {line for line in PLACES if (PLACES[line], source(line)) == meant}
